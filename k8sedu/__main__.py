@@ -9,12 +9,12 @@ if __name__ == "__main__" and not sys.flags.safe_path:
     # Search the current folder last: a file random.py in it must not replace Python's random.
     sys.path.append(sys.path.pop(0))
 
-from k8sedu.host.interrupts import leaving
+from k8sedu.host.interrupts import exit_on_ctrl_c
 
 
 def run() -> None:
     """Run the command line. Ctrl-C works from the start, even while modules are loading."""
-    with leaving("Interrupted."):
+    with exit_on_ctrl_c("Interrupted."):
         from k8sedu.cli import main
         from k8sedu.host import progress
     # Without lines in its log, a job that runs for minutes looks as if it hangs.

@@ -52,15 +52,15 @@ def language(code: str | None = None) -> str:
     """
     global _current_language
     if code is not None:
-        _current_language = known_language(code)
+        _current_language = check_language_code(code)
     return _current_language
 
 
 @contextmanager
-def speaking(code: str) -> Iterator[None]:
+def using_language(code: str) -> Iterator[None]:
     """Use a language inside this block, then restore the previous one.
 
-    >>> with speaking("zh"):
+    >>> with using_language("zh"):
     ...     language()
     'zh'
     >>> language()
@@ -74,7 +74,7 @@ def speaking(code: str) -> Iterator[None]:
         language(previous_code)
 
 
-def known_language(code: str) -> str:
+def check_language_code(code: str) -> str:
     """Return the code if it is supported.
 
     Raises:
@@ -104,22 +104,22 @@ class Words(NamedTuple):
 
     def in_(self, code: str | None = None) -> str:
         """Return the text in the given language, or in the chosen one."""
-        language_code = language() if code is None else known_language(code)
+        language_code = language() if code is None else check_language_code(code)
         return self.zh if language_code == "zh" else self.en
 
 
 COMMA = Words(", ", "，")
 
 
-def both(text: str | Words) -> Words:
+def as_bilingual(text: str | Words) -> Words:
     """Return a text as a pair, even if it is the same in both languages."""
     return text if isinstance(text, Words) else Words(text, text)
 
 
-def in_language(text: str | Words, code: str | None = None) -> str:
+def localize(text: str | Words, code: str | None = None) -> str:
     """Return a text in the given language, or in the chosen one.
 
-    >>> in_language(Words("term", "任期"), "zh"), in_language("n1", "zh")
+    >>> localize(Words("term", "任期"), "zh"), localize("n1", "zh")
     ('任期', 'n1')
     """
     return text.in_(code) if isinstance(text, Words) else text
@@ -141,16 +141,16 @@ def duration(time_us: int) -> Words:
     return Words(f"{text} s", f"{text} 秒")
 
 
-def inflected(count: float, one: str, many: str = "") -> str:
-    """Return the form of an English word that agrees with a count. `many` is `one` with an s,
+def inflect(count: float, singular: str, many: str = "") -> str:
+    """Return the form of an English word that agrees with a count. `many` is `singular` with an s,
     unless it is given.
 
-    >>> inflected(1, "is", "are"), inflected(0, "Pod")
+    >>> inflect(1, "is", "are"), inflect(0, "Pod")
     ('is', 'Pods')
     """
     if count == 1:
-        return one
-    return many or f"{one}s"
+        return singular
+    return many or f"{singular}s"
 
 
 def plural(count: int, one: str, many: str = "") -> str:
@@ -159,7 +159,7 @@ def plural(count: int, one: str, many: str = "") -> str:
     >>> plural(1, "entry", "entries"), plural(3, "server")
     ('1 entry', '3 servers')
     """
-    return f"{count} {inflected(count, one, many)}"
+    return f"{count} {inflect(count, one, many)}"
 
 
 def say(en: str, zh: str, /, **values: object) -> Words:
@@ -181,28 +181,28 @@ def _remove_gaps(text: str) -> str:
     return re.sub(_GAP, "", text)
 
 
-def joined(names: Iterable[object]) -> Words:
+def join_with_and(names: Iterable[object]) -> Words:
     """Join names in a sentence.
 
-    >>> joined(("n1", "n2", "n3"))
+    >>> join_with_and(("n1", "n2", "n3"))
     Words(en='n1, n2 and n3', zh='n1、n2、n3')
     """
     texts = [str(name) for name in names]
     if len(texts) < 2:
-        return both("".join(texts))
+        return as_bilingual("".join(texts))
     return Words(f"{', '.join(texts[:-1])} and {texts[-1]}", "、".join(texts))
 
 
-def separated(parts: Iterable[str | Words], comma: Words = COMMA) -> Words:
+def join_with_commas(parts: Iterable[str | Words], comma: Words = COMMA) -> Words:
     """Join texts with each language's comma, or with another separator.
 
-    >>> separated(["n1", Words("ready", "就绪")])
+    >>> join_with_commas(["n1", Words("ready", "就绪")])
     Words(en='n1, ready', zh='n1，就绪')
     """
-    pairs = [both(part) for part in parts]
+    pairs = [as_bilingual(part) for part in parts]
     return Words(comma.en.join(en for en, _ in pairs), comma.zh.join(zh for _, zh in pairs))
 
 
 def sentences(*parts: Words) -> Words:
     """Join sentences; Chinese has no space between them."""
-    return separated(parts, Words(" ", ""))
+    return join_with_commas(parts, Words(" ", ""))

@@ -25,7 +25,7 @@ from generator.markdown import anchor, prose, table
 from k8sedu.raft.views.paper_figures.diagram import Picture
 from k8sedu.stage import Explorer, Player
 from k8sedu.stage.plots import charts
-from k8sedu.stage.rendering.dark_theme import redressed
+from k8sedu.stage.rendering.dark_theme import recolor_svg
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.trace import Trace
 from k8sedu.trace.verbs import VERB_OF
@@ -122,7 +122,7 @@ def drawing(view: Any, still: str | None) -> Callable[[Theme], str]:
     if not isinstance(chart, Axes | Figure):
         raise TypeError(f"the gallery cannot draw a {type(view).__name__}")
     light = cache(partial(charts.svg, chart))
-    return lambda theme: redressed(light(), theme)
+    return lambda theme: recolor_svg(light(), theme)
 
 
 def _step(player: Player, still: str | None) -> int:

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from k8sedu.markup.browser import chromium, folder_in_reach
-from k8sedu.slides.build import Order, build
+from k8sedu.markup.browser import chromium, create_browser_folder
+from k8sedu.slides.build import DeckOptions, build
 
 DOCS = Path(__file__).parent.parent
 CLICKS = 6
@@ -19,9 +19,9 @@ CLICKS = 6
 
 def take_screenshot() -> None:
     """Build the example's deck, click through it as a lecturer does, and save the screen."""
-    with folder_in_reach() as folder:
+    with create_browser_folder() as folder:
         deck = folder / "talk.html"
-        build(DOCS / "examples" / "talk.ipynb", Order(html=deck, measured=False))
+        build(DOCS / "examples" / "talk.ipynb", DeckOptions(html=deck, measured=False))
         with chromium() as browser:
             page = browser.new_page(viewport={"width": 960, "height": 540}, reduced_motion="reduce")
             page.goto(deck.as_uri())

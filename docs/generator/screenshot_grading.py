@@ -13,7 +13,7 @@ from pathlib import Path
 
 from k8sedu import quiz
 from k8sedu.cli import main
-from k8sedu.markup.browser import chromium, folder_in_reach
+from k8sedu.markup.browser import chromium, create_browser_folder
 
 DOCS = Path(__file__).resolve().parent.parent
 IMAGES = DOCS / "images"
@@ -57,6 +57,6 @@ def save_sheet() -> None:
 
 
 if __name__ == "__main__":
-    with folder_in_reach() as folder, chdir(folder):
+    with create_browser_folder() as folder, chdir(folder):
         save_feedback()
         save_sheet()

@@ -60,35 +60,35 @@ class SwitchCount(NamedTuple):
     cpu_percent: float
 
 
-def compaction_table(found: Sequence[Compaction]) -> str:
+def format_compaction_table(results: Sequence[Compaction]) -> str:
     """Format the results as text, one line each."""
     lines = [f"{'':<24}{'machines':>9}{'lowest':>8}{'highest':>9}{'of the cell':>13}"]
-    for result in found:
+    for result in results:
         machine_counts = f"{result.p90:>9}{result.lowest:>8}{result.highest:>9}"
         lines.append(f"{result.name:<24}{machine_counts}{result.percent:>11.1f} %")
     return "\n".join(lines)
 
 
-def switches_table(found: Sequence[SwitchCount]) -> str:
+def format_switches_table(results: Sequence[SwitchCount]) -> str:
     """Format the counts as text, one line each."""
     lines = [f"{'':<26}{'from scratch':>14}{'later passes':>14}{'placed':>9}{'cpu placed':>12}"]
-    for result in found:
+    for result in results:
         checks = f"{result.scratch:>14,}{result.online:>14,}"
         packing = f"{result.placed:>9,}{result.cpu_percent:>10.1f} %"
         lines.append(f"{result.name:<26}{checks}{packing}")
     return "\n".join(lines)
 
 
-def as_json(
+def format_results_as_json(
     experiment: str,
-    found: Sequence[Compaction] | Sequence[SwitchCount],
+    results: Sequence[Compaction] | Sequence[SwitchCount],
     *,
     seed: int,
     assumptions: Any,
 ) -> str:
     """Return the results and their assumptions as JSON."""
     rows = []
-    for result in found:
+    for result in results:
         row = result._asdict()
         if isinstance(result, Compaction):
             row["p90"] = result.p90

@@ -18,7 +18,7 @@ from typing import Any
 from k8sedu.borg.frames import frame_of
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.borg.sim.plans import Draft, Plan
-from k8sedu.borg.views.aftermath import STATES, Aftermath
+from k8sedu.borg.views.aftermath import MACHINE_STATE_AFTER, Aftermath
 from k8sedu.borg.views.cell_board import (
     MACHINE_CUT,
     MACHINE_DOWN,
@@ -28,9 +28,16 @@ from k8sedu.borg.views.cell_board import (
     REPLICA_UP,
     CellBoards,
 )
-from k8sedu.borg.views.consequences import AFTERMATH, consequence, outcome_of
+from k8sedu.borg.views.consequences import AFTERMATH, find_consequence, find_next_placement
 from k8sedu.borg.views.decisions import Decision
-from k8sedu.borg.views.schedule import DULL, Moments, at_rest, film_of, moments, shown_steps
+from k8sedu.borg.views.schedule import (
+    HIDDEN_STEP_KINDS,
+    Moments,
+    build_scheduling_film,
+    make_idle_moment,
+    moments,
+    shown_steps,
+)
 from k8sedu.borg.views.words import scorer_words
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
@@ -43,9 +50,9 @@ from k8sedu.stage.animation.document import (
     Slider,
     Toggle,
 )
-from k8sedu.stage.animation.splice import continued
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.animation.splice import splice_films
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -64,7 +71,7 @@ MENUS = {
     REPLICA_DOWN: (Action("restart", Words("start this replica", "启动这个副本")),),
     PENDING: (Action("follow", ""),),
 }
-CLOSING = frozenset({"place", "refuse", "follow", "summary"})
+DECISION_END_KINDS = frozenset({"place", "refuse", "follow", "summary"})
 """The kinds of moments in which a decision is complete."""
 BANDS = (
     ("400", Words("monitoring 400", "监控 400")),
@@ -94,12 +101,12 @@ class Laboratory(Explorer):
         # moment, because the last one only marks the end of the run.
         self._opening_us = run_moments[-2].time_us if plan.template else None
         self._moments = tuple(self._insert_opening(run_moments))
-        first_film = self._add_controls(film_of(self._moments, is_live=True))
+        first_film = self._add_controls(build_scheduling_film(self._moments, is_live=True))
         start = len(self._moments) - 2 if plan.template else None
         super().__init__(replace(first_film, start=start), self._handle_event)
         self.has_new_start = bool(plan.template)
 
-    @told
+    @records_call
     def start_as_before(self) -> None:
         """Replace the small cell by the generated one, on which release 0.3.0 opened."""
         self.draft = Draft()
@@ -121,13 +128,15 @@ class Laboratory(Explorer):
     def trace_until(self, step: int) -> Trace:
         """Return the run as far as the film has shown it. A decision counts from its last stage."""
         moment = self._moments[step]
-        is_undecided = moment.board.task is not None and moment.kind not in CLOSING
+        is_undecided = moment.board.task is not None and moment.kind not in DECISION_END_KINDS
         step_count = moment.step if is_undecided else moment.step + 1
         return replace(self.trace, steps=self.trace.steps[:step_count])
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run, with its version for slides."""
-        return film_of(self._moments[self.film.step_at(start_us) : self.film.step_at(end_us) + 1])
+        return build_scheduling_film(
+            self._moments[self.film.step_at(start_us) : self.film.step_at(end_us) + 1]
+        )
 
     def _handle_event(self, event: Event) -> Document | None:
         """Handle an action of the reader, and play on to its consequence."""
@@ -143,15 +152,18 @@ class Laboratory(Explorer):
             return self._follow_task(_name_of_target(event), event.time_us)
         if action == UNDO.id:
             return self._redraw_film(0, event.time_us) if self.history.undo() else None
-        if action not in WISHES:
+        if action not in PLAN_CHANGES:
             return None
-        self.history.change(WISHES[action](self, event))
+        self.history.change(PLAN_CHANGES[action](self, event))
         if action in {"order", "preemption"}:
             return self._redraw_film(0, event.time_us)
         film = self._play_consequence(
             event, job=self.plan.jobs[-1].name if action == "submit" else ""
         )
-        return replace(film, notice=dropped(_count_later_actions(previous_plan, event.time_us)))
+        return replace(
+            film,
+            notice=describe_replaced_actions(_count_later_actions(previous_plan, event.time_us)),
+        )
 
     def _play_consequence(self, event: Event, *, job: str) -> Document:
         """Redraw the film after an action, and set it to play until the action has had its effect.
@@ -160,7 +172,7 @@ class Laboratory(Explorer):
         """
         film = self._redraw_film(event.time_us + 1, event.time_us)
         first = self._count_frames_before(event.time_us + 1)
-        until = consequence(self._moments, first, job=job)
+        until = find_consequence(self._moments, first, job=job)
         if (event.shape or "").startswith("machine/") and self._moments[until].kind in AFTERMATH:
             film, until = self._insert_summary(film, first, until)
         return replace(film, plays=True, until=until)
@@ -168,7 +180,8 @@ class Laboratory(Explorer):
     def _insert_summary(self, film: Document, first: int, last: int) -> tuple[Document, int]:
         """Add a summary after the consequence of a machine's change, and return its number."""
         cause = next(
-            (moment for moment in self._moments[first:last] if moment.kind in STATES), None
+            (moment for moment in self._moments[first:last] if moment.kind in MACHINE_STATE_AFTER),
+            None,
         )
         if cause is None:
             return film, last
@@ -179,7 +192,7 @@ class Laboratory(Explorer):
 
     def _follow_task(self, task: str, now_us: int) -> Document:
         """Play on until a pending task is placed. If it never is, show why it waits now."""
-        if outcome_steps := outcome_of(self._moments, task, now_us):
+        if outcome_steps := find_next_placement(self._moments, task, now_us):
             start, until = outcome_steps
             return replace(self._add_controls(self.film), start=start, until=until, plays=True)
         step = self.trace.at(now_us)
@@ -200,7 +213,7 @@ class Laboratory(Explorer):
         steps = shown_steps(self.trace)
         if kept_count:
             later_steps = self.trace[self.trace.at(since_us - 1).index + 1 :]
-            steps = [step for step in later_steps if step.kind not in DULL]
+            steps = [step for step in later_steps if step.kind not in HIDDEN_STEP_KINDS]
         new_moments = list(moments(self.trace, steps, self._make_boards()))
         film = self._splice_film(
             kept_count, new_moments if kept_count else self._insert_opening(new_moments)
@@ -212,7 +225,7 @@ class Laboratory(Explorer):
         if self._opening_us is None:
             return run_moments
         index = bisect_right(run_moments, self._opening_us, key=lambda moment: moment.time_us)
-        opening = at_rest(self.trace.at(self._opening_us), self._make_boards())
+        opening = make_idle_moment(self.trace.at(self._opening_us), self._make_boards())
         return [
             *run_moments[:index],
             opening._replace(time_us=self._opening_us),
@@ -223,7 +236,9 @@ class Laboratory(Explorer):
         """Return the film with its first `kept_count` moments, followed by `new_moments`."""
         self._moments = (*self._moments[:kept_count], *new_moments)
         return self._add_controls(
-            continued(self.film, film_of(new_moments, is_live=True), kept=kept_count)
+            splice_films(
+                self.film, build_scheduling_film(new_moments, is_live=True), kept=kept_count
+            )
         )
 
     def _count_frames_before(self, time_us: int) -> int:
@@ -329,7 +344,7 @@ def _make_setting_action(
     return lambda laboratory, event: laboratory.plan._replace(**{name: convert(event.value)})
 
 
-WISHES: dict[str, Callable[[Laboratory, Event], Plan]] = {
+PLAN_CHANGES: dict[str, Callable[[Laboratory, Event], Plan]] = {
     **dict.fromkeys(("crash", "restart", "pause", "resume"), _inject_fault),
     "submit": lambda laboratory, event: laboratory.plan.with_job(
         laboratory.draft, now_us=event.time_us

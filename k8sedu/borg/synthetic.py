@@ -112,7 +112,7 @@ class SyntheticCell(NamedTuple):
         return usage
 
 
-ROUNDS = 6
+SCALING_ROUNDS = 6
 """Number of times the requests are scaled. Only a few requests are capped, so six rounds are
 enough.
 """
@@ -229,7 +229,7 @@ def _scale_jobs(
     ]
     fills = (assumptions.cpu_fill, assumptions.memory_fill)
     kinds = {job.is_prod for job in drafts}
-    for _ in range(ROUNDS):
+    for _ in range(SCALING_ROUNDS):
         factors: dict[bool, list[float]] = {is_prod: [] for is_prod in kinds}
         for row in _CPU_AND_MEMORY:
             for is_prod, share in _divide_limits(kinds, row, assumptions).items():

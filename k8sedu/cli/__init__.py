@@ -24,10 +24,10 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from k8sedu import K8sEduError, __version__
-from k8sedu.cli.summaries import SUMMARIES, USES
-from k8sedu.host.interrupts import INTERRUPTED, leaving
+from k8sedu.cli.summaries import HELP_SECTIONS, SUMMARIES
+from k8sedu.host.interrupts import INTERRUPTED, exit_on_ctrl_c
 from k8sedu.host.operating_system import prepare_streams
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
@@ -51,14 +51,14 @@ def interruptible() -> Iterator[None]:
     """
     message = "Interrupted: nothing was written."
     try:
-        with leaving(message):
+        with exit_on_ctrl_c(message):
             yield
     except KeyboardInterrupt:  # raised without a signal
         click.echo(message, err=True)
         sys.exit(INTERRUPTED)
 
 
-def writable(
+def check_output_folder(
     _context: click.Context, _parameter: click.Parameter, target: str | None
 ) -> str | None:
     """Reject an output path whose folder does not exist, before the long work starts."""
@@ -99,7 +99,7 @@ def _add_help(command: click.Command, path: str) -> None:
             _add_help(subcommand, f"{path} {name}")
 
 
-class Folder(click.Group):
+class LazyGroup(click.Group):
     """A command group whose commands are modules of `package`; by default, modules in this folder.
 
     `commands` holds only placeholders with a name and a summary, which is all that help, shell
@@ -124,7 +124,7 @@ class Folder(click.Group):
         """Import one command."""
         if cmd_name not in self.list_commands(ctx):
             return None
-        with leaving("Interrupted."):
+        with exit_on_ctrl_c("Interrupted."):
             command: click.Command = importlib.import_module(f"{self.package}.{cmd_name}").command
         _add_help(command, f"{self.path} {cmd_name}".lstrip())
         return command
@@ -132,7 +132,7 @@ class Folder(click.Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002 (click's signature)
         """Write the list of commands without importing them."""
         width = max(map(len, self.commands))
-        sections = {"Commands": tuple(self.commands)} if self.path else USES
+        sections = {"Commands": tuple(self.commands)} if self.path else HELP_SECTIONS
         for heading, names in sections.items():
             rows = [(name.ljust(width), self.commands[name].get_short_help_str()) for name in names]
             with formatter.section(heading):
@@ -150,7 +150,7 @@ class Folder(click.Group):
         return names + click.Command.shell_complete(self, ctx, incomplete)
 
 
-class Commands(Folder):
+class Commands(LazyGroup):
     """The top-level group. It prints the errors of all commands."""
 
     def invoke(self, ctx: click.Context) -> object:
@@ -162,7 +162,7 @@ class Commands(Folder):
             click.echo("Interrupted.", err=True)
             sys.exit(INTERRUPTED)
         except K8sEduError as error:
-            raise click.ClickException(escaped(str(error))) from error
+            raise click.ClickException(escape_controls(str(error))) from error
         except MemoryError:
             raise click.ClickException(
                 "this command needs more memory than the process may use; try a smaller input or a"

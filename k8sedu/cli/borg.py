@@ -17,9 +17,9 @@ from k8sedu.cli.options import (
     CommandT,
     Numbers,
     chart_option,
+    combine_options,
     json_file_option,
     seed_option,
-    together,
     trials_option,
 )
 from k8sedu.host.processes import pool
@@ -40,7 +40,7 @@ def experiment() -> None:
 
 def _add_shared_options(*extra_options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
     """Add the options that all experiments share."""
-    return together(
+    return combine_options(
         *extra_options,
         click.option(
             "--machines",
@@ -118,7 +118,7 @@ def switches(**options: Any) -> None:
     from k8sedu.borg.sim import experiments
 
     _run_experiment(
-        "switches", experiments.FULL, experiments.switches_table, "switches_chart", **options
+        "switches", experiments.FULL, experiments.format_switches_table, "switches_chart", **options
     )
 
 
@@ -127,7 +127,7 @@ def _run_compaction(name: str, *arguments: Any, **options: Any) -> None:
     from k8sedu.borg.sim import experiments
     from k8sedu.borg.synthetic import Assumptions
 
-    table = experiments.compaction_table
+    table = experiments.format_compaction_table
     _run_experiment(name, Assumptions(), table, "compaction_chart", *arguments, **options)
 
 
@@ -157,7 +157,7 @@ def _run_experiment(
             )
     output.show(
         table(result),
-        experiments.as_json(name, result, seed=seed, assumptions=scaled_assumptions),
+        experiments.format_results_as_json(name, result, seed=seed, assumptions=scaled_assumptions),
         target,
     )
     if chart is not None:

@@ -23,7 +23,12 @@ import click
 
 from k8sedu import __version__
 from k8sedu.cli.options import json_flag
-from k8sedu.host.installing import EXTRAS, for_extra, for_packages, for_program
+from k8sedu.host.installing import (
+    EXTRAS,
+    install_hint_for_extra,
+    install_hint_for_packages,
+    install_hint_for_program,
+)
 from k8sedu.versions import version_of
 
 OLDEST_PYTHON = (3, 11)
@@ -127,16 +132,16 @@ def parts() -> list[Part]:
 
 def _list_required_parts() -> Iterator[Part]:
     yield Part(
-        "Python", "everything; 3.11 or newer", "install a newer Python", python, required=True
+        "Python", "everything; 3.11 or newer", "install a newer Python", find_python, required=True
     )
     yield Part("k8sedu", "everything", "", lambda: __version__, required=True)
     for name, purpose in REQUIRED.items():
-        yield _make_package_part(name, purpose, for_packages(name), required=True)
+        yield _make_package_part(name, purpose, install_hint_for_packages(name), required=True)
 
 
 def _list_optional_parts() -> Iterator[Part]:
     for name, purpose in OPTIONAL.items():
-        yield _make_package_part(name, purpose, for_extra(_extra_of(name)))
+        yield _make_package_part(name, purpose, install_hint_for_extra(_extra_of(name)))
     yield Part(
         "widgets in Lab",
         "live animations in JupyterLab",
@@ -146,19 +151,26 @@ def _list_optional_parts() -> Iterator[Part]:
     yield Part(
         "Chromium",
         "measuring and printing slides",
-        f"{for_program('chromium')}, or set K8SEDU_CHROMIUM to its path",
+        f"{install_hint_for_program('chromium')}, or set K8SEDU_CHROMIUM to its path",
         chromium,
     )
-    yield Part("Chinese font", "Chinese labels in charts", for_program("font"), chinese_font)
+    yield Part(
+        "Chinese font", "Chinese labels in charts", install_hint_for_program("font"), chinese_font
+    )
     for name, purpose in PROGRAMS.items():
-        yield Part(name, purpose, for_program(name), program(name))
+        yield Part(name, purpose, install_hint_for_program(name), make_program_finder(name))
     yield Part(
         "pip or uv",
         "downloading NumPy for `page --live`",
         "install uv from https://docs.astral.sh/uv/",
         downloader,
     )
-    yield Part("bubblewrap", "the first choice of sandbox", for_program("bwrap"), program("bwrap"))
+    yield Part(
+        "bubblewrap",
+        "the first choice of sandbox",
+        install_hint_for_program("bwrap"),
+        make_program_finder("bwrap"),
+    )
 
 
 REQUIRED = {
@@ -229,12 +241,12 @@ def _make_package_part(name: str, purpose: str, remedy: str, *, required: bool =
     return Part(name, purpose, remedy, lambda: version_of(name), required=required)
 
 
-def python() -> str | None:
+def find_python() -> str | None:
     """Return the version of Python if it is new enough."""
     return platform.python_version() if sys.version_info >= OLDEST_PYTHON else None
 
 
-def program(*names: str) -> Callable[[], str | None]:
+def make_program_finder(*names: str) -> Callable[[], str | None]:
     """Return a function that finds the first of these programs on the PATH."""
     return lambda: next((path for name in names if (path := shutil.which(name))), None)
 
@@ -246,7 +258,7 @@ def sandbox_trouble() -> str:
     from k8sedu.homework import sandbox
 
     try:
-        sandbox.expect()
+        sandbox.require_sandbox()
     except sandbox.SandboxError as error:
         return str(error)
     return ""
@@ -255,7 +267,7 @@ def sandbox_trouble() -> str:
 def _describe_sandbox() -> str:
     from k8sedu.homework import sandbox
 
-    return f"{sandbox.chosen()} works"
+    return f"{sandbox.choose_kind()} works"
 
 
 def chromium() -> str | None:

@@ -32,13 +32,13 @@ def command(names: tuple[str, ...], output: Path, check: bool, as_json: bool) ->
     from k8sedu.outputs.kinds import FIGURE
     from k8sedu.publishing import figures
 
-    selected_figures = figures.chosen(names)
+    selected_figures = figures.select_figures(names)
     if not check:
         for name in selected_figures:
             claim(output / name, FIGURE)
     with tqdm(selected_figures.items(), unit="figure", disable=None, file=sys.stderr) as progress:
         outcomes = {
-            name: figures.settle(output / name, draw, check=check) for name, draw in progress
+            name: figures.update_figure(output / name, draw, check=check) for name, draw in progress
         }
     if as_json:
         click.echo(json.dumps(outcomes))

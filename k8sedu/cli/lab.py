@@ -18,11 +18,11 @@ from urllib.parse import quote, urljoin
 import click
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.installing import for_extra
-from k8sedu.host.operating_system import GLANCE_S, end_process, is_root, stop_handler, wait_for
+from k8sedu.host.installing import install_hint_for_extra
+from k8sedu.host.operating_system import MAX_WAIT_S, end_process, is_root, stop_handler, wait_for
 
 if TYPE_CHECKING:
-    from k8sedu.course.reader.launch import Known
+    from k8sedu.course.reader.launch import KnownCellsByPath
 
 MAP = "00_map.ipynb"
 GRACE_S = 10
@@ -58,8 +58,8 @@ def command(sources: tuple[Path, ...], no_browser: bool, port: int | None, dry_r
 
     is_on_hub = bool(os.environ.get("JUPYTERHUB_SERVICE_PREFIX"))
     root = _hub_root() if is_on_hub else None
-    course_copy = copies.lay_out(Path.cwd())
-    added_lessons: Known = {}
+    course_copy = copies.install_lessons(Path.cwd())
+    added_lessons: KnownCellsByPath = {}
     edited_files = course_copy.kept
     if sources:
         from k8sedu.publishing import own_lessons
@@ -111,7 +111,7 @@ def _hub_link(notebook: Path) -> str:
     return f"Open {notebook} in the file browser, or this path on your hub: {path}"
 
 
-def open_jupyter(call: list[str], known: Known | None = None) -> int:
+def open_jupyter(call: list[str], known: KnownCellsByPath | None = None) -> int:
     """Run JupyterLab until it exits and return its exit code. Its kernels ignore a student's file
     that has the same name as a library, such as `six.py`.
 
@@ -120,12 +120,14 @@ def open_jupyter(call: list[str], known: Known | None = None) -> int:
         known: the user's own lessons, which run by themselves like those of the course.
     """
     from k8sedu.course.reader import launch
-    from k8sedu.markup.browser import SNAPS, folder_in_reach
+    from k8sedu.markup.browser import SNAPS, create_browser_folder
     from k8sedu.web.pages import kernelspec
 
     has_snaps = SNAPS.is_dir()
     with (
-        folder_in_reach() if has_snaps else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder
+        create_browser_folder()
+        if has_snaps
+        else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder
     ):
         kernelspec.write(Path(folder))
         launch.write(Path(folder), known or {})
@@ -148,7 +150,7 @@ def _run_until_stopped(command_line: list[str], environment: dict[str, str]) -> 
         subprocess.Popen(command_line, env=environment) as process,
     ):
         while not signals:
-            if (code := wait_for(process, GLANCE_S)) is not None:
+            if (code := wait_for(process, MAX_WAIT_S)) is not None:
                 return code
         end_process(process, GRACE_S)
     return 128 + signals[0]  # as shells report a signal
@@ -163,7 +165,9 @@ def jupyter_command(
         LabError: JupyterLab is not installed.
     """
     if importlib.util.find_spec("jupyterlab") is None:
-        raise LabError(f"JupyterLab is not installed; install it with: {for_extra('lab')}")
+        raise LabError(
+            f"JupyterLab is not installed; install it with: {install_hint_for_extra('lab')}"
+        )
     # -P: a file random.py in the current folder does not replace Python's random.
     command_line = [
         sys.executable,

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import click
 
-from k8sedu.cli.output import claim, guarded, note
+from k8sedu.cli.output import claim, guard_outputs, note
 
 
 @click.command()
 @click.argument("source", type=click.Path(path_type=Path, exists=True, dir_okay=False))
-@guarded
+@guard_outputs
 def command(source: Path) -> None:
     """Build the notebooks of your own lesson from its SOURCE.
 

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
-from k8sedu.cli import writable
-from k8sedu.cli.output import OutputOption, file_option, guarded
+from k8sedu.cli import check_output_folder
+from k8sedu.cli.output import OutputOption, file_option, guard_outputs
 from k8sedu.language import LANGUAGES
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ CommandT = TypeVar("CommandT", bound=Callable[..., Any])
 INPUT_FILE = click.Path(path_type=Path, exists=True, dir_okay=False)
 OUTPUT_FILE = click.Path(path_type=Path, dir_okay=False)
 OUTPUT_FOLDER = click.Path(path_type=Path, file_okay=False)
-MOST = 10_000
+MAX_RANGE_SIZE = 10_000
 """Maximum size of a range. A longer range is probably a typo and would take too long to run.
 """
 
@@ -65,8 +65,10 @@ class Numbers(NumbersType):
             are_numbers = low.isdecimal() and high.isdecimal()
             if not are_numbers or not self.lowest <= int(low) <= int(high):
                 self.fail(f"got {piece.strip()!r}, expected {self.expected}.", param, ctx)
-            if int(high) - int(low) >= MOST:
-                self.fail(f"got {piece.strip()!r}, expected at most {MOST} numbers.", param, ctx)
+            if int(high) - int(low) >= MAX_RANGE_SIZE:
+                self.fail(
+                    f"got {piece.strip()!r}, expected at most {MAX_RANGE_SIZE} numbers.", param, ctx
+                )
             numbers |= dict.fromkeys(range(int(low), int(high) + 1))
         return tuple(numbers)
 
@@ -83,7 +85,7 @@ def address(example: str) -> Callable[[click.Context, click.Parameter, str], tup
     return read
 
 
-def together(*options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
+def combine_options(*options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
     """Combine several options into one decorator. The help lists them in this order."""
 
     def decorate(function: CommandT) -> CommandT:
@@ -106,7 +108,7 @@ def output_option(
     option = click.option(
         "-o", "--output", cls=OutputOption, type=kind, default=default, show_default=True, help=text
     )
-    return together(option, guarded)
+    return combine_options(option, guard_outputs)
 
 
 def json_flag(text: str = "Print the result as JSON.") -> Callable[[CommandT], CommandT]:
@@ -119,7 +121,7 @@ json_file_option = file_option(
     "target",
     "RESULT",
     metavar="FILE",
-    callback=writable,
+    callback=check_output_folder,
     help="Write JSON to this file; - means standard output.",
 )
 chart_option = file_option(
@@ -127,7 +129,7 @@ chart_option = file_option(
     "chart",
     "CHART",
     metavar="FILE",
-    callback=writable,
+    callback=check_output_folder,
     help="Draw a chart into this SVG, PNG or PDF file.",
 )
 no_open_option = click.option("--no-open", is_flag=True, help="Do not open a browser.")
@@ -156,7 +158,7 @@ unmeasured_option = click.option(
     is_flag=True,
     help="Build without a browser, and so without notes on slides that are too full.",
 )
-notebook_options = together(
+notebook_options = combine_options(
     click.option(
         "--saved",
         is_flag=True,
@@ -169,7 +171,7 @@ notebook_options = together(
     ),
     click.option("--footer", metavar="TEXT", help="A line of text to show at the bottom."),
 )
-live_options = together(
+live_options = combine_options(
     click.option(
         "--live",
         is_flag=True,
@@ -246,15 +248,15 @@ def students_option(text: str = "The class list.") -> Callable[[CommandT], Comma
         callback=_use_encoding,
         help="Encoding of tables that are not in UTF-8, such as cp949; by default, it is detected.",
     )
-    return together(click.option("--students", type=INPUT_FILE, help=text), encoding)
+    return combine_options(click.option("--students", type=INPUT_FILE, help=text), encoding)
 
 
 def _use_encoding(context: click.Context, _: click.Parameter, name: str | None) -> None:
     if name is not None:
-        from k8sedu.text.code_pages import named
+        from k8sedu.text.code_pages import use_code_page
 
         # The root context is closed even if a later option is invalid.
-        context.find_root().with_resource(named(name))
+        context.find_root().with_resource(use_code_page(name))
 
 
 groups_option = click.option(

@@ -4,7 +4,7 @@ A file is written in one step at the end, so an interrupted command leaves the o
 Messages about written files go to standard error; standard output has only the result, so another
 program can read it.
 
-A command that writes has the decorator `guarded` and calls `claim` for each of its files before the
+A command that writes has the decorator `guard_outputs` and calls `claim` for each of its files before the
 long work starts; `k8sedu/outputs/claims.py` decides whether the file may be replaced.
 """
 
@@ -48,7 +48,7 @@ class OutputOption(click.Option):
         return super().type_cast_value(ctx, value)
 
 
-def guarded(function: CommandT) -> CommandT:
+def guard_outputs(function: CommandT) -> CommandT:
     """Add `--force` to a command, and let it `claim` files while it runs."""
     if getattr(function, "is_guarded", False):
         return function
@@ -134,7 +134,7 @@ def file_option(flag: str, name: str, kind: str, **settings: Any) -> Callable[[C
                 return function(**options)
 
         option = click.option(flag, name, cls=OutputOption, **settings)
-        return guarded(cast("CommandT", option(run)))
+        return guard_outputs(cast("CommandT", option(run)))
 
     return decorate
 
@@ -151,13 +151,13 @@ def claim(path: Path, kind: Kind, content: bytes | None = None) -> Path:
     return outputs().claim(path, kind, content)
 
 
-def as_json(found: Any) -> str:
+def format_as_json(values: Any) -> str:
     r"""Return values as indented JSON.
 
-    >>> as_json({"leader": "n1"})
+    >>> format_as_json({"leader": "n1"})
     '{\n  "leader": "n1"\n}\n'
     """
-    return json.dumps(found, indent=2, allow_nan=False, ensure_ascii=False) + "\n"
+    return json.dumps(values, indent=2, allow_nan=False, ensure_ascii=False) + "\n"
 
 
 def note(text: str) -> None:

@@ -24,9 +24,9 @@ class _Notebook(click.Path):
     """The path of an existing notebook. A renumbered lesson is also found under its old name."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Path:
-        from k8sedu.course.lesson_list import current
+        from k8sedu.course.lesson_list import resolve_renumbered_path
 
-        super().convert(current(Path(value)), param, ctx)
+        super().convert(resolve_renumbered_path(Path(value)), param, ctx)
         return Path(value)
 
 
@@ -49,16 +49,16 @@ def command(
     footer: str | None = None,
 ) -> None:
     """Run NOTEBOOK and write it as an HTML page."""
-    from k8sedu.course.lesson_list import current
+    from k8sedu.course.lesson_list import resolve_renumbered_path
     from k8sedu.host.files import write_whole
     from k8sedu.markup.branding import branding_of
     from k8sedu.outputs.kinds import PAGE, PYTHON
-    from k8sedu.web.live.bundle import KUBE, NAME, asked, scripts, write_python
+    from k8sedu.web.live.bundle import KUBE, NAME, list_loaded_scripts, scripts, write_python
     from k8sedu.web.pages.execution import as_saved, execute, suggest_saved_outputs
-    from k8sedu.web.pages.notebook import in_language
-    from k8sedu.web.pages.page import Paper, Surroundings, page_of
+    from k8sedu.web.pages.notebook import find_translation
+    from k8sedu.web.pages.page import PageTheme, Surroundings, page_of
 
-    source = in_language(current(notebook), language)
+    source = find_translation(resolve_renumbered_path(notebook), language)
     outputs().reads(source)
     target = claim(output or Path(f"{notebook.stem}.html"), PAGE)
     is_live = live or pyodide is not None
@@ -74,7 +74,7 @@ def command(
             notebook_with_outputs = execute(source, language=language)
     page, remarks = page_of(
         notebook_with_outputs,
-        theme=cast(Paper, theme),
+        theme=cast(PageTheme, theme),
         language=language,
         around=Surroundings(python=NAME if is_live else ""),
         branding=branding_of(notebook_with_outputs, logo=logo, footer=footer),
@@ -85,5 +85,5 @@ def command(
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
     size_kb = len(page.encode()) // 1000
-    dependencies = "".join(f", which needs {name}" for name in asked(page))
+    dependencies = "".join(f", which needs {name}" for name in list_loaded_scripts(page))
     click.echo(f"{target}: {size_kb} kB{dependencies}")

@@ -18,12 +18,12 @@ import click
 from k8sedu.cli import InputFile
 from k8sedu.cli.options import (
     OUTPUT_FILE,
+    combine_options,
     json_flag,
     language_option,
     no_open_option,
     output_option,
     theme_option,
-    together,
 )
 from k8sedu.cli.output import claim
 from k8sedu.cli.runs import cluster_run_of, run_of, system_of, title_of
@@ -66,7 +66,7 @@ def _check_duration(
     raise click.BadParameter(f"got {text[:40]!r}, expected a time such as 90s or 20m, up to 24h.")
 
 
-export_options = together(
+export_options = combine_options(
     click.option("--start", metavar="TIME", help="Begin at this time, such as 900ms or 1.5s."),
     click.option("--end", metavar="TIME", help="Stop at this time."),
     click.option("--short", is_flag=True, help="Use the short version that slides show."),
@@ -91,7 +91,7 @@ export_options = together(
         "--list-steps", is_flag=True, help="Print the steps with their captions; write no file."
     ),
 )
-animation_options = together(
+animation_options = combine_options(
     output_option(
         OUTPUT_FILE,
         "The file to write: .html, .pptx, .pdf, .gif, .mp4, .svg or .png; by default, FILE with the"
@@ -338,11 +338,11 @@ def _print_command_problems(trace: Trace, verdict: Verdict | None) -> None:
 
 def _open_in_browser(target: Path) -> None:
     from k8sedu.host.files import is_stream
-    from k8sedu.markup.browser import in_reach
+    from k8sedu.markup.browser import is_readable_by_browser
 
     if is_stream(target):
         return
-    if not in_reach(target):
+    if not is_readable_by_browser(target):
         click.echo(
             "If the browser shows nothing: a browser installed as a snap can read only files in"
             " your home directory. Choose one there with -o.",

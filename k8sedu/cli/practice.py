@@ -8,8 +8,8 @@ import click
 
 from k8sedu.cli.options import language_option
 from k8sedu.course.practice import sitting
-from k8sedu.course.practice.exam import WEIGHTS, drawn
-from k8sedu.course.practice.progress import clock, times
+from k8sedu.course.practice.exam import WEIGHTS, select_exam_tasks
+from k8sedu.course.practice.progress import format_minutes_seconds, times
 from k8sedu.course.practice.report import report
 from k8sedu.course.practice.terminal import TaskTerminal
 from k8sedu.kube.api.times import TimeError, duration_ms
@@ -17,9 +17,9 @@ from k8sedu.kube.practice.catalog import find, names, summary_of
 from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.programs import how_to_get, missing_programs
 from k8sedu.kube.practice.task import GROUPS, LEVELS
-from k8sedu.language import Words, speaking
+from k8sedu.language import Words, using_language
 
-MOST_SEEDS = 10_000
+MAX_SEEDS = 10_000
 BEGIN = Words("To start, run: k8sedu practice NAME", "开始：k8sedu practice 名称")
 NEEDS = Words("  [needs {}]", "  [需要 {}]")
 LEFT_OUT = Words(
@@ -77,10 +77,14 @@ def command(
     """
     if task is not None and exam is not None:
         raise click.UsageError("an exam picks its own tasks; pass either TASK or --exam, not both.")
-    seed = round(time.time()) % MOST_SEEDS if seed is None else seed
-    with speaking(language):
+    seed = round(time.time()) % MAX_SEEDS if seed is None else seed
+    with using_language(language):
         if exam is not None:
-            _run_exam(drawn(_list_available_tasks(), exam, exam=curriculum, seed=seed), exam, seed)
+            _run_exam(
+                select_exam_tasks(_list_available_tasks(), exam, exam=curriculum, seed=seed),
+                exam,
+                seed,
+            )
         elif task is None:
             _print_tasks()
         else:
@@ -95,7 +99,7 @@ def _print_tasks() -> None:
         for name in names():
             task = summary_of(name)
             if task.group == group:
-                best_time = clock(best_times[name]) if name in best_times else ""
+                best_time = format_minutes_seconds(best_times[name]) if name in best_times else ""
                 missing = missing_programs(task)
                 needs = NEEDS.in_().format(", ".join(missing)) if missing else ""
                 description = f"{task.title.in_()} ({LEVELS[task.level].in_()})"

@@ -18,7 +18,7 @@ def progress(total: int, unit: str) -> AbstractContextManager[Callable[[], objec
     return counting("Working", total, f"{unit}s")
 
 
-def counted(items: Iterable[ItemT], total: int, unit: str) -> Iterator[ItemT]:
+def iterate_with_progress(items: Iterable[ItemT], total: int, unit: str) -> Iterator[ItemT]:
     """Yield the items, and show how many are complete."""
     with progress(total, unit) as update:
         for item in items:

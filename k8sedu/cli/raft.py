@@ -15,9 +15,9 @@ from k8sedu.cli import interruptible, output
 from k8sedu.cli.options import (
     CommandT,
     Numbers,
+    combine_options,
     json_file_option,
     seed_option,
-    together,
     trials_option,
     workers_option,
 )
@@ -40,7 +40,7 @@ def experiment() -> None:
 
 def _run_options(*, trials: int) -> Callable[[CommandT], CommandT]:
     """Add the options that all experiments share."""
-    return together(
+    return combine_options(
         trials_option("Number of elections per curve.", default=trials),
         seed_option,
         workers_option,
@@ -139,7 +139,7 @@ def split(
 
         result = experiments.split(size, available, latency, seed=seed, **options)
     document = {"experiment": "split", "seed": seed, **result.as_json()}
-    output.show(_format_split_votes(result), output.as_json(document), target)
+    output.show(_format_split_votes(result), output.format_as_json(document), target)
 
 
 def _format_split_votes(result: Any) -> str:

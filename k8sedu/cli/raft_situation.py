@@ -62,14 +62,14 @@ def situation(file: Path | None, logs: str | None, language: str, **options: Any
         S3: 1 1 3     crashed
     """  # noqa: D301  # click keeps the lines after \b
     from k8sedu.host.files import read_text
-    from k8sedu.language import speaking
+    from k8sedu.language import using_language
     from k8sedu.limits import MIB
     from k8sedu.raft.situations.situation import Situation
 
     if (file is None) == (logs is None):
         raise click.UsageError('Give either FILE or --logs "S1: 1 1 2; S2: 1; S3: 1".')
     targets = _claim_targets(options)
-    with speaking(language):
+    with using_language(language):
         exam = Situation(read_text(file, most_bytes=MIB) if file else logs or "")
         run = _simulate_situation(exam, options["seed"])
         for name, path in targets.items():

@@ -42,7 +42,7 @@ from k8sedu.workload.readers import plain
 if TYPE_CHECKING:
     from k8sedu.stage import Player
 
-USUAL_MANAGER = "borg"
+DEFAULT_MANAGER = "borg"
 """The default manager of a workload: it has priorities, and reschedules the tasks of a failed
 machine.
 """
@@ -304,7 +304,8 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
         for line in text.split("\n")
     ]
     manager_name = next(
-        (line.split()[1] for line in scenario_lines if _SYSTEM_LINE.fullmatch(line)), USUAL_MANAGER
+        (line.split()[1] for line in scenario_lines if _SYSTEM_LINE.fullmatch(line)),
+        DEFAULT_MANAGER,
     )
     scenario_lines = ["" if _SYSTEM_LINE.fullmatch(line) else line for line in scenario_lines]
     # All managers share the vocabulary of the system "workload".
@@ -315,7 +316,7 @@ def _run_workload(text: str, name: str, manager: str) -> Trace:
 def _run_under_manager(plan: Scenario, workload: Workload | None) -> Trace:
     """Run a workload under a manager from the table, and return the run."""
     system = SYSTEMS.get(plan.system)
-    manager = managers.found(
+    manager = managers.find_manager(
         system.manager if system is not None and system.manager else plan.system
     )
     settings = {"seed": 0, "duration_ms": DURATION_MS, **plan.parameters}
@@ -330,7 +331,7 @@ def _run_under_manager(plan: Scenario, workload: Workload | None) -> Trace:
             raise PlayError(f"{plan.name}: {name} is {value!r}, expected a whole number{minimum}")
     return manager.simulate(
         workload,
-        faults=list(managers.addressed(plan.faults, manager)),
+        faults=list(managers.resolve_master_in_faults(plan.faults, manager)),
         **manager.settings,
         **settings,
     )

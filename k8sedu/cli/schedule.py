@@ -37,7 +37,7 @@ KUBE = ("kube-least-allocated", "kube-most-allocated")
 policies.
 """
 FILE = InputFile(path_type=Path, exists=True, dir_okay=False)
-MISFITS_TOLD = 3
+MAX_MISFIT_MESSAGES = 3
 """Maximum number of messages about jobs that do not fit on any machine."""
 
 
@@ -136,7 +136,7 @@ def openb(
                 packing.views.allocation_chart(means, published=published_means, language=language),
                 chart,
             )
-    output.write(output.as_json(_packing_json(curves, means, reading)), target)
+    output.write(output.format_as_json(_packing_json(curves, means, reading)), target)
     sys.exit(1 if reading.bad else 0)
 
 
@@ -273,7 +273,7 @@ def compare(
         )
         _print_bad_rows(reading)
         manager_names = (
-            manager_table.USUAL
+            manager_table.DEFAULT_MANAGERS
             if managers is None
             else tuple(name.strip() for name in managers.split(","))
         )
@@ -291,7 +291,7 @@ def compare(
             output.draw(
                 views.comparison(manager_table.titled(runs, language), language=language), chart
             )
-    output.write(output.as_json(_comparison_json(runs, reading, seed, duration_ms)), target)
+    output.write(output.format_as_json(_comparison_json(runs, reading, seed, duration_ms)), target)
     sys.exit(1 if reading.bad else 0)
 
 
@@ -307,11 +307,11 @@ def _load_workload(
     """Return the workload to compare. It is read from files or generated, and reduced to the
     requested number of machines and jobs. If it lasts longer than a run, its times are scaled.
     """
-    from k8sedu.course.managers import made
+    from k8sedu.course.managers import make_default_workload
     from k8sedu.workload import readers
     from k8sedu.workload.cut import cut, squeeze
 
-    reading = readers.read(*files) if files else readers.Reading(made(seed), 0)
+    reading = readers.read(*files) if files else readers.Reading(make_default_workload(seed), 0)
     _expect_jobs(reading, "job is left to run")
     workload = cut(reading.workload, machines=machines, jobs=jobs)
     notes = list(reading.notes)
@@ -354,16 +354,16 @@ def _describe_unplaceable_jobs(workload: Workload) -> list[str]:
     Raises:
         WorkloadError: no job can be placed, so the table would have only zeros.
     """
-    from k8sedu.workload.fit import misfits
+    from k8sedu.workload.fit import find_unschedulable_jobs
     from k8sedu.workload.jobs import WorkloadError
 
-    messages = list(misfits(workload).values())
+    messages = list(find_unschedulable_jobs(workload).values())
     if len(messages) == len(workload.jobs):
         raise WorkloadError(f"{messages[0]}; no job in the workload can run")
-    if len(messages) <= MISFITS_TOLD:
+    if len(messages) <= MAX_MISFIT_MESSAGES:
         return messages
-    other_jobs = plural(len(messages) - MISFITS_TOLD, "more job")
-    return [*messages[:MISFITS_TOLD], f"{other_jobs} cannot run either"]
+    other_jobs = plural(len(messages) - MAX_MISFIT_MESSAGES, "more job")
+    return [*messages[:MAX_MISFIT_MESSAGES], f"{other_jobs} cannot run either"]
 
 
 def _comparison_json(

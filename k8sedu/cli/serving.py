@@ -20,9 +20,9 @@ def stop_event() -> threading.Event:
     return stopped
 
 
-def typed_lines(over: threading.Event, run: Callable[[str], None]) -> None:
-    """Call `run` with each typed line until `over` is set. The server keeps running after a pipe
+def run_typed_lines(stopped: threading.Event, run: Callable[[str], None]) -> None:
+    """Call `run` with each typed line until `stopped` is set. The server keeps running after a pipe
     has ended.
     """
-    for line in input_lines(over):
+    for line in input_lines(stopped):
         run(line)

@@ -36,7 +36,7 @@ def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
     # Compressed copies are deleted or replaced with their pages.
     for name, kind in names.items():
         claim(folder / name, kind)
-        claim(folder / f"{name}.gz", kinds.compressed(kind))
+        claim(folder / f"{name}.gz", kinds.make_gzip_kind(kind))
     claim(folder / hosting.SITEMAP, kinds.SITEMAP)
     if has_preview:
         is_known = hosting.PREVIEW in build_cache.Record(folder).pages
@@ -87,7 +87,7 @@ def command(
     from k8sedu.publishing.website import build as site
     from k8sedu.publishing.website import outline
 
-    course = outline.selected(",".join(only).split(",")) if only else None
+    course = outline.select_entries(",".join(only).split(",")) if only else None
     _claim_files(
         output, is_live=bool(live or pyodide), has_preview=bool(address) and not unmeasured
     )
@@ -112,7 +112,7 @@ def command(
             python=python,
             address=address,
             compressed=compressed,
-            told=show_progress,
+            on_progress=show_progress,
         )
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)

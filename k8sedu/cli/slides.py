@@ -27,7 +27,7 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import claim, file_option, note, outputs
 from k8sedu.language import plural
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 
 if TYPE_CHECKING:
     from k8sedu.slides.lessons.running import Runs
@@ -140,7 +140,7 @@ def _rebuild_on_change(
                         if remark not in summary["remarks"]:
                             note(remark)
             except (K8sEduError, OSError) as error:
-                click.echo(f"Error: {escaped(str(error))}", err=True)
+                click.echo(f"Error: {escape_controls(str(error))}", err=True)
 
 
 def _print_summary(summary: dict[str, Any], *, as_json: bool) -> None:
@@ -170,7 +170,7 @@ def build(
     from k8sedu.slides import build as slides
 
     target = output or _page_for(name)
-    order = slides.Order(html=target, notes=not no_notes, measured=not unmeasured, **more)
+    order = slides.DeckOptions(html=target, notes=not no_notes, measured=not unmeasured, **more)
     with tqdm(unit="cell", disable=None, leave=False, file=sys.stderr) as bar:
 
         def show_progress(done_count: int, total: int) -> None:
@@ -178,7 +178,7 @@ def build(
             bar.update(done_count - bar.n)
 
         paths = path if isinstance(path, list) else [path]
-        deck = slides.build_series(paths, order, told=show_progress, runs=runs)
+        deck = slides.build_series(paths, order, on_progress=show_progress, runs=runs)
     counts = {"slides": len(deck.slides), "films": deck.films, "bytes": target.stat().st_size}
     exports = [str(file) for file in (order.pdf, order.pptx, order.handout) if file]
     return {"file": str(target), "exports": exports, **counts, "remarks": list(deck.remarks)}
@@ -188,21 +188,24 @@ def _find_notebooks(argument: str, language: str | None) -> list[Path]:
     """Return a file or a built-in deck, or else the lessons that `site --only` would select."""
     from k8sedu.course.lesson_list import UnknownLessonError
     from k8sedu.markup.notebook import NotebookError
-    from k8sedu.publishing.website.outline import selected
+    from k8sedu.publishing.website.outline import select_entries
     from k8sedu.slides import catalogue
 
     try:
-        return [catalogue.found(argument, language)]
+        return [catalogue.find_deck_notebook(argument, language)]
     except NotebookError as notebook_error:
         if (
             Path(argument).stem != argument
         ):  # a missing lease.md must not become the built-in lesson
             raise
         try:
-            entries = selected(argument.split(","))
+            entries = select_entries(argument.split(","))
         except UnknownLessonError as error:
             raise (error if argument[:1].isdigit() else notebook_error) from None
-    return [catalogue.found(entry.name.removeprefix("lecture_"), language) for entry in entries]
+    return [
+        catalogue.find_deck_notebook(entry.name.removeprefix("lecture_"), language)
+        for entry in entries
+    ]
 
 
 def _page_for(name: str) -> Path:

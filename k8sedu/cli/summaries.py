@@ -17,7 +17,7 @@ class Summary(NamedTuple):
     arguments: str = ""
 
 
-USES: Mapping[str, tuple[str, ...]] = {
+HELP_SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Learn": ("lab", "practice", "notes", "doctor"),
     "Animate your own files": ("follow", "play"),
     "Make slides and lessons": ("slides", "vote", "lesson", "page", "site", "figures"),

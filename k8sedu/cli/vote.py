@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from k8sedu.cli.options import language_option, listen_option, no_open_option
-from k8sedu.cli.serving import LOOPBACK, stop_event, typed_lines
+from k8sedu.cli.serving import LOOPBACK, run_typed_lines, stop_event
 
 if TYPE_CHECKING:
     from k8sedu.publishing.website.voting import Voting
@@ -56,7 +56,7 @@ def command(
         click.echo(HOW_TO_SHOW, err=True)
         if not no_open:
             webbrowser.open(voting.lecturer_url)
-        typed_lines(stopped, lambda line: _handle_typed_line(voting, line))
+        run_typed_lines(stopped, lambda line: _handle_typed_line(voting, line))
     click.echo("\n".join(f"{count:5}  {choice}" for choice, count in voting.counts().items()))
 
 

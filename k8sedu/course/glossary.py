@@ -25,7 +25,7 @@ TITLE = Words("Glossary", "术语表")
 LEAD = Words(
     "The terms of the course, in alphabetical order.", "课程里的术语，按英文字母顺序排列。"
 )
-OURS = re.compile(rf"\[([^\]]+)\]\({re.escape(FILE)}#[^)]*\)")
+GLOSSARY_LINK = re.compile(rf"\[([^\]]+)\]\({re.escape(FILE)}#[^)]*\)")
 PROTECTED = re.compile(
     r"```.*?```|`[^`]*`|!?\[[^\]]*\]\([^)]*\)|<[^>]+>|\$[^$]+\$|^#.*?$|^    .*?$|https?://\S+",
     re.DOTALL | re.MULTILINE,
@@ -83,9 +83,9 @@ class Term(NamedTuple):
             return f"{other_before}{before}{word}{after}{other_after}"
         return f"{before}{word}{after}"
 
-    def link(self, shown: str, language: str) -> str:
+    def link(self, text: str, language: str) -> str:
         """Return Markdown text as a link to this entry."""
-        return f'[{shown}]({FILE}#{self.anchor(language)} "{self.meaning.in_(language)}")'
+        return f'[{text}]({FILE}#{self.anchor(language)} "{self.meaning.in_(language)}")'
 
 
 @cache
@@ -105,14 +105,14 @@ def terms() -> tuple[Term, ...]:
     return tuple(entries)
 
 
-def linked(texts: list[str], language: str, *, lesson: str = "") -> list[str]:
+def add_glossary_links(texts: list[str], language: str, *, lesson: str = "") -> list[str]:
     """Return a lesson's texts, with the first use of each term as a link to the glossary.
 
-    >>> linked(["Two **Pods** run.", "A Pod"], "en")
+    >>> add_glossary_links(["Two **Pods** run.", "A Pod"], "en")
     ['Two [**Pods**](glossary.ipynb#Pod "The smallest unit that Kubernetes runs: one or more
     containers that share an IP address.") run.', 'A Pod']
     """
-    results = [OURS.sub(r"\1", text) for text in texts]
+    results = [GLOSSARY_LINK.sub(r"\1", text) for text in texts]
     relevant = [term for term in terms() if term.name.en not in OTHER_SENSES.get(lesson, ())]
     for term in sorted(relevant, key=lambda term: -len(term.name.in_(language))):
         # All forms of a term have these letters, and most texts do not: no pattern is needed there.
@@ -210,7 +210,8 @@ def update(folder: Path) -> list[str]:
     for language, language_folder in (("en", folder), ("zh", folder / "zh")):
         contents = {language_folder / FILE: notebook(language)}
         contents |= {
-            path: with_links(path, language) for path in language_folder.glob("[0-9]*.ipynb")
+            path: read_with_glossary_links(path, language)
+            for path in language_folder.glob("[0-9]*.ipynb")
         }
         for path, text in contents.items():
             if not path.is_file() or path.read_text(encoding="utf-8") != text:
@@ -219,12 +220,12 @@ def update(folder: Path) -> list[str]:
     return changed
 
 
-def with_links(path: Path, language: str) -> str:
+def read_with_glossary_links(path: Path, language: str) -> str:
     """Return the text of a lesson's file with its links to the glossary."""
     content: Any = json.loads(path.read_text(encoding="utf-8"))
     cells = [cell for cell in content["cells"] if cell["cell_type"] == "markdown"]
     lesson = path.stem.partition("_")[2]
-    texts = linked(["".join(cell["source"]) for cell in cells], language, lesson=lesson)
+    texts = add_glossary_links(["".join(cell["source"]) for cell in cells], language, lesson=lesson)
     for cell, text in zip(cells, texts, strict=True):
         cell["source"] = text.splitlines(keepends=True)
     return json.dumps(content, indent=1, ensure_ascii=False) + "\n"

@@ -34,7 +34,7 @@ STOPS = (
     Stop(Words("Service", "Service"), Words("routes", "转发"), 62, ("service_and_endpoints",)),
     Stop(Words("customer", "顾客"), Words("shops", "购物"), 68),
 )
-ALTERNATIVE = Words(
+ALT_TEXT = Words(
     "The journey of your shop: you deploy it, etcd stores it, the scheduler places it, and a"
     " Service routes customers to it. The station of this lesson: {}.",
     "网店的旅程：你部署它，etcd 保存它，调度器为它选节点，Service 把顾客的请求转发给它。"
@@ -61,7 +61,7 @@ def add_strip(text: str, lesson: str, language: str) -> str:
     if station is None:
         return text
     picture = base64.b64encode(_draw_strip(station, language).encode()).decode()
-    alt_text = ALTERNATIVE.in_(language).format(station.name.in_(language))
+    alt_text = ALT_TEXT.in_(language).format(station.name.in_(language))
     image = f"![{alt_text}](data:image/svg+xml;base64,{picture})"
     heading, _, body = text.partition("\n\n")
     return f'{heading}\n\n<div class="k8sedu-strip">\n\n{image}\n\n</div>\n\n{body}'

@@ -34,7 +34,7 @@ def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
     texts = [lesson.text(section, language) for section in prose]
     if lesson.is_ours:  # other lessons have no row in the list, and no glossary beside them
         texts[0] = _add_title(lesson, texts[0], language)
-        texts = glossary.linked(texts, language, lesson=lesson.name)
+        texts = glossary.add_glossary_links(texts, language, lesson=lesson.name)
         texts[0] = add_strip(texts[0], lesson.name, language)
     contents = {section.id: text for section, text in zip(prose, texts, strict=True)}
     places = instruction_places(lesson)
@@ -104,7 +104,7 @@ def usual_slide(section: Section) -> str:
     return "slide" if section.kind == "text" and has_heading else "subslide"
 
 
-def for_showing(notebook: Notebook) -> Notebook:
+def prepare_for_publishing(notebook: Notebook) -> Notebook:
     """Prepare a notebook that has run for a page or a deck. Each step gets its code, from which a
     live page takes the names that the reader uses. A cell that spells out an answer is hidden.
     """
@@ -133,7 +133,7 @@ def source_of(notebook: Notebook) -> Source | None:
     if begin["file"]:
         return source.read(notebook.path.parent / json.loads(begin["file"]))
     edition = EDITION.match(code, begin.start())
-    return source.of(json.loads(begin["name"]), int(edition[1]) if edition else 1)
+    return source.read_lesson_source(json.loads(begin["name"]), int(edition[1]) if edition else 1)
 
 
 def language_of(notebook: Notebook) -> str:

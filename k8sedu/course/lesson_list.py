@@ -133,7 +133,7 @@ def lesson_at(path: str | PathLike[str]) -> Lesson | None:
     return next((lesson for lesson in LESSONS if file in {lesson.file, lesson.former_file}), None)
 
 
-def current(path: Path) -> Path:
+def resolve_renumbered_path(path: Path) -> Path:
     """Return a path as it is, unless its lesson now has another number in that folder."""
     lesson = lesson_at(path)
     if lesson is None or path.exists() or not path.with_name(lesson.file).is_file():
@@ -141,10 +141,10 @@ def current(path: Path) -> Path:
     return path.with_name(lesson.file)
 
 
-def moved() -> dict[str, str]:
+def list_renumbered_files() -> dict[str, str]:
     """Return the former file name → today's file name, for each lesson whose number has changed.
 
-    >>> moved()["34_write_raft.ipynb"]
+    >>> list_renumbered_files()["34_write_raft.ipynb"]
     '04_write_raft.ipynb'
     """
     return {

@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from k8sedu.course.reader.copies import RECORD as RECORD  # noqa: PLC0414 (public here, too)
-from k8sedu.course.reader.copies import Laid as Laid  # noqa: PLC0414 (public here, too)
+from k8sedu.course.reader.copies import CopiedLessons as CopiedLessons  # noqa: PLC0414 (public here, too)
 from k8sedu.course.reader.copies import LessonsError as LessonsError  # noqa: PLC0414 (public here, too)
 from k8sedu.course.reader.copies import copy_lessons as copy_lessons  # noqa: PLC0414 (public here, too)
 from k8sedu.course.reader.copies import home as home  # noqa: PLC0414 (public here, too)
-from k8sedu.course.reader.copies import lay_out as lay_out  # noqa: PLC0414 (public here, too)
+from k8sedu.course.reader.copies import install_lessons as install_lessons  # noqa: PLC0414 (public here, too)
 from k8sedu.course.steps.attempts import KERNEL
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
@@ -108,7 +108,9 @@ def step(name: str) -> Any:
     lesson = _Current.read_source()
     _Current.step = name
     try:
-        return lesson.run(lesson.step(name), _Current.language_of(lesson), tasks._find_user_namespace())
+        return lesson.run(
+            lesson.step(name), _Current.language_of(lesson), tasks._find_user_namespace()
+        )
     finally:
         _Current.step = ""
 
@@ -119,10 +121,10 @@ def instruct(name: str) -> None:
     Raises:
         SourceError: no lesson has begun, or its source has no such step.
     """
-    from k8sedu.course.steps.beside import heading_of
     from k8sedu.course.steps.card import Card
     from k8sedu.course.steps.forms import html
     from k8sedu.course.steps.instructions import instruction_places
+    from k8sedu.course.steps.lab_cards import heading_of
     from k8sedu.course.steps.markup import parts
 
     lesson = _Current.read_source()
@@ -269,8 +271,8 @@ def finish() -> None:
     """Show the reader's score and the next lesson on their path. The lesson is marked as finished
     as soon as its questions are answered and its tasks solved. Those below this call are optional.
     """
+    from k8sedu.course.steps.navigation import show_next
     from k8sedu.course.steps.score import Score
-    from k8sedu.course.steps.way import show_next
 
     progress = _Current.progress()
     if progress.is_on:
@@ -291,7 +293,7 @@ def overview() -> None:
     """Show all lessons on their paths, with the reader's progress, the length of each lesson, and
     the lesson with which to continue.
     """
-    from k8sedu.course.steps.way import show_overview
+    from k8sedu.course.steps.navigation import show_overview
 
     show_overview(Path.cwd())
 
@@ -324,7 +326,9 @@ class _Current:
     """How many questions and tasks the running cell has set."""
 
     @classmethod
-    def enter(cls, lesson: str, spoken: str | None, source: Path | None, edition: int) -> None:
+    def enter(
+        cls, lesson: str, language_code: str | None, source: Path | None, edition: int
+    ) -> None:
         """Begin a lesson, or begin it again."""
         from k8sedu.course.steps.progress import Progress
 
@@ -341,19 +345,19 @@ class _Current:
         cls.lesson = lesson
         cls.source = source
         cls.edition = edition
-        cls.language = "en" if spoken is None else language(spoken)
+        cls.language = "en" if language_code is None else language(language_code)
 
     @classmethod
-    def add(cls, posed: Question | Task) -> None:
+    def add(cls, exercise: Question | Task) -> None:
         """Add a question or a task. If its cell has run before, it replaces the earlier one."""
         cls.steps_in_cell += 1
         ids = [earlier.id for earlier in cls.steps]
-        if posed.id in ids:
-            index = ids.index(posed.id)
+        if exercise.id in ids:
+            index = ids.index(exercise.id)
             cls.steps[index].detach()
-            cls.steps[index] = posed
+            cls.steps[index] = exercise
         else:
-            cls.steps.append(posed)
+            cls.steps.append(exercise)
         if cls.score is not None:
             cls.score.follow(cls.steps)
 
@@ -366,7 +370,11 @@ class _Current:
             raise source.SourceError(
                 "no lesson has begun; run the first cell, with lessons.begin(...)"
             )
-        return source.read(cls.source) if cls.source else source.of(cls.lesson, cls.edition)
+        return (
+            source.read(cls.source)
+            if cls.source
+            else source.read_lesson_source(cls.lesson, cls.edition)
+        )
 
     @classmethod
     def language_of(cls, lesson: Source) -> str:

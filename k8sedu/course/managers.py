@@ -25,8 +25,8 @@ from functools import partial
 from typing import Any, NamedTuple, Protocol
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.processes import chosen
-from k8sedu.host.progress import collected
+from k8sedu.host.processes import choose_executor
+from k8sedu.host.progress import collect_with_progress
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.seeds import stream
@@ -81,7 +81,12 @@ class Manager(NamedTuple):
         return function
 
 
-SOONER = {"grace_period_ms": 6_000, "heartbeat_ms": 2_000, "monitor_ms": 1_000, "toleration_s": 0}
+FAST_FAILURE_DETECTION = {
+    "grace_period_ms": 6_000,
+    "heartbeat_ms": 2_000,
+    "monitor_ms": 1_000,
+    "toleration_s": 0,
+}
 """Kubernetes waits 50 s for a node that does not report, and five more minutes before it evicts the
 node's Pods, which is longer than a run. With these settings, it reacts as early as Borg.
 """
@@ -107,25 +112,28 @@ MANAGERS = {
     ),
     "borg": Manager(Words("Borg", "Borg"), "k8sedu.borg"),
     "kube": Manager(
-        Words("Kubernetes", "Kubernetes"), "k8sedu.kube.scheduler", SOONER, master="scheduler"
+        Words("Kubernetes", "Kubernetes"),
+        "k8sedu.kube.scheduler",
+        FAST_FAILURE_DETECTION,
+        master="scheduler",
     ),
     "kube-most-allocated": Manager(
         Words("Kubernetes, MostAllocated", "Kubernetes MostAllocated"),
         "k8sedu.kube.scheduler",
-        {**SOONER, "strategy": "MostAllocated"},
+        {**FAST_FAILURE_DETECTION, "strategy": "MostAllocated"},
         master="scheduler",
     ),
 }
 """All managers that can be compared, by their name on the command line."""
 
-USUAL = ("swarm-spread", "swarm-binpack", "mesos", "borg")
+DEFAULT_MANAGERS = ("swarm-spread", "swarm-binpack", "mesos", "borg")
 """The managers that are compared by default."""
 
 
 def compare(
     workload: Workload | None = None,
     *,
-    managers: Iterable[str] = USUAL,
+    managers: Iterable[str] = DEFAULT_MANAGERS,
     seed: int = 0,
     duration_ms: int = 30_000,
     faults: OneOrMoreFaults = (),
@@ -155,17 +163,17 @@ def compare(
     """
     names = tuple(dict.fromkeys(managers))
     for name in names:
-        found(name)  # report a wrong name before the first run, not after the third
+        find_manager(name)  # report a wrong name before the first run, not after the third
     check_run(workload, duration_ms=duration_ms, seed=seed)  # before any worker starts
-    shared_workload = workload if workload is not None else made(seed)
+    shared_workload = workload if workload is not None else make_default_workload(seed)
     plan = read_faults(faults)
     is_large = sum(job.tasks for job in shared_workload.jobs) >= LARGE_TASKS
     run = partial(
         _run_manager, shared_workload, plan, seed=seed, duration_ms=duration_ms, frames=frames
     )
-    with chosen(executor, workers=workers, runs=len(names) if is_large else 1) as pool:
+    with choose_executor(executor, workers=workers, runs=len(names) if is_large else 1) as pool:
         runs = _run_all(pool, run, names)
-        traces = collected(COMPARING, runs, len(names), UNIT, wanted=progress)
+        traces = collect_with_progress(COMPARING, runs, len(names), UNIT, wanted=progress)
     return dict(zip(names, traces, strict=True))
 
 
@@ -179,8 +187,8 @@ def _run_manager(
     frames: bool,
 ) -> Trace:
     """Run one manager. This can run in any process."""
-    manager = found(name)
-    faults = list(addressed(plan, manager))
+    manager = find_manager(name)
+    faults = list(resolve_master_in_faults(plan, manager))
     return manager.simulate(
         workload,
         seed=seed,
@@ -210,7 +218,7 @@ def _run_all(
         raise
 
 
-def made(seed: int) -> Workload:
+def make_default_workload(seed: int) -> Workload:
     """Generate the default workload: twelve machines, two users, and at peak time more work than
     the machines can run.
     """
@@ -219,10 +227,10 @@ def made(seed: int) -> Workload:
 
 def titled(runs: Mapping[str, Trace], language: str | None = None) -> dict[str, Trace]:
     """Return a mapping from each manager's title to its run, for charts and tables."""
-    return {found(name).title.in_(language): trace for name, trace in runs.items()}
+    return {find_manager(name).title.in_(language): trace for name, trace in runs.items()}
 
 
-def found(name: str) -> Manager:
+def find_manager(name: str) -> Manager:
     """Return the manager with this name.
 
     Raises:
@@ -235,7 +243,7 @@ def found(name: str) -> Manager:
     return MANAGERS[name]
 
 
-def addressed(plan: Iterable[Fault], manager: Manager) -> Iterator[Fault]:
+def resolve_master_in_faults(plan: Iterable[Fault], manager: Manager) -> Iterator[Fault]:
     """Return the planned faults, with `master` replaced by this manager's name for the component
     that decides.
     """

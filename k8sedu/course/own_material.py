@@ -11,7 +11,7 @@ import re
 from pathlib import Path
 from urllib.parse import quote, unquote
 
-from k8sedu.markup.embedding import of_file
+from k8sedu.markup.embedding import file_to_data_uri
 
 PICTURE = re.compile(
     r"(`+)(?s:.*?)\1"  # code stays as it is
@@ -47,7 +47,7 @@ def embed_pictures(text: str, source: Path, language: str) -> str:
 
     def embed(match: re.Match[str]) -> str:
         file = files.get(match["address"])
-        return match["start"] + of_file(file) if file else match[0]
+        return match["start"] + file_to_data_uri(file) if file else match[0]
 
     return PICTURE.sub(embed, text)
 

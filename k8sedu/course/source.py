@@ -38,7 +38,7 @@ from k8sedu.markup import formulas
 from k8sedu.text.decoding import decode
 
 FOLDER = Path(__file__).parent / "sources"
-EARLIER = FOLDER / "earlier"
+EARLIER_EDITIONS_FOLDER = FOLDER / "earlier"
 """Contains `EDITION/NAME.md` for each rewritten lesson. Edited notebooks still run these steps."""
 REFERENCES = {path.stem: path for path in sorted(FOLDER.glob("reference/*.md"))}
 REFERENCE_FILE = "reference_{}.ipynb"
@@ -119,12 +119,12 @@ class Source:
     @property
     def is_ours(self) -> bool:
         """Return whether the lesson comes with the package."""
-        return self.path.parent == FOLDER or self.path.is_relative_to(EARLIER)
+        return self.path.parent == FOLDER or self.path.is_relative_to(EARLIER_EDITIONS_FOLDER)
 
     @property
     def edition(self) -> int:
         """Return the number of the edition. Only the course's lessons have more than one."""
-        if self.path.is_relative_to(EARLIER):
+        if self.path.is_relative_to(EARLIER_EDITIONS_FOLDER):
             return int(self.path.parent.name)
         return newest_edition(self.name) if self.is_ours else 1
 
@@ -196,7 +196,9 @@ class Source:
             prose = "".join(
                 other.texts[language] for other in self.sections if other.kind == "text"
             )
-            text = formulas.replaced(text, lambda formula, _, **__: expand_macros(formula, prose))
+            text = formulas.replace_formulas(
+                text, lambda formula, _, **__: expand_macros(formula, prose)
+            )
         return embed_pictures(text, self.path, language)
 
     def run(self, step: Section, language: str, names: dict[str, Any]) -> Any:
@@ -240,13 +242,13 @@ def names() -> list[str]:
 
 def newest_edition(name: str) -> int:
     """Return the number of a lesson's current edition."""
-    return 1 + sum(path.stem == name for path in EARLIER.glob("*/*.md"))
+    return 1 + sum(path.stem == name for path in EARLIER_EDITIONS_FOLDER.glob("*/*.md"))
 
 
-def of(name: str, edition: int | None = None) -> Source:
+def read_lesson_source(name: str, edition: int | None = None) -> Source:
     """Return the source of one of the course's lessons, by default in its newest edition.
 
-    >>> of("raft_election").languages
+    >>> read_lesson_source("raft_election").languages
     ('en', 'zh')
 
     Raises:
@@ -262,7 +264,7 @@ def of(name: str, edition: int | None = None) -> Source:
             f"the lesson {name!r} has no edition {edition!r}; the newest is {newest}. If this"
             " notebook is from a later release, upgrade k8sedu"
         )
-    return read(EARLIER / str(edition) / f"{name}.md")
+    return read(EARLIER_EDITIONS_FOLDER / str(edition) / f"{name}.md")
 
 
 def read(path: Path) -> Source:

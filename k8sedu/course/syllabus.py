@@ -181,7 +181,7 @@ ALL_PATHS = (CORE, *PATHS)
 AFTER_CORE = ("raft_log", "watch_and_txn", "one_cluster", "preemption", "kube_proxy_modes")
 """The electives that the end of the core path suggests."""
 
-AT_WORK = tuple(lesson.number for part in KUBERNETES for lesson in part.lessons)
+KUBERNETES_LESSON_NUMBERS = tuple(lesson.number for part in KUBERNETES for lesson in part.lessons)
 """The numbers of the lessons about Kubernetes."""
 
 

@@ -21,7 +21,7 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 from typing import NamedTuple
 
-from k8sedu.docker.ports import FIRST_FREE, LAST_FREE, Published, taken
+from k8sedu.docker.ports import FIRST_FREE, LAST_FREE, Published, make_port_conflict_error
 from k8sedu.errors import K8sEduError
 
 BRIDGE = "docker0"
@@ -251,7 +251,7 @@ class Host:
         if requested.host_port == 0:
             return self._choose_host_port(requested, reserved)
         if not self._is_free(requested, reserved):
-            raise taken(requested)
+            raise make_port_conflict_error(requested)
         return requested
 
     def _is_free(self, requested: Published, reserved: list[Published]) -> bool:

@@ -25,15 +25,15 @@ from k8sedu.language import Words
 from k8sedu.sim.faults import Fault, crash, request, restart
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Action, Button, Choice, Control, Document, Prompt
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped, fork
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions, fork
 from k8sedu.trace import Frozen, Trace
 
 STEP_MS = 1_000
 """Time between two actions. Whole seconds are easy to read."""
 NONE = "none"
 ANY = "any"
-KNOWN = ("docker run -d -p 8080:80 --name web nginx", "outside curl 192.168.0.10:8080")
+SUGGESTED_COMMANDS = ("docker run -d -p 8080:80 --name web nginx", "outside curl 192.168.0.10:8080")
 """Suggested commands."""
 MENUS = {
     "container": (
@@ -98,7 +98,7 @@ class Laboratory(Explorer):
         """The run so far as a scenario, which you can save to a file."""
         return scenario_of(self.trace)
 
-    @told
+    @records_call
     def do(self, command: str) -> None:
         """Run a command now.
 
@@ -113,17 +113,17 @@ class Laboratory(Explorer):
         self.press("command", value=line)
         return self.printed
 
-    @told
+    @records_call
     def crash(self, name: str = HOST) -> None:
         """Crash a container or the whole host."""
         self._add_to_plan(crash(name, at_ms=self._next_ms()))
 
-    @told
+    @records_call
     def restart(self) -> None:
         """Start the host again."""
         self._add_to_plan(restart(HOST, at_ms=self._next_ms()))
 
-    @told
+    @records_call
     def undo(self) -> None:
         """Remove the last line of the plan."""
         if self.history.undo():
@@ -139,7 +139,9 @@ class Laboratory(Explorer):
         before = self.plan
         self.history.change(fork(before, self.now_us, fault))
         self.printed = _find_command_output(self.trace, fault.at_us)
-        self._show_last_action(plays=True, notice=dropped(len(before) + 1 - len(self.plan)))
+        self._show_last_action(
+            plays=True, notice=describe_replaced_actions(len(before) + 1 - len(self.plan))
+        )
 
     def _show_last_action(self, *, plays: bool = False, notice: str | Words = "") -> None:
         """Show the run from the first step that results from the last line of the plan."""
@@ -191,7 +193,7 @@ class Laboratory(Explorer):
             id="command",
             label=Words("command", "命令"),
             value=self._rejected,
-            known=tuple(dict.fromkeys((*KNOWN, *_list_commands(self.plan)))),
+            known=tuple(dict.fromkeys((*SUGGESTED_COMMANDS, *_list_commands(self.plan)))),
             printed=self.printed,
             failed=bool(self._rejected),
         )

@@ -100,10 +100,10 @@ class Published(NamedTuple):
         )
 
 
-def taken(wanted: Published) -> PortError:
+def make_port_conflict_error(published: Published) -> PortError:
     """Return the Docker Engine's error for a port that is already in use."""
     error = PortError(
-        f"Bind for {wanted.address}:{wanted.host_port} failed: port is already allocated"
+        f"Bind for {published.address}:{published.host_port} failed: port is already allocated"
     )
-    error.port = wanted.host_port
+    error.port = published.host_port
     return error

@@ -95,18 +95,18 @@ class Agreement:
         self.answered: dict[int, int] = {}
         """Index → the revision that was acknowledged to a client."""
 
-    def applied(self, member: str, now: Applied) -> str:
+    def applied(self, member: str, result: Applied) -> str:
         """Check an entry that a member has just applied."""
-        for invariant in LAWS:
-            violation = invariant(self, member, now)
+        for invariant in ENTRY_INVARIANTS:
+            violation = invariant(self, member, result)
             if violation:
                 return f"{invariant.__name__}: {violation}"
-        if now.index not in self.entries:
-            self.entries[now.index] = now
-            self.first[now.index] = member
-            self.highest = max(self.highest, now.index)
-            if now.revision > now.before:
-                self.of_revision[now.revision] = now
+        if result.index not in self.entries:
+            self.entries[result.index] = result
+            self.first[result.index] = member
+            self.highest = max(self.highest, result.index)
+            if result.revision > result.before:
+                self.of_revision[result.revision] = result
         return ""
 
     def acknowledge(self, index: int, revision: int) -> None:
@@ -169,7 +169,7 @@ def acknowledged_writes_survive(agreement: Agreement, member: str, now: Applied)
     )
 
 
-LAWS: tuple[Callable[[Agreement, str, Applied], str], ...] = (
+ENTRY_INVARIANTS: tuple[Callable[[Agreement, str, Applied], str], ...] = (
     acknowledged_writes_survive,
     members_apply_the_same,
     revision_grows_across_terms,

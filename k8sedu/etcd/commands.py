@@ -38,7 +38,7 @@ from k8sedu.etcd.api import (
     prefix_end,
     to_bytes,
 )
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.sim.grammar import split_script, strip_point
 
 FORMS = {
@@ -77,13 +77,13 @@ class CommandError(K8sEduError, ValueError):
     """The line is not a valid request; `words` says why in both languages."""
 
     def __init__(self, words: str | Words) -> None:
-        self.words = both(words)
+        self.words = as_bilingual(words)
         super().__init__(self.words.in_())
 
 
 def wrong_form(line: str, form: str, hint: str | Words = "") -> Words:
     """Return the message for a known command that does not follow its syntax."""
-    suffix = both(hint)
+    suffix = as_bilingual(hint)
     english = f"invalid command {line!r}, expected {form!r}{suffix.in_('en')}."
     chinese = f"命令 {line!r} 无效，格式应为 {form!r}{suffix.in_('zh')}。"
     return Words(english, chinese)

@@ -14,7 +14,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, parse, words_of
 from k8sedu.language import Words, say
 from k8sedu.sim.grammar import strip_point
-from k8sedu.sim.settings import whole
+from k8sedu.sim.settings import whole_number_rule
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
@@ -73,7 +73,7 @@ def short_form(command: str) -> str:
     text = command.strip()
     if (grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text)) and not grant[2].isdecimal():
         with suppress(K8sEduError):
-            read_integer = whole()  # also converts a unit, as in "2m"
+            read_integer = whole_number_rule()  # also converts a unit, as in "2m"
             return f"{grant[1]} {read_integer('ttl_s', grant[2])}"
     with suppress(CommandError):
         parse(text)

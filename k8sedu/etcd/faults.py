@@ -27,11 +27,11 @@ from k8sedu.sim.vocabulary import register
 if TYPE_CHECKING:
     from k8sedu.etcd.sim.world import Cluster
 
-OF_CLIENTS = ("keep", "leave", "unwatch", "use")
+CLIENT_VERBS = ("keep", "leave", "unwatch", "use")
 """Commands for clients, besides those in `k8sedu.etcd.commands`."""
 UNANSWERED = ("keep ", "leave ", "unwatch", "use ", "watch ")
 """The beginnings of the commands for which a client awaits no reply."""
-VERBS = (*commands.FORMS, *OF_CLIENTS)
+VERBS = (*commands.FORMS, *CLIENT_VERBS)
 CLIENT = "client"
 """The name that a script uses for the client that sends its commands."""
 COMMAND_PHRASES = {
@@ -245,7 +245,7 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     line = fault.arguments["data"]
     is_client = fault.arguments.get("node") in clients
     verb, _, argument = line.partition(" ")
-    if is_client and verb in OF_CLIENTS:
+    if is_client and verb in CLIENT_VERBS:
         if verb in ("keep", "leave") and not strip_point(argument).isdecimal():
             raise commands.CommandError(commands.wrong_form(line, f"{verb} ID", commands.NOT_WHOLE))
         return

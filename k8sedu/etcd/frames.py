@@ -105,7 +105,7 @@ def store_frame(store: Store, before: Frozen = EMPTY) -> Frozen:
         pages=pages,
         keys=Frozen(keys),
     )
-    return shared(frame, before)  # type: ignore[no-any-return]  # shared returns the same type
+    return reuse_equal_parts(frame, before)  # type: ignore[no-any-return]  # shared returns the same type
 
 
 def written_frame(store: Store, before: Frozen) -> Frozen:
@@ -165,7 +165,9 @@ def _update_pages_frame(store: Store, before: Frozen) -> Frozen:
     views = {view.id: view for revision in revisions for view in store.backend.pages_to(revision)}
     pages = dict(before["pages"])
     for page_id, view in views.items():
-        pages[str(page_id)] = shared(_build_page_frame(store, view), pages.get(str(page_id)))
+        pages[str(page_id)] = reuse_equal_parts(
+            _build_page_frame(store, view), pages.get(str(page_id))
+        )
     root = str(store.backend.root.id)
     if len(pages) > len(before["pages"]):
         names = [root]
@@ -187,24 +189,26 @@ def _update_key_frames(store: Store, keys: list[bytes], before: Frozen) -> Froze
     return Frozen(zip(names, map(frames.get, names), strict=True))
 
 
-def shared(new: Any, old: Any) -> Any:
+def reuse_equal_parts(new: Any, old: Any) -> Any:
     """Return the new value, but with the old objects wherever parts are equal; O(size of the new
     value).
 
     >>> old = Frozen(a=Frozen(x=1), b=2)
-    >>> shared(Frozen(a=Frozen(x=1), b=3), old)["a"] is old["a"]
+    >>> reuse_equal_parts(Frozen(a=Frozen(x=1), b=3), old)["a"] is old["a"]
     True
     """
     if new == old and type(new) is type(old):
         return old
     if isinstance(new, Frozen) and isinstance(old, Frozen):
-        return Frozen({name: shared(value, old.get(name)) for name, value in new.items()})
+        return Frozen(
+            {name: reuse_equal_parts(value, old.get(name)) for name, value in new.items()}
+        )
     return new
 
 
 def _build_index_frame(store: Store, before: Frozen) -> Frozen:
     nodes = Frozen({str(node.id): _build_node_frame(node) for node in store.index.nodes()})
-    return shared(Frozen(root=str(store.index.root.id), nodes=nodes), before)  # type: ignore[no-any-return]  # shared returns the same type
+    return reuse_equal_parts(Frozen(root=str(store.index.root.id), nodes=nodes), before)  # type: ignore[no-any-return]  # shared returns the same type
 
 
 def _build_node_frame(node: Node[bytes, KeyIndex], key_frames: Frozen = EMPTY) -> Frozen:
@@ -222,7 +226,7 @@ def _build_pages_frame(store: Store, before: Frozen) -> Frozen:
     views = list(store.backend.pages())
     first = next(str(view.id) for view in views if view.kind == "leaf")
     pages = Frozen({str(view.id): _build_page_frame(store, view) for view in views})
-    return shared(Frozen(root=str(views[0].id), first=first, pages=pages), before)  # type: ignore[no-any-return]  # shared returns the same type
+    return reuse_equal_parts(Frozen(root=str(views[0].id), first=first, pages=pages), before)  # type: ignore[no-any-return]  # shared returns the same type
 
 
 def _build_page_frame(store: Store, view: PageView) -> Frozen:

@@ -21,12 +21,12 @@ from k8sedu.raft.parameters import (
     ClientsError,
     check_limits,
     check_size,
-    frozen,
-    thawed,
+    freeze_parameters,
+    thaw_parameters,
 )
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
-from k8sedu.sim.settings import Reader, SimulationError, instance, switch, whole
+from k8sedu.sim.settings import Reader, SimulationError, instance, switch, whole_number_rule
 from k8sedu.trace import Frozen
 
 MEMBERS_MAX = 9
@@ -35,15 +35,24 @@ BEHAVIORS = ("writer", "watcher", "keeper", "counter", "guest", "operator")
 """The behaviors of clients."""
 KEEP_ALIVE_RETRY_MS = 500
 """Time after which an unconfirmed KeepAlive is repeated."""
-OF_CLIENTS = ("crash", "restart", "pause", "resume", "partition", "block", "drop_next", "reconnect")
+CLIENT_FAULTS = (
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "partition",
+    "block",
+    "drop_next",
+    "reconnect",
+)
 """The faults that can name a client, besides requests."""
 READER = Reader(
     SimulationError,
     **SHARED_RULES,
-    **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole()),
-    **dict.fromkeys(("order", "page_records"), whole(3)),
+    **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole_number_rule()),
+    **dict.fromkeys(("order", "page_records"), whole_number_rule(3)),
     **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check", "legacy_requests"), switch),
-    min_ttl_s=whole(1),
+    min_ttl_s=whole_number_rule(1),
     release=instance(str),
 )
 
@@ -236,12 +245,12 @@ class Parameters(NamedTuple):
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
-        return Frozen(frozen(self, "etcd"))
+        return Frozen(freeze_parameters(self, "etcd"))
 
     @classmethod
     def thaw(cls, frozen: Mapping[str, Any]) -> Parameters:
         """Convert from the plain values of a trace, including one loaded from a file."""
-        return thawed(cls, frozen, "etcd")
+        return thaw_parameters(cls, frozen, "etcd")
 
 
 @lru_cache(maxsize=4_096)
@@ -263,7 +272,7 @@ def _check_fault(fault: Fault, members: tuple[str, ...], clients: tuple[str, ...
                 f"{fault.arguments['data']!r} names no member, expected one of"
                 f" {', '.join((*members, *ROLES))}"
             )
-    elif named_clients and fault.kind not in OF_CLIENTS:
+    elif named_clients and fault.kind not in CLIENT_FAULTS:
         raise FaultError(
             f"{fault.format('etcd')!r} names the client {named_clients[0]!r}, expected a member:"
             f" {', '.join(members)}"

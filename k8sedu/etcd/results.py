@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 
 
 def word_result(detail: Mapping[str, Any]) -> Words:
     """Describe a response: its error, a transaction's branch, a TTL, or what a read found."""
     if "error" in detail:
-        return both(str(detail["error"]))
+        return as_bilingual(str(detail["error"]))
     if "succeeded" in detail:
         return Words("succeeded", "成功") if detail["succeeded"] else Words("failed", "失败")
     if "ttl_s" in detail:
-        return both(f"TTL {detail['ttl_s']} s")
+        return as_bilingual(f"TTL {detail['ttl_s']} s")
     if "kvs" in detail or detail.get("verb") == "get":
         count = len(detail["kvs"]) if "kvs" in detail else detail["count"]
         if count == 1:
-            return both(str(detail.get("answer", detail.get("value"))))
+            return as_bilingual(str(detail.get("answer", detail.get("value"))))
         return Words(f"{count} keys", f"{count} 个键")
-    return both("")
+    return as_bilingual("")

@@ -100,37 +100,37 @@ def txn_account(store: Store, request: TxnRequest) -> Frozen:
     ... )
     (2, (('a', '2', 2),), False, (('a', '1', 2),))
     """
-    account = compared(store, request)
+    account = trace_after_comparisons(store, request)
     try:
         response = store.txn(request)
     except EtcdError as refusal:
-        return refused(account, refusal)
-    return finished(account, response, revision=store.revision)
+        return trace_after_refusal(account, refusal)
+    return trace_after_operations(account, response, revision=store.revision)
 
 
-def asked(request: TxnRequest) -> Frozen:
+def trace_before_txn(request: TxnRequest) -> Frozen:
     """Return the trace of a transaction before it runs."""
     return Frozen(revision=None, after=None, error="", txn=_trace_txn(None, request))
 
 
-def compared(store: Store, request: TxnRequest) -> Frozen:
+def trace_after_comparisons(store: Store, request: TxnRequest) -> Frozen:
     """Return the trace after the comparisons, before any operation."""
     return Frozen(revision=store.revision, after=None, error="", txn=_trace_txn(store, request))
 
 
-def finished(account: Frozen, response: TxnResponse, *, revision: int) -> Frozen:
+def trace_after_operations(account: Frozen, response: TxnResponse, *, revision: int) -> Frozen:
     """Return the trace after the operations, with their results and the new revision."""
     return account.evolve(
         after=revision, txn=_add_branch_results(account["txn"], response, revision, count())
     )
 
 
-def refused(account: Frozen, refusal: EtcdError) -> Frozen:
+def trace_after_refusal(account: Frozen, refusal: EtcdError) -> Frozen:
     """Return the trace of a request that etcd rejected, so nothing ran."""
     return account.evolve(after=account["revision"], error=refusal.message)
 
 
-def taken(node: Transaction) -> tuple[Operation, ...]:
+def select_taken_branch(node: Transaction) -> tuple[Operation, ...]:
     """Return the operations of the branch that runs; empty before the comparisons."""
     if node["succeeded"] is None:
         return ()
@@ -141,7 +141,7 @@ def operations(node: Transaction) -> Iterator[Operation]:
     """Return the operations that run, in order; nested transactions are replaced by their
     operations.
     """
-    for operation in taken(node):
+    for operation in select_taken_branch(node):
         if operation["inner"] is None:
             yield operation
         else:

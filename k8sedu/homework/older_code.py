@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta, timezone
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.marking.grade import RegradeSelection, is_up_to_date
-from k8sedu.homework.marking.hands import AUTO
+from k8sedu.homework.marking.manual_points import AUTO
 from k8sedu.homework.marking.marking import Task
 from k8sedu.homework.marking.results import BONUS, HandMark, Result
 from k8sedu.homework.record import decisions, older_results
@@ -22,7 +22,7 @@ from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.migration import describe_class_mark
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.verdicts import combine_verdicts
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 ANOTHER = timezone(timedelta(hours=1))
 """An arbitrary time zone other than UTC."""
@@ -78,7 +78,7 @@ def changed(result: Result, question: str, points: str, *, why: str = "", by: st
     revision = facts.revision
     target = decisions.find_target(decisions.list_targets(result), question, result.student)
     signature = decisions.Signature(why, by, datetime.now(UTC).isoformat(timespec="seconds"))
-    if folded(points) == AUTO:
+    if fold_word(points) == AUTO:
         earlier = decisions.list_decisions(facts, result.student, target.matter, target.id)
         decisions.withdraw(facts, earlier, signature)
     else:

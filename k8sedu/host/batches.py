@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError, report_mistake, warn_user
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.operating_system import can_fork
-from k8sedu.host.processes import chosen, pack, processors, visit_parts
+from k8sedu.host.processes import choose_executor, pack, processors, visit_parts
 from k8sedu.host.progress import Task, task
 from k8sedu.language import Words
 from k8sedu.trace.frozen import short
@@ -33,7 +33,7 @@ FORK_S = 0.3
 SPAWN_S = 4.0
 """The remaining time from which workers pay off. Unless forked, they repeat all imports."""
 BATCH_S = 0.1
-MOST_BATCHES = 1_000
+MAX_BATCHES = 1_000
 SWEEPING = Words("Sweeping", "正在扫描参数")
 RUNS = Words("runs", "次运行")
 
@@ -118,7 +118,7 @@ def call_all(grid: Grid, *, executor: Any, workers: int | None, progress: bool |
     packed = _pack_grid(grid) if needs_workers else None
     # The workers start between the two tasks: a fork must not copy the thread that draws progress.
     with (
-        chosen(
+        choose_executor(
             executor if packed else None, workers=workers if packed else 1, runs=len(remaining)
         ) as pool,
         task(work, wanted=progress),
@@ -185,7 +185,7 @@ def _refuse_generator(part: object) -> None:
 def _choose_batch_size(calls: int, call_s: float, workers: int) -> int:
     """A batch is long enough to be worth a message, and short enough to keep all workers busy."""
     worthwhile = min(int(BATCH_S / call_s), calls // (8 * workers)) if call_s else 1
-    return max(worthwhile, math.ceil(calls / MOST_BATCHES))
+    return max(worthwhile, math.ceil(calls / MAX_BATCHES))
 
 
 def _call_remotely(

@@ -1,7 +1,7 @@
 """Stop a student's code that never ends, by counting its lines or its processor time.
 
 Simulated time does not pass while a function computes, so no simulated timeout can stop it.
-`LineLimit` counts lines, which gives the same result on every machine, even in a browser. `at_most`
+`LineLimit` counts lines, which gives the same result on every machine, even in a browser. `limit_cpu_time`
 and `Watchdog` count processor time, for code whose lines are slow or that catches every error. They
 do not use wall-clock time, so the same answer gets the same grade on a busy machine.
 
@@ -26,16 +26,16 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 
-MOST_LINES = 200_000
+MAX_LINES = 200_000
 """The number of lines that a function may execute between two requests. A normal function needs
 about a hundred.
 """
 LINES_OF_A_CALL = 100
-MOST_S = 3.0
+MAX_RUN_S = 3.0
 """The processor time after which `Watchdog` stops a run. A normal run takes milliseconds."""
-LOOK_S = 0.2
+CHECK_INTERVAL_S = 0.2
 """The interval of the watchdog's checks."""
-MOST_LOOKS = 25
+MAX_STALLED_CHECKS = 25
 """The number of checks in a row that may find the function in the same line. This stops a function
 that sleeps, which uses no processor time.
 """
@@ -46,7 +46,7 @@ _JUMP_TO_ITSELF = bytes([opcode.opmap["JUMP_BACKWARD"], 1])
 class EndlessLoopError(BaseException):
     """Ends a function that executes too many lines. `except Exception` does not catch it."""
 
-    def __init__(self, most: int = MOST_LINES) -> None:
+    def __init__(self, most: int = MAX_LINES) -> None:
         super().__init__(f"still running after {most:,} lines")
 
 
@@ -75,7 +75,7 @@ class LineLimit:
     k8sedu.host.endless_loops.EndlessLoopError: still running after 1,000 lines
     """
 
-    def __init__(self, most: int = MOST_LINES, *, allows_debugger: bool = True) -> None:
+    def __init__(self, most: int = MAX_LINES, *, allows_debugger: bool = True) -> None:
         self._max_lines = self._lines_left = most
         self._allows_debugger = allows_debugger
         self._is_on = False
@@ -122,13 +122,13 @@ class LineLimit:
 
 
 @contextmanager
-def at_most(seconds: float) -> Iterator[None]:
+def limit_cpu_time(seconds: float) -> Iterator[None]:
     """Limit the computing time of the code in the block. The code can be interrupted anywhere, even
     inside a loop.
 
     Only the main thread of a process can be interrupted. In other threads, there is no limit.
 
-    >>> with at_most(0.01):
+    >>> with limit_cpu_time(0.01):
     ...     while True:
     ...         pass
     Traceback (most recent call last):
@@ -203,7 +203,7 @@ def interrupt(thread: int) -> None:
 class Watchdog:
     """Limits the processor time of each run of a controller, and finds the line that it is in.
 
-    Unlike `at_most`, it needs no signal, so it also works when the function has a thread of its
+    Unlike `limit_cpu_time`, it needs no signal, so it also works when the function has a thread of its
     own.
 
     Args:
@@ -234,7 +234,7 @@ class Watchdog:
     def _watch(self, is_over: threading.Event) -> None:
         stalled_checks = 0
         previous_position = (0.0, 0)
-        while not is_over.wait(LOOK_S):
+        while not is_over.wait(CHECK_INTERVAL_S):
             begin_s = self._begin_s
             if begin_s is None:
                 continue
@@ -242,7 +242,7 @@ class Watchdog:
             position = (begin_s, line)  # the start time identifies the run
             stalled_checks = stalled_checks + 1 if position == previous_position and line else 0
             previous_position = position
-            if time.process_time() - begin_s > MOST_S or stalled_checks > MOST_LOOKS:
+            if time.process_time() - begin_s > MAX_RUN_S or stalled_checks > MAX_STALLED_CHECKS:
                 self._interrupt_function()
 
     def _interrupt_function(self) -> None:

@@ -25,14 +25,14 @@ from k8sedu.limits import FILE_SIZE, LINE_SIZE, MIB, LimitError
 from k8sedu.text.decoding import (
     TextInputError,
     checked_lines,
-    damaged,
     decode,
     encoding_of,
-    refuse_others,
+    make_invalid_bytes_error,
+    reject_non_text,
 )
 from k8sedu.text.json_input import loads
 
-MOST_BYTES = FILE_SIZE.most * MIB
+MAX_FILE_BYTES = FILE_SIZE.most * MIB
 """Maximum size of a text file. Larger files are rejected at once, because processing them would
 take too long in a lecture.
 """
@@ -51,7 +51,7 @@ class TooLargeError(TextInputError, LimitError):
     """A file, or a line of a file, that exceeds its limit."""
 
 
-def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
+def read_text(path: Path, *, most_bytes: int = MAX_FILE_BYTES) -> str:
     """Return the text of a file, with the encoding detected, gzip unpacked and line ends
     normalized. A dash means standard input.
 
@@ -135,12 +135,12 @@ def text_lines(path: Path) -> Iterator[Iterator[str]]:
     try:
         with path.open("rb") as raw, _wrap_if_gzip(raw) as data:
             start = data.peek(1 << 10)
-            refuse_others(start, path.name)
+            reject_non_text(start, path.name)
             encoding = encoding_of(start)
             with io.TextIOWrapper(data, encoding, errors="surrogateescape") as text:
                 yield checked_lines(_read_bounded_lines(text, path.name), path.name)
     except UnicodeDecodeError:
-        raise damaged(path.name, encoding) from None
+        raise make_invalid_bytes_error(path.name, encoding) from None
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise TextInputError(f"{path.name}: not a complete gzip file ({error})") from None
 

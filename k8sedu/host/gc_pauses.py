@@ -16,7 +16,7 @@ from contextlib import contextmanager
 
 
 @contextmanager
-def collector_asleep() -> Iterator[None]:
+def pause_gc() -> Iterator[None]:
     """Pause the garbage collector inside this block. Objects without cycles are still freed."""
     was_enabled = gc.isenabled()
     gc.disable()
@@ -34,10 +34,10 @@ def collector_asleep() -> Iterator[None]:
 @contextmanager
 def short_lived() -> Iterator[None]:
     """Pause the garbage collector inside this block, and then free the cycles that the block has
-    left, such as a simulated cluster. After `collector_asleep` alone, they stay until the next full
+    left, such as a simulated cluster. After `pause_gc` alone, they stay until the next full
     collection, which a program that only simulates never reaches.
     """
-    with collector_asleep():
+    with pause_gc():
         yield
         gc.collect(0)
 

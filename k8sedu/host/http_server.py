@@ -30,7 +30,7 @@ BACKLOG = 1024
 HTTP2 = b"PRI"
 """The first bytes of an HTTP/2 connection, which gRPC uses."""
 PIECE_BYTES = 65_536
-SILENCE_S = 30
+IDLE_TIMEOUT_S = 30
 """Time after which idle connections are closed."""
 LINGER_S = 1.0
 LINGER_PIECES = 64
@@ -137,7 +137,7 @@ class Handler(_Guarded):
 
     protocol_version = "HTTP/1.1"
     server_version = "k8sedu"
-    timeout = SILENCE_S
+    timeout = IDLE_TIMEOUT_S
     disable_nagle_algorithm = True
     most_bytes: ClassVar[int] = 1_572_864
     """Maximum size of a request body."""
@@ -147,7 +147,7 @@ class Handler(_Guarded):
         is_http2 = self.connection.recv(len(HTTP2), socket.MSG_PEEK) == HTTP2
         port = self.server.http2_port() if is_http2 else 0
         if port:
-            hand_on(self.connection, port)
+            forward_connection(self.connection, port)
         else:
             super().handle()
 
@@ -239,7 +239,7 @@ class Handler(_Guarded):
         except BlockingIOError:
             return True
         finally:
-            self.connection.settimeout(SILENCE_S)
+            self.connection.settimeout(IDLE_TIMEOUT_S)
 
 
 def chunk(raw: bytes) -> bytes:
@@ -263,7 +263,7 @@ def linger(connection: socket.socket) -> None:
                 return
 
 
-def hand_on(connection: socket.socket, port: int) -> None:
+def forward_connection(connection: socket.socket, port: int) -> None:
     """Forward bytes between a client and a local server until one of them closes the connection."""
     with suppress(OSError), socket.create_connection(("127.0.0.1", port)) as backend:
         connection.settimeout(None)

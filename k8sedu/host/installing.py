@@ -176,7 +176,7 @@ PROGRAMS = {
 }
 
 
-def for_program(name: str) -> str:
+def install_hint_for_program(name: str) -> str:
     """Return how to install one of `PROGRAMS` on this system."""
     program = PROGRAMS[name]
     family = system_family()
@@ -195,23 +195,23 @@ def for_program(name: str) -> str:
     return f"{sudo}{MANAGERS[manager]} {package}"
 
 
-def for_font(family: str) -> str:
+def install_hint_for_font(family: str) -> str:
     """Return how to install Symbola or a Noto font, or general advice if `family` is empty."""
     if not family:
         return "install the font that the text was written for"
     if family == "Symbola":
-        return f"install a black-and-white symbol font such as Symbola ({for_program('symbols')})"
+        return f"install a black-and-white symbol font such as Symbola ({install_hint_for_program('symbols')})"
     advice = f"install the font {family}"
-    command = for_program("font" if "CJK" in family else "noto")
+    command = install_hint_for_program("font" if "CJK" in family else "noto")
     return advice if command == advice else f"{advice} ({command})"
 
 
-def for_extra(extra: str) -> str:
+def install_hint_for_extra(extra: str) -> str:
     """Return the command that installs the packages of one of `EXTRAS`."""
-    return for_packages(*EXTRAS[extra])
+    return install_hint_for_packages(*EXTRAS[extra])
 
 
-def for_packages(*names: str) -> str:
+def install_hint_for_packages(*names: str) -> str:
     """Return the command that installs packages into the environment of this Python."""
     tool = installer()
     requirements = " ".join(map(_format_requirement, names))

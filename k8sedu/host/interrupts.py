@@ -2,8 +2,8 @@
 nothing would be lost.
 
 After Ctrl-C, Python raises an exception between any two steps of the main thread. This may happen
-while a process is starting, or in a callback that swallows the exception. `undisturbed` prevents
-the first, `leaving` the second.
+while a process is starting, or in a callback that swallows the exception. `defer_ctrl_c` prevents
+the first, `exit_on_ctrl_c` the second.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ INTERRUPTED = 130
 
 
 @contextmanager
-def undisturbed() -> Iterator[None]:
+def defer_ctrl_c() -> Iterator[None]:
     """Delay Ctrl-C until the end of the block. Processes and threads that the block starts ignore
     Ctrl-C unless they enable it again.
     """
@@ -30,7 +30,7 @@ def undisturbed() -> Iterator[None]:
 
 
 @contextmanager
-def leaving(sentence: str) -> Iterator[None]:
+def exit_on_ctrl_c(sentence: str) -> Iterator[None]:
     """On Ctrl-C, print a message and end this process and its workers at once. Use this for
     commands that write their result at the end.
 

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     import socket
     import subprocess
 
-GLANCE_S = 0.2
+MAX_WAIT_S = 0.2
 """Maximum duration of a single wait in the main thread. Python may handle Ctrl-C only at the end of
 a wait, and on Windows it always does.
 """
@@ -163,7 +163,7 @@ class StopEvent(threading.Event):
         """Wait until the event is set or the time is up. Return whether the event is set."""
         deadline_s = time.monotonic() + (float("inf") if timeout is None else timeout)
         while not self._is_set and (remaining_s := deadline_s - time.monotonic()) > 0:
-            time.sleep(min(remaining_s, GLANCE_S))
+            time.sleep(min(remaining_s, MAX_WAIT_S))
         return self._is_set
 
 
@@ -185,7 +185,7 @@ def input_lines(over: threading.Event) -> Iterator[str]:
     threading.Thread(target=read, name="standard input", daemon=True).start()
     while not over.is_set():
         try:
-            line = lines.get(timeout=GLANCE_S)
+            line = lines.get(timeout=MAX_WAIT_S)
         except queue.Empty:
             continue
         yield line
@@ -210,7 +210,7 @@ def _read_input_chunks() -> Iterator[bytes]:
                 return
             chunk = None  # a background job can read again after `fg`
         if chunk is None:
-            time.sleep(GLANCE_S)
+            time.sleep(MAX_WAIT_S)
         elif chunk:
             yield chunk
         else:
@@ -227,7 +227,7 @@ def _await_pipe(stream: IO[bytes]) -> None:
     with suppress(OSError):  # not a pipe, or the pipe has ended
         handle = _import_if_available("msvcrt").get_osfhandle(stream.fileno())
         while not winapi.PeekNamedPipe(handle)[0]:
-            time.sleep(GLANCE_S)
+            time.sleep(MAX_WAIT_S)
 
 
 def _decode_lines(chunks: Iterator[bytes]) -> Iterator[str]:
@@ -453,7 +453,7 @@ def wait_for(process: subprocess.Popen[bytes], timeout_s: float = float("inf")) 
     deadline_s = time.monotonic() + timeout_s
     while (remaining_s := deadline_s - time.monotonic()) > 0:
         with suppress(subprocess.TimeoutExpired):
-            return process.wait(min(remaining_s, GLANCE_S))
+            return process.wait(min(remaining_s, MAX_WAIT_S))
     return process.poll()
 
 

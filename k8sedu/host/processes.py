@@ -42,9 +42,9 @@ from types import CodeType
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.interrupts import undisturbed
+from k8sedu.host.interrupts import defer_ctrl_c
 from k8sedu.host.operating_system import (
-    GLANCE_S,
+    MAX_WAIT_S,
     block_ctrl_c,
     can_fork,
     has_process_groups,
@@ -58,7 +58,7 @@ GRACE_S = 0.5
 are killed.
 """
 
-Given = TypeVar("Given")
+ExecutorT = TypeVar("Given")
 """The type of a caller's executor, which need not be a subclass of
 `concurrent.futures.Executor`.
 """
@@ -87,20 +87,20 @@ def pool(workers: int, *, fork: bool = False) -> Iterator[Executor]:
     WORKERS.check("the number of workers", workers)
     executor = _Pool()
     try:
-        with undisturbed(), _use_safe_path():
+        with defer_ctrl_c(), _use_safe_path():
             executor.begin(workers, forks=fork and can_fork())
         yield executor
         executor.shutdown()
     except BaseException:
-        with undisturbed():
+        with defer_ctrl_c():
             executor.give_up()
         raise
 
 
 @contextmanager
-def chosen(
-    executor: Given | None, *, workers: int | None, runs: int
-) -> Iterator[Given | Executor | None]:
+def choose_executor(
+    executor: ExecutorT | None, *, workers: int | None, runs: int
+) -> Iterator[ExecutorT | Executor | None]:
     """Yield the executor for a number of runs: the caller's executor, which stays open, or
     otherwise a new pool of processes. Yield None if this process is enough.
 
@@ -219,7 +219,7 @@ class _InterruptibleFuture(Future[Any]):
         deadline_s = math.inf if timeout is None else time.monotonic() + timeout
         while not self.done() and (remaining_s := deadline_s - time.monotonic()) > 0:
             with contextlib.suppress(TimeoutError, CancelledError):
-                super().exception(min(remaining_s, GLANCE_S))
+                super().exception(min(remaining_s, MAX_WAIT_S))
 
 
 class _Call(NamedTuple):
@@ -298,8 +298,8 @@ class _Pool(Executor):
         if wait:
             for thread in self._threads:
                 while thread.is_alive():
-                    thread.join(GLANCE_S)
-            with undisturbed():
+                    thread.join(MAX_WAIT_S)
+            with defer_ctrl_c():
                 self._release_resources()
 
     def give_up(self) -> None:

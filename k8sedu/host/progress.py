@@ -24,8 +24,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any, Literal, Protocol, TypeVar
 
-from k8sedu.language import Words, in_language
-from k8sedu.text.control_characters import escaped
+from k8sedu.language import Words, localize
+from k8sedu.text.control_characters import escape_controls
 
 ItemT = TypeVar("ItemT")
 Mode = Literal["off", "interactive", "always"]
@@ -113,7 +113,7 @@ def doing(what: Words | str) -> Iterator[None]:
     """Show the name and the time of work whose end is unknown, if it takes long. This also works as
     a decorator.
     """
-    with task(Task(in_language(what))):
+    with task(Task(localize(what))):
         yield
 
 
@@ -132,11 +132,11 @@ def counting(
         nonlocal done
         done += items
 
-    with task(Task(in_language(what), total, in_language(unit), lambda: done), wanted=wanted):
+    with task(Task(localize(what), total, localize(unit), lambda: done), wanted=wanted):
         yield advance
 
 
-def collected(
+def collect_with_progress(
     what: Words | str,
     items: Iterable[ItemT],
     total: int,
@@ -146,7 +146,7 @@ def collected(
 ) -> list[ItemT]:
     """Return the items of a slow iterator, and show how many are complete."""
     results: list[ItemT] = []
-    with task(Task(in_language(what), total, in_language(unit), results.__len__), wanted=wanted):
+    with task(Task(localize(what), total, localize(unit), results.__len__), wanted=wanted):
         results.extend(items)
     return results
 
@@ -208,7 +208,7 @@ class _Painter:
     def _draw_line(self, line: str) -> None:
         self.has_drawn = True
         with suppress(OSError, ValueError):  # a closed stream must not end the work
-            self.screen.draw(escaped(line))
+            self.screen.draw(escape_controls(line))
 
     def _describe_progress(self) -> str:
         """Describe the outermost task that knows its total, or else the innermost task."""

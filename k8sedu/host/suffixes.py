@@ -40,14 +40,14 @@ def suffix_for(what: str, path: str | os.PathLike[str], suffixes: Sequence[str])
     if suffix in suffixes:
         return suffix
     if suffix in KNOWN:
-        raise SuffixError(refusal(what, path, suffixes))
+        raise SuffixError(explain_wrong_suffix(what, path, suffixes))
     return suffixes[0]
 
 
-def refusal(what: str, path: str | os.PathLike[str], suffixes: Sequence[str]) -> str:
+def explain_wrong_suffix(what: str, path: str | os.PathLike[str], suffixes: Sequence[str]) -> str:
     """Return the sentence that lists the formats in which something can be saved.
 
-    >>> refusal("a chart", "terms.gif", (".svg", ".png"))
+    >>> explain_wrong_suffix("a chart", "terms.gif", (".svg", ".png"))
     "cannot save a chart as 'terms.gif', expected a name that ends with .svg or .png"
     """
     *all_but_last, last = suffixes

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from functools import partial
 from types import FrameType
 
-LOOK_S = 0.02
+POLL_INTERVAL_S = 0.02
 """The interval at which the thread reads the clock. It cannot sleep for processor time."""
 
 
@@ -33,7 +33,9 @@ class ThreadTimer:
     def set(self, _which: int, seconds: float, again_s: float = 0) -> tuple[float, float]:
         """Set the timer, or stop it with 0, and return its earlier setting, as `setitimer` does."""
         with self._lock:
-            remaining_s = max(self._due_s - self._clock(), LOOK_S) if self._is_set.is_set() else 0
+            remaining_s = (
+                max(self._due_s - self._clock(), POLL_INTERVAL_S) if self._is_set.is_set() else 0
+            )
             previous_setting = remaining_s, self._interval_s
             self._schedule_ring(seconds, again_s)
         return previous_setting
@@ -48,7 +50,7 @@ class ThreadTimer:
 
     def _watch_clock(self) -> None:
         while self._is_set.wait():
-            time.sleep(LOOK_S)
+            time.sleep(POLL_INTERVAL_S)
             with self._lock:
                 if self._is_set.is_set() and self._clock() >= self._due_s:
                     self._schedule_ring(self._interval_s, self._interval_s)

@@ -17,7 +17,7 @@ from k8sedu.kube.api.objects import ApiObject, Pod, ReplicaSet, ReplicationContr
 from k8sedu.kube.api.objects.workloads import ReplicaStatus
 from k8sedu.kube.api.schema.unknown import Unknown, unknown_fields
 from k8sedu.kube.apiserver import bodies
-from k8sedu.kube.apiserver.handling.decoding import known_fields, without_paths
+from k8sedu.kube.apiserver.handling.decoding import known_fields, remove_paths
 from k8sedu.kube.apiserver.handling.requests import DEPRECATED, ApiRequest, Place
 from k8sedu.kube.apiserver.handling.writes import Write
 from k8sedu.kube.apiserver.resources import Resource
@@ -25,7 +25,7 @@ from k8sedu.kube.controllers.deployments import replica_status as status
 from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.messages import Request
 from k8sedu.kube.rest.routes import verb_of
-from k8sedu.kube.validation.custom_resources import pruned
+from k8sedu.kube.validation.custom_resources import prune_unknown_fields
 
 LAX = {"false", "warn", "ignore"}
 """The values of `--validate` that accept unknown fields."""
@@ -107,10 +107,10 @@ def unknown_in(document: dict[str, Any], cls: type[ApiObject]) -> list[Unknown]:
     """Return the fields that the API, or the schema of a custom resource, does not have."""
     if not cls.SCHEMA:
         return unknown_fields(document)
-    _, unknown_paths = pruned(document, cls.SCHEMA)
+    _, unknown_paths = prune_unknown_fields(document, cls.SCHEMA)
     return [Unknown(path, "") for path in unknown_paths]
 
 
 def without(document: dict[str, Any], unknown: list[Unknown]) -> dict[str, Any]:
     """Return a document without unknown fields."""
-    return without_paths(document, [field.path for field in unknown])
+    return remove_paths(document, [field.path for field in unknown])

@@ -5,71 +5,82 @@ module when the module is loaded. A row is right only if the meaning is the same
 """
 
 KEYWORDS = {
-    "k8sedu.borg.sim.frames": {"picture": {"desk": "scheduler_process"}},
+    "k8sedu.borg.sim.estimates": {"Estimates.hear": {"news": "differences"}},
+    "k8sedu.borg.sim.machines": {"Machines": {"told": "on_event"}},
+    "k8sedu.borg.sim.masters": {"Masters": {"told": "on_event", "settled": "on_commit"}},
+    "k8sedu.borg.sim.polls": {"Polls": {"told": "on_event"}},
+    "k8sedu.borg.sim.scheduling": {"SchedulerProcess.hear": {"how": "status"}},
+    "k8sedu.borg.sim.world": {"World.considered": {"chosen": "chosen_machine"}},
     "k8sedu.cli.kube.route.request": {
         "request_of": {"wish": "options"},
         "tables_of": {"wish": "options"},
     },
-    "k8sedu.homework.answers.given_cells": {"added": {"given": "released"}},
-    "k8sedu.etcd.store.ranges": {"arrange": {"found": "kvs"}},
+    "k8sedu.cli.kube.run.connection": {
+        "Connection.create": {"found": "api_object"},
+        "Connection.update": {"found": "api_object"},
+    },
+    "k8sedu.course.glossary": {"Term.link": {"shown": "text"}},
+    "k8sedu.course.lessons": {
+        "_Current.enter": {"spoken": "language_code"},
+        "_Current.add": {"posed": "exercise"},
+    },
+    "k8sedu.docker.sim.run": {"Run.happen": {"order": "command"}},
+    "k8sedu.etcd.agreement": {"Agreement.applied": {"now": "result"}},
+    "k8sedu.etcd.lab.lease_actions": {"CrashMarkers.handle": {"m": "moment"}},
     "k8sedu.etcd.sim.clients": {"Client": {"habit": "behavior"}},
+    "k8sedu.etcd.store.ranges": {"arrange": {"found": "kvs"}},
     "k8sedu.etcd.store.txn": {"holds": {"found": "kvs"}},
-    "k8sedu.kube.controllers.daemonsets.plan": {"counted": {"found": "placement"}},
+    "k8sedu.homework.assignment.split": {"checks": {"found": "test"}},
+    "k8sedu.homework.judges.pods.probes": {"pod_of": {"found": "deployment"}},
+    "k8sedu.homework.marking.input_files": {
+        "list_run_inputs": {"found": "entries", "loaded": "assignment", "place": "notebook_path"}
+    },
+    "k8sedu.homework.reports.similarity": {"page": {"found": "similar_pairs"}},
+    "k8sedu.homework.reports.sweep": {"differences": {"found": "scores"}},
+    "k8sedu.homework.reports.trial": {"differences": {"found": "findings"}},
+    "k8sedu.homework.submissions.matching": {"SenderMatcher.twins": {"by": "sender"}},
+    "k8sedu.kube.controllers.autoscaling.controller": {
+        "Options": {"patience": "cpu_initialization"}
+    },
+    "k8sedu.kube.controllers.autoscaling.decision": {"Decision": {"advice": "recommendation"}},
+    "k8sedu.kube.controllers.autoscaling.metrics": {"recommended_replicas": {"question": "query"}},
+    "k8sedu.kube.controllers.autoscaling.replicas": {
+        "Workload": {"patience": "cpu_initialization"}
+    },
     "k8sedu.kube.controllers.deployments.controller": {
         "new_replica_set": {"family": "replica_sets"},
         "obsolete": {"family": "replica_sets"},
         "plan": {"family": "replica_sets"},
     },
     "k8sedu.kube.controllers.deployments.deployment_status": {
-        "counted": {"family": "replica_sets"},
-        "rollout_status": {"family": "replica_sets"},
+        "rollout_status": {"family": "replica_sets"}
     },
-    "k8sedu.kube.controllers.services.endpointslice": {"is_owned": {"found": "api_object"}},
-    "k8sedu.kube.controllers.services.endpointslice_mirroring": {
-        "is_mirrored": {"found": "endpoints"},
-        "mirrored": {"found": "endpoints"},
+    "k8sedu.kube.controllers.deployments.replicaset": {"selector_of": {"found": "replicated"}},
+    "k8sedu.kube.controllers.deployments.revisions": {
+        "new_annotations": {"family": "replica_sets"},
+        "size_of": {"found": "replica_set"},
     },
-    "k8sedu.kube.controllers.autoscaling.controller": {
-        "Options": {"patience": "cpu_initialization"}
-    },
-    "k8sedu.kube.controllers.autoscaling.behavior": {"allowed": {"wish": "desired_replicas"}},
-    "k8sedu.kube.controllers.autoscaling.decision": {
-        "Decision": {"advice": "recommendation"},
-        "decide": {"advise": "recommend"},
-    },
-    "k8sedu.kube.controllers.autoscaling.metrics": {
-        "measured": {"question": "query"},
-        "recommended_replicas": {"question": "query"},
-    },
-    "k8sedu.kube.controllers.autoscaling.replicas": {
-        "Workload": {"patience": "cpu_initialization"}
-    },
+    "k8sedu.kube.controllers.deployments.rolling": {"is_scaled": {"family": "replica_sets"}},
     "k8sedu.kube.controllers.nodes.node_lifecycle": {
         "NodeLifecycleController": {"pace": "eviction_rates", "patience": "config"}
+    },
+    "k8sedu.kube.controllers.nodes.zone_disruption": {
+        "Zones": {"pace": "rates"},
+        "every_ms": {"pace": "rates"},
     },
     "k8sedu.kube.controllers.runtime.ownership": {
         "Dependents.is_managed": {"found": "api_object"},
         "has_template": {"found": "replica_set"},
     },
-    "k8sedu.kube.controllers.deployments.replicaset": {"selector_of": {"found": "replicated"}},
-    "k8sedu.kube.controllers.deployments.revisions": {
-        "by_age": {"found": "replica_set"},
-        "new_annotations": {"family": "replica_sets"},
-        "size_of": {"found": "replica_set"},
+    "k8sedu.kube.controllers.services.endpointslice": {"is_owned": {"found": "api_object"}},
+    "k8sedu.kube.controllers.services.endpointslice_mirroring": {
+        "is_mirrored": {"found": "endpoints"}
     },
-    "k8sedu.kube.controllers.deployments.rolling": {
-        "grown": {"family": "replica_sets"},
-        "is_scaled": {"family": "replica_sets"},
-        "scaled": {"family": "replica_sets"},
-        "shrunk": {"family": "replica_sets"},
-    },
-    "k8sedu.kube.controllers.services.selected_pods": {"by_namespace": {"found": "api_object"}},
     "k8sedu.kube.controllers.statefulsets.claims": {
         "has_other_controller": {"found": "stateful_set"},
         "has_right_owner": {"found": "stateful_set"},
         "owner_of": {"found": "stateful_set"},
         "policy_of": {"found": "stateful_set"},
-        "with_right_owner": {"found": "stateful_set"},
     },
     "k8sedu.kube.controllers.statefulsets.plan": {
         "draft": {"found": "stateful_set"},
@@ -83,38 +94,22 @@ KEYWORDS = {
         "ordinals_of": {"found": "stateful_set"},
         "size_of": {"found": "stateful_set"},
         "volumes_of": {"found": "stateful_set"},
-        "with_identity": {"found": "stateful_set"},
     },
-    "k8sedu.kube.controllers.nodes.zone_disruption": {
-        "Zones": {"pace": "rates"},
-        "every_ms": {"pace": "rates"},
-    },
+    "k8sedu.kube.images.shell.running": {"Frame": {"private": "skippable"}},
     "k8sedu.kube.kubectl.call": {
         "Call": {"home": "default_namespace"},
         "PendingCommand": {"too_late": "timeout_message"},
     },
     "k8sedu.kube.kubectl.command": {"Unfinished": {"rest": "pending"}},
     "k8sedu.kube.kubectl.deleting": {"wait_until_gone": {"rest": "pending"}},
-    "k8sedu.kube.kubectl.draining": {
-        "Draining": {"asked": "evictions"},
-        "go_on_draining": {"rest": "pending"},
-    },
-    "k8sedu.kube.kubectl.rollout": {"go_on_watching": {"rest": "pending"}},
+    "k8sedu.kube.kubectl.draining": {"Draining": {"asked": "evictions"}},
     "k8sedu.kube.kubectl.verbs": {"Verb": {"patience": "default_timeout"}},
-    "k8sedu.kube.kubectl.waiting": {"go_on_waiting": {"rest": "pending"}},
     "k8sedu.kube.kubelet.probing": {
         "Prober.may_ask": {"found": "container_status"},
         "Prober.meet": {"found": "container_status"},
     },
-    "k8sedu.kube.images.shell.running": {"Frame": {"private": "skippable"}},
-    "k8sedu.kube.kubelet.usage": {"with_disk": {"found": "pod_usage"}},
-    "k8sedu.kube.kubelet.views.troubles": {
-        "answered": {"told": "context"},
-        "evicted": {"told": "context"},
-        "given_up": {"told": "context"},
-        "lost": {"told": "context"},
-        "missing": {"told": "context"},
-    },
+    "k8sedu.kube.practice.tasks.waiting_for_a_name": {"waits_for": {"real": "dependency"}},
+    "k8sedu.kube.proxy.conntrack": {"Conntrack.clean": {"told": "lines"}},
     "k8sedu.kube.proxy.iptables.conditions": {"State": {"doubts": "unknown"}},
     "k8sedu.kube.proxy.iptables.dumped_node": {
         "settings_of": {"told": "facts"},
@@ -124,56 +119,120 @@ KEYWORDS = {
         "IptablesPath": {"doubts": "unknown"},
         "follow": {"doubts": "unknown"},
     },
+    "k8sedu.kube.proxy.ipvs.director": {
+        "Connections.bind": {"found": "connection"},
+        "Connections.server_of": {"found": "connection"},
+    },
+    "k8sedu.kube.proxy.ipvs.graceful": {
+        "TerminatingServers.follow": {"told": "operations"},
+        "TerminatingServers.cut": {"told": "operations"},
+        "TerminatingServers.check": {"told": "operations"},
+    },
     "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
     "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script"}},
-    "k8sedu.kube.proxy.sim.people": {
-        "People.do": {"happening": "event"},
-        "People.plan": {"happenings": "events"},
+    "k8sedu.kube.proxy.sim.cluster": {"ServiceCluster.create": {"found": "api_object"}},
+    "k8sedu.kube.proxy.sim.manifests": {"read_manifests": {"given": "sources"}},
+    "k8sedu.kube.proxy.sim.recording": {
+        "Recording.opened": {"line": "connection_number"},
+        "Recording.broken": {"line": "connection_number"},
     },
+    "k8sedu.kube.proxy.sim.script_runner": {
+        "ScriptRunner.do": {"happening": "event"},
+        "ScriptRunner.plan": {"happenings": "events"},
+    },
+    "k8sedu.kube.proxy.views.modes": {"modes_scene": {"at": "hops_done"}},
+    "k8sedu.kube.proxy.views.packet.scene": {"walk_scene": {"drawn": "context"}},
+    "k8sedu.kube.proxy.views.runs.routing": {"cut_moments": {"shown": "timeline"}},
+    "k8sedu.kube.rest.api": {"RestApi.with_body": {"asked": "api_request"}},
+    "k8sedu.kube.rest.attached_runs": {"run_warnings": {"asked": "request"}},
+    "k8sedu.kube.rest.default_class": {"class_warnings": {"asked": "request"}},
+    "k8sedu.kube.rest.discovery": {"storage_hash": {"found": "resource"}},
+    "k8sedu.kube.rest.left_out": {"result_warnings": {"asked": "request"}},
+    "k8sedu.kube.rest.openapi": {"schema": {"place": "ref_prefix"}},
     "k8sedu.kube.rest.routes": {"Place": {"door": "subresource"}},
+    "k8sedu.kube.rest.signers": {"check_request": {"wanted": "request"}},
+    "k8sedu.kube.scheduler.dry_run.creation": {"is_stored": {"found": "api_object"}},
+    "k8sedu.kube.scheduler.dry_run.expansion": {
+        "pods_of": {"found": "workload"},
+        "ordinal_names": {"found": "stateful_set"},
+    },
+    "k8sedu.kube.scheduler.dry_run.idle": {
+        "why_idle": {"found": "api_object", "there": "existing"}
+    },
+    "k8sedu.kube.scheduler.explain.annotations": {"annotations_of": {"found": "results"}},
+    "k8sedu.kube.scheduler.explain.text": {"text_of": {"found": "results"}},
     "k8sedu.kube.scheduler.lab.chapters": {
         "Chapter": {"bench": "state"},
         "Chapter.of": {"bench": "state"},
     },
     "k8sedu.kube.scheduler.lab.form_controls": {
-        "Pick.chosen": {"bench": "state"},
-        "Pick.control": {"bench": "state"},
-        "Pick.put": {"bench": "state"},
-        "picks": {"bench": "state"},
+        "SpecDropdown.chosen": {"bench": "state"},
+        "SpecDropdown.control": {"bench": "state"},
+        "SpecDropdown.put": {"bench": "state"},
     },
     "k8sedu.kube.scheduler.plugins.inter_pod_affinity": {
         "pods_by_domain": {"question": "query"},
         "in_domains": {"found": "domains"},
         "holders_by_domain": {"held": "existing"},
     },
-    "k8sedu.kube.scheduler.state.neighbours": {
-        "Neighbours.count": {"question": "query"},
+    "k8sedu.kube.scheduler.plugins.node_resources_fit": {"check_weights": {"most": "max_weight"}},
+    "k8sedu.kube.scheduler.sim.inputs": {"document_of": {"found": "api_object"}},
+    "k8sedu.kube.scheduler.state.neighbors": {
+        "Neighbors.count": {"question": "query"},
         "PodQuery.matches": {"kin": "group"},
         "ExistingTerm": {"sort": "kind"},
-        "Neighbours.holders": {"held": "existing"},
+        "Neighbors.holders": {"held": "existing"},
     },
-    "k8sedu.kube.scheduler.views.plugin_colors": {
-        "brief": {"reasons": "messages"},
-        "said": {"reasons": "messages"},
+    "k8sedu.kube.scheduler.views.evicting_board": {
+        "PreemptionBoards": {"found": "preemption"},
+        "PreemptionBoards.board": {"stand": "progress"},
     },
+    "k8sedu.kube.scheduler.views.plugin_colors": {"brief": {"reasons": "messages"}},
     "k8sedu.kube.sim.autoscaling": {
         "Delays": {"look_s": "sync_period_s", "metrics_s": "metric_resolution_s"},
         "autoscaler": {"least": "min_replicas", "most": "max_replicas"},
     },
+    "k8sedu.kube.sim.curl": {"Curl.fetch": {"given": "stdin"}},
     "k8sedu.kube.sim.load": {"Queue.after": {"crew": "backends"}},
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
-    "k8sedu.kube.sim.traffic": {"told": {"crew": "backends"}},
     "k8sedu.kube.views.cluster.work": {"is_everywhere": {"found": "daemon_set"}},
+    "k8sedu.protocol.random_search": {"_Archive.visit_rare": {"dice": "random"}},
+    "k8sedu.protocol.sim.recording": {
+        "Recording.happen": {"heard": "on_step"},
+        "Recording.restart": {"heard": "on_step"},
+        "Recording.take": {"heard": "on_step"},
+    },
+    "k8sedu.publishing.website.build": {"build": {"told": "on_progress"}},
     "k8sedu.raft.sim.clients": {"Client": {"habits": "settings"}},
-    "k8sedu.raft.views.election.scene": {"framed": {"step": "self"}},
+    "k8sedu.raft.sim.initial_state": {"assign_roles": {"given": "initial_states"}},
     "k8sedu.raft.views.election.events": {"between": {"found": "all_events"}},
+    "k8sedu.raft.views.election.logs": {"draw_log_row": {"shown": "visible_columns"}},
+    "k8sedu.raft.views.election.scene": {"framed": {"step": "self"}},
+    "k8sedu.raft.views.election.windows": {"WindowCutter.windows": {"shown": "events"}},
+    "k8sedu.raft.whole.reasons": {"reason_for": {"found": "counterexample"}},
     "k8sedu.sim.grammar": {"Form": {"shown": "placeholder"}},
     "k8sedu.sim.kinds": {
         "Kinds": {"beyond": "fallback"},
         "Kinds.name_in": {"said": "text"},
         "Kinds.read": {"said": "text"},
     },
+    "k8sedu.slides.build": {
+        "build": {"told": "on_progress"},
+        "build_series": {"told": "on_progress"},
+    },
+    "k8sedu.slides.lessons.running": {"run_for_deck": {"told": "on_progress"}},
+    "k8sedu.slides.powerpoint": {"_Film.items": {"place": "position"}},
+    "k8sedu.stage.animation.side_by_side": {"_Grid.draw_frame": {"place": "index"}},
+    "k8sedu.stage.export.drawingml": {"slide_number": {"own": "placeholder"}},
+    "k8sedu.stage.export.gif": {"_Palette.image": {"colours": "colors"}},
+    "k8sedu.stage.plots.ordinary_axes": {"choose_theme": {"given": "requested"}},
+    "k8sedu.stage.plots.time_chart": {"choose_lanes": {"known": "lanes"}},
+    "k8sedu.stage.scenes.parts": {"split_names": {"given": "names"}},
+    "k8sedu.stage.walkthroughs.sentences": {"read_sentences": {"given": "sentences"}},
+    "k8sedu.web.pages.execution": {"execute": {"told": "on_progress"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
+    "k8sedu.workload.readers.rows": {"RowCollector.sift": {"make": "convert"}},
+    "k8sedu.workload.views.lecture": {"schedule_lecture": {"shown": "steps"}},
 }
 """Module → function, method or class → older keyword → today's."""
 
@@ -219,30 +278,14 @@ MEMBERS = {
     "k8sedu.kube.controllers.autoscaling.replicas": {
         "Workload": {"patience": "cpu_initialization"}
     },
-    "k8sedu.kube.controllers.runtime.loop": {"Loop": {"hear": "run_informers()"}},
     "k8sedu.kube.controllers.nodes.node_lifecycle": {
         "NodeLifecycleController": {"patience": "config"}
     },
+    "k8sedu.kube.controllers.nodes.zone_disruption": {"Zones": {"pace": "rates"}},
+    "k8sedu.kube.controllers.runtime.loop": {"Loop": {"hear": "run_informers()"}},
     "k8sedu.kube.controllers.runtime.pod_control": {"PodControl": {"tell": "record_event()"}},
     "k8sedu.kube.controllers.services.selected_pods": {
         "SelectedPods": {"tell": "call_on_change()"}
-    },
-    "k8sedu.kube.controllers.nodes.zone_disruption": {"Zones": {"pace": "rates"}},
-    "k8sedu.kube.kubectl.call": {
-        "Call": {"home": "default_namespace"},
-        "PendingCommand": {"too_late": "timeout_message"},
-    },
-    "k8sedu.kube.kubectl.command": {"Unfinished": {"rest": "pending"}},
-    "k8sedu.kube.kubectl.draining": {"Draining": {"asked": "evictions"}},
-    "k8sedu.kube.kubectl.verbs": {"Verb": {"patience": "default_timeout"}},
-    "k8sedu.kube.kubelet.pod_workers": {
-        "PodWorkers": {
-            "allocatable": "allocation.allocatable",
-            "images": "disk.images.present",
-            "manager": "eviction.manager",
-            "runtimes": "eviction.runtimes",
-            "usage": "eviction.usage()",
-        }
     },
     "k8sedu.kube.images.shell.running": {
         "Frame": {"private": "skippable"},
@@ -260,6 +303,22 @@ MEMBERS = {
             "traps": "signals.traps",
             "works_ms": "unknown.works_ms",
         },
+    },
+    "k8sedu.kube.kubectl.call": {
+        "Call": {"home": "default_namespace"},
+        "PendingCommand": {"too_late": "timeout_message"},
+    },
+    "k8sedu.kube.kubectl.command": {"Unfinished": {"rest": "pending"}},
+    "k8sedu.kube.kubectl.draining": {"Draining": {"asked": "evictions"}},
+    "k8sedu.kube.kubectl.verbs": {"Verb": {"patience": "default_timeout"}},
+    "k8sedu.kube.kubelet.pod_workers": {
+        "PodWorkers": {
+            "allocatable": "allocation.allocatable",
+            "images": "disk.images.present",
+            "manager": "eviction.manager",
+            "runtimes": "eviction.runtimes",
+            "usage": "eviction.usage()",
+        }
     },
     "k8sedu.kube.kubelet.sim.node_run": {
         "NodeRun": {
@@ -322,8 +381,8 @@ MEMBERS = {
         "TaskPods": {"cast": "next_pod()", "plays": "current_task()"}
     },
     "k8sedu.kube.scheduler.state.journal": {"Journal": {"news": "read_changes()"}},
-    "k8sedu.kube.scheduler.state.neighbours": {
-        "Neighbours": {"terms_that_mean": "terms_matching()"},
+    "k8sedu.kube.scheduler.state.neighbors": {
+        "Neighbors": {"terms_that_mean": "terms_matching()"},
         "ExistingTerm": {"sort": "kind"},
     },
     "k8sedu.kube.scheduler.state.occupancy": {

@@ -26,9 +26,9 @@ def did_you_mean(word: object, known: Iterable[str]) -> str:
     >>> did_you_mean("duration", ["size", "duration_ms"]), did_you_mean("colour", ["size"])
     ("; did you mean 'duration_ms'?", '')
     """
-    from k8sedu.text.spelling import intended  # difflib would slow down `import k8sedu`
+    from k8sedu.text.spelling import guess_intended_name  # difflib would slow down `import k8sedu`
 
-    name = intended(str(word), known)
+    name = guess_intended_name(str(word), known)
     return f"; did you mean {name!r}?" if name else ""
 
 

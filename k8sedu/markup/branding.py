@@ -6,7 +6,7 @@ from html import escape
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.markup.embedding import of_file
+from k8sedu.markup.embedding import file_to_data_uri
 from k8sedu.markup.notebook import Notebook, NotebookError
 
 PICTURES = (".svg", ".png", ".jpg", ".jpeg", ".gif", ".webp")
@@ -41,4 +41,4 @@ def branding_of(
     if logo and not logo.is_file():
         raise NotebookError(f"the logo {logo} does not exist")
     footer_text = str(settings.get("footer") or "") if footer is None else footer
-    return Branding(of_file(logo) if logo else "", footer_text)
+    return Branding(file_to_data_uri(logo) if logo else "", footer_text)

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.installing import for_extra, for_program
+from k8sedu.host.installing import install_hint_for_extra, install_hint_for_program
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
@@ -41,7 +41,7 @@ NAMES = (
     "chrome",
     "msedge",
 )
-PLACES = (
+INSTALL_PATHS = (
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
     "C:/Program Files/Google/Chrome/Application/chrome.exe",
@@ -51,7 +51,7 @@ SNAPS = Path("/snap/bin")
 """The folder of Ubuntu's sandboxed programs. A browser from there cannot read /tmp or hidden files.
 """
 
-PATIENCE_MS = 300_000
+PAGE_TIMEOUT_MS = 300_000
 """Maximum time for a page to become ready. On a busy machine, this takes a minute instead of a
 second.
 """
@@ -68,15 +68,15 @@ def executable() -> str:
         BrowserError: no browser was found.
     """
     path = os.environ.get("K8SEDU_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
-    path = path or next((place for place in PLACES if Path(place).exists()), None)
+    path = path or next((place for place in INSTALL_PATHS if Path(place).exists()), None)
     if path is None or not Path(path).exists():
         problem = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
-        remedy = f"install one ({for_program('chromium')}), or set K8SEDU_CHROMIUM to its path"
+        remedy = f"install one ({install_hint_for_program('chromium')}), or set K8SEDU_CHROMIUM to its path"
         raise BrowserError(f"{problem}; it is needed to measure and print slides: {remedy}")
     return path
 
 
-def in_reach(file: Path) -> bool:
+def is_readable_by_browser(file: Path) -> bool:
     """Return whether every browser on this machine can open the file."""
     path = file.resolve()
     home = Path.home()
@@ -87,7 +87,7 @@ def in_reach(file: Path) -> bool:
 
 
 @contextmanager
-def folder_in_reach() -> Iterator[Path]:
+def create_browser_folder() -> Iterator[Path]:
     """Create a temporary folder that every browser can read. It is in the user's home directory if
     that is writable.
     """
@@ -106,7 +106,7 @@ def chromium() -> Iterator[Browser]:
         from playwright.sync_api import Error, sync_playwright
     except ImportError as error:
         raise BrowserError(
-            f"playwright, which controls the browser, is not installed: {for_extra('slides')}"
+            f"playwright, which controls the browser, is not installed: {install_hint_for_extra('slides')}"
         ) from error
     try:
         engine = sync_playwright().start()
@@ -118,7 +118,7 @@ def chromium() -> Iterator[Browser]:
     try:
         try:
             browser = engine.chromium.launch(
-                executable_path=path, args=list(FLAGS), timeout=PATIENCE_MS
+                executable_path=path, args=list(FLAGS), timeout=PAGE_TIMEOUT_MS
             )
         except Error as error:
             raise BrowserError(

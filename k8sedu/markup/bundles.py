@@ -38,7 +38,7 @@ def node() -> Path | None:
     return bundled or (Path(on_path) if on_path else None)
 
 
-def inlined(file: Path) -> str:
+def read_inline_script(file: Path) -> str:
     """Return a script in a form that can be embedded in a page, with its end tags escaped and
     without the reference to its source map.
     """
@@ -51,7 +51,7 @@ def license_comment(file: Path) -> str:
     """Return a license file as a JavaScript comment. The MIT license requires its whole text in
     every copy, but the banner of a script only names it.
     """
-    return f"\n/*\n{inlined(file).replace('*/', '* /')}\n*/"
+    return f"\n/*\n{read_inline_script(file).replace('*/', '* /')}\n*/"
 
 
 def _find_package_file(package: str, name: str) -> Path | None:

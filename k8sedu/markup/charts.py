@@ -14,7 +14,7 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
-from k8sedu.host.installing import for_packages
+from k8sedu.host.installing import install_hint_for_packages
 from k8sedu.markup import bundles
 from k8sedu.markup.notices import missing
 
@@ -44,12 +44,12 @@ def figure_in(html: str) -> dict[str, Any] | None:
     return figure if "data" in figure else None
 
 
-def why_not(figure: Mapping[str, Any]) -> str:
+def explain_undrawable(figure: Mapping[str, Any]) -> str:
     """Return why a figure cannot be drawn, or an empty string if it can."""
     if any(MAP.search(str(trace.get("type"))) for trace in figure.get("data", ())):
         return "the Plotly map needs the network; show it as a picture"
     if bundles.plotly() is None:
-        return f"the Plotly chart cannot be drawn without Plotly: {for_packages('plotly')}"
+        return f"the Plotly chart cannot be drawn without Plotly: {install_hint_for_packages('plotly')}"
     return ""
 
 
@@ -57,7 +57,7 @@ def html_of(figure: Mapping[str, Any], alt: str | None = None) -> str:
     """Return the element in which `script` draws a figure, or a notice."""
     title = figure.get("layout", {}).get("title") or {}
     name = alt or (title if isinstance(title, str) else title.get("text")) or "Plotly"
-    if problem := why_not(figure):
+    if problem := explain_undrawable(figure):
         return missing(problem, escape(name))
     data = json.dumps(figure, ensure_ascii=False, separators=(",", ":"))
     attribute = escape(data, quote=False).replace('"', "&#34;")
@@ -70,4 +70,4 @@ def script(html: str) -> str:
     """Return the scripts that draw the charts in some HTML; nothing if it has no chart."""
     library = bundles.plotly() if CHART in html else None
     files = (library, Path(__file__).with_name("charts.js")) if library else ()
-    return "".join(f"<script>{bundles.inlined(file)}</script>" for file in files)
+    return "".join(f"<script>{bundles.read_inline_script(file)}</script>" for file in files)

@@ -14,7 +14,7 @@ from html import escape, unescape
 from pathlib import Path
 from typing import Any
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup import bundles
 from k8sedu.markup.browser import BrowserError, chromium
 from k8sedu.markup.embedding import data_uri
@@ -25,12 +25,12 @@ LETTERS_PX = 16
 """The size of Mermaid's letters. A diagram's width is given in em, so they match the text."""
 
 
-def marked(diagram: str) -> str:
-    """Return a diagram as an element that `drawn` replaces later."""
+def mark_diagram(diagram: str) -> str:
+    """Return a diagram as an element that `draw_diagrams` replaces later."""
     return f"<k8sedu-mermaid>{escape(diagram.strip())}</k8sedu-mermaid>"
 
 
-def drawn(parts: Sequence[str], theme: str) -> list[str]:
+def draw_diagrams(parts: Sequence[str], theme: str) -> list[str]:
     """Replace the marked diagrams in all parts. With the theme `auto`, each is drawn twice."""
     diagrams = tuple(unescape(text) for part in parts for text in MARKED.findall(part))
     results = iter(_render_diagrams(diagrams) if diagrams else ())
@@ -60,7 +60,9 @@ def _format_diagram(diagram: str, result: dict[str, Any], theme: str) -> str:
 def _render_diagrams(diagrams: tuple[str, ...]) -> list[dict[str, Any]]:
     script = bundles.mermaid()
     if script is None:
-        return [{"error": f"Mermaid is not installed: {for_extra('slides')}"}] * len(diagrams)
+        return [{"error": f"Mermaid is not installed: {install_hint_for_extra('slides')}"}] * len(
+            diagrams
+        )
     # A thread can control only one browser, and the caller's may already do so.
     with ThreadPoolExecutor(1) as thread:
         try:
@@ -72,6 +74,6 @@ def _render_diagrams(diagrams: tuple[str, ...]) -> list[dict[str, Any]]:
 def _run_mermaid(script: Path, diagrams: Sequence[str]) -> list[dict[str, Any]]:
     with chromium() as browser:
         page = browser.new_context(offline=True).new_page()
-        page.add_script_tag(content=bundles.inlined(script))
+        page.add_script_tag(content=bundles.read_inline_script(script))
         page.add_script_tag(path=Path(__file__).with_name("diagrams.js"))
         return [page.evaluate("(text) => k8seduDiagram(text)", text) for text in diagrams]

@@ -17,7 +17,7 @@ from html import escape, unescape
 from pathlib import Path
 from urllib.parse import unquote
 
-from k8sedu.markup.notebook import NotebookError, joined
+from k8sedu.markup.notebook import NotebookError, join_text_field
 from k8sedu.markup.notices import missing, remark, source
 
 INSIDE_TAG = r"""(?:"[^"]*"|'[^']*'|[^'">])*"""
@@ -57,7 +57,7 @@ def data_uri(content: bytes, kind: str) -> str:
     return f"data:{kind};base64,{base64.b64encode(content).decode()}"
 
 
-def of_file(file: Path) -> str:
+def file_to_data_uri(file: Path) -> str:
     """Return a `data:` address with the content of a file."""
     media_type = TYPES.get(file.suffix.lower()) or mimetypes.guess_type(file.name)[0]
     return data_uri(file.read_bytes(), media_type or "application/octet-stream")
@@ -163,7 +163,7 @@ class Files:
         is_page = file.suffix in {".html", ".htm"}
         if is_page and (script := script_on_server(file.read_text("utf-8", errors="replace"))):
             raise OutOfReachError(address, f"loads {script} from the network")
-        return of_file(file)
+        return file_to_data_uri(file)
 
     def _load_attachment(self, address: str) -> str:
         name = address.removeprefix("attachment:")
@@ -171,7 +171,7 @@ class Files:
         if not formats:
             raise OutOfReachError(unquote(address), "is not attached to this cell")
         media_type, data = next(iter(formats.items()))
-        text = joined(data)
+        text = join_text_field(data)
         if text.lstrip().startswith("<"):  # an SVG may be stored as text
             return data_uri(text.encode(), media_type)
         return f"data:{media_type};base64,{''.join(text.split())}"

@@ -17,7 +17,7 @@ from functools import lru_cache
 from html import escape, unescape
 from pathlib import Path
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup import bundles
 from k8sedu.markup.notebook import NotebookError
 from k8sedu.markup.notices import missing, source
@@ -58,16 +58,16 @@ MARKED = re.compile(r"<k8sedu-tex( display)?>(.*?)</k8sedu-tex>", re.DOTALL)
 DEFINES = re.compile(r"\\(?:(?:re)?new(?:command|environment)|def|let|Declare|definecolor|require)")
 
 
-def marked(tex: str, *, is_displayed: bool = False) -> str:
+def mark_formula(tex: str, *, is_displayed: bool = False) -> str:
     """Return a formula as an element that `typeset` replaces later."""
     return f"<k8sedu-tex{' display' if is_displayed else ''}>{escape(tex.strip())}</k8sedu-tex>"
 
 
-def replaced(markdown: str, by: Callable[..., str]) -> str:
+def replace_formulas(markdown: str, by: Callable[..., str]) -> str:
     r"""Replace each formula in Markdown. `by` gets its text as written, its LaTeX, and the keyword
     `is_displayed`.
 
-    >>> replaced("$a_1$ costs $5 or $6, and `$b$` is code", lambda _, tex, **__: f"[{tex}]")
+    >>> replace_formulas("$a_1$ costs $5 or $6, and `$b$` is code", lambda _, tex, **__: f"[{tex}]")
     '[a_1] costs $5 or $6, and `$b$` is code'
     """
 
@@ -93,30 +93,33 @@ def _keep_if_math(text: str | None) -> str | None:
     return None if re.search(r"[A-Za-z]{3}|[\u4e00-\u9fff]|^\d+$", text) else text
 
 
-def in_output(html: str) -> str:
+def mark_output_formulas(html: str) -> str:
     """Mark the formulas in an HTML output, such as those in the cells of a table."""
 
     def mark_match(match: re.Match[str]) -> str:
         tex = match["tex"] or match["inline"]
-        return marked(unescape(tex), is_displayed=match["signs"] == "$$") if tex else match[0]
+        return mark_formula(unescape(tex), is_displayed=match["signs"] == "$$") if tex else match[0]
 
     return IN_HTML.sub(mark_match, html)
 
 
-def of_latex(latex: str) -> str:
+def latex_to_html(latex: str) -> str:
     """Return a LaTeX output as HTML. It is one formula, or text with formulas in it."""
     text = latex.strip()
     if single_formula := re.fullmatch(r"\$+([^$]*)\$+|\\\[(.*)\\\]", text, re.DOTALL):
-        return marked(single_formula[1] or single_formula[2] or "", is_displayed=True)
+        return mark_formula(single_formula[1] or single_formula[2] or "", is_displayed=True)
     parts = []
     end = 0
     for match in re.finditer(FORMULA, text, re.VERBOSE | re.DOTALL):
         displayed = match["dollars"] or match["environment"] or match["brackets"]
         tex = displayed or match["parentheses"] or match["dollar"]
-        parts += [escape(text[end : match.start()]), marked(tex, is_displayed=bool(displayed))]
+        parts += [
+            escape(text[end : match.start()]),
+            mark_formula(tex, is_displayed=bool(displayed)),
+        ]
         end = match.end()
     if not parts and "\\" in text:
-        return marked(text, is_displayed=True)
+        return mark_formula(text, is_displayed=True)
     return "".join([*parts, escape(text[end:])])
 
 
@@ -144,7 +147,7 @@ def _run_mathjax(formulas: tuple[tuple[str, bool], ...]) -> tuple[str, ...]:
     folder = bundles.mathjax()
     if node is None or folder is None:
         raise NotebookError(
-            f"MathJax, which typesets formulas, is not installed: {for_extra('slides')}"
+            f"MathJax, which typesets formulas, is not installed: {install_hint_for_extra('slides')}"
         )
     process = subprocess.run(
         [node, Path(__file__).with_name("mathjax.cjs"), folder],
@@ -157,7 +160,7 @@ def _run_mathjax(formulas: tuple[tuple[str, bool], ...]) -> tuple[str, ...]:
         cause = re.search(r"^\w*Error: .*", process.stderr, re.MULTILINE)
         raise NotebookError(
             f"MathJax in {folder} failed ({cause[0] if cause else 'no result'}), expected MathJax"
-            f" 3: {for_extra('slides')}"
+            f" 3: {install_hint_for_extra('slides')}"
         )
     results = zip(formulas, json.loads(process.stdout), strict=True)
     return tuple(

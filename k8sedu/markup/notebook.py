@@ -94,16 +94,16 @@ class Notebook:
         )
 
 
-def of_json(found: Any, path: Path) -> Notebook:
+def notebook_from_json(document: Any, path: Path) -> Notebook:
     """Convert the result of `json.loads` to a notebook."""
     if (
-        not isinstance(found, dict)
-        or found.get("nbformat") != 4
-        or not isinstance(found.get("cells"), list)
+        not isinstance(document, dict)
+        or document.get("nbformat") != 4
+        or not isinstance(document.get("cells"), list)
     ):
         raise NotebookError(f"{path}: not in notebook format 4; open it in JupyterLab and save it")
-    cells = tuple(_read_cell(number, cell) for number, cell in enumerate(found["cells"]))
-    return Notebook(path, cells, found.get("metadata") or {})
+    cells = tuple(_read_cell(number, cell) for number, cell in enumerate(document["cells"]))
+    return Notebook(path, cells, document.get("metadata") or {})
 
 
 def _read_cell(number: int, cell: Mapping[str, Any]) -> Cell:
@@ -112,7 +112,7 @@ def _read_cell(number: int, cell: Mapping[str, Any]) -> Cell:
     return Cell(
         id=cell_id,
         kind=str(cell.get("cell_type", "raw")),
-        source=joined(cell.get("source", "")),
+        source=join_text_field(cell.get("source", "")),
         metadata=cell.get("metadata", {}),
         outputs=tuple(cell.get("outputs", ())),
         attachments=cell.get("attachments", {}),
@@ -120,10 +120,10 @@ def _read_cell(number: int, cell: Mapping[str, Any]) -> Cell:
     )
 
 
-def joined(text: str | list[str]) -> str:
+def join_text_field(text: str | list[str]) -> str:
     """Return a text field as one string. The format also allows a list of lines.
 
-    >>> joined(["a ", "b"])
+    >>> join_text_field(["a ", "b"])
     'a b'
     """
     return text if isinstance(text, str) else "".join(text)

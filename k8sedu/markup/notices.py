@@ -32,10 +32,10 @@ def source(text: str) -> str:
     return f"<code>{escape(text.strip())}</code>"
 
 
-def collected(html: str, language: str = "en") -> tuple[str, list[str]]:
+def collect_notices(html: str, language: str = "en") -> tuple[str, list[str]]:
     """Return HTML as readers get it, and the reasons of its notices.
 
-    >>> collected(missing("it needs a kernel", "a slider"))
+    >>> collect_notices(missing("it needs a kernel", "a slider"))
     ('<span class="k8sedu-missing">Not shown here: a slider</span>', ['it needs a kernel'])
     """
     label = f'<span class="k8sedu-missing">{LABEL.in_(language)} '

@@ -17,11 +17,11 @@ from typing import Any
 
 import mistune
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup import diagrams, formulas, terminal
 from k8sedu.markup.embedding import Files
 from k8sedu.markup.notebook import NotebookError
-from k8sedu.markup.notices import collected
+from k8sedu.markup.notices import collect_notices
 
 try:
     from pygments import highlight
@@ -30,13 +30,13 @@ try:
     from pygments.util import ClassNotFound
 except ImportError as error:
     raise NotebookError(
-        f"{error.name}, which slides and pages need, is not installed: {for_extra('slides')}"
+        f"{error.name}, which slides and pages need, is not installed: {install_hint_for_extra('slides')}"
     ) from error
 
 
 PLUGINS = ["table", "strikethrough", "task_lists", "footnotes"]
 NESTED_TABLES = ["mistune.plugins.table.table_in_list", "mistune.plugins.table.table_in_quote"]
-PLACE = "\ue000([0-9]+)\ue001"
+FORMULA_PLACEHOLDER = "\ue000([0-9]+)\ue001"
 """Stands for a formula while Markdown is read. Its two characters are for private use."""
 
 SPACED_PICTURE = re.compile(
@@ -86,24 +86,26 @@ class Prose(mistune.HTMLRenderer):
         """Return the HTML of one cell."""
         text = SPACED_PICTURE.sub(
             lambda match: f"{match['start']}<{match['name']}>" if match["name"] else match[0],
-            formulas.replaced(markdown, self._stash_formula),
+            formulas.replace_formulas(markdown, self._stash_formula),
         )
         text = TABLE.sub(_complete_rows, text)
         render = mistune.create_markdown(renderer=self, plugins=[*PLUGINS, *NESTED_TABLES])
-        html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
+        html = str(render(BOLD.sub(pad_chinese_bold, text))).replace(LETTER, "")
         html = _escape_unknown_tags(_unescape_table_pipes(html))
-        html = closed(re.sub(rf"<[^<>]*>|{PLACE}", self._restore_formulas, html))
+        html = balance_tags(
+            re.sub(rf"<[^<>]*>|{FORMULA_PLACEHOLDER}", self._restore_formulas, html)
+        )
         if self.folder is None:
             return html
         return Files(self.folder, self.attachments, self.unnamed).embedded(html)
 
     def inline_math(self, text: str) -> str:
         """Return an inline formula."""
-        return formulas.marked(text)
+        return formulas.mark_formula(text)
 
     def block_math(self, text: str) -> str:
         """Return a displayed formula."""
-        return formulas.marked(text, is_displayed=True)
+        return formulas.mark_formula(text, is_displayed=True)
 
     def block_code(self, code: str, info: str | None = None) -> str:
         """Return a code block, highlighted if it names its language, or a diagram or a formula."""
@@ -111,10 +113,12 @@ class Prose(mistune.HTMLRenderer):
         info_words = (info or "").split()
         language = info_words[0].strip("{}") if info_words else "text"
         if language == "mermaid":
-            return diagrams.marked(code)
+            return diagrams.mark_diagram(code)
         if language in {"text", "console"}:  # pasted output
-            return coloured(code, language).replace(">", f"{terminal.column_attributes(code)}>", 1)
-        return self.block_math(code) if language == "math" else coloured(code, language)
+            return highlight_code(code, language).replace(
+                ">", f"{terminal.column_attributes(code)}>", 1
+            )
+        return self.block_math(code) if language == "math" else highlight_code(code, language)
 
     def image(self, text: str, url: str, title: str | None = None) -> str:
         """Return a picture. The parent class would refuse some `data:` addresses."""
@@ -132,18 +136,22 @@ class Prose(mistune.HTMLRenderer):
             _, html = self._formulas[int(match[1])]
             return html
         return re.sub(
-            PLACE, lambda placeholder: escape(self._restore_source(placeholder[0])), match[0]
+            FORMULA_PLACEHOLDER,
+            lambda placeholder: escape(self._restore_source(placeholder[0])),
+            match[0],
         )
 
     def _restore_source(self, text: str) -> str:
-        return re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][0], text)
+        return re.sub(
+            FORMULA_PLACEHOLDER, lambda placeholder: self._formulas[int(placeholder[1])][0], text
+        )
 
 
-def bold_in_chinese(found: re.Match[str]) -> str:
+def pad_chinese_bold(match: re.Match[str]) -> str:
     """Markdown wants a space outside of `**注意：**`, but Chinese has none."""
-    if found[1][0] in CHINESE_MARKS or found[1][-1] in CHINESE_MARKS:
-        return f"**{LETTER}{found[1]}{LETTER}**"
-    return found[0]
+    if match[1][0] in CHINESE_MARKS or match[1][-1] in CHINESE_MARKS:
+        return f"**{LETTER}{match[1]}{LETTER}**"
+    return match[0]
 
 
 def _unescape_table_pipes(html: str) -> str:
@@ -180,11 +188,11 @@ def _escape_unknown_tags(html: str) -> str:
     )
 
 
-def closed(html: str) -> str:
+def balance_tags(html: str) -> str:
     """Close the elements that a cell leaves open, and drop end tags without a start, as Jupyter
     does. Otherwise one cell could swallow the slides after it.
 
-    >>> closed("</div><div><font>a")
+    >>> balance_tags("</div><div><font>a")
     '<div><font>a</font></div>'
     """
     open_tags: list[str] = []
@@ -207,13 +215,13 @@ def closed(html: str) -> str:
     return html + "".join(f"</{name}>" for name in reversed(open_tags))
 
 
-def finished(html: str) -> str:
+def finish_html(html: str) -> str:
     """Return HTML that stands alone, with its formulas and diagrams drawn.
 
     Raises:
         NotebookError: a part of it cannot be shown.
     """
-    html, reasons = collected(diagrams.drawn(formulas.typeset([html]), "light")[0])
+    html, reasons = collect_notices(diagrams.draw_diagrams(formulas.typeset([html]), "light")[0])
     if reasons:
         raise NotebookError(reasons[0])
     return html
@@ -231,18 +239,18 @@ def html_of(
     ('<p>A <em>term</em> counts elections.</p>\n', [])
     """
     prose = Prose(folder, attachments or {})
-    return finished(prose.html(markdown)), prose.unnamed
+    return finish_html(prose.html(markdown)), prose.unnamed
 
 
 def formula(latex: str, display: Any = "inline") -> str:
     """Return one formula as HTML; `display` is `inline` or `block`."""
-    return finished(formulas.marked(latex, is_displayed=display == "block"))
+    return finish_html(formulas.mark_formula(latex, is_displayed=display == "block"))
 
 
-def coloured(code: str, language: str = "python") -> str:
+def highlight_code(code: str, language: str = "python") -> str:
     """Return code with syntax highlighting.
 
-    >>> coloured("x = 1")
+    >>> highlight_code("x = 1")
     '<pre class="code"><code><span class="n">x</span> <span class="o">=</span> <span
     class="mi">1</span></code></pre>'
     """
@@ -269,11 +277,11 @@ def heading_of(markdown: str) -> tuple[int, str, str]:
     return len(hashes), heading, body
 
 
-def without_network(html: str) -> str:
+def require_offline(html: str) -> str:
     """Return the HTML unchanged, or raise an error if a browser would load a part of it from the
     network. Normal links are allowed.
 
-    >>> without_network('<a href="https://example.org">x</a>')
+    >>> require_offline('<a href="https://example.org">x</a>')
     '<a href="https://example.org">x</a>'
 
     Raises:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 
 @cache
-def tools() -> str:
+def digest_installation() -> str:
     """Return a digest of this package's files and of the versions of all installed packages."""
     hasher = sha256()
     for package in sorted(

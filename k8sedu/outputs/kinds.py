@@ -37,7 +37,7 @@ def form(start: bytes, *inside: bytes) -> Callable[[bytes], bool]:
     )
 
 
-def compressed(kind: Kind) -> Kind:
+def make_gzip_kind(kind: Kind) -> Kind:
     """Return the kind of a gzip copy of an output."""
 
     def has_form(data: bytes) -> bool:

@@ -13,11 +13,11 @@ from typing import Any
 from k8sedu.language import Words, say
 from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.events import Calm, Event
-from k8sedu.protocol.guard import Guard, guarded
+from k8sedu.protocol.guard import Guard, run_guarded
 from k8sedu.protocol.run import Run, replay
 from k8sedu.protocol.steps import Step
 from k8sedu.protocol.system import System
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 
 PRINTED_LINES = 5
 
@@ -76,13 +76,13 @@ class Counterexample:
         return protocol.play(self, **options)
 
     def __repr__(self) -> str:
-        return "\n".join(map(escaped, [*self._format_lines(), self.sentence.in_()]))
+        return "\n".join(map(escape_controls, [*self._format_lines(), self.sentence.in_()]))
 
     def _ipython_display_(self) -> None:
         self.play()._ipython_display_()
 
     def _replay_events(self, events: tuple[Event, ...]) -> Run:
-        return guarded(
+        return run_guarded(
             lambda guard: replay(self.system, events, record=True, guard=guard),
             guard_for(self.violation),
         )

@@ -74,16 +74,16 @@ def refusal(en: str, zh: str, /, **values: object) -> CodeError:
     return CodeError(say(en, zh, **values))
 
 
-def shortened(text: str, letters: int) -> str:
+def truncate_text(text: str, max_length: int) -> str:
     """Return a text with at most this many letters.
 
-    >>> shortened("consensus", 5)
+    >>> truncate_text("consensus", 5)
     'cons…'
     """
-    return text if len(text) <= letters else text[: letters - 1] + "…"
+    return text if len(text) <= max_length else text[: max_length - 1] + "…"
 
 
 def _make_clause(sentence: Words) -> Words:
     """Return a text as part of a sentence: on one line, and without its period."""
     lines = (" ".join(text.split()).rstrip(".。") for text in sentence)
-    return Words(*(shortened(line, _MAX_DETAIL_LENGTH) for line in lines))
+    return Words(*(truncate_text(line, _MAX_DETAIL_LENGTH) for line in lines))

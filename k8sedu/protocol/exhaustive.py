@@ -21,7 +21,7 @@ from k8sedu.language import Words
 from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.errors import BrokenError, refusal
 from k8sedu.protocol.events import Crash, Deliver, Event, Message, Timeout
-from k8sedu.protocol.guard import Guard, guarded
+from k8sedu.protocol.guard import Guard, run_guarded
 from k8sedu.protocol.refusals import unrepeatable
 from k8sedu.protocol.run import Run, replay
 from k8sedu.protocol.state_space import Move, StateSpace
@@ -85,7 +85,7 @@ def explore(
 
     with doing(_EXPLORING):
         return replace(
-            guarded(work), unchecked=tuple(note for note in omissions if omissions[note])
+            run_guarded(work), unchecked=tuple(note for note in omissions if omissions[note])
         )
 
 

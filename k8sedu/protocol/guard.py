@@ -21,8 +21,8 @@ from functools import partial
 from typing import TypeVar
 
 from k8sedu.host.endless_loops import (
-    MOST_LINES,
-    MOST_S,
+    MAX_LINES,
+    MAX_RUN_S,
     EndlessLoopError,
     LineLimit,
     StoppedError,
@@ -35,8 +35,8 @@ ResultT = TypeVar("ResultT")
 
 SUSPECT_S = 0.3
 """The processor time after which the watchdog suspects a step."""
-LOOK_S = 0.1
-RULE_LINES = 50 * MOST_LINES
+WATCHDOG_POLL_S = 0.1
+RULE_LINES = 50 * MAX_LINES
 """The lines that the rules may execute in one step, if there is no watchdog."""
 STOP_STEPS = 100_000
 """What it costs, in steps of a budget, when only the watchdog can end a handler."""
@@ -87,7 +87,7 @@ class Printed(io.StringIO):
         return len(text)
 
 
-def guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> ResultT:
+def run_guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> ResultT:
     """Do some work silently and under the watchdog. The work may be started twice.
 
     Raises:
@@ -103,7 +103,7 @@ def guarded(work: Callable[[Guard], ResultT], guard: Guard | None = None) -> Res
             guard.steps = 0
         with (
             suppress(StoppedError, EndlessLoopError),
-            _start_watchdog(guard, MOST_S) as is_watching,
+            _start_watchdog(guard, MAX_RUN_S) as is_watching,
         ):
             guard.counts_rules = not is_watching
             return work(guard)
@@ -123,10 +123,10 @@ def _start_watchdog(guard: Guard, seconds: float) -> AbstractContextManager[bool
 def _watch_steps(guard: Guard, seconds: float, thread: int, is_over: threading.Event) -> None:
     step = -1
     deadline_s = math.inf
-    while not is_over.wait(LOOK_S):
+    while not is_over.wait(WATCHDOG_POLL_S):
         if step != guard.steps:
             step = guard.steps
             deadline_s = time.process_time() + seconds
         elif time.process_time() > deadline_s:
-            deadline_s += LOOK_S
+            deadline_s += WATCHDOG_POLL_S
             interrupt(thread)

@@ -10,7 +10,7 @@ import traceback
 from collections.abc import Container
 from operator import itemgetter
 
-from k8sedu.host.endless_loops import MOST_LINES, EndlessLoopError
+from k8sedu.host.endless_loops import MAX_LINES, EndlessLoopError
 from k8sedu.language import Words, say
 from k8sedu.protocol.errors import BrokenError, CodeError, Violation
 from k8sedu.protocol.guard import Guard
@@ -95,7 +95,7 @@ def _make_endless_loop_error(node: Node, method: str) -> BrokenError:
         "{node} 的 {method} 一直没有返回：执行 {lines:,} 行之后仍在运行",
         node=node.name,
         method=method,
-        lines=MOST_LINES,
+        lines=MAX_LINES,
     )
     return BrokenError(Violation(f"endless {method}", RETURNS, detail, "endless"))
 

@@ -17,14 +17,14 @@ from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.examples.catalog import system_of
 from k8sedu.protocol.node import Node
-from k8sedu.protocol.sim.by_hand import Hand, Move, moves_of
+from k8sedu.protocol.sim.by_hand import ManualRun, Move, moves_of
 from k8sedu.protocol.sim.replayed import trace_of
 from k8sedu.protocol.system import System
 from k8sedu.protocol.views.tray import MENUS
 from k8sedu.stage.animation.document import Button, Document
 from k8sedu.stage.animation.excerpts import cut_film
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.stage.widgets.player import Player
 from k8sedu.stage.widgets.sentence import Sentence
 from k8sedu.trace import Trace
@@ -66,11 +66,11 @@ class Laboratory(Explorer):
 
     def __init__(self, system: System, lines: Iterable[str], title: str | Words = "") -> None:
         """Open the lab after these moves."""
-        manual_run = Hand(system)
+        manual_run = ManualRun(system)
         for line in lines:
             manual_run.do(line)
-        self.history: History[tuple[Move, ...], Hand] = History(
-            tuple(manual_run.moves), lambda moves: Hand(system, moves, title)
+        self.history: History[tuple[Move, ...], ManualRun] = History(
+            tuple(manual_run.moves), lambda moves: ManualRun(system, moves, title)
         )
         super().__init__(self._build_film(), self._handle_event)
 
@@ -94,7 +94,7 @@ class Laboratory(Explorer):
         """The violation that ended the run, if there is one."""
         return self.history.run.recording.violation
 
-    @told
+    @records_call
     def do(self, *lines: str) -> None:
         """Make moves at the step on screen, such as "deliver prepare to a1" or "crash a2".
 
@@ -125,11 +125,11 @@ class Laboratory(Explorer):
     def _replace_moves_after(self, step: int, lines: Iterable[str]) -> Document:
         """Replace the moves after a step by new ones, and return the film."""
         old_moves = self.history.done
-        manual_run = Hand(self.history.run.recording.system, old_moves[:step])
+        manual_run = ManualRun(self.history.run.recording.system, old_moves[:step])
         for line in lines:
             manual_run.do(line)
         self.history.change(tuple(manual_run.moves))
-        return replace(self._build_film(), notice=dropped(len(old_moves) - step))
+        return replace(self._build_film(), notice=describe_replaced_actions(len(old_moves) - step))
 
     def _build_film(self) -> Document:
         film = views.film(self.trace)

@@ -18,9 +18,9 @@ from typing import Any
 
 from k8sedu.trace import Frozen
 
-LONGEST = 160
+MAX_TEXT_LENGTH = 160
 """The text of a value ends after this many letters."""
-DEEPEST = 8
+MAX_DEPTH = 8
 """Values that are nested more deeply are left out, so a list may contain itself."""
 _BARE = re.compile(r"(?!None$|True$|False$|[-.]?\d)[^\s,:()\[\]{}'\"]+")
 _SEQUENCES = (list, tuple, deque)
@@ -36,11 +36,11 @@ def text_of(value: object, depth: int = 0) -> str:
         return str(value.name)
     if isinstance(value, str):
         return cut(value if _BARE.fullmatch(value) and value.isprintable() else repr(value))
-    if isinstance(value, int) and value.bit_length() > LONGEST:
+    if isinstance(value, int) and value.bit_length() > MAX_TEXT_LENGTH:
         return "…"  # Python refuses to print very long numbers
     if value is None or isinstance(value, int | float | bytes):
         return cut(repr(value))
-    return "…" if depth > DEEPEST else _format_composite(value, depth + 1)
+    return "…" if depth > MAX_DEPTH else _format_composite(value, depth + 1)
 
 
 def _format_composite(value: object, depth: int) -> str:
@@ -70,12 +70,12 @@ def plain(value: Any, depth: int = 0) -> Any:
     >>> plain({1: [{"b", "a"}]})
     Frozen(1=(('a', 'b'),))
     """
-    if isinstance(value, Enum) or depth > DEEPEST:
+    if isinstance(value, Enum) or depth > MAX_DEPTH:
         return text_of(value, depth)
     if value is None or isinstance(value, str | bool):
         return value
     if isinstance(value, int | float):
-        is_storable = abs(value) < 2**LONGEST and math.isfinite(value)
+        is_storable = abs(value) < 2**MAX_TEXT_LENGTH and math.isfinite(value)
         return value if is_storable else text_of(value)
     if isinstance(value, set | frozenset):
         value = sorted(value, key=text_of)
@@ -88,16 +88,16 @@ def plain(value: Any, depth: int = 0) -> Any:
     return Frozen({_format_key(key): plain(element, depth + 1) for key, element in parts.items()})
 
 
-def flattened(variables: Mapping[str, Any]) -> dict[str, Any]:
+def flatten_variables(variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the variables of a node, with the fields of a helper object in place of the object.
 
     >>> from types import SimpleNamespace
-    >>> flattened({"disk": SimpleNamespace(term=2, role="leader"), "role": "follower"})
+    >>> flatten_variables({"disk": SimpleNamespace(term=2, role="leader"), "role": "follower"})
     {'term': 2, 'disk.role': 'leader', 'role': 'follower'}
 
     If each role is a class, the name of the class stays.
 
-    >>> flattened({"state": type("Leader", (SimpleNamespace,), {})(match=3)})
+    >>> flatten_variables({"state": type("Leader", (SimpleNamespace,), {})(match=3)})
     {'state': 'Leader', 'match': 3}
     """
     flat: dict[str, Any] = {}
@@ -123,16 +123,16 @@ def _is_role(name: str, value: object) -> bool:
     return name in ("state", "role") and is_user_class and name not in kind.__name__.lower()
 
 
-def spread(kind: str, value: object) -> tuple[tuple[str, str], ...]:
+def list_message_fields(kind: str, value: object) -> tuple[tuple[str, str], ...]:
     """Return the names and texts of the fields of a message that is one object or dict, or nothing.
 
     The name of the class comes first, unless it repeats the kind of the message.
 
     >>> from collections import namedtuple
     >>> reply = namedtuple("VoteReply", "term granted")(2, False)
-    >>> spread("vote_reply", reply), spread("rpc", reply)[0]
+    >>> list_message_fields("vote_reply", reply), list_message_fields("rpc", reply)[0]
     ((('term', '2'), ('granted', 'False')), ('', 'VoteReply'))
-    >>> spread("ping", {"type": "ping", "term": 2}), spread("ping", 2)
+    >>> list_message_fields("ping", {"type": "ping", "term": 2}), list_message_fields("ping", 2)
     ((('term', '2'),), ())
     """
     if isinstance(value, Mapping):
@@ -148,7 +148,7 @@ def spread(kind: str, value: object) -> tuple[tuple[str, str], ...]:
     return (*head, *((key, text_of(field_value)) for key, field_value in attributes.items()))
 
 
-def cut(text: str, most: int = LONGEST) -> str:
+def cut(text: str, most: int = MAX_TEXT_LENGTH) -> str:
     """Return a text of at most this many letters."""
     return text if len(text) <= most else text[: most - 1] + "…"
 
@@ -157,7 +157,7 @@ def _join_in_brackets(opening: str, items: Iterable[str], closing: str) -> str:
     text = ""
     for item in items:
         text += f", {item}" if text else item
-        if len(text) > LONGEST:
+        if len(text) > MAX_TEXT_LENGTH:
             break
     # Without the space, empty brackets look like a box.
     return cut(f"{opening}{text or ' '}{closing}")

@@ -25,7 +25,7 @@ from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.data import frozen
 from k8sedu.protocol.errors import BrokenError
 from k8sedu.protocol.events import Calm
-from k8sedu.protocol.guard import Guard, guarded
+from k8sedu.protocol.guard import Guard, run_guarded
 from k8sedu.protocol.pauses import Pauser
 from k8sedu.protocol.refusals import unrepeatable
 from k8sedu.protocol.run import Run, replay
@@ -99,7 +99,7 @@ def find_violation(
     limits.SEARCH_STEPS.check("steps", steps)
     guard = Guard()
     with task(Task(_SEARCHING.in_(), steps, _STEPS.in_(), lambda: guard.steps)):
-        return guarded(lambda _: _Search(systems, guard, unkind=unkind).run(steps, seed), guard)
+        return run_guarded(lambda _: _Search(systems, guard, unkind=unkind).run(steps, seed), guard)
 
 
 @dataclass
@@ -117,9 +117,11 @@ class _Archive:
         self._by_sketch: dict[Hashable, _Situation] = {}
         self.situations: list[_Situation] = []
 
-    def visit_rare(self, dice: Random) -> Adversary:
+    def visit_rare(self, random: Random) -> Adversary:
         """Return the adversary of a situation with few visits."""
-        situation = min(dice.choices(self.situations, k=4), key=lambda candidate: candidate.visits)
+        situation = min(
+            random.choices(self.situations, k=4), key=lambda candidate: candidate.visits
+        )
         situation.visits += 1
         return situation.adversary
 

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, TypeAlias, TypeVar
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.protocol.data import unpack
 from k8sedu.protocol.errors import BrokenError, CodeError, Kind, Violation, refusal
 
@@ -97,19 +97,23 @@ def check(rules: Iterable[Rule], world: World, kind: Kind = "invariant") -> None
             raise _make_rule_error(rule, error) from error
         # Inside a test, pytest appends its own explanation to the message.
         message = (
-            detail if isinstance(detail, Words) else both(str(detail).partition("\nassert ")[0])
+            detail
+            if isinstance(detail, Words)
+            else as_bilingual(str(detail).partition("\nassert ")[0])
         )
         raise BrokenError(Violation(_name_rule(rule), wording(rule), message, kind))
 
 
-def noted(history: tuple[Call, ...], client: str, what: str, packed: bytes) -> tuple[Call, ...]:
+def extend_history(
+    history: tuple[Call, ...], client: str, action: str, packed: bytes
+) -> tuple[Call, ...]:
     """Return the history after a client has "called" or "returned".
 
     Raises:
         CodeError: the client notes an answer, but has no open request.
     """
     now = len(history) + sum(call.returned is not None for call in history)
-    if what == "called":
+    if action == "called":
         return (*history, Call(client, unpack(packed), now))
     for index, call in reversed(list(enumerate(history))):
         if call.client == client and call.returned is None:

@@ -18,7 +18,7 @@ from k8sedu.protocol.events import START, Calm, Crash, Deliver, Event, Message, 
 from k8sedu.protocol.guard import Guard, Printed
 from k8sedu.protocol.handlers import handle
 from k8sedu.protocol.node import Effects, Range
-from k8sedu.protocol.rules import World, check, noted
+from k8sedu.protocol.rules import World, check, extend_history
 from k8sedu.protocol.steps import Step
 from k8sedu.protocol.system import System
 
@@ -231,7 +231,7 @@ class Run(World):
         if effects.timers:
             self._set_timers(name, sorted(effects.timers.items()))
         for action, value in effects.calls:
-            self.history = noted(self.history, name, action, value)
+            self.history = extend_history(self.history, name, action, value)
 
     def _set_timers(self, name: str, changes: list[tuple[str, Range | None]]) -> None:
         timers = self.timers[name]

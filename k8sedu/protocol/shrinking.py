@@ -13,9 +13,9 @@ from dataclasses import replace
 
 from k8sedu.protocol.counterexample import Counterexample, guard_for
 from k8sedu.protocol.events import Deliver, Event
-from k8sedu.protocol.guard import Guard, guarded
+from k8sedu.protocol.guard import Guard, run_guarded
 from k8sedu.protocol.run import replay
-from k8sedu.sim.shrinking import without_pairs, without_pieces
+from k8sedu.sim.shrinking import shrink_by_chunks, shrink_by_pairs
 
 STEPS = 300_000
 UNROLLED_MAX = 1_000
@@ -29,7 +29,7 @@ SCRIPT_WORK = 250_000
 
 def shrink(found: Counterexample, *, steps: int = STEPS) -> Counterexample:
     """Return a shorter run that violates the same rule, using at most about this many steps."""
-    return guarded(
+    return run_guarded(
         lambda guard: _shrink_with_guard(found, guard, steps), guard_for(found.violation)
     )
 
@@ -62,9 +62,9 @@ class _Shrinker:
         if self._best.calm and self._best.violation.kind not in ("progress", "storm"):
             self._unroll_calm()
         self._soften_calm()
-        without_pairs(without_pieces(self._best.events, self._try_events), self._try_events)
+        shrink_by_pairs(shrink_by_chunks(self._best.events, self._try_events), self._try_events)
         if self._soften_calm():
-            without_pieces(self._best.events, self._try_events)
+            shrink_by_chunks(self._best.events, self._try_events)
         return self._best
 
     def _unroll_calm(self) -> None:

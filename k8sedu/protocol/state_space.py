@@ -25,7 +25,7 @@ from k8sedu.protocol.guard import Guard
 from k8sedu.protocol.handlers import handle
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.refusals import unrepeatable
-from k8sedu.protocol.rules import Call, World, check, noted
+from k8sedu.protocol.rules import Call, World, check, extend_history
 from k8sedu.protocol.run import Run
 
 KeyT = TypeVar("KeyT")
@@ -304,7 +304,7 @@ class StateSpace:
         """Return what a client's calls add to a state whose history has the number `old`."""
         history, past = self._histories.values[old]
         for action, value in calls:
-            history = noted(history, client, action, value)
+            history = extend_history(history, client, action, value)
         return (self._history_number(history, unpack(past)) - old) << self._history_shift
 
     def _check_invariants(self, state: int) -> int:

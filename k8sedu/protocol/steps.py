@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any, Literal, NamedTuple
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.events import Message
 from k8sedu.protocol.node import Range
@@ -64,7 +64,7 @@ class Step(NamedTuple):
             return say(
                 "the network becomes calm, with {down} down",
                 "网络恢复平稳，{down} 保持宕机",
-                down=joined(self.down),
+                down=join_with_and(self.down),
             )
         return say(*_CAPTIONS[self.kind], node=self.node, timer=self.timer)
 

@@ -121,10 +121,10 @@ def check_count(name: str, value: object, least: int = 0) -> None:
         )
 
 
-def numbered(prefix: str, size: int, least: int = 1) -> list[str]:
+def make_node_names(prefix: str, size: int, least: int = 1) -> list[str]:
     """Return the names of `size` nodes.
 
-    >>> numbered("p", 3)
+    >>> make_node_names("p", 3)
     ['p1', 'p2', 'p3']
 
     Raises:

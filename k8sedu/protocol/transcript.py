@@ -28,7 +28,7 @@ from k8sedu.language import Words
 from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.data import frozen, pack, unpack
 from k8sedu.protocol.errors import CodeError, refusal
-from k8sedu.protocol.guard import Guard, guarded
+from k8sedu.protocol.guard import Guard, run_guarded
 from k8sedu.protocol.handlers import handle
 from k8sedu.protocol.node import Effects, Node
 from k8sedu.protocol.notation import text_of
@@ -77,7 +77,7 @@ class Task:
 def _play_scripts(scripts: Scripts) -> Counterexample | None:
     """Return the first scripted run that violates a rule."""
     for system, play in scripts.items():
-        run = guarded(partial(play, system))
+        run = run_guarded(partial(play, system))
         if run.violation is not None:
             return Counterexample(system, tuple(run.events), run.violation)
     return None
@@ -101,7 +101,7 @@ def record(task: Task, *classes: type[Node]) -> str | Counterexample:
     if find_violation(*real, steps=steps, seed=task.seed, unkind=False) is None:
         recorder = _Recorder(task, [*real, *task.scripts(*classes)])
         if recorder.search() is None:
-            return compressed(json.dumps([list(recorder.parts), recorder.rows]))
+            return compress_text(json.dumps([list(recorder.parts), recorder.rows]))
     counterexample = task.search(*classes).counterexample
     if counterexample is None:
         raise unrepeatable()
@@ -115,7 +115,7 @@ def verify(task: Task, transcript: str) -> Counterexample | None:
         CodeError: the text is not the transcript of this search.
     """
     try:
-        parts, rows = json.loads(expanded(transcript))
+        parts, rows = json.loads(decompress_text(transcript))
         reader = _Reader(task, [_decode_value(json.loads(part)) for part in parts], iter(rows))
     except (ValueError, TypeError, LookupError, RecursionError):
         raise _make_mismatch_error() from None
@@ -125,16 +125,16 @@ def verify(task: Task, transcript: str) -> Counterexample | None:
     return counterexample
 
 
-def compressed(text: str) -> str:
+def compress_text(text: str) -> str:
     """Return a text in a shorter form that JSON can store.
 
-    >>> expanded(compressed("任期 1"))
+    >>> decompress_text(compress_text("任期 1"))
     '任期 1'
     """
     return b64encode(zlib.compress(text.encode(errors="replace"))).decode()
 
 
-def expanded(text: str) -> str:
+def decompress_text(text: str) -> str:
     """Return the original of a compressed text.
 
     Raises:

@@ -17,10 +17,10 @@ from k8sedu.publishing.generate import notebook_path
 
 def keep_edition(name: str) -> None:
     """Store a lesson's source and each language's code cells. This increments its edition."""
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     paths = (notebook_path(lesson, language) for language in lesson.languages)
     cells = [known_cells(json.loads(path.read_bytes())["cells"]) for path in paths]
-    folder = source.EARLIER / str(lesson.edition)
+    folder = source.EARLIER_EDITIONS_FOLDER / str(lesson.edition)
     folder.mkdir(exist_ok=True)
     write_whole(folder / f"{name}.json", json.dumps(cells) + "\n")
     write_whole(folder / f"{name}.md", lesson.path.read_bytes())

@@ -29,7 +29,7 @@ from k8sedu.course.steps.instructions import instruction_id, instruction_places
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.markup import formulas
-from k8sedu.markup.notebook import Notebook, NotebookError, joined
+from k8sedu.markup.notebook import Notebook, NotebookError, join_text_field
 from k8sedu.publishing import previews, tables
 from k8sedu.publishing.website import online
 from k8sedu.text.mathml import mathml
@@ -47,7 +47,7 @@ REHEARSAL = {
     "source": "import sys\nfor _ in lessons.rehearse():\n    print(_, file=sys.stderr)",
 }
 """An additional last cell, which solves each task with its solution and reports what fails."""
-MOST_KERNELS = 4
+MAX_KERNELS = 4
 
 
 class Built(NamedTuple):
@@ -99,13 +99,13 @@ def material_remarks(lesson: Source, language: str) -> list[str]:
 
     for section in (part for part in lesson.sections if part.texts):
         location = _locate_section(lesson, section.id)
-        text = formulas.replaced(lesson.text(section, language), check_formula)
+        text = formulas.replace_formulas(lesson.text(section, language), check_formula)
         missing = find_pictures(text, lesson.path, language)  # the others are embedded by now
         problems += [f"{location}: the picture {name} is missing" for name in missing]
     return problems
 
 
-def refreshed(lesson: Source, language: str) -> str:
+def rebuild_without_running(lesson: Source, language: str) -> str:
     """Return a lesson's notebook with the stills that it already has, without running it."""
     path = notebook_path(lesson, language)
     return notebook(lesson, language, previews.stored_stills(read(path)) if path.is_file() else {})
@@ -124,7 +124,7 @@ def _render_prompts(lesson: Source, language: str) -> dict[str, list[previews.Ou
     prompts = {}
     for section in lesson.sections:
         try:
-            prompts[section.id] = previews.posed(lesson, section, language)
+            prompts[section.id] = previews.render_prompt(lesson, section, language)
         except StepError as error:
             raise SourceError(f"{lesson.path}:{section.line}: {error}") from error
     for task in instruction_places(lesson):
@@ -196,7 +196,7 @@ def remarks(lesson: Source, ran: Notebook) -> tuple[str, ...]:
     for cell in ran.cells:
         for output in cell.outputs:
             if output.get("name") == "stderr":
-                message = joined(output["text"]).strip()
+                message = join_text_field(output["text"]).strip()
                 warnings.append(f"{_locate_section(lesson, cell.id)}: {message}")
     return tuple(warnings)
 
@@ -208,20 +208,24 @@ def update(names: Sequence[str], *, runs: bool = True) -> list[str]:
 
     def write(name: str, language: str) -> Sequence[str]:
         try:
-            lesson = source.of(name)
-            built = build(lesson, language) if runs else Built(refreshed(lesson, language))
+            lesson = source.read_lesson_source(name)
+            built = (
+                build(lesson, language)
+                if runs
+                else Built(rebuild_without_running(lesson, language))
+            )
             _write_if_changed(notebook_path(lesson, language), built.text)
         except K8sEduError as error:
             return [str(error)]
         return built.remarks
 
     jobs = [(name, language) for name in names for language in source.LANGUAGES]
-    with ThreadPoolExecutor(min(os.cpu_count() or 1, MOST_KERNELS)) as pool:
+    with ThreadPoolExecutor(min(os.cpu_count() or 1, MAX_KERNELS)) as pool:
         problems_by_job = list(pool.map(lambda job: write(*job), jobs))
     return list(dict.fromkeys(line for lines in problems_by_job for line in lines))
 
 
-def update_around() -> None:
+def update_supporting_pages() -> None:
     """Write the glossary, reference pages and tables, and delete lessons with outdated numbers."""
     current = {lesson.file for lesson in LESSONS if lesson.ready}
     for language, folder in (("en", home()), ("zh", home() / "zh")):
@@ -249,7 +253,7 @@ def main() -> int:
     options = parser.parse_args()
     problems = update(options.names or source.names(), runs=not options.no_run)
     if not options.names and not problems:
-        update_around()
+        update_supporting_pages()
     sys.stderr.writelines(f"{line}\n" for line in problems)
     return 1 if problems else 0
 

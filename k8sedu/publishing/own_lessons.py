@@ -12,14 +12,14 @@ from typing import NamedTuple
 
 from k8sedu.course import lesson_cells, source
 from k8sedu.course.reader.copies import LessonsError, copy_files, edition_in, home
-from k8sedu.course.reader.launch import Known, known_cells
+from k8sedu.course.reader.launch import KnownCellsByPath, known_cells
 from k8sedu.publishing import generate
 
 
 class OwnLessons(NamedTuple):
     """The copies of a lecturer's lessons in the student's folder."""
 
-    known: Known
+    known: KnownCellsByPath
     """The code cells of each notebook, by which the JupyterLab extension recognizes it."""
     kept: tuple[str, ...]
     """The copies that were not replaced because the student had changed them."""

@@ -17,10 +17,10 @@ from typing import Any, TypeAlias
 
 from k8sedu.course.source import Section, Source
 from k8sedu.course.steps.card import text_of
-from k8sedu.course.steps.forms import Form, form_of, html, with_latex
+from k8sedu.course.steps.forms import Form, form_of, html, restore_latex
 from k8sedu.course.steps.markup import parts
 from k8sedu.language import Words
-from k8sedu.markup.notebook import Notebook, joined
+from k8sedu.markup.notebook import Notebook, join_text_field
 from k8sedu.stage.rendering.alternatives import read_alternative
 
 Output: TypeAlias = dict[str, Any]
@@ -29,7 +29,7 @@ QUESTION = Words("Question", "问题")
 TASK = Words("Task", "任务")
 FOLD = 'class="k8sedu-fold"'
 """In a run for a page, this output comes before everything that `reveal` shows."""
-POSED = "k8sedu-posed"
+PROMPT_CLASS = "k8sedu-posed"
 START = Words(
     "<strong>To start this lesson, choose Run All</strong> (JupyterLab: in the Run menu; VS Code"
     " and Colab: in the toolbar). Do this again whenever you reopen it.",
@@ -70,13 +70,13 @@ def stored_stills(notebook: Notebook) -> dict[str, list[Output]]:
         cell.id: [
             dict(output)
             for output in cell.outputs
-            if _is_marked(output) and POSED not in _read_html(output)
+            if _is_marked(output) and PROMPT_CLASS not in _read_html(output)
         ]
         for cell in notebook.cells
     }
 
 
-def posed(lesson: Source, section: Section, language: str) -> list[Output]:
+def render_prompt(lesson: Source, section: Section, language: str) -> list[Output]:
     """Return the question or the task of a section, without replies, hints and answers."""
     if not section.calls & {"ask", "task"} or not section.texts:
         return []
@@ -92,7 +92,7 @@ def posed(lesson: Source, section: Section, language: str) -> list[Output]:
         content = re.sub(r"\{\w+\}", "…", content)
     head = f"<p><strong>{title.in_(language)}</strong></p>"
     # Jupyter removes MathML from an untrusted notebook, but it typesets LaTeX.
-    page = f'<blockquote class="{POSED}">{head}\n{with_latex(content)}</blockquote>'
+    page = f'<blockquote class="{PROMPT_CLASS}">{head}\n{restore_latex(content)}</blockquote>'
     output = _make_output(page, text_of(content))
     if title is QUESTION:  # `k8sedu lab` holds back what follows, even before the lesson runs
         output["metadata"] = {"k8sedu": {**MARK["k8sedu"], "waits": True}}
@@ -112,8 +112,8 @@ def _render_choices(form: Form) -> str:
 def _extract_still(output: Mapping[str, Any]) -> Output | None:
     data = output.get("data", {})
     if _is_marked(output):
-        return _make_output(_read_html(output), joined(data.get("text/plain", "")))
-    picture = joined(data.get("image/svg+xml", ""))
+        return _make_output(_read_html(output), join_text_field(data.get("text/plain", "")))
+    picture = join_text_field(data.get("image/svg+xml", ""))
     if not picture:
         return None
     alt_text = read_alternative(picture)
@@ -122,7 +122,7 @@ def _extract_still(output: Mapping[str, Any]) -> Output | None:
     # JupyterLab shows an SVG output only in a trusted notebook, but an <img> in every notebook.
     encoded = base64.b64encode(picture.encode()).decode()
     page = f'<img alt="{escape(alt_text)}" src="data:image/svg+xml;base64,{encoded}">'
-    summary, *sentences = joined(data.get("text/plain", "")).split("\n- ")
+    summary, *sentences = join_text_field(data.get("text/plain", "")).split("\n- ")
     if sentences and summary.startswith("Player("):  # a walkthrough
         items = "".join(f"\n<li>{escape(sentence, quote=False)}</li>" for sentence in sentences)
         return _make_output(f"{page}\n<ol>{items}</ol>", "\n".join(sentences))
@@ -134,7 +134,7 @@ def _is_marked(output: Mapping[str, Any]) -> bool:
 
 
 def _read_html(output: Mapping[str, Any]) -> str:
-    return joined(output.get("data", {}).get("text/html", ""))
+    return join_text_field(output.get("data", {}).get("text/html", ""))
 
 
 def _make_output(page: str, text: str) -> Output:

@@ -92,10 +92,10 @@ TABLES: dict[str, Callable[[], str]] = {
 }
 
 
-def filled(text: str) -> str:
+def refresh_page(text: str) -> str:
     """Return a page with up-to-date tables, and the current file name in each link to a lesson.
 
-    >>> filled("[Write Raft](../notebooks/zh/34_write_raft.ipynb)")
+    >>> refresh_page("[Write Raft](../notebooks/zh/34_write_raft.ipynb)")
     '[Write Raft](../notebooks/zh/04_write_raft.ipynb)'
     """
     files = {lesson.name: lesson.file for lesson in LESSONS}
@@ -117,7 +117,7 @@ def changes(project: Path) -> Iterator[tuple[Path, str]]:
     for path in sorted([*project.glob("README*.md"), *project.glob("docs/**/*.md")]):
         text = path.read_text(encoding="utf-8")
         language = whole_pages.get(path.name)
-        new_text = notes(CHAPTERS, language) if language else filled(text)
+        new_text = notes(CHAPTERS, language) if language else refresh_page(text)
         if new_text != text:
             yield path, new_text
 

@@ -16,7 +16,7 @@ from itertools import combinations
 from random import Random
 from typing import Any
 
-from k8sedu.language import LANGUAGES, Words, in_language
+from k8sedu.language import LANGUAGES, Words, localize
 from k8sedu.quiz.model import CHOICES, Choice, Question
 
 CANDIDATES = 20
@@ -48,7 +48,7 @@ def add_distractors(
 def _list_miscounts(right: Choice, trap: Choice) -> Iterator[Choice]:
     """Yield the numbers next to a small whole answer, and the one opposite the trap."""
     if isinstance(right.value, int) and right.value < 100:
-        texts = [in_language(right.text, code) for code in LANGUAGES]
+        texts = [localize(right.text, code) for code in LANGUAGES]
         offsets = (-2, -1, 1, 2, right.value - trap.value)
         for value in (right.value + offset for offset in offsets if right.value + offset >= 0):
             en, zh = (text.replace(str(right.value), str(value)) for text in texts)
@@ -99,7 +99,7 @@ def _score_shortcuts(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
     values = [
         choice.value if isinstance(choice.value, tuple) else (choice.value,) for choice in choices
     ]
-    lengths = [len(in_language(choice.text, "en")) for choice in choices]
+    lengths = [len(localize(choice.text, "en")) for choice in choices]
     distances = [sum(len(set(value) ^ set(other)) for other in values) for value in values]
     sortable_values = [() if None in value else value for value in values]
     measures: list[list[Any]] = [lengths, distances, sortable_values]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from k8sedu.language import LANGUAGES, Words, in_language
-from k8sedu.quiz.former_words import in_former_words
+from k8sedu.language import LANGUAGES, Words, localize
+from k8sedu.quiz.former_words import apply_legacy_wording
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
 from k8sedu.quiz.variants import CURRENT, LEGACY
 from k8sedu.sim.seeds import derive
@@ -56,17 +56,17 @@ class Edition(NamedTuple):
         """
         texts: list[Text] = []
         pairs = zip(variant.sections, self.topic.parts or (self.topic,), strict=True)
-        sections = [in_former_words(section, topic) for section, topic in pairs]
+        sections = [apply_legacy_wording(section, topic) for section, topic in pairs]
         for section in sections:
             texts += [section.situation, section.listing, section.description]
         for question in (question for section in sections for question in section.questions):
             texts += [question.text, *(choice.text for choice in question.choices)]
-        words = (in_language(text, language) for text in texts for language in LANGUAGES)
+        words = (localize(text, language) for text in texts for language in LANGUAGES)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
     def says(self, text: Text, *values: object) -> str:
         """Return a text in this language. With `values`, it is a template."""
-        translation = in_language(text, self.language)
+        translation = localize(text, self.language)
         return translation.format(*values) if values else translation
 
     def feedback(self, choice: Choice) -> str:

@@ -16,7 +16,7 @@ from pathlib import Path
 from k8sedu import limits
 from k8sedu.host import progress
 from k8sedu.host.files import write_whole
-from k8sedu.language import Words, known_language, plural
+from k8sedu.language import Words, check_language_code, plural
 from k8sedu.language import language as chosen_language
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
@@ -48,7 +48,7 @@ class Quiz:
         Raises:
             QuizError: no font for the language is installed.
         """
-        code = chosen_language() if language is None else known_language(language)
+        code = chosen_language() if language is None else check_language_code(language)
         if missing := unlisted_letters(self.topic.title.in_(code)):
             raise QuizError(explain_missing(missing))
         return Edition(
@@ -135,7 +135,7 @@ def make(
     unit = Words("variants", "份")
     return Quiz(
         combined_topic,
-        tuple(progress.collected(label, new_variants, variants, unit)),
+        tuple(progress.collect_with_progress(label, new_variants, variants, unit)),
         int(seed),
         generator,
     )

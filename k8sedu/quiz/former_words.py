@@ -14,7 +14,7 @@ ABOUT_ETCD = ("revisions", "transactions", "leases")
 """The topics that are affected. The word for a Deployment's revision has not changed."""
 
 
-def in_former_words(variant: Variant, topic: Topic) -> Variant:
+def apply_legacy_wording(variant: Variant, topic: Topic) -> Variant:
     """Return a variant of a single topic as those releases worded it."""
     if topic.name not in ABOUT_ETCD:
         return variant

@@ -13,7 +13,7 @@ from PIL import Image
 
 from k8sedu.quiz.edition import Edition, Entry
 from k8sedu.stage.export.canvas import picture
-from k8sedu.stage.rendering.marks import Pen, flat
+from k8sedu.stage.rendering.marks import Pen, flatten_to_marks
 from k8sedu.stage.scenes.scene import Scene
 
 ZOOM = 2
@@ -54,7 +54,7 @@ def question_html(edition: Edition, entry: Entry, source: str) -> str:
 def png(figure: Scene, language: str) -> bytes:
     """Return a figure on white, so that it can be read on a dark page, too."""
     pixels = round(figure.width * ZOOM), round(figure.height * ZOOM)
-    transparent = picture(flat(figure.shapes, Pen(0, "light", language)), pixels, ZOOM)
+    transparent = picture(flatten_to_marks(figure.shapes, Pen(0, "light", language)), pixels, ZOOM)
     opaque = Image.alpha_composite(Image.new("RGBA", pixels, "white"), transparent).convert("RGB")
     file = io.BytesIO()
     # Median cut weighs colors by their area, so pale fills stay distinct.

@@ -17,7 +17,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import LANGUAGES, Words, in_language, plural
+from k8sedu.language import LANGUAGES, Words, localize, plural
 from k8sedu.stage.scenes.scene import Scene
 
 Text: TypeAlias = str | Words
@@ -142,7 +142,7 @@ def question(kind: str, text: Words, *, right: Choice, wrong: Iterable[Choice]) 
     )
 
 
-def around(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choice]:
+def sample_around_answer(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choice]:
     """Return three of the wrong choices, all with numbers as values, so that the right one is as
     likely to be the smallest of the four as the largest. Of equal values, the first one counts.
 
@@ -151,7 +151,7 @@ def around(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choic
 
     >>> why = Words("Because.", "因为。")
     >>> numbers = [Choice(str(value), why, value) for value in range(1, 8)]
-    >>> picks = [around(Random(seed), numbers[3], numbers) for seed in range(20)]
+    >>> picks = [sample_around_answer(Random(seed), numbers[3], numbers) for seed in range(20)]
     >>> sorted({sum(choice.value < 4 for choice in pick) for pick in picks})
     [0, 1, 2, 3]
     """
@@ -166,6 +166,4 @@ def around(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choic
 
 
 def _has_same_text(choice: Choice, other: Choice) -> bool:
-    return any(
-        in_language(choice.text, code) == in_language(other.text, code) for code in LANGUAGES
-    )
+    return any(localize(choice.text, code) == localize(other.text, code) for code in LANGUAGES)

@@ -17,18 +17,18 @@ from k8sedu.quiz.typesetting import (
     Drawing,
     Face,
     listing,
-    overlaid,
-    paginated,
+    overlay_blocks,
+    paginate_blocks,
     paragraph,
     pdf,
     rule,
-    stacked,
+    stack_blocks,
     width,
 )
-from k8sedu.stage.rendering.marks import Mark, Pen, Style, flat
+from k8sedu.stage.rendering.marks import Mark, Pen, Style, flatten_to_marks
 
 PAPERS = {"a4": (595.276, 841.89), "letter": (612.0, 792.0)}
-ROOM = 500
+TEXT_WIDTH = 500
 """The width of the text in points, on both papers."""
 MARGIN = 42
 HEADER = 32
@@ -87,15 +87,15 @@ def write_key(edition: Edition, paper: str) -> bytes:
     size = size_of(paper)
     title = edition.says(KEY, edition.says(edition.topic.title))
     origin = edition.says(ORIGIN, __version__, edition.seed, edition.generator)
-    blocks = [paragraph(origin, ROOM, KEY_SIZE), Block(8)]
+    blocks = [paragraph(origin, TEXT_WIDTH, KEY_SIZE), Block(8)]
     blocks += _typeset_answer_table(edition)
     for number, variant in enumerate(edition.variants, 1):
-        heading = paragraph(edition.says(VARIANT, number), ROOM, 11, "bold").moved(0, 14)
+        heading = paragraph(edition.says(VARIANT, number), TEXT_WIDTH, 11, "bold").moved(0, 14)
         first, *others = (
             _typeset_explanation(edition, *numbered) for numbered in enumerate(variant.questions, 1)
         )
-        blocks += [stacked((heading, first)), *others]
-    pages = paginated(blocks, _content_height(size))
+        blocks += [stack_blocks((heading, first)), *others]
+    pages = paginate_blocks(blocks, _content_height(size))
     framed = _frame_pages(edition, pages, (title, ""), size, edition.code)
     return pdf(framed, size, title, SUBJECT.format(len(edition.variants)))
 
@@ -114,17 +114,21 @@ def _frame_pages(
     """Yield pages with their header and footer, in their place on the paper."""
     paper_width, paper_height = size
     footer_y = paper_height - 2 * MARGIN - 10
-    header = stacked((_typeset_left_and_right(*heading, 14, "bold"), Block(3), rule(ROOM)))
+    header = stack_blocks(
+        (_typeset_left_and_right(*heading, 14, "bold"), Block(3), rule(TEXT_WIDTH))
+    )
     for number, page in enumerate(pages, 1):
         page_label = edition.says(PAGE, number, len(pages))
         footer = _typeset_left_and_right(edition.says(SET, code), page_label, 8, "plain")
-        full_page = overlaid(header, page.moved(0, HEADER), footer.moved(0, footer_y))
-        yield full_page.moved((paper_width - ROOM) / 2, MARGIN)
+        full_page = overlay_blocks(header, page.moved(0, HEADER), footer.moved(0, footer_y))
+        yield full_page.moved((paper_width - TEXT_WIDTH) / 2, MARGIN)
 
 
 def _typeset_left_and_right(left: str, right: str, size: float, face: Face) -> Block:
-    at_right = paragraph(right, ROOM, size, face).moved(ROOM - width(right, size, face), 0)
-    return overlaid(paragraph(left, ROOM, size, face), at_right)
+    at_right = paragraph(right, TEXT_WIDTH, size, face).moved(
+        TEXT_WIDTH - width(right, size, face), 0
+    )
+    return overlay_blocks(paragraph(left, TEXT_WIDTH, size, face), at_right)
 
 
 # -- a sheet ---------------------------------------------------------------------------------------
@@ -137,7 +141,7 @@ def _paginate_variant(
     pages: list[Block] = []
     first_number = 1
     for section in variant.sections:
-        pages += paginated(_typeset_section(edition, section, size, first_number), height)
+        pages += paginate_blocks(_typeset_section(edition, section, size, first_number), height)
         first_number += len(section.questions)
     return pages
 
@@ -147,42 +151,42 @@ def _typeset_section(
 ) -> Iterator[Block]:
     name = _typeset_blank_field(edition.says(NAME), 290, size)
     student_id = _typeset_blank_field(edition.says(STUDENT), 195, size).moved(305, 0)
-    yield overlaid(name, student_id).moved(0, 8)
-    yield paragraph(edition.says(ADVICE), ROOM, size).moved(0, size)
+    yield overlay_blocks(name, student_id).moved(0, 8)
+    yield paragraph(edition.says(ADVICE), TEXT_WIDTH, size).moved(0, size)
     for text in edition.says(variant.situation).splitlines():
-        yield paragraph(text, ROOM, size).moved(0, 0.7 * size)
+        yield paragraph(text, TEXT_WIDTH, size).moved(0, 0.7 * size)
     if code := edition.says(variant.listing):
-        yield listing(code, ROOM - INDENT, size).moved(INDENT, 0.6 * size)
+        yield listing(code, TEXT_WIDTH - INDENT, size).moved(INDENT, 0.6 * size)
     figure = variant.figure
     zoom = size / FIGURE_LETTERS
-    marks = tuple(flat(figure.shapes, Pen(0, "light", edition.language)))
-    drawing = Drawing((ROOM - zoom * figure.width) / 2, 0, marks, zoom)
+    marks = tuple(flatten_to_marks(figure.shapes, Pen(0, "light", edition.language)))
+    drawing = Drawing((TEXT_WIDTH - zoom * figure.width) / 2, 0, marks, zoom)
     yield Block(zoom * figure.height, (drawing,)).moved(0, 0.8 * size)
     for number, question in enumerate(variant.questions, first_number):
-        prompt = _typeset_item(f"{number}.", edition.says(question.text), ROOM, size)
+        prompt = _typeset_item(f"{number}.", edition.says(question.text), TEXT_WIDTH, size)
         choices = _typeset_choices([edition.says(choice.text) for choice in question.choices], size)
-        yield stacked((prompt, choices.moved(INDENT, 0))).moved(0, 1.1 * size)
+        yield stack_blocks((prompt, choices.moved(INDENT, 0))).moved(0, 1.1 * size)
 
 
 def _typeset_blank_field(label: str, total_width: float, size: float) -> Block:
     """Return a label with a line to write on."""
     start = width(label, size) + 6
-    return overlaid(
+    return overlay_blocks(
         paragraph(label, total_width, size), rule(total_width - start).moved(start, 1.3 * size)
     )
 
 
 def _typeset_item(label: str, text: str, total_width: float, size: float) -> Block:
-    body = stacked(paragraph(line, total_width - INDENT, size) for line in text.splitlines())
+    body = stack_blocks(paragraph(line, total_width - INDENT, size) for line in text.splitlines())
     overhang = 0.7 * size * (len(label) - 2) if label.endswith(".") else 0  # aligns 9. and 10.
-    return overlaid(
+    return overlay_blocks(
         paragraph(label, INDENT, size, "bold").moved(-overhang, 0), body.moved(INDENT, 0)
     )
 
 
 def _typeset_choices(texts: Sequence[str], size: float) -> Block:
     """Return the choices with a box each, in as many columns as their length allows."""
-    total_width = ROOM - INDENT
+    total_width = TEXT_WIDTH - INDENT
     box_width = 1.4 * size
     cell_width = box_width + INDENT + max(width(text, size) for text in texts) + 12
     columns = next((count for count in (4, 2) if count * cell_width <= total_width), 1)
@@ -201,9 +205,9 @@ def _typeset_choices(texts: Sequence[str], size: float) -> Block:
             ascii_uppercase[index], text, total_width / columns - box_width, size
         )
         x = index % columns * total_width / columns
-        cells.append(overlaid(checkbox, choice.moved(box_width, 0)).moved(x, 0.3 * size))
-    return stacked(
-        overlaid(*cells[start : start + columns]) for start in range(0, len(cells), columns)
+        cells.append(overlay_blocks(checkbox, choice.moved(box_width, 0)).moved(x, 0.3 * size))
+    return stack_blocks(
+        overlay_blocks(*cells[start : start + columns]) for start in range(0, len(cells), columns)
     )
 
 
@@ -213,15 +217,17 @@ def _typeset_choices(texts: Sequence[str], size: float) -> Block:
 def _typeset_answer_table(edition: Edition) -> Iterator[Block]:
     """Yield the rows of the table for grading, with up to three variants in each."""
     columns = max(1, 4 - len(edition.variants[0].sections))
-    cell_width = ROOM / columns
+    cell_width = TEXT_WIDTH / columns
     cells = []
     for number, variant in enumerate(edition.variants, 1):
-        name = paragraph(edition.says(VARIANT, number), ROOM, 10)
+        name = paragraph(edition.says(VARIANT, number), TEXT_WIDTH, 10)
         letters = listing("   ".join(map(_right_letters, variant.sections)), cell_width - 86, 11)
-        code = paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8)
-        cell = overlaid(name, letters.moved(72, -1), code.moved(0, 14))
+        code = paragraph(edition.says(SET, edition.sheet_code(variant)), TEXT_WIDTH, 8)
+        cell = overlay_blocks(name, letters.moved(72, -1), code.moved(0, 14))
         cells.append(cell.moved((number - 1) % columns * cell_width, 6))
-    return (overlaid(*cells[start : start + columns]) for start in range(0, len(cells), columns))
+    return (
+        overlay_blocks(*cells[start : start + columns]) for start in range(0, len(cells), columns)
+    )
 
 
 def _right_letters(section: Variant) -> str:
@@ -230,11 +236,11 @@ def _right_letters(section: Variant) -> str:
 
 def _typeset_explanation(edition: Edition, number: int, question: Question) -> Block:
     """Return a question with the reason for each choice, the right one first."""
-    blocks = [_typeset_item(f"{number}.", edition.says(question.text), ROOM, KEY_SIZE)]
+    blocks = [_typeset_item(f"{number}.", edition.says(question.text), TEXT_WIDTH, KEY_SIZE)]
     lettered = zip(ascii_uppercase, question.choices, strict=False)
     for letter, choice in sorted(lettered, key=lambda pair: not pair[1].is_right):
         reply = edition.feedback(choice) if choice.is_right else edition.says(choice.reason)
         text = f"{edition.says(choice.text)} — {reply}"
         label = f"✓{letter}" if choice.is_right else f"✗{letter}"
-        blocks.append(_typeset_item(label, text, ROOM - INDENT, KEY_SIZE).moved(INDENT, 1))
-    return stacked(blocks).moved(0, 4)
+        blocks.append(_typeset_item(label, text, TEXT_WIDTH - INDENT, KEY_SIZE).moved(INDENT, 1))
+    return stack_blocks(blocks).moved(0, 4)

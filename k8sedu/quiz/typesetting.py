@@ -71,15 +71,15 @@ class Block(NamedTuple):
         return Block(self.height + dy, parts)
 
 
-def stacked(blocks: Iterable[Block]) -> Block:
+def stack_blocks(blocks: Iterable[Block]) -> Block:
     """Return blocks below each other, as one."""
     stack = Block(0)
     for block in blocks:
-        stack = overlaid(stack, block.moved(0, stack.height))
+        stack = overlay_blocks(stack, block.moved(0, stack.height))
     return stack
 
 
-def overlaid(*blocks: Block) -> Block:
+def overlay_blocks(*blocks: Block) -> Block:
     """Return blocks that begin at the same height, as one."""
     parts = tuple(part for block in blocks for part in block.parts)
     return Block(max(block.height for block in blocks), parts)
@@ -128,9 +128,9 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
             line_width = 0
         lines[-1] += word
         line_width += word_width
-    block = stacked(_typeset_line(pieces, size) for pieces in lines)
+    block = stack_blocks(_typeset_line(pieces, size) for pieces in lines)
     code = [part for part in block.parts if isinstance(part, Span) and part.face == "code"]
-    return overlaid(Block(0, tuple(map(_draw_code_background, code))), block)
+    return overlay_blocks(Block(0, tuple(map(_draw_code_background, code))), block)
 
 
 def _draw_code_background(code: Span) -> Drawing:
@@ -146,7 +146,7 @@ def listing(text: str, room: float, size: float) -> Block:
     """Return code line by line, in smaller letters if the longest line needs them."""
     lines = text.splitlines()
     size = min(size, room / max(_width_in_ems(line, "code") for line in lines))
-    return stacked(_typeset_line([(line, "code")], size) for line in lines)
+    return stack_blocks(_typeset_line([(line, "code")], size) for line in lines)
 
 
 def _split_words(text: str, face: Face) -> Iterator[list[tuple[str, Face]]]:
@@ -185,17 +185,17 @@ def _make_text_run(text: str, face: Face) -> Run:
     return Run(text, 700 if face == "bold" else 400)
 
 
-def paginated(blocks: Iterable[Block], room: float) -> list[Block]:
+def paginate_blocks(blocks: Iterable[Block], page_height: float) -> list[Block]:
     """Return the blocks on as few pages of this height as their order allows.
 
-    >>> [page.height for page in paginated([Block(40), Block(50), Block(20)], 100)]
+    >>> [page.height for page in paginate_blocks([Block(40), Block(50), Block(20)], 100)]
     [90, 20]
     """
     pages = [Block(0)]
     for block in blocks:
-        if pages[-1].height and pages[-1].height + block.height > room:
+        if pages[-1].height and pages[-1].height + block.height > page_height:
             pages.append(Block(0))
-        pages[-1] = stacked((pages[-1], block))
+        pages[-1] = stack_blocks((pages[-1], block))
     return pages
 
 

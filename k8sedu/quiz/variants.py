@@ -17,7 +17,7 @@ from itertools import count
 
 from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import Balance
-from k8sedu.quiz.former_words import in_former_words
+from k8sedu.quiz.former_words import apply_legacy_wording
 from k8sedu.quiz.model import CHOICES, Question, QuizError, Topic, UnsuitableError, Variant
 from k8sedu.sim.seeds import stream
 
@@ -103,7 +103,7 @@ def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterato
             )
         questions = tuple(_order_choices(question, topic, seed, number) for question in questions)
         variant = replace(variant, questions=questions)
-        yield in_former_words(variant, topic) if generator == LEGACY else variant
+        yield apply_legacy_wording(variant, topic) if generator == LEGACY else variant
 
 
 def _draw_unseen_variant(

@@ -18,7 +18,7 @@ from k8sedu.trace import Frozen, Step
 from k8sedu.trace.declarations import meanings
 
 EMPTY = Frozen()
-NO_BELIEFS = (EMPTY, EMPTY, EMPTY)
+NO_FOLLOWER_PROGRESS = (EMPTY, EMPTY, EMPTY)
 Row = tuple[int, int, str, Any]
 
 
@@ -110,7 +110,9 @@ def node_frame(
     """Build the frame of a server, with the fields of `NodeFrame` in that order."""
     membership = node.membership
     is_leader = node.role == "leader"
-    next_index, match_index, progress = beliefs(node, *NO_BELIEFS) if is_leader else NO_BELIEFS
+    next_index, match_index, progress = (
+        freeze_follower_progress(node, *NO_FOLLOWER_PROGRESS) if is_leader else NO_FOLLOWER_PROGRESS
+    )
     has_votes = node.votes and not is_leader and node.role != "follower"
     return Frozen(
         {
@@ -142,7 +144,7 @@ def node_frame(
     )
 
 
-def beliefs(
+def freeze_follower_progress(
     node: Node, last_next: Frozen, last_match: Frozen, last_states: Frozen
 ) -> tuple[Frozen, Frozen, Frozen]:
     """Return a leader's view of each member, field by field; unchanged fields are shared with the

@@ -40,7 +40,7 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario, parse
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
@@ -50,14 +50,14 @@ FUTURE_MS = 2_000
 CAUSES = ("crash", "pause", "partition")
 """The kinds of steps that can leave a group without its leader."""
 
-REIGN_MS = 25
+MIN_LEADERSHIP_MS = 25
 """How long to postpone the crash of a leader that the user stops at the instant of its win."""
 
 DELAY_MS = 20
 """The delay that the menu adds to a message."""
 
 
-class Titled(NamedTuple):
+class LabRun(NamedTuple):
     """A run with its film, and with its title if it is a predefined scenario."""
 
     trace: Trace
@@ -128,13 +128,16 @@ class Laboratory(Explorer):
             self.history.change(_make_lab_run(*scene(name)))
             dropped_count = sum(fault not in old.given for fault in old.trace.parameters.faults)
         return replace(
-            self.history.run.document, start=0, plays=True, notice=dropped(dropped_count)
+            self.history.run.document,
+            start=0,
+            plays=True,
+            notice=describe_replaced_actions(dropped_count),
         )
 
     def _change_setting(self, control: str, value: Any) -> Document:
         """Repeat the run with another setting."""
         old = self.trace
-        trace = again(old, **SETTINGS[control](old, value))
+        trace = rerun_with_settings(old, **SETTINGS[control](old, value))
         if control == "longer":
             self._replace_future(trace, old.duration_us)
             return self.history.run.document
@@ -163,7 +166,8 @@ class Laboratory(Explorer):
         self._replace_future(trace, min(now_us, event.time_us))
         dropped_count = len(old.parameters.faults) + len(new_faults) - len(trace.parameters.faults)
         return replace(
-            self.history.run.playing(consequence(trace, now_us)), notice=dropped(dropped_count)
+            self.history.run.playing(consequence(trace, now_us)),
+            notice=describe_replaced_actions(dropped_count),
         )
 
     def _replace_future(self, trace: Trace, fork_us: int) -> None:
@@ -171,12 +175,12 @@ class Laboratory(Explorer):
         self.history.change(self.history.done._replace(trace=trace, live=live))
 
 
-def _make_lab_run(trace: Trace, title: Words | None) -> Titled:
+def _make_lab_run(trace: Trace, title: Words | None) -> LabRun:
     live = LiveFilm.of(trace, title or Words("Raft lab", "Raft 实验"))
-    return Titled(trace, title, live, tuple(trace.parameters.faults))
+    return LabRun(trace, title, live, tuple(trace.parameters.faults))
 
 
-def _build_film(run: Titled) -> LiveFilm:
+def _build_film(run: LabRun) -> LiveFilm:
     """Return the film of a run with the lab's menus and controls."""
     assert run.live is not None
     lab_controls = controls(run.trace.parameters, _scene_titles(), loss=last_loss(run.trace))
@@ -313,7 +317,9 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
         now_us = round(now_ms * 1000)
         is_new = any(step.kind == "become_leader" for step in trace.between(now_us, now_us + 1))
         return [
-            make.crash(current_leaders[-1], at_ms=round(now_ms) + REIGN_MS if is_new else now_ms)
+            make.crash(
+                current_leaders[-1], at_ms=round(now_ms) + MIN_LEADERSHIP_MS if is_new else now_ms
+            )
         ]
     next_win = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
     if next_win is None:
@@ -348,9 +354,9 @@ def _reconnect_server(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     return [make.heal(at_ms=now_ms), *new_partition]
 
 
-Wish = Callable[[Trace, str, float, Any], list[Fault]]
+FaultFactory = Callable[[Trace, str, float, Any], list[Fault]]
 
-FAULTS: dict[str, Wish] = {
+FAULTS: dict[str, FaultFactory] = {
     "stop": lambda _, node, now, __: [make.crash(node, at_ms=now)],
     "stop_leader": lambda trace, _, now, __: _stop_leader(trace, now),
     "restart_all": lambda trace, _, now, __: _restart_all(trace, now),
@@ -383,7 +389,7 @@ FAULTS: dict[str, Wish] = {
 # -- settings from the beginning -----------------------------------------------------------------
 
 
-def again(trace: Trace, **changes: Any) -> Trace:
+def rerun_with_settings(trace: Trace, **changes: Any) -> Trace:
     """Repeat the run from the beginning with different settings, without faults that are no longer
     valid.
     """

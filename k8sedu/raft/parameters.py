@@ -17,14 +17,14 @@ from numbers import Integral
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 from k8sedu.limits import CLIENTS, RAFT_DURATION, SERVERS, Limit, check_numbers, shown
 from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.faults.orders import check_command
 from k8sedu.raft.faults.roles import ROLES
-from k8sedu.raft.situations.given import Given, checked
+from k8sedu.raft.situations.given import GivenServer, check_and_fill_terms
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, check_faults, read_faults
 from k8sedu.sim.grammar import check_name
@@ -39,7 +39,7 @@ from k8sedu.sim.settings import (
     real,
     span,
     switch,
-    whole,
+    whole_number_rule,
 )
 from k8sedu.sim.settings import expect as expect  # noqa: PLC0414 (exported from here)
 from k8sedu.trace import Frozen
@@ -150,13 +150,13 @@ class Parameters(NamedTuple):
         return self.names[: self.size]
 
     @property
-    def given(self) -> tuple[Given, ...]:
+    def given(self) -> tuple[GivenServer, ...]:
         """The state in which each server starts."""
-        states = {name: Given(name, terms) for name, terms in self.logs}
+        states = {name: GivenServer(name, terms) for name, terms in self.logs}
         if self.situation:
             members = Situation(dict(self.situation), rules=self.rules).servers
             states = {server.name: server for server in members}
-        return tuple(states.get(name) or Given(name) for name in self.names)
+        return tuple(states.get(name) or GivenServer(name) for name in self.names)
 
     def checked(self) -> Parameters:
         """Return these parameters if they are valid.
@@ -201,11 +201,11 @@ class Parameters(NamedTuple):
                 name = check_name(server.name)
                 expect(name not in clients, f"a server is called {name}", "no name of a client")
         elif self.logs:
-            checked(self.given, rules=self.rules, outsiders=self.names[self.size :])
+            check_and_fill_terms(self.given, rules=self.rules, outsiders=self.names[self.size :])
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
-        plain = frozen(self, "raft")
+        plain = freeze_parameters(self, "raft")
         return Frozen(
             {"rules_off" if name == "rules" else name: value for name, value in plain.items()}
         )
@@ -213,7 +213,7 @@ class Parameters(NamedTuple):
     @classmethod
     def thaw(cls, frozen: Mapping[str, Any]) -> Parameters:
         """Convert from the plain values of a trace, including one loaded from a file."""
-        values = thawed(
+        values = thaw_parameters(
             cls,
             {"rules" if name == "rules_off" else name: value for name, value in frozen.items()},
             "raft",
@@ -230,20 +230,22 @@ SETTINGS = (Config, Network, Rules)
 """The types of parameters that are a group of settings."""
 SHARED_RULES = {
     **{kind.__name__.lower(): instance(kind) for kind in SETTINGS},
-    **dict.fromkeys(("size", "spares"), whole(-math.inf)),  # `check_size` knows their range
+    **dict.fromkeys(
+        ("size", "spares"), whole_number_rule(-math.inf)
+    ),  # `check_size` knows their range
     **dict.fromkeys(("pre_vote", "check_quorum", "check"), switch),
     **dict.fromkeys(("heartbeat_ms", "duration_ms"), positive),
     **dict.fromkeys(("loss", "duplication"), real),
     "election_timeout_ms": span(positive),
     "delay_ms": span(real),
     "disk_ms": span(number()),
-    "disk_us": span(whole()),
-    "tick_us": whole(1),
+    "disk_us": span(whole_number_rule()),
+    "tick_us": whole_number_rule(1),
 }
 READER = Reader(SimulationError, **SHARED_RULES, logs=instance(object))
 
 
-def gather(
+def build_parameters(
     kind: type[P],
     system: str,
     *,
@@ -263,11 +265,11 @@ def gather(
     duration_ms = defaults.duration_us / 1000 if duration_ms is None else duration_ms
     low_ms, high_ms = span(number(), is_pair=True)("disk_ms", disk_ms)
     if not isinstance(clients, tuple):
-        clients = type(defaults.clients)(whole(-math.inf)("clients", clients))
+        clients = type(defaults.clients)(whole_number_rule(-math.inf)("clients", clients))
     clients = instance(type(defaults.clients))("clients", clients)
     for name in ("count", "writers", "watchers", "keepers", "counters", "guests", "operators"):
         if isinstance(count := getattr(clients, name, 0), float):
-            clients = clients._replace(**{name: whole()(name, count)})
+            clients = clients._replace(**{name: whole_number_rule()(name, count)})
     duration_us = exact_us(duration_ms, "duration_ms")
     planned_faults = read_faults(faults, system)
     disk_us = (exact_us(low_ms, "disk_ms"), exact_us(high_ms, "disk_ms"))
@@ -331,14 +333,14 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int | None = Non
     if steps > limit.most:
         duration = f"{shown(parameters.duration_us / 1000)} ms"
         servers = plural(parameters.size, "server")
-        load = f"{busy_clients:,} {inflected(busy_clients, 'active client')}"
+        load = f"{busy_clients:,} {inflect(busy_clients, 'active client')}"
         raise limit.error(
             f"a run of {duration} with {servers} and {load} would have about {steps:,} steps"
             " or more"
         )
 
 
-def frozen(parameters: Any, system: str) -> dict[str, Any]:
+def freeze_parameters(parameters: Any, system: str) -> dict[str, Any]:
     """Convert parameters to plain values.
 
     Settings that are newer than release 0.2.0 are left out if they have their default. So a run
@@ -393,7 +395,7 @@ build on Raft.
 """
 
 
-def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
+def thaw_parameters(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     """Convert plain values to parameters."""
     defaults: Any = kind()
     network = dict(plain["network"])

@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.parameters import NETWORK, gather
+from k8sedu.raft.parameters import NETWORK, build_parameters
 from k8sedu.sim.network import Network
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.trace import Frozen
@@ -84,7 +84,7 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
             f" {', '.join(settings(kind))}."
         )
     try:
-        parameters = gather(
+        parameters = build_parameters(
             kind, system, faults=scenario.faults, **_build_arguments(values, defaults)
         )
         return parameters, int(values.get("seed", 0))
@@ -95,7 +95,7 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
 
 
 def _build_arguments(values: Mapping[str, Any], defaults: Any) -> dict[str, Any]:
-    """Convert the settings in a scenario to arguments for `gather`."""
+    """Convert the settings in a scenario to arguments for `build_parameters`."""
     clients = values.get("clients", 0)
     links = {
         tuple(link.split("-", 1)): delay_ms

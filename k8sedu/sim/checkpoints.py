@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.saved_state import Accesses, HiddenStateError, SavedState
 
-MOST_CHECKPOINTS = 10
+MAX_CHECKPOINTS = 10
 """The maximum number of checkpoints of one simulation."""
 
 
@@ -65,9 +65,9 @@ class Checkpoints:
         except HiddenStateError:
             return
         self._checkpoints.append(Checkpoint(time_us, _faults_before(faults, time_us), state))
-        if len(self._checkpoints) > MOST_CHECKPOINTS:
+        if len(self._checkpoints) > MAX_CHECKPOINTS:
             # The oldest and the newest always stay; the one that is missed least goes.
-            del self._checkpoints[min(range(1, MOST_CHECKPOINTS), key=self._gap_without)]
+            del self._checkpoints[min(range(1, MAX_CHECKPOINTS), key=self._gap_without)]
 
     def _gap_without(self, index: int) -> float:
         """Return the gap that dropping a checkpoint would leave, relative to its age."""

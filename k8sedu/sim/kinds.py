@@ -33,7 +33,7 @@ from itertools import takewhile
 from types import ModuleType
 from typing import Any, Self, cast
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.loading.suggestions import UNEXPECTED, expected
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FORMS, RESERVED, FaultError, Part, exact_us, format_ms, words
@@ -278,8 +278,8 @@ def fill_caption(template: Words, node: str | Words, values: Mapping[str, Any]) 
             fields[f"{stem}_ms"] = value / 1_000
             fields[f"{stem}_s"] = value / 1_000_000
     return Words(
-        template.en.format_map({"n": both(node).en, **fields}),
-        template.zh.format_map({"n": both(node).zh, **fields}),
+        template.en.format_map({"n": as_bilingual(node).en, **fields}),
+        template.zh.format_map({"n": as_bilingual(node).zh, **fields}),
     )
 
 

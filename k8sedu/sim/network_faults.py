@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sized
 from dataclasses import replace
 from typing import Any, Protocol
 
-from k8sedu.language import Words, joined, say, separated
+from k8sedu.language import Words, join_with_and, join_with_commas, say
 from k8sedu.sim.grammar import UNTIL, Part
 from k8sedu.sim.kinds import Kind
 from k8sedu.sim.network import Link, Network, Wire, links_between
@@ -89,7 +89,7 @@ def name_network_fault(step: Step) -> Words | None:
             if setting in detail:
                 value = detail[setting]
                 labels.append(say(*turned_on, p=100 * value) if value else turned_off)
-        return separated(labels) if labels else None
+        return join_with_commas(labels) if labels else None
     if step.kind == "heal" and "reconnected" in detail:
         return say("link to {reconnected} restored", "{reconnected} 恢复连接", **detail)
     if step.kind == "partition" and "sender" in detail:
@@ -98,7 +98,7 @@ def name_network_fault(step: Step) -> Words | None:
         if len(detail["groups"]) == 1:
             names = detail["groups"][0]
             verb = "is" if len(names) == 1 else "are"
-            return say("{n} {verb} cut off", "{n} 被隔离", n=joined(names), verb=verb)
+            return say("{n} {verb} cut off", "{n} 被隔离", n=join_with_and(names), verb=verb)
         sides = " | ".join(map(" ".join, detail["groups"]))
         return say("partition of {sides}", "网络分区 {sides}", sides=sides)
     return None

@@ -20,7 +20,7 @@ from k8sedu.text.spelling import nearest
 
 Phrases: TypeAlias = Mapping[str, str]
 
-MOST_SUGGESTIONS = 3
+MAX_SUGGESTIONS = 3
 _WAITING = re.compile(r"(wait|sleep|keep running|run)\b", re.IGNORECASE)
 _ARGUMENT = re.compile(r"\b[A-Z][A-Z_]+\b")
 _TOKEN = re.compile(r"\[[^]]+]|\S+")
@@ -52,8 +52,8 @@ def suggest_lines(word: str, lines: Iterable[str]) -> str:
     for line in dict.fromkeys(lines):
         by_verb.setdefault(line.split()[0], []).append(line)
     if verb := nearest(word, by_verb):
-        return " or ".join(map(repr, by_verb[verb][:MOST_SUGGESTIONS]))
-    verbs = get_close_matches(word.lower(), by_verb, n=MOST_SUGGESTIONS, cutoff=0)
+        return " or ".join(map(repr, by_verb[verb][:MAX_SUGGESTIONS]))
+    verbs = get_close_matches(word.lower(), by_verb, n=MAX_SUGGESTIONS, cutoff=0)
     examples = " or ".join(repr(by_verb[verb][0]) for verb in verbs)
     return f"a line such as {examples} (see “Faults and script lines” in the manual)"
 

@@ -33,7 +33,7 @@ from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError, read
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError, read_seed, read_value
 from k8sedu.trace import Step, Trace, TraceStepError
-from k8sedu.trace.moments import with_unit
+from k8sedu.trace.moments import format_exact_time
 from k8sedu.trace.violations import warn_of_violation
 
 
@@ -133,7 +133,7 @@ class Reruns(NamedTuple):
         future_us = min([start_us, *(fault.at_us for fault in new_faults)])
         if future_us < min(trace.processes_until_us, duration_us) and parameters != old:
             warn_user(
-                f"Your processes do not run in this fork: from {with_unit(future_us)} on, it only"
+                f"Your processes do not run in this fork: from {format_exact_time(future_us)} on, it only"
                 " has the lines of its script; to let them react, call simulate with processes=.",
                 SettingWarning,
             )

@@ -130,10 +130,10 @@ def number(least: float = 0, most: float = math.inf, *, is_whole: bool = False) 
     return read
 
 
-def whole(least: float = 0, most: float = math.inf) -> Rule:
+def whole_number_rule(least: float = 0, most: float = math.inf) -> Rule:
     """Return the rule for a whole number in this range.
 
-    >>> whole(1, 9)("size", 3.0)
+    >>> whole_number_rule(1, 9)("size", 3.0)
     3
     """
     return number(least, most, is_whole=True)
@@ -242,7 +242,9 @@ class Need(NamedTuple):
 class Reader:
     """The settings of one model.
 
-    >>> Reader(SimulationError, size=whole(1), grace_ms=whole()).read({"grace_ms": "2s"})
+    >>> Reader(SimulationError, size=whole_number_rule(1), grace_ms=whole_number_rule()).read(
+    ...     {"grace_ms": "2s"}
+    ... )
     {'grace_ms': 2000}
     """
 

@@ -24,11 +24,11 @@ PAIRS_LENGTH_MAX = 40
 """Longer lists are not searched for pairs, because the attempts grow quadratically."""
 
 
-def without_pieces(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
+def shrink_by_chunks(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
     """Leave out smaller and smaller pieces, down to single items, until every remaining item is
     needed.
 
-    >>> without_pieces(tuple(range(8)), lambda items: items if {2, 5} <= set(items) else None)
+    >>> shrink_by_chunks(tuple(range(8)), lambda items: items if {2, 5} <= set(items) else None)
     (2, 5)
     """
     size = max(len(best) // 2, 1)
@@ -48,10 +48,10 @@ def without_pieces(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item
         size = max(size // 2, 1)
 
 
-def without_pairs(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
+def shrink_by_pairs(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
     """Leave out pairs of items that can only be removed together.
 
-    >>> without_pairs((1, 2, -2), lambda items: items if sum(items) == 1 else None)
+    >>> shrink_by_pairs((1, 2, -2), lambda items: items if sum(items) == 1 else None)
     (1,)
     """
     if len(best) > PAIRS_LENGTH_MAX:
@@ -59,5 +59,5 @@ def without_pairs(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item,
     for first, second in combinations(range(len(best)), 2):
         shorter = attempt(best[:first] + best[first + 1 : second] + best[second + 1 :])
         if shorter is not None:
-            return without_pairs(without_pieces(shorter, attempt), attempt)
+            return shrink_by_pairs(shrink_by_chunks(shorter, attempt), attempt)
     return best

@@ -17,7 +17,13 @@ from typing import Any
 
 from k8sedu.host.files import write_whole
 from k8sedu.markup.branding import branding_of
-from k8sedu.markup.browser import PATIENCE_MS, BrowserError, Visit, chromium, folder_in_reach
+from k8sedu.markup.browser import (
+    PAGE_TIMEOUT_MS,
+    BrowserError,
+    Visit,
+    chromium,
+    create_browser_folder,
+)
 from k8sedu.markup.notebook import Notebook
 from k8sedu.slides import fit, handout, paper, powerpoint
 from k8sedu.slides.deck import html_of
@@ -26,16 +32,16 @@ from k8sedu.slides.lessons.running import Runs, run_for_deck
 from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.export.template import load_template
 from k8sedu.stage.scenes.theme import Theme
-from k8sedu.web.pages.execution import as_saved, suggest_saved_outputs, unheard
+from k8sedu.web.pages.execution import as_saved, ignore_progress, suggest_saved_outputs
 
-FINENESS = 1.5
+PPTX_SCALE_FACTOR = 1.5
 """Number of pixels in a PowerPoint picture for each px of a slide. A picture is then 1920 pixels
 wide.
 """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Order:
+class DeckOptions:
     """Settings of a build: files, theme, language, notes, and whether a browser measures the
     slides.
     """
@@ -61,7 +67,9 @@ class Order:
     """A PDF without the answers."""
 
 
-def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unheard) -> Deck:
+def build(
+    path: Path, order: DeckOptions, *, on_progress: Callable[[int, int], None] = ignore_progress
+) -> Deck:
     """Run a notebook or a lesson's source, and write its deck.
 
     Raises:
@@ -69,14 +77,14 @@ def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unhear
         BrowserError: there is no browser for a PDF, a PPTX or a strict order; or the order is
             strict, and a slide overflows, a script fails, or the deck uses the network.
     """
-    return build_series([path], order, told=told)
+    return build_series([path], order, on_progress=on_progress)
 
 
 def build_series(
     paths: Sequence[Path],
-    order: Order,
+    order: DeckOptions,
     *,
-    told: Callable[[int, int], None] = unheard,
+    on_progress: Callable[[int, int], None] = ignore_progress,
     runs: Runs | None = None,
 ) -> Deck:
     """Write one deck with the slides of several notebooks or lessons; see `build`. `runs` keeps
@@ -84,19 +92,21 @@ def build_series(
     """
     if order.template:
         load_template(order.template)  # refuse an unsuitable one before the notebooks run
-    decks = [_arrange_slides(_load_notebook(path, order, told, runs), order) for path in paths]
+    decks = [
+        _arrange_slides(_load_notebook(path, order, on_progress, runs), order) for path in paths
+    ]
     deck, page = _render_deck(_join_decks(decks) if len(decks) > 1 else decks[0], order)
     write_whole(order.html, page)
     return deck
 
 
 def _load_notebook(
-    path: Path, order: Order, on_progress: Callable[[int, int], None], runs: Runs | None
+    path: Path, order: DeckOptions, on_progress: Callable[[int, int], None], runs: Runs | None
 ) -> Notebook:
     if order.saved:
         return as_saved(path)
     with suggest_saved_outputs(path):
-        return run_for_deck(path, language=order.language, told=on_progress, runs=runs)
+        return run_for_deck(path, language=order.language, on_progress=on_progress, runs=runs)
 
 
 def _join_decks(decks: Sequence[Deck]) -> Deck:
@@ -111,26 +121,26 @@ def _join_decks(decks: Sequence[Deck]) -> Deck:
     return replace(decks[0], title=title, slides=slides, remarks=remarks)
 
 
-def write(notebook: Notebook, order: Order) -> Deck:
+def write(notebook: Notebook, order: DeckOptions) -> Deck:
     """Write the deck of an executed notebook."""
-    deck, page = made(notebook, order)
+    deck, page = render_notebook_deck(notebook, order)
     write_whole(order.html, page)
     return deck
 
 
-def made(notebook: Notebook, order: Order) -> tuple[Deck, str]:
+def render_notebook_deck(notebook: Notebook, order: DeckOptions) -> tuple[Deck, str]:
     """Return the deck of an executed notebook, and its HTML. If `order` requires it, measure the
     deck first.
     """
     return _render_deck(_arrange_slides(notebook, order), order)
 
 
-def _arrange_slides(notebook: Notebook, order: Order) -> Deck:
+def _arrange_slides(notebook: Notebook, order: DeckOptions) -> Deck:
     branding = branding_of(notebook, logo=order.logo, footer=order.footer)
     return deck_of(notebook, theme=order.theme, language=order.language, branding=branding)
 
 
-def _render_deck(deck: Deck, order: Order) -> tuple[Deck, str]:
+def _render_deck(deck: Deck, order: DeckOptions) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
     needs_browser = order.strict or order.pdf or order.pptx or order.handout
     if not (order.measured or needs_browser):
@@ -146,14 +156,14 @@ def _render_deck(deck: Deck, order: Order) -> tuple[Deck, str]:
         return _measure_and_print(deck, page, order, browser), page
 
 
-def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
+def inspect(deck: Deck, html: str, order: DeckOptions, browser: Any) -> list[str]:
     """Measure a deck in a browser, write the requested PDF and PPTX files, and return remarks on
     them.
     """
     return list(_measure_and_print(replace(deck, remarks=()), html, order, browser).remarks)
 
 
-def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Deck:
+def _measure_and_print(deck: Deck, html: str, order: DeckOptions, browser: Any) -> Deck:
     remarks: list[str] = []
     with _open_in_browser(html, browser) as visit:
         try:
@@ -172,7 +182,7 @@ def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Dec
             paper.save(visit.page, order.pdf)
     if order.handout:
         remarks += handout.name_unmarked_answers(deck)
-        questions = handout.without_answers(deck)
+        questions = handout.make_handout_deck(deck)
         page = html_of(questions, theme=order.theme, notes=False, targets=order.targets)
         with _open_in_browser(page, browser) as visit:
             paper.prepare(visit.page)
@@ -186,12 +196,12 @@ def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Dec
 
 
 def _save_pptx(
-    deck: Deck, html: str, order: Order, target: Path, browser: Any
+    deck: Deck, html: str, order: DeckOptions, target: Path, browser: Any
 ) -> tuple[Deck, list[str]]:
     """Return the deck as it is fitted to a template's room for content, and remarks."""
     template = load_template(order.template, order.theme)
     with _open_in_browser(
-        powerpoint.lay_out(html, template), browser, scale_factor=FINENESS
+        powerpoint.lay_out(html, template), browser, scale_factor=PPTX_SCALE_FACTOR
     ) as visit:
         fitted = fit.fitted_deck(visit.page, deck)
         paper.prepare(visit.page)
@@ -206,10 +216,10 @@ def _open_in_browser(html: str, browser: Any, *, scale_factor: float = 1) -> Ite
     context = browser.new_context(
         viewport={"width": 1280, "height": 720}, device_scale_factor=scale_factor
     )
-    context.set_default_timeout(PATIENCE_MS)
+    context.set_default_timeout(PAGE_TIMEOUT_MS)
     visit = Visit(context.new_page())
     try:
-        with folder_in_reach() as folder:
+        with create_browser_folder() as folder:
             file = folder / "deck.html"
             file.write_text(html, encoding="utf-8")
             fit.open_deck(visit, file)

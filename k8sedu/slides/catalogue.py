@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.course import lessons
-from k8sedu.course.lesson_list import LESSONS, current
+from k8sedu.course.lesson_list import LESSONS, resolve_renumbered_path
 from k8sedu.language import Words
 from k8sedu.markup.notebook import NotebookError
-from k8sedu.web.pages.notebook import in_language
+from k8sedu.web.pages.notebook import find_translation
 
 
 class Lecture(NamedTuple):
@@ -77,16 +77,16 @@ def names() -> dict[str, Words]:
     return {lecture.name: lecture.title for lecture in LECTURES} | ready
 
 
-def found(name: str, language: str | None = None) -> Path:
+def find_deck_notebook(name: str, language: str | None = None) -> Path:
     """Return the notebook of the deck with this name or file, in the given language if there is a
     translation. A lesson also answers to its name without a number, or with its former number.
 
     Raises:
         NotebookError: neither exists.
     """
-    file = current(Path(name))
+    file = resolve_renumbered_path(Path(name))
     if file.is_file():
-        return in_language(file, language)
+        return find_translation(file, language)
     files_by_name = {
         alias.removesuffix(".ipynb"): lesson.file
         for lesson in LESSONS
@@ -99,4 +99,4 @@ def found(name: str, language: str | None = None) -> Path:
             f"{name!r} is neither a file nor a built-in deck; pass a notebook or one of"
             f" {', '.join(names())}"
         )
-    return in_language(lessons.home() / files_by_name[name], language)
+    return find_translation(lessons.home() / files_by_name[name], language)

@@ -17,21 +17,21 @@ from importlib.resources import files
 from k8sedu.language import Words
 from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding
-from k8sedu.markup.prose import plain, without_network
+from k8sedu.markup.prose import plain, require_offline
 from k8sedu.slides import reveal
 from k8sedu.slides.structure import Block, Deck, Slide
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
-from k8sedu.web.pages.page import linked, players
+from k8sedu.web.pages.page import render_player_scripts, rewrite_notebook_links
 from k8sedu.web.pages.palette import variables
 
-MORE = re.compile(r'<(?:img|table|pre)\b|class="formula"')
+RICH_CONTENT = re.compile(r'<(?:img|table|pre)\b|class="formula"')
 """Matches prose that is more than text."""
 
 SUBTITLE_EM = 70
 """Maximum length of the text on a later title slide: about three lines."""
 
-SPEAKER = Words(
+ANIMATION_NOTE = Words(
     "The animation waits at every step. Press the clicker, the right arrow or space to continue;"
     " after the last step they open the next slide. N skips the rest.",
     "动画在每一步停下：翻页笔、右箭头或空格继续，最后一步之后翻到下一页。按 N 跳过剩余部分。",
@@ -54,7 +54,9 @@ def html_of(
             need.
         targets: the targets of links to other notebooks; a link without a target becomes text.
     """
-    slides = linked(without_network(_render_slides(deck, notes=notes)), targets or {})
+    slides = rewrite_notebook_links(
+        require_offline(_render_slides(deck, notes=notes)), targets or {}
+    )
     parts = [
         _render_head(deck, theme),
         f'<body data-jp-theme-light="{"false" if theme == "dark" else "true"}">',
@@ -86,7 +88,7 @@ def _render_scripts(deck: Deck, slides_html: str, *, notes: bool) -> list[str]:
     if notes:
         scripts.append(f"<script>{reveal.notes_script()}</script>")
     if deck.films:
-        scripts.append(players())
+        scripts.append(render_player_scripts())
     return [*scripts, charts.script(slides_html), f"<script>{_bundle_modules()}</script>"]
 
 
@@ -124,9 +126,9 @@ def _is_title(slide: Slide, deck: Deck) -> bool:
         return False
     html = "".join(block.html for block in slide.blocks)
     if slide is deck.slides[0]:
-        return slide.level == 1 or not MORE.search(html)
+        return slide.level == 1 or not RICH_CONTENT.search(html)
     is_short = text_width(plain(html), 1.0) <= SUBTITLE_EM
-    return slide.level == 1 and is_short and "<li" not in html and not MORE.search(html)
+    return slide.level == 1 and is_short and "<li" not in html and not RICH_CONTENT.search(html)
 
 
 def _choose_layout(slide: Slide, deck: Deck) -> str:
@@ -150,7 +152,7 @@ def _render_heading(slide: Slide) -> str:
 def _render_notes(slide: Slide, language: str) -> str:
     notes = list(slide.notes)
     if any(block.kind == "film" for block in slide.blocks):
-        notes.append(f"<p>{SPEAKER.in_(language)}</p>")
+        notes.append(f"<p>{ANIMATION_NOTE.in_(language)}</p>")
     return f'<aside class="notes">{"".join(notes)}</aside>' if notes else ""
 
 

@@ -17,7 +17,7 @@ MARK = re.compile(r'(?<=\sclass=")(?=right (?:mark|value) fragment")')
 """Both match the start of an element's classes."""
 
 
-def without_answers(deck: Deck) -> Deck:
+def make_handout_deck(deck: Deck) -> Deck:
     """Return the slides of a deck that give no answer away."""
     slides = []
     has_answer_as_heading = False

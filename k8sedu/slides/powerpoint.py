@@ -39,7 +39,7 @@ from k8sedu.stage.export.drawingml import (
     Table,
     TextBox,
 )
-from k8sedu.stage.export.native_shapes import Drawn
+from k8sedu.stage.export.native_shapes import SlideMark
 from k8sedu.stage.export.options import Options
 from k8sedu.stage.export.pages import Pages
 from k8sedu.stage.export.powerpoint import RIM, Pictures
@@ -48,7 +48,7 @@ from k8sedu.stage.export.template import HEIGHT, WIDTH, Layout, Template, load_t
 from k8sedu.stage.scenes.text_metrics import BOLD, wrap
 from k8sedu.stage.scenes.theme import Theme
 
-Found = Mapping[str, Any]
+SurveyedElement = Mapping[str, Any]
 """One thing that `survey.js` has found on a slide."""
 
 LONGEST_ALT = 8_000
@@ -84,8 +84,8 @@ class _Film(NamedTuple):
     size: float
     font: str
 
-    def items(self, place: int) -> Iterator[Item]:
-        step = self.pictures.steps[place]
+    def items(self, position: int) -> Iterator[Item]:
+        step = self.pictures.steps[position]
         yield self.pictures.group(step)
         for text in self.pictures.caption(step, self.caption, self.size):
             runs = tuple(replace(run, font=self.font) for run in text.paragraphs[0].runs)
@@ -238,7 +238,7 @@ def _measure_labels(items: Iterable[Item]) -> Iterator[float]:
     for item in items:
         if isinstance(item, Group):
             yield from _measure_labels(item.items)
-        elif isinstance(item, Drawn) and item.mark.kind == "text" and item.mark.opacity:
+        elif isinstance(item, SlideMark) and item.mark.kind == "text" and item.mark.opacity:
             yield item.mark.style.size * item.scale
 
 
@@ -278,7 +278,7 @@ class _Reader:
         self.template = template
         self.font = template.content.bodies[0].font
 
-    def read_sheet(self, survey: Found) -> _Sheet:
+    def read_sheet(self, survey: SurveyedElement) -> _Sheet:
         # Morph keeps an item in place if it has the same name on the next slide.
         elements = {
             f"!!{element['kind']} {index}": element for index, element in enumerate(survey["items"])
@@ -315,14 +315,14 @@ class _Reader:
                 sheet.parts.append((element["fragment"], readers[element["kind"]](element, name)))
         return sheet
 
-    def read_plain_text(self, found: Found, own: Placeholder, name: str) -> TextBox:
+    def read_plain_text(self, found: SurveyedElement, own: Placeholder, name: str) -> TextBox:
         """Return a title or a footer in the style of its placeholder, but smaller if necessary."""
         runs = self.read_paragraph(found).runs
         size = _fit_size("".join(run.text for run in runs), own)
         runs = tuple(replace(run, size=size, color=None, is_bold=False) for run in runs)
         return TextBox(name, own.box, (Paragraph(runs),), placeholder=own)
 
-    def read_heading(self, found: Found, own: Placeholder) -> list[Item]:
+    def read_heading(self, found: SurveyedElement, own: Placeholder) -> list[Item]:
         title = self.read_plain_text(found["paragraphs"][0], own, "!!title")
         if not found["picture"]:
             return [title]
@@ -330,13 +330,15 @@ class _Reader:
         above = title.box._replace(y=-2 * title.box.height)
         return [replace(title, box=above), self.read_picture(found["picture"], "heading")]
 
-    def read_paragraph(self, found: Found, left: float = 0) -> Paragraph:
+    def read_paragraph(self, found: SurveyedElement, left: float = 0) -> Paragraph:
         """Return a paragraph of a box that begins at `left`."""
         runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in found["runs"])
         indent = found.get("left", left) - left
         return Paragraph(**_pick_fields(Paragraph, found) | {"runs": runs, "left": indent})
 
-    def read_text(self, found: Found, name: str, room: Box | None) -> Iterator[tuple[int, Item]]:
+    def read_text(
+        self, found: SurveyedElement, name: str, room: Box | None
+    ) -> Iterator[tuple[int, Item]]:
         """Yield a text again for each fragment that adds paragraphs to it."""
         box = Box(*found["box"])
         first_fragment = found["fragment"]
@@ -353,8 +355,8 @@ class _Reader:
             values = _pick_fields(TextBox, found) | {"box": room or box, "paragraphs": visible}
             yield last_fragment, TextBox(name, **values)
 
-    def read_table(self, found: Found, name: str) -> Item:
-        def read_cell(surveyed_cell: Found) -> Cell:
+    def read_table(self, found: SurveyedElement, name: str) -> Item:
+        def read_cell(surveyed_cell: SurveyedElement) -> Cell:
             paragraph = self.read_paragraph(surveyed_cell["paragraph"])
             return Cell(
                 **_pick_fields(Cell, surveyed_cell)
@@ -363,7 +365,7 @@ class _Reader:
 
         return Table(name, tuple(map(read_cell, found["cells"])), found["has_header"])
 
-    def read_picture(self, found: Found, name: str) -> Item:
+    def read_picture(self, found: SurveyedElement, name: str) -> Item:
         box = Box(*found["box"])
         alt = found["alt"][:LONGEST_ALT]
         if "data" in found:
@@ -382,7 +384,7 @@ class _Reader:
         )
         return Picture(name, Box(*(length * zoom for length in box)), data, alt)
 
-    def read_film(self, found: Found, name: str) -> _Film:
+    def read_film(self, found: SurveyedElement, name: str) -> _Film:
         options = Options(theme=self.theme, short=found["is_short"], step=found["still"])
         pages = Pages(decode(json.loads(found["film"])), options)
         x, y, width, height = found["box"]
@@ -419,6 +421,6 @@ def _fit_size(text: str, placeholder: Placeholder) -> float:
     return size
 
 
-def _pick_fields(kind: type[Any], element: Found) -> dict[str, Any]:
+def _pick_fields(kind: type[Any], element: SurveyedElement) -> dict[str, Any]:
     """Return the values that are fields of a dataclass."""
     return {member.name: element[member.name] for member in fields(kind) if member.name in element}

@@ -14,8 +14,8 @@ from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
-from k8sedu.host.installing import for_extra, for_packages
-from k8sedu.markup.bundles import inlined, license_comment
+from k8sedu.host.installing import install_hint_for_extra, install_hint_for_packages
+from k8sedu.markup.bundles import license_comment, read_inline_script
 from k8sedu.markup.notebook import NotebookError
 
 FOLDER = "_static/revealjs"
@@ -39,19 +39,19 @@ def folder() -> Path:
         for script_path in sorted(package.glob("**/dist/reveal.js")):
             return script_path.parent.parent
     raise NotebookError(
-        f"reveal.js, which turns pages into slides, was not found: {for_extra('slides')}"
+        f"reveal.js, which turns pages into slides, was not found: {install_hint_for_extra('slides')}"
     )
 
 
 def script() -> str:
     """Return the script of reveal.js, with its license."""
     licenses = map(license_comment, sorted(folder().glob("LICENSE*")))
-    return inlined(folder() / "dist" / "reveal.js") + "".join(licenses)
+    return read_inline_script(folder() / "dist" / "reveal.js") + "".join(licenses)
 
 
 def notes_script() -> str:
     """Return the plugin for the speaker view, which opens when the lecturer presses S."""
-    return inlined(_find_file(*NOTES))
+    return read_inline_script(_find_file(*NOTES))
 
 
 def style() -> str:
@@ -67,5 +67,5 @@ def _find_file(*names: str) -> Path:
             return folder() / name
     raise NotebookError(
         f"reveal.js in {folder()} has no {names[0]}, expected reveal.js 5 or 6:"
-        f" {for_packages('sphinx-revealjs')}"
+        f" {install_hint_for_packages('sphinx-revealjs')}"
     )

@@ -23,14 +23,14 @@ from itertools import pairwise, takewhile
 from k8sedu.language import plural
 from k8sedu.markup.branding import Branding, branding_of
 from k8sedu.markup.notebook import HIDDEN_INPUT, LEFT_OUT, Cell, Notebook
-from k8sedu.markup.prose import closed, coloured, plain
+from k8sedu.markup.prose import balance_tags, highlight_code, plain
 from k8sedu.slides.clicks import Clicks, read_clicks
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.web.pages.cells import Content, contents_of
-from k8sedu.web.pages.outputs import PLAYER, Shown, without_data
+from k8sedu.web.pages.outputs import PLAYER, RenderedOutput, strip_card_data
 
-ROOM = 16.0
+LINES_PER_SLIDE = 16.0
 """Estimated number of lines that fit on a slide, for notebooks without metadata."""
 
 ABOVE_FILM = 6
@@ -73,15 +73,17 @@ class Block:
         return read_clicks(self.html) if self.kind == "film" else Clicks()
 
 
-FOUND = " → "
+ANSWER_ARROW = " → "
 """Separates a question in a heading from its answer."""
 
-ASKS = re.compile(
-    rf"(.*?[?？](?:</\w+>|&quot;|[!！)）”’])*)(?:{FOUND}|(?<=[？！])→ ?)(.+)", re.DOTALL
+QUESTION_HEADING = re.compile(
+    rf"(.*?[?？](?:</\w+>|&quot;|[!！)）”’])*)(?:{ANSWER_ARROW}|(?<=[？！])→ ?)(.+)", re.DOTALL
 )
 """Matches a heading in which the arrow directly follows a question mark."""
 
-WHOLE = "the heading is shown whole; if its arrow leads to an answer, tag the cell question"
+UNSPLIT_HEADING_REMARK = (
+    "the heading is shown whole; if its arrow leads to an answer, tag the cell question"
+)
 
 FINAL_COLON = re.compile(r"[:：](?:\s|</\w+>)*\Z")
 
@@ -165,7 +167,9 @@ def deck_of(
         if slide.question:
             _postpone_answer([slide, *takewhile(lambda later: later.again, slides[number + 1 :])])
     remarks = _collect_remarks(contents)
-    remarks += [f"cell {slide.cell!r}: {WHOLE}" for slide in slides if _may_ask(slide)]
+    remarks += [
+        f"cell {slide.cell!r}: {UNSPLIT_HEADING_REMARK}" for slide in slides if _may_ask(slide)
+    ]
     logo, footer = branding or branding_of(notebook)
     title = plain(question) or notebook.title
     return Deck(
@@ -233,7 +237,7 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
             continue
         has_only_heading = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
         # A heading stays with its content, and a short fragment with what it comments on.
-        max_lines = ROOM + 2 if piece.cell.says("fragment") else ROOM
+        max_lines = LINES_PER_SLIDE + 2 if piece.cell.says("fragment") else LINES_PER_SLIDE
         is_full = (
             needed_lines is not None
             and used_lines + needed_lines > max_lines
@@ -334,10 +338,10 @@ def _start_slide(piece: Piece, slides: Sequence[Slide], *, is_subslide: bool) ->
 
 def _split_heading(piece: Piece) -> tuple[str, str]:
     """Split a heading into question and answer. Any other arrow is part of the heading."""
-    if match := ASKS.fullmatch(piece.heading):
+    if match := QUESTION_HEADING.fullmatch(piece.heading):
         return match[1], match[2]
     if "question" in piece.cell.tags:
-        question, _, answer = piece.heading.rpartition(FOUND)
+        question, _, answer = piece.heading.rpartition(ANSWER_ARROW)
         return question, answer
     return "", piece.heading
 
@@ -347,7 +351,7 @@ def _may_ask(slide: Slide) -> bool:
     waited for the film or the fragments, so its author must learn that it is now visible.
     """
     waits = any(block.kind == "film" or block.fragment for block in slide.blocks)
-    return waits and not (slide.question or slide.again) and slide.heading.count(FOUND) == 1
+    return waits and not (slide.question or slide.again) and slide.heading.count(ANSWER_ARROW) == 1
 
 
 def _convert_cell(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
@@ -373,24 +377,28 @@ def _convert_cell(content: Content, code_language: str, *, is_manual: bool) -> I
         yield from _split_code_piece(_convert_code_cell(cell, results, code_language))
 
 
-def _convert_code_cell(cell: Cell, results: Sequence[Shown], code_language: str) -> Piece:
+def _convert_code_cell(cell: Cell, results: Sequence[RenderedOutput], code_language: str) -> Piece:
     # A view marks the details below its film, for which a slide has no room.
     results = [result for result in results if 'class="k8sedu-details"' not in result.html[:200]]
     results = [output for result in results for output in _separate_films(result)]
     lines = sum(_estimate_output_height(result) for result in results)
     is_scrolled = cell.metadata.get("scrolled") is True or cell.says(*SCROLLED)
-    if is_scrolled and lines > ROOM and all(result.kind in SCROLLABLE for result in results):
+    if (
+        is_scrolled
+        and lines > LINES_PER_SLIDE
+        and all(result.kind in SCROLLABLE for result in results)
+    ):
         html = "".join(f'<div class="{output.kind}">{output.html}</div>' for output in results)
-        results = [Shown("scrolled", html)]
+        results = [RenderedOutput("scrolled", html)]
         lines = _estimate_output_height(results[0])
     blocks = [
-        Block(result.kind, without_data(result.html), cell.id, still=cell.metadata.get("still"))
+        Block(result.kind, strip_card_data(result.html), cell.id, still=cell.metadata.get("still"))
         for result in results
         if result.kind != "fold"
     ]
     if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
         blocks.insert(
-            0, Block("code", coloured(_strip_semicolon(cell.source), code_language), cell.id)
+            0, Block("code", highlight_code(_strip_semicolon(cell.source), code_language), cell.id)
         )
         lines += _estimate_code_height(cell.source)
     return Piece(
@@ -398,7 +406,7 @@ def _convert_code_cell(cell: Cell, results: Sequence[Shown], code_language: str)
     )
 
 
-def _separate_films(result: Shown) -> list[Shown]:
+def _separate_films(result: RenderedOutput) -> list[RenderedOutput]:
     """Return each film of a row, as from `together`, by itself. In a row, they are too small."""
     films = ONE_FILM.findall(result.html) if result.kind == "film" else []
     if len(films) < 2:
@@ -426,7 +434,7 @@ def _split_code_piece(piece: Piece) -> Iterator[Piece]:
         and any(block.kind == "film" for block in results)
     ):
         yield replace(piece, blocks=(code,), lines=_CODE_LINE_HEIGHT * lines)
-        yield _make_subslide(piece, "film", tuple(results), lines=ROOM)
+        yield _make_subslide(piece, "film", tuple(results), lines=LINES_PER_SLIDE)
     else:
         yield from _split_at_pictures(replace(piece, blocks=others))
     if answers:
@@ -445,7 +453,9 @@ def _split_at_pictures(piece: Piece) -> Iterator[Piece]:
     ends = [*starts[1:], len(piece.blocks)]
     yield replace(piece, blocks=piece.blocks[: ends[0]])
     for number, (start, end) in enumerate(pairwise(ends), start=2):
-        yield _make_subslide(piece, f"picture-{number}", piece.blocks[start:end], lines=ROOM)
+        yield _make_subslide(
+            piece, f"picture-{number}", piece.blocks[start:end], lines=LINES_PER_SLIDE
+        )
 
 
 def _make_subslide(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) -> Piece:
@@ -478,7 +488,7 @@ def _split_at_headings(html: str) -> list[str]:
             sections[-1] += part
         else:
             sections.append(part)
-    return [closed(section) for section in sections]
+    return [balance_tags(section) for section in sections]
 
 
 def _convert_prose(cell: Cell, html: str) -> Piece:
@@ -521,7 +531,7 @@ def _estimate_text_height(html: str) -> float:
     return float(lines + _CODE_LINE_HEIGHT * code + 9 * pictures + formulas)
 
 
-def _estimate_output_height(output: Shown) -> float:
+def _estimate_output_height(output: RenderedOutput) -> float:
     """Return the estimated height of an output in lines of a slide."""
     if output.kind in {"film", "picture", "chart", "scrolled"}:
         return 15.0 if output.kind == "film" else 11.0

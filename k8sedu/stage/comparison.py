@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words
 from k8sedu.stage import verbs
 from k8sedu.stage.scenes.theme import Theme
@@ -74,7 +74,7 @@ class Comparison:
         options = collect_options(options, only=only, title=title, language=language, theme=theme)
         options.pop("title", None)  # it stands above all runs
         films = []
-        with collector_asleep():
+        with pause_gc():
             for label, run in self.runs.items():
                 period = read_period(run, start, self._end_for(run, end))
                 film = verbs.draw_film(run, find_view(run, view, "animation"), options | period)

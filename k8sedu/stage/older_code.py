@@ -9,13 +9,13 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeVar
 
-from k8sedu.stage.animation.lecture import MOST_STEPS
+from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
 
 Step = TypeVar("Step")
 
 
 def most_telling(
-    steps: Sequence[Step], rank: Callable[[Step], int | None], *, most: int = MOST_STEPS
+    steps: Sequence[Step], rank: Callable[[Step], int | None], *, most: int = MAX_LECTURE_STEPS
 ) -> tuple[Step, ...]:
     """Select the most important steps, in their order. Lower ranks are more important. Of two steps
     with the same rank, the earlier one is preferred, and steps with the rank None are never
@@ -74,7 +74,7 @@ class Ranking:
         """Return the rank of the next step of this kind, and count it."""
         rank = self._ranks.get(kind)
         repeat_count = self._seen[kind]
-        if rank is None or repeat_count >= self._max_counts.get(kind, MOST_STEPS):
+        if rank is None or repeat_count >= self._max_counts.get(kind, MAX_LECTURE_STEPS):
             return None
         self._seen[kind] += 1
         return rank + 2 * repeat_count

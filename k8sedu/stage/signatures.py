@@ -149,11 +149,11 @@ def chart_of(view: object) -> DeclaredChart:
 
 def whole_animation(view: WholeAnimationT) -> WholeAnimationT:
     """Declare an animation that always shows the whole run. A period is cut from its result."""
-    vars(view)["as_animation"] = with_period(view)
+    vars(view)["as_animation"] = add_period_options(view)
     return view
 
 
-def with_period(film: Callable[..., Document]) -> Callable[..., Document]:
+def add_period_options(film: Callable[..., Document]) -> Callable[..., Document]:
     """Return a function that also takes `start_ms` and `end_ms`."""
 
     def draw(

@@ -12,7 +12,7 @@ import pandas as pd
 
 from k8sedu.host.batches import Grid, SweepError, call_all
 from k8sedu.limits import TRIALS, WORKERS
-from k8sedu.sim.settings import whole
+from k8sedu.sim.settings import whole_number_rule
 from k8sedu.trace import Trace
 from k8sedu.trace.frozen import short
 
@@ -56,7 +56,7 @@ def sweep(
     if executor is not None and not hasattr(executor, "submit"):
         raise SweepError(f"executor is {short(executor)}, expected a Dask client or an Executor")
     if workers is not None:
-        workers = whole(1, WORKERS.most)("workers", workers)
+        workers = whole_number_rule(1, WORKERS.most)("workers", workers)
     axes = {name: _list_values(name, values) for name, values in settings.items()}
     grid = Grid(partial(_run_trial, function), axes)
     TRIALS.check("the number of combinations", grid.size)

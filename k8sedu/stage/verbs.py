@@ -10,18 +10,18 @@ from dataclasses import replace
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING, Any
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import doing
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.animation.excerpts import frame_for, with_title
+from k8sedu.stage.animation.excerpts import frame_for, retitle_film
 from k8sedu.stage.animation.frame_memory import guard_memory
 from k8sedu.stage.animation.frame_progress import DRAWING
-from k8sedu.stage.animation.partial import crop_to_parts, with_parts
+from k8sedu.stage.animation.partial import crop_to_parts, mask_film
 from k8sedu.stage.signatures import animation_of, chart_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.moments import MomentError, end_of, time_in
-from k8sedu.trace.verbs import COMMON, PERIOD, Chosen, VerbError, find_view, verbs_of
+from k8sedu.trace.verbs import COMMON, PERIOD, ResolvedView, VerbError, find_view, verbs_of
 
 if TYPE_CHECKING:
     from matplotlib.axes import Axes
@@ -31,13 +31,13 @@ if TYPE_CHECKING:
 
 def play(run: Trace, view: str | None, options: dict[str, Any]) -> Player:
     """Return the player of a run."""
-    with doing(DRAWING), collector_asleep():
+    with doing(DRAWING), pause_gc():
         return _open_player(run, draw_film(run, find_view(run, view, "animation"), options))
 
 
 def list_parts(run: Trace, view: str | None, options: dict[str, Any]) -> list[str]:
     """Return the names of the parts of a view."""
-    with doing(DRAWING), collector_asleep():
+    with doing(DRAWING), pause_gc():
         return draw_film(run, find_view(run, view, "animation"), options).parts.names
 
 
@@ -54,7 +54,7 @@ def walkthrough(
     if unsupported := options.keys() & {"parts", "hide"}:
         name = min(unsupported)
         raise VerbError(f"a walkthrough has no option {name!r}; use show= and hide= of Say")
-    with doing(DRAWING), collector_asleep():
+    with doing(DRAWING), pause_gc():
         resolved_view = (
             find_view(run, view, "animation", "chart")
             if view
@@ -72,7 +72,9 @@ def walkthrough(
         return _open_player(run, film)
 
 
-def _film_chart(run: Trace, view: Chosen, options: dict[str, Any], *, is_growing: bool) -> Document:
+def _film_chart(
+    run: Trace, view: ResolvedView, options: dict[str, Any], *, is_growing: bool
+) -> Document:
     from k8sedu.stage.narration import film_chart
     from k8sedu.stage.plots.recording import fit_to_slide
 
@@ -94,7 +96,7 @@ def _open_player(run: Trace, film: Document) -> Player:
 
 
 @guard_memory()
-def draw_film(run: Trace, view: Chosen, options: dict[str, Any]) -> Document:
+def draw_film(run: Trace, view: ResolvedView, options: dict[str, Any]) -> Document:
     """Return the animation of a view."""
     view.check_options(options)
     options = dict(options)
@@ -102,8 +104,8 @@ def draw_film(run: Trace, view: Chosen, options: dict[str, Any]) -> Document:
     part_options = _pop_parts(options)
     film = animation_of(view.function)(run, **options)
     if part_options:
-        film = with_parts(film, film.parts.choose(**part_options))
-    return film if title is None else with_title(film, title)
+        film = mask_film(film, film.parts.choose(**part_options))
+    return film if title is None else retitle_film(film, title)
 
 
 def _pop_parts(options: dict[str, Any]) -> dict[str, Any]:
@@ -124,29 +126,29 @@ def plot(run: Trace, view: str | None, options: dict[str, Any]) -> Axes:
     ax = options.pop("ax", None)
     ordinary_axes.check_axes(ax)
     theme = options["theme"] = ordinary_axes.choose_theme(ax, options.get("theme"))
-    with doing(DRAWING), collector_asleep(), ordinary_axes.closing_on_error():
+    with doing(DRAWING), pause_gc(), ordinary_axes.closing_on_error():
         ax = ordinary_axes.sized_axes(ax, options.pop("figsize", None), theme=theme)
         if resolved_view.form == "chart":
             ax = _draw_chart(run, resolved_view, options if ax is None else options | {"ax": ax})
         else:
             ax = _draw_moment(run, resolved_view, at, ax, options)
-    ordinary_axes.yield_title(ax)
+    ordinary_axes.allow_title_override(ax)
     return ax
 
 
-def find_picture(run: Trace, view: str | None, at: object) -> Chosen:
+def find_picture(run: Trace, view: str | None, at: object) -> ResolvedView:
     """Return what `plot` draws: a chart, unless a moment is given or the view has none."""
     if at is None:
         return find_view(run, view, "chart", "animation")
     return find_view(run, view, "animation")
 
 
-def has_time_axis(view: Chosen) -> bool:
+def has_time_axis(view: ResolvedView) -> bool:
     """Return whether `plot` draws a view over the time of the run."""
     return view.form == "chart" and chart_of(view.function).has_time
 
 
-def _draw_chart(run: Trace, view: Chosen, options: dict[str, Any]) -> Axes:
+def _draw_chart(run: Trace, view: ResolvedView, options: dict[str, Any]) -> Axes:
     from k8sedu.stage.plots.ordinary_axes import fit_title, replace_title
 
     view.check_options(options)
@@ -155,13 +157,13 @@ def _draw_chart(run: Trace, view: Chosen, options: dict[str, Any]) -> Axes:
     title = options.pop("title", None)
     ax = chart_of(view.function).draw(run, **options)
     if title is not None:
-        replace_title(ax, in_language(title, options.get("language")))
+        replace_title(ax, localize(title, options.get("language")))
     fit_title(ax, is_given="ax" in options)
     return ax
 
 
 def _draw_moment(
-    run: Trace, view: Chosen, at: object, ax: Axes | None, options: dict[str, Any]
+    run: Trace, view: ResolvedView, at: object, ax: Axes | None, options: dict[str, Any]
 ) -> Axes:
     from k8sedu.stage.plots.figure import SMALLEST_PT, figure, fix_margins, letter_size_pt
     from k8sedu.stage.plots.ordinary_axes import fit_title

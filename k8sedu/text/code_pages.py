@@ -27,7 +27,7 @@ from contextvars import ContextVar
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.host.installing import for_packages
+from k8sedu.host.installing import install_hint_for_packages
 from k8sedu.text.decoding import TextInputError
 from k8sedu.text.personal_names import (
     family_name_share,
@@ -69,7 +69,7 @@ WEIGHTS = {
     "cp1250": 1.2,
 }
 """Code page → how common it is. Those below 1 are not what Excel writes by default."""
-LEAST_CONFIDENCE = 0.08
+MIN_CONFIDENCE = 0.08
 """The detector's confidence from which a code page outside `PAGES` is considered."""
 USUAL_WEIGHT = 1.7
 UNLISTED_WEIGHT = 0.3
@@ -77,7 +77,7 @@ FAMILY_NAME_FIRST = ("gb18030", "cp950", "cp949")
 """Code pages that accept nearly any pair of bytes, and whose names begin with the family name."""
 NAMED_PAGE: ContextVar[str] = ContextVar("named_page", default="")
 """The code page that the user has named for the tables of the current command, if any."""
-CLOSE = 0.5
+CLOSE_SCORE_RATIO = 0.5
 """A reading with at least this share of the best score fits about equally well."""
 SAMPLE_BYTES = 8_000
 _CELLS = re.compile(rb'[^\x00-\x1f,;"]+')
@@ -104,7 +104,7 @@ class NoDetectorError(TextInputError):
         choice = f"{alternative}, or " if alternative else ""
         return cls(
             f"{subject} is not in UTF-8; {choice}install chardet to detect the encoding:"
-            f" {for_packages('chardet')}"
+            f" {install_hint_for_packages('chardet')}"
         )
 
 
@@ -121,7 +121,7 @@ class Reading(NamedTuple):
 
     def is_close_to(self, best: Reading) -> bool:
         """Return whether this reading fits about as well as the best one."""
-        return self.misspelled <= best.misspelled and self.score >= CLOSE * best.score
+        return self.misspelled <= best.misspelled and self.score >= CLOSE_SCORE_RATIO * best.score
 
 
 @lru_cache(maxsize=8)
@@ -137,7 +137,7 @@ def readings(data: bytes, usual: tuple[str, ...] = ()) -> tuple[Reading, ...]:
     # Several encodings may give the same text, so the text identifies a guess.
     confidences = {_try_decode(sample, page): confidence for page, confidence in reversed(guesses)}
     readings_by_text: dict[str, Reading] = {}
-    unlisted = [page for page, confidence in guesses[:1] if confidence >= LEAST_CONFIDENCE]
+    unlisted = [page for page, confidence in guesses[:1] if confidence >= MIN_CONFIDENCE]
     for page in dict.fromkeys((*usual, *PAGES, *unlisted)):
         text = _try_decode(sample, page)
         if not text or text in readings_by_text or not _try_decode(data, page):
@@ -162,14 +162,14 @@ def code_pages(data: bytes, latin_pages: Sequence[str] = ()) -> tuple[str, ...]:
     return tuple(reading.page for reading in readings(data, tuple(latin_pages)))
 
 
-def equal_page(data: bytes, page: str) -> str:
+def find_equally_likely_page(data: bytes, page: str) -> str:
     """Return a different code page that fits the text about equally well but produces different
     letters, or an empty string.
 
     >>> name = "Noè".encode("cp1252")
-    >>> equal_page(name, "cp1252"), name.decode("cp1250")
+    >>> find_equally_likely_page(name, "cp1252"), name.decode("cp1250")
     ('cp1250', 'Noč')
-    >>> equal_page("Dvořák".encode("cp1250"), "cp1250")
+    >>> find_equally_likely_page("Dvořák".encode("cp1250"), "cp1250")
     ''
     """
     text = _try_decode(_sample_non_ascii_cells(data), page)
@@ -203,7 +203,7 @@ def page_named(name: str) -> str:
 
 
 @contextmanager
-def named(encoding: str) -> Iterator[None]:
+def use_code_page(encoding: str) -> Iterator[None]:
     """Within this context, read tables that are not in Unicode in this encoding, without a guess.
 
     Raises:

@@ -5,7 +5,11 @@ cursor or delete a line, and characters that reverse the direction of what follo
 could use them to hide text or to imitate a message from this program. So these characters are shown
 as escapes, as in a Python string.
 
->>> print(escaped("\x1b[31mred"), escaped("abc\u202edef"), escaped("ada\tAda\n"))
+>>> print(
+...     escape_controls("\x1b[31mred"),
+...     escape_controls("abc\u202edef"),
+...     escape_controls("ada\tAda\n"),
+... )
 \x1b[31mred abc\u202edef ada	Ada
 <BLANKLINE>
 
@@ -22,7 +26,7 @@ from typing import Any
 _CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
 
 
-def escaped(text: str) -> str:
+def escape_controls(text: str) -> str:
     """Return the text with its control characters as escapes, except for tabs and line breaks."""
     return _CONTROLS.sub(_escape_character, text)
 
@@ -33,20 +37,27 @@ def one_line(text: str) -> str:
     >>> one_line("x\n2 students failed")
     'x 2 students failed'
     """
-    return escaped(" ".join(text.split()))
+    return escape_controls(" ".join(text.split()))
 
 
-def escaped_in(value: Any) -> Any:
+def escape_controls_in_json(value: Any) -> Any:
     r"""Return JSON data in which all strings are escaped.
 
-    >>> escaped_in({"notes": ["a\x1b[31m", 3]})
+    >>> escape_controls_in_json({"notes": ["a\x1b[31m", 3]})
     {'notes': ['a\\x1b[31m', 3]}
     """
     if isinstance(value, str):
-        return value if value.isprintable() else escaped(value)
+        return value if value.isprintable() else escape_controls(value)
     if isinstance(value, dict):
-        return {escaped_in(key): escaped_in(item) for key, item in value.items()}
-    return [escaped_in(item) for item in value] if isinstance(value, list | tuple) else value
+        return {
+            escape_controls_in_json(key): escape_controls_in_json(item)
+            for key, item in value.items()
+        }
+    return (
+        [escape_controls_in_json(item) for item in value]
+        if isinstance(value, list | tuple)
+        else value
+    )
 
 
 def _escape_character(match: re.Match[str]) -> str:

@@ -30,7 +30,7 @@ from typing import Literal, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError
 from k8sedu.language import plural
 from k8sedu.text.numerals import AmbiguousNumberError, read
-from k8sedu.text.spelling import folded, nearest
+from k8sedu.text.spelling import fold_word, nearest
 
 SEPARATORS = {
     ",": "commas",
@@ -42,7 +42,7 @@ SEPARATORS = {
 }
 HEADER_LINES = 40
 """Number of lines that are searched for the header."""
-MOST_LETTERS_OFF = 3
+MAX_LENGTH_DIFFERENCE = 3
 """Maximum difference in length between a misspelled name and the right one."""
 MISSING = frozenset({"", "nan", "na", "null", "none", "nil", "nat"})
 """Markers for a missing value, without punctuation: `NaN`, `N/A`, `#N/A`, `<NA>`,
@@ -102,7 +102,7 @@ def is_missing(value: str | None) -> bool:
     >>> [is_missing(value) for value in ("", None, " ", "NaN", "#N/A", "-", "0")]
     [True, True, True, True, True, True, False]
     """
-    return not value or folded(value) in MISSING
+    return not value or fold_word(value) in MISSING
 
 
 def is_sum(name: str) -> bool:
@@ -187,14 +187,17 @@ class Table:
             suggestion = (
                 nearest(name, absent) if name and position not in self._positions.values() else ""
             )
-            if suggestion and abs(len(folded(suggestion)) - len(folded(name))) <= MOST_LETTERS_OFF:
+            if (
+                suggestion
+                and abs(len(fold_word(suggestion)) - len(fold_word(name))) <= MAX_LENGTH_DIFFERENCE
+            ):
                 raise TableError(
                     f"{self.where}, line {self.header_line}: unknown column {name!r}; did you mean"
                     f" {suggestion!r}?"
                 )
 
     def _reject_duplicate_columns(self) -> None:
-        names = [folded(name) for name in self.header]
+        names = [fold_word(name) for name in self.header]
         for position in self._positions.values():
             if names.count(names[position]) > 1:
                 problem = (
@@ -278,7 +281,7 @@ class Table:
         first = next(filter(None, fields), "")
         return (
             first[:1].casefold() in _TOTAL_INITIALS
-            and folded(first) in TOTALS
+            and fold_word(first) in TOTALS
             and bool(self._numeric_columns)
         )
 
@@ -325,10 +328,12 @@ def _normalize_line(line: str) -> str:
 # -- the header ------------------------------------------------------------------------------------
 
 
-def columns_found(lines: Iterable[str], columns: Sequence[Column]) -> int:
+def count_matching_columns(lines: Iterable[str], columns: Sequence[Column]) -> int:
     """Return how many of the columns the best header has, to find out which kind of table this is.
 
-    >>> columns_found(["Our pods", "name;cpu"], [Column("name"), Column("cpu"), Column("memory")])
+    >>> count_matching_columns(
+    ...     ["Our pods", "name;cpu"], [Column("name"), Column("cpu"), Column("memory")]
+    ... )
     2
     """
     _, _, names = _find_header(list(islice(lines, HEADER_LINES)), columns)
@@ -377,7 +382,7 @@ def _locate_columns(columns: Sequence[Column], names: list[str]) -> dict[str, in
     """Return column name → position for all existing columns, using the best of their alternative
     names.
     """
-    folded_names = [folded(name) for name in names]
+    folded_names = [fold_word(name) for name in names]
     matches = (
         (
             column.name,
@@ -391,7 +396,7 @@ def _locate_columns(columns: Sequence[Column], names: list[str]) -> dict[str, in
 @lru_cache(maxsize=256)
 def _fold_column_names(column: Column) -> tuple[str, ...]:
     """Return a column's normalized names."""
-    return tuple(map(folded, (column.name, *column.others)))
+    return tuple(map(fold_word, (column.name, *column.others)))
 
 
 def _is_empty(fields: list[str]) -> bool:

@@ -74,7 +74,7 @@ def encoding_of(start: bytes) -> str:
     return "utf-8"
 
 
-def refuse_others(start: bytes, name: str) -> None:
+def reject_non_text(start: bytes, name: str) -> None:
     """Raise an error that names the format if a file is a workbook, an archive or a picture.
     `start` contains its first bytes.
 
@@ -105,15 +105,15 @@ def decode(data: bytes, name: str) -> str:
     Raises:
         TextInputError: the file is not text, or uses a code page.
     """
-    refuse_others(data, name)
+    reject_non_text(data, name)
     encoding = encoding_of(data)
     try:
         text = data.decode(encoding)
     except UnicodeDecodeError as error:
         if encoding not in {"utf-8", "utf-8-sig"}:
-            raise damaged(name, encoding) from None
+            raise make_invalid_bytes_error(name, encoding) from None
         line = len(re.findall(rb"\r\n|\r|\n", error.object[: error.start])) + 1
-        raise foreign_letter(name, line, error.object[error.start]) from None
+        raise make_not_utf8_error(name, line, error.object[error.start]) from None
     if "\0" in text:
         raise TextInputError(f"{name} is not text: it contains null bytes")
     return plain_lines(text.removeprefix("\ufeff"))
@@ -136,7 +136,7 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
     """
     for number, line in enumerate(lines, 1):
         if not line.isascii() and (match := _UNDECODED_BYTE.search(line)):
-            raise foreign_letter(name, number, ord(match[0]) - 0xDC00)
+            raise make_not_utf8_error(name, number, ord(match[0]) - 0xDC00)
         if "\0" in line:
             raise TextInputError(
                 f"{name}, line {number}: this is not text, because it contains null bytes"
@@ -144,14 +144,14 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
         yield _COLOR_CODES.sub("", line) if "\x1b" in line else line
 
 
-def foreign_letter(name: str, line: int, byte: int) -> TextInputError:
+def make_not_utf8_error(name: str, line: int, byte: int) -> TextInputError:
     """Return the error for a byte that is not valid UTF-8."""
     return TextInputError(
         f"{name}, line {line}: the text is not in UTF-8 (byte 0x{byte:02X}); save the file as UTF-8"
     )
 
 
-def damaged(name: str, encoding: str) -> TextInputError:
+def make_invalid_bytes_error(name: str, encoding: str) -> TextInputError:
     """Return the error for a file with invalid bytes in its detected encoding."""
     return TextInputError(
         f"{name} starts as {encoding.upper()} but contains invalid bytes; save the file as UTF-8"

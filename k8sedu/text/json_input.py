@@ -29,18 +29,18 @@ def loads(text: str, **options: Any) -> Any:
     try:
         value = json.loads(text, **options)
     except RecursionError:
-        raise json.JSONDecodeError(too_deep(), text, 0) from None
+        raise json.JSONDecodeError(describe_nesting_limit(), text, 0) from None
     except ValueError as error:
         if "integer string conversion" not in str(error):  # Python has no class for this error
             raise
         raise json.JSONDecodeError(f"a number has more than {DIGITS}", text, 0) from None
     # counting brackets is much faster than walking, and is enough for most texts
     if text.count("[") + text.count("{") > DEPTH.most and is_too_deep(value):
-        raise json.JSONDecodeError(too_deep(), text, 0)
+        raise json.JSONDecodeError(describe_nesting_limit(), text, 0)
     return value
 
 
-def too_deep() -> str:
+def describe_nesting_limit() -> str:
     """Return the message for JSON or YAML that is nested too deeply."""
     return f"lists and mappings are nested more than {DEPTH.most} deep, which is the limit"
 

@@ -19,7 +19,7 @@ from decimal import Decimal
 
 from k8sedu.errors import K8sEduError
 
-LONGEST = 60
+MAX_LENGTH = 60
 _TO_ASCII = str.maketrans("０１２３４５６７８９．，＋－−", "0123456789.,+--")
 """Full-width characters from Chinese and Japanese input methods, and the typographic minus sign.
 """
@@ -64,7 +64,7 @@ def read(text: str, *, point_is_decimal: bool | None = None) -> Decimal | None:
     Raises:
         AmbiguousNumberError: the text can mean two numbers.
     """
-    if len(text) > LONGEST:
+    if len(text) > MAX_LENGTH:
         return None
     normalized = text.strip().translate(_TO_ASCII)
     if spaced := _SPACED_THOUSANDS.match(normalized):

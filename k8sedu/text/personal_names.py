@@ -26,7 +26,7 @@ KOREAN_SURNAMES = (
     "김이박최정강조윤장임한오서신권황안송류전홍고문양손배백허유남심노하곽성차주우구민진나"
 )
 """The most common Korean family names."""
-MOST_LETTERS = 100
+MAX_CHECKED_LETTERS = 100
 """Only this many letters of a word are checked, so that a huge cell takes little time."""
 SCRIPTS = ("LATIN", "CJK", "HANGUL", "HALFWIDTH", "CYRILLIC", "GREEK", "HEBREW", "ARABIC", "THAI")
 _JAPANESE = ("HIRAGANA", "KATAKANA", "KATAKANA-HIRAGANA", "IDEOGRAPHIC")
@@ -97,7 +97,7 @@ def script_of(word: str) -> str:
 
 def is_misspelled(word: str, page: str = "") -> bool:
     """Return whether a word cannot be a name in a text with this code page."""
-    word = _NAME_AFFIXES.sub("", word[:MOST_LETTERS])
+    word = _NAME_AFFIXES.sub("", word[:MAX_CHECKED_LETTERS])
     if re.search("[\u3040-\ud7a3]", word):  # Japanese, Chinese or Korean
         word = _EMBEDDED_LATIN.sub("", word)
     if word.isascii():

@@ -1,6 +1,8 @@
 r"""Split command lines into words, and write commands in which every path stays one word.
 
->>> print(quoted("/home/ann/my cluster", "linux"), quoted(r"C:\my cluster", "win32"))
+>>> print(
+...     quote_for_shell("/home/ann/my cluster", "linux"), quote_for_shell(r"C:\my cluster", "win32")
+... )
 '/home/ann/my cluster' "C:\my cluster"
 
 Source: POSIX, "Shell Command Language", "Quoting"; PowerShell, "about_Quoting_Rules".
@@ -17,7 +19,7 @@ _SPECIAL_IN_POWERSHELL = re.compile('[`$"\u201c-\u201e]')
 """The characters that have a meaning between double quotes, which include typographic quotes."""
 
 
-def quoted(word: str, system: str) -> str:
+def quote_for_shell(word: str, system: str) -> str:
     """Return an argument for a POSIX shell, or on Windows for cmd."""
     if system != "win32":
         return shlex.quote(word)
@@ -32,11 +34,11 @@ def command_lines(words: list[str], system: str) -> list[str]:
     >>> command_lines(["cat", "$a"], "win32")
     ['cat "`$a"    # PowerShell', 'cat "$a"    & rem cmd']
     """
-    line = " ".join(quoted(word, system) for word in words)
+    line = " ".join(quote_for_shell(word, system) for word in words)
     if system != "win32" or not any(map(_SPECIAL_IN_POWERSHELL.search, words)):
         return [line]
     return _label_by_shell(
-        " ".join(quoted(_escape_for_powershell(word), system) for word in words), line
+        " ".join(quote_for_shell(_escape_for_powershell(word), system) for word in words), line
     )
 
 

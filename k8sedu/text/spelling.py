@@ -14,24 +14,28 @@ from collections.abc import Iterable, Mapping
 from difflib import get_close_matches
 from unicodedata import normalize
 
-CLOSE = 0.75
+MIN_SIMILARITY = 0.75
 """Minimum similarity of two words: three quarters of their letters match, in the same order."""
-SHORTEST = 3
+MIN_ABBREVIATION_LENGTH = 3
 """Minimum length of an abbreviation: the first letters of a word."""
 
 
-def folded(word: str) -> str:
+def fold_word(word: str) -> str:
     """Normalize a word for comparison: only letters and digits, in lower case, with full-width
     characters converted.
 
-    >>> folded("CPU Milli "), folded("cpu_milli"), folded("Ｐｏｄ")
+    >>> fold_word("CPU Milli "), fold_word("cpu_milli"), fold_word("Ｐｏｄ")
     ('cpumilli', 'cpumilli', 'pod')
     """
     return "".join(filter(str.isalnum, normalize("NFKC", word).casefold()))
 
 
 def nearest(
-    word: str, known: Iterable[str], also: Mapping[str, str] | None = None, *, cutoff: float = CLOSE
+    word: str,
+    known: Iterable[str],
+    also: Mapping[str, str] | None = None,
+    *,
+    cutoff: float = MIN_SIMILARITY,
 ) -> str:
     """Return the most similar known word, or an empty string if none has a similarity of at least
     `cutoff` (1 means equal).
@@ -43,13 +47,13 @@ def nearest(
     ... )
     ('memory', 'memory', '')
     """
-    typed = folded(word)
-    originals = {folded(candidate): candidate for candidate in known}
+    typed = fold_word(word)
+    originals = {fold_word(candidate): candidate for candidate in known}
     if also and typed in also:
         return also[typed]
     completions = (
         [candidate for candidate in originals if candidate.startswith(typed)]
-        if len(typed) >= SHORTEST
+        if len(typed) >= MIN_ABBREVIATION_LENGTH
         else []
     )
     anagrams = [candidate for candidate in originals if sorted(candidate) == sorted(typed)]
@@ -57,16 +61,21 @@ def nearest(
     return originals[matches[0]] if matches else ""
 
 
-def intended(name: str, known: Iterable[str]) -> str:
+def guess_intended_name(name: str, known_names: Iterable[str]) -> str:
     """Return the known name that a programmer probably meant, or an empty string. Unlike `nearest`,
     this also finds a name of which only the first or the last words were typed.
 
-    >>> intended("leader", ["crash", "become_leader"]), intended("time", ["time_ms", "time_us"])
+    >>> (
+    ...     guess_intended_name("leader", ["crash", "become_leader"]),
+    ...     guess_intended_name("time", ["time_ms", "time_us"]),
+    ... )
     ('become_leader', 'time_ms')
     """
-    names = list(known)
+    names = list(known_names)
     equivalents = (
-        candidate for candidate in names if folded(candidate) in {folded(name), f"{folded(name)}s"}
+        candidate
+        for candidate in names
+        if fold_word(candidate) in {fold_word(name), f"{fold_word(name)}s"}
     )
     prefix_matches = (candidate for candidate in names if candidate.startswith(f"{name}_"))
     suffix_matches = (candidate for candidate in names if candidate.endswith(f"_{name}"))

@@ -36,11 +36,11 @@ def values_of(template: str, text: str) -> dict[str, str] | None:
     return match.groupdict() if match else None
 
 
-def in_words(text: str, table: Mapping[str, Words]) -> Words | None:
+def translate_by_template(text: str, table: Mapping[str, Words]) -> Words | None:
     """Translate a string with a table of templates. Return None if the string does not match any
     template in the table.
 
-    >>> in_words(
+    >>> translate_by_template(
     ...     "Insufficient cpu", {"Insufficient {name}": Words("too little {name}", "{name} 不足")}
     ... )
     Words(en='too little cpu', zh='cpu 不足')

@@ -14,7 +14,7 @@ from typing import Any, NoReturn
 
 from k8sedu.loading.suggestions import did_you_mean, suggesting
 
-MOST_READERS = 2_000
+MAX_KEY_PROPERTIES = 2_000
 """Maximum number of names for which `Frozen` gets a property; see `Frozen.__getattr__`."""
 
 
@@ -60,7 +60,7 @@ class Frozen(dict[str, Any]):
             text = f"no key {name!r} here; the keys are: {keys}"
             raise suggesting(text, name, lambda: did_you_mean(name, map(str, self))) from None
         # The properties are never removed, so their number is limited.
-        if not name.startswith("_") and len(vars(Frozen)) < MOST_READERS:
+        if not name.startswith("_") and len(vars(Frozen)) < MAX_KEY_PROPERTIES:
             setattr(Frozen, name, property(itemgetter(name)))
         return value
 

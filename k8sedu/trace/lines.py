@@ -28,7 +28,7 @@ from k8sedu.host.suffixes import suffix_for
 from k8sedu.language import plural
 from k8sedu.limits import MIB, TRACE_SIZE, LimitError
 from k8sedu.text.decoding import TextInputError
-from k8sedu.text.json_input import loads, too_deep
+from k8sedu.text.json_input import describe_nesting_limit, loads
 from k8sedu.trace.difference import DifferenceError, difference, patch
 from k8sedu.trace.frozen import Frozen, freeze, short
 
@@ -196,8 +196,8 @@ class _Reader:
         try:
             return loads(content.decode(), parse_constant=_parse_finite, parse_float=_parse_finite)
         except ValueError as error:
-            if getattr(error, "msg", "") == too_deep():
-                raise self.error(line, too_deep(), expected) from None
+            if getattr(error, "msg", "") == describe_nesting_limit():
+                raise self.error(line, describe_nesting_limit(), expected) from None
             raise self.error(
                 line, f"this is not JSON: {short(content[:50].decode(errors='replace'))}", expected
             ) from None

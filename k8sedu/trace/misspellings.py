@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
 from k8sedu.loading.suggestions import did_you_mean
-from k8sedu.text.spelling import intended
+from k8sedu.text.spelling import guess_intended_name
 from k8sedu.trace.step_kinds import KINDS
 from k8sedu.trace.verbs import call_of_view
 
@@ -29,7 +29,7 @@ def advise_on_step(step: Any, name: str) -> str:
         paths = {key: f"step.frame.nodes[step.actor].{key}" for key in nodes[step.actor]} | paths
     paths = {key: f"step.frame.{key}" for key in frame} | paths
     paths |= {key: f"step.{key}" for key in ("time_ms", *step._fields)}
-    if suggestion := intended(name, map(str, paths)):
+    if suggestion := guess_intended_name(name, map(str, paths)):
         return f"; did you mean {paths.get(suggestion)}?"
     keys = ", ".join(map(str, step.detail)) or "no keys"
     return f"; a step has {', '.join(step._fields)}, and this step.detail has {keys}"

@@ -82,7 +82,7 @@ def warn_of_unit(name: str, moment: Any, time_us: int, *, most_us: float) -> Non
     """Warn if a bare number means a time up to `most_us`, which is too short to be intended."""
     if 0 < time_us <= most_us and _is_bare_number(moment):
         warn_user(
-            f"{name}={moment} means {with_unit(time_us)}; for another unit, write a text such as"
+            f"{name}={moment} means {format_exact_time(time_us)}; for another unit, write a text such as"
             f" '{moment}{'s' if time_us > moment else 'ms'}'.",
             through=_ENTRY_POINTS,
         )
@@ -106,8 +106,8 @@ def time_in(run: Timed, name: str, moment: object, *, warns: bool = True) -> int
     time_us = read_time_us(name, moment)
     if time_us > end_of(run):
         raise MomentError(
-            f"{name} is {with_unit(time_us)}, expected a moment of the run, which ends at"
-            f" {with_unit(end_of(run))}"
+            f"{name} is {format_exact_time(time_us)}, expected a moment of the run, which ends at"
+            f" {format_exact_time(end_of(run))}"
         )
     if warns and not _is_time_of_step(run, moment, time_us):
         warn_of_unit(name, moment, time_us, most_us=end_of(run) / 1000)
@@ -138,12 +138,12 @@ def read_period(run: Timed, start: object, end: object) -> dict[str, float]:
         period["end_ms"] = end_us / 1000
     if period and start_us >= end_us:
         raise MomentError(
-            f"start is {with_unit(start_us)}, expected a moment before the end at"
-            f" {with_unit(end_us)}"
+            f"start is {format_exact_time(start_us)}, expected a moment before the end at"
+            f" {format_exact_time(end_us)}"
         )
     return period
 
 
-def with_unit(time_us: int) -> str:
+def format_exact_time(time_us: int) -> str:
     """Write a time exactly, for an error message."""
     return f"{time_us / 1e6:.10g} s" if time_us >= 1_000_000 else f"{time_us / 1000:g} ms"

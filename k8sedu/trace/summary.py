@@ -12,14 +12,14 @@ from html import escape
 from textwrap import shorten
 from typing import Any, Protocol
 
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 from k8sedu.trace.frozen import Frozen, short
 from k8sedu.trace.verbs import VERB_OF, verbs_of
 
-MOST_LISTED = 8
+MAX_LISTED = 8
 """The number of faults, actors or keys that one cell lists."""
 LINE_LENGTH = 100
-MOST_ROWS = 20
+MAX_ROWS = 20
 """The number of kinds of steps that are visible at first; a click shows the others."""
 
 TITLE = Words("{}, seed {}: {:,} {steps} in {} ms", "{}，种子 {}：{:,} 步，{} ms")
@@ -71,9 +71,7 @@ def summary(run: Run, digest: str) -> str:
         by_kind.setdefault(step.kind, []).append(step)
     duration = _format_ms(run.steps[-1].time_us if run.steps else 0)
     count = len(run.steps)
-    title = TITLE.in_().format(
-        run.system, run.seed, count, duration, steps=inflected(count, "step")
-    )
+    title = TITLE.in_().format(run.system, run.seed, count, duration, steps=inflect(count, "step"))
     settings = [f"{key} = {short(value)}" for key, value in run.parameters.items()]
     parts = [
         f"<p><b>{escape(title)}</b></p>",
@@ -140,8 +138,8 @@ def _render_kind_tables(step_groups: list[list[Any]]) -> Iterator[str]:
         return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
 
     if rows:
-        yield render_table(rows[:MOST_ROWS])
-    if hidden_rows := rows[MOST_ROWS:]:
+        yield render_table(rows[:MAX_ROWS])
+    if hidden_rows := rows[MAX_ROWS:]:
         yield _render_collapsible(MORE.in_().format(len(hidden_rows)), render_table(hidden_rows))
 
 
@@ -174,7 +172,7 @@ def _example_calls(system: str, by_kind: dict[str, list[Any]]) -> Iterator[str]:
 
 
 def _truncate_list(names: list[str]) -> list[str]:
-    return [*names[:MOST_LISTED], "…"] if len(names) > MOST_LISTED else names
+    return [*names[:MAX_LISTED], "…"] if len(names) > MAX_LISTED else names
 
 
 def _format_names(names: Iterable[str]) -> str:

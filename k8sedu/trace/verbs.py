@@ -125,7 +125,7 @@ def verbs_of(system: str) -> Verbs:
     return verbs
 
 
-class Chosen(NamedTuple):
+class ResolvedView(NamedTuple):
     """One form of one view, with its function."""
 
     name: str
@@ -156,7 +156,7 @@ class Chosen(NamedTuple):
                 raise VerbError(f"{subject} needs the option {name}=")
 
 
-def find_view(run: Run, name: str | None, *forms: Form) -> Chosen:
+def find_view(run: Run, name: str | None, *forms: Form) -> ResolvedView:
     """Return a view in the first of these forms that it has. Without a name, return the default.
 
     Raises:
@@ -174,7 +174,7 @@ def find_view(run: Run, name: str | None, *forms: Form) -> Chosen:
     if not isinstance(name, str) or name not in forms_by_view:
         raise VerbError(_describe_missing(run.system, name, forms[0], list(forms_by_view)))
     path = getattr(verbs.views[name], forms_by_view[name])
-    return Chosen(name, forms_by_view[name], resolve_name(path))
+    return ResolvedView(name, forms_by_view[name], resolve_name(path))
 
 
 def _describe_missing(system: str, name: object, form: Form, valid_names: list[str]) -> str:

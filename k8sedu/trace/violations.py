@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.errors import ViolationWarning, warn_user
-from k8sedu.trace.moments import with_unit
+from k8sedu.trace.moments import format_exact_time
 
 _ENTRY_POINTS = (
     "k8sedu.trace.",
@@ -28,7 +28,7 @@ def warn_of_violation(last_step: Any) -> None:
     name = detail.get("invariant") or detail["name"]
     reason = detail.get("message", "See run[-1].detail.")
     warn_user(
-        f"The run stopped at {with_unit(last_step.time_us)}, because it violates {name}. {reason}",
+        f"The run stopped at {format_exact_time(last_step.time_us)}, because it violates {name}. {reason}",
         ViolationWarning,
         through=_ENTRY_POINTS,
     )

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.workload.jobs import Job, Machine
-from k8sedu.workload.reasons import too_little
+from k8sedu.workload.reasons import describe_shortage
 from k8sedu.workload.resources import Resources
 
 
@@ -84,7 +84,7 @@ class Cluster:
             )
         lacking = job.request.lacking(self.free(machine))
         if lacking and not self.overcommit:
-            raise ClusterError(f"no room for {task} on {machine}: {too_little(lacking)}")
+            raise ClusterError(f"no room for {task} on {machine}: {describe_shortage(lacking)}")
         placed = Placed(task, job, machine)
         self._machine_by_task[task] = machine
         self._tasks_by_machine[machine][task] = placed

@@ -16,7 +16,7 @@ from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import NAMES
 
 
-def misfits(workload: Workload) -> dict[str, str]:
+def find_unschedulable_jobs(workload: Workload) -> dict[str, str]:
     """Return the jobs that do not fit on any machine, each with the reason; O(kinds of jobs × kinds
     of machines).
 
@@ -27,7 +27,7 @@ def misfits(workload: Workload) -> dict[str, str]:
     ...     Job("web", "ann", Resources.of(memory="1Gi")),
     ...     Job("db", "ann", Resources(), constraints=Frozen(zone="b")),
     ... ]
-    >>> for sentence in misfits(Workload.of([machine], jobs)).values():
+    >>> for sentence in find_unschedulable_jobs(Workload.of([machine], jobs)).values():
     ...     print(sentence)
     the job 'web' does not fit on any machine: none has any memory
     the job 'db' does not fit on any machine: none has zone=b (values found: a)

@@ -18,10 +18,10 @@ LACKS = "too little {resources}"
 AND = " and "
 
 
-def too_little(resources: Iterable[str]) -> str:
+def describe_shortage(resources: Iterable[str]) -> str:
     """Return the reason for a machine that lacks these resources.
 
-    >>> too_little(["cpu", "memory"])
+    >>> describe_shortage(["cpu", "memory"])
     'too little cpu and memory'
     """
     return LACKS.format(resources=AND.join(resources))

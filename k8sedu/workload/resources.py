@@ -73,7 +73,10 @@ class Resources(NamedTuple):
             ResourcesError: not a number, an unknown unit, or a fraction of the smallest unit.
         """
         return cls(
-            amount(cpu, "cpu"), amount(memory, "bytes"), amount(disk, "bytes"), amount(gpu, "gpu")
+            parse_amount(cpu, "cpu"),
+            parse_amount(memory, "bytes"),
+            parse_amount(disk, "bytes"),
+            parse_amount(gpu, "gpu"),
         )
 
     def plus(self, other: Resources) -> Resources:
@@ -129,13 +132,13 @@ NAMES = ("cpu", "memory", "disk", "gpu")
 """The short names of the resources, in the order of the fields."""
 
 
-def amount(text: str, kind: str) -> int:
+def parse_amount(text: str, kind: str) -> int:
     """Parse one amount: in millicores (`kind` "cpu"), thousandths of a GPU ("gpu") or bytes
     ("bytes").
 
-    >>> amount("250m", "cpu"), amount("1.5", "cpu"), amount("1Gi", "bytes")
+    >>> parse_amount("250m", "cpu"), parse_amount("1.5", "cpu"), parse_amount("1Gi", "bytes")
     (250, 1500, 1073741824)
-    >>> amount("1Gb", "bytes")
+    >>> parse_amount("1Gb", "bytes")
     Traceback (most recent call last):
         ...
     k8sedu.workload.resources.ResourcesError: the amount '1Gb' has the unit 'Gb', expected no unit

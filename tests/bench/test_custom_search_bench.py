@@ -18,7 +18,7 @@ from timing.goals import Expect
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.custom.controller import Controller
-from k8sedu.kube.sim.custom.search.entry import people
+from k8sedu.kube.sim.custom.search.entry import prepare_users
 from k8sedu.kube.sim.custom.search.runs import run
 
 pytestmark = pytest.mark.bench
@@ -57,7 +57,7 @@ def test_a_run_takes_as_long_as_fifty_pods(expect: Expect) -> None:
     """The controller restarts in the middle of its work, and everything is deleted at the end."""
     definition = FOLDER / "shop.yaml"
     controller = Controller.load(FOLDER / "right" / "twice.py", definition=definition)
-    files, person, _ = people(controller, "")
+    files, person, _ = prepare_users(controller, "")
     commands = (person.create, person.patch(person.changes[0]), person.delete)
     timed = (f"at {1 + 3 * place}s {command}" for place, command in enumerate(commands))
     lines = ("at 0s restart after write 1 of shop-controller", *timed)

@@ -28,7 +28,7 @@ import k8sedu
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.seeds import seed
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions.sources import find
 from tests.homework.varied import of_student
 
@@ -119,7 +119,7 @@ def hand_in(
     for number in range(students):
         student = f"s{number:03}"
         own = seed(SECRET, assignment.name, student)
-        data = released(assignment, student=student, seed=own)
+        data = make_student_notebook(assignment, student=student, seed=own)
         if is_varied:
             given = assignment.namespace(student=student, seed=own)["given"]
             answers = of_student(assignment.name, solutions, given, Random(own))

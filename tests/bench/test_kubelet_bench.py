@@ -13,8 +13,8 @@ from timing.clocks import cpu_s
 from timing.goals import Expect, Target
 
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
-from k8sedu.kube.kubelet.words import read_scenario
 
 pytestmark = [pytest.mark.bench, pytest.mark.timeout(300)]
 

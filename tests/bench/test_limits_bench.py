@@ -11,7 +11,7 @@ import pytest
 from timing.clocks import in_units, wall_s
 from timing.goals import Expect
 
-from k8sedu.kube.api.manifest import MOST_OBJECTS, ManifestError, load
+from k8sedu.kube.api.manifest import MAX_OBJECTS, ManifestError, load
 
 pytestmark = pytest.mark.bench
 
@@ -29,8 +29,8 @@ SCENARIOS = {
 MANIFESTS = [
     f"kind: Thing\nspec: {DEEP}",
     f'{{"kind": "Thing", "spec": {DEEP}}}',
-    "kind: Thing\n---\n" * (MOST_OBJECTS + 1),
-    '{"kind": "List", "items": [' + "{}," * MOST_OBJECTS + "{}]}",
+    "kind: Thing\n---\n" * (MAX_OBJECTS + 1),
+    '{"kind": "List", "items": [' + "{}," * MAX_OBJECTS + "{}]}",
     "kind: Thing\na0: &a0 [x, x]\n"
     + "".join(f"a{level + 1}: &a{level + 1} [*a{level}, *a{level}]\n" for level in range(99)),
 ]

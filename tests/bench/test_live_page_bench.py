@@ -26,7 +26,7 @@ from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.raft.lab import lab as raft_lab
 from k8sedu.stage.widgets.explore import Event, Explorer
 from k8sedu.web.live.bundle import NAME, write_python
-from k8sedu.web.live.laboratories import LABORATORIES, follow
+from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 from k8sedu.web.live.pyodide import pyodide
 from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.page import Surroundings, page_of
@@ -122,7 +122,11 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     place = tmp_path_factory.mktemp("pages")
     write_python(place)
     for name in LABORATORIES:
-        shown = {"text/html": follow(json.dumps([name, [], {}, "en", []])).page_part(beside=True)}
+        shown = {
+            "text/html": open_from_recipe(json.dumps([name, [], {}, "en", []])).page_part(
+                beside=True
+            )
+        }
         cell = Cell(
             "a",
             "code",

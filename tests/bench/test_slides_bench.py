@@ -11,7 +11,7 @@ from timing.clocks import wall_s
 from timing.goals import Expect, Target
 
 from k8sedu.slides import catalogue
-from k8sedu.slides.build import Order, build_series
+from k8sedu.slides.build import DeckOptions, build_series
 from k8sedu.slides.watching import POLL_S
 
 pytestmark = pytest.mark.bench
@@ -24,10 +24,10 @@ def test_a_new_word_costs_a_fraction_of_a_build(expect: Expect, tmp_path: Path) 
     """Neither build has a browser, which would only make the full one slower. The two polls that
     notice the change count.
     """
-    lecture = json.loads(catalogue.found("raft").read_text("utf-8"))
+    lecture = json.loads(catalogue.find_deck_notebook("raft").read_text("utf-8"))
     lecture["cells"] = lecture["cells"][:CELLS]
     path = tmp_path / "raft.ipynb"
-    order = Order(html=tmp_path / "raft.html", measured=False)
+    order = DeckOptions(html=tmp_path / "raft.html", measured=False)
 
     def measure() -> float:
         runs: dict[Path, Any] = {}

@@ -9,7 +9,7 @@ from support.picture_laws import said
 
 from k8sedu.borg.lab import Laboratory, lab
 from k8sedu.stage.animation.document import Frame
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.workload import Job, Machine, Resources, Workload
 
@@ -189,7 +189,9 @@ def test_an_action_plays_on_to_its_consequence(
     before = laboratory.film
     do(laboratory, **what)
     assert consequence(laboratory).kind == kind
-    assert shared(before.frames, laboratory.film.frames) == before.steps_before(NOW + 1)
+    assert count_shared_frames(before.frames, laboratory.film.frames) == before.steps_before(
+        NOW + 1
+    )
     frames = tuple(frame for frame in laboratory.film.frames if frame.kind != "summary")
     assert frames == tuple(Laboratory(laboratory.plan).film.frames)
 

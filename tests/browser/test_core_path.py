@@ -30,7 +30,7 @@ from k8sedu.markup.needed import assigned_names, free_names, task_arguments
 from k8sedu.publishing import generate
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.web.live.bundle import NAME, write_python
-from k8sedu.web.live.cells import names_for
+from k8sedu.web.live.cells import build_namespace
 from k8sedu.web.pages.page import Surroundings, page_of
 
 pytestmark = pytest.mark.needs("chromium")
@@ -57,7 +57,7 @@ class Walk:
 
     def __init__(self, visit: Visit, name: str, language: str) -> None:
         self.visit = visit
-        self.lesson = source.of(name)
+        self.lesson = source.read_lesson_source(name)
         self.language = language
         self.events: dict[str, list[Event]] = {}
         """The events of the solutions so far, for each lab."""
@@ -170,7 +170,7 @@ class Walk:
         above = self.lesson.sections[: self.lesson.sections.index(task) + 1]
         subject = ast.unparse(task_arguments(task.code)["on"])
         wanted = free_names(ast.parse(f"{subject}\n{solution_code(self._text(task))}").body)
-        names = names_for(wanted, [each.code for each in above], {"lessons": lambda: lessons})
+        names = build_namespace(wanted, [each.code for each in above], {"lessons": lambda: lessons})
         lab = eval(subject, names)
         count = len(lab.events)
         lab.resume(earlier)
@@ -196,7 +196,9 @@ def jupyterlab(
     folder, settings = (tmp_path_factory.mktemp(name) for name in ("core", "settings"))
     (folder / "zh").mkdir()
     known = {
-        path_of(name, language): launch.known_cells(lesson_cells.cells(source.of(name), language))
+        path_of(name, language): launch.known_cells(
+            lesson_cells.cells(source.read_lesson_source(name), language)
+        )
         for name in (lesson.name for lesson in CORE_LESSONS)
         for language in source.LANGUAGES
     }
@@ -216,7 +218,7 @@ def jupyterlab(
 def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, language: str) -> None:
     """Each card gives the verdict on the current state, with its picture in view."""
     lab, page = jupyterlab
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     path = path_of(name, language)
     (lab.folder / path).write_text(generate.notebook(lesson, language, {}), encoding="utf-8")
     visit = LabVisit(page, lab.url, path, {each.id: each.code for each in lesson.sections})
@@ -248,7 +250,7 @@ def test_a_student_on_a_live_page(
     site: Path, watch: Callable[..., Watched], name: str, language: str
 ) -> None:
     """A phone gives the same verdicts without a kernel, and remembers the student's work."""
-    ran = generate.run(source.of(name), language)
+    ran = generate.run(source.read_lesson_source(name), language)
     html, _ = page_of(ran, language=language, around=Surroundings(python=NAME))
     path = site / f"{name}-{language}.html"
     path.write_text(html, encoding="utf-8")

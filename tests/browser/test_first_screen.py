@@ -10,7 +10,7 @@ import pytest
 from browser.chromium import Watched
 from k8sedu.course.first_screen.page import screen
 from k8sedu.course.lesson_list import named
-from k8sedu.course.steps.way import standing_of
+from k8sedu.course.steps.navigation import standing_of
 
 pytestmark = pytest.mark.needs("chromium")
 

@@ -10,7 +10,7 @@ import pytest
 from browser.chromium import Watched
 from k8sedu.publishing.website import build as site
 from k8sedu.publishing.website import outline
-from k8sedu.publishing.website.hosting import NOWHERE
+from k8sedu.publishing.website.hosting import UNKNOWN_HOST
 
 pytestmark = pytest.mark.needs("chromium")
 
@@ -21,7 +21,7 @@ def test_a_stranger_stops_the_leader_on_the_first_screen(
 ) -> None:
     """The film runs, the button is in view, and a press has its effect without a network."""
     start = site.contents(outline.entries(), "en", is_live=True)
-    site.publish(start, tmp_path, "index.html", about="", host=NOWHERE)
+    site.publish(start, tmp_path, "index.html", about="", host=UNKNOWN_HOST)
     width, height = size
     watched = watch(width=width, height=height, offline=True)
     page = watched.page

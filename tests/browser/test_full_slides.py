@@ -14,7 +14,7 @@ from support.documents import pdf_texts, slides_of
 
 from browser.chromium import Watched
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 
@@ -80,7 +80,7 @@ def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[Path,
     """Return the folder with the deck in all three formats, and the remarks of the build."""
     folder = tmp_path_factory.mktemp("full")
     deck = deck_of(Notebook(folder / "d.ipynb", full_cells()))
-    order = Order(html=folder / "d.html", pdf=folder / "d.pdf", pptx=folder / "d.pptx")
+    order = DeckOptions(html=folder / "d.html", pdf=folder / "d.pdf", pptx=folder / "d.pptx")
     order.html.write_text(html_of(deck).replace("Jupyter.notebook", ""), encoding="utf-8")
     return folder, inspect(deck, html_of(deck), order, browser)
 
@@ -148,7 +148,7 @@ def test_a_scrolled_output_takes_one_slide(browser: Any, tmp_path: Path, mime: s
     data = f"<table>{rows}</table>" if mime == "text/html" else words("S", 200)
     cell = replace(output("long", mime, data), metadata={"scrolled": True})
     deck = deck_of(Notebook(tmp_path / "a.ipynb", (prose("head", "## Ports"), cell)))
-    order = Order(html=tmp_path / "a.html", pdf=tmp_path / "a.pdf", pptx=tmp_path / "a.pptx")
+    order = DeckOptions(html=tmp_path / "a.html", pdf=tmp_path / "a.pdf", pptx=tmp_path / "a.pptx")
     assert inspect(deck, html_of(deck), replace(order, strict=True), browser) == []
     assert (
         len(WORD.findall(html_of(deck).partition("<section")[2].partition("</section")[0])) == 200

@@ -16,7 +16,7 @@ from browser.players import choose_option
 from browser.webdriver import Window
 from browser.webkit import open_webkit
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.publishing.website.shared_files import apart
+from k8sedu.publishing.website.shared_files import extract_shared_files
 from k8sedu.raft.lab import lab
 from k8sedu.stage.browser.encoding import Encoder
 from k8sedu.stage.widgets.explore import Event
@@ -60,7 +60,7 @@ def folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     )
     page, _ = page_of(Notebook(Path("raft.ipynb"), cells), around=Surroundings(python=NAME))
     if request.param:
-        page, _ = apart(page, place, "raft.html")
+        page, _ = extract_shared_files(page, place, "raft.html")
     (place / "raft.html").write_text(page, encoding="utf-8")
     return place
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.markup.browser import PATIENCE_MS, Visit
+from k8sedu.markup.browser import PAGE_TIMEOUT_MS, Visit
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
@@ -27,7 +27,7 @@ def text(name: str, source: str, slide: str = "-") -> Cell:
 def visit(browser: Any) -> Iterator[Visit]:
     """A page of the size of a slide, which must cause no request and no error."""
     context = browser.new_context(viewport={"width": 1280, "height": 720})
-    context.set_default_timeout(PATIENCE_MS)
+    context.set_default_timeout(PAGE_TIMEOUT_MS)
     seen = Visit(context.new_page())
     yield seen
     context.close()

@@ -15,7 +15,7 @@ from support.documents import election, letters, pdf_texts, slide_texts, slides_
 from support.sample_film import specimen
 
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Document, Player, Scene
@@ -65,7 +65,7 @@ def bitmap() -> bytes:
 
 
 @pytest.fixture(scope="module")
-def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[Order, list[str]]:
+def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[DeckOptions, list[str]]:
     """Return the files of a deck with everything, and the remarks of its build."""
     cells = (
         cell("title", "# A deck", "slide"),
@@ -85,13 +85,13 @@ def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> tuple[Order
         output("html", {"text/html": '<b>Watch</b> <video width="90" height="60"></video>'}),
     )
     folder = tmp_path_factory.mktemp("paper")
-    order = Order(html=folder / "d.html", pdf=folder / "d.pdf", pptx=folder / "d.pptx")
+    order = DeckOptions(html=folder / "d.html", pdf=folder / "d.pdf", pptx=folder / "d.pptx")
     deck = deck_of(Notebook(folder / "d.ipynb", cells))
     return order, inspect(deck, html_of(deck), order, browser)
 
 
 @pytest.fixture(scope="module")
-def titled(built: tuple[Order, list[str]]) -> dict[str, list[Any]]:
+def titled(built: tuple[DeckOptions, list[str]]) -> dict[str, list[Any]]:
     """Return the slides of the PPTX by their titles."""
     slides: dict[str, list[Any]] = {}
     for slide in slides_of(built[0].pptx):
@@ -114,7 +114,7 @@ def bare(film: Document) -> Pages:
 
 
 @pytest.mark.needs("poppler")
-def test_a_pdf_page_shows_the_step_of_its_caption(built: tuple[Order, list[str]]) -> None:
+def test_a_pdf_page_shows_the_step_of_its_caption(built: tuple[DeckOptions, list[str]]) -> None:
     """A page has exactly the text of the film's last step, or of the step that its cell names. It
     has both question and answer, and all fragments.
     """
@@ -133,7 +133,7 @@ def test_a_pdf_page_shows_the_step_of_its_caption(built: tuple[Order, list[str]]
 
 
 def test_pictures_have_their_alternative_text(
-    built: tuple[Order, list[str]], titled: dict[str, list[Any]]
+    built: tuple[DeckOptions, list[str]], titled: dict[str, list[Any]]
 ) -> None:
     """The PDF is tagged on all its pages, and an animation's figure has the rows of its step."""
     content = built[0].pdf.read_bytes()
@@ -144,7 +144,7 @@ def test_pictures_have_their_alternative_text(
     assert titled["With a card"][-1].element.xpath(".//@descr") == [LAST_STATE.en]
 
 
-def test_nothing_is_printed_while_it_fades(built: tuple[Order, list[str]]) -> None:
+def test_nothing_is_printed_while_it_fades(built: tuple[DeckOptions, list[str]]) -> None:
     """Each opacity in the PDF is one that a printed step has."""
     films = bare(election()), bare(specimen(steps=6))
     steps = (films[0], films[0].last), (films[0], still_step()), (films[1], films[1].last)
@@ -195,7 +195,7 @@ def test_code_and_tables_are_editable(titled: dict[str, list[Any]]) -> None:
 
 
 def test_the_rest_becomes_pictures(
-    built: tuple[Order, list[str]], titled: dict[str, list[Any]]
+    built: tuple[DeckOptions, list[str]], titled: dict[str, list[Any]]
 ) -> None:
     """A bitmap keeps its bytes and proportions, HTML is a picture, and the build names a video."""
     ((_, image, html, _),) = (slide.shapes for slide in titled["Media"])

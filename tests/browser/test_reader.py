@@ -172,7 +172,7 @@ def started(
     sources = {written / "votes.md": SOURCE, written / "sizes.md": LONG}
     for path, text in sources.items():
         path.write_text(text, encoding="utf-8")
-        notebook = generate.refreshed(source.read(path), "en")
+        notebook = generate.rebuild_without_running(source.read(path), "en")
         path.with_suffix(".ipynb").write_text(notebook, encoding="utf-8")
     shutil.copy(copies.home() / MAP, folder)
     launch.write(settings, own_lessons.add(list(sources), folder).known)

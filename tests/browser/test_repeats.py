@@ -10,7 +10,7 @@ import pytest
 from browser.chromium import Watched
 from k8sedu import raft
 from k8sedu.web.pages.outputs import PLAYER
-from k8sedu.web.pages.page import whole
+from k8sedu.web.pages.page import render_full_page
 
 pytestmark = pytest.mark.needs("chromium")
 
@@ -23,7 +23,7 @@ def test_each_repeat_plays_its_own_animation(watch: Callable[..., Watched], tmp_
     }
     order = ["three", "five", "five", "three"]
     body = "".join(films[title].page_part().replace(PLAYER, "") for title in order)
-    text = whole(body, title="Repeats", language="en")
+    text = render_full_page(body, title="Repeats", language="en")
     assert text.count(">H4sI") == 2
     (tmp_path / "page.html").write_text(text, encoding="utf-8")
     page = watch(offline=True).page

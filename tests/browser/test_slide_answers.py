@@ -13,7 +13,7 @@ from support.documents import pdf_texts, slides_of
 from browser.chromium import Watched
 from k8sedu import Say
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Document, Frame, Label, Player, Scene, walk_through
@@ -53,7 +53,7 @@ def built(browser: Any, tmp_path_factory: pytest.TempPathFactory) -> Built:
         write_walkthrough("C", 2, 0),
     )
     deck = deck_of(Notebook(folder / "a.ipynb", cells))
-    order = Order(
+    order = DeckOptions(
         html=folder / "a.html",
         pdf=folder / "a.pdf",
         pptx=folder / "a.pptx",

@@ -12,7 +12,7 @@ from support.documents import election, pdf_texts, shown_by_libreoffice, slides_
 
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.outputs.kinds import POWERPOINT
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Player
@@ -58,7 +58,7 @@ def pptx(request: Any, browser: Any, tmp_path_factory: pytest.TempPathFactory) -
         Cell("film", "code", "play()", {"tags": ["hide-input"], "still": 40}, (output,)),
     )
     deck = deck_of(Notebook(folder / "a.ipynb", cells, {"k8sedu": {"footer": "CS 425"}}))
-    order = Order(html=folder / "a.html", pptx=folder / "a.pptx", template=template)
+    order = DeckOptions(html=folder / "a.html", pptx=folder / "a.pptx", template=template)
     inspect(deck, html_of(deck), order, browser)
     return folder / "a.pptx"
 
@@ -123,7 +123,7 @@ def test_code_and_tables_suit_a_narrow_template(browser: Any, tmp_path: Path) ->
     )
     deck = deck_of(Notebook(tmp_path / "a.ipynb", cells))
     pptx = tmp_path / "a.pptx"
-    order = Order(html=tmp_path / "a.html", pptx=pptx, template=tmp_path / "own.pptx")
+    order = DeckOptions(html=tmp_path / "a.html", pptx=pptx, template=tmp_path / "own.pptx")
     inspect(deck, html_of(deck), order, browser)
     code, table = slides_of(pptx)
     for slide in (code, table):
@@ -142,7 +142,7 @@ def test_a_slide_that_only_the_template_splits_is_named(browser: Any, tmp_path: 
         Cell("b", "markdown", "## Long\n" + "\n- one" * 12),
     )
     deck = deck_of(Notebook(tmp_path / "a.ipynb", cells))
-    order = Order(
+    order = DeckOptions(
         html=tmp_path / "a.html", pptx=tmp_path / "a.pptx", template=tmp_path / "low.pptx"
     )
     assert inspect(deck, html_of(deck), order, browser) == ["split to fit low.pptx: 'Long'"]

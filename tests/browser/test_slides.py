@@ -12,7 +12,7 @@ from browser.chromium import Watched
 from browser.players import choose_option
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.slides import catalogue
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.fit import SlideOverflowError
 from k8sedu.slides.structure import deck_of
@@ -258,7 +258,7 @@ def test_a_slide_that_overflows_is_found(browser: Any, tmp_path: Path) -> None:
         inspect(
             found,
             html_of(found),
-            Order(html=tmp_path / "full.html", pdf=tmp_path / "full.pdf", strict=True),
+            DeckOptions(html=tmp_path / "full.html", pdf=tmp_path / "full.pdf", strict=True),
             browser,
         )
     assert list(tmp_path.iterdir()) == []
@@ -374,10 +374,10 @@ def test_a_finished_lecture_builds(
     """Each lecture runs, every slide fits, there are no network requests, pictures have
     descriptions, parts have notes, and captions are visible long enough.
     """
-    notebook = execute(catalogue.found(name, language))
+    notebook = execute(catalogue.find_deck_notebook(name, language))
     found = deck_of(notebook)
     path = tmp_path / "deck.html"
-    inspect(found, html_of(found), Order(html=path, strict=True), browser)
+    inspect(found, html_of(found), DeckOptions(html=path, strict=True), browser)
     path.write_text(html_of(found), encoding="utf-8")
     assert found.remarks == ()
     assert found.language == language

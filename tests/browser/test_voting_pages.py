@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from browser.chromium import PATIENCE_MS
-from k8sedu.publishing.website.voting import MOST_CHOICES, Poll, Voting
+from k8sedu.publishing.website.voting import MAX_CHOICES, Poll, Voting
 
 pytestmark = pytest.mark.needs("chromium")
 
@@ -21,7 +21,7 @@ SENTENCES = (
 )
 POLLS = {
     "sentences": ("en", Poll(QUESTION, SENTENCES)),
-    "most": ("en", Poll(QUESTION, tuple(f"{SENTENCES[1]} {n}" for n in range(MOST_CHOICES)))),
+    "most": ("en", Poll(QUESTION, tuple(f"{SENTENCES[1]} {n}" for n in range(MAX_CHOICES)))),
     "chinese": (
         "zh",
         Poll(

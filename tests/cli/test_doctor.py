@@ -57,13 +57,13 @@ def test_a_required_part_may_not(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_an_old_python_is_missing_python(monkeypatch: pytest.MonkeyPatch) -> None:
     """A Python that is too old counts as missing."""
     monkeypatch.setattr(doctor, "OLDEST_PYTHON", (99, 0))
-    assert doctor.python() is None
+    assert doctor.find_python() is None
 
 
 def test_a_program_is_found_by_any_of_its_names() -> None:
     """The first existing name counts; if none exists, the program is missing."""
-    assert doctor.program("no-such-program", sys.executable)() is not None
-    assert doctor.program("no-such-program")() is None
+    assert doctor.make_program_finder("no-such-program", sys.executable)() is not None
+    assert doctor.make_program_finder("no-such-program")() is None
 
 
 @pytest.fixture

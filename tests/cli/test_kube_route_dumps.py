@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.cli.kube.route.input_files import MOST_BYTES
+from k8sedu.cli.kube.route.input_files import MAX_INPUT_BYTES
 
 NAT = """*nat
 :PREROUTING ACCEPT [0:0]
@@ -234,7 +234,7 @@ def test_a_dump_that_is_too_large(tmp_path: Path) -> None:
     """A file above the limit is rejected before it is read."""
     path = tmp_path / "node.txt"
     with path.open("wb") as file:
-        file.truncate(MOST_BYTES + 1)
+        file.truncate(MAX_INPUT_BYTES + 1)
     result = CliRunner().invoke(main, ["kube", "route", str(path), *POD])
     assert (result.exit_code, result.stderr) == (
         1,

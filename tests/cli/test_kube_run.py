@@ -21,7 +21,7 @@ from k8sedu.cli.kube.run.connection import Connection, path_of, read
 from k8sedu.cli.kube.run.definition import ensure_definition
 from k8sedu.cli.kube.run.kinds import Kinds
 from k8sedu.cli.kube.run.runner import HINT, Runner
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.lab.served import write_config
@@ -243,7 +243,7 @@ def test_a_missing_package_is_named(monkeypatch: pytest.MonkeyPatch, tmp_path: P
     code, said = run(file, "--definition", DEFINITION)
     assert code == 1
     assert said.startswith("Error: this command needs the package `kubernetes`")
-    assert said.endswith(f"run: {for_extra('controller')}\n")
+    assert said.endswith(f"run: {install_hint_for_extra('controller')}\n")
 
 
 def test_a_wrong_kubeconfig_is_refused(tmp_path: Path) -> None:

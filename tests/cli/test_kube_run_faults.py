@@ -166,9 +166,9 @@ def serving() -> Iterator[Api]:
 @pytest.fixture
 def api(monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     """Return a scripted server; the client's pauses are short, and no proxy is set."""
-    monkeypatch.setattr(watching, "FIRST_MS", round(FIRST_S * 1000))
+    monkeypatch.setattr(watching, "INITIAL_BACKOFF_MS", round(FIRST_S * 1000))
     monkeypatch.setattr(watching, "PAUSE_S", 0)
-    monkeypatch.setattr(watching, "SHORT_S", 60)
+    monkeypatch.setattr(watching, "MIN_HEALTHY_WATCH_S", 60)
     monkeypatch.setattr(kinds, "PAUSES_S", (0, 0))
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         monkeypatch.delenv(name)
@@ -361,7 +361,7 @@ def test_a_failing_list_is_reported_once(
     api: Api, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Whatever comes instead of a list, the controller waits longer each time, and recovers."""
-    monkeypatch.setattr(watching, "SHORT_S", 0)
+    monkeypatch.setattr(watching, "MIN_HEALTHY_WATCH_S", 0)
     api.script["/apis"] = [Reply(200, PAGE), Reply(200, b"{}")]
     api.script["list shops"] = [Reply(200, PAGE), Reply(200, b'{"ok": 1}'), Reply(500, b"")]
     lines = run_until(connect(), lambda said: len(said) == 3)
@@ -376,7 +376,7 @@ def test_the_pause_has_a_limit_and_starts_over(
 ) -> None:
     """It doubles up to 30 s, yields to a longer `Retry-After`, and is short after a calm time."""
     now_s = 0.0
-    monkeypatch.setattr(watching, "FIRST_MS", 800)
+    monkeypatch.setattr(watching, "INITIAL_BACKOFF_MS", 800)
     source = watching.Source(connect(), "", lambda: None)
     monkeypatch.setattr(watching, "time", type("Clock", (), {"monotonic": lambda: now_s}))
     for expected in (0.8, 1.6, 3.2, 6.4, 12.8, 25.6, 30, 30):

@@ -21,7 +21,7 @@ from click.testing import CliRunner
 
 import k8sedu
 from k8sedu.cli import lab, main
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 
 
 @pytest.fixture(autouse=True)
@@ -113,7 +113,7 @@ def test_without_jupyterlab_the_remedy_is_told(monkeypatch: pytest.MonkeyPatch) 
     assert result.exit_code == 1
     assert (
         result.stderr
-        == f"Error: JupyterLab is not installed; install it with: {for_extra('lab')}\n"
+        == f"Error: JupyterLab is not installed; install it with: {install_hint_for_extra('lab')}\n"
     )
 
 

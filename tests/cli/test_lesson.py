@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.course.lesson_cells import for_showing
+from k8sedu.course.lesson_cells import prepare_for_publishing
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.web.pages.notebook import read
 
@@ -90,5 +90,5 @@ def test_a_notebook_written_by_hand_is_kept(votes):
 )
 def test_pages_and_decks_hide_a_cell_that_spells_out_an_answer(code, is_hidden):
     """A notebook written by hand needs no tag for that."""
-    (cell,) = for_showing(Notebook(Path("talk.ipynb"), (Cell("a", "code", code),))).cells
+    (cell,) = prepare_for_publishing(Notebook(Path("talk.ipynb"), (Cell("a", "code", code),))).cells
     assert cell.says("hide-input") == is_hidden

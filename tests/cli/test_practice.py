@@ -16,7 +16,7 @@ def test_an_exam_without_work_earns_nothing(
     """The end of the input submits the exam. Conditions that held from the start earn nothing."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("K8SEDU_HOME", str(tmp_path))
-    monkeypatch.setattr(practice, "drawn", lambda *_, **__: ("undo",))
+    monkeypatch.setattr(practice, "select_exam_tasks", lambda *_, **__: ("undo",))
     answer = CliRunner().invoke(main, ["practice", "--exam", "30m", "--seed", "1"], input="")
     assert answer.exit_code == 0, answer.output
     assert "Task 1 of 1, " in answer.output

@@ -16,7 +16,7 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from k8sedu.cli import Folder, main
+from k8sedu.cli import LazyGroup, main
 from k8sedu.cli.summaries import SUMMARIES
 
 SCRIPT = """
@@ -63,7 +63,7 @@ def list_paths(package: str, prefix: str = "") -> Iterator[str]:
 def list_subcommands(command: click.Command, path: str) -> Iterator[str]:
     """Yield the words of a command, and of all commands below it."""
     yield path
-    if isinstance(command, Folder):
+    if isinstance(command, LazyGroup):
         yield from list_paths(command.package, f"{path} ")
     elif isinstance(command, click.Group):
         for name, subcommand in command.commands.items():

@@ -47,4 +47,4 @@ def test_every_released_edition_is_found(release: str) -> None:
     assert notebooks
     for file in notebooks:
         owner = Owner("ada", 7, Path(file).stem, editions[file])
-        assert load(sources.of_owners([owner])).edition == owner.edition, file
+        assert load(sources.find_for_owners([owner])).edition == owner.edition, file

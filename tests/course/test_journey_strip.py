@@ -17,7 +17,7 @@ def test_the_stations_follow_the_core_path(language: str, scheduler: str) -> Non
     """The alternative text names the station that the picture lights."""
     stations = []
     for name in CORE_SUBJECTS:
-        title = lesson_cells.cells(source.of(name), language)[0]["source"]
+        title = lesson_cells.cells(source.read_lesson_source(name), language)[0]["source"]
         ((alternative, packed),) = re.findall(r"!\[([^][]*)\]\(data:[^,]*,(.*)\)", title)
         picture = base64.b64decode(packed).decode()
         (station,) = re.findall(r'class="lit">.*?>(\w+)</text>', picture)

@@ -10,11 +10,18 @@ from typing import Any
 import pytest
 
 from k8sedu.course import managers
-from k8sedu.course.managers import MANAGERS, USUAL, UnknownManagerError, compare, made, titled
+from k8sedu.course.managers import (
+    DEFAULT_MANAGERS,
+    MANAGERS,
+    UnknownManagerError,
+    compare,
+    make_default_workload,
+    titled,
+)
 from k8sedu.trace import Frozen
 from k8sedu.workload import Job, Machine, Resources, Workload
 from k8sedu.workload.outcome import outcome
-from k8sedu.workload.sim.scribe import KINDS
+from k8sedu.workload.sim.step_writer import KINDS
 
 CELL = Workload.of(
     [Machine(f"m{number}", Resources.of(cpu="4", memory="8Gi")) for number in (1, 2, 3)],
@@ -78,7 +85,7 @@ def test_who_reschedules_nothing_loses_what_the_machine_takes_with_it() -> None:
     assert survived["swarm-spread"] is False
 
 
-@pytest.mark.parametrize("name", USUAL)
+@pytest.mark.parametrize("name", DEFAULT_MANAGERS)
 def test_a_job_may_name_several_kinds_of_machine(name: str) -> None:
     """`A|B` matches both for every manager: a task runs on one of these machines, and never on a
     third one.
@@ -98,7 +105,7 @@ def test_a_job_may_name_several_kinds_of_machine(name: str) -> None:
 @pytest.mark.parametrize("seed", range(2))
 def test_the_seed_decides_everything(seed: int) -> None:
     """A generated workload and its runs are always the same for a seed."""
-    assert made(seed) == made(seed)
+    assert make_default_workload(seed) == make_default_workload(seed)
     one, two = (
         compare(managers=["mesos", "swarm-spread"], seed=seed, duration_ms=5_000) for _ in range(2)
     )
@@ -112,13 +119,15 @@ def test_a_large_workload_is_shared_by_processes_with_the_same_runs(
     """The traces are the same with several processes, including frames and the order of the
     managers.
     """
-    here = compare(CELL, managers=USUAL, duration_ms=5_000, frames=True)
+    here = compare(CELL, managers=DEFAULT_MANAGERS, duration_ms=5_000, frames=True)
     monkeypatch.setattr(managers, "LARGE_TASKS", 1)
-    there = compare(CELL, managers=USUAL, duration_ms=5_000, frames=True, workers=workers)
-    assert list(there) == list(here) == list(USUAL)
+    there = compare(
+        CELL, managers=DEFAULT_MANAGERS, duration_ms=5_000, frames=True, workers=workers
+    )
+    assert list(there) == list(here) == list(DEFAULT_MANAGERS)
     assert all(
         there[name].steps == here[name].steps and there[name].digest() == here[name].digest()
-        for name in USUAL
+        for name in DEFAULT_MANAGERS
     )
 
 
@@ -154,5 +163,5 @@ def test_names_are_told_and_titles_are_in_two_languages() -> None:
         match="unknown manager 'nomad', expected one of swarm-spread, swarm-binpack",
     ):
         compare(CELL, managers=["nomad"])
-    runs = compare(CELL, managers=USUAL, duration_ms=1_000)
-    assert len(titled(runs, "en")) == len(titled(runs, "zh")) == len(USUAL)
+    runs = compare(CELL, managers=DEFAULT_MANAGERS, duration_ms=1_000)
+    assert len(titled(runs, "en")) == len(titled(runs, "zh")) == len(DEFAULT_MANAGERS)

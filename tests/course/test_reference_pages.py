@@ -31,7 +31,7 @@ def test_students_get_the_current_pages(language: str, folder: str) -> None:
 @pytest.mark.parametrize("language", source.LANGUAGES)
 def test_a_lesson_ends_with_links_to_headings(language: str) -> None:
     """Every page is linked, and has the anchor of each link."""
-    lessons = map(source.of, source.names())
+    lessons = map(source.read_lesson_source, source.names())
     ends = "".join(
         one.text(one.sections[-1], language) for one in lessons if one.sections[-1].texts
     )

@@ -120,7 +120,7 @@ def test_a_missing_step_is_explained(lesson, said, tmp_path, monkeypatch):
 @pytest.mark.parametrize("name", source.names())
 def test_trailing_spaces_change_nothing(name):
     """Sections, questions and tasks stay the same, whatever invisible characters end the lines."""
-    clean = source.of(name)
+    clean = source.read_lesson_source(name)
     ends = cycle([" ", "\t", "  ", " \t \r", "\u00a0", "\u3000", ""])
 
     def pad(text):

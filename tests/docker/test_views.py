@@ -10,7 +10,7 @@ import pytest
 from support.legibility import unreadable
 
 from k8sedu import docker
-from k8sedu.docker.views.film import PortsError, film, kept
+from k8sedu.docker.views.film import PortsError, assign_stable_slots, film
 from k8sedu.docker.views.scene import CONTAINERS, HEIGHT, ROWS, WIDTH
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.scenes.shapes import Label, Rect
@@ -82,9 +82,9 @@ def test_what_has_a_place_keeps_it(crowd: Trace) -> None:
 
 def test_places_are_kept_and_free_ones_are_filled() -> None:
     """A removed object leaves a gap, and a new one takes the first gap."""
-    places = kept(kept({}, "abcd"), "acd")
+    places = assign_stable_slots(assign_stable_slots({}, "abcd"), "acd")
     assert places == {"a": 0, "c": 2, "d": 3}
-    assert kept(places, "acde")["e"] == 1
+    assert assign_stable_slots(places, "acde")["e"] == 1
 
 
 def test_what_is_hidden_is_counted(crowd: Trace) -> None:

@@ -20,7 +20,7 @@ from k8sedu.course.lesson_list import named
 from k8sedu.course.syllabus import CORE_SUBJECTS
 from k8sedu.markup.notebook import Notebook
 from k8sedu.publishing import generate, previews
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import Deck, deck_of
@@ -69,7 +69,7 @@ def test_the_lesson_runs(ran: Notebook, name: str, language: str) -> None:
     """Every cell runs in order without a warning; every question and task goes through wrong,
     right, wrong again and reopen; and the notebook has a still for each picture that may have one.
     """
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     assert generate.remarks(lesson, ran) == ()
     stored = previews.stored_stills(read(generate.notebook_path(lesson, language)))
     drawn = previews.stills(lesson, ran)
@@ -80,7 +80,7 @@ def test_the_lesson_runs(ran: Notebook, name: str, language: str) -> None:
 @pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT, scope="module")
 def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) -> None:
     """A new run gives the same notebook, byte for byte."""
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     stills = previews.stills(lesson, ran)
     charts = [one.id for one in ran.cells if "<?xml" in json.dumps(one.outputs)]
     if (
@@ -96,18 +96,18 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
 @lru_cache(maxsize=len(CORE_PATH) * len(source.LANGUAGES))
 def build_deck(name: str, language: str) -> Deck:
     """Return a lesson's lecture. Two tests look at those of the core path."""
-    return deck_of(run_for_deck(generate.notebook_path(source.of(name), language)))
+    return deck_of(run_for_deck(generate.notebook_path(source.read_lesson_source(name), language)))
 
 
 @pytest.mark.usefixtures("quick_kernels")
 @pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT)
 def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
     """The lesson's lecture passes the strict check, solves every task and poses every question."""
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     deck = build_deck(name, language)
     posed = {slide.cell.rpartition("-")[0] for slide in deck.slides}
     assert posed >= {*lesson.questions, *lesson.tasks}
-    inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
+    inspect(deck, html_of(deck), DeckOptions(html=tmp_path / "deck.html", strict=True), browser)
     assert deck.remarks == ()
 
 

@@ -20,13 +20,19 @@ def lesson_with(text: str) -> source.Source:
 @pytest.mark.parametrize("name", source.names())
 def test_the_text_keeps_the_laws(name: str) -> None:
     """`python tests/lessons/texts.py NAME` prints the same problems."""
-    assert [problem for law in lesson_texts.LESSON_LAWS for problem in law(source.of(name))] == []
+    assert [
+        problem
+        for law in lesson_texts.LESSON_LAWS
+        for problem in law(source.read_lesson_source(name))
+    ] == []
 
 
 @pytest.mark.parametrize("language", source.LANGUAGES)
 def test_no_rule_of_thumb_beats_reading(language: str) -> None:
     """Neither the place of a choice, nor its length, nor a reason gives the answer away."""
-    scores = lesson_shape.blind_scores([source.of(name) for name in source.names()], language)
+    scores = lesson_shape.blind_scores(
+        [source.read_lesson_source(name) for name in source.names()], language
+    )
     assert {rule: score for rule, score in scores.items() if score > lesson_shape.LUCKY} == {}
     assert min(scores[place] for place in ("first", "second", "last")) > 0.25
 

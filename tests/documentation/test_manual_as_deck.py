@@ -13,7 +13,7 @@ import pytest
 from support.applications import SHOP
 from support.documents import pdf_texts, slides_of
 
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import deck_of
@@ -64,7 +64,7 @@ def test_the_manual_becomes_a_deck(browser: Any, tmp_path: Path) -> None:
     write_notebook(tmp_path / "manual.ipynb")
     deck = deck_of(run_for_deck(tmp_path / "manual.ipynb"))
     html = html_of(deck)
-    order = Order(html=tmp_path / "m.html", pdf=tmp_path / "m.pdf", pptx=tmp_path / "m.pptx")
+    order = DeckOptions(html=tmp_path / "m.html", pdf=tmp_path / "m.pdf", pptx=tmp_path / "m.pptx")
     remarks = [*deck.remarks, *inspect(deck, html, order, browser)]
     warnings = [text for text in remarks if "was split" not in text and "scaled" not in text]
     # One example compares two runs side by side. The deck and the PPTX each name its small labels.

@@ -82,16 +82,16 @@ def test_the_law_catches_a_violation(law: Any) -> None:
 @pytest.mark.parametrize(("name", "language"), EDITIONS)
 def test_the_notebook_matches_its_source(name: str, language: str) -> None:
     """Apart from its stills, which need a run, the notebook is what the source gives."""
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     stored = generate.notebook_path(lesson, language).read_bytes()
-    is_same = stored == generate.refreshed(lesson, language).encode()
+    is_same = stored == generate.rebuild_without_running(lesson, language).encode()
     assert is_same, STALE
 
 
 @pytest.mark.parametrize(("name", "language"), EDITIONS)
 def test_the_notebook_shows_no_answer(name: str, language: str) -> None:
     """No code cell or output has a reply, a hint or a script, and no `reveal` has a still."""
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     cells = [
         one for one in read(generate.notebook_path(lesson, language)).cells if one.kind == "code"
     ]

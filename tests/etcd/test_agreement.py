@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.etcd.agreement import LAWS, Agreement, Applied, watch_exactly_once
+from k8sedu.etcd.agreement import ENTRY_INVARIANTS, Agreement, Applied, watch_exactly_once
 
 PUT = Applied(
     3,
@@ -53,7 +53,7 @@ def test_a_planted_violation_is_caught(law: str, now: Applied) -> None:
 
 def test_every_law_has_a_planted_violation() -> None:
     """There is a planted violation for each invariant."""
-    assert {law.__name__ for law in LAWS} == {
+    assert {law.__name__ for law in ENTRY_INVARIANTS} == {
         "members_apply_the_same",
         "revision_grows_across_terms",
         "acknowledged_writes_survive",

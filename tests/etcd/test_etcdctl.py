@@ -7,7 +7,7 @@ import pytest
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError, parse
 from k8sedu.etcd.etcdctl import short_form
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 INPUT = 'mod("a") = "2"\nval("b") != "x y"\n\nput a 1\ndel b\n\nget a\n'
 TXN = 'txn if mod a = 2 and value b != "x y" then put a 1 and delete b else get a'
@@ -82,5 +82,5 @@ def test_the_lab_accepts_etcdctl() -> None:
 )
 def test_an_error_is_in_the_chosen_language(command: str, reason: str) -> None:
     """A Chinese lesson explains a mistake in Chinese."""
-    with speaking("zh"), pytest.raises(CommandError, match=reason):
+    with using_language("zh"), pytest.raises(CommandError, match=reason):
         parse(short_form(command))

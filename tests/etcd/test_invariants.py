@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from k8sedu import etcd
 from k8sedu.etcd import invariants, specimens
-from k8sedu.etcd.agreement import LAWS, watch_exactly_once
+from k8sedu.etcd.agreement import ENTRY_INVARIANTS, watch_exactly_once
 from k8sedu.etcd.frames import store_frame
 from k8sedu.etcd.invariants import INVARIANTS, UnknownInvariantError, check, check_frame
 from k8sedu.etcd.store.mvcc import Store
@@ -111,7 +111,7 @@ FAULTS: dict[str, tuple[Frozen | None, Frozen]] = {
 def test_every_promise_that_a_picture_shows_has_its_fault() -> None:
     """Every invariant of a frame has a fault in the table, and the others belong to clusters."""
     assert set(FAULTS) == set(invariants.chosen(None))
-    judged = {law.__name__ for law in (*LAWS, watch_exactly_once)}
+    judged = {law.__name__ for law in (*ENTRY_INVARIANTS, watch_exactly_once)}
     assert {
         name for name, invariant in INVARIANTS.items() if invariant.scope == "cluster"
     } == judged

@@ -9,7 +9,7 @@ from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.lab import SCENES, Laboratory
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
 
 
@@ -101,7 +101,7 @@ def test_a_continued_film_equals_the_whole_one() -> None:
     ):
         before = laboratory.film.frames
         control(laboratory, "command", command)
-        assert shared(before, laboratory.film.frames) == len(before)
+        assert count_shared_frames(before, laboratory.film.frames) == len(before)
         if number % 5 == 4:
             control(laboratory, "undo")
     whole = etcd.lab(laboratory.lines)

@@ -13,7 +13,7 @@ from support.term_labels import untrue
 from k8sedu import etcd
 from k8sedu.etcd.lab.terms import START_US, WINDOW_US, TermLabError, TermLaboratory
 from k8sedu.etcd.views.term_revision.film import LiveFilm
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.widgets.explore import Event
 
@@ -134,7 +134,7 @@ def test_the_continued_animation_equals_the_one_drawn_whole(seed: int) -> None:
     assert tuple(lab.film.frames) == tuple(whole.frames)
     assert tuple(lab.film.phone or ()) == tuple(whole.phone or ())
     assert lab.film.marks == whole.marks
-    assert shared(before.frames, lab.film.frames) > len(before.frames) / 2
+    assert count_shared_frames(before.frames, lab.film.frames) > len(before.frames) / 2
 
 
 @pytest.mark.parametrize(("seed", "size"), [(0, 3), (1, 3), (2, 5), (3, 2)])

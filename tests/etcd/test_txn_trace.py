@@ -5,7 +5,7 @@ import pytest
 from k8sedu import etcd
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.etcd.txn_trace import compared, operations, txn_account
+from k8sedu.etcd.txn_trace import operations, trace_after_comparisons, txn_account
 
 
 @pytest.fixture
@@ -35,7 +35,7 @@ def test_what_a_comparison_saw(
     """The trace of a comparison contains the stored value, its revision and the store's own
     result.
     """
-    account = compared(store, parse(f"txn if {condition} then put x 1"))
+    account = trace_after_comparisons(store, parse(f"txn if {condition} then put x 1"))
     (row,) = account.txn.compare
     assert (row.seen, row.holds, account.revision) == (seen, holds, 4)
     assert store.txn(parse(f"txn if {condition} then put x 1")).succeeded is holds

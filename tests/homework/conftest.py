@@ -17,7 +17,7 @@ from k8sedu.homework.assignment.assignment import Assignment, assemble, load
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 
 HOMEWORK = Path(__file__).parent.parent.parent / "notebooks" / "homework"
 SEED = 7
@@ -27,7 +27,7 @@ def hand_in(
     assignment: Assignment, answers: Mapping[str, str], *, student: str = "ada", seed: int = SEED
 ) -> Notebook:
     """Return the released notebook with these texts in the cells with these grade_ids."""
-    data = released(assignment, student=student, seed=seed)
+    data = make_student_notebook(assignment, student=student, seed=seed)
     for cell in data["cells"]:
         name = cell["metadata"].get("nbgrader", {}).get("grade_id")
         if name in answers:
@@ -178,6 +178,6 @@ def linux_sandbox(request: pytest.FixtureRequest) -> Iterator[str]:
 
 
 def _using(kind: str) -> Iterator[str]:
-    with sandbox.only(kind) as name:
+    with sandbox.use_only(kind) as name:
         yield name
         sandbox.close()

@@ -18,9 +18,9 @@ from support.needs import has_sandbox
 from k8sedu.cli import main
 from k8sedu.homework.marking.results import HandMark, Result
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.reports.sending import SendingError, addressed
+from k8sedu.homework.reports.sending import SendingError, name_feedback_files
 from k8sedu.homework.submissions.class_list import read_roster
-from k8sedu.homework.submissions.matching import Class
+from k8sedu.homework.submissions.matching import SenderMatcher
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.platforms import sender
 from k8sedu.homework.submissions.students import Student
@@ -194,7 +194,7 @@ def folders(*sent: str, together: bool = True, has_groups: bool = True) -> tuple
         for one, name in zip(PEOPLE, sent, strict=True)
     ]
     results[0] = results[0]._replace(bonus=HandMark(1, "a personal reason"))
-    names, left_out = addressed("moodle", results, PEOPLE, has_groups=has_groups)
+    names, left_out = name_feedback_files("moodle", results, PEOPLE, has_groups=has_groups)
     return {who: name.partition("_assign")[0] for who, name in names.items()}, left_out
 
 
@@ -219,7 +219,7 @@ def test_a_download_of_single_students_keeps_their_numbers(folder: str) -> None:
 def test_the_id_of_a_renamed_group_names_no_participant(folder, owner, student) -> None:
     """Bob is participant 72, and Ada's group has the id 72."""
     sent = sender(f"{folder}_assignsubmission_file"), Owner(student=owner)
-    people = Class([sent], PEOPLE, {"Red": ("ada",), "Blue": ("bob",)})
+    people = SenderMatcher([sent], PEOPLE, {"Red": ("ada",), "Blue": ("bob",)})
     assert people.student(*sent)[0] == student
 
 

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 from support.needs import path_of
 
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions.sources import find
 
 WRONG = {
@@ -94,7 +94,7 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_nbgrader_gives_out_what_we_give_out(course: Path, raft_class: Any) -> None:
     """The student version of nbgrader equals ours cell by cell, in text, metadata and checksums."""
     theirs = json.loads((course / "release" / "raft" / "raft.ipynb").read_text())["cells"]
-    ours = released(raft_class.assignment, student="reference", seed=0)["cells"]
+    ours = make_student_notebook(raft_class.assignment, student="reference", seed=0)["cells"]
     for their, our in zip(theirs, ours, strict=True):
         assert "".join(their["source"]) == "".join(our["source"])
         assert their["metadata"] == our["metadata"]

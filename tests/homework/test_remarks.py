@@ -11,7 +11,7 @@ import pytest
 from k8sedu.homework import judged_by
 from k8sedu.homework.assignment.blame import BLOCKED
 from k8sedu.homework.assignment.checking import UNANSWERED, Answer, Claim
-from k8sedu.homework.assignment.constants import UNEARNED
+from k8sedu.homework.assignment.constant_answers import UNEARNED
 from k8sedu.homework.assignment.judging import Judge, judge_of
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.marking.cell_checks import judged_cell

@@ -89,7 +89,7 @@ def test_workers_start_when_they_pay_off(monkeypatch, can_fork, workers, calls_l
     monkeypatch.setattr(batches, batches.can_fork.__name__, lambda: can_fork)
     monkeypatch.setattr(
         batches,
-        batches.chosen.__name__,
+        batches.choose_executor.__name__,
         lambda _, workers, runs: nullcontext(pool if workers > 1 else None),
     )
     values = list(range(7 + calls_left))
@@ -128,7 +128,7 @@ def test_calls_that_seed_the_global_generator_are_sent(monkeypatch):
     seeds = []
     monkeypatch.setattr(batches, "time", SimpleNamespace(monotonic=lambda: 5 * len(seeds)))
     monkeypatch.setattr(
-        batches, batches.chosen.__name__, lambda *_, **__: nullcontext(InlineExecutor())
+        batches, batches.choose_executor.__name__, lambda *_, **__: nullcontext(InlineExecutor())
     )
     random.seed(0)
     call_with(lambda n: seeds.append(n) or random.seed(n), [1, 2, 3], workers=2)
@@ -140,7 +140,9 @@ def test_no_workers_start_for_short_work(monkeypatch):
     requests = []
     monkeypatch.setattr(batches, "time", SimpleNamespace(monotonic=iter([0, 0.1, 0.1]).__next__))
     monkeypatch.setattr(
-        batches, batches.chosen.__name__, lambda _, **request: nullcontext(requests.append(request))
+        batches,
+        batches.choose_executor.__name__,
+        lambda _, **request: nullcontext(requests.append(request)),
     )
     call_with(dict, range(3), workers=2)
     assert requests == [{"workers": 1, "runs": 2}]

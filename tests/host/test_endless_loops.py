@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.host.endless_loops import EndlessLoopError, LineLimit, TooLongError, at_most
+from k8sedu.host.endless_loops import EndlessLoopError, LineLimit, TooLongError, limit_cpu_time
 
 
 def spin() -> None:
@@ -21,7 +21,7 @@ def spin() -> None:
 
 def spin_after_a_limit() -> None:
     """Run forever after a nested limit that was not reached."""
-    with at_most(30):
+    with limit_cpu_time(30):
         pass
     spin()
 
@@ -31,10 +31,10 @@ def test_a_limit_is_kept_and_leaves_nothing_behind() -> None:
     """Code that takes too long is interrupted, even in a loop; other code is not affected, then and
     later.
     """
-    with pytest.raises(TooLongError, match=r"longer than 0\.05 s"), at_most(0.05):
+    with pytest.raises(TooLongError, match=r"longer than 0\.05 s"), limit_cpu_time(0.05):
         spin()
     handler = signal.getsignal(signal.SIGPROF)
-    with at_most(5_000):
+    with limit_cpu_time(5_000):
         assert signal.getitimer(signal.ITIMER_PROF)[0] > 4_000
     assert signal.getitimer(signal.ITIMER_PROF)[0] < 4_000
     assert signal.getsignal(signal.SIGPROF) is handler
@@ -42,13 +42,13 @@ def test_a_limit_is_kept_and_leaves_nothing_behind() -> None:
 
 def test_waiting_costs_nothing() -> None:
     """Only CPU time counts, so a judge that waits on a busy machine is not interrupted."""
-    with at_most(0.02):
+    with limit_cpu_time(0.02):
         time.sleep(0.05)
 
 
 def test_an_inner_limit_gives_the_outer_one_back() -> None:
     """After a nested limit, the outer one applies again."""
-    with pytest.raises(TooLongError, match=r"longer than 0\.1 s"), at_most(0.1):
+    with pytest.raises(TooLongError, match=r"longer than 0\.1 s"), limit_cpu_time(0.1):
         spin_after_a_limit()
 
 
@@ -57,7 +57,7 @@ def test_another_thread_has_no_limit() -> None:
     done: list[int] = []
 
     def work() -> None:
-        with at_most(0.01):
+        with limit_cpu_time(0.01):
             time.sleep(0.03)
             done.append(1)
 

@@ -88,7 +88,7 @@ def predict():
 
 def solve_task():
     """Solve a practice task."""
-    assert not practice.solved("scale", 3)
+    assert not practice.record_solved_task("scale", 3)
     assert practice.times() == {}
 
 

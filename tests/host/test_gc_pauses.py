@@ -3,7 +3,7 @@ from __future__ import annotations
 import gc
 import weakref
 
-from k8sedu.host.gc_pauses import collector_asleep, free_memory, short_lived
+from k8sedu.host.gc_pauses import free_memory, pause_gc, short_lived
 
 
 def test_the_collector_sleeps_and_wakes() -> None:
@@ -11,8 +11,8 @@ def test_the_collector_sleeps_and_wakes() -> None:
     afterwards; no object stays frozen.
     """
     assert gc.isenabled()
-    with collector_asleep():
-        with collector_asleep():
+    with pause_gc():
+        with pause_gc():
             assert not gc.isenabled()
         assert not gc.isenabled()
     assert gc.isenabled()
@@ -27,7 +27,7 @@ def test_unused_memory_is_freed() -> None:
             self.itself = self
 
     ring = weakref.ref(Ring())
-    with collector_asleep():
+    with pause_gc():
         free_memory()
     assert ring() is None
 
@@ -39,7 +39,7 @@ def test_what_a_short_block_leaves_is_freed() -> None:
         def __init__(self) -> None:
             self.itself = self
 
-    with short_lived(), collector_asleep():
+    with short_lived(), pause_gc():
         ring = weakref.ref(Ring())
     assert ring() is None
     assert gc.isenabled()

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.host import installing
-from k8sedu.host.installing import for_extra, for_program
+from k8sedu.host.installing import install_hint_for_extra, install_hint_for_program
 
 ROOT = Path(__file__).parents[2]
 RELEASES = {
@@ -59,7 +59,7 @@ def test_a_program_comes_from_the_systems_package_manager(
 ) -> None:
     """A derived distribution gets its parent's command; an unknown one gets a sentence."""
     pretend(monkeypatch, tmp_path, system)
-    assert for_program(program) == advice
+    assert install_hint_for_program(program) == advice
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_a_package_goes_into_this_environment(
 ) -> None:
     """The command works even if the environment is not activated, or has no pip."""
     pretend(monkeypatch, tmp_path, system, tool)
-    assert for_extra("controller") == f'{advice} "greenlet>=3" "kubernetes>=31"'
+    assert install_hint_for_extra("controller") == f'{advice} "greenlet>=3" "kubernetes>=31"'
 
 
 def test_conda_installs_what_conda_forge_has(
@@ -83,11 +83,15 @@ def test_conda_installs_what_conda_forge_has(
 ) -> None:
     """Packages and programs have their names on conda-forge; the others come from pip."""
     pretend(monkeypatch, tmp_path, "debian", "conda")
-    assert for_extra("controller").startswith("mamba install -p ")
-    assert for_extra("controller").endswith(' conda-forge "greenlet>=3" "python-kubernetes>=31"')
-    assert for_program("kubectl").endswith(" -c conda-forge kubernetes-client")
-    assert re.search(r' -m pip install .* "sphinx-revealjs>=3.1,<4"$', for_extra("slides"))
-    assert for_program("bwrap") == "sudo apt-get install bubblewrap"
+    assert install_hint_for_extra("controller").startswith("mamba install -p ")
+    assert install_hint_for_extra("controller").endswith(
+        ' conda-forge "greenlet>=3" "python-kubernetes>=31"'
+    )
+    assert install_hint_for_program("kubectl").endswith(" -c conda-forge kubernetes-client")
+    assert re.search(
+        r' -m pip install .* "sphinx-revealjs>=3.1,<4"$', install_hint_for_extra("slides")
+    )
+    assert install_hint_for_program("bwrap") == "sudo apt-get install bubblewrap"
 
 
 def test_the_extras_are_those_of_the_project() -> None:

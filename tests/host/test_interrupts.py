@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from k8sedu.host.interrupts import INTERRUPTED, leaving, undisturbed
+from k8sedu.host.interrupts import INTERRUPTED, defer_ctrl_c, exit_on_ctrl_c
 
 LEAVING = """
 import signal, sys
@@ -44,7 +44,7 @@ def test_an_interrupt_waits_for_the_end_of_the_block() -> None:
     done = []
 
     def work() -> None:
-        with undisturbed():
+        with defer_ctrl_c():
             press()
             press()
             done.append(1)
@@ -57,9 +57,9 @@ def test_an_interrupt_waits_for_the_end_of_the_block() -> None:
 
 def test_without_an_interrupt_nothing_happens() -> None:
     """The signal handler and mask are restored."""
-    with undisturbed():
+    with defer_ctrl_c():
         pass
-    with leaving("Gone."):
+    with exit_on_ctrl_c("Gone."):
         pass
     assert signal.getsignal(signal.SIGINT) is signal.default_int_handler
     with pytest.raises(KeyboardInterrupt):
@@ -69,7 +69,7 @@ def test_without_an_interrupt_nothing_happens() -> None:
 def test_who_is_deaf_stays_deaf() -> None:
     """A background job that ignores Ctrl-C still does so afterwards."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    with undisturbed(), leaving("Gone."):
+    with defer_ctrl_c(), exit_on_ctrl_c("Gone."):
         press()
     assert signal.getsignal(signal.SIGINT) is signal.SIG_IGN
 
@@ -79,7 +79,7 @@ def test_other_threads_may_use_both() -> None:
     done = []
 
     def work() -> None:
-        with undisturbed(), leaving("Gone."):
+        with defer_ctrl_c(), exit_on_ctrl_c("Gone."):
             done.append(1)
 
     thread = threading.Thread(target=work)

@@ -50,7 +50,7 @@ def typed(monkeypatch: pytest.MonkeyPatch, keyboard: Keyboard) -> list[str]:
     """Return the lines up to "quit"."""
     monkeypatch.setattr(sys, "stdin", types.SimpleNamespace(buffer=keyboard))
     monkeypatch.setattr(system.signal, "signal", lambda *_: None)
-    monkeypatch.setattr(system, "GLANCE_S", 0.001)
+    monkeypatch.setattr(system, "MAX_WAIT_S", 0.001)
     over, lines = threading.Event(), []
     for line in system.input_lines(over):
         if line == "quit":

@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.host.processes import chosen, pool, processors
+from k8sedu.host.processes import choose_executor, pool, processors
 from k8sedu.limits import WORKERS, LimitError
 
 STARTER = """
@@ -212,21 +212,21 @@ def test_there_is_a_processor() -> None:
 @pytest.mark.parametrize(("workers", "runs"), [(1, 9), (8, 1), (0, 5)])
 def test_no_process_is_started_where_this_one_is_enough(workers: int, runs: int) -> None:
     """With one worker or one run, no process is started."""
-    with chosen(None, workers=workers, runs=runs) as computing:
+    with choose_executor(None, workers=workers, runs=runs) as computing:
         assert computing is None
 
 
 def test_a_given_executor_computes_whatever_there_is_to_do() -> None:
     """A given executor is used even for a single run, and is not closed."""
     with ThreadPoolExecutor(1) as executor:
-        with chosen(executor, workers=1, runs=1) as computing:
+        with choose_executor(executor, workers=1, runs=1) as computing:
             assert computing is executor
         assert executor.submit(len, "abc").result() == 3
 
 
 def test_there_are_not_more_processes_than_runs() -> None:
     """For two runs, at most two processes are started, however many are allowed."""
-    with chosen(None, workers=9, runs=2) as computing:
+    with choose_executor(None, workers=9, runs=2) as computing:
         assert computing is not None
         assert len({*computing.map(_pid_of, range(2), timeout=600)} - {os.getpid()}) in (1, 2)
     assert multiprocessing.active_children() == []

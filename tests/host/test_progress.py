@@ -18,10 +18,10 @@ from typing import Any
 import pytest
 
 from k8sedu import etcd, kube, mesos, raft
-from k8sedu.cli.progress import counted
+from k8sedu.cli.progress import iterate_with_progress
 from k8sedu.host import progress
 from k8sedu.kube import proxy
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 
 class Stream(io.StringIO):
@@ -86,7 +86,7 @@ def test_a_log_gets_a_plain_line_now_and_then(
     """The command line writes whole lines to a file, but not one for each redraw."""
     log = stderr(is_terminal=False, mode="always")
     monkeypatch.setattr(progress, "LOG_EVERY_S", 3_600)
-    for _ in counted(range(3), 3, "page"):
+    for _ in iterate_with_progress(range(3), 3, "page"):
         wait_for(log.getvalue)
         time.sleep(0.01)
     assert re.fullmatch(r"Working: \d+% \([01]/3 pages\), [^\r\n]*\n", log.getvalue())
@@ -152,7 +152,7 @@ def test_a_notebook_gets_one_output_that_ends_empty(
     shell = SimpleNamespace(kernel=None, display_pub=publisher)
     monkeypatch.setitem(sys.modules, "ipykernel", SimpleNamespace())
     monkeypatch.setitem(sys.modules, "IPython", SimpleNamespace(get_ipython=lambda: shell))
-    with speaking("zh"), progress.doing("正在读取"):
+    with using_language("zh"), progress.doing("正在读取"):
         wait_for(lambda: sent)
     (first, name, is_update), last = sent[0], sent[-1]
     assert first["text/plain"].startswith("正在读取：已用 ")

@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, load_pem_priv
 from support.needs import path_of
 
 from k8sedu.host.tls_client import client_context
-from k8sedu.kube.apiserver.webhooks import NoAnswerError, ask
+from k8sedu.kube.apiserver.webhooks import NoAnswerError, send_review
 from k8sedu.kube.rest.certificates import Key, Subject
 
 KEYS = {"root": Key(2), "middle": Key(3), "other": Key(4), "localhost": Key(5)}
@@ -100,7 +100,7 @@ def serving(own: bytes, folder: Path) -> Iterator[str]:
 def reviewed(url: str, bundle: bytes, **config: Any) -> tuple[str, ...]:
     """Call a webhook, and return its warnings."""
     webhook = {"name": "a.b.c", "clientConfig": {"caBundle": base64.b64encode(bundle), **config}}
-    return ask(webhook, url, {"uid": "1"}, b"{}").warnings
+    return send_review(webhook, url, {"uid": "1"}, b"{}").warnings
 
 
 def kubeconfig(url: str, bundle: bytes, folder: Path) -> Path:

@@ -23,7 +23,7 @@ from k8sedu.course import lessons, source
 from k8sedu.course.steps import card, tasks
 from k8sedu.course.steps.markup import parts
 from k8sedu.course.steps.progress import Progress
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.markup.needed import free_names, lines_for
 
 
@@ -73,7 +73,7 @@ class Attempt:
             language: the language of the reply.
         """
         self.names.clear()
-        with speaking(language):
+        with using_language(language):
             lessons.begin(self.lesson.name, language=language, edition=self.lesson.edition)
             lines, _ = lines_for(self._wanted(task, code, after), self._before(task, after))
             self.names |= {"lessons": lessons, "__name__": "__main__", "_posed": self._posed}
@@ -212,4 +212,4 @@ def attempt(
     for name in ("lesson", "language", "source"):  # `begin` sets them; this restores them
         monkeypatch.setattr(lessons._Current, name, getattr(lessons._Current, name))
     monkeypatch.setattr(lessons._Current, "steps", [])
-    return Attempt(source.of(request.path.stem.removeprefix("test_")), names)
+    return Attempt(source.read_lesson_source(request.path.stem.removeprefix("test_")), names)

@@ -19,7 +19,7 @@ from k8sedu.course import source
 from k8sedu.course.source import Source
 from k8sedu.errors import K8sEduError
 from k8sedu.publishing import previews
-from k8sedu.publishing.website.outline import selected
+from k8sedu.publishing.website.outline import select_entries
 
 
 def report(title: str, problems: Sequence[str] = ()) -> int:
@@ -35,7 +35,7 @@ def check_lesson(lesson: Source, *, shows_choices: bool) -> int:
     title = f"{lesson.name}: " + ", ".join(f"{name} {value}" for name, value in lengths.items())
     for language in lesson.languages:
         for section in lesson.sections:
-            previews.posed(lesson, section, language)  # raises for a malformed question
+            previews.render_prompt(lesson, section, language)  # raises for a malformed question
         cells = lesson_cells.written(lesson.name, language)
         problems += [problem for law in lesson_cells.LAWS for problem in law(cells)]
         for name, choices in lesson_shape.questions(lesson, language) if shows_choices else ():
@@ -78,8 +78,8 @@ def main() -> int:
     options = parser.parse_args()
     if options.reference:
         return sum(map(check_page, options.names or source.REFERENCES))
-    entries = selected(options.names or source.names())
-    lessons = [source.of(entry.name.partition("_")[2]) for entry in entries]
+    entries = select_entries(options.names or source.names())
+    lessons = [source.read_lesson_source(entry.name.partition("_")[2]) for entry in entries]
     count = sum(check_lesson(lesson, shows_choices=options.choices) for lesson in lessons)
     return count + check_together(lessons)
 

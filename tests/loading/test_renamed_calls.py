@@ -18,9 +18,9 @@ from k8sedu.etcd.sim import PACING, Clients, Parameters
 from k8sedu.etcd.sim.clients import Client
 from k8sedu.kube.api.objects import Pod, ReplicaSet
 from k8sedu.kube.images.shell.running import Script
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.loading.older_calls import KEYWORDS, MEMBERS
 from k8sedu.loading.older_parameters import PARAMETERS

@@ -6,7 +6,13 @@ from pathlib import Path
 import pytest
 
 from k8sedu.markup import browser
-from k8sedu.markup.browser import BrowserError, Visit, executable, folder_in_reach, in_reach
+from k8sedu.markup.browser import (
+    BrowserError,
+    Visit,
+    create_browser_folder,
+    executable,
+    is_readable_by_browser,
+)
 
 
 class Page:
@@ -26,7 +32,7 @@ def test_a_missing_browser_is_told_with_its_remedy(
     """If Chromium is missing, the message says what it is needed for and how to install it."""
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.delenv("K8SEDU_CHROMIUM", raising=False)
-    monkeypatch.setattr("k8sedu.markup.browser.PLACES", ())
+    monkeypatch.setattr("k8sedu.markup.browser.INSTALL_PATHS", ())
     with pytest.raises(
         BrowserError,
         match="no Chromium or Chrome was found; it is needed to measure and print slides: install one",
@@ -73,12 +79,12 @@ def test_a_page_lies_where_every_browser_reads(
     """
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setenv("USERPROFILE", str(tmp_path))
-    with folder_in_reach() as folder:
+    with create_browser_folder() as folder:
         assert folder.parent == tmp_path
         assert not folder.name.startswith(".")
     assert list(tmp_path.iterdir()) == []
     monkeypatch.setattr(browser, "SNAPS", tmp_path)
     places = [tmp_path / "a.html", tmp_path / ".cache" / "a.html", tmp_path.parent / "a.html"]
-    assert [*map(in_reach, places)] == [True, False, False]
+    assert [*map(is_readable_by_browser, places)] == [True, False, False]
     monkeypatch.setattr(browser, "SNAPS", tmp_path / "nowhere")
-    assert all(map(in_reach, places))
+    assert all(map(is_readable_by_browser, places))

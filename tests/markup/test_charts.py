@@ -24,7 +24,7 @@ def test_a_figure_is_read_from_plotlys_html() -> None:
 )
 def test_only_maps_need_the_network(kind: str) -> None:
     """A heatmap or a treemap is not a map."""
-    is_map = "needs the network" in charts.why_not({"data": [{"type": kind}]})
+    is_map = "needs the network" in charts.explain_undrawable({"data": [{"type": kind}]})
     assert is_map == (kind not in {"heatmap", "treemap"})
 
 

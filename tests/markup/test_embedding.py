@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.markup.notices import collected
-from k8sedu.markup.prose import Prose, without_network
+from k8sedu.markup.notices import collect_notices
+from k8sedu.markup.prose import Prose, require_offline
 
 ATTACHED = {"shot 1.png": {"image/png": "QUJD"}}
 
@@ -13,7 +13,7 @@ ATTACHED = {"shot 1.png": {"image/png": "QUJD"}}
 def converted(markdown: str, folder: Path) -> tuple[str, list[str]]:
     for name in ("my pic (1).png", "图.png", "a&b.png"):
         (folder / name).write_bytes(b"ABC")
-    return collected(Prose(folder, ATTACHED).html(markdown))
+    return collect_notices(Prose(folder, ATTACHED).html(markdown))
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_what_is_out_of_reach_is_named(markdown: str, why: str, tmp_path: Path) 
     """The author gets a remark, and the page loads nothing from the network."""
     html, (reason,) = converted(markdown, tmp_path)
     assert reason.startswith(why)
-    assert without_network(html) == html
+    assert require_offline(html) == html
 
 
 def test_code_about_pictures_stays_code(tmp_path: Path) -> None:

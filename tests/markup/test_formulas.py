@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.markup import bundles, formulas
 from k8sedu.markup.notebook import NotebookError
-from k8sedu.markup.notices import collected
+from k8sedu.markup.notices import collect_notices
 from k8sedu.markup.prose import Prose, plain
 
 GOOD = {
@@ -32,7 +32,7 @@ def typeset() -> dict[str, tuple[str, list[str]]]:
     """Each example as a cell of one notebook, with its remarks."""
     cells = {**BAD, **GOOD}
     parts = formulas.typeset([Prose(None, {}).html(text) for text in cells.values()])
-    return dict(zip(cells, map(collected, parts), strict=True))
+    return dict(zip(cells, map(collect_notices, parts), strict=True))
 
 
 def test_what_jupyter_typesets_is_typeset(typeset: dict[str, tuple[str, list[str]]]) -> None:
@@ -97,12 +97,14 @@ def test_formulas_are_found_and_nothing_else(markdown: str, expected: list[str])
 )
 def test_a_latex_output_is_a_formula_or_text_with_formulas(latex: str, expected: str) -> None:
     """SymPy sends one formula, and `Latex` may send sentences."""
-    assert formulas.MARKED.sub(r"[\2]", formulas.of_latex(latex)) == expected
+    assert formulas.MARKED.sub(r"[\2]", formulas.latex_to_html(latex)) == expected
 
 
 def test_a_table_has_formulas_but_also_prices() -> None:
     """In an output, only what looks like LaTeX is typeset."""
-    html = formulas.in_output("<th>$x_1$</th><td>$5 to $9</td><td>$(POD_NAME)-$(ID)</td>")
+    html = formulas.mark_output_formulas(
+        "<th>$x_1$</th><td>$5 to $9</td><td>$(POD_NAME)-$(ID)</td>"
+    )
     assert formulas.MARKED.findall(html) == [("", "x_1")]
 
 
@@ -111,10 +113,10 @@ def test_only_a_formula_needs_mathjax(monkeypatch: pytest.MonkeyPatch, tmp_path:
     monkeypatch.setattr(bundles, "mathjax", lambda: None)
     assert formulas.typeset(["<p>text</p>"]) == ["<p>text</p>"]
     with pytest.raises(NotebookError, match=r"MathJax, .* is not installed: .*sphinx-immaterial"):
-        formulas.typeset([formulas.marked("absent")])
+        formulas.typeset([formulas.mark_formula("absent")])
     monkeypatch.setattr(bundles, "mathjax", lambda: tmp_path)
     with pytest.raises(NotebookError, match=r"MathJax in .* failed .*, expected MathJax 3"):
-        formulas.typeset([formulas.marked("absent")])
+        formulas.typeset([formulas.mark_formula("absent")])
 
 
 @pytest.mark.parametrize(
@@ -133,4 +135,4 @@ def test_latex_needs_no_dollars(markdown: str, expected: str | None) -> None:
     def braced(_: str, tex: str, *, is_displayed: bool) -> str:
         return "{{" + tex.strip() + "}}" if is_displayed else "{" + tex + "}"
 
-    assert formulas.replaced(markdown, braced) == (expected or markdown)
+    assert formulas.replace_formulas(markdown, braced) == (expected or markdown)

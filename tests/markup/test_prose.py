@@ -7,16 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.markup.notebook import NotebookError
 from k8sedu.markup.prose import (
     Prose,
-    coloured,
     formula,
     heading_of,
+    highlight_code,
     html_of,
     plain,
-    without_network,
+    require_offline,
 )
 
 
@@ -41,7 +41,10 @@ def test_code_is_coloured_by_classes() -> None:
     without colours.
     """
     assert '<span class="k">for</span>' in html_of("```python\nfor x in y: pass\n```")[0]
-    assert coloured("a < b", "no-such-language") == '<pre class="code"><code>a &lt; b</code></pre>'
+    assert (
+        highlight_code("a < b", "no-such-language")
+        == '<pre class="code"><code>a &lt; b</code></pre>'
+    )
 
 
 def test_pictures_beside_the_notebook_travel_along(tmp_path: Path) -> None:
@@ -76,7 +79,7 @@ def test_pictures_on_a_server_are_refused(url: str) -> None:
 def test_html_that_asks_a_server_is_refused(html: str) -> None:
     """HTML in text and outputs must not refer to a server either."""
     with pytest.raises(NotebookError, match=r"a cell loads (https?:)?//a\.org"):
-        without_network(f"<p>text</p>{html}")
+        require_offline(f"<p>text</p>{html}")
 
 
 def test_without_the_extra_the_sentence_says_how_to_get_it() -> None:
@@ -95,7 +98,7 @@ def test_without_the_extra_the_sentence_says_how_to_get_it() -> None:
     assert answer.returncode == 1
     assert (
         answer.stderr
-        == f"Error: pygments, which slides and pages need, is not installed: {for_extra('slides')}\n"
+        == f"Error: pygments, which slides and pages need, is not installed: {install_hint_for_extra('slides')}\n"
     )
 
 

@@ -5,7 +5,7 @@ import pytest
 from k8sedu.markup import terminal
 from k8sedu.markup.notebook import Cell
 from k8sedu.markup.prose import html_of
-from k8sedu.web.pages.outputs import shown
+from k8sedu.web.pages.outputs import render_outputs
 
 PODS = "NAME    READY   NODE\nweb-0   1/1     n1\n"
 
@@ -30,7 +30,7 @@ def test_only_the_last_screen_remains(printed: str, expected: str) -> None:
     """The result is the same whether the kernel sent the text at once or letter by letter."""
     for chunks in ([printed], list(printed)):
         outputs = ({"output_type": "stream", "name": "stdout", "text": text} for text in chunks)
-        (result,) = shown(Cell("a", "code", "", {}, tuple(outputs)), "light")
+        (result,) = render_outputs(Cell("a", "code", "", {}, tuple(outputs)), "light")
         assert result.html == f'<pre class="text">{expected}</pre>'
 
 

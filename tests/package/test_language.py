@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 import k8sedu
-from k8sedu.language import LanguageError, Words, language, speaking
+from k8sedu.language import LanguageError, Words, language, using_language
 
 
 @pytest.fixture(autouse=True)
@@ -34,7 +34,7 @@ def test_words_follow_the_choice() -> None:
 
 def test_a_while_in_another_language_ends_however_it_ends() -> None:
     """The previous language is restored, even after an error."""
-    with pytest.raises(ZeroDivisionError), speaking("zh"):
+    with pytest.raises(ZeroDivisionError), using_language("zh"):
         assert 1 / (language() == "en")
     assert language() == "en"
 

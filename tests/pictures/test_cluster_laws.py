@@ -52,7 +52,11 @@ def cluster_scripts():
     lines = []
     for kind in faults.FAULTS:
         if kind not in (faults.join, faults.repeat_notifications, faults.run_two_copies):
-            usual = ["replicaset-controller"] if kind in faults.PLACED else ["node-1", NODES[0][0]]
+            usual = (
+                ["replicaset-controller"]
+                if kind in faults.DEFERRED_FAULTS
+                else ["node-1", NODES[0][0]]
+            )
             choices = words | {"target": TARGETS.get(kind.name, usual)}
             lines.append(scripts(Kinds(kind), choices, range(6_000, 18_000, 3_000), most=1))
     return st.randoms(use_true_random=True).flatmap(lambda rng: st.tuples(*rng.sample(lines, 5)))

@@ -15,7 +15,7 @@ from support.picture_laws import shown
 
 from k8sedu.stage.animation.document import Button, Choice, Slider, TextBox, Toggle
 from k8sedu.stage.widgets.explore import Event, Explorer
-from k8sedu.web.live.laboratories import LABORATORIES, follow
+from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 
 Act = dict[str, Any]
 """The fields of an event, without its time."""
@@ -85,7 +85,7 @@ def do(lab: Explorer, act: Act, step: int = -1) -> None:
 
 @cache
 def _lab(name: str) -> Explorer:
-    return follow(json.dumps([name, [], {}, "en", []]))
+    return open_from_recipe(json.dumps([name, [], {}, "en", []]))
 
 
 def opened(name: str) -> Explorer:

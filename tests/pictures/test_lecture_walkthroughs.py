@@ -131,7 +131,7 @@ class Lecture(NamedTuple):
 def run_lecture(name: str) -> Lecture:
     lecture = Lecture({}, {})
     heading = ""
-    for cell in json.loads(catalogue.found(name).read_text("utf-8"))["cells"]:
+    for cell in json.loads(catalogue.find_deck_notebook(name).read_text("utf-8"))["cells"]:
         source = "".join(cell["source"])
         if source.startswith("## "):
             heading = source

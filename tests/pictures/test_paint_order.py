@@ -4,7 +4,7 @@ import pytest
 from support.subjects import SUBJECTS
 
 from k8sedu.stage import Group, Icon, Label, Rect, number_at
-from k8sedu.stage.browser.encoding import arranged
+from k8sedu.stage.browser.encoding import merge_drawing_orders
 
 
 def is_inside(shape, box, time_us):
@@ -36,7 +36,7 @@ def test_the_player_covers_nothing_that_a_still_shows(name):
     length = {"duration": subject.duration} if subject.duration else {}
     film = subject.simulate(**length).play(subject.view).film
     for frames in (film.frames, film.phone, film.lecture.frames):
-        order = arranged(frame.scene for frame in frames)
+        order = merge_drawing_orders(frame.scene for frame in frames)
         ranks = {shape_id: rank for rank, shape_id in enumerate(order)}
         for frame in frames:
             assert not list(find_covered(frame.scene.shapes, ranks, frame.time_us))

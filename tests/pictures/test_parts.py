@@ -11,7 +11,7 @@ from support.picture_laws import shown
 from support.subjects import SUBJECTS
 
 from k8sedu import borg, etcd, raft, scheduler, service
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.parts import PartError
 
 RUNS = {
@@ -93,7 +93,7 @@ def test_a_lab_keeps_its_parts_and_its_past_after_an_action():
     ids = shown(lab.film.frames[-1])
     assert "node/n1/cross" in ids
     assert {own.partition("/")[0] for own in ids} == {"node", "role"}
-    assert shared(before.frames, lab.film.frames) > 0
+    assert count_shared_frames(before.frames, lab.film.frames) > 0
 
 
 @pytest.mark.parametrize("name", SUBJECTS)

@@ -19,7 +19,7 @@ from k8sedu.kube import proxy
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.sim import ProxyRunError
 from k8sedu.kube.proxy.views import distribution_table, film
-from k8sedu.kube.proxy.views.runs.film import addresses
+from k8sedu.kube.proxy.views.runs.film import map_addresses_to_pods
 from k8sedu.kube.proxy.views.runs.tables import connections_of
 from k8sedu.sim.faults import read_faults
 from k8sedu.stage.animation.document import Document, Frame
@@ -101,7 +101,7 @@ def test_generated_scripts(family: int, data: st.DataObject) -> None:
     )
     run = simulate_names(script, pods, NODES[family][:3], "Local" if family else "Cluster")
     document = film(run)
-    names = addresses(run)
+    names = map_addresses_to_pods(run)
     times = [line.at_us for line in read_faults(run.parameters.plan, SYSTEM)]
     assert broken(document, most=3, lines=2) == []
     run_laws.check_lines(document, [(time_us, "") for time_us in times])

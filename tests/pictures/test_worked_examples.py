@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from k8sedu import borg, etcd, raft, scheduler, service
-from k8sedu.language import both
+from k8sedu.language import as_bilingual
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import GIB, Resources
 
 
 def read_words(frame):
     """Return the headline and the caption of a frame."""
-    return f"{both(frame.scene.title).en}\n{both(frame.scene.caption).en}".replace("**", "")
+    return f"{as_bilingual(frame.scene.title).en}\n{as_bilingual(frame.scene.caption).en}".replace(
+        "**", ""
+    )
 
 
 def assert_story(film, phrases):

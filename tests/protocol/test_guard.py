@@ -30,7 +30,7 @@ def looping(loop: str = "while True: pass", **settings: Any) -> System:
 @pytest.fixture(autouse=True)
 def quick_watchdog(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(guard, "SUSPECT_S", 0.02)
-    monkeypatch.setattr(guard, "LOOK_S", 0.01)
+    monkeypatch.setattr(guard, "WATCHDOG_POLL_S", 0.01)
 
 
 def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -65,7 +65,7 @@ def test_a_loop_that_prints_shows_only_its_first_lines(capsys: pytest.CaptureFix
 
 def test_a_loop_that_catches_everything_is_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
     """A bare `except` catches the line limit's error, so the watchdog ends the handler."""
-    monkeypatch.setattr(guard, "MOST_S", 0.4)
+    monkeypatch.setattr(guard, "MAX_RUN_S", 0.4)
     loop = "while True:\n    try:\n        for _ in range(3): self.x = 1\n    except: pass"
     assert explore(looping(loop)).sentence.en == ENDLESS
 
@@ -79,7 +79,7 @@ def test_a_false_suspicion_does_not_change_the_verdict() -> None:
 @pytest.mark.parametrize("has_threads", [True, False])
 def test_an_endless_rule_is_refused(has_threads: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     """The nodes are not to blame, so there is no counterexample."""
-    monkeypatch.setattr(guard, "MOST_S", 0.05)
+    monkeypatch.setattr(guard, "MAX_RUN_S", 0.05)
     monkeypatch.setattr(guard, "RULE_LINES", 1_000)
     if not has_threads:
         without_threads(monkeypatch)

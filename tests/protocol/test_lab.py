@@ -10,8 +10,8 @@ from support.picture_laws import broken, shown
 from k8sedu import protocol
 from k8sedu.errors import K8sEduError
 from k8sedu.protocol.examples import lock
-from k8sedu.web.live.cells import form
-from k8sedu.web.live.laboratories import follow
+from k8sedu.web.live.cells import choose_display_form
+from k8sedu.web.live.laboratories import open_from_recipe
 
 STALE_WRITE = (
     *("deliver all", "timeout lock", "deliver granted", "timeout c2", "deliver write"),
@@ -97,7 +97,7 @@ def test_a_page_repeats_the_lab_of_an_example():
     lab.click("node/n2", "crash")
     lab.do("deliver all")
     assert json.loads(lab.recipe)[0] == "protocol.lab"
-    assert follow(lab.recipe).trace == lab.trace
+    assert open_from_recipe(lab.recipe).trace == lab.trace
     assert type(lab.nodes["n1"]).__name__ == "BreaksPromise"
 
 
@@ -107,5 +107,5 @@ def test_a_result_opens_as_an_animation_and_as_a_lab():
     lab = protocol.lab(result)
     assert lab.violation == result.counterexample.violation
     assert len(lab.moves) == len(result.counterexample.events)
-    assert form(result)[0] == "film"
+    assert choose_display_form(result)[0] == "film"
     assert "hold in every" in repr(protocol.play(protocol.explore(lock.system())))

@@ -9,7 +9,7 @@ from enum import Enum
 
 import pytest
 
-from k8sedu.protocol.notation import LONGEST, plain, text_of
+from k8sedu.protocol.notation import MAX_TEXT_LENGTH, plain, text_of
 
 
 class Role(Enum):
@@ -58,5 +58,5 @@ def test_a_value_reads_as_it_was_written(value, text):
 )
 def test_odd_values_are_short_and_can_be_saved(value):
     """Neither a loop nor a huge or unusual value stops the recording."""
-    assert len(text_of(value)) <= LONGEST
+    assert len(text_of(value)) <= MAX_TEXT_LENGTH
     assert json.dumps(plain(value), allow_nan=False)

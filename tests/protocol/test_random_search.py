@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.protocol import (
     Calm,
     Counterexample,
@@ -167,7 +167,7 @@ def test_only_an_unreliable_network_duplicates(reliable: bool) -> None:
 def test_a_counterexample_reads_in_chinese() -> None:
     """The events and the sentence follow the chosen language."""
     result = search(paxos.system(server=paxos.KeepsOwnValue))
-    with speaking("zh"):
+    with using_language("zh"):
         lines = str(result).splitlines()
     assert all("收到" in line for line in lines[:-1])
     assert lines[-1].startswith("不变式“至多有一个值被选定”被违反：")

@@ -9,7 +9,7 @@ import pytest
 
 from k8sedu.course.reference_raft import Server
 from k8sedu.protocol import CodeError, Counterexample
-from k8sedu.protocol.transcript import compressed, expanded, record, verify
+from k8sedu.protocol.transcript import compress_text, decompress_text, record, verify
 from k8sedu.raft.whole import stages
 
 TASK = stages.task("store", steps=1_200)
@@ -72,7 +72,7 @@ def test_the_graders_own_rules_decide() -> None:
 )
 def test_a_damaged_transcript_is_refused(transcript: str, change: Any) -> None:
     """Missing, additional and malformed rows never pass."""
-    damaged = compressed(json.dumps(change(*json.loads(expanded(transcript)))))
+    damaged = compress_text(json.dumps(change(*json.loads(decompress_text(transcript)))))
     with pytest.raises(CodeError, match="does not belong to this task"):
         verify(TASK, damaged)
 

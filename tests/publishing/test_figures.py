@@ -23,7 +23,7 @@ OF_THE_SIX_SUBJECTS = re.compile(
 @pytest.mark.parametrize("name", [*filter(OF_THE_SIX_SUBJECTS.fullmatch, FIGURES)])
 def test_the_six_pictures_look_like_their_committed_figures(name: str) -> None:
     """These figures are cheap enough for `make test`. After a change, run `make figures`."""
-    assert figures.settle(ROOT / "figures" / name, FIGURES[name], check=True) == "same"
+    assert figures.update_figure(ROOT / "figures" / name, FIGURES[name], check=True) == "same"
 
 
 @pytest.mark.parametrize("name", [*filterfalse(OF_THE_SIX_SUBJECTS.fullmatch, FIGURES)])
@@ -31,7 +31,7 @@ def test_the_committed_figure_is_what_the_code_draws(name: str) -> None:
     """After a visible change, `make figures` must be run; the bytes are the same on every
     machine.
     """
-    assert figures.settle(ROOT / "figures" / name, FIGURES[name], check=True) == "same"
+    assert figures.update_figure(ROOT / "figures" / name, FIGURES[name], check=True) == "same"
 
 
 @pytest.mark.parametrize("name", FIGURES)
@@ -55,5 +55,5 @@ def test_a_failing_figure_leaves_the_old_one(tmp_path: Path) -> None:
         raise figures.FigureError("no run")
 
     with pytest.raises(figures.FigureError):
-        figures.settle(tmp_path / "a.svg", broken)
+        figures.update_figure(tmp_path / "a.svg", broken)
     assert (tmp_path / "a.svg").read_text() == "old"

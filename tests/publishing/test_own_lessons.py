@@ -16,7 +16,7 @@ SOURCE = "<!-- text title -->\n# Votes\n\n<!-- cell size -->\n```python\nsize = 
 def built(path: Path) -> Path:
     """Write a source and its notebook."""
     path.write_text(SOURCE, encoding="utf-8")
-    notebook = generate.refreshed(source.read(path), "en")
+    notebook = generate.rebuild_without_running(source.read(path), "en")
     path.with_suffix(".ipynb").write_text(notebook, encoding="utf-8")
     return path
 

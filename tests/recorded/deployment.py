@@ -11,7 +11,11 @@ from k8sedu.kube.api.objects import ApiObject, Deployment, Pod, PodTemplateSpec,
 from k8sedu.kube.api.objects.meta import REVISION
 from k8sedu.kube.controllers.deployments.controller import DeploymentController
 from k8sedu.kube.controllers.deployments.replicaset import ReplicaSetController
-from k8sedu.kube.controllers.deployments.revisions import DESIRED, HISTORY, MOST
+from k8sedu.kube.controllers.deployments.revisions import (
+    DESIRED_REPLICAS_ANNOTATION,
+    HISTORY,
+    MAX_REPLICAS_ANNOTATION,
+)
 from k8sedu.kube.controllers.runtime.informers import Change
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from recorded.cluster import Cluster, Listening, counts, difference
@@ -156,8 +160,8 @@ class Recording:
             "template": self.names[found.name],
             "revision": notes[REVISION],
             "replicas": found.spec.replicas,
-            "desired": int(notes[DESIRED]),
-            "max": int(notes[MOST]),
+            "desired": int(notes[DESIRED_REPLICAS_ANNOTATION]),
+            "max": int(notes[MAX_REPLICAS_ANNOTATION]),
             "status": counts(
                 found.status,
                 "replicas",

@@ -16,7 +16,7 @@ from k8sedu.kube.apiserver.resources import url_path
 from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.authentication import sent_by
 from k8sedu.kube.rest.messages import JSON, Answer, Request
-from k8sedu.kube.rest.sessions import LONG
+from k8sedu.kube.rest.sessions import CONTENT_TYPE_BY_KEYWORD
 
 METHODS = {"create": "POST", "update": "PUT", "patch": "PATCH", "delete": "DELETE"}
 ERRORS = {
@@ -62,7 +62,10 @@ class OverHttp(Handler):
 def _message(request: ApiRequest) -> Request:
     resource, namespace, name, subresource = request.place
     path = url_path(resource.version, resource.name, namespace, name, subresource)
-    headers = {"User-Agent": "kubectl/v1.35", "Content-Type": LONG.get(request.patch_type, JSON)}
+    headers = {
+        "User-Agent": "kubectl/v1.35",
+        "Content-Type": CONTENT_TYPE_BY_KEYWORD.get(request.patch_type, JSON),
+    }
     body = b"" if request.body is None else json.dumps(request.body).encode()
     target = f"{path}?{urlencode(request.options)}"
     return sent_by(

@@ -7,7 +7,11 @@ from typing import Any
 
 from k8sedu.kube.api.objects import ControllerRevision, PersistentVolumeClaim, Pod, StatefulSet
 from k8sedu.kube.api.times import to_ms
-from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION, in_order, template_of
+from k8sedu.kube.controllers.runtime.controller_revisions import (
+    POD_REVISION,
+    sort_revisions,
+    template_of,
+)
 from k8sedu.kube.controllers.runtime.informers import Change
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.controllers.statefulsets.controller import StatefulSetController
@@ -53,7 +57,7 @@ class Recording:
         for order in step.get("ops", ()):
             self._do(order, done)
         done += self.cluster.settle(step.get("wait", 1))
-        revisions = in_order(self.server.list(ControllerRevision).items)
+        revisions = sort_revisions(self.server.list(ControllerRevision).items)
         self.tags |= {
             each.name: template_of(each).spec.containers[0].image.rpartition(":")[2]
             for each in revisions

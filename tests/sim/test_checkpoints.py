@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from k8sedu.sim.checkpoints import MOST_CHECKPOINTS, Checkpoints
+from k8sedu.sim.checkpoints import MAX_CHECKPOINTS, Checkpoints
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.saved_state import Accesses
 
@@ -23,7 +23,7 @@ def test_few_are_kept_and_most_of_them_are_recent() -> None:
     checkpoints = Checkpoints(Accesses())
     for time_us in range(1, 501):
         checkpoints.take([], time_us, faults=())
-    assert len(checkpoints) == MOST_CHECKPOINTS
+    assert len(checkpoints) == MAX_CHECKPOINTS
     for back_us in (0, 2, 5, 20, 100):
         _, from_us = checkpoints.resume(500 - back_us, faults=())
         assert 500 - from_us <= 5 * back_us

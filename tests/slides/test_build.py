@@ -7,7 +7,7 @@ import pytest
 
 from k8sedu.markup.browser import BrowserError
 from k8sedu.markup.notebook import Cell, Notebook
-from k8sedu.slides.build import Order, build_series, write
+from k8sedu.slides.build import DeckOptions, build_series, write
 
 NOTEBOOK = Notebook(
     Path("a.ipynb"),
@@ -23,9 +23,9 @@ def test_without_a_browser_only_a_strict_build_fails(
     target = tmp_path / "deck.html"
     target.write_text("yesterday's")
     with pytest.raises(BrowserError, match="no Chromium at /no/such/browser"):
-        write(NOTEBOOK, Order(html=target, strict=True))
+        write(NOTEBOOK, DeckOptions(html=target, strict=True))
     assert target.read_text() == "yesterday's"
-    (remark,) = write(NOTEBOOK, Order(html=target)).remarks
+    (remark,) = write(NOTEBOOK, DeckOptions(html=target)).remarks
     assert "no Chromium at /no/such/browser" in remark
     assert "say this" in target.read_text(encoding="utf-8")
 
@@ -36,7 +36,7 @@ def test_a_deck_may_be_left_unmeasured(tmp_path: Path, monkeypatch: pytest.Monke
     """
     monkeypatch.setenv("K8SEDU_CHROMIUM", "/no/such/browser")
     target = tmp_path / "deck.html"
-    deck = write(NOTEBOOK, Order(html=target, measured=False, notes=False, language="zh"))
+    deck = write(NOTEBOOK, DeckOptions(html=target, measured=False, notes=False, language="zh"))
     assert deck.title == "T"
     html = target.read_text(encoding="utf-8")
     assert '<html lang="zh-Hans"' in html
@@ -50,7 +50,7 @@ def test_paper_needs_a_browser(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, 
     with pytest.raises(BrowserError):
         write(
             NOTEBOOK,
-            Order(
+            DeckOptions(
                 html=tmp_path / "deck.html", measured=False, **{extra: tmp_path / f"deck.{extra}"}
             ),
         )
@@ -65,7 +65,7 @@ def test_a_series_has_its_notebooks_in_order_with_distinct_addresses(tmp_path: P
         path.write_text(
             json.dumps({"cells": [cell], "metadata": {}, "nbformat": 4, "nbformat_minor": 5})
         )
-    order = Order(html=tmp_path / "deck.html", saved=True, measured=False, theme="dark")
+    order = DeckOptions(html=tmp_path / "deck.html", saved=True, measured=False, theme="dark")
     deck = build_series(paths, order)
     assert deck.title == "Votes · Logs"
     assert [slide.cell for slide in deck.slides] == ["part1-a", "part2-a"]

@@ -9,7 +9,7 @@ from support.tiny_film import make_film, make_frame
 
 from k8sedu.slides.clicks import read_clicks
 from k8sedu.slides.deck import html_of
-from k8sedu.slides.handout import name_unmarked_answers, without_answers
+from k8sedu.slides.handout import make_handout_deck, name_unmarked_answers
 from k8sedu.stage import Player
 from tests.slides.test_structure import FILM, code, deck, prose
 
@@ -40,7 +40,7 @@ def test_a_film_waits_at_its_start_its_pauses_and_its_end(options, stops):
 def test_a_handout_ends_before_the_answer(answer, stops, remarks):
     """It has neither the code nor later fragments. An unmarked answer is the last sentence."""
     slides = deck(QUESTION, make_walkthrough(answer), prose("why", "It was first.", "fragment"))
-    (slide,) = without_answers(slides).slides
+    (slide,) = make_handout_deck(slides).slides
     assert (slide.heading, slides.title) == ("Who leads?", "Who leads?")
     assert [block.stops for block in slide.blocks] == stops
     assert len(name_unmarked_answers(slides)) == remarks
@@ -54,7 +54,7 @@ def test_a_heading_keeps_asking_until_its_walkthrough():
         ("Who leads?", "n5"),
         ("", "n5"),
     ]
-    assert [slide.cell for slide in without_answers(slides).slides] == ["q", "film"]
+    assert [slide.cell for slide in make_handout_deck(slides).slides] == ["q", "film"]
     assert 'data-stops="0 2 4" data-answer="2"' in html_of(slides)
 
 

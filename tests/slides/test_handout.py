@@ -7,7 +7,7 @@ import pytest
 from k8sedu import Say, raft
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.markup.prose import plain
-from k8sedu.slides.handout import without_answers
+from k8sedu.slides.handout import make_handout_deck
 from k8sedu.slides.structure import Deck, deck_of
 
 
@@ -16,7 +16,7 @@ def handout_of(*texts: tuple[str, str]) -> Deck:
         Cell(f"c{number}", "markdown", text, {"tags": tags.split()})
         for number, (text, tags) in enumerate(texts)
     )
-    return without_answers(deck_of(Notebook(Path("a.ipynb"), tuple(cells))))
+    return make_handout_deck(deck_of(Notebook(Path("a.ipynb"), tuple(cells))))
 
 
 def test_a_handout_asks_and_does_not_answer() -> None:
@@ -63,6 +63,6 @@ def test_a_walkthrough_loses_its_answer_and_its_code(heading: str, code_lines: i
         Cell("a", "markdown", heading),
         Cell("b", "code", "Say('It wins.')\n" * code_lines, outputs=(output,)),
     )
-    (slide,) = without_answers(deck_of(Notebook(Path("a.ipynb"), cells))).slides
+    (slide,) = make_handout_deck(deck_of(Notebook(Path("a.ipynb"), cells))).slides
     assert slide.heading == "Who leads?"
     assert [(block.kind, len(block.stops)) for block in slide.blocks] == [("film", 2)]

@@ -11,8 +11,14 @@ from contextlib import suppress
 from typing import Any
 
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.checking import Claim, Finding, ask, asking, with_blame
-from k8sedu.host.endless_loops import EndlessLoopError, at_most
+from k8sedu.homework.assignment.checking import (
+    Claim,
+    Finding,
+    ask,
+    assign_blame,
+    intercepting_checks,
+)
+from k8sedu.host.endless_loops import EndlessLoopError, limit_cpu_time
 
 PATIENCE_S = 2.0
 MOST_ROUNDS = 100_000
@@ -48,7 +54,7 @@ OTHER_NAMES = {"min": "max", "max": "min", "any": "all", "all": "any", "sorted":
 
 
 class _Rounds:
-    """Ends an endless loop. `at_most` rings only once, and an exam then calls the next case."""
+    """Ends an endless loop. `limit_cpu_time` rings only once, and an exam then calls the next case."""
 
     left = MOST_ROUNDS
 
@@ -82,7 +88,7 @@ def faults_of(assignment: Assignment, grade_id: str, answer: str, seed: int = 0)
         if cell.is_answer:  # the answer may call an earlier one
             exec(cell.source, names)
     rounds = names["_rounds"] = _Rounds()
-    with suppress(Exception, EndlessLoopError), at_most(PATIENCE_S):
+    with suppress(Exception, EndlessLoopError), limit_cpu_time(PATIENCE_S):
         exec(_count_rounds(answer), names)
     [question] = (one for one in assignment.questions if one.id == cell.question)
     findings: list[Finding] = []
@@ -92,14 +98,14 @@ def faults_of(assignment: Assignment, grade_id: str, answer: str, seed: int = 0)
             return
         rounds.left = MOST_ROUNDS
         finding = Finding(claim.label, "never ends")
-        with suppress(EndlessLoopError), at_most(PATIENCE_S):
+        with suppress(EndlessLoopError), limit_cpu_time(PATIENCE_S):
             finding = ask(claim.label, claim.call, claim.judge)
         findings.append(finding)
 
     for test in question.tests:
-        with asking(run_check):
+        with intercepting_checks(run_check):
             exec(test.source, names)
-    return {finding.label: finding.fault for finding in with_blame(findings) if finding.fault}
+    return {finding.label: finding.fault for finding in assign_blame(findings) if finding.fault}
 
 
 def grade_mutants(assignment: Assignment, *grade_ids: str) -> dict[str, bool]:

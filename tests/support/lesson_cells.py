@@ -29,7 +29,7 @@ def written(name: str, language: str) -> Cells:
     """Return the cells of a lesson as its author wrote them: a step has its code, and the text of
     its question or task.
     """
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     steps = {
         step.id: {"source": step.code, "text": step.texts.get(language, "")}
         for step in lesson.sections

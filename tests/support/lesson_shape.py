@@ -90,7 +90,7 @@ def marked_terms(lesson: Source) -> set[str]:
 
 @cache
 def _terms_of(name: str) -> set[str]:
-    return marked_terms(source.of(name))
+    return marked_terms(source.read_lesson_source(name))
 
 
 def new_terms(lesson: Source) -> set[str]:

@@ -164,7 +164,9 @@ def unsourced_sections(page: Source) -> Iterator[str]:
 
 @cache
 def _references_of_lessons() -> set[tuple[str, str]]:
-    ends = (source.of(name).sections[-1].texts.get("en", "") for name in source.names())
+    ends = (
+        source.read_lesson_source(name).sections[-1].texts.get("en", "") for name in source.names()
+    )
     return _references("\n".join(ends))
 
 

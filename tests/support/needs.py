@@ -104,7 +104,7 @@ def _try_sandbox(kind: str) -> str | None:
     from k8sedu.homework import sandbox
 
     try:
-        with sandbox.only(kind):
+        with sandbox.use_only(kind):
             return kind
     except sandbox.SandboxError:
         return None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.rendering.marks import Mark, Pen, flat
+from k8sedu.stage.rendering.marks import Mark, Pen, flatten_to_marks
 from k8sedu.stage.scenes.masks import Mask
 from k8sedu.stage.scenes.outlines import path_points
 
@@ -22,7 +22,9 @@ def check_parts(film: Document) -> None:
     nothing = Mask(film.parts, frozenset())
     everything = Mask(film.parts, film.parts.choose(show=film.parts.names))
     for frame in _sample_frames(film):
-        assert not list(flat(nothing.apply(frame.scene).shapes, Pen(frame.time_us, "light", "en")))
+        assert not list(
+            flatten_to_marks(nothing.apply(frame.scene).shapes, Pen(frame.time_us, "light", "en"))
+        )
         assert everything.apply(frame.scene) == frame.scene
 
 
@@ -37,9 +39,9 @@ def find_orphans(film: Document) -> set[tuple[str, str]]:
     orphans = set()
     for frame in _sample_frames(film):
         pen = Pen(frame.time_us, "light", "en")
-        ties = list(_find_ties(list(flat(frame.scene.shapes, pen))))
+        ties = list(_find_ties(list(flatten_to_marks(frame.scene.shapes, pen))))
         for mask in masks:
-            ids = {mark.id for mark in flat(mask.apply(frame.scene).shapes, pen)}
+            ids = {mark.id for mark in flatten_to_marks(mask.apply(frame.scene).shapes, pen)}
             orphans |= {(own, min(some)) for own, some in ties if own in ids and not some & ids}
     return orphans
 

@@ -12,7 +12,7 @@ from functools import cache
 from itertools import islice
 from typing import Any
 
-from k8sedu.language import LANGUAGES, Words, in_language
+from k8sedu.language import LANGUAGES, Words, localize
 from k8sedu.quiz.model import CHOICES, FIGURE_WIDTH, Choice, Question, Variant
 from k8sedu.quiz.variants import topic_named, variants_of
 from support.legibility import Eye, faults
@@ -53,7 +53,7 @@ def _of_variant(variant: Variant) -> Iterator[str]:
             yield f"{asked.kind}: expected exactly one right choice"
         yield from _of_distractors(asked)
         for code in LANGUAGES:
-            if len({in_language(choice.text, code) for choice in asked.choices} - {""}) != CHOICES:
+            if len({localize(choice.text, code) for choice in asked.choices} - {""}) != CHOICES:
                 yield f"{asked.kind}: expected {CHOICES} different choices"
     for words in prose:
         if not isinstance(words, Words) or not words.en or words.zh.isascii():
@@ -113,8 +113,8 @@ def _lucky_rules(
     variant: Variant, asked: Question, choices: list[Choice]
 ) -> Iterator[tuple[str, list[Any]]]:
     """Yield each rule that points to the first choice, with how the four choices look to it."""
-    texts = [in_language(choice.text, "en") for choice in choices]
-    page = f"{variant.situation.en} {in_language(variant.listing, 'en')} {variant.description.en}"
+    texts = [localize(choice.text, "en") for choice in choices]
+    page = f"{variant.situation.en} {localize(variant.listing, 'en')} {variant.description.en}"
     yield f"the choice {texts[0]!r}", texts
     for name, sizes in _orders(choices, texts, page):
         for rank, size in enumerate(sorted(sizes), 1):
@@ -135,7 +135,7 @@ def _lucky_rules(
 def _orders(choices: list[Choice], texts: list[str], page: str) -> Iterator[tuple[str, list[Any]]]:
     """Yield the measures by which a student could sort the choices."""
     for code in LANGUAGES:
-        yield f"length ({code})", [len(in_language(choice.text, code)) for choice in choices]
+        yield f"length ({code})", [len(localize(choice.text, code)) for choice in choices]
     if all(isinstance(choice.value, int | float) for choice in choices):
         yield "value", [choice.value for choice in choices]
         return

@@ -10,7 +10,14 @@ from hypothesis import strategies as st
 from k8sedu.raft import Group, Rules
 from k8sedu.raft.drivers.group import CONFIG
 from k8sedu.raft.drivers.schedule import Action
-from k8sedu.raft.situations.given import Given, ImpossibleLogsError, Terms, checked, holds, recency
+from k8sedu.raft.situations.given import (
+    GivenServer,
+    ImpossibleLogsError,
+    Terms,
+    check_and_fill_terms,
+    log_contains,
+    recency,
+)
 
 FIGURE_7 = """
 log index           1 2 3 4 5 6 7 8 9 10 11 12
@@ -31,7 +38,7 @@ S5: 1 3:x←9, crashed
 """
 
 
-def reached(seed: int, rounds: int = 14) -> Iterator[tuple[Given, ...]]:
+def reached(seed: int, rounds: int = 14) -> Iterator[tuple[GivenServer, ...]]:
     """Yield the states of a model run in which leaders change often and send single entries."""
     random = Random(seed)
     rules = Rules.without("no_op_on_election") if seed % 2 else Rules()
@@ -55,7 +62,9 @@ def reached(seed: int, rounds: int = 14) -> Iterator[tuple[Given, ...]]:
             if ready:
                 group.deliver(random.choice(ready))
             yield tuple(
-                Given(each, group.terms(each), node.term, node.commit_index, node.role == "leader")
+                GivenServer(
+                    each, group.terms(each), node.term, node.commit_index, node.role == "leader"
+                )
                 for each, node in group.nodes.items()
             )
     assert group.violation is None
@@ -74,14 +83,14 @@ def successors(logs: tuple[Terms, ...], term: int, most: int) -> set[tuple[Terms
             states = {(written,)}
             for other in logs[:place] + logs[place + 1 :]:
                 sent = (written[:end] for end in range(len(written) + 1))
-                options = {other if holds(other, part) else part for part in sent}
+                options = {other if log_contains(other, part) else part for part in sent}
                 states = {tuple(sorted((*state, each))) for state in states for each in options}
             found |= states
     return found
 
 
 @st.composite
-def accepted(draw: st.DrawFn, sizes: tuple[int, ...] = (3, 4, 5)) -> tuple[Given, ...]:
+def accepted(draw: st.DrawFn, sizes: tuple[int, ...] = (3, 4, 5)) -> tuple[GivenServer, ...]:
     """Draw servers that pass the checks, from a random tree of entries and not from a run."""
     random = Random(draw(st.integers(0, 2**32)))
     while True:
@@ -90,7 +99,7 @@ def accepted(draw: st.DrawFn, sizes: tuple[int, ...] = (3, 4, 5)) -> tuple[Given
             before = random.choice(entries)
             entries += [before + (term,) * count for count in range(1, random.randint(2, 3))]
         servers = [
-            Given(
+            GivenServer(
                 f"s{number}",
                 log := random.choice(entries),
                 random.choice((None, None, None, random.randint(1, 6))),
@@ -101,6 +110,6 @@ def accepted(draw: st.DrawFn, sizes: tuple[int, ...] = (3, 4, 5)) -> tuple[Given
             for number in range(random.choice(sizes))
         ]
         try:
-            return checked(servers)
+            return check_and_fill_terms(servers)
         except ImpossibleLogsError:
             continue

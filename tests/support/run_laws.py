@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from matplotlib.axes import Axes
 from matplotlib.text import Text
 
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.pacing import stops
 from k8sedu.stage.scenes.motion import number_at
@@ -27,7 +27,7 @@ def slides_of(film: Document) -> list[tuple[int, str]]:
     """Return the time and the plain English caption of each click of the short version."""
     frames = zip(film.lecture.frames, stops(film.lecture), strict=True)
     return [
-        (frame.time_us, in_language(frame.scene.caption, "en").replace("**", ""))
+        (frame.time_us, localize(frame.scene.caption, "en").replace("**", ""))
         for frame, stop in frames
         if stop.read_ms
     ]

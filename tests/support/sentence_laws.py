@@ -2,7 +2,7 @@
 
 import os
 
-from k8sedu.language import both
+from k8sedu.language import as_bilingual
 from k8sedu.stage.layout.sentence_room import CAPTION_WIDTHS, HEADLINE_SIZE, HEADLINE_WIDTH
 from k8sedu.stage.scenes.text_metrics import widest
 
@@ -12,10 +12,10 @@ FILLED = 0.7
 
 def check_cuts_are_needed(film):
     """A headline or a slide's caption with a cut name nearly fills its room."""
-    for title in {both(frame.scene.title) for frame in film.frames}:
+    for title in {as_bilingual(frame.scene.title) for frame in film.frames}:
         if "…" in title.en:
             assert widest(title, HEADLINE_SIZE, weight=600) > FILLED * HEADLINE_WIDTH, title
-    for caption in {both(frame.scene.caption) for frame in film.lecture.frames}:
+    for caption in {as_bilingual(frame.scene.caption) for frame in film.lecture.frames}:
         if "…" in caption.en:
             assert widest(caption) > FILLED * CAPTION_WIDTHS["slide"], caption
 
@@ -32,6 +32,6 @@ def sample_frames(film, count=20):
 def read_rows(scene):
     """Return subject → facts of a scene's description, in English."""
     return {
-        both(row.subject).en: [both(fact.text).en for fact in row.facts]
+        as_bilingual(row.subject).en: [as_bilingual(fact.text).en for fact in row.facts]
         for row in scene.description
     }

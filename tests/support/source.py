@@ -9,7 +9,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 
 SYSTEMS = ("docker", "protocol", "raft", "etcd", "workload", "mesos", "swarm", "borg", "kube")
 """The systems in the order of the design: a core may import from the systems to its left."""
@@ -144,7 +144,7 @@ def _imports(node: ast.AST, *, typing_only: bool) -> Iterator[Import]:
 def read_package(folder: Path) -> dict[str, Module]:
     """Parse every file of a package: module name → module."""
     modules = {}
-    with collector_asleep():  # parsing creates only syntax trees, and none of them is released
+    with pause_gc():  # parsing creates only syntax trees, and none of them is released
         for path in sorted(folder.rglob("*.py")):
             parts = path.relative_to(folder.parent).with_suffix("").parts
             package = parts[-1] == "__init__"

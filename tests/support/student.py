@@ -25,9 +25,9 @@ from IPython.utils.capture import capture_output
 
 from k8sedu.course import lesson_cells, lessons, source
 from k8sedu.course.steps import progress
-from k8sedu.course.steps.beside import Beside
 from k8sedu.course.steps.card import text_of
 from k8sedu.course.steps.instructions import cells_to_edit
+from k8sedu.course.steps.lab_cards import LabCards
 from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
 from k8sedu.markup.needed import assigned_names, free_names
@@ -51,7 +51,7 @@ def take(name: str, language: str) -> Notebook:
     enter = ENTER.format(folder=str(Path(__file__).parents[1]), name=name, language=language)
     cells = [
         generate.REHEARSAL | {"id": "k8sedu-student", "source": enter},
-        *lesson_cells.cells(source.of(name), language),
+        *lesson_cells.cells(source.read_lesson_source(name), language),
         generate.REHEARSAL | {"source": "_student.study()"},
     ]
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
@@ -164,7 +164,7 @@ class Student:
     """Makes mistakes, corrects them, and comes back."""
 
     def __init__(self, shell: Any, name: str, language: str) -> None:
-        self.lesson = source.of(name)
+        self.lesson = source.read_lesson_source(name)
         self.kernel = Kernel(shell, self.lesson, language)
         report_long_runs()
         self.edits: dict[str, str] = {}
@@ -273,7 +273,7 @@ class Student:
         expect(checks.count(task.id) == 1, task.id, f"one attempt runs the checks {checks}")
 
     def _act_in_lab(self, task: Task, lab: Any) -> None:
-        expect(Beside.of(lab).current.card is task.card, task.id, "the lab shows another card")
+        expect(LabCards.of(lab).current.card is task.card, task.id, "the lab shows another card")
         expect_verdict(task, None, "before an attempt", has_point=False)
         before = lab._capture_beginning()
         miss_in(lab, task.card.card["controls"])
@@ -297,7 +297,10 @@ class Student:
 def main(name: str, language: str = "en") -> str | None:
     """Take one lesson, and return its problems."""
     try:
-        return "\n".join(generate.remarks(source.of(name), take(name, language))) or None
+        return (
+            "\n".join(generate.remarks(source.read_lesson_source(name), take(name, language)))
+            or None
+        )
     except (NotebookError, source.SourceError) as error:
         return str(error)
 

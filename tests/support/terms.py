@@ -72,7 +72,7 @@ def course(language: str) -> list[Passage]:
         passage
         for lesson in LESSONS
         if lesson.ready
-        for passage in passages_of(source.of(lesson.name), lesson.part, language)
+        for passage in passages_of(source.read_lesson_source(lesson.name), lesson.part, language)
     ]
 
 

@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from k8sedu.text.code_pages import code_pages, equal_page, page_named
+from k8sedu.text.code_pages import code_pages, find_equally_likely_page, page_named
 from k8sedu.text.decoding import TextInputError
 
 Names = dict[str, tuple[str, str]]
@@ -309,9 +309,9 @@ def test_class_lists_are_read_right(page: str, seed: int) -> None:
 
 def test_an_ambiguous_text_has_another_reading() -> None:
     """A single name may be valid in two code pages; a list of one country is not."""
-    assert equal_page("Noè".encode("cp1252"), "cp1252") == "cp1250"
-    assert equal_page("Jiří Dvořák, Věra Černá".encode("cp1250"), "cp1250") == ""
-    assert equal_page("王小明".encode("gb18030"), "gb18030") == ""
+    assert find_equally_likely_page("Noè".encode("cp1252"), "cp1252") == "cp1250"
+    assert find_equally_likely_page("Jiří Dvořák, Věra Černá".encode("cp1250"), "cp1250") == ""
+    assert find_equally_likely_page("王小明".encode("gb18030"), "gb18030") == ""
 
 
 @pytest.mark.parametrize("name", ["klingon", "base64", "", "a\0"])

@@ -10,7 +10,7 @@ import pytest
 
 from k8sedu.homework.submissions.archives import unpack_inner
 from k8sedu.homework.tables.saved_tables import read_saved
-from k8sedu.text.code_pages import named, readings
+from k8sedu.text.code_pages import readings, use_code_page
 from k8sedu.text.decoding import TextInputError
 
 
@@ -38,7 +38,7 @@ def test_a_code_page_must_be_named(tmp_path: Path) -> None:
         TextInputError, match=r"^class.csv is not in UTF-8; .*--encoding.*chardet>="
     ):
         read_saved(path, ())
-    with named("cp1250"):
+    with use_code_page("cp1250"):
         assert "Dvořák" in read_saved(path, ()).text
 
 

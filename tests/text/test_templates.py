@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.language import Words
-from k8sedu.text.templates import in_words, values_of
+from k8sedu.text.templates import translate_by_template, values_of
 
 
 @pytest.mark.parametrize(
@@ -31,5 +31,5 @@ def test_a_template_reads_the_whole_text() -> None:
 def test_a_table_has_no_words_for_an_unknown_text() -> None:
     """For unknown text, the result is None, and the view decides what to show."""
     table = {"lost {name}": Words("{name} is lost", "{name} 丢失")}
-    assert in_words("lost web", table) == Words("web is lost", "web 丢失")
-    assert in_words("found web", table) is None
+    assert translate_by_template("lost web", table) == Words("web is lost", "web 丢失")
+    assert translate_by_template("found web", table) is None

@@ -21,7 +21,7 @@ from k8sedu.kube import scheduler
 from k8sedu.kube.proxy.frames import ServiceFrame
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.kube.scheduler.frames import RunFrame
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.declarations import meanings
@@ -43,7 +43,10 @@ def preemption() -> Trace:
 
 RUNS = {
     "raft": (GroupFrame, lambda: runs.of_raft(1)),
-    "raft schedule": (GroupFrame, lambda: retell("timeout n1\nrequest n1 c1 x=4\ncrash n2")),
+    "raft schedule": (
+        GroupFrame,
+        lambda: record_schedule("timeout n1\nrequest n1 c1 x=4\ncrash n2"),
+    ),
     "etcd": (ClusterFrame, lambda: runs.of_etcd(1)),
     "etcd store": (ReplayFrame, lambda: run_commands(["put a 1", TXN, "get b", "compact 3"])),
     "etcd log": (WalFrame, lambda: runs.of_log(1)),

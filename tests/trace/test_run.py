@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.trace import Frozen, Step, Trace
 
 details = st.dictionaries(
@@ -183,7 +183,7 @@ def test_shown_as_one_line_and_as_a_table() -> None:
     assert "<code>&lt;b&gt;</code>" in table
     assert trace.digest()[:16] in table
     assert "0 steps" in Trace("demo", 7, Frozen(), ())._repr_html_()
-    with speaking("zh"):
+    with using_language("zh"):
         assert "2 步，1.5 ms" in trace._repr_html_()
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.workload.fit import misfits
+from k8sedu.workload.fit import find_unschedulable_jobs
 from k8sedu.workload.readers import plain
 
 MACHINES = ["machine m1 cpu=4 memory=8Gi zone=a", "machine m2 cpu=16 memory=8Gi zone=b ssd=yes"]
@@ -28,13 +28,13 @@ MACHINES = ["machine m1 cpu=4 memory=8Gi zone=a", "machine m2 cpu=16 memory=8Gi 
 )
 def test_a_job_that_fits_nowhere_is_told(job: str, why: str) -> None:
     """The message contains the requested amount that no machine has."""
-    found = misfits(plain.parse([*MACHINES, f"job web {job}"]).workload)
+    found = find_unschedulable_jobs(plain.parse([*MACHINES, f"job web {job}"]).workload)
     assert found == ({"web": f"the job 'web' does not fit on any machine: {why}"} if why else {})
 
 
 def test_room_on_different_machines_is_none() -> None:
     """The job needs all resources on the same machine."""
-    found = misfits(
+    found = find_unschedulable_jobs(
         plain.parse(
             ["machine a cpu=8 memory=1Gi", "machine b cpu=1 memory=8Gi", "job web cpu=8 memory=8Gi"]
         ).workload

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from k8sedu.workload.reasons import DOWN, UNMET, lacking_resources, too_little
+from k8sedu.workload.reasons import DOWN, UNMET, describe_shortage, lacking_resources
 from k8sedu.workload.resources import NAMES
 
 
 def test_every_resource_comes_back() -> None:
     """The insufficient resources can be read from the reason, in the same order."""
-    assert lacking_resources(too_little(NAMES)) == tuple(NAMES)
+    assert lacking_resources(describe_shortage(NAMES)) == tuple(NAMES)
 
 
 def test_other_reasons_lack_no_resource() -> None:

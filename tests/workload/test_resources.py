@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.workload.resources import GIB, NAMES, Resources, ResourcesError, amount, total
+from k8sedu.workload.resources import GIB, NAMES, Resources, ResourcesError, parse_amount, total
 
 AMOUNTS = st.builds(Resources, *[st.integers(min_value=0, max_value=10**12)] * 4)
 
@@ -63,7 +63,7 @@ def test_a_resource_that_nobody_has_counts_as_no_share() -> None:
 )
 def test_an_amount_is_read_as_people_write_it(text: str, kind: str, wanted: int) -> None:
     """Amounts with units are converted to integers of the smallest unit."""
-    assert amount(text, kind) == wanted
+    assert parse_amount(text, kind) == wanted
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_an_amount_is_read_as_people_write_it(text: str, kind: str, wanted: int)
 def test_what_is_no_amount_is_refused_with_its_text(text: str, kind: str) -> None:
     """The error contains the invalid text."""
     with pytest.raises(ResourcesError, match="expected") as caught:
-        amount(text, kind)
+        parse_amount(text, kind)
     assert repr(text) in str(caught.value)
 
 

@@ -23,7 +23,7 @@ from k8sedu.workload.views import (
 )
 from k8sedu.workload.views.charts import used_over_time, waits
 from k8sedu.workload.views.film import ScheduleError
-from k8sedu.workload.views.palette import meanings, roles
+from k8sedu.workload.views.palette import choose_job_colors, explain_job_colors
 
 WEB = Job("web", "ann", Resources.of(cpu="2", memory="1Gi"), tasks=2, priority=200)
 BATCH = Job("batch", "bob", Resources.of(cpu="3"), priority=100, duration_ms=10)
@@ -57,7 +57,7 @@ def test_every_scene_is_whole_and_draws_each_task_once() -> None:
     for frame in schedule_film(trace).frames:
         frame.scene.check()
     for step in trace:
-        scene = schedule_scene(step.frame, roles(trace.parameters.jobs, "user"))
+        scene = schedule_scene(step.frame, choose_job_colors(trace.parameters.jobs, "user"))
         assert {
             shape.id
             for shape in scene.shapes
@@ -70,7 +70,7 @@ def test_every_scene_is_whole_and_draws_each_task_once() -> None:
 def test_a_block_is_as_high_as_its_part_of_the_machine() -> None:
     """Two of four cores have half of the column's height, and one of eight GiB an eighth."""
     trace = run()
-    scene = schedule_scene(trace[3].frame, roles(trace.parameters.jobs, "user"))
+    scene = schedule_scene(trace[3].frame, choose_job_colors(trace.parameters.jobs, "user"))
     heights = {shape.id: shape.h for shape in scene.shapes if isinstance(shape, Rect)}
     assert heights["task/web/0"] == pytest.approx(heights["machine/m2/cpu/column"] / 2)
     assert heights["task/web/0/memory"] == pytest.approx(heights["machine/m2/memory/column"] / 8)
@@ -81,7 +81,7 @@ def test_the_chosen_machine_and_the_reason_of_the_other_are_shown() -> None:
     addition to the colour.
     """
     trace = run()
-    scene = schedule_scene(trace[3].frame, roles(trace.parameters.jobs, "user"))
+    scene = schedule_scene(trace[3].frame, choose_job_colors(trace.parameters.jobs, "user"))
     ids = {shape.id for shape in scene.shapes}
     assert {"machine/m2/flag", "machine/m1/out"} <= ids
     assert "machine/m1/flag" not in ids
@@ -117,8 +117,11 @@ def test_machines_never_overlap_and_stay_on_the_paper(machines: int) -> None:
 def test_colours_mean_users_or_priorities() -> None:
     """Each has its own colour, which the legend explains."""
     jobs = run().parameters.jobs
-    assert roles(jobs, "user") == {"web": "blue", "batch": "orange"}
-    assert meanings(jobs, "priority") == {"blue": "priority 200", "orange": "priority 100"}
+    assert choose_job_colors(jobs, "user") == {"web": "blue", "batch": "orange"}
+    assert explain_job_colors(jobs, "priority") == {
+        "blue": "priority 200",
+        "orange": "priority 100",
+    }
 
 
 def test_the_charts_follow_the_steps() -> None:

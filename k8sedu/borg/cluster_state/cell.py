@@ -30,13 +30,13 @@ from numpy.typing import NDArray
 from k8sedu.borg.cluster_state.allocs import Allocs
 from k8sedu.borg.cluster_state.bands import HIGHEST, is_prod, preempts_below
 from k8sedu.borg.cluster_state.failure_domains import Domains
-from k8sedu.borg.cluster_state.free_capacity import FreeCapacity, Whole
+from k8sedu.borg.cluster_state.free_capacity import FreeCapacity, IntArray
 from k8sedu.borg.cluster_state.jobs import COLUMNS, Task, Vector, vector
 from k8sedu.errors import K8sEduError
 from k8sedu.workload.jobs import Machine
-from k8sedu.workload.reasons import too_little
+from k8sedu.workload.reasons import describe_shortage
 
-Truth: TypeAlias = NDArray[np.bool_]
+BoolArray: TypeAlias = NDArray[np.bool_]
 
 PORTS = 28_232
 """Number of ports on a machine: Linux's ephemeral range, 32768 to 60999."""
@@ -88,7 +88,7 @@ class Cell:
         self.index = {name: number for number, name in enumerate(self.names)}
         self.ports = ports
         rows = [vector(machine.capacity, ports) for machine in self.machines]
-        self.capacity: Whole = (
+        self.capacity: IntArray = (
             np.array(rows, dtype=np.int64).reshape(len(rows), len(COLUMNS)).T.copy()
         )
         """The capacity of the machines, as an array of shape (resources, machines)."""
@@ -98,7 +98,7 @@ class Cell:
         """The rows that count in a score: resources that every machine has. Ports do not count,
         because they are plentiful.
         """
-        self.up: Truth = np.ones(len(rows), dtype=bool)
+        self.up: BoolArray = np.ones(len(rows), dtype=bool)
         self.gains = 0
         """Number of changes that may have made a machine suitable for more tasks. As long as this
         number stays the same, a machine that had no room still has none.
@@ -112,15 +112,15 @@ class Cell:
         """The lowest priority of all running tasks. A task that may evict only tasks below this
         priority cannot evict any.
         """
-        self.packages: dict[str, Truth] = {}
-        self.attributes: dict[tuple[str, str], Truth] = {}
+        self.packages: dict[str, BoolArray] = {}
+        self.attributes: dict[tuple[str, str], BoolArray] = {}
         self.domains = Domains(self.machines)
         self.allocs = Allocs()
         self._tasks_by_machine: list[dict[Task, None]] = [{} for _ in rows]
         self._machine_of: dict[Task, int] = {}
         self._task_count_by_priority: dict[int, int] = {}
         self._reserved: dict[Task, Vector] = {}
-        self._share_cache: dict[tuple[int, Vector], Whole] = {}
+        self._share_cache: dict[tuple[int, Vector], IntArray] = {}
         for number, machine in enumerate(self.machines):
             for key, value in machine.attributes.items():
                 self.attribute(key, str(value))[number] = True
@@ -330,9 +330,9 @@ class Cell:
             for name, available, request in zip(COLUMNS, free, task.limit, strict=True)
             if request and available < request
         ]
-        return too_little(lacking) if lacking else ""
+        return describe_shortage(lacking) if lacking else ""
 
-    def attribute(self, key: str, value: str) -> Truth:
+    def attribute(self, key: str, value: str) -> BoolArray:
         """Return a boolean column that marks the machines with this attribute. `A|B` matches either
         value, as in `k8sedu.workload`.
         """
@@ -344,17 +344,17 @@ class Cell:
             self.attributes[key, value] = column
         return self.attributes[key, value]
 
-    def package(self, name: str) -> Truth:
+    def package(self, name: str) -> BoolArray:
         """Return a boolean column that marks the machines on which this package is installed."""
         if name not in self.packages:
             self.packages[name] = np.zeros(len(self), dtype=bool)
         return self.packages[name]
 
-    def used(self) -> Whole:
+    def used(self) -> IntArray:
         """Return the sum of the limits of all running tasks, as an array of shape (resources,
         machines).
         """
-        used: Whole = self.capacity - self.free_capacity.columns[BY_LIMIT]
+        used: IntArray = self.capacity - self.free_capacity.columns[BY_LIMIT]
         return used
 
     # -- bookkeeping -------------------------------------------------------------------------------
@@ -386,7 +386,7 @@ class Cell:
 
     def _compute_share(
         self, priority: int, limit: Vector, reservation: Vector | None = None
-    ) -> Whole:
+    ) -> IntArray:
         """Return (levels, resources): how much a task reduces the free capacity at each level."""
         if (
             reservation is None
@@ -401,31 +401,31 @@ class Cell:
                 planes.append(zeros)
             else:
                 planes.append(limit if level.limits else expected_usage)
-        share: Whole = np.array(planes, dtype=np.int64)
+        share: IntArray = np.array(planes, dtype=np.int64)
         if reservation is None:
             self._share_cache[priority, limit] = share
         return share
 
-    def _current_share(self, task: Task) -> Whole:
+    def _current_share(self, task: Task) -> IntArray:
         """Return a running task's share. A task in an alloc has none: only the alloc counts."""
         if task in self.allocs:
-            zeros: Whole = np.zeros((len(self.levels), len(COLUMNS)), dtype=np.int64)
+            zeros: IntArray = np.zeros((len(self.levels), len(COLUMNS)), dtype=np.int64)
             return zeros
         return self._compute_share(task.priority, task.limit, self._reserved.get(task))
 
-    def _derive_plane(self, level: Level) -> Whole:
+    def _derive_plane(self, level: Level) -> IntArray:
         """Return the free capacity at a new level: the free capacity without evictions, plus the
         resources of all tasks that may be evicted.
         """
         base_level = BY_LIMIT if level.limits else BY_RESERVATION
-        plane: Whole = self.free_capacity.columns[base_level].copy()
+        plane: IntArray = self.free_capacity.columns[base_level].copy()
         for task, index in self._machine_of.items():
             if task.requirement.priority < level.threshold and task not in self.allocs:
                 freed = task.limit if level.limits else self.reservation(task)
                 plane[:, index] += np.array(freed, dtype=np.int64)
         return plane
 
-    def _recompute_plane(self, level: Level) -> Whole:
+    def _recompute_plane(self, level: Level) -> IntArray:
         """Compute the free capacity at one level from scratch."""
         free = self.capacity.T.tolist()
         for task, index in self._machine_of.items():

@@ -19,7 +19,7 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-Whole: TypeAlias = NDArray[np.int64]
+IntArray: TypeAlias = NDArray[np.int64]
 
 
 class FreeCapacity:
@@ -34,11 +34,11 @@ class FreeCapacity:
 
     __slots__ = ("_columns", "_rows", "_stale_machines", "version", "versions")
 
-    def __init__(self, planes: Whole) -> None:
-        self._columns: Whole = np.ascontiguousarray(planes, dtype=np.int64)
-        self._rows: Whole = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
+    def __init__(self, planes: IntArray) -> None:
+        self._columns: IntArray = np.ascontiguousarray(planes, dtype=np.int64)
+        self._rows: IntArray = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
         self.versions = array("q", bytes(8 * len(self._rows)))
-        self.version: Whole = np.frombuffer(self.versions, dtype=np.int64)
+        self.version: IntArray = np.frombuffer(self.versions, dtype=np.int64)
         """The version of each machine as a NumPy array, which shares its memory with `versions`."""
         self._stale_machines: dict[int, None] = {}
         """The machines whose rows have changed since the columns were last updated."""
@@ -55,7 +55,7 @@ class FreeCapacity:
         numbers: list[int] = self._rows[at, plane].tolist()
         return numbers
 
-    def take(self, at: int, share: Whole) -> None:
+    def take(self, at: int, share: IntArray) -> None:
         """Reduce the free capacity of a machine by `share`, an array of shape (planes, resources).
         O(planes).
         """
@@ -64,7 +64,7 @@ class FreeCapacity:
         self.versions[at] += 1
         self._stale_machines[at] = None
 
-    def give(self, at: int, share: Whole) -> None:
+    def give(self, at: int, share: IntArray) -> None:
         """Increase the free capacity of a machine by `share`, an array of shape (planes,
         resources). O(planes).
         """
@@ -79,7 +79,7 @@ class FreeCapacity:
         self._stale_machines[at] = None
 
     @property
-    def columns(self) -> Whole:
+    def columns(self) -> IntArray:
         """The current free capacity, as an array of shape (planes, resources, machines). O(machines
         that have changed since the last read).
         """
@@ -87,7 +87,7 @@ class FreeCapacity:
             self._update_columns()
         return self._columns
 
-    def add(self, plane: Whole) -> None:
+    def add(self, plane: IntArray) -> None:
         """Add a plane, an array of shape (resources, machines). O(planes × machines)."""
         self._columns = np.concatenate([self.columns, plane[None]])
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))

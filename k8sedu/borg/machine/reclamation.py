@@ -87,10 +87,10 @@ def _next_amount(limit: int, reservation: int, usage: int, estimation: Estimatio
     return reservation - max(step, 1)
 
 
-def reclaimed(limit: Vector, reservation: Vector) -> Vector:
+def reclaimable_amounts(limit: Vector, reservation: Vector) -> Vector:
     """Return the part of a task's limit that non-prod tasks may use.
 
-    >>> reclaimed((4000, 8, 0, 0, 0), (1500, 8, 0, 0, 0))
+    >>> reclaimable_amounts((4000, 8, 0, 0, 0), (1500, 8, 0, 0, 0))
     (2500, 0, 0, 0, 0)
     """
     return tuple(maximum - estimate for maximum, estimate in zip(limit, reservation, strict=True))

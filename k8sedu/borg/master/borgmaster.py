@@ -29,7 +29,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.trace import Frozen
 from k8sedu.workload.cluster import Cluster
 from k8sedu.workload.jobs import Job, Machine
-from k8sedu.workload.reasons import too_little
+from k8sedu.workload.reasons import describe_shortage
 from k8sedu.workload.resources import Resources
 
 REPLICAS = ("b1", "b2", "b3", "b4", "b5")
@@ -57,10 +57,10 @@ class Outcome(NamedTuple):
     tasks: tuple[str, ...] = ()
 
 
-def change(do: str, **what: Any) -> str:
+def encode_change(do: str, **what: Any) -> str:
     """Return a change as one line of the log.
 
-    >>> change("place", task="web/0", machine="m1")
+    >>> encode_change("place", task="web/0", machine="m1")
     '{"do":"place","machine":"m1","task":"web/0"}'
     """
     return json.dumps({"do": do, **what}, sort_keys=True, separators=(",", ":"))
@@ -72,9 +72,9 @@ class CellState:
 
     >>> state = CellState([Machine("m1", Resources.of(cpu="4"))])
     >>> state.submit(Job("web", "ann", Resources.of(cpu="3"), tasks=2))
-    >>> state.apply(change("place", task="web/0", machine="m1")).refused
+    >>> state.apply(encode_change("place", task="web/0", machine="m1")).refused
     ''
-    >>> state.apply(change("place", task="web/1", machine="m1")).refused
+    >>> state.apply(encode_change("place", task="web/1", machine="m1")).refused
     'no room for web/1 on m1: too little cpu'
     >>> copy = CellState([])
     >>> copy.load(state.dump())
@@ -115,7 +115,7 @@ class CellState:
 
     def submit(self, job: Job) -> None:
         """Submit a job without the log, for tests and lessons."""
-        self.apply(change("submit", job=job_as_json(job)))
+        self.apply(encode_change("submit", job=job_as_json(job)))
 
     def apply(self, line: str) -> Outcome:
         """Apply one line of the log. The same lines give the same state on every replica. O(1),
@@ -189,7 +189,7 @@ class CellState:
         lacking = job.request.lacking(free)
         if not lacking:
             return ""
-        return NO_ROOM.format(task=task, machine=machine, lack=too_little(lacking))
+        return NO_ROOM.format(task=task, machine=machine, lack=describe_shortage(lacking))
 
     def _stop_task(self, task: str, event: str) -> None:
         """Take a running task off its machine. Its life cycle decides whether it runs again."""

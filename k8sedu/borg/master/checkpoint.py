@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from k8sedu.borg.master.borgmaster import CellState, change, job_as_json
+from k8sedu.borg.master.borgmaster import CellState, encode_change, job_as_json
 from k8sedu.errors import K8sEduError
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.workload.jobs import Job, Machine
@@ -58,8 +58,8 @@ class Checkpoint(NamedTuple):
     def replay(self, count: int | None = None) -> CellState:
         """Return the state after `count` changes; by default, after all. O(state + changes).
 
-        >>> from k8sedu.borg.master.borgmaster import change
-        >>> Checkpoint(CellState([]).dump(), (change("finish", tasks=[]),)).replay().changes
+        >>> from k8sedu.borg.master.borgmaster import encode_change
+        >>> Checkpoint(CellState([]).dump(), (encode_change("finish", tasks=[]),)).replay().changes
         1
         """
         state = CellState([])
@@ -75,22 +75,22 @@ def _to_log_lines(steps: Iterator[Step], parameters: Frozen) -> Iterator[str]:
     for step in steps:
         detail = step.detail
         if step.kind == "submit":
-            yield change(
+            yield encode_change(
                 "submit", job=job_as_json(_read_job(detail.job, parameters.jobs[detail.job]))
             )
         elif step.kind == "preempt":
             victims.append(detail.task)
         elif step.kind == "place":
-            yield change("place", task=detail.task, machine=detail.machine, victims=victims)
+            yield encode_change("place", task=detail.task, machine=detail.machine, victims=victims)
             victims = []
         elif step.kind == "finish":
-            yield change("finish", tasks=[detail.task], machine=detail.machine)
+            yield encode_change("finish", tasks=[detail.task], machine=detail.machine)
         elif step.kind == "fail":
-            yield change("fail", task=detail.task, machine=detail.machine)
+            yield encode_change("fail", task=detail.task, machine=detail.machine)
         elif step.kind == "lost":
-            yield change("lost", tasks=[detail.task], machine=detail.machine)
+            yield encode_change("lost", tasks=[detail.task], machine=detail.machine)
         elif step.kind in {"machine_down", "machine_up"}:
-            yield change(step.kind.removeprefix("machine_"), machine=step.actor)
+            yield encode_change(step.kind.removeprefix("machine_"), machine=step.actor)
 
 
 def _read_job(name: str, fields: Frozen) -> Job:

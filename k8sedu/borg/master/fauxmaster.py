@@ -17,7 +17,7 @@ from random import Random
 from typing import NamedTuple
 
 from k8sedu.borg.machine.borglet import Borglet
-from k8sedu.borg.master.borgmaster import CellState, change, job_as_json
+from k8sedu.borg.master.borgmaster import CellState, encode_change, job_as_json
 from k8sedu.borg.master.cached_copy import CachedCopy
 from k8sedu.borg.master.checkpoint import Checkpoint
 from k8sedu.borg.scheduling.queue import PendingQueue
@@ -66,7 +66,7 @@ class Fauxmaster:
 
     def submit(self, job: Job) -> None:
         """Submit a job."""
-        self.state.apply(change("submit", job=job_as_json(job)))
+        self.state.apply(encode_change("submit", job=job_as_json(job)))
 
     def schedule_all_pending(self) -> Answer:
         """Run one pass over all pending tasks and apply its decisions to the Fauxmaster's state."""
@@ -79,7 +79,9 @@ class Fauxmaster:
         for decision in scheduling_pass.placed:
             victims = [victim.name for victim in decision.victims]
             outcome = self.state.apply(
-                change("place", task=decision.task.name, machine=decision.machine, victims=victims)
+                encode_change(
+                    "place", task=decision.task.name, machine=decision.machine, victims=victims
+                )
             )
             assert not outcome.refused, outcome.refused
             for victim in victims:

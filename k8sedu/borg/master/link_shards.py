@@ -114,15 +114,15 @@ class LinkShard:
         self._last_reports.pop(machine, None)
 
 
-def share_out(
+def divide_among_shards(
     machines: Sequence[str], shards: Sequence[str], *, election: int = 0
 ) -> dict[str, tuple[str, ...]]:
     """Divide the borglets among the shards. The parts differ in size by at most one, and change
     with each election.
 
-    >>> share_out(["m1", "m2", "m3", "m4", "m5"], ["b1", "b2"])
+    >>> divide_among_shards(["m1", "m2", "m3", "m4", "m5"], ["b1", "b2"])
     {'b1': ('m1', 'm3', 'm5'), 'b2': ('m2', 'm4')}
-    >>> share_out(["m1", "m2", "m3"], ["b1", "b2"], election=1)["b1"]
+    >>> divide_among_shards(["m1", "m2", "m3"], ["b1", "b2"], election=1)["b1"]
     ('m2',)
 
     Raises:

@@ -25,7 +25,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.borg.machine.borglet import Borglet
-from k8sedu.borg.master.link_shards import LinkShard, share_out
+from k8sedu.borg.master.link_shards import LinkShard, divide_among_shards
 from k8sedu.errors import K8sEduError
 
 MESSAGE_US = 200
@@ -193,7 +193,7 @@ def _create_borglets(machines: int, tasks: int) -> dict[str, Borglet]:
 def _create_shards(shards: int, machines: list[str]) -> list[LinkShard]:
     link_shards = [LinkShard(f"s{number}") for number in range(1, shards + 1)]
     if link_shards:
-        machines_by_shard = share_out(machines, [shard.name for shard in link_shards])
+        machines_by_shard = divide_among_shards(machines, [shard.name for shard in link_shards])
         for shard in link_shards:
             shard.take_over(machines_by_shard[shard.name])
     return link_shards

@@ -16,10 +16,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from k8sedu.borg.cluster_state.bands import is_prod, preempts_below
-from k8sedu.borg.cluster_state.cell import Cell, Truth
+from k8sedu.borg.cluster_state.cell import BoolArray, Cell
 from k8sedu.borg.cluster_state.jobs import Constraint, Requirement
 
-Where: TypeAlias = NDArray[np.int64] | slice
+MachineSelection: TypeAlias = NDArray[np.int64] | slice
 """A selection of machines: their columns, or a slice for all."""
 
 ALL = slice(None)
@@ -76,6 +76,6 @@ class EquivalenceClass:
         return self.cell.lowest < self.threshold
 
 
-def _constraint_column(cell: Cell, constraint: Constraint) -> tuple[Truth, bool]:
+def _constraint_column(cell: Cell, constraint: Constraint) -> tuple[BoolArray, bool]:
     """Return which machines have a constraint's attribute, and whether they should have it."""
     return cell.attribute(constraint.key, constraint.value), constraint.wanted

@@ -17,10 +17,10 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from k8sedu.borg.cluster_state.cell import Cell, Truth
-from k8sedu.borg.cluster_state.free_capacity import Whole
+from k8sedu.borg.cluster_state.cell import BoolArray, Cell
+from k8sedu.borg.cluster_state.free_capacity import IntArray
 from k8sedu.borg.cluster_state.jobs import BorgJob
-from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, Where
+from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, MachineSelection
 from k8sedu.borg.scheduling.feasibility import check_feasibility, fits, is_feasible
 from k8sedu.borg.scheduling.preemption import victims
 from k8sedu.borg.scheduling.scoring import Scorer, Share, hybrid
@@ -28,7 +28,7 @@ from k8sedu.borg.scheduling.weights import Weights, eviction_cost
 
 Scores: TypeAlias = NDArray[np.float64]
 
-OUT = float("-inf")
+INFEASIBLE_SCORE = float("-inf")
 """The score of a machine that is not feasible."""
 
 
@@ -60,7 +60,7 @@ class Examiner:
         self.weights = weights
         self.feasibility_checks = 0
         self.scorings = 0
-        self.all_machines: Whole = np.arange(len(cell), dtype=np.int64)
+        self.all_machines: IntArray = np.arange(len(cell), dtype=np.int64)
         # Scorers compare shares of a machine's capacity, because cores and bytes cannot be added.
         # Multiplying by the inverse turns an amount into a share.
         with np.errstate(divide="ignore"):
@@ -72,7 +72,7 @@ class Examiner:
         """Total number of feasibility checks and scorings."""
         return self.feasibility_checks + self.scorings
 
-    def spread_penalty(self, job: BorgJob, where: Whole | int) -> Share:
+    def spread_penalty(self, job: BorgJob, where: IntArray | int) -> Share:
         """Return what one machine, or each of many, loses for the job's tasks in its failure
         domains. It is not part of `examine`, because it changes when other machines do.
         """
@@ -90,8 +90,8 @@ class Examiner:
 
     # -- many machines -----------------------------------------------------------------------------
 
-    def examine(self, group: EquivalenceClass, where: Where = ALL) -> Scores:
-        """Return the scores of these machines; `OUT` for those that are not feasible. The whole
+    def examine(self, group: EquivalenceClass, where: MachineSelection = ALL) -> Scores:
+        """Return the scores of these machines; `INFEASIBLE_SCORE` for those that are not feasible. The whole
         calculation takes a dozen operations on columns.
         """
         feasible = check_feasibility(group, where)
@@ -103,10 +103,10 @@ class Examiner:
         self._add_preferences(scores, group, where)
         if group.evicts:
             self._subtract_evictions(scores, group, where, feasible)
-        np.copyto(scores, OUT, where=~feasible)
+        np.copyto(scores, INFEASIBLE_SCORE, where=~feasible)
         return scores
 
-    def _score_fit(self, group: EquivalenceClass, where: Where) -> Scores:
+    def _score_fit(self, group: EquivalenceClass, where: MachineSelection) -> Scores:
         if not group.scored:
             return np.zeros(len(self.cell.up[where]))
         room = self.cell.free_capacity.columns[group.base]
@@ -120,7 +120,9 @@ class Examiner:
             after.append(np.maximum((free - amount) * inverse, 0.0))
         return np.asarray(self.weights.fit * self.scorer(before, after), dtype=np.float64)
 
-    def _add_preferences(self, scores: Scores, group: EquivalenceClass, where: Where) -> None:
+    def _add_preferences(
+        self, scores: Scores, group: EquivalenceClass, where: MachineSelection
+    ) -> None:
         """Add the bonuses for soft constraints, installed packages and a mix of priorities."""
         weights = self.weights
         if group.soft and weights.soft:
@@ -135,7 +137,7 @@ class Examiner:
             scores += np.where(self.cell.kinds[group.other_kind][where] > 0, weights.mix, 0.0)
 
     def _subtract_evictions(
-        self, scores: Scores, group: EquivalenceClass, where: Where, feasible: Truth
+        self, scores: Scores, group: EquivalenceClass, where: MachineSelection, feasible: BoolArray
     ) -> None:
         """Subtract the cost of evictions from the scores. Only feasible machines without enough
         free resources have this cost, so only their tasks are checked one by one.
@@ -150,7 +152,7 @@ class Examiner:
     # -- one machine -------------------------------------------------------------------------------
 
     def examine_one(self, group: EquivalenceClass, at: int) -> float:
-        """Return the score of one machine, or `OUT`. The score is the same as in the result of
+        """Return the score of one machine, or `INFEASIBLE_SCORE`. The score is the same as in the result of
         `examine`, but this function avoids the overhead of columns.
         """
         self.feasibility_checks += 1
@@ -159,7 +161,7 @@ class Examiner:
         # Feasibility counts the resources of possible victims as available; the fit does not.
         available = self.cell.free_capacity.free(at, group.level) if evicts else free
         if not is_feasible(group, at, available):
-            return OUT
+            return INFEASIBLE_SCORE
         self.scorings += 1
         score = self._score_fit_one(group, free, self._inverse_by_machine[at])
         score = self._add_preferences_one(score, group, at)

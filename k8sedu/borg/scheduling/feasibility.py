@@ -14,14 +14,14 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from k8sedu.borg.cluster_state.cell import Cell, Truth
-from k8sedu.borg.cluster_state.free_capacity import Whole
+from k8sedu.borg.cluster_state.cell import BoolArray, Cell
+from k8sedu.borg.cluster_state.free_capacity import IntArray
 from k8sedu.borg.cluster_state.jobs import COLUMNS, Constraint, Task
-from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, Where
-from k8sedu.workload.reasons import DOWN, UNMET, too_little
+from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, MachineSelection
+from k8sedu.workload.reasons import DOWN, UNMET, describe_shortage
 
 
-def check_feasibility(group: EquivalenceClass, where: Where = ALL) -> Truth:
+def check_feasibility(group: EquivalenceClass, where: MachineSelection = ALL) -> BoolArray:
     """Return, for each of these machines, whether tasks of this class can run there. O(machines ×
     requests).
 
@@ -43,7 +43,9 @@ def check_feasibility(group: EquivalenceClass, where: Where = ALL) -> Truth:
     return feasible
 
 
-def fits(room: Whole, asked: Sequence[tuple[int, int]], where: Where = ALL) -> Truth:
+def fits(
+    room: IntArray, asked: Sequence[tuple[int, int]], where: MachineSelection = ALL
+) -> BoolArray:
     """Return which machines have enough of every requested resource. For each resource, one
     comparison checks all machines.
 
@@ -55,7 +57,7 @@ def fits(room: Whole, asked: Sequence[tuple[int, int]], where: Where = ALL) -> T
     if not asked:
         return np.ones(len(room[0][where]), dtype=bool)
     (row, amount), *others = asked
-    enough: Truth = room[row][where] >= amount
+    enough: BoolArray = room[row][where] >= amount
     for row, amount in others:
         enough &= room[row][where] >= amount
     return enough
@@ -89,7 +91,7 @@ def why_not(group: EquivalenceClass, at: int) -> str:
         return UNMET.format(constraint=constraint)
     room = cell.free_capacity.free(at, group.level)
     lacking = [COLUMNS[row] for row, amount in group.requests if room[row] < amount]
-    return too_little(lacking) if lacking else ""
+    return describe_shortage(lacking) if lacking else ""
 
 
 def unmet_constraint(group: EquivalenceClass, at: int) -> Constraint | None:

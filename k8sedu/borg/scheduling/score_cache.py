@@ -17,18 +17,18 @@ from typing import NamedTuple
 
 import numpy as np
 
-from k8sedu.borg.cluster_state.free_capacity import Whole
+from k8sedu.borg.cluster_state.free_capacity import IntArray
 from k8sedu.borg.cluster_state.jobs import BorgJob
 from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
-from k8sedu.borg.scheduling.examine import OUT, Examiner, Scores
+from k8sedu.borg.scheduling.examine import INFEASIBLE_SCORE, Examiner, Scores
 
-REFRESH = 32
+SEARCHES_PER_REFRESH = 32
 """Number of searches after which a sample examines all changed machines again."""
 
-FEW = 6
+MAX_EXAMINED_ONE_BY_ONE = 6
 """Maximum number of machines to examine one by one; for so few, columns are slower."""
 
-NO_MACHINES: Whole = np.zeros(0, dtype=np.int64)
+NO_MACHINES: IntArray = np.zeros(0, dtype=np.int64)
 
 
 class ScoredMachine(NamedTuple):
@@ -47,9 +47,9 @@ class Table:
     def __init__(self, examiner: Examiner, group: EquivalenceClass) -> None:
         self.examiner = examiner
         self.group = group
-        self.machines: Whole = NO_MACHINES
+        self.machines: IntArray = NO_MACHINES
         self.scores: Scores = np.zeros(0)
-        self.versions: Whole = NO_MACHINES
+        self.versions: IntArray = NO_MACHINES
         """The version that each machine had when it was scored."""
 
     def best(self, job: BorgJob) -> ScoredMachine | None:
@@ -73,9 +73,13 @@ class Table:
         scores = scores - self.examiner.spread_penalty(job, self.machines)
         position = int(scores.argmax())
         score = float(scores[position])
-        return None if score == OUT else ScoredMachine(int(self.machines[position]), score)
+        return (
+            None
+            if score == INFEASIBLE_SCORE
+            else ScoredMachine(int(self.machines[position]), score)
+        )
 
-    def _add_machines(self, machines: Whole) -> int:
+    def _add_machines(self, machines: IntArray) -> int:
         """Examine new machines and return how many of them are feasible."""
         scores = self.examiner.examine(self.group, machines)
         self.machines = np.concatenate([self.machines, machines])
@@ -83,13 +87,13 @@ class Table:
         self.versions = np.concatenate(
             [self.versions, self.examiner.cell.free_capacity.version[machines]]
         )
-        return int(np.count_nonzero(scores != OUT))
+        return int(np.count_nonzero(scores != INFEASIBLE_SCORE))
 
     def _rescore_changed(self) -> None:
         """Examine changed machines again."""
         version = self.examiner.cell.free_capacity.version[self.machines]
         changed = np.flatnonzero(self.versions != version)
-        if len(changed) <= FEW:
+        if len(changed) <= MAX_EXAMINED_ONE_BY_ONE:
             for position in changed.tolist():
                 machine = int(self.machines[position])
                 self.scores[position] = self.examiner.examine_one(self.group, machine)
@@ -110,7 +114,13 @@ class Sample(Table):
     """
 
     def __init__(
-        self, examiner: Examiner, group: EquivalenceClass, *, ring: Whole, start: int, enough: int
+        self,
+        examiner: Examiner,
+        group: EquivalenceClass,
+        *,
+        ring: IntArray,
+        start: int,
+        enough: int,
     ) -> None:
         super().__init__(examiner, group)
         self.ring = ring
@@ -132,7 +142,7 @@ class Sample(Table):
         # paper gives no threshold; the quarter is ours.
         if self.feasible_count <= self.enough // 4 and len(self.machines) < len(self.ring):
             self._grow_sample(job)
-        if self.searches % REFRESH == 0 or not self.feasible_count:
+        if self.searches % SEARCHES_PER_REFRESH == 0 or not self.feasible_count:
             self._refresh_all(job)
         self.searches += 1
         current_versions = self.examiner.cell.free_capacity.versions
@@ -159,7 +169,7 @@ class Sample(Table):
     def _rescore_one(self, position: int, machine: int, penalty: float) -> None:
         """Replace the outdated score of one machine."""
         score = self.examiner.examine_one(self.group, machine)
-        if score == OUT:
+        if score == INFEASIBLE_SCORE:
             self.feasible_count -= 1
         self.top = -1
         self.scores[position] = score - penalty
@@ -194,7 +204,7 @@ class Sample(Table):
         self.spread_penalties[:] = 0.0
         self._rescore_changed()
         self._apply_spread_penalties(job, slice(None))
-        self.feasible_count = int(np.count_nonzero(self.scores != OUT))
+        self.feasible_count = int(np.count_nonzero(self.scores != INFEASIBLE_SCORE))
 
     def _apply_spread_penalties(self, job: BorgJob, part: slice) -> None:
         self.spread_penalties[part] = self.examiner.spread_penalty(job, self.machines[part])

@@ -32,12 +32,12 @@ from k8sedu.borg.sim.settings import (
     READER,
     BorgRunError,
     Settings,
-    planned,
     read_script,
+    read_sorted_faults,
     rebuild_settings,
 )
 from k8sedu.borg.sim.world import World
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.recorder import Recorder
@@ -152,11 +152,11 @@ def simulate(
         cell, owners = resolve_name(READ_MANIFESTS)(objects, arrivals, nodes)
         if protect_prod:
             settings["extras"] = _add_owners(extras, owners)
-    plan = planned(lines)
+    plan = read_sorted_faults(lines)
     duration_ms = choose_duration_ms(plan, duration, duration_ms)
     check_run(cell, duration_ms=duration_ms)
     cell = freeze_workload(cell) if cell else make_default(seed, nodes)
-    plan = planned(plan + planned(faults))
+    plan = read_sorted_faults(plan + read_sorted_faults(faults))
     checked_settings = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
     rerun = partial(simulate, workload=cell, **settings)
     call = Call(rerun, plan, duration_ms * 1_000, read_script)
@@ -180,7 +180,7 @@ def _record_run(workload: Workload, settings: Settings, *, seed: int, frames: bo
     # Each round of polls is a step, unless a fault leaves the cell without a master.
     if polls > recorder.step_limit.most and not settings.faults:
         raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
-    with collector_asleep():
+    with pause_gc():
         world = World(workload, settings, recorder, seed=seed)
         with recorder.running(settings.duration_ms * 1_000, lambda: world.env.now):
             world.run()
@@ -202,4 +202,4 @@ def _rebuild_call(run: Trace) -> Call:
     parameters = Frozen(protect_prod=False).evolve(**run.parameters)
     settings = {name: parameters[name] for name in SETTINGS} | rebuild_settings(parameters)
     rerun = partial(simulate, workload=rebuild_workload(parameters), **settings)
-    return Call(rerun, planned(parameters.faults), parameters.duration_ms * 1_000)
+    return Call(rerun, read_sorted_faults(parameters.faults), parameters.duration_ms * 1_000)

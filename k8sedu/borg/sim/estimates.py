@@ -46,9 +46,9 @@ class Estimates:
             }
         )
 
-    def hear(self, news: Iterable[Difference]) -> None:
+    def hear(self, differences: Iterable[Difference]) -> None:
         """Store the usage of tasks from new reports."""
-        for difference in news:
+        for difference in differences:
             for task, status in difference.changed.items():
                 self._usage[task] = vector(status.used)
 

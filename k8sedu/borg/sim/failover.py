@@ -21,7 +21,7 @@ from k8sedu.language import plural
 from k8sedu.limits import check_numbers
 
 SETTLE_US = 5_000_000
-LONGEST_US = 120_000_000
+ELECTION_DEADLINE_US = 120_000_000
 
 
 class FailoverError(K8sEduError, ValueError):
@@ -67,13 +67,18 @@ def failover(*, seed: int = 0, machines: int = 30, tasks: int = 300) -> Failover
         events.append((kind, int(env.now)))
 
     masters = Masters(
-        env, REPLICAS, lambda: CellState([]), seed=seed, told=record_event, settled=lambda _: None
+        env,
+        REPLICAS,
+        lambda: CellState([]),
+        seed=seed,
+        on_event=record_event,
+        on_commit=lambda _: None,
     )
     masters.start()
     env.run(until=SETTLE_US)
     events.clear()
     masters.crash(REPLICAS[0])
-    while not any(kind == "become_leader" for kind, _ in events) and env.now < LONGEST_US:
+    while not any(kind == "become_leader" for kind, _ in events) and env.now < ELECTION_DEADLINE_US:
         env.step()
     elected_us = int(env.now)
     last_timeout_us = max(

@@ -13,7 +13,7 @@ from k8sedu.borg.sim.scheduling import SchedulerProcess
 from k8sedu.trace import Frozen
 
 
-def picture(
+def freeze_borg_parts(
     masters: Masters, polls: Polls, machines: Machines, scheduler_process: SchedulerProcess
 ) -> Frozen:
     """Return the state of all components that are specific to Borg."""

@@ -20,8 +20,8 @@ from k8sedu.borg.machine.borglet import Borglet, Report, State
 from k8sedu.workload.jobs import Job
 from k8sedu.workload.resources import Resources
 
-ORDER_US = 1_000
-Told = Callable[[str, str, Mapping[str, Any]], None]
+COMMAND_DELAY_US = 1_000
+EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Machines:
@@ -37,12 +37,12 @@ class Machines:
         env: simpy.Environment,
         names: Iterable[str],
         *,
-        told: Told,
+        on_event: EventCallback,
         crashes: Mapping[str, Iterable[str]],
         crash_after_ms: int = 500,
     ) -> None:
         self.env = env
-        self.told = told
+        self.told = on_event
         self.borglets = {name: Borglet(name) for name in names}
         self.working = dict.fromkeys(self.borglets, True)
         self.reachable = dict.fromkeys(self.borglets, True)
@@ -66,11 +66,11 @@ class Machines:
     def start(self, task: str, job: Job, machine: str, used: Resources) -> None:
         """Order a machine to start a task."""
         self.ordered[task] = machine
-        self._call_later(ORDER_US, lambda: self._deliver_start(task, job, machine, used))
+        self._call_later(COMMAND_DELAY_US, lambda: self._deliver_start(task, job, machine, used))
 
     def stop(self, task: str, machine: str) -> None:
         """Order a machine to stop a task."""
-        self._call_later(ORDER_US, lambda: self._deliver_stop(task, machine))
+        self._call_later(COMMAND_DELAY_US, lambda: self._deliver_stop(task, machine))
 
     def _deliver_stop(self, task: str, machine: str) -> None:
         if self.answers(machine):

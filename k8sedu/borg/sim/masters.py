@@ -36,12 +36,12 @@ CONFIG = Config(
 REBUILD_US = 4_000_000
 REBUILD_US_PER_OBJECT = 240
 LAN = Network(delay_ms=(0.5, 1.5))
-TOLD = frozenset(
+RECORDED_EVENTS = frozenset(
     {"election_timeout", "grant_vote", "become_candidate", "become_leader", "restore_snapshot"}
 )
 """The events of a Raft server that become steps of the trace."""
 
-Told = Callable[[str, str, Mapping[str, Any]], None]
+EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Applied(NamedTuple):
@@ -83,13 +83,13 @@ class Masters:
         state: Callable[[], CellState],
         *,
         seed: int,
-        told: Told,
-        settled: Callable[[Applied], None],
+        on_event: EventCallback,
+        on_commit: Callable[[Applied], None],
         config: Config = CONFIG,
     ) -> None:
         self.env = env
-        self.told = told
-        self.settled = settled
+        self.told = on_event
+        self.settled = on_commit
         self.names = tuple(names)
         self.group = Replicas(
             env, self.names, machine=state, seed=seed, config=config, tick_us=TICK_US, network=LAN
@@ -211,7 +211,7 @@ class Masters:
             self._start_leading(name, detail["term"])
         elif kind == "become_follower":
             self._stop_leading(name)
-        if kind in TOLD:
+        if kind in RECORDED_EVENTS:
             self.told(kind, name, detail)
 
     def _start_leading(self, name: str, term: int) -> None:

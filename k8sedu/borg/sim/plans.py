@@ -27,7 +27,7 @@ FUTURE_MS = 14_000
 """
 
 USER = "you"
-KINDS = {
+FAULT_BUILDERS = {
     "crash": fault_builders.crash,
     "restart": fault_builders.restart,
     "pause": fault_builders.pause,
@@ -125,7 +125,7 @@ class Plan(NamedTuple):
         "resume".
         """
         plan = self.until(now_us)
-        fault = KINDS[kind](name, at_ms=(now_us + 1) / 1_000)
+        fault = FAULT_BUILDERS[kind](name, at_ms=(now_us + 1) / 1_000)
         return plan._replace(faults=(*plan.faults, fault))
 
     def without_master(self, *, now_us: int) -> Plan:

@@ -14,14 +14,14 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from k8sedu.borg.machine.borglet import Running
-from k8sedu.borg.master.borgmaster import CellState, change
-from k8sedu.borg.master.link_shards import Difference, LinkShard, share_out
+from k8sedu.borg.master.borgmaster import CellState, encode_change
+from k8sedu.borg.master.link_shards import Difference, LinkShard, divide_among_shards
 from k8sedu.borg.master.reachability import Reachability
 from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Masters
 from k8sedu.trace import Frozen, freeze
 
-Told = Callable[[str, str, Mapping[str, Any]], None]
+EventCallback = Callable[[str, str, Mapping[str, Any]], None]
 
 
 class Polls:
@@ -35,12 +35,12 @@ class Polls:
     """
 
     def __init__(
-        self, masters: Masters, machines: Machines, watch: Reachability, *, told: Told
+        self, masters: Masters, machines: Machines, watch: Reachability, *, on_event: EventCallback
     ) -> None:
         self.masters = masters
         self.machines = machines
         self.watch = watch
-        self.told = told
+        self.told = on_event
         self.shards = {name: LinkShard(name) for name in masters.names}
         self.elections = self.rounds = 0
         self.counts: dict[str, Frozen] = {}
@@ -54,7 +54,9 @@ class Polls:
         """Divide the borglets among the running replicas."""
         running_replicas = [name for name in self.masters.names if self.masters.is_up(name)]
         machines_by_shard = (
-            share_out(list(self.machines.borglets), running_replicas, election=self.elections)
+            divide_among_shards(
+                list(self.machines.borglets), running_replicas, election=self.elections
+            )
             if running_replicas
             else {}
         )
@@ -110,7 +112,7 @@ class Polls:
             self.masters.ready is not None
             and (machine := self.watch.due(now_ms=now_ms)) is not None
         ):
-            self.masters.propose(change("down", machine=machine))
+            self.masters.propose(encode_change("down", machine=machine))
 
     def _poll_shard(self, shard: LinkShard, silent: list[str]) -> tuple[Frozen, list[Difference]]:
         """Poll the borglets of one shard, and return its counts and the differences that it
@@ -147,13 +149,13 @@ class Polls:
         """Propose the log entries that follow from the changes on one machine."""
         machine = difference.machine
         if not state.books.is_up(machine):
-            self.masters.propose(change("up", machine=machine))
+            self.masters.propose(encode_change("up", machine=machine))
         finished_tasks = [
             task for task, status in difference.changed.items() if status.state == "finished"
         ]
         finished_here = [task for task in finished_tasks if state.books.where(task) == machine]
         if finished_here:
-            self.masters.propose(change("finish", tasks=finished_here, machine=machine))
+            self.masters.propose(encode_change("finish", tasks=finished_here, machine=machine))
         self.machines.borglets[machine].forget(
             task for task in finished_tasks if task not in finished_here
         )
@@ -165,7 +167,7 @@ class Polls:
         self, state: CellState, machine: str, task: str, status: Running
     ) -> None:
         if status.state == "failed":
-            self.masters.propose(change("fail", task=task, machine=machine))
+            self.masters.propose(encode_change("fail", task=task, machine=machine))
         elif status.state == "running" and state.books.where(task) != machine:
             assigned_machine = state.books.where(task)
             if self.machines.borglets[machine].stop(task):
@@ -187,7 +189,9 @@ class Polls:
             )
         lost_tasks = [task for task in missing if state.books.where(task) == difference.machine]
         if lost_tasks:
-            self.masters.propose(change("lost", tasks=lost_tasks, machine=difference.machine))
+            self.masters.propose(
+                encode_change("lost", tasks=lost_tasks, machine=difference.machine)
+            )
 
 
 def _count_lines(differences: list[Difference]) -> int:

@@ -23,11 +23,11 @@ from k8sedu.borg.invariants import (
     no_priority_inversion,
     prod_is_within_limits,
 )
-from k8sedu.borg.master.borgmaster import CellState, change
+from k8sedu.borg.master.borgmaster import CellState, encode_change
 from k8sedu.borg.master.cached_copy import CRASHED, UNREACHABLE, CachedCopy
 from k8sedu.borg.scheduling import preemption
 from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
-from k8sedu.borg.scheduling.examine import OUT, Examiner
+from k8sedu.borg.scheduling.examine import INFEASIBLE_SCORE, Examiner
 from k8sedu.borg.scheduling.feasibility import unmet_constraint, why_not
 from k8sedu.borg.scheduling.queue import FifoQueue, PendingQueue
 from k8sedu.borg.scheduling.scheduler import Decision, Scheduler
@@ -118,11 +118,11 @@ class SchedulerProcess:
         """
         self._unfetched_changes.append((tasks, machines))
 
-    def hear(self, machine: str, how: str) -> None:
+    def hear(self, machine: str, status: str) -> None:
         """Record that a machine is "silent" or "answers" again, to update the copy before the next
         pass.
         """
-        self._reachability_changes[machine] = how
+        self._reachability_changes[machine] = status
 
     def forget(self) -> None:
         """Discard the copy, because there is a new master or the scheduler has restarted."""
@@ -273,7 +273,7 @@ class SchedulerProcess:
         self.copy.queue.extend(decision.victims)
         self._reported_jobs.pop(decision.task.job.name, None)
         return self.listener.assign(
-            change(
+            encode_change(
                 "place",
                 task=task,
                 machine=decision.machine,
@@ -329,7 +329,7 @@ class SchedulerProcess:
         for index, name in enumerate(cell.names):
             reason = _explain_infeasible(group, index)
             spread_penalty = self.pictures.spread_penalty(task.job, index)
-            has_score = not reason and with_scores and scores[index] != OUT
+            has_score = not reason and with_scores and scores[index] != INFEASIBLE_SCORE
             score = round(scores[index] - spread_penalty, 4) if has_score else None
             if not reason and not self.settings.preemption and cell.lacking(task, index):
                 reason = cell.lacking(task, index)

@@ -24,7 +24,7 @@ from k8sedu.sim.settings import (
     number,
     positive,
     switch,
-    whole,
+    whole_number_rule,
 )
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Workload
@@ -35,8 +35,8 @@ MASTERS = "masters"
 SCHEDULER = "scheduler"
 ORDERS = ("round robin", "fifo", "blocking")
 
-OF_MACHINES = frozenset({"crash", "restart", "pause", "resume"})
-OF_REPLICAS = frozenset({"crash", "restart", "partition", "heal"})
+MACHINE_FAULT_KINDS = frozenset({"crash", "restart", "pause", "resume"})
+REPLICA_FAULT_KINDS = frozenset({"crash", "restart", "partition", "heal"})
 
 
 class BorgRunError(K8sEduError, ValueError):
@@ -62,7 +62,7 @@ READER = Reader(
     **dict.fromkeys(("preemption", "reclamation", "avoid_crashed_pairs"), switch),
     **dict.fromkeys(("extras", "crashes"), instance(Mapping)),
     protect_prod=switch,
-    nodes=whole(1),
+    nodes=whole_number_rule(1),
     ports=number(0, 65_535),
     order=choice(ORDERS),
     scorer=choice(SCORERS),
@@ -200,7 +200,7 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
     return read_faults(script, "borg", start_us=start_us)
 
 
-def planned(faults: OneOrMoreFaults) -> tuple[Fault, ...]:
+def read_sorted_faults(faults: OneOrMoreFaults) -> tuple[Fault, ...]:
     """Parse the faults and sort them by time. Faults at the same time keep their order."""
     return tuple(sorted(read_script(faults), key=lambda fault: fault.at_us))
 
@@ -227,9 +227,9 @@ def _check_faults(workload: Workload, faults: tuple[Fault, ...], duration_ms: in
     machines = {machine.name for machine in workload.machines}
     for fault in faults:
         names = fault.names()
-        is_machine_fault = fault.kind in OF_MACHINES and set(names) <= machines
+        is_machine_fault = fault.kind in MACHINE_FAULT_KINDS and set(names) <= machines
         roles = (MASTER, MASTERS, SCHEDULER) if len(names) == 1 else ()
-        is_replica_fault = fault.kind in OF_REPLICAS and set(names) <= {*REPLICAS, *roles}
+        is_replica_fault = fault.kind in REPLICA_FAULT_KINDS and set(names) <= {*REPLICAS, *roles}
         if not (is_machine_fault or is_replica_fault):
             raise BorgRunError(
                 f"invalid fault {fault.format()!r}: machines support 'crash', 'restart',"

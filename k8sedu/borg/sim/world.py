@@ -18,10 +18,10 @@ import simpy
 
 from k8sedu.borg.cluster_state.jobs import BorgJob, Vector
 from k8sedu.borg.cluster_state.quota import Quota
-from k8sedu.borg.master.borgmaster import REPLICAS, CellState, change, job_as_json
+from k8sedu.borg.master.borgmaster import REPLICAS, CellState, encode_change, job_as_json
 from k8sedu.borg.master.reachability import Reachability
 from k8sedu.borg.sim.estimates import Estimates
-from k8sedu.borg.sim.frames import picture
+from k8sedu.borg.sim.frames import freeze_borg_parts
 from k8sedu.borg.sim.machines import Machines
 from k8sedu.borg.sim.masters import Applied, Masters
 from k8sedu.borg.sim.polls import Polls
@@ -64,7 +64,7 @@ class World:
         self.machines = Machines(
             self.env,
             [machine.name for machine in workload.machines],
-            told=self._handle_machine_event,
+            on_event=self._handle_machine_event,
             crashes=settings.crashes,
         )
         self.masters = Masters(
@@ -72,13 +72,13 @@ class World:
             REPLICAS,
             self._new_state,
             seed=seed,
-            told=self._handle_master_event,
-            settled=self._handle_commit,
+            on_event=self._handle_master_event,
+            on_commit=self._handle_commit,
         )
         self.watch = Reachability(
             missed_max=settings.missed_max, drain_every_ms=settings.drain_every_ms
         )
-        self.polls = Polls(self.masters, self.machines, self.watch, told=self.note)
+        self.polls = Polls(self.masters, self.machines, self.watch, on_event=self.note)
         self.scheduler_process = SchedulerProcess(
             self.env,
             settings,
@@ -155,7 +155,7 @@ class World:
         is_reported = False
         # A proposal is not enough, because the master may fail before it is committed.
         while job.name not in self.taken:
-            has_master = self.masters.propose(change("submit", job=job_as_json(job)))
+            has_master = self.masters.propose(encode_change("submit", job=job_as_json(job)))
             if not has_master and not is_reported:
                 is_reported = True
                 self.note("no_master", job.user, {"job": job.name})
@@ -202,12 +202,12 @@ class World:
         self,
         task: str,
         verdicts: dict[str, tuple[str, float | None]],
-        chosen: str,
+        chosen_machine: str,
         penalties: Frozen = NO_PENALTIES,
     ) -> None:
         """Store the scheduler's result for each machine, to show it with the placement."""
         if self.has_frames:
-            self._verdicts[task] = (verdicts, chosen)
+            self._verdicts[task] = (verdicts, chosen_machine)
             self._penalties[task] = penalties
 
     def refused(self, task: str, reasons: dict[str, int]) -> None:
@@ -236,7 +236,7 @@ class World:
             # The scheduler's copy must also undo an assignment that the master has rejected.
             tasks = (*tasks, fields["task"], *fields.get("victims", ()))
         self.scheduler_process.touch(tasks, (machine,) if machine else ())
-        SETTLED[fields["do"]](self, fields, commit)
+        COMMIT_HANDLERS[fields["do"]](self, fields, commit)
         if self.has_frames:
             self._check_against_replica(commit.replica)
 
@@ -443,7 +443,9 @@ class World:
             }
             # Tasks with a decision but without a placement come first.
             self.scribe.queue.sort(key=lambda task: positions.get(task, -1))
-            parts = picture(self.masters, self.polls, self.machines, self.scheduler_process)
+            parts = freeze_borg_parts(
+                self.masters, self.polls, self.machines, self.scheduler_process
+            )
             self.scribe.more = parts.evolve(penalties=penalties, estimates=self.estimates.frame())
 
 
@@ -456,7 +458,7 @@ FAULTS: dict[str, Callable[[World, Fault], None]] = {
     "heal": World._heal_partition,
 }
 
-SETTLED: dict[str, Callable[[World, Mapping[str, Any], Applied], None]] = {
+COMMIT_HANDLERS: dict[str, Callable[[World, Mapping[str, Any], Applied], None]] = {
     "submit": World._commit_submit,
     "place": World._commit_place,
     "finish": World._commit_finish,

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Sequence
 from k8sedu.borg.frames import frame_of
 from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.decisions import Decision
-from k8sedu.language import Words, inflected, plural, separated
+from k8sedu.language import Words, inflect, join_with_commas, plural
 from k8sedu.trace import Step
-from k8sedu.workload.views.decision.board import Board, Moment, with_state
+from k8sedu.workload.views.decision.board import Board, Moment, replace_task_states
 
-STATES = {
+MACHINE_STATE_AFTER = {
     "machine_crash": Words("is down", "宕机"),
     "machine_cut_off": Words("is cut off", "失联"),
     "machine_restart": Words("is back", "已恢复"),
@@ -54,7 +54,7 @@ class Aftermath:
         """Return the summary, with the cell as it is after the last step."""
         last = self.steps[-1]
         title, clauses = self._describe_loss() if self.lost else self._describe_no_loss()
-        sentence = separated(clauses, SEMICOLON)
+        sentence = join_with_commas(clauses, SEMICOLON)
         caption = Words(f"{sentence.en}.", f"{sentence.zh}。")
         board = self._build_board()
         return Moment(
@@ -96,7 +96,8 @@ class Aftermath:
             *_, last_moment = self._examine_task(waiting[0]).moments()
             board = last_moment.board
         rows = (
-            row._replace(tasks=with_state(row.tasks, self.placed, "acting")) for row in board.rows
+            row._replace(tasks=replace_task_states(row.tasks, self.placed, "acting"))
+            for row in board.rows
         )
         victims = self._find_victims(list(self.placed))
         queue = self.boards.queue(self.frame.queue, acting=waiting, victims=victims)
@@ -104,13 +105,13 @@ class Aftermath:
 
     def _build_title(self, consequence: Words) -> Words:
         name = self.machine
-        state = STATES[self.steps[0].kind]
+        state = MACHINE_STATE_AFTER[self.steps[0].kind]
         return Words(f"{name} {state.en}, {consequence.en}", f"{name} {state.zh}，{consequence.zh}")
 
     def _describe_loss(self) -> tuple[Words, list[Words]]:
         """Return the title and the caption's clauses if the machine has lost tasks."""
         task_names = _name_or_count(self.lost)
-        need = inflected(len(self.lost), "needs", "need")
+        need = inflect(len(self.lost), "needs", "need")
         consequence = Words(
             f"so {task_names.en} {need} a new machine", f"{task_names.zh} 需要新的机器"
         )
@@ -119,7 +120,7 @@ class Aftermath:
         clauses = list(self._describe_moves())
         if self.waiting:
             task_names = _name_or_count(self.waiting)
-            wait = inflected(len(self.waiting), "waits", "wait")
+            wait = inflect(len(self.waiting), "waits", "wait")
             is_stuck = not any(self._examine_task(task).feasible for task in self.waiting)
             stuck = Words(
                 f"{task_names.en} {wait}: no machine is feasible", f"{task_names.zh} 没有可行的机器"
@@ -142,7 +143,7 @@ class Aftermath:
             groups = [list(self.placed)]
         for tasks in groups:
             task_names = _name_or_count(tasks)
-            verb = inflected(len(tasks), "moves", "move")
+            verb = inflect(len(tasks), "moves", "move")
             machines = dict.fromkeys(self.placed[task] for task in tasks)
             destination = _name_or_count(list(machines), Words("machine", "台机器"))
             move = Words(
@@ -161,14 +162,14 @@ class Aftermath:
         """Return the title and the caption's clauses if the machine has lost no task."""
         count = len(self.frame.queue)
         status = Words(
-            f"{plural(count, 'task')} {inflected(count, 'is', 'are')} pending",
+            f"{plural(count, 'task')} {inflect(count, 'is', 'are')} pending",
             f"有 {count} 个任务在等待",
         )
         if not count:
             status = Words("no task is pending", "没有任务在等待")
         if duplicates := self._find_tasks("kill_duplicate"):
             task_names = _name_or_count(duplicates)
-            copy = inflected(len(duplicates), "copy", "copies")
+            copy = inflect(len(duplicates), "copy", "copies")
             status = Words(
                 f"the master killed the old {copy} of {task_names.en}",
                 f"主控杀掉了 {task_names.zh} 的旧实例",
@@ -199,7 +200,7 @@ def _name_or_count(names: Sequence[str], noun: Words | None = None) -> Words:
     >>> _name_or_count(["a/0", "b/0"]).en, _name_or_count(["a/0", "b/0", "c/0"]).en
     ('a/0 and b/0', '3 tasks')
     """
-    name_list = separated(names, AND)
+    name_list = join_with_commas(names, AND)
     if len(names) == 1 or (len(names) == 2 and len(name_list.en) <= _MAX_NAMES_LENGTH):
         return name_list
     noun = noun or Words("task", "个任务")

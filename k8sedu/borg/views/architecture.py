@@ -19,7 +19,7 @@ from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_scene import PARTS, architecture_scene, still_shapes
 from k8sedu.borg.views.layout import Layout
 from k8sedu.borg.views.lecture import architecture_lecture
-from k8sedu.borg.views.messages import CHAPTERS, messages
+from k8sedu.borg.views.messages import HOPS, place_messages
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend, Mark
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
@@ -34,7 +34,7 @@ from k8sedu.workload.views.points import (
 
 __all__ = ["architecture", "architecture_film", "architecture_scene", "still_shapes"]
 
-LEFT_OUT = frozenset({"become_candidate", "task_ended"})
+HIDDEN_STEP_KINDS = frozenset({"become_candidate", "task_ended"})
 _MARKS = {
     "machine_crash": ("cross", Words("machine fails", "机器故障")),
     "master_lost": ("cross", Words("master lost", "主控丢失")),
@@ -77,7 +77,7 @@ def architecture_film(
     steps = [
         step
         for step in steps_with_lines(trace)
-        if round(start_ms * 1_000) <= step.time_us <= end_us and step.kind not in LEFT_OUT
+        if round(start_ms * 1_000) <= step.time_us <= end_us and step.kind not in HIDDEN_STEP_KINDS
     ]
     if not steps:
         raise ScheduleError(
@@ -116,7 +116,7 @@ architecture = player_of(architecture_film, "architecture")
 def _draw_step(step: Step, layout: Layout) -> Iterator[Frame]:
     """Yield the pictures of one step: one for each hop of its messages, or a single one."""
     frame = frame_of(step)
-    hops = CHAPTERS.get(step.kind)
+    hops = HOPS.get(step.kind)
     if hops is None:
         yield Frame(
             step.time_us,
@@ -126,7 +126,7 @@ def _draw_step(step: Step, layout: Layout) -> Iterator[Frame]:
         )
         return
     for hop in hops:
-        in_transit = tuple(messages(step, hop, layout))
+        in_transit = tuple(place_messages(step, hop, layout))
         yield Frame(
             step.time_us,
             step.kind,

@@ -11,7 +11,7 @@ from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common_caption
 
-Say = Callable[[Frozen, str], Words]
+CaptionBuilder = Callable[[Frozen, str], Words]
 
 
 def caption(step: Step) -> Words:
@@ -172,14 +172,14 @@ def _describe_new_scorer(detail: Frozen, _: str) -> Words:
     )
 
 
-def _use_template(english: str, chinese: str) -> Say:
+def _use_template(english: str, chinese: str) -> CaptionBuilder:
     """Return a function that inserts the actor and the details into a sentence."""
     return lambda detail, actor: Words(
         english.format(actor=actor, **detail), chinese.format(actor=actor, **detail)
     )
 
 
-SENTENCES: dict[str, Say] = {
+SENTENCES: dict[str, CaptionBuilder] = {
     "poll": _describe_poll,
     "fetch": _describe_fetch,
     "reject_stale": _describe_stale_assignment,

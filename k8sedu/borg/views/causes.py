@@ -10,7 +10,7 @@ from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.cluster_state.failure_domains import KEYS
 from k8sedu.borg.frames import frame_of, penalties_of
 from k8sedu.borg.views.attributes import is_met, read_constraints
-from k8sedu.language import Words, joined, plural, say
+from k8sedu.language import Words, join_with_and, plural, say
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.placements import group_jobs
 from k8sedu.workload.reasons import lacking_resources
@@ -103,7 +103,7 @@ class _Choice:
     def explain_feasibility(self) -> Iterator[tuple[Cause, Words]]:
         """Yield what has ruled out other machines, or has made this one feasible."""
         if rules := read_constraints(self.parameters, self.job):
-            yield Cause.CONSTRAINT, say("needs {rules}", "需要 {rules}", rules=joined(rules))
+            yield Cause.CONSTRAINT, say("needs {rules}", "需要 {rules}", rules=join_with_and(rules))
         machine = self.frame.machines[self.chosen]
         is_overcommitted = any(used > machine.capacity[name] for name, used in machine.used.items())
         if is_overcommitted and not is_prod(self.parameters.jobs[self.job].priority):
@@ -155,7 +155,9 @@ class _Choice:
             case Cause.SPREADING:
                 return say("spread over {x}", "分散到不同{x}", x=self._name_domains(rivals))
             case Cause.PREFERENCE:
-                return say("prefers {x}", "偏好 {x}", x=joined(self._list_preferences(self.chosen)))
+                return say(
+                    "prefers {x}", "偏好 {x}", x=join_with_and(self._list_preferences(self.chosen))
+                )
             case Cause.SAMPLE:
                 return Words("only a sample is scored", "只抽查了部分机器")
             case Cause.TIE if len(rivals) == 1:

@@ -14,12 +14,12 @@ from k8sedu.borg.cluster_state.bands import BANDS, band_of
 from k8sedu.borg.frames import BorgletFrame, BorgParts, CellFrame, ReplicaFrame, estimates_of
 from k8sedu.borg.views.attributes import ABSENT, choose_attributes, read_constraints
 from k8sedu.borg.views.words import user_words
-from k8sedu.language import Words, plural, separated
+from k8sedu.language import Words, join_with_commas, plural
 from k8sedu.trace import Frozen
 from k8sedu.workload.frames import MachineFrame
 from k8sedu.workload.placements import group_jobs
 from k8sedu.workload.views.decision import runs
-from k8sedu.workload.views.decision.amounts import needs
+from k8sedu.workload.views.decision.amounts import describe_needs
 from k8sedu.workload.views.decision.board import (
     Amounts,
     Board,
@@ -66,7 +66,7 @@ PREEMPTING = PLACING._replace(
     headings=(*PLACING.headings[:3], Words("Preemption", "抢占")),
     stages=(*PLACING.stages[:3], Words("preemption", "抢占")),
 )
-BAND_LOOKS = {
+BAND_STYLES = {
     "monitoring": (Words("monitoring", "监控"), Words("monitor", "监控"), "green"),
     "production": (Words("production", "生产"), Words("prod", "生产"), "blue"),
     "batch": (Words("batch", "批处理"), Words("batch", "批处理"), "purple"),
@@ -139,10 +139,10 @@ class CellBoards:
         extras = self.parameters.extras.get(job_name, {})
         request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
         band = band_of(job.priority).name
-        _, tag, role = BAND_LOOKS[band]
+        _, tag, role = BAND_STYLES[band]
         priority = Words(f"priority {job.priority}", f"优先级 {job.priority}")
-        description = separated(
-            (name, user_words(job.user), priority, needs(self.resources, request))
+        description = join_with_commas(
+            (name, user_words(job.user), priority, describe_needs(self.resources, request))
         )
         owner = self._owners[job_name]
         return Task(
@@ -160,7 +160,7 @@ class CellBoards:
         """Return the requirements of a task in words."""
         job = task.rpartition("/")[0]
         constraints = map(str, read_constraints(self.parameters, job))
-        return needs(self.resources, self.task(task).request, constraints)
+        return describe_needs(self.resources, self.task(task).request, constraints)
 
     def reservation(self, frame: CellFrame, task: str) -> Amounts:
         """Return what a running task has reserved: its limit until there is an estimate."""
@@ -259,7 +259,7 @@ class CellBoards:
         entries = []
         for band in BANDS:
             if self._is_live or band in present:
-                _, tag, role = BAND_LOOKS[band.name]
+                _, tag, role = BAND_STYLES[band.name]
                 fill = "tint:grey" if self._user_colors else f"tint:{role}"
                 entries.append(KeyEntry(tag, fill, PATTERNS[band.name]))
         return (tuple(entries),) if entries else ()
@@ -299,7 +299,7 @@ class CellBoards:
             lowest = str(self.job(group[-1]).priority)
             highest = str(self.job(group[0]).priority)
             priorities = lowest if lowest == highest else f"{lowest}–{highest}"
-            title, _, role = BAND_LOOKS[band.name]
+            title, _, role = BAND_STYLES[band.name]
             priority_label = _label_priorities(priorities, title)
             sections.append(Section(title, role, tasks, priority_label, has_users=True))
         return tuple(sections)

@@ -9,22 +9,22 @@ from collections.abc import Iterator, Sequence
 from k8sedu.borg.frames import CellFrame, ReplicaFrame, ShardFrame
 from k8sedu.borg.views.cell_board import ROLES, replica_details
 from k8sedu.borg.views.layout import (
-    DESK_H,
-    DESK_W,
-    DESK_X,
-    DESK_Y,
     HEIGHT,
     LEFT,
     MACHINE_H,
     MACHINE_Y,
     REPLICA_R,
+    SCHEDULER_H,
+    SCHEDULER_W,
+    SCHEDULER_X,
+    SCHEDULER_Y,
     SHARD_H,
     SHARD_W,
     SHARD_Y,
     Layout,
     Place,
 )
-from k8sedu.borg.views.messages import Flying, explain_message
+from k8sedu.borg.views.messages import MessageInTransit, explain_message
 from k8sedu.borg.views.words import scorer_words
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.views.words import term_role
@@ -35,9 +35,9 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape, Token
 from k8sedu.stage.scenes.text_metrics import text_width
 
-LETTERS = 14.0
-ROW = 21
-ROWS = 4
+FONT_SIZE = 14.0
+ROW_HEIGHT = 21
+MAX_TASK_ROWS = 4
 TOP_LINE = 11.0
 _BOTTOM_LINE = HEIGHT - 11
 _MARGIN = 12
@@ -70,7 +70,11 @@ PARTS = Parts(
 
 
 def architecture_scene(
-    frame: CellFrame, layout: Layout, flying: Sequence[Flying] = (), *, caption: str | Words = ""
+    frame: CellFrame,
+    layout: Layout,
+    flying: Sequence[MessageInTransit] = (),
+    *,
+    caption: str | Words = "",
 ) -> Scene:
     """Return the scene for one instant.
 
@@ -116,7 +120,7 @@ def _draw_row_labels(layout: Layout) -> Iterator[Shape]:
     }
     for name, (text, y) in titles.items():
         x = LEFT if name == "replicas" else float(_MARGIN)
-        yield bold_text(f"row/{name}", x, y, text, size=LETTERS, halo="paper", layer=3)
+        yield bold_text(f"row/{name}", x, y, text, size=FONT_SIZE, halo="paper", layer=3)
     if layout.hidden > 0:
         note = Words(
             f"{plural(layout.hidden, 'more machine')} not shown",
@@ -124,7 +128,7 @@ def _draw_row_labels(layout: Layout) -> Iterator[Shape]:
         )
         right = layout.width - _MARGIN
         yield muted_right(
-            "row/hidden", right, _BOTTOM_LINE, note, size=LETTERS, halo="paper", layer=3
+            "row/hidden", right, _BOTTOM_LINE, note, size=FONT_SIZE, halo="paper", layer=3
         )
 
 
@@ -138,10 +142,10 @@ def _draw_scheduler(frame: CellFrame) -> Iterator[Shape]:
     )
     box = Rect(
         "desk",
-        DESK_X,
-        DESK_Y,
-        DESK_W,
-        DESK_H,
+        SCHEDULER_X,
+        SCHEDULER_Y,
+        SCHEDULER_W,
+        SCHEDULER_H,
         r=8,
         fill="card",
         stroke="purple" if scheduler.works else "grey",
@@ -151,11 +155,13 @@ def _draw_scheduler(frame: CellFrame) -> Iterator[Shape]:
     )
     rows = [TextRow("name", title, _SCHEDULER_TITLE_Y, left=_MARGIN, weight=600)]
     for number, text in enumerate(_describe_scheduler(frame)):
-        rows.append(TextRow(str(number), text, _SCHEDULER_FIRST_ROW_Y + ROW * number, left=_MARGIN))
-    yield from named_box(box, *rows, size=LETTERS)
+        rows.append(
+            TextRow(str(number), text, _SCHEDULER_FIRST_ROW_Y + ROW_HEIGHT * number, left=_MARGIN)
+        )
+    yield from named_box(box, *rows, size=FONT_SIZE)
     if not scheduler.works:
-        cross_x = DESK_X + DESK_W - 18
-        cross_y = DESK_Y + _SCHEDULER_TITLE_Y
+        cross_x = SCHEDULER_X + SCHEDULER_W - 18
+        cross_y = SCHEDULER_Y + _SCHEDULER_TITLE_Y
         yield Icon("desk/cross", cross_x, cross_y, "cross", size=16, fill="vermillion", layer=1)
 
 
@@ -255,11 +261,13 @@ def _draw_storage(name: str, replica: ReplicaFrame, center: Place) -> Iterator[S
     disk_y = center.y - 12
     yield Icon(f"replica/{name}/disk", disk_x, disk_y, "disk", size=13, fill="muted", layer=2)
     snapshot = str(replica.snapshot)
-    yield body_text(f"replica/{name}/snapshot", snapshot_x, disk_y, snapshot, size=LETTERS, layer=2)
+    yield body_text(
+        f"replica/{name}/snapshot", snapshot_x, disk_y, snapshot, size=FONT_SIZE, layer=2
+    )
     log = Words(f"log {replica.log}", f"日志 {replica.log}")
     text = Words("reading the state", "正在读取状态") if replica.is_rebuilding else log
     log_y = center.y + REPLICA_R + 13
-    yield Label(f"replica/{name}/log", center.x, log_y, text, size=LETTERS, halo="paper", layer=3)
+    yield Label(f"replica/{name}/log", center.x, log_y, text, size=FONT_SIZE, halo="paper", layer=3)
 
 
 def _draw_shard(
@@ -301,7 +309,7 @@ def _draw_shard(
         box,
         TextRow("count", count, SHARD_H / 2 - 8),
         TextRow("flow", flow, SHARD_H / 2 + 9, fill="muted"),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
 
 
@@ -313,8 +321,8 @@ def _draw_machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape
     x = layout.machine_x(name)
     width = layout.machine_w
     visible_tasks = borglet.tasks
-    if len(visible_tasks) > ROWS:
-        visible_tasks = visible_tasks[: ROWS - 1]  # the last row counts the others
+    if len(visible_tasks) > MAX_TASK_ROWS:
+        visible_tasks = visible_tasks[: MAX_TASK_ROWS - 1]  # the last row counts the others
     hidden_count = len(borglet.tasks) - len(visible_tasks)
     details = (
         (Words("runs", "正在运行"), ", ".join(borglet.tasks) or "-"),
@@ -335,7 +343,7 @@ def _draw_machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape
         details=details,
     )
     rows = _label_machine(name, layout, missed_polls=borglet.missed, hidden_tasks=hidden_count)
-    yield from named_box(box, *rows, size=LETTERS)
+    yield from named_box(box, *rows, size=FONT_SIZE)
     for row, task in enumerate(visible_tasks):
         yield from _draw_task(task, name, row, layout, is_recorded=task in machine.tasks)
     if not borglet.answers and not borglet.tasks:
@@ -351,7 +359,7 @@ def _label_machine(
     yield TextRow("name", title, _MACHINE_TITLE_Y, left=10, weight=600, label=name)
     if missed_polls:
         text = Words(f"missed {missed_polls}", f"错过 {missed_polls}")
-        padded_width = text_width(f"{title} {text.en}", LETTERS) + 22
+        padded_width = text_width(f"{title} {text.en}", FONT_SIZE) + 22
         if padded_width <= layout.machine_w:
             yield TextRow("missed", text, _MACHINE_TITLE_Y, right=8)
         else:
@@ -382,20 +390,22 @@ def _draw_task(
         width=1,
         layer=2,
     )
-    yield from named_box(box, TextRow("name", layout.task_labels[task], left=6), size=LETTERS)
+    yield from named_box(box, TextRow("name", layout.task_labels[task], left=6), size=FONT_SIZE)
 
 
-def _explain_messages(messages: Sequence[Flying], layout: Layout) -> Iterator[Shape]:
+def _explain_messages(messages: Sequence[MessageInTransit], layout: Layout) -> Iterator[Shape]:
     """Explain the symbol on the messages. All messages of one picture are of the same kind."""
     if not messages:
         return
     message = messages[0]
     kind = message.id.partition("/")[0]
     meaning = explain_message(message)
-    yield muted_right(f"message/{kind}/meaning", layout.width - 4, TOP_LINE, meaning, size=LETTERS)
+    yield muted_right(
+        f"message/{kind}/meaning", layout.width - 4, TOP_LINE, meaning, size=FONT_SIZE
+    )
 
 
-def _draw_messages(messages: Sequence[Flying]) -> Iterator[Shape]:
+def _draw_messages(messages: Sequence[MessageInTransit]) -> Iterator[Shape]:
     for message in messages:
         fill = "paper" if message.hollow else message.role
         text = "" if message.gone else message.text

@@ -15,7 +15,7 @@ import pandas as pd
 from matplotlib.axes import Axes
 
 from k8sedu.borg.master.polling import Load
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.incidents import Incident, mark
@@ -34,7 +34,7 @@ PHASES = (
     ("first", Words("first new placement", "首个新放置"), "green"),
 )
 """The phases of a failover, in order."""
-LONGEST = {
+TITLE_BY_LONGEST_PHASE = {
     "silence": Words("Detecting the failure takes longest", "发现故障耗时最长"),
     "votes": Words("The election takes longest", "选举耗时最长"),
     "state": Words("Reading the cell's state takes longest", "读取单元的状态耗时最长"),
@@ -203,7 +203,7 @@ def _recovery_title(all_phases: Sequence[Mapping[str, float]]) -> Words:
         return Words(
             "The longest phase differs between the failovers", "各次故障转移中最长的阶段不同"
         )
-    return LONGEST[longest.pop()]
+    return TITLE_BY_LONGEST_PHASE[longest.pop()]
 
 
 def _list_failovers(traces: Mapping[str, Trace]) -> Iterator[_Failover]:
@@ -238,7 +238,7 @@ def _align_incidents(rows: Sequence[_Failover]) -> Iterator[Incident]:
     for incident, names in row_names.items():
         text = incident.text
         if len(names) < len(rows):
-            text = say("{x} ({rows})", "{x}（{rows}）", x=text, rows=joined(names))
+            text = say("{x} ({rows})", "{x}（{rows}）", x=text, rows=join_with_and(names))
         yield incident._replace(text=text)
 
 

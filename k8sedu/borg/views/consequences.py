@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from k8sedu.workload.views.decision.board import Moment
 
-AWAITED = {
+EFFECT_KINDS = {
     "master_lost": {"master_ready"},
     "replica_down": {"master_ready"},
     "replica_up": {"master_ready"},
@@ -25,28 +25,28 @@ SETTLING_US = 2_000_000
 """How long after a machine's loss or return a decision still counts as part of the consequence."""
 
 
-def consequence(shown: Sequence[Moment], first: int, *, job: str = "") -> int:
+def find_consequence(moments: Sequence[Moment], first: int, *, job: str = "") -> int:
     """Return the number of the moment at which the action that begins at `first` has had its
     effect. If the action submits a `job`, that is the decision about its first task.
     """
-    last = len(shown) - 1
+    last = len(moments) - 1
     first = min(first, last)
-    later_moments = list(enumerate(shown[first:], start=first))
+    later_moments = list(enumerate(moments[first:], start=first))
     if job:
         for index, moment in later_moments:
             if moment.kind in {"place", "refuse"} and moment.actor == f"{job}/0":
                 return index
         return last
-    cause_kinds = {*AWAITED, "scheduler_down"}
+    cause_kinds = {*EFFECT_KINDS, "scheduler_down"}
     cause = next((index for index, moment in later_moments if moment.kind in cause_kinds), first)
-    effect = _find_effect(shown, cause)
+    effect = _find_effect(moments, cause)
     if effect is None:
         # If the cell stays stuck, the end of the run shows that nothing comes of the action.
-        is_stuck = any(moment.board.is_failing for moment in shown[cause : cause + 2])
+        is_stuck = any(moment.board.is_failing for moment in moments[cause : cause + 2])
         return last if is_stuck else cause
-    if not _is_machine_change(shown[cause]):
+    if not _is_machine_change(moments[cause]):
         return effect
-    effect_us = shown[effect].time_us
+    effect_us = moments[effect].time_us
     reactions = [
         index
         for index, moment in later_moments
@@ -58,7 +58,7 @@ def consequence(shown: Sequence[Moment], first: int, *, job: str = "") -> int:
 def _find_effect(moments: Sequence[Moment], cause_index: int) -> int | None:
     """Return the index of the first moment that a cause leads to, or None if there is none."""
     cause = moments[cause_index]
-    effect_kinds = AWAITED.get(cause.kind, set())
+    effect_kinds = EFFECT_KINDS.get(cause.kind, set())
     for index in range(cause_index + 1, len(moments)):
         moment = moments[index]
         if _is_machine_change(cause) and moment.actor != cause.actor:
@@ -72,13 +72,17 @@ def _is_machine_change(moment: Moment) -> bool:
     return moment.kind.startswith("machine")
 
 
-def outcome_of(shown: Sequence[Moment], task: str, now_us: int) -> tuple[int, int] | None:
+def find_next_placement(
+    moments: Sequence[Moment], task: str, now_us: int
+) -> tuple[int, int] | None:
     """Return the first and the last moment of the next decision that places a task, if any."""
-    first = bisect_right(shown, now_us - 1, key=lambda moment: moment.time_us)
-    for last in range(first, len(shown)):
-        if shown[last].kind == "place" and shown[last].actor == task:
+    first = bisect_right(moments, now_us - 1, key=lambda moment: moment.time_us)
+    for last in range(first, len(moments)):
+        if moments[last].kind == "place" and moments[last].actor == task:
             stages = (
-                index for index in range(first, last + 1) if shown[index].step == shown[last].step
+                index
+                for index in range(first, last + 1)
+                if moments[index].step == moments[last].step
             )
             return next(stages), last
     return None

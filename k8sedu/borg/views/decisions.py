@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 from k8sedu.borg.cluster_state.bands import band_of, is_prod
 from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.attributes import read_constraints
-from k8sedu.borg.views.cell_board import BAND_LOOKS, PLACING, PREEMPTING, CellBoards
-from k8sedu.borg.views.verdicts import Examination, signed
-from k8sedu.language import Words, both, inflected, plural, say, separated
+from k8sedu.borg.views.cell_board import BAND_STYLES, PLACING, PREEMPTING, CellBoards
+from k8sedu.borg.views.verdicts import Examination, format_signed_score
+from k8sedu.language import Words, as_bilingual, inflect, join_with_commas, plural, say
 from k8sedu.text.templates import values_of
 from k8sedu.trace import Step
 from k8sedu.workload.reasons import UNMET
@@ -26,7 +26,7 @@ from k8sedu.workload.views.decision.board import (
     Board,
     Moment,
     Row,
-    with_state,
+    replace_task_states,
 )
 from k8sedu.workload.views.reasons import reason_words
 
@@ -61,7 +61,7 @@ class Decision:
         """The chosen machine (or ""), and machine → (why it is not feasible, its score)."""
         self.feasible = [name for name, (reason, _) in self.verdicts.items() if not reason]
         self._victims: dict[str, list[str] | None] = {self.chosen: self.victims}
-        first = [*first, self.chosen, *runs.telling(self.verdicts)]
+        first = [*first, self.chosen, *runs.rank_by_relevance(self.verdicts)]
         rules = read_constraints(boards.parameters, task.rpartition("/")[0])
         tested_keys = tuple(rule.key for rule in rules)
         idle_board = boards.board(before, steps[0].time_us, first)
@@ -81,7 +81,9 @@ class Decision:
         rows = tuple(map(self._add_verdict, self.start.rows))
         if is_slow:
             yield from self._reveal_verdicts(rows)
-        hidden = runs.judged(self.start.hidden, self.verdicts, (row.name for row in rows))
+        hidden = runs.count_hidden_verdicts(
+            self.start.hidden, self.verdicts, (row.name for row in rows)
+        )
         board = self.start._replace(rows=rows, hidden=hidden, stage=FILTER)
         if not self.chosen:
             yield self._make_waiting_moment(board)
@@ -149,7 +151,7 @@ class Decision:
         landing = self.boards.row(frame, self.chosen)
         other_tasks = [task for task in landing.tasks if task.name != self.task]
         new_tasks = [self.boards.task(self.task, "acting")] if step.kind == "place" else []
-        tasks = (*with_state(other_tasks, self.victims, "victim"), *new_tasks)
+        tasks = (*replace_task_states(other_tasks, self.victims, "victim"), *new_tasks)
         board = board._replace(
             stage=OUTCOME,
             queue=self.boards.queue(frame.queue, acting=[self.task], victims=evicted),
@@ -219,11 +221,11 @@ class Decision:
         ]
         if len(counts) > max_reasons:
             parts.append(Words("and others", "等"))
-        return separated(parts)
+        return join_with_commas(parts)
 
     def _name_band(self, task: str) -> Words:
         band = band_of(self.boards.job(task).priority)
-        name, _, _ = BAND_LOOKS[band.name]
+        name, _, _ = BAND_STYLES[band.name]
         return name
 
     def _score_of(self, machine: str) -> float:
@@ -233,7 +235,7 @@ class Decision:
     def _describe_scan(self) -> tuple[Words, Words]:
         priority = self.examination.priority
         band = self._name_band(self.task)
-        needs = both(self.start.needs)
+        needs = as_bilingual(self.start.needs)
         title = Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器")
         return title, Words(
             f"Its priority is {priority} ({band.en}), and it {needs.en}.",
@@ -243,7 +245,7 @@ class Decision:
     def _describe_verdict(self, row: Row) -> tuple[Words, Words]:
         assert row.verdict is not None
         name = row.name
-        reasons = separated(row.verdict.reasons, Words("; ", "；"))
+        reasons = join_with_commas(row.verdict.reasons, Words("; ", "；"))
         caption = Words(f"Verdict on {name}: {reasons.en}.", f"对 {name} 的结论：{reasons.zh}。")
         if row.name in self.feasible:
             return Words(f"{name} can run {self.name}", f"{name} 可以运行 {self.name}"), caption
@@ -252,7 +254,7 @@ class Decision:
     def _describe_feasibility(self) -> tuple[Words, Words]:
         count = len(self.feasible)
         machines = len(self.verdicts)
-        verb = inflected(count, "is", "are")
+        verb = inflect(count, "is", "are")
         title = Words(
             f"{count} of {plural(machines, 'machine')} {verb} feasible for {self.name}",
             f"{machines} 台机器中有 {count} 台对 {self.name} 可行",
@@ -273,7 +275,8 @@ class Decision:
         best = scores.pop(self.chosen, 0.0)
         name = self.chosen
         title = Words(
-            f"{name} wins with a score of {signed(best)}", f"{name} 以 {signed(best)} 分胜出"
+            f"{name} wins with a score of {format_signed_score(best)}",
+            f"{name} 以 {format_signed_score(best)} 分胜出",
         )
         if not scores:
             return title, Words("No other machine is feasible.", "没有其他可行的机器。")
@@ -306,8 +309,8 @@ class Decision:
                 f"第二名 {rival} 需要抢占生产任务，代价更高。",
             )
         return self._explain_spreading() or Words(
-            f"Only feasible machines are scored; the runner-up, {rival}, has {signed(score)}.",
-            f"只有可行的机器参与打分；第二名 {rival} 得 {signed(score)} 分。",
+            f"Only feasible machines are scored; the runner-up, {rival}, has {format_signed_score(score)}.",
+            f"只有可行的机器参与打分；第二名 {rival} 得 {format_signed_score(score)} 分。",
         )
 
     def _has_prod_victim(self, machine: str) -> bool:
@@ -357,7 +360,7 @@ class Decision:
             )
         evicted = self.victims[0] if count == 1 else f"{count} tasks"
         title = Words(
-            f"{title.en}, and {evicted} {inflected(count, 'makes', 'make')} room",
+            f"{title.en}, and {evicted} {inflect(count, 'makes', 'make')} room",
             f"{title.zh}，{count} 个任务为它让位",
         )
         if any(not self._victims_on(name) for name in self.feasible):

@@ -13,7 +13,15 @@ from typing import NamedTuple
 from k8sedu.borg.frames import frame_of
 from k8sedu.borg.views.causes import Cause, Causes, find_causes, merge_causes
 from k8sedu.borg.views.words import refusal_words, scorer_words
-from k8sedu.language import Words, both, inflected, joined, plural, say, separated
+from k8sedu.language import (
+    Words,
+    as_bilingual,
+    inflect,
+    join_with_and,
+    join_with_commas,
+    plural,
+    say,
+)
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.placements import group_jobs
 from k8sedu.workload.views.decision.board import FAULT, Event, History
@@ -32,8 +40,8 @@ DEPARTURES = {
     "lost": Words("lost on {machine}", "在 {machine} 上丢失"),
     "fail": Words("failed on {machine}", "在 {machine} 上崩溃"),
 }
-MOST_NAMES = 2
-MOST_CAUSES = 3
+MAX_NAMES = 2
+MAX_CAUSES = 3
 SEMICOLON = Words("; ", "；")
 
 
@@ -72,8 +80,8 @@ class RunHistory:
         names = [kind.value for kind in Cause if any(kind in causes for causes in self._causes)]
         if not names:
             return None
-        english = joined(name.en for name in names[:MOST_CAUSES]).en
-        chinese = joined(name.zh for name in names[:MOST_CAUSES]).zh
+        english = join_with_and(name.en for name in names[:MAX_CAUSES]).en
+        chinese = join_with_and(name.zh for name in names[:MAX_CAUSES]).zh
         return Words(f"Decided by {english}.", f"决定因素：{chinese}。")
 
     def _follow_tasks(self) -> Iterator[Move]:
@@ -111,10 +119,10 @@ class RunHistory:
         jobs: dict[str, list[str]] = {}
         for task in dict.fromkeys(tasks):
             jobs.setdefault(self._name_owner(task), []).append(task)
-        if len(jobs) > MOST_NAMES:
+        if len(jobs) > MAX_NAMES:
             count = sum(map(len, jobs.values()))
             return Words(f"{count} tasks", f"{count} 个任务")
-        return joined(
+        return join_with_and(
             f"{job} ×{len(names)}" if len(names) > 1 else names[0] for job, names in jobs.items()
         )
 
@@ -141,13 +149,13 @@ class RunHistory:
             subject = say(
                 "{who}, {how},", "{who} {how}后", who=subject, how=_describe_departures(departures)
             )
-        verb = inflected(len(machine_by_task), "goes", "go")
+        verb = inflect(len(machine_by_task), "goes", "go")
         action = say("{verb} to {where}", "放到 {where}", verb=verb, where=destination)
         if victims:
             action = say(
                 "{verb} {whom} on {where}",
                 "在 {where} 上抢占 {whom}",
-                verb=inflected(len(machine_by_task), "preempts", "preempt"),
+                verb=inflect(len(machine_by_task), "preempts", "preempt"),
                 whom=self._name_tasks(victims),
                 where=destination,
             )
@@ -159,7 +167,7 @@ class RunHistory:
         ):
             rank = PLACEMENT
         text = say("{who} {deed}", "{who} {deed}", who=subject, deed=action)
-        explanation = separated(list(causes.values())[:MOST_CAUSES], SEMICOLON)
+        explanation = join_with_commas(list(causes.values())[:MAX_CAUSES], SEMICOLON)
         return Event(moves[0].step.time_us, rank, _add_reason(text, explanation))
 
     def _describe_losses(self) -> Iterator[Event]:
@@ -174,7 +182,7 @@ class RunHistory:
                 "{who} {how}，回到队列",
                 who=self._name_tasks(step.detail.task for step in steps),
                 how=_describe_departures(steps),
-                verb=inflected(len(steps), "returns", "return"),
+                verb=inflect(len(steps), "returns", "return"),
             )
             yield Event(steps[0].time_us, DISPLACEMENT, text)
 
@@ -192,7 +200,7 @@ class RunHistory:
             last_tries.pop(self._name_owner(examined), None)
         for step in last_tries.values():
             text = say("{task} fits nowhere", "{task} 没有可行的机器", task=step.detail.task)
-            explanation = separated(
+            explanation = join_with_commas(
                 say("{why} ({n}×)", "{n} 台机器 {why}", why=reason_words(reason), n=count)
                 for reason, count in step.detail.reasons.items()
             )
@@ -200,14 +208,14 @@ class RunHistory:
 
 
 def _add_reason(text: Words, explanation: Words) -> Words:
-    return separated((text, explanation), Words(": ", "：")) if explanation.en else text
+    return join_with_commas((text, explanation), Words(": ", "：")) if explanation.en else text
 
 
 def _name_machines(machines: Iterable[str]) -> Words:
     names = dict.fromkeys(machines)
-    if len(names) > MOST_NAMES:
+    if len(names) > MAX_NAMES:
         return Words(f"{len(names)} machines", f"{len(names)} 台机器")
-    return joined(names)
+    return join_with_and(names)
 
 
 def _describe_departures(steps: Sequence[Step]) -> Words:
@@ -245,7 +253,7 @@ def _summarize_faults(faults: Sequence[Step]) -> tuple[Words, ...]:
 
 def _list_counts(counts: Counter[Words]) -> Words:
     clauses = (
-        separated((text, f"({count}×)"), both(" ")) if count > 1 else text
+        join_with_commas((text, f"({count}×)"), as_bilingual(" ")) if count > 1 else text
         for text, count in counts.items()
     )
-    return separated(clauses, SEMICOLON)
+    return join_with_commas(clauses, SEMICOLON)

@@ -19,8 +19,8 @@ WIDTH = 780.0
 """At this width, the picture's text is 16 pt on a slide."""
 HEIGHT = 350.0
 CROWDED_WIDTH = 904.0
-MOST_UNCROWDED = 8
-MACHINES = 12
+MAX_UNCROWDED_MACHINES = 8
+MAX_MACHINES = 12
 REPLICA_Y = 54.0
 REPLICA_R = 28.0
 SHARD_Y = 152.0
@@ -28,10 +28,10 @@ SHARD_W = 116.0
 SHARD_H = 40.0
 MACHINE_Y = 210.0
 MACHINE_H = 118.0
-DESK_X = 4.0
-DESK_Y = 24.0
-DESK_W = 150.0
-DESK_H = 94.0
+SCHEDULER_X = 4.0
+SCHEDULER_Y = 24.0
+SCHEDULER_W = 150.0
+SCHEDULER_H = 94.0
 LEFT = 164.0
 RIGHT = 768.0
 RIGHT_MARGIN = WIDTH - RIGHT
@@ -60,13 +60,13 @@ class Layout:
     """
 
     def __init__(self, replicas: list[str], machines: list[str], tasks: Iterable[str] = ()) -> None:
-        self.width = CROWDED_WIDTH if len(machines) > MOST_UNCROWDED else WIDTH
+        self.width = CROWDED_WIDTH if len(machines) > MAX_UNCROWDED_MACHINES else WIDTH
         replica_spacing = (self.width - RIGHT_MARGIN - LEFT) / max(len(replicas), 1)
         self.replicas = {
             name: Place(LEFT + replica_spacing * (number + 0.5), REPLICA_Y)
             for number, name in enumerate(replicas)
         }
-        self.machines = machines[:MACHINES]
+        self.machines = machines[:MAX_MACHINES]
         self.hidden = len(machines) - len(self.machines)
         columns = max(len(self.machines), 1)
         column_width = (self.width - 2 * _SIDE_MARGIN) / columns
@@ -104,4 +104,4 @@ class Layout:
     @property
     def desk(self) -> Place:
         """The scheduler's right edge, where its messages start."""
-        return Place(DESK_X + DESK_W, DESK_Y + DESK_H / 2)
+        return Place(SCHEDULER_X + SCHEDULER_W, SCHEDULER_Y + SCHEDULER_H / 2)

@@ -15,11 +15,11 @@ from k8sedu.raft.views.words import term_role
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     WIDTH,
-    beginning,
     halo,
     halo_box,
     lecture,
     picture,
+    shorten_to_bold_part,
 )
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.layout.named_box import TextRow, named_box
@@ -30,8 +30,8 @@ from k8sedu.workload.views.points import (
     choose_run_steps,
 )
 
-LETTERS = 30.0
-MACHINES = 8
+FONT_SIZE = 30.0
+MAX_MACHINES = 8
 LEFT = 310.0
 RIGHT = 1240.0
 """The ends of the row of replicas, which has the scheduler on its left."""
@@ -41,7 +41,7 @@ SHARD_Y = 220.0
 SHARD_H = 64.0
 MACHINE_Y = 390.0
 MACHINE_H = 110.0
-DESK = (40.0, 60.0, 230.0, 100.0)
+SCHEDULER_BOX = (40.0, 60.0, 230.0, 100.0)
 """The x, y, width and height of the scheduler's box."""
 _MARGIN = 40
 _TITLE_Y = 22
@@ -64,7 +64,7 @@ def architecture_lecture(title: str | Words, steps: Sequence[Step]) -> Document:
 
 def _describe_step(step: Step) -> Words:
     if step.kind != "poll":
-        return beginning(caption(step))
+        return shorten_to_bold_part(caption(step))
     shards = step.detail.shards.values()
     reported = sum(shard["lines"] for shard in shards)
     forwarded = sum(shard["passed_lines"] for shard in shards)
@@ -78,13 +78,13 @@ def _draw_cell(step: Step, labels: Labels) -> Iterator[Shape]:
     """Yield the cell after a step. The parts that act in it have a halo."""
     frame = frame_of(step)
     acting = {step.actor, step.detail.get("machine")}
-    machines = _spread_evenly(list(frame.machines)[:MACHINES], _MARGIN, WIDTH - _MARGIN)
+    machines = _spread_evenly(list(frame.machines)[:MAX_MACHINES], _MARGIN, WIDTH - _MARGIN)
     yield from _draw_scheduler(frame, is_acting=step.kind in {"fetch", "place", "scheduler_down"})
     yield Label(
-        "row/replicas", (LEFT + RIGHT) / 2, _TITLE_Y, "Borgmaster", size=LETTERS, weight=600
+        "row/replicas", (LEFT + RIGHT) / 2, _TITLE_Y, "Borgmaster", size=FONT_SIZE, weight=600
     )
     shards = Words("link shards", "链接分片")
-    yield body_text("row/shards", _MARGIN, SHARD_Y + SHARD_H / 2, shards, size=LETTERS)
+    yield body_text("row/shards", _MARGIN, SHARD_Y + SHARD_H / 2, shards, size=FONT_SIZE)
     replicas = _spread_evenly(list(frame.more.replicas), LEFT, RIGHT)
     for name, x in replicas.items():
         yield from _draw_replica(name, x, frame, is_acting=name in acting)
@@ -100,7 +100,7 @@ def _draw_cell(step: Step, labels: Labels) -> Iterator[Shape]:
         + (f"; {hidden_count} not shown" if hidden_count else ""),
         "机器及其任务数" + (f"；另有 {hidden_count} 台未画出" if hidden_count else ""),
     )
-    yield Label("row/machines", WIDTH / 2, _FOOTER_Y, footer, size=LETTERS, fill="muted")
+    yield Label("row/machines", WIDTH / 2, _FOOTER_Y, footer, size=FONT_SIZE, fill="muted")
 
 
 def _spread_evenly(names: Sequence[str], left: float, right: float) -> dict[str, float]:
@@ -113,12 +113,12 @@ def _draw_scheduler(frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
     works = frame.more.scheduler.works
     pending = len(frame.queue)
     if is_acting:
-        yield halo_box("halo/desk", DESK, "purple")
+        yield halo_box("halo/desk", SCHEDULER_BOX, "purple")
     stroke = "purple" if works else "grey"
-    box = Rect("desk", *DESK, r=12, fill="card", stroke=stroke, width=3, dashed=not works)
+    box = Rect("desk", *SCHEDULER_BOX, r=12, fill="card", stroke=stroke, width=3, dashed=not works)
     name_row = TextRow("name", Words("scheduler", "调度器"), 30, weight=600)
     pending_row = TextRow("pending", Words(f"{pending} pending", f"{pending} 个等待"), 70)
-    yield from named_box(box, name_row, pending_row, size=LETTERS)
+    yield from named_box(box, name_row, pending_row, size=FONT_SIZE)
 
 
 def _draw_replica(name: str, x: float, frame: CellFrame, *, is_acting: bool) -> Iterator[Shape]:
@@ -134,7 +134,7 @@ def _draw_replica(name: str, x: float, frame: CellFrame, *, is_acting: bool) -> 
     yield Circle(shape_id, x, REPLICA_Y, RADIUS, fill=fill, stroke=role, width=4, dashed=is_down)
     has_icon = is_master or is_down
     name_y = REPLICA_Y + 14 if has_icon else REPLICA_Y
-    yield Label(f"{shape_id}/name", x, name_y, name, size=LETTERS, weight=600, fill=ink, layer=1)
+    yield Label(f"{shape_id}/name", x, name_y, name, size=FONT_SIZE, weight=600, fill=ink, layer=1)
     if has_icon:
         icon = "crown" if is_master else "cross"
         color = ink if is_master else "bad"
@@ -154,7 +154,7 @@ def _draw_shard(
     flow = f"{shard.get('lines', 0)}→{shard.get('passed_lines', 0)}"
     left = x - _SHARD_W / 2
     box = Rect(f"shard/{name}", left, SHARD_Y, _SHARD_W, SHARD_H, r=10, fill="card", stroke="muted")
-    yield from named_box(box, TextRow("flow", flow), size=LETTERS)
+    yield from named_box(box, TextRow("flow", flow), size=FONT_SIZE)
     for machine in shard["parts"]:
         if machine not in machines:
             continue
@@ -191,4 +191,4 @@ def _draw_machine(
     )
     name_row = TextRow("name", labels[name], 32, weight=600, label=name)
     tasks_row = TextRow("tasks", str(len(borglet.tasks)) if borglet.works else "×", 78)
-    yield from named_box(box, name_row, tasks_row, size=LETTERS)
+    yield from named_box(box, name_row, tasks_row, size=FONT_SIZE)

@@ -19,7 +19,7 @@ _BESIDE_REPLICA = 44
 """These two distances are measured from the center of the replica."""
 
 
-class Flying(NamedTuple):
+class MessageInTransit(NamedTuple):
     """A message at its current position."""
 
     id: str
@@ -32,7 +32,7 @@ class Flying(NamedTuple):
     """Whether the message was lost."""
 
 
-CHAPTERS: dict[str, tuple[str, ...]] = {
+HOPS: dict[str, tuple[str, ...]] = {
     "poll": ("ask", "arrive", "report", "compare", "pass on"),
     "place": ("decide", "write", "copy", "order"),
     "reject_stale": ("decide", "write"),
@@ -54,24 +54,24 @@ SIGNS = {
 }
 
 
-def explain_message(message: Flying) -> Words:
+def explain_message(message: MessageInTransit) -> Words:
     """Return what the sign or the number on a message means."""
     if message.hollow:
         return Words("number: lines of a full report", "数字：完整上报的行数")
     return SIGNS.get(message.text, Words("number: changed lines", "数字：有变化的行数"))
 
 
-def messages(step: Step, chapter: str, layout: Layout) -> Iterator[Flying]:
+def place_messages(step: Step, hop: str, layout: Layout) -> Iterator[MessageInTransit]:
     """Return the messages to draw in one picture of a step."""
     if step.kind == "poll":
-        yield from _place_poll_messages(step, chapter, layout)
+        yield from _place_poll_messages(step, hop, layout)
     elif step.kind == "grant_vote":
-        yield from _place_vote(step, chapter, layout)
+        yield from _place_vote(step, hop, layout)
     else:
-        yield from _place_log_messages(step, chapter, layout)
+        yield from _place_log_messages(step, hop, layout)
 
 
-def _place_poll_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
+def _place_poll_messages(step: Step, hop: str, layout: Layout) -> Iterator[MessageInTransit]:
     parts = frame_of(step).more
     master = parts.ready or step.actor
     for name, shard_frame in parts.shards.items():
@@ -92,7 +92,7 @@ def _place_poll_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flyin
 
 def _place_differences(
     shards: Mapping[str, ShardFrame], hop: str, master: Place, layout: Layout
-) -> Iterator[Flying]:
+) -> Iterator[MessageInTransit]:
     """Yield the differences, first at their link shards, then next to each other at the master."""
     forwarding_shards = [
         name for name, shard_frame in shards.items() if shard_frame.get("passed_lines", 0)
@@ -105,18 +105,20 @@ def _place_differences(
             )
         else:  # above the shard's right corner
             position = Place(shard.x + SHARD_W / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
-        yield Flying(f"difference/{name}", *position, str(shards[name]["passed_lines"]), "orange")
+        yield MessageInTransit(
+            f"difference/{name}", *position, str(shards[name]["passed_lines"]), "orange"
+        )
 
 
 def _place_poll_or_report(
     machine: str, hop: str, position: Place, layout: Layout, *, answers: bool, lines: int
-) -> Iterator[Flying]:
+) -> Iterator[MessageInTransit]:
     """Yield a poll on its way to a borglet, or the report on its way to the link shard."""
     target = layout.machine(machine)
     if hop == "ask":
-        yield Flying(f"poll/{machine}", *position, "?", "blue")
+        yield MessageInTransit(f"poll/{machine}", *position, "?", "blue")
     elif hop == "arrive":
-        yield Flying(
+        yield MessageInTransit(
             id=f"poll/{machine}",
             x=target.x,
             y=target.y - _CLEARANCE,
@@ -125,7 +127,7 @@ def _place_poll_or_report(
             gone=not answers,
         )
     elif answers and hop == "report":
-        yield Flying(f"poll/{machine}", *position, str(lines), "grey", hollow=True)
+        yield MessageInTransit(f"poll/{machine}", *position, str(lines), "grey", hollow=True)
 
 
 def _locate_below_shard(shard: Place, number: int, count: int) -> Place:
@@ -146,7 +148,7 @@ def _locate_beside_replica(replica: Place, sender: Place) -> Place:
     return Place(replica.x + _BESIDE_REPLICA * direction, replica.y + 26)
 
 
-def _place_vote(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
+def _place_vote(step: Step, hop: str, layout: Layout) -> Iterator[MessageInTransit]:
     voter = layout.replica(step.actor)
     candidate = layout.replicas.get(step.detail.to)
     if candidate is None:
@@ -156,17 +158,17 @@ def _place_vote(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
         if hop == "vote"
         else _locate_beside_replica(candidate, voter)
     )
-    yield Flying(f"vote/{step.actor}", *position, text="+", role="sky")
+    yield MessageInTransit(f"vote/{step.actor}", *position, text="+", role="sky")
 
 
-def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying]:
+def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[MessageInTransit]:
     """Yield the messages of a decision: a log line, its copies, and the order to a borglet."""
     parts = frame_of(step).more
     master = layout.replicas.get(parts.ready)
     if master is None:
         return
     if hop == "decide":
-        yield Flying(
+        yield MessageInTransit(
             id="assignment",
             x=layout.desk.x + _CLEARANCE,
             y=layout.desk.y,
@@ -176,7 +178,7 @@ def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying
     elif hop == "write":
         involves_scheduler = step.kind in {"place", "reject_stale", "fetch"}
         text = {"place": "A", "reject_stale": "A", "fetch": "="}.get(step.kind, "L")
-        yield Flying(
+        yield MessageInTransit(
             id="assignment" if involves_scheduler else "line",
             x=master.x - _BESIDE_REPLICA,
             y=master.y,
@@ -188,7 +190,7 @@ def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying
         for name, replica in parts.replicas.items():
             if replica.role != "down":
                 center = layout.replica(name)
-                yield Flying(
+                yield MessageInTransit(
                     id=f"copy/{name}" if name != parts.ready else "line",
                     x=center.x,
                     y=center.y + _BELOW_REPLICA,
@@ -199,7 +201,7 @@ def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Flying
         machine = step.detail.get("machine", step.actor)
         if machine in layout.machines:
             target = layout.machine(machine)
-            yield Flying(
+            yield MessageInTransit(
                 id="assignment",
                 x=target.x,
                 y=target.y - _CLEARANCE,

@@ -22,7 +22,7 @@ from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.decision import runs
-from k8sedu.workload.views.decision.amounts import number
+from k8sedu.workload.views.decision.amounts import format_resource_number
 from k8sedu.workload.views.decision.board import Board, Moment, Row, Verdict
 from k8sedu.workload.views.decision.film import decision_film, jumps
 from k8sedu.workload.views.palette import Meaning
@@ -35,15 +35,15 @@ from k8sedu.workload.views.points import (
 
 Moments: TypeAlias = Sequence[Moment]
 
-DULL = frozenset(
+HIDDEN_STEP_KINDS = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}
 )
 """Kinds of steps that the scheduling film does not show."""
-UNSEEN = frozenset({"task_ended", "election_timeout"})
+KINDS_WITHOUT_CHANGE = frozenset({"task_ended", "election_timeout"})
 """Kinds of steps that change nothing in the master's records, so the picture stays the same."""
-NOTICEABLE = 0.08
+MIN_RECLAIMED_SHARE = 0.08
 """A poll is shown if the reservations have fallen by this share since the last such poll."""
-LONGEST_CAUSES = 72
+MAX_LAST_CAPTION_LENGTH = 72
 """The maximum length of the last caption, which shares two lines of a slide with its title."""
 
 MARKS = {
@@ -123,36 +123,36 @@ def film(
     run_moments = list(_assign_roles(run_moments))
     if run_moments[-1].kind == "end":
         run_moments[-1] = _explain_end(trace, run_moments[-1], boards, RunHistory(trace, steps))
-    whole_film = film_of(run_moments, language=language, theme=theme, **more)
+    whole_film = build_scheduling_film(run_moments, language=language, theme=theme, **more)
     return cut_film(whole_film, start_ms=start_ms, end_ms=end_ms)
 
 
 play = player_of(film, "play")
 
 
-def film_of(shown: Moments, **more: Any) -> Document:
+def build_scheduling_film(run_moments: Moments, **more: Any) -> Document:
     """Return the film of moments of a Borg run; `more` has arguments for `decision_film`."""
     marks = tuple(
-        Mark(moment.time_us, *MARKS[moment.kind]) for moment in shown if moment.kind in MARKS
+        Mark(moment.time_us, *MARKS[moment.kind]) for moment in run_moments if moment.kind in MARKS
     )
     settings = {
         "title": TITLE,
         "marks": marks,
-        "jumps": jumps(shown, JUMPS),
-        "end_us": shown[-1].time_us + 1_000_000,
+        "jumps": jumps(run_moments, JUMPS),
+        "end_us": run_moments[-1].time_us + 1_000_000,
         **more,
     }
-    return decision_film(shown, **settings)
+    return decision_film(run_moments, **settings)
 
 
 def shown_steps(trace: Trace) -> list[Step]:
     """Return the steps to show: from the first working master or the first fault onward, without
-    the kinds in `DULL`.
+    the kinds in `HIDDEN_STEP_KINDS`.
     """
     steps = steps_with_lines(trace)
     opening_kinds = {"master_ready", NO_EFFECT, *FAULTS}
     first = next((index for index, step in enumerate(steps) if step.kind in opening_kinds), 0)
-    return [step for step in steps[first:] if step.kind not in DULL]
+    return [step for step in steps[first:] if step.kind not in HIDDEN_STEP_KINDS]
 
 
 def _find_reclaiming_polls(trace: Trace) -> Iterator[Step]:
@@ -162,7 +162,7 @@ def _find_reclaiming_polls(trace: Trace) -> Iterator[Step]:
         estimates = estimates_of(frame_of(step)).items()
         reserved = {task: estimate.reservation.get("cpu", 0) for task, estimate in estimates}
         last_shown = {task: max(last_shown.get(task, 0), cores) for task, cores in reserved.items()}
-        if sum(reserved.values()) < (1 - NOTICEABLE) * sum(last_shown.values()):
+        if sum(reserved.values()) < (1 - MIN_RECLAIMED_SHARE) * sum(last_shown.values()):
             last_shown = reserved
             yield step._replace(kind="reclaim")
 
@@ -184,7 +184,7 @@ def moments(trace: Trace, steps: Sequence[Step], boards: CellBoards) -> Iterator
             preemptions = []
         elif step.kind == "reclaim":
             yield _show_reclaiming(step, boards)
-        elif step.kind not in UNSEEN:
+        elif step.kind not in KINDS_WITHOUT_CHANGE:
             yield from (
                 _make_event_moment(other_step, boards) for other_step in (*preemptions, step)
             )
@@ -201,7 +201,7 @@ def decision_at(
     return Decision(boards, cast("CellFrame", before), steps[-1].detail.task, steps, first)
 
 
-def at_rest(step: Step, boards: CellBoards) -> Moment:
+def make_idle_moment(step: Step, boards: CellBoards) -> Moment:
     """Return the cell after a step, with nothing in focus."""
     frame = frame_of(step)
     master = frame.more.ready
@@ -266,7 +266,9 @@ def _describe_estimates(row: Row) -> Row:
     if row.verdict or not (row.reserved and row.tasks):
         return row
     amounts = (row.used(0), row.reserved[0], row.usage[0])  # resource 0 is the CPU
-    limit, reserved, used = (number("cpu", round(millicores, -1)) for millicores in amounts)
+    limit, reserved, used = (
+        format_resource_number("cpu", round(millicores, -1)) for millicores in amounts
+    )
     note = Words(
         f"limit {limit}, reservation {reserved}, usage {used} cores",
         f"上限 {limit} 核，预留 {reserved} 核，用量 {used} 核",
@@ -287,7 +289,9 @@ def _make_event_moment(step: Step, boards: CellBoards) -> Moment:
         board = board._replace(queue=boards.queue(frame.queue, acting=new_tasks))
     elif step.kind in {"lost", "fail", "preempt", "reject_stale"}:
         board = board._replace(queue=boards.queue(frame.queue, victims=[detail.task]))
-    title, sentence = runs.headed(_describe_step(step), runs.census(frame, Words("task", "任务")))
+    title, sentence = runs.split_title_and_caption(
+        _describe_step(step), runs.describe_task_counts(frame, Words("task", "任务"))
+    )
     return Moment(
         step.time_us, step.kind, step.actor, board, title, caption=sentence, step=step.index
     )
@@ -337,7 +341,7 @@ def _explain_end(trace: Trace, end: Moment, boards: CellBoards, history: RunHist
         decision = Decision(boards, frame_of(trace[-1]), task, [trace[-1]])
         *_, last = decision.moments()
         board = last.board._replace(outcome="")
-        explanation = decision.explain_waiting(LONGEST_CAUSES)
+        explanation = decision.explain_waiting(MAX_LAST_CAPTION_LENGTH)
     elif not board.is_failing:
         explanation = history.name_causes() or explanation
     return end._replace(

@@ -14,12 +14,19 @@ from k8sedu.borg.cluster_state.bands import PRODUCTION, band_of, is_prod, may_pr
 from k8sedu.borg.frames import CellFrame, penalties_of
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.borg.views.attributes import is_met, read_constraints
-from k8sedu.borg.views.cell_board import BAND_LOOKS, CellBoards
-from k8sedu.language import Words, plural, say, separated
+from k8sedu.borg.views.cell_board import BAND_STYLES, CellBoards
+from k8sedu.language import Words, join_with_commas, plural, say
 from k8sedu.text.templates import values_of
 from k8sedu.workload import reasons
 from k8sedu.workload.views.decision.amounts import shortage
-from k8sedu.workload.views.decision.board import Amounts, Row, Score, Task, Verdict, with_state
+from k8sedu.workload.views.decision.board import (
+    Amounts,
+    Row,
+    Score,
+    Task,
+    Verdict,
+    replace_task_states,
+)
 from k8sedu.workload.views.reasons import reason_words
 
 FEASIBLE = Words("feasible", "可行")
@@ -51,9 +58,11 @@ class Examination:
             # The master has not noticed the failure yet, so the scheduler still counts on it.
             failure = row.verdict.reasons[0]
             all_reasons = (*verdict.reasons, failure)
-            brief = separated((verdict.brief or all_reasons[0], failure))
+            brief = join_with_commas((verdict.brief or all_reasons[0], failure))
             verdict = verdict._replace(reasons=all_reasons, brief=brief)
-        return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims or (), "exposed"))
+        return row._replace(
+            verdict=verdict, tasks=replace_task_states(row.tasks, victims or (), "exposed")
+        )
 
     def victims(self, row: Row, score: float | None) -> list[str] | None:
         """Return the tasks that would be preempted on a feasible machine; None if the frame does
@@ -83,16 +92,16 @@ class Examination:
     def score(self, total: float, victims: Sequence[str] | None, machine: str = "") -> Score:
         """Return a score with its terms: spreading, the victims, and everything else."""
         if victims is None:
-            return Score(signed(total), about=Words(f"score {total}", f"得分 {total}"))
+            return Score(format_signed_score(total), about=Words(f"score {total}", f"得分 {total}"))
         penalties = self.penalties.get(machine)
         cost = penalties.eviction if penalties else self._estimate_eviction_cost(victims)
         spread = self.spread(machine)
         count = Words(plural(len(victims), "victim"), f"抢占 {len(victims)} 个")
-        terms = [(PACKING, signed(round(total, 2) + cost + round(spread, 2)))]
+        terms = [(PACKING, format_signed_score(round(total, 2) + cost + round(spread, 2)))]
         if round(spread, 2):
-            terms.append((SPREADING, signed(-spread)))
+            terms.append((SPREADING, format_signed_score(-spread)))
         if victims:
-            terms.append((count, signed(-cost)))
+            terms.append((count, format_signed_score(-cost)))
         packing = total + cost + spread
         # Unlike `-x`, `0 - x` never prints as "-0.00".
         spread_term = f"{0 - spread:+.4f}"
@@ -105,7 +114,11 @@ class Examination:
             f"装箱 {packing:+.4f}（匹配度与偏好），分散 {spread_term}，"
             f"{count.zh} {cost_term}，得分 {total:+.4f}；权重由本模型设定"
         )
-        return Score(signed(total), tuple(terms) if len(terms) > 1 else (), Words(english, chinese))
+        return Score(
+            format_signed_score(total),
+            tuple(terms) if len(terms) > 1 else (),
+            Words(english, chinese),
+        )
 
     def spread(self, machine: str) -> float:
         """Return what a machine has lost for the job's tasks in its failure domains."""
@@ -133,7 +146,7 @@ class Examination:
             self.boards.resources[resource]
             for resource in self._compute_shortfall(row, self._list_staying_tasks(row))
         ]
-        return reasons.too_little(lacking) if lacking else ""
+        return reasons.describe_shortage(lacking) if lacking else ""
 
     def _build_feasible_verdict(self, row: Row, victims: Sequence[str] | None) -> Verdict:
         if victims is None:
@@ -155,7 +168,7 @@ class Examination:
         bands = {band_of(self.boards.job(name).priority).name for name in victims}
         band = Words("", "")
         if len(bands) == 1:
-            _, band, _ = BAND_LOOKS[bands.pop()]
+            _, band, _ = BAND_STYLES[bands.pop()]
         tasks = plural(len(victims), f"{band.en} task".lstrip())
         full_text = Words(
             f"feasible, by preempting {tasks}", f"可行，需抢占 {len(victims)} 个{band.zh}任务"
@@ -233,10 +246,10 @@ class Examination:
         return float(Weights().eviction * thousandths / 1_000)
 
 
-def signed(score: float) -> str:
+def format_signed_score(score: float) -> str:
     """Return a score with its sign. Large scores lose their decimals.
 
-    >>> signed(1.1), signed(-10.004), signed(-9999.2)
+    >>> format_signed_score(1.1), format_signed_score(-10.004), format_signed_score(-9999.2)
     ('+1.10', '−10.00', '−9999')
     """
     digits = 2 if abs(score) < 100 else 0

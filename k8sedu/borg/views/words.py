@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu.borg.cluster_state import quota
 from k8sedu.borg.master import borgmaster
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.text.templates import values_of
 from k8sedu.workload.views.reasons import reason_words
 
@@ -26,7 +26,7 @@ def scorer_words(scorer: str) -> Words:
 
 def user_words(user: str) -> Words:
     """Return the name of a user. The reader's own jobs belong to "you"."""
-    return Words(user, "你") if user == "you" else both(user)
+    return Words(user, "你") if user == "you" else as_bilingual(user)
 
 
 def refusal_words(why: str) -> Words:
@@ -41,4 +41,4 @@ def refusal_words(why: str) -> Words:
     for template, chinese in REFUSALS.items():
         if values := values_of(template, why):
             return Words(why, chinese.format(**values))
-    return both(why)
+    return as_bilingual(why)

@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import click
 
-from k8sedu.cli import Folder
+from k8sedu.cli import LazyGroup
 
 
-class EtcdCommands(Folder):
+class EtcdCommands(LazyGroup):
     """The commands of this folder."""
 
     package = __name__

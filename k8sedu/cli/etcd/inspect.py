@@ -20,13 +20,13 @@ from k8sedu.etcd.disk.bolt import NoDatabase, PageUse
 from k8sedu.etcd.inspection import comparison
 from k8sedu.etcd.inspection.auth_and_alarms import guards_of
 from k8sedu.etcd.inspection.datadir import load, members_in
-from k8sedu.etcd.inspection.one_line import described, one_line
+from k8sedu.etcd.inspection.one_line import one_line, summarize_value
 from k8sedu.etcd.inspection.reconstruction import Member
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
-VALUE_SHOWN = 40
+MAX_VALUE_WIDTH = 40
 """Longer values are truncated in the table."""
-LIVES_SHOWN = 60
+MAX_HISTORY_WIDTH = 60
 """Maximum number of characters of a key's history. Only the end of a longer history is shown."""
 WIDEST_KEY = 60
 """Longer keys shift the rest of their line to the right."""
@@ -103,7 +103,7 @@ def _describe_member(member: Member) -> Iterator[str]:
         yield (
             f"the {base} contained entry {member.flushed_index};"
             f" {plural(replay_count, 'committed entry', 'committed entries')} of the log"
-            f" {inflected(replay_count, 'was', 'were')} applied on top"
+            f" {inflect(replay_count, 'was', 'were')} applied on top"
         )
     if member.log.torn:
         yield (
@@ -167,8 +167,8 @@ def _describe_keys(member: Member) -> Iterator[str]:
     history_heading = "revisions (t: deleted)".ljust(history_width - 2)
     yield f"\n{'keys':{width}}  {history_heading}  version  lease  value"
     for key, history, kv in rows:
-        value = described(kv.value) if kv else "-"
-        text = value if len(value) <= VALUE_SHOWN else value[: VALUE_SHOWN - 1] + "…"
+        value = summarize_value(kv.value) if kv else "-"
+        text = value if len(value) <= MAX_VALUE_WIDTH else value[: MAX_VALUE_WIDTH - 1] + "…"
         version = kv.version if kv else "-"
         lease = kv.lease if kv and kv.lease else ""
         yield f"{key:{width}}  {history:{history_width}}  {version:>5}  {lease:>5}  {text}".rstrip()
@@ -176,9 +176,9 @@ def _describe_keys(member: Member) -> Iterator[str]:
 
 def _format_history(generations: Iterable[Sequence[str]]) -> str:
     text = " | ".join(" ".join(generation) for generation in generations if generation)
-    if len(text) <= LIVES_SHOWN:
+    if len(text) <= MAX_HISTORY_WIDTH:
         return text
-    _, _, tail = text[-LIVES_SHOWN:].partition(" ")  # drops a revision that was cut in two
+    _, _, tail = text[-MAX_HISTORY_WIDTH:].partition(" ")  # drops a revision that was cut in two
     return f"… {tail}"
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import click
 
 from k8sedu.cli.options import data_option, listen_option
-from k8sedu.cli.serving import LOOPBACK, stop_event, typed_lines
+from k8sedu.cli.serving import LOOPBACK, run_typed_lines, stop_event
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.disk.snapshot import ETCD, SnapshotPolicy
 from k8sedu.etcd.serving.gateway import Gateway
@@ -81,7 +81,7 @@ def command(
         click.echo(f"listening on {gateway.url}, data in {storage}{_describe_members(live)}")
         sys.stdout.flush()
         is_ready.set()
-        typed_lines(stopped, lambda line: _run_command(live, stopped, line.split()))
+        run_typed_lines(stopped, lambda line: _run_command(live, stopped, line.split()))
         stopped.set()
     click.echo("stopped")
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import click
 
-from k8sedu.cli import Folder
+from k8sedu.cli import LazyGroup
 
 
-class HomeworkCommands(Folder):
+class HomeworkCommands(LazyGroup):
     """The commands of this folder."""
 
     package = __name__

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 import click
 
 from k8sedu.cli.options import INPUT_FILE
-from k8sedu.language import Words, speaking
-from k8sedu.text.control_characters import escaped
+from k8sedu.language import Words, using_language
+from k8sedu.text.control_characters import escape_controls
 
 if TYPE_CHECKING:
     from k8sedu.homework.marking.results import QuestionResult, Result
@@ -40,9 +40,9 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
     selected_questions = [
         question for question in result.questions if question.id in questions or not questions
     ]
-    with speaking(result.language):
+    with using_language(result.language):
         for text in _format_result(result, selected_questions):
-            click.echo(escaped(text))
+            click.echo(escape_controls(text))
     sys.exit(any(not check.holds for question in selected_questions for check in question.checks))
 
 

@@ -16,7 +16,7 @@ from k8sedu.cli.options import (
     zone_option,
 )
 from k8sedu.cli.output import OutputOption, note
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 
 
 @click.command("collect")
@@ -72,7 +72,7 @@ def command(
         listed_groups=class_list_groups,
     )
     for line in collection.told(class_list.students):
-        click.echo(escaped(line))
+        click.echo(escape_controls(line))
     arguments = [str(output)]
     if students:
         arguments += ["--students", str(students)]

@@ -14,14 +14,14 @@ import click
 
 from k8sedu.cli.homework.graded import (
     describe_unsettled,
-    expect_own_marks,
+    expect_unedited_grades,
     open_results,
     quote_word,
     students_of,
 )
 from k8sedu.cli.options import grades_argument, output_option, secret_option, students_option
 from k8sedu.cli.output import claim, note, outputs
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -87,32 +87,32 @@ def command(
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
     an assignment, such as raft, or a table of existing grades to include.
     """
-    from k8sedu.homework.assignment import assignment, beside
+    from k8sedu.homework.assignment import assignment, companion_files
     from k8sedu.homework.record.store import results_folder
     from k8sedu.homework.reports import export
     from k8sedu.homework.submissions import sources
 
     is_assignment = (
         grades.suffix == ".ipynb"
-        or (str(grades) in sources.own() and not grades.exists())
+        or (str(grades) in sources.list_built_in_assignments() and not grades.exists())
         or not results_folder(grades).is_dir()
     )
     if form == "gradescope-autograder" and is_assignment:
         source = sources.find(str(grades))
         homework = assignment.load(source)
-        outputs().reads(*beside.paths_of(homework.notebook, source))
+        outputs().reads(*companion_files.paths_of(homework.notebook, source))
         _write_autograder(output, homework, options["secret"], (), by_edition=not grades.is_file())
         return
     store = open_results(grades, must_be_finished=not options["unfinished"])
     roster = students_of(students, store)
-    expect_own_marks(grades, store)
+    expect_unedited_grades(grades, store)
     settled_results, unsettled_names = _separate_unsettled(grades, store, roster)
     # The autograder would grade a notebook that is left out afresh, without any decision.
     if unsettled_names and (not settled_results or form == "gradescope-autograder"):
         raise click.ClickException(
             f"nothing was exported; first settle the grades of {unsettled_names}"
         )
-    results, unenrolled = export.of_class(settled_results, roster, store.students())
+    results, unenrolled = export.match_to_class_list(settled_results, roster, store.students())
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
     _print_skipped(unenrolled, results, roster)
     export.expect_current_penalties(results, roster, store.students())
@@ -149,11 +149,11 @@ def _separate_unsettled(
     """Return the settled results and the other students' names. Print how to settle the rest."""
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.unfinished import format_students
-    from k8sedu.homework.reports.export import of_class
+    from k8sedu.homework.reports.export import match_to_class_list
 
     grades = store.grades()
     results = [grade.result for grade in grades]
-    _, unenrolled = of_class(results, roster, store.students())
+    _, unenrolled = match_to_class_list(results, roster, store.students())
     # Students who have left the class are not exported anyway.
     grades = [grade for grade in grades if grade.result.student not in unenrolled]
     lines = describe_unsettled(table, store, grades)
@@ -179,8 +179,8 @@ def _drop_pending_students(
     from k8sedu.homework.submissions.times import zone_of
 
     zone = store.rule.get("zone")
-    results = export.with_later_deadlines(results, roster, zone_of(zone) if zone else None)
-    pending = export.without_time(results, datetime.now(UTC))
+    results = export.apply_later_deadlines(results, roster, zone_of(zone) if zone else None)
+    pending = export.select_not_yet_due(results, datetime.now(UTC))
     for result in pending:
         # The slices are the date and the HH:MM of an ISO 8601 time.
         until = f"until {result.due[:10]} {result.due[11:16]}" if result.deadline else "at any time"
@@ -205,7 +205,7 @@ def _scale_to_class_maximum(results: list[Result], store: Store, *, scale: bool)
     if unequal and not scale:
         raise click.ClickException(
             f"the edition of {format_students(unequal)} has a different maximum than the class's"
-            f" {default.points:g} {inflected(default.points, 'point')}; use --scale to convert"
+            f" {default.points:g} {inflect(default.points, 'point')}; use --scale to convert"
             " their grades"
         )
     return [
@@ -220,7 +220,7 @@ def _print_skipped(
     """Print the students who are missing from the file, and those whose submission got 0 points
     because it could not be graded.
     """
-    from k8sedu.homework.submissions.students import with_name
+    from k8sedu.homework.submissions.students import label_student
 
     for name in unenrolled:
         click.echo(
@@ -229,7 +229,7 @@ def _print_skipped(
             err=True,
         )
     refused_names = [
-        with_name(result.student, roster)
+        label_student(result.student, roster)
         for result in results
         if result.status == "refused" and not result.changes
     ]
@@ -264,18 +264,26 @@ def _write_autograder(
         )
     write_whole(target, package, private=True)  # it contains the course's secret
     group_results = {
-        student: result for result in autograder.shared(results) for student in result.group
+        student: result
+        for result in autograder.one_result_per_submission(results)
+        for student in result.group
     }
     for result in results:
         if result.group and result.points != group_results[result.student].points:
-            member_points = f"{result.points:g} {inflected(result.points, 'point')}"
+            member_points = f"{result.points:g} {inflect(result.points, 'point')}"
             group_points = group_results[result.student].points
             click.echo(
                 f"change this mark in Gradescope: {result.student} has {member_points}, but the"
                 f" group has {group_points:g}; Gradescope accepts only one mark per group",
                 err=True,
             )
-    count = len([result for result in autograder.shared(results) if result.status != "missing"])
+    count = len(
+        [
+            result
+            for result in autograder.one_result_per_submission(results)
+            if result.status != "missing"
+        ]
+    )
     grades_note = f", with the grades of {plural(count, 'submission')}" if results else ""
     click.echo(f"{target}: the autograder of {assignment.name} for Gradescope{grades_note}")
 
@@ -288,7 +296,7 @@ def _fill_gradebook(
 
     if store.rule.get("editions"):
         class_edition, _ = load_kept(store, ())
-        results = [gradebook.with_questions_of(class_edition, result) for result in results]
+        results = [gradebook.restrict_to_edition(class_edition, result) for result in results]
     count = gradebook.write(results, url, students=roster, name=export.name_in_nbgrader(store))
     click.echo(f"{url}: {plural(count, 'submission')}")
 
@@ -326,8 +334,12 @@ def _fill_platform_table(
         return False
     max_points = max((result.max for result in results), default=0)
     title = options["column"] or store.assignment
-    column = sheets.target(
-        sheet, title, most=max_points, scale=options["scale"], is_chosen=title != store.assignment
+    column = sheets.find_grade_column(
+        sheet,
+        title,
+        max_points=max_points,
+        scale=options["scale"],
+        is_chosen=title != store.assignment,
     )
     if column is None:
         titles = ", ".join(map(repr, sheets.assignments(sheet).values()))
@@ -338,16 +350,18 @@ def _fill_platform_table(
         )
         return False
     target = output or Path(f"{form}.xls" if sheet.separator == "\t" else f"{form}.csv")
-    rows = sheets.filled(sheet, results, column)
+    rows = sheets.fill_sheet(sheet, results, column)
     sheets.write(_claim_table(target, rows, store), sheet, rows)
-    graded_ids = {result.student for result in sheets.by_student(sheet, results).values()}
+    graded_ids = {
+        result.student for result in sheets.match_results_to_sheet(sheet, results).values()
+    }
     for result in results:
         if result.student not in graded_ids:
             click.echo(
                 f"left out: {result.student!r} has no row in {form.title()}'s table", err=True
             )
-    if capped_students := sheets.cut(sheet, results, column):
-        maximum = f"{column.possible:g} {inflected(column.possible, 'point')}"
+    if capped_students := sheets.list_capped_students(sheet, results, column):
+        maximum = f"{column.possible:g} {inflect(column.possible, 'point')}"
         click.echo(
             f"reduced to {maximum}, because Moodle accepts no more than the assignment's maximum:"
             f" {', '.join(capped_students)}",
@@ -355,7 +369,7 @@ def _fill_platform_table(
         )
     if count := sheets.count_replaced(sheet, results, column):
         note(f"importing this file changes {plural(count, 'existing grade')} in {form.title()}")
-    for name in sheets.standing(sheet, results, column):
+    for name in sheets.list_preserved_grades(sheet, results, column):
         click.echo(
             f"unchanged: {name!r} has a grade in {form.title()} but no notebook here; to replace"
             " it, use `manual set`",
@@ -388,7 +402,7 @@ def _claim_table(target: Path, rows: Sequence[Sequence[str]], store: Store) -> P
             f"{target} is the class list, an input that is never replaced; choose another name,"
             f" such as -o upload{target.suffix}"
         )
-    return claim(target, own_files.exported(rows, store))
+    return claim(target, own_files.make_export_kind(rows, store))
 
 
 def _write_new_table(

@@ -13,7 +13,7 @@ import click
 from k8sedu.cli.homework.graded import open_results
 from k8sedu.cli.options import OUTPUT_FOLDER, grades_argument, language_option, output_option
 from k8sedu.cli.output import claim, note
-from k8sedu.cli.progress import counted
+from k8sedu.cli.progress import iterate_with_progress
 from k8sedu.language import plural
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ def command(
     With --for, upload the archive where you downloaded the submissions: in Canvas with "Re-Upload
     Submissions", in Moodle with "Upload multiple feedback files in a zip".
     """
-    from k8sedu.homework.judges import remembered
+    from k8sedu.homework.judges import simulation_cache
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.marking.groups import has_group_column
@@ -60,9 +60,9 @@ def command(
             f"the pages of {format_students(ungraded)} are not for their latest notebooks; run"
             " grade again"
         )
-    remembered.keep_in(store.folder)
+    simulation_cache.set_cache_parent(store.folder)
     if not reveal and results and results[0].until:
-        deadline = feedback.minute(results[0].until)
+        deadline = feedback.format_to_minute(results[0].until)
         click.echo(
             "note: the pages contain no points for hidden checks until the last deadline,"
             f" {deadline}",
@@ -84,7 +84,9 @@ def command(
         click.echo(f"{output}: {plural(page_count, 'page')}")
         return
     has_groups = has_group_column(store.class_list)
-    recipients = sending.addressed(platform, results, store.students(), has_groups=has_groups)
+    recipients = sending.name_feedback_files(
+        platform, results, store.students(), has_groups=has_groups
+    )
     target = claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE)
     files = sending.write(
         target,
@@ -111,4 +113,4 @@ def command(
 
 def _write_and_count(files: Iterable[Any], total: int, unit: str) -> int:
     """Exhaust an iterator that writes one file per item, show the progress, and count the files."""
-    return sum(1 for _ in counted(files, total, unit))
+    return sum(1 for _ in iterate_with_progress(files, total, unit))

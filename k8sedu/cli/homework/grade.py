@@ -17,18 +17,18 @@ from typing import TYPE_CHECKING, Any, NamedTuple, cast
 import click
 
 from k8sedu.cli.homework.graded import (
-    by_whom,
     claim_table,
     describe_unsettled,
+    grader_option,
     open_store,
     table_for,
     write_grades,
 )
 from k8sedu.cli.homework.summary import (
     check_times_and_failures,
+    print_grading_summary,
     print_new_ids,
     print_other_downloads,
-    print_summary,
 )
 from k8sedu.cli.options import (
     OUTPUT_FILE,
@@ -41,7 +41,7 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import note, outputs
 from k8sedu.cli.progress import progress
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.host.interrupts import INTERRUPTED
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.submissions.owners import Owner
     from k8sedu.homework.submissions.roster import Entry, Student, Submission
 
-CONNECTING_S = 10
+CONNECT_TIMEOUT_S = 10
 
 
 class _Download(NamedTuple):
@@ -131,7 +131,7 @@ def _check_folder(_: click.Context, __: click.Parameter, path: Path | None) -> P
 @click.option(
     "--why", default="", metavar="TEXT", help="The reason for --extension or --handed-in."
 )
-@by_whom
+@grader_option
 @click.option(
     "--late-per-day",
     type=click.FloatRange(0, 100),
@@ -206,7 +206,7 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
         if facts.policy != policy_before:  # another grader has just changed the saved options
             download = _read_download(folder, output, store, options)
         students_before = {result.student for result in store.readable()}
-        interrupted_runs = unfinished.runs(store)
+        interrupted_runs = unfinished.list_run_times(store)
         attempts, plan = _record_download(store, folder, download)
     _run_checks(store, plan, options)
     write_grades(table, store, store.students())
@@ -215,7 +215,7 @@ def command(folder: Path | None, output: Path, **options: Any) -> None:
     graded_earlier = {result.student for result in results} - {task.student for task in plan.tasks}
     graded = grade.Graded(results, len(graded_earlier))
     old_ids = print_new_ids(store.facts, students_before)
-    print_summary(
+    print_grading_summary(
         output,
         graded,
         students_before - old_ids,
@@ -234,20 +234,24 @@ def _read_download(
     folder: Path | None, output: Path, store: Store, typed_options: Mapping[str, Any]
 ) -> _Download:
     """Read and check all inputs, without changing anything."""
-    from k8sedu.cli.homework.grade_options import RULE, choose_late_rule, reuse_options
-    from k8sedu.homework.marking import belongings
+    from k8sedu.cli.homework.grade_options import (
+        ASSIGNMENT_OPTIONS,
+        choose_late_rule,
+        reuse_options,
+    )
+    from k8sedu.homework.marking import input_files
     from k8sedu.homework.record import membership
     from k8sedu.homework.record.facts import Policy
     from k8sedu.homework.submissions import notes, roster
-    from k8sedu.homework.submissions.times import UNPLACED
+    from k8sedu.homework.submissions.times import UNKNOWN_ZONE
 
     options = reuse_options(store, output, typed_options)
     download_notes = notes.read(folder) if folder else notes.Notes()
     if download_notes.zone and not options["zone"]:
         options["zone"] = download_notes.zone
         note(f"times are in {download_notes.zone}, as for `collect`; use --zone to change it")
-    entries = roster.entries(folder, zone=UNPLACED) if folder else []
-    owners = roster.owners(entries)
+    entries = roster.entries(folder, zone=UNKNOWN_ZONE) if folder else []
+    owners = roster.list_owners(entries)
     owners += [owner for owner in _list_recorded_owners(store) if owner not in owners]
     class_list = _read_class(
         options["students"], [*(owner.student for owner in owners), *store.expected]
@@ -266,19 +270,19 @@ def _read_download(
         membership.rename_members(download_notes.groups, former_ids).values(),
     )
     groups = _read_groups(options["groups"], students, known_groups)
-    submissions = roster.matched(
+    submissions = roster.match_submissions(
         entries, assignment=assignment.name, students=students, groups=groups
     )
-    inputs = belongings.list_run_inputs(
+    inputs = input_files.list_run_inputs(
         entries, assignment, options["source"], store, options["notebook"]
     )
     outputs().reads(*inputs)
-    options["inputs"] = belongings.extend_input_record(
+    options["inputs"] = input_files.extend_input_record(
         store, inputs, options["secret"], typed_options["students"]
     )
-    options["notebook_cells"] = belongings.hash_notebook(store, options["notebook"])
+    options["notebook_cells"] = input_files.hash_notebook(store, options["notebook"])
     saved_names = (
-        *RULE,
+        *ASSIGNMENT_OPTIONS,
         "one_for_all",
         "notebook",
         "notebook_cells",
@@ -338,9 +342,9 @@ def _record_download(
 ) -> tuple[list[Attempt], Plan]:
     """Add the download and the options to the record. Return its attempts, and the work to do."""
     from k8sedu.cli.homework.grade_options import record_dates
-    from k8sedu.homework.marking.belongings import locate_from_results
     from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions
     from k8sedu.homework.marking.grade import plan_grading
+    from k8sedu.homework.marking.input_files import locate_from_results
     from k8sedu.homework.marking.unfinished import format_students
     from k8sedu.homework.record import intake, membership
 
@@ -426,12 +430,12 @@ def _read_class(path: Path | None, known_ids: Iterable[str]) -> tuple[Student, .
     if path is None:
         return ()
     from k8sedu.homework.submissions import class_list
-    from k8sedu.homework.submissions.students import with_zeros
+    from k8sedu.homework.submissions.students import restore_leading_zeros
 
     students, notes, _ = class_list.read_class(path)
     for guess in notes:
         note(guess)
-    return with_zeros(students, known_ids)
+    return restore_leading_zeros(students, known_ids)
 
 
 def _load_assignment(
@@ -456,7 +460,9 @@ def _load_assignment(
     notebooks = [
         notebook.path for entry in entries for notebook in entry.notebooks if notebook.path
     ]
-    owners = roster.owners(entries) if source else editions.owners_of_one_assignment(entries, store)
+    owners = (
+        roster.list_owners(entries) if source else editions.owners_of_one_assignment(entries, store)
+    )
     owners = owners or _list_recorded_owners(store)
     assignment = editions.find(store, source, owners, notebooks)
     ignored = None if source else editions.find_ignored_notebook(assignment)
@@ -492,12 +498,12 @@ def _save_assignment(store: Store, download: _Download) -> None:
     version.
     """
     from k8sedu.homework.marking import editions
-    from k8sedu.homework.submissions.sources import KEPT
+    from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE
 
     assignment = download.assignment
     grades_everything = not (download.options["again"] or download.options["questions"])
     # An edition is the first twelve digits of a notebook's digest.
-    previous_edition = store.list_copies().get(KEPT, "")[:12]
+    previous_edition = store.list_copies().get(SAVED_ASSIGNMENT_FILE, "")[:12]
     previous = editions.save_copy(store, assignment)
     # If only the most common edition has changed, each student still has the same one.
     if previous and previous_edition not in download.published.notebooks:
@@ -520,7 +526,7 @@ def _use_sandbox(options: dict[str, Any]) -> None:
     if options["unsandboxed"] and options["sandbox"]:
         raise click.UsageError("--sandbox and --unsandboxed cannot be used together")
     if not options["unsandboxed"]:
-        name = click.get_current_context().with_resource(sandbox.only(options["sandbox"]))
+        name = click.get_current_context().with_resource(sandbox.use_only(options["sandbox"]))
         click.echo(f"sandbox: {name}", err=True)
 
 
@@ -529,7 +535,7 @@ def expect_sandbox(*, unsandboxed: bool) -> None:
     from k8sedu.homework import sandbox
 
     if not unsandboxed:
-        sandbox.expect()
+        sandbox.require_sandbox()
 
 
 @contextmanager
@@ -542,10 +548,10 @@ def _connect_to_dask(address: str | None) -> Iterator[Executor | None]:
         from distributed import Client
     except ImportError:
         raise click.ClickException(
-            f"Dask is not installed; install it with: {for_extra('cluster')}"
+            f"Dask is not installed; install it with: {install_hint_for_extra('cluster')}"
         ) from None
     try:
-        client = cast("Any", Client)(address, timeout=CONNECTING_S)
+        client = cast("Any", Client)(address, timeout=CONNECT_TIMEOUT_S)
     except (OSError, ValueError) as error:
         first_line = str(error).splitlines()[0]
         problem = f"no Dask scheduler responds at {address!r} ({first_line[:120]})"

@@ -23,7 +23,7 @@ from k8sedu.homework.submissions.students import Directory, Student, file_name
 from k8sedu.homework.submissions.times import zone_of
 from k8sedu.language import plural
 
-RULE = ("source", "due", "zone", "late_per_day", "late_at_least", "grace_minutes")
+ASSIGNMENT_OPTIONS = ("source", "due", "zone", "late_per_day", "late_at_least", "grace_minutes")
 """Options that apply to the whole assignment."""
 CLASS = "class"
 """Written instead of an extension's date to restore the deadline of the class."""
@@ -35,14 +35,18 @@ def reuse_options(store: Store, output: Path, typed: Mapping[str, Any]) -> dict[
     saved_options = {
         name: value
         for name, value in store.rule.items()
-        if name in (*RULE, "one_for_all")
+        if name in (*ASSIGNMENT_OPTIONS, "one_for_all")
         and value
         and context.get_parameter_source(name) is not ParameterSource.COMMANDLINE
     }
-    if "source" in saved_options and not sources.is_there(saved_options["source"]):
+    if "source" in saved_options and not sources.assignment_exists(saved_options["source"]):
         del saved_options["source"]  # it was renamed, or this is a different machine
     flags = {parameter.name: parameter.opts[0] for parameter in context.command.params}
-    reused = [f"{flags[name]} {saved_options[name]}" for name in RULE if name in saved_options]
+    reused = [
+        f"{flags[name]} {saved_options[name]}"
+        for name in ASSIGNMENT_OPTIONS
+        if name in saved_options
+    ]
     facts = store.facts
     for matter in DATE_OPTIONS.values():
         students = [name for name in facts.policy.students if facts.decisions(matter, name)]

@@ -31,7 +31,7 @@ def _name_grader(_: click.Context, __: click.Parameter, name: str | None) -> str
         return ""
 
 
-by_whom = click.option(
+grader_option = click.option(
     "--by",
     metavar="NAME",
     callback=_name_grader,
@@ -64,17 +64,17 @@ def open_results(
         must_be_finished: raise an error if a run of `grade` has not finished.
         with_answers: also mention unsettled grades, and answers that nobody has graded yet.
     """
-    from k8sedu.homework.marking import belongings, unfinished
+    from k8sedu.homework.marking import input_files, unfinished
 
     store = open_store(grades)
     outputs().reads(*store.folder.glob("*"))
     results = store.latest()
-    outputs().keeps(belongings.paths(store), belongings.digests(store, results))
+    outputs().keeps(input_files.paths(store), input_files.digests(store, results))
     problem = unfinished.interruption(store, results)
     if problem and must_be_finished:
         raise click.ClickException(one_line(f"{problem}, or use --unfinished"))
     notes = [problem or unfinished.describe_stale_results(store, results, grades)]
-    notes.append(belongings.describe_edited_notebook(store))
+    notes.append(input_files.describe_edited_notebook(store))
     if with_answers:
         notes += unfinished.describe_ungraded(results)
     for text in filter(None, notes):
@@ -89,7 +89,7 @@ def changing_grades(grades: Path, *inputs: Path, class_list: Path | None = None)
     """
     store = open_results(grades)
     with store.without_other_writers():
-        expect_own_marks(grades, store)
+        expect_unedited_grades(grades, store)
         outputs().updates(grades)
         outputs().reads(*inputs)
         path = claim_table(grades, store)
@@ -184,7 +184,7 @@ def students_of(class_list: Path | None, store: Store) -> tuple[Student, ...]:
     return roster.students
 
 
-def expect_own_marks(grades: Path, store: Store) -> None:
+def expect_unedited_grades(grades: Path, store: Store) -> None:
     """Raise an error if a mark in the table was changed by hand. After an interrupted run, the
     table differs from the results although nobody has touched it.
     """
@@ -201,7 +201,7 @@ def claim_table(grades: Path, store: Store) -> Path:
     kept under another name.
     """
     from k8sedu.homework.reports import own_files
-    from k8sedu.homework.reports.edited import edited
+    from k8sedu.homework.reports.edited import describe_table_edits
     from k8sedu.homework.tables.written_tables import set_aside
     from k8sedu.host.files import is_stream
     from k8sedu.outputs.claims import is_edited, is_unchanged
@@ -216,7 +216,9 @@ def claim_table(grades: Path, store: Store) -> Path:
     is_changed = not is_intact and is_edited(grades, own_files.GRADES)
     path = claim(grades, own_files.GRADES)
     outputs().updates(grades)
-    change = "" if is_intact else next(edited(grades, store.readable(), store.history), "")
+    change = (
+        "" if is_intact else next(describe_table_edits(grades, store.readable(), store.history), "")
+    )
     if (change or is_changed) and (backup := set_aside(path, "")):
         detail = f": {change}" if change else ""
         click.echo(

@@ -9,7 +9,7 @@ import click
 
 from k8sedu.cli.options import INPUT_FILE, OUTPUT_FILE, output_option
 from k8sedu.cli.output import claim, note, outputs
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
 
 @click.command("import")
@@ -21,7 +21,7 @@ def command(notebook: Path, output: Path | None) -> None:
 
     Keep the new notebook in the same folder, next to the files that it reads.
     """
-    from k8sedu.homework.assignment import assignment, beside
+    from k8sedu.homework.assignment import assignment, companion_files
     from k8sedu.homework.assignment import notebook as nb
     from k8sedu.homework.reports import importing
     from k8sedu.homework.reports.own_files import DRAFT
@@ -29,13 +29,13 @@ def command(notebook: Path, output: Path | None) -> None:
 
     outputs().reads(notebook)
     target = claim(output or notebook.with_stem(f"{notebook.stem}-imported"), DRAFT)
-    original = nb.parse(beside.read(notebook, is_instructors=True), name=notebook.name)
-    text = nb.to_text(importing.imported(original))
+    original = nb.parse(companion_files.read(notebook, is_instructors=True), name=notebook.name)
+    text = nb.to_text(importing.convert_to_assignment(original))
     converted = assignment.assemble(nb.parse(text.encode(), name=notebook.name))
     for sentence in importing.list_losses(original, target.parent):
         note(sentence)
     write_whole(target, text)
     click.echo(
         f"{target}: {plural(len(converted.questions), 'question')}, {converted.points:g}"
-        f" {inflected(converted.points, 'point')}; test it with k8sedu homework release --check"
+        f" {inflect(converted.points, 'point')}; test it with k8sedu homework release --check"
     )

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 import click
 
 from k8sedu.cli.homework.graded import (
-    by_whom,
     changing_grades,
     describe_unsettled,
     find_student,
+    grader_option,
     open_results,
 )
 from k8sedu.cli.homework.summary import print_open_answers
@@ -24,8 +24,8 @@ from k8sedu.cli.options import (
     output_option,
     students_option,
 )
-from k8sedu.cli.output import claim, guarded, note, outputs
-from k8sedu.language import inflected, plural
+from k8sedu.cli.output import claim, guard_outputs, note, outputs
+from k8sedu.language import inflect, plural
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
@@ -87,8 +87,8 @@ def out(grades: Path, output: Path, anonymous: bool) -> None:
 @grades_argument
 @click.argument("filled", type=INPUT_FILE)
 @students_option("The class list, to find students by name.")
-@by_whom
-@guarded
+@grader_option
+@guard_outputs
 def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None:
     """Import the points and comments from FILLED, a CSV file or a workbook, into GRADES. If one row
     is invalid, nothing changes. Only the rows that you have edited count, and each only once.
@@ -101,11 +101,11 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
 
     remarks: list[str] = []
     with changing_grades(grades, filled, class_list=students) as store:
-        table = read_saved(filled, manual.READ)
+        table = read_saved(filled, manual.IMPORTED_COLUMNS)
         for guess in table.notes:
             note(guess)
         points_before = {result.student: (result.points, result.open) for result in store.latest()}
-        changed_results = manual_import.bring_in(
+        changed_results = manual_import.import_manual_points(
             table.text, store, name=filled.name, by=by, note=remarks.append
         )
     for remark in remarks:
@@ -132,8 +132,8 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
 @click.option(
     "--why", default="", metavar="TEXT", help="The reason, shown to the student in the feedback."
 )
-@by_whom
-@guarded
+@grader_option
+@guard_outputs
 def set_points(grades: Path, student: str, question: str, points: str, why: str, by: str) -> None:
     """Set the POINTS of STUDENT for a QUESTION, regardless of its checks. Grading again keeps them.
 
@@ -158,7 +158,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
         if result.student == student_id:
             click.echo(
                 f"{grades}: {result.student} has {result.points:g} of {result.max:g}"
-                f" {inflected(result.max, 'point')} in total"
+                f" {inflect(result.max, 'point')} in total"
             )
     if student_id == WHOLE_CLASS:
         count = sum(result.points != points_before.get(result.student) for result in results)
@@ -187,7 +187,7 @@ def _decide_points(
     facts: Facts, student: str, target: Target, points: str, signature: Signature
 ) -> list[str]:
     """Set or withdraw points, and return a sentence for each decision that no longer counts."""
-    from k8sedu.homework.marking.hands import AUTO
+    from k8sedu.homework.marking.manual_points import AUTO
     from k8sedu.homework.record import decisions
     from k8sedu.homework.record.explanation import describe_decision
 
@@ -228,8 +228,8 @@ def _read_numbers(_: click.Context, __: click.Parameter, arguments: Sequence[str
 @grades_argument
 @click.argument("numbers", nargs=-1, required=True, callback=_read_numbers)
 @click.option("--why", default="", metavar="TEXT", help="The reason, shown only to graders.")
-@by_whom
-@guarded
+@grader_option
+@guard_outputs
 def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
     """Withdraw the decisions or submissions with these NUMBERS, which `homework explain` lists.
 
@@ -265,8 +265,8 @@ def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
     "--as-is", is_flag=True, help="Let unchecked questions count with the points that they have."
 )
 @click.option("--why", default="", metavar="TEXT", help="The reason for --withdraw or --as-is.")
-@by_whom
-@guarded
+@grader_option
+@guard_outputs
 def settle(
     grades: Path,
     students: Sequence[str],

@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 
 from k8sedu.cli.options import INPUT_FILE
-from k8sedu.cli.output import claim, guarded, outputs
+from k8sedu.cli.output import claim, guard_outputs, outputs
 from k8sedu.language import plural
 
 
@@ -20,7 +20,7 @@ def _is_edited(target: Path) -> bool:
 
 @click.command("new")
 @click.argument("text", type=INPUT_FILE)
-@guarded
+@guard_outputs
 def command(text: Path) -> None:
     """Create the instructor's notebook from a Markdown TEXT, in the same folder: rain.ipynb from
     rain.md.
@@ -44,7 +44,7 @@ def command(text: Path) -> None:
         )
     target = claim(target, DRAFT)
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
-    older = drafts.with_older_seal(data)
+    older = drafts.add_older_seal(data)
     if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
         data = older  # an unchanged text keeps its edition, which a class may be working on
     write_whole(target, notebook.to_text(data))

@@ -18,13 +18,13 @@ from k8sedu.cli.options import (
     students_option,
 )
 from k8sedu.cli.output import claim, note, outputs
-from k8sedu.cli.progress import counted
+from k8sedu.cli.progress import iterate_with_progress
 from k8sedu.host.files import write_whole
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
 if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
-    from k8sedu.homework.reports.trial import Tried
+    from k8sedu.homework.reports.trial import TrialFindings
     from k8sedu.homework.submissions.students import Student
 
 
@@ -88,7 +88,7 @@ def command(
     a zip".
     """
     from k8sedu.homework.assignment import assignment, parts, seeds
-    from k8sedu.homework.assignment.beside import files_of, paths_of
+    from k8sedu.homework.assignment.companion_files import files_of, paths_of
     from k8sedu.homework.reports import own_files, release, sending, trial
     from k8sedu.homework.submissions import owners, roster
 
@@ -120,7 +120,7 @@ def command(
         click.echo(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
         )
-    ids_with_progress = counted(student_ids, len(student_ids), "notebook")
+    ids_with_progress = iterate_with_progress(student_ids, len(student_ids), "notebook")
     paths = release.release(homework, ids_with_progress, output, secret=seeds.secret_at(secret))
     notebooks = plural(len(paths), "notebook")
     click.echo(f"{output}: {notebooks} of {homework.name}, {_describe_edition(homework)}")
@@ -205,19 +205,21 @@ def _claim_notebooks(homework: Assignment, students: list[str], folder: Path) ->
     """Claim all files of a release, and say which notebooks of an earlier release it replaces."""
     from k8sedu.homework.reports import handed_out
 
-    destinations = handed_out.places(homework, students, folder)
+    destinations = handed_out.plan_student_releases(homework, students, folder)
     for destination in destinations:
         for path, kind, content in destination.files:
             claim(path, kind, content)
-    if warning := handed_out.replacing(homework, destinations, force=outputs().force):
+    if warning := handed_out.check_replaced_notebooks(
+        homework, destinations, force=outputs().force
+    ):
         note(warning)
 
 
 def _describe_edition(homework: Assignment) -> str:
     """Return the points, the edition, and the files that students get with the notebook."""
-    from k8sedu.homework.assignment.beside import files_of
+    from k8sedu.homework.assignment.companion_files import files_of
 
-    points = f"{homework.points:g} {inflected(homework.points, 'point')}"
+    points = f"{homework.points:g} {inflect(homework.points, 'point')}"
     names = ", ".join(files_of(homework.notebook))
     files = f", each with {names}" if names else ""
     return f"{points}, edition {homework.edition}{files}"
@@ -227,12 +229,12 @@ def _find_all_faults(path: Path, count: int | None) -> list[str]:
     """Return everything that is wrong with an assignment. A test that is not valid does not prevent
     the other questions from being tried.
     """
-    from k8sedu.homework.assignment import assignment, beside, notebook
+    from k8sedu.homework.assignment import assignment, companion_files, notebook
 
-    source = notebook.parse(beside.read(path, is_instructors=True), name=path.name)
+    source = notebook.parse(companion_files.read(path, is_instructors=True), name=path.name)
     if faults := list(assignment.faults(source)):
         return faults
-    valid_part, invalid_tests = assignment.without_wrong_tests(source)
+    valid_part, invalid_tests = assignment.remove_invalid_tests(source)
     if list(assignment.faults(valid_part)):  # no valid question is left
         return list(invalid_tests.values())
     # Tests and faults both begin with the id of their question: "q1-name" and "q1: problem".
@@ -275,12 +277,14 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
     click.echo(f"grading {plural(len(submissions), 'notebook')}{scope}: {kinds}")
     trials = trial.faults(homework, answers, submissions, copied=wrong_answers.get("COPIED", {}))
     try:
-        faults += _summarize_trials(list(counted(trials, len(submissions), "notebook")))
+        faults += _summarize_trials(
+            list(iterate_with_progress(trials, len(submissions), "notebook"))
+        )
         _print_weak_tests(homework)
     except (AssignmentError, SplitError):
         if not faults:
             raise
-    if is_seeded and (identical := sorted(mistakes.same_for_all(homework))):
+    if is_seeded and (identical := sorted(mistakes.find_unparameterized_questions(homework))):
         click.echo(
             f"note: all students have the same answers in {', '.join(identical)}, because they do"
             " not depend on `given`"
@@ -305,14 +309,14 @@ def _find_picture_faults(homework: Assignment) -> list[str]:
     return []
 
 
-def _summarize_trials(trials: list[Tried]) -> list[str]:
+def _summarize_trials(trials: list[TrialFindings]) -> list[str]:
     """Print the wrong answers whose partial credit depends on the seed, and return the faults."""
     from k8sedu.homework.reports import trial
 
     for difference in trial.differences(trials):
         if not difference.changes_verdict:
             click.echo(f"note: {difference}")
-    return trial.told_once(trials)
+    return trial.summarize_findings(trials)
 
 
 def _print_weak_tests(homework: Assignment) -> None:
@@ -349,7 +353,7 @@ def _try_public_solutions(homework: Assignment) -> list[str]:
     for question, earned, max_points in variants.public_points(homework, original):
         click.echo(
             f"{question}: the public solution earns at most {earned:g} of {max_points:g}"
-            f" {inflected(max_points, 'point')}"
+            f" {inflect(max_points, 'point')}"
         )
         if earned >= max_points:
             faults.append(

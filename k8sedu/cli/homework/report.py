@@ -34,7 +34,7 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     target = claim(output or grades.with_suffix(".report.html"), PAGE)
     results = store.latest()
     class_edition, other_editions = load_kept(store, results)
-    assignment = sources.in_language(class_edition, language)
+    assignment = sources.translate_assignment(class_edition, language)
     rows = report.report(assignment, results, language=language, editions=other_editions)
     class_questions = {(question.id, question.points) for question in class_edition.questions}
     for edition, other_edition in other_editions.items():

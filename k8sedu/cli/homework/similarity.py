@@ -13,7 +13,7 @@ from k8sedu.cli.options import OUTPUT_FILE, grades_argument, output_option
 from k8sedu.cli.output import claim
 from k8sedu.language import plural
 
-SHOWN = 20
+MAX_PRINTED_FINDINGS = 20
 """Maximum number of findings of each kind in the terminal."""
 
 
@@ -40,8 +40,10 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     output = claim(output, PAGE) if output else None
     results = store.latest()
     assignment, other_editions = load_kept(store, results)
-    report = similarity.of_class(assignment, results, at_least=at_least, editions=other_editions)
-    matches = similarity.of_solutions(
+    report = similarity.find_similar_pairs(
+        assignment, results, at_least=at_least, editions=other_editions
+    )
+    matches = similarity.find_reference_copies(
         assignment, results, at_least=at_least, editions=other_editions
     )
     copied = [pair for pair in matches if pair.share >= at_least]
@@ -49,13 +51,13 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     copying_signs = signs.signs(assignment, results, other_editions)
     if output:
         write_whole(output, similarity.page([*copied, *report, *partial], copying_signs))
-    for pair in (*copied[:SHOWN], *report[:SHOWN]):
+    for pair in (*copied[:MAX_PRINTED_FINDINGS], *report[:MAX_PRINTED_FINDINGS]):
         detail = f"; similar answers: {', '.join(pair.answers)}" if pair.answers else ""
         click.echo(
             f"{pair.share:>4.0%}  {pair.first}  {pair.second}  ({pair.shared} shared"
             f" passages{detail})"
         )
-    for sign in copying_signs[:SHOWN]:
+    for sign in copying_signs[:MAX_PRINTED_FINDINGS]:
         click.echo(f"look at {sign.student}: {sign}")
     click.echo(
         f"{plural(len(results), 'submission')},"
@@ -68,10 +70,13 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
         )
     if partial:
         click.echo(f"only some answers resemble the reference solutions ({similarity.CAUTION}):")
-    for pair in partial[:SHOWN]:
+    for pair in partial[:MAX_PRINTED_FINDINGS]:
         click.echo(
             f"  {pair.first}: {', '.join(pair.answers)}; the whole submission shares"
             f" {pair.share:.0%}"
         )
-    if not output and max(len(copied), len(partial), len(report), len(copying_signs)) > SHOWN:
+    if (
+        not output
+        and max(len(copied), len(partial), len(report), len(copying_signs)) > MAX_PRINTED_FINDINGS
+    ):
         click.echo("to see all of them, write the report with -o similarity.html")

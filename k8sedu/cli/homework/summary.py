@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.record.facts import Attempt, Facts
     from k8sedu.homework.submissions.roster import Student
 
-CHANGED_MOST = 30
+MAX_LISTED_CHANGES = 30
 """Maximum number of students who are listed with their previous points. The table contains all of
 them.
 """
@@ -31,42 +31,42 @@ UNORDERED = (
 )
 
 
-def print_summary(
+def print_grading_summary(
     output: Path,
-    found: Graded,
-    before: Collection[str],
-    listed: Sequence[Student],
+    graded: Graded,
+    previous_students: Collection[str],
+    class_list: Sequence[Student],
     now: str,
     *,
     continued: Collection[str] = (),
 ) -> None:
     """Print a summary of the class, the flagged submissions, and the students whose points this
     call has changed. `now` is the time of this call, `continued` has the times of the interrupted
-    calls that it continues, and `before` contains the students of the last one.
+    calls that it continues, and `previous_students` contains the students of the last one.
     """
-    from k8sedu.homework.submissions.students import with_name
+    from k8sedu.homework.submissions.students import label_student
 
-    status_counts = Counter(result.status for result in found.results)
-    mean = sum(result.points for result in found.results) / max(len(found.results), 1)
+    status_counts = Counter(result.status for result in graded.results)
+    mean = sum(result.points for result in graded.results) / max(len(graded.results), 1)
     states = ", ".join(f"{number} {status}" for status, number in sorted(status_counts.items()))
     click.echo(
-        f"{output}: {plural(len(found.results), 'submission')} ({states or 'none'}), {found.kept}"
+        f"{output}: {plural(len(graded.results), 'submission')} ({states or 'none'}), {graded.kept}"
         f" graded earlier, mean {mean:.1f} points"
     )
     students: dict[str, list[str]] = {}  # flag → students
-    for result in found.results:
+    for result in graded.results:
         refusals = result.notes if result.status == "refused" else ()
         for flag in (*result.flags, *refusals):
-            students.setdefault(flag, []).append(with_name(result.student, listed))
+            students.setdefault(flag, []).append(label_student(result.student, class_list))
     for flag, names in students.items():
         click.echo(one_line(f"look at {_list_briefly(names)}: {flag}"))
-    removed = sorted(set(before) - {result.student for result in found.results})
+    removed = sorted(set(previous_students) - {result.student for result in graded.results})
     if removed:
         click.echo(
             f"no longer in the class, so removed from {output.name}: {_list_briefly(removed)}"
         )
-    _print_changed(output, found.results, {now, *continued})
-    print_open_answers(output, found.results)
+    _print_changed(output, graded.results, {now, *continued})
+    print_open_answers(output, graded.results)
 
 
 def print_open_answers(output: Path, results: Sequence[Result]) -> None:
@@ -92,9 +92,9 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
             changes.append(f"{result.student} ({change.before:g} → {change.after:g})")
     if changes:
         hint = ""
-        if len(changes) > CHANGED_MOST:
+        if len(changes) > MAX_LISTED_CHANGES:
             hint = f". The columns `change` and `changed` in {output.name} list all changes"
-        click.echo(f"changed points: {_list_briefly(changes, CHANGED_MOST)}{hint}")
+        click.echo(f"changed points: {_list_briefly(changes, MAX_LISTED_CHANGES)}{hint}")
     outdated = [
         result.student
         for result in results
@@ -114,7 +114,7 @@ def print_new_ids(facts: Facts, before: Collection[str]) -> set[str]:
     if new_ids:
         pairs = [f"{old} → {new}" for old, new in new_ids.items()]
         click.echo(
-            f"the grades follow these students to new ids: {_list_briefly(pairs, CHANGED_MOST)}"
+            f"the grades follow these students to new ids: {_list_briefly(pairs, MAX_LISTED_CHANGES)}"
         )
     return set(new_ids)
 
@@ -166,7 +166,7 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     if unknown and policy.due and policy.per_day:
         problem = (
             f"the time of {plural(len(unknown), 'submission')} is unknown"
-            f" ({_list_briefly(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')}"
+            f" ({_list_briefly(unknown)}), so {inflect(len(unknown), 'it counts', 'they count')}"
             " as on time"
         )
         click.echo(f"{problem}: a file's timestamp is the time of the download.")
@@ -189,7 +189,7 @@ def _check_failures(graded: Graded) -> None:
             problem = f"none of {submissions} could be graded"
         else:
             problem = f"{len(failed)} of {submissions} could not be graded"
-        pronoun = inflected(len(failed), "it", "them")
+        pronoun = inflect(len(failed), "it", "them")
         raise click.ClickException(
             f"{problem}: {reason}. Run the same command to try {pronoun} again"
         )

@@ -10,7 +10,7 @@ import click
 
 from k8sedu.cli.options import OUTPUT_FILE, language_option, output_option
 from k8sedu.cli.output import claim
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
 
 @click.command("vary")
@@ -34,7 +34,7 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     seed = seed or secrets.token_hex(2)
     if not re.fullmatch(r"\w+", seed):
         raise click.BadParameter(f"{seed!r}, expected a word", param_hint="--seed")
-    variant = variants.varied(name, seed=seed, language=language)
+    variant = variants.make_variant(name, seed=seed, language=language)
     target = output or Path(f"{name}-{seed}.ipynb")
     variant.data["metadata"]["k8sedu"]["homework"]["name"] = (
         target.stem
@@ -43,7 +43,7 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     write_whole(claim(target, own_files.VARIANT, content), content)
     click.echo(
         f"{target}: {plural(len(variant.rules), 'question')} of {name}"
-        f" {inflected(len(variant.rules), 'has', 'have')} a new rule"
+        f" {inflect(len(variant.rules), 'has', 'have')} a new rule"
     )
     for question, rule in variant.rules.items():
         click.echo(f"  {question}: {rule}")

@@ -11,11 +11,11 @@ import click
 from click.core import ParameterSource
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import MOST_BYTES
+from k8sedu.host.files import MAX_FILE_BYTES
 from k8sedu.kube.api import reader
 from k8sedu.kube.api.sources import read_texts
 
-MOST_FAULTS = 20
+MAX_PRINTED_ERRORS = 20
 """Maximum number of errors printed; the others are only counted."""
 LEVELS = {
     "strict": "strict",
@@ -58,12 +58,14 @@ def release_option() -> int | None:
     return None
 
 
-def texts(paths: Iterable[Path], *, most_bytes: int = MOST_BYTES) -> Iterator[tuple[str, str]]:
+def read_input_texts(
+    paths: Iterable[Path], *, max_bytes: int = MAX_FILE_BYTES
+) -> Iterator[tuple[str, str]]:
     """Yield the name and text of each file. For a folder, yield all non-empty manifests in it; for
     a dash, standard input.
     """
     for path in paths:
-        yield from read_texts(path, print_warning, most_bytes=most_bytes)
+        yield from read_texts(path, print_warning, most_bytes=max_bytes)
 
 
 def print_warning(sentence: object) -> None:
@@ -96,7 +98,7 @@ class Reader(reader.Reader):
 
 
 def _truncate_lines(lines: list[str]) -> list[str]:
-    """Return the first `MOST_FAULTS` lines and the number of the others."""
-    if len(lines) <= MOST_FAULTS:
+    """Return the first `MAX_PRINTED_ERRORS` lines and the number of the others."""
+    if len(lines) <= MAX_PRINTED_ERRORS:
         return lines
-    return [*lines[:MOST_FAULTS], f"… and {len(lines) - MOST_FAULTS} more"]
+    return [*lines[:MAX_PRINTED_ERRORS], f"… and {len(lines) - MAX_PRINTED_ERRORS} more"]

@@ -13,18 +13,18 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from k8sedu.cli import interruptible, output, writable
+from k8sedu.cli import check_output_folder, interruptible, output
 from k8sedu.cli.kube.inputs import (
     InputError,
     Reader,
     print_warning,
+    read_input_texts,
     release_option,
-    texts,
     validate_option,
 )
 from k8sedu.cli.options import json_file_option, language_option
 from k8sedu.host.files import read_text
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import counting, doing
 from k8sedu.kube.api.reader import STANDARD, describe_invented, invent_nodes
 from k8sedu.kube.api.sources import STDIN, name_of
@@ -75,7 +75,7 @@ ONE_FILE = click.Path(path_type=Path, exists=True, dir_okay=False, allow_dash=Tr
     "annotated",
     "ANNOTATIONS",
     metavar="FILE",
-    callback=writable,
+    callback=check_output_folder,
     help=(
         "Write the Pods with the annotations of kube-scheduler-simulator to this YAML file; -"
         " prints them."
@@ -103,7 +103,7 @@ def command(
 
         kubectl get nodes,pods,pvc,pv,storageclass -A -o yaml > cluster.yaml
     """
-    with interruptible(), collector_asleep():
+    with interruptible(), pause_gc():
         with doing("Reading the manifests"):
             plan = _build_plan(
                 manifests,
@@ -135,7 +135,7 @@ def command(
             err=True,
         )
     if target is not None:
-        output.write(output.as_json(_as_json(placements, plan.refused, release)), target)
+        output.write(output.format_as_json(_as_json(placements, plan.refused, release)), target)
     if annotated is not None:
         output.write(_as_yaml(placements), annotated)
     sys.exit(0 if all(placement.node for placement in placements) and not plan.refused else 1)
@@ -195,26 +195,30 @@ def _read_objects(
     the API server's rules.
     """
     from k8sedu.kube.api.errors import InvalidError
-    from k8sedu.kube.api.input_formats import recognised
+    from k8sedu.kube.api.input_formats import recognize_format
     from k8sedu.kube.api.manifest import ManifestError
     from k8sedu.kube.scheduler.dry_run.creation import is_stored
-    from k8sedu.kube.scheduler.dry_run.plan import stored
+    from k8sedu.kube.scheduler.dry_run.plan import default_and_validate
     from k8sedu.kube.validation.pod_warnings import warnings_of
 
     existing = [
-        item for name, text in texts(dumps) for item in reader.objects(name, text, is_wanted=False)
+        item
+        for name, text in read_input_texts(dumps)
+        for item in reader.objects(name, text, is_wanted=False)
     ]
-    entries = [entry for name, text in texts(manifests) for entry in reader.read(name, text)]
+    entries = [
+        entry for name, text in read_input_texts(manifests) for entry in reader.read(name, text)
+    ]
     reader.finish()
     to_create = []
     for entry in entries:
         item = entry.object
         try:
-            to_create.append(stored(item))
+            to_create.append(default_and_validate(item))
             if not is_stored(item):
                 reader.warnings += [f"{entry.source}: {warning}" for warning in warnings_of(item)]
         except InvalidError as error:
-            template = recognised(str(error))  # a name such as "{{ .Release.Name }}"
+            template = recognize_format(str(error))  # a name such as "{{ .Release.Name }}"
             line = entry.part.line(error.details["causes"][0]["field"])
             problem = template.sentence if template else str(error)
             reader.faults.append(ManifestError(entry.source, line, problem))
@@ -300,7 +304,7 @@ def _as_json(
             row["remark"] = placement.remark.en
         if not placement.pod.spec.node_name:  # already bound: the scheduler has not seen it
             event = (
-                messages.scheduled(placement.pod, placement.node)
+                messages.scheduled_event(placement.pod, placement.node)
                 if placement.node
                 else messages.failed_scheduling(placement.message)
             )

@@ -17,7 +17,7 @@ import click
 
 from k8sedu.cli.options import data_option, listen_option
 from k8sedu.cli.output import OutputOption
-from k8sedu.cli.serving import LOOPBACK, stop_event, typed_lines
+from k8sedu.cli.serving import LOOPBACK, run_typed_lines, stop_event
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import check_data_folder, write_whole
 from k8sedu.host.operating_system import make_private_folder, restrict_to_owner
@@ -33,9 +33,9 @@ from k8sedu.kube.sim.settings import Settings
 from k8sedu.language import plural
 from k8sedu.outputs.claims import Outputs
 from k8sedu.outputs.kinds import DATA_KUBECONFIG, KUBECONFIG, RUN
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 
-FASTEST = 1000
+MAX_SPEED = 1000
 HELP = (
     "type: get pods, stop kube-scheduler, crash node-2, image web:2 crashes, requests, save FILE,"
     " quit"
@@ -46,7 +46,7 @@ HELP = (
 @listen_option("127.0.0.1:8001")
 @click.option(
     "--speed",
-    type=click.FloatRange(0.1, FASTEST),
+    type=click.FloatRange(0.1, MAX_SPEED),
     default=1.0,
     show_default=True,
     help="Simulated seconds per real second.",
@@ -151,7 +151,7 @@ def command(
                 click.echo(f"note: {cel.MISSING}")
             sys.stdout.flush()
             NodePorts(served, host, click.echo)
-            typed_lines(stopping, lambda line: _run_command(served, stopping, line))
+            run_typed_lines(stopping, lambda line: _run_command(served, stopping, line))
             stopping.set()
     finally:
         store.stop()
@@ -195,7 +195,7 @@ def _run_command(served: ServedCluster, stopping: threading.Event, line: str) ->
         elif words:
             _print_answer(served.do(line))
     except (K8sEduError, OSError) as error:
-        click.echo(escaped(str(error)))
+        click.echo(escape_controls(str(error)))
     sys.stdout.flush()
 
 
@@ -215,4 +215,6 @@ def _print_answer(answer: Any) -> None:
     if answer.problem:
         lines.append(answer.problem)
     for text in lines:
-        click.echo(escaped(text))  # students choose what annotations, events and logs contain
+        click.echo(
+            escape_controls(text)
+        )  # students choose what annotations, events and logs contain

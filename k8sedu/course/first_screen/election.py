@@ -33,7 +33,7 @@ FAULTS = (
 SLOWER = 20
 """How many times slower than real time the run is played."""
 
-DRAWN = {
+MESSAGE_STYLES = {
     "request_vote": "ask",
     "request_vote_reply": "vote",
     "heartbeat": "beat",
@@ -146,13 +146,13 @@ def messages(trace: Trace) -> list[dict[str, Any]]:
     return [
         _encode_message(message)
         for message in received
-        if message["kind"] in DRAWN and not message["reject"]
+        if message["kind"] in MESSAGE_STYLES and not message["reject"]
     ]
 
 
 def _encode_message(message: Frozen) -> dict[str, Any]:
     return {
-        "kind": DRAWN[message["kind"]],
+        "kind": MESSAGE_STYLES[message["kind"]],
         "from": message["sender"],
         "to": message["receiver"],
         "sent": message["sent_us"] / 1000,

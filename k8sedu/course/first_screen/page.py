@@ -18,7 +18,7 @@ from k8sedu.course.first_screen import election
 from k8sedu.course.first_screen.icons import SHAPES, icon
 from k8sedu.course.lesson_list import LESSONS, Lesson
 from k8sedu.course.syllabus import ALL_PATHS, CORE, CORE_LESSONS, ELECTIVES, Part, Path, parts_of
-from k8sedu.language import Words, inflected, language, language_tag
+from k8sedu.language import Words, inflect, language, language_tag
 
 HEADLINE = Words("See how Kubernetes works", "看见 Kubernetes 如何工作")
 PITCH = Words(
@@ -67,7 +67,7 @@ STYLE = (_FOLDER / "screen.css").read_text(encoding="utf-8")
 SCRIPT = (_FOLDER / "screen.js").read_text(encoding="utf-8")
 
 
-class Standing(NamedTuple):
+class CourseProgress(NamedTuple):
     """A reader's progress in the course."""
 
     path: Path
@@ -78,7 +78,7 @@ class Standing(NamedTuple):
     """The name of an unfinished lesson → the share of its questions and tasks that is done."""
 
 
-def screen(standing: Standing, key: str = "") -> str:
+def screen(standing: CourseProgress, key: str = "") -> str:
     """Return the first screen.
 
     Args:
@@ -124,13 +124,13 @@ def plain_list(title: Words, lessons: Sequence[Lesson]) -> str:
     return f"<p>{title.in_()}</p><ul>{items}</ul>" if items else ""
 
 
-def _show_only_on_path(path: Path, standing: Standing, css_class: str, content: str) -> str:
+def _show_only_on_path(path: Path, standing: CourseProgress, css_class: str, content: str) -> str:
     """Return an element that is visible only while this path is chosen."""
     hidden = "" if path == standing.path else " hidden"
     return f'<div class="{css_class}" data-order="{path.title.en}"{hidden}>{content}</div>'
 
 
-def _render_start_button(path: Path, standing: Standing) -> str:
+def _render_start_button(path: Path, standing: CourseProgress) -> str:
     """Return the button that opens the next lesson of a path, or the journey before lesson 1."""
     lesson = standing.next_on.get(path, CORE_LESSONS[0])
     content = (CORE_DONE if path == CORE else ALL_DONE).in_()
@@ -175,7 +175,7 @@ def _render_election() -> str:
     )
 
 
-def _render_toolbar(standing: Standing, *, is_notebook: bool) -> str:
+def _render_toolbar(standing: CourseProgress, *, is_notebook: bool) -> str:
     """Return the line above the lessons: the progress, two links, and the choice of a path."""
     totals = "".join(
         _show_only_on_path(path, standing, "total", _render_path_heading(path, standing))
@@ -195,12 +195,12 @@ def _render_toolbar(standing: Standing, *, is_notebook: bool) -> str:
     return f'<div class="bar">{totals}{links}<span class="orders">{ORDER.in_()} {path_buttons}</span></div>'
 
 
-def _render_path_heading(path: Path, standing: Standing) -> str:
+def _render_path_heading(path: Path, standing: CourseProgress) -> str:
     """Return a heading for a path's lessons, with their length or the reader's progress."""
     lessons = [LESSONS[number] for stage in path.stages for number in stage.lessons]
     names = {lesson.name for lesson in lessons}
     hours = round(sum(lesson.minutes for lesson in lessons) / 60)
-    nouns = {"lessons": inflected(len(lessons), "lesson"), "hours": inflected(hours, "hour")}
+    nouns = {"lessons": inflect(len(lessons), "lesson"), "hours": inflect(hours, "hour")}
     total = LENGTH.in_().format(len(lessons), hours, **nouns)
     if not names.isdisjoint([*standing.finished, *standing.begun]):
         total = DONE_OF.in_().format(len(names & standing.finished), len(lessons), **nouns)
@@ -208,7 +208,7 @@ def _render_path_heading(path: Path, standing: Standing) -> str:
     return f'<b role="heading" aria-level="2">{title.in_()}</b><span>{total}</span>'
 
 
-def _render_course(path: Path, standing: Standing) -> str:
+def _render_course(path: Path, standing: CourseProgress) -> str:
     """Return the parts in a path's order, or the core lessons above the parts' electives."""
     next_lesson = standing.next_on.get(path)
     listed_path = ELECTIVES if path == CORE else path
@@ -225,7 +225,7 @@ def _render_course(path: Path, standing: Standing) -> str:
     return _show_only_on_path(path, standing, "course", f'{head}<div class="parts">{cards}</div>')
 
 
-def _render_core_card(lesson: Lesson, standing: Standing) -> str:
+def _render_core_card(lesson: Lesson, standing: CourseProgress) -> str:
     class_attribute = ' class="now"' if lesson == standing.next_on.get(CORE) else ""
     state = _render_status(lesson, standing) or f" · {MINUTES.in_().format(lesson.minutes)}"
     picture = icon(lesson.name if lesson.name in SHAPES else lesson.part)
@@ -239,7 +239,7 @@ def _render_core_card(lesson: Lesson, standing: Standing) -> str:
 
 
 def _render_part_card(
-    part: Part, lessons: list[Lesson], next_lesson: Lesson | None, standing: Standing
+    part: Part, lessons: list[Lesson], next_lesson: Lesson | None, standing: CourseProgress
 ) -> str:
     """Return a part with one segment for each of these lessons. A click lists them."""
     class_attribute = ' class="now"' if next_lesson in lessons else ""
@@ -259,7 +259,7 @@ def _render_part_card(
     )
 
 
-def _render_segment(lesson: Lesson, standing: Standing) -> str:
+def _render_segment(lesson: Lesson, standing: CourseProgress) -> str:
     class_attribute = ' class="done"' if lesson.name in standing.finished else ""
     share = standing.begun.get(lesson.name, 0)
     return (
@@ -267,7 +267,7 @@ def _render_segment(lesson: Lesson, standing: Standing) -> str:
     )
 
 
-def _render_done_count(lessons: list[Lesson], standing: Standing) -> str:
+def _render_done_count(lessons: list[Lesson], standing: CourseProgress) -> str:
     names = {lesson.name for lesson in lessons}
     if names <= standing.finished:
         return f'<b class="done">✓ {DONE.in_()}</b>'
@@ -276,7 +276,7 @@ def _render_done_count(lessons: list[Lesson], standing: Standing) -> str:
     return f"<b>{COUNT.in_().format(len(names & standing.finished), len(names))}</b>"
 
 
-def _render_status(lesson: Lesson, standing: Standing) -> str:
+def _render_status(lesson: Lesson, standing: CourseProgress) -> str:
     if lesson.name in standing.finished:
         return f' <span class="done">✓ {DONE.in_()}</span>'
     return f" · {BEGUN.in_()}" if lesson.name in standing.begun else ""

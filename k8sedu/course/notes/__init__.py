@@ -11,7 +11,7 @@ True
 from __future__ import annotations
 
 from k8sedu.course.notes.cluster import CLUSTER
-from k8sedu.course.notes.managers import BEFORE
+from k8sedu.course.notes.managers import BEFORE_KUBERNETES
 from k8sedu.course.notes.nodes import NODES
 from k8sedu.course.notes.services import SERVICES
 from k8sedu.course.notes.store import STORE
@@ -19,5 +19,5 @@ from k8sedu.course.notes.workloads import WORKLOADS
 
 __all__ = ["CHAPTERS"]
 
-CHAPTERS = (*BEFORE, *CLUSTER, *STORE, *NODES[:1], *SERVICES, *NODES[1:], *WORKLOADS)
+CHAPTERS = (*BEFORE_KUBERNETES, *CLUSTER, *STORE, *NODES[:1], *SERVICES, *NODES[1:], *WORKLOADS)
 """All chapters, in the order of the notes."""

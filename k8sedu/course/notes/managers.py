@@ -5,7 +5,7 @@ from __future__ import annotations
 from k8sedu.course.notes.claims import ANSWERED, CORRECTED, RIGHT, Chapter, Claim
 from k8sedu.language import Words
 
-BEFORE = (
+BEFORE_KUBERNETES = (
     Chapter(
         Words("Introduction", "引言"),
         "",

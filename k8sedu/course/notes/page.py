@@ -37,7 +37,7 @@ Link = Callable[[Lesson], str]
 """Returns the link to a lesson, or an empty string for a planned one."""
 
 
-def in_docs(language: str) -> Link:
+def make_docs_linker(language: str) -> Link:
     """Return the function that creates the links to lessons for a page in `docs/`."""
     folder = "../notebooks/zh" if language == "zh" else "../notebooks"
     return lambda lesson: f"{folder}/{lesson.file}" if lesson.ready else ""
@@ -45,7 +45,7 @@ def in_docs(language: str) -> Link:
 
 def page(chapters: tuple[Chapter, ...], language: str = "en", link: Link | None = None) -> str:
     """Return the whole page as Markdown."""
-    link = link or in_docs(language)
+    link = link or make_docs_linker(language)
     verdicts = Counter(claim.verdict for chapter in chapters for claim in chapter.claims)
     totals = COUNTED.in_(language).format(
         verdicts.total(), *(verdicts[verdict] for verdict in VERDICTS)

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.course.practice.client import ADDRESS_FILE
-from k8sedu.host.files import MOST_BYTES, write_whole
+from k8sedu.host.files import MAX_FILE_BYTES, write_whole
 from k8sedu.text.json_input import loads
 
 MOVE = 200
@@ -23,7 +23,7 @@ MOVE = 200
 LEAVE = 201
 """The exit code after which the files in `startup` end the shell."""
 WAIT_S = 0.1
-PATIENCE_S = 5.0
+REQUEST_TIMEOUT_S = 5.0
 """How long a client may take to send its request."""
 
 
@@ -71,10 +71,10 @@ class Channel:
 
     def _read_command(self, connection: socket.socket) -> Command | None:
         """Return the command, or None if the request is incomplete or lacks the secret."""
-        connection.settimeout(PATIENCE_S)
+        connection.settimeout(REQUEST_TIMEOUT_S)
         with suppress(OSError, ValueError), connection.makefile("rb") as stream:
             if secrets.compare_digest(stream.read(len(self._secret)), self._secret.encode()):
-                request = loads(stream.readline(MOST_BYTES).decode())
+                request = loads(stream.readline(MAX_FILE_BYTES).decode())
                 return Command(tuple(request["words"]), Path(request["folder"]), request["stdin"])
         return None
 

@@ -14,7 +14,7 @@ from random import Random
 
 from k8sedu.kube.practice.catalog import summary_of
 from k8sedu.kube.practice.task import Group, TaskError
-from k8sedu.language import inflected
+from k8sedu.language import inflect
 
 WEIGHTS: Mapping[str, Mapping[Group, int]] = {
     "cka": {
@@ -44,7 +44,9 @@ def weighted_group(name: str, exam: str) -> Group:
     return COUNTED_AS[exam].get(group, group)
 
 
-def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tuple[str, ...]:
+def select_exam_tasks(
+    names: Sequence[str], minutes: float, *, exam: str, seed: int
+) -> tuple[str, ...]:
     """Return tasks that together take about this many minutes, in the order of the exam.
 
     The next task always comes from the group that is furthest below its share of the time.
@@ -83,7 +85,7 @@ def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tupl
     if not chosen:
         shortest = min(task_minutes.values())
         raise TaskError(
-            f"{minutes:g} {inflected(minutes, 'minute')} is too short for an exam; the shortest"
+            f"{minutes:g} {inflect(minutes, 'minute')} is too short for an exam; the shortest"
             f" task takes {shortest} minutes"
         )
     random.shuffle(chosen)

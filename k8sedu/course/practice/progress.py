@@ -34,7 +34,7 @@ def _read_times() -> dict[str, float]:
     }
 
 
-def solved(name: str, seconds: float) -> bool:
+def record_solved_task(name: str, seconds: float) -> bool:
     """Record a solved task. Return whether this is the best time so far."""
     try:
         best_times = _read_times()
@@ -48,10 +48,10 @@ def solved(name: str, seconds: float) -> bool:
     return True
 
 
-def clock(seconds: float) -> str:
+def format_minutes_seconds(seconds: float) -> str:
     """Format a duration in seconds as text.
 
-    >>> clock(161.4)
+    >>> format_minutes_seconds(161.4)
     '2:41'
     """
     minutes, remainder = divmod(round(seconds), 60)

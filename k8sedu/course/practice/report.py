@@ -8,7 +8,7 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from k8sedu.course.practice.score import PASS_MARK, Score, graded, percent, points
+from k8sedu.course.practice.score import PASS_MARK, Score, grade_work, percent, points
 from k8sedu.course.practice.study import lessons_for
 from k8sedu.course.practice.terminal import write_replay
 from k8sedu.errors import K8sEduError
@@ -50,7 +50,7 @@ def report(works: Mapping[str, Work]) -> Iterator[str]:
     scores = []
     for number, (name, submitted) in enumerate(works.items(), start=1):
         work = submitted._replace(task=set_up(submitted.task, seed=submitted.seed))
-        grade = graded(work)
+        grade = grade_work(work)
         score = Score(name, work.task, grade.credit)
         scores.append(score)
         earned = _format_points([score])

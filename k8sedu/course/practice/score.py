@@ -79,7 +79,7 @@ def shares(holds: Sequence[bool], untouched: Sequence[bool]) -> list[str]:
     return marks[: len(holds)]
 
 
-def graded(work: Work) -> Grade:
+def grade_work(work: Work) -> Grade:
     """Judge a student's work, and the same task without any work."""
     verdict = work.judged()
     if not work.lines and work.folder is None:

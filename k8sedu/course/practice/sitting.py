@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 
 from k8sedu.course.practice.channel import MOVE, Command, Reply
-from k8sedu.course.practice.progress import clock
+from k8sedu.course.practice.progress import format_minutes_seconds
 from k8sedu.course.practice.terminal import AIDS, TaskTerminal
 from k8sedu.course.practice.workspace import Workspace
 from k8sedu.kube.practice.catalog import find
@@ -100,7 +100,7 @@ class Sitting:
         position = (self._task_index + 1, len(self._terminals))
         prompt = PROMPT if self._submitted is None else OVER_PROMPT
         self._workspace.label(
-            prompt.in_().format(*position, clock(self._remaining_s)),
+            prompt.in_().format(*position, format_minutes_seconds(self._remaining_s)),
             # cmd cannot compute in its prompt, but `$T` is the time of day; `$H` erases a digit.
             for_cmd="[{}/{} $T$H$H$H / {:%H:%M:%S}]".format(*position, self._end),
         )
@@ -155,7 +155,7 @@ class Sitting:
 
     def _describe_task(self) -> str:
         status = LEFT.in_().format(
-            self._task_index + 1, len(self._terminals), clock(self._remaining_s)
+            self._task_index + 1, len(self._terminals), format_minutes_seconds(self._remaining_s)
         )
         return f"\n{status}\n{story_text(self._current.task)}"
 

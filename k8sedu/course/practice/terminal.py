@@ -41,7 +41,7 @@ AIDS = ("check", "hint", "solution", "replay", "film")
 """The commands that an exam refuses. `film` is another name for `replay`."""
 QUIT = ("quit", "exit")
 """The commands that end the shell."""
-MOST_S = 3600
+MAX_SKIP_S = 3600
 """Maximum number of simulated seconds that one `skip` can advance."""
 PAGE_NUMBERS = 1_000
 
@@ -159,9 +159,9 @@ class TaskTerminal:
         if not verdict.holds:
             return Reply(str(verdict), code=1)
         elapsed_s = time.monotonic() - self._begin_s
-        time_text = progress.clock(elapsed_s)
+        time_text = progress.format_minutes_seconds(elapsed_s)
         lines = [Words(f"Solved in {time_text}.", f"完成，用时 {time_text}。")]
-        if not self._has_seen_solution and progress.solved(self.name, elapsed_s):
+        if not self._has_seen_solution and progress.record_solved_task(self.name, elapsed_s):
             lines.append(Words("That is your best time.", "这是你的最好成绩。"))
         lines.append(self.task.lesson)
         return Reply("\n".join([str(verdict), *(line.in_() for line in lines)]))
@@ -187,7 +187,7 @@ class TaskTerminal:
 
     def _skip_time(self, duration: str) -> Reply:
         """Advance the simulated time without waiting."""
-        self.cluster.skip(min(parse_time(duration or "30s") / 1_000_000, MOST_S))
+        self.cluster.skip(min(parse_time(duration or "30s") / 1_000_000, MAX_SKIP_S))
         return Reply()
 
     def _reset_task(self) -> Reply:

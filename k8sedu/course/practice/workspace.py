@@ -20,7 +20,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.host.operating_system import end_process, piped_lines, stop_handler
 from k8sedu.kube.lab.served import environment_lines
-from k8sedu.kube.practice.programs import without_client_settings
+from k8sedu.kube.practice.programs import strip_client_settings
 from k8sedu.language import Words
 
 ELSEWHERE = Words("To use another terminal as well", "如需同时使用另一个终端")
@@ -102,7 +102,7 @@ class Workspace:
         if not self.has_kubectl:
             words.append("kubectl")
         environment = {
-            **without_client_settings(os.environ),
+            **strip_client_settings(os.environ),
             **shells.install(self.root, words),
             "KUBECONFIG": str(self.kubeconfig),
             "KUBECACHEDIR": str(self.root / "cache"),

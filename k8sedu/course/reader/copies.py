@@ -35,7 +35,7 @@ class LessonsError(K8sEduError, LookupError):
     """The lessons were not found."""
 
 
-class Laid(NamedTuple):
+class CopiedLessons(NamedTuple):
     """The folder that contains the lessons, and the lessons that were not replaced because the
     student had changed them.
     """
@@ -44,14 +44,14 @@ class Laid(NamedTuple):
     kept: tuple[str, ...] = ()
 
 
-def lay_out(beside: Path) -> Laid:
+def install_lessons(parent: Path) -> CopiedLessons:
     """Copy the lessons to `k8sedu-notebooks` in a folder, or update the copies that are there.
 
     Raises:
         LessonsError: the package was built without its lessons.
     """
-    is_inside = beside.name == FOLDER and (beside / RECORD).is_file()
-    return copy_lessons(home(), beside if is_inside else beside / FOLDER)
+    is_inside = parent.name == FOLDER and (parent / RECORD).is_file()
+    return copy_lessons(home(), parent if is_inside else parent / FOLDER)
 
 
 def home() -> Path:
@@ -85,7 +85,7 @@ def edition_in(source: Path) -> dict[str, Path]:
     }
 
 
-def copy_lessons(source: Path, target: Path) -> Laid:
+def copy_lessons(source: Path, target: Path) -> CopiedLessons:
     """Copy new lessons and replace unchanged ones. Keep all lessons that the student has
     changed.
     """
@@ -93,7 +93,7 @@ def copy_lessons(source: Path, target: Path) -> Laid:
     if not (target / RECORD).exists():
         _copy_progress(source, target)
     renumbered = _Renumbering(edition, target).carry_over()
-    return Laid(target, (*copy_files(edition, target), *renumbered))
+    return CopiedLessons(target, (*copy_files(edition, target), *renumbered))
 
 
 def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from k8sedu.text.json_input import loads
 
-LETTERS = 20
+DIGEST_LENGTH = 20
 """The length of a digest of cells."""
 
 
@@ -34,7 +34,7 @@ def digest(content: bytes) -> str:
         return sha256(content).hexdigest()
     # Shift+Enter in the last cell appends an empty one.
     nonempty = [text for text in texts if text.strip()]
-    return sha256(json.dumps(nonempty).encode()).hexdigest()[:LETTERS]
+    return sha256(json.dumps(nonempty).encode()).hexdigest()[:DIGEST_LENGTH]
 
 
 def is_unchanged(file: Path, name: str, recorded: object) -> bool:

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu import __version__
-from k8sedu.course.lesson_list import moved
+from k8sedu.course.lesson_list import list_renumbered_files
 from k8sedu.course.reader.copies import edition_in, home
 from k8sedu.host.files import write_whole
 
@@ -46,7 +46,7 @@ class KnownCell(NamedTuple):
     """The id of the cell above it, which may be text. A deleted cell is restored there."""
 
 
-Known: TypeAlias = Mapping[str, list[KnownCell]]
+KnownCellsByPath: TypeAlias = Mapping[str, list[KnownCell]]
 """The path of a notebook in the student's folder → its cells that may run by themselves."""
 
 
@@ -63,7 +63,7 @@ def known_cells(cells: Iterable[Mapping[str, Any]]) -> list[KnownCell]:
     return code_cells
 
 
-def known_lessons(source: Path) -> Known:
+def known_lessons(source: Path) -> KnownCellsByPath:
     """Return the cells of the course's lessons. Lectures are presented, so they do not run."""
     return {
         name: known_cells(json.loads(path.read_text(encoding="utf-8"))["cells"])
@@ -110,7 +110,7 @@ def extension_files() -> dict[str, str]:
     }
 
 
-def write(folder: Path, lessons: Known) -> None:
+def write(folder: Path, lessons: KnownCellsByPath) -> None:
     """Fill a folder that is on both `JUPYTER_PATH` and `JUPYTER_CONFIG_PATH`. The extension is the
     wheel's; an editable installation has none, because its lessons change.
 
@@ -121,7 +121,7 @@ def write(folder: Path, lessons: Known) -> None:
     renumbered = [
         (prefix + former, prefix + file)
         for prefix in ("", "zh/")
-        for former, file in moved().items()
+        for former, file in list_renumbered_files().items()
     ]
     launch = {
         "lessons": list(lessons.items()),

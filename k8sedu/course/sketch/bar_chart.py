@@ -9,7 +9,7 @@ from functools import partial
 
 from k8sedu.course.sketch.picture import (
     KEY,
-    LINE,
+    LINE_HEIGHT,
     PLAIN,
     Look,
     Sketch,
@@ -24,8 +24,8 @@ from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.shapes import Line, Rect, Shape
 
 WIDEST_NAME = 190.0
-BAR = 20.0
-HEADING = 26.0
+BAR_HEIGHT = 20.0
+HEADING_HEIGHT = 26.0
 _ROW_GAP = 10
 _UNIT = re.compile(r"(?<=[(（])[^()（）\d]+(?=[)）]$)|per second|每秒")
 
@@ -73,7 +73,7 @@ def _draw_measures(
     for number, (measure, amounts) in enumerate(measures.items()):
         prefix = f"measure/{number}"
         heading = heading_of(prefix, measure, top + 10, form)
-        top += HEADING + LINE * (len(heading) - 1)
+        top += HEADING_HEIGHT + LINE_HEIGHT * (len(heading) - 1)
         peers = _amounts_in_unit(measures, measure)
         if name_width:
             rows, top = _draw_bars_beside_names(
@@ -118,7 +118,7 @@ def _draw_bars_beside_names(
     """Return rows of a name and a bar, and their lower edge."""
     zero_x = name_width + 12
     max_name_lines = max(len(KEY.lines(name, name_width)) for name in amounts)
-    row_height = max(BAR, LINE * max_name_lines) + _ROW_GAP
+    row_height = max(BAR_HEIGHT, LINE_HEIGHT * max_name_lines) + _ROW_GAP
     bottom = top + row_height * len(amounts)
     shapes: list[Shape] = [
         Line(f"{prefix}/zero", zero_x, top, zero_x, bottom, stroke="grey", width=1)
@@ -146,10 +146,14 @@ def _draw_bars_below_names(
     for row, (name, length) in enumerate(_scale_bars(amounts, peers, form.width - 1).items()):
         look = KEY if name in highlighted else PLAIN
         lines = lines_of(name, look, form.width - 9, form)
-        shapes += paragraph(f"{prefix}/name/{row}", 9, y + LINE * len(lines) / 2, lines, look)
-        y += LINE * len(lines) + 2
-        shapes += _draw_bar(prefix, row, amounts[name], look, x=1, y=y + BAR / 2, length=length)
-        y += BAR + _ROW_GAP
+        shapes += paragraph(
+            f"{prefix}/name/{row}", 9, y + LINE_HEIGHT * len(lines) / 2, lines, look
+        )
+        y += LINE_HEIGHT * len(lines) + 2
+        shapes += _draw_bar(
+            prefix, row, amounts[name], look, x=1, y=y + BAR_HEIGHT / 2, length=length
+        )
+        y += BAR_HEIGHT + _ROW_GAP
     return [Line(f"{prefix}/zero", 1, top, 1, y - 5, stroke="grey", width=1), *shapes], y
 
 
@@ -163,7 +167,7 @@ def _scale_bars(amounts: Mapping[str, float], peers: list[float], width: float) 
 def _draw_bar(
     prefix: str, row: int, amount: float, look: Look, *, x: float, y: float, length: float
 ) -> Iterator[Shape]:
-    yield Rect(f"{prefix}/bar/{row}", x, y - BAR / 2, length, BAR, fill=look.stroke)
+    yield Rect(f"{prefix}/bar/{row}", x, y - BAR_HEIGHT / 2, length, BAR_HEIGHT, fill=look.stroke)
     yield look.label(f"{prefix}/amount/{row}", x + length + 8, y, _format_amount(amount))
 
 

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from k8sedu.course.sketch.picture import (
     KEY,
-    LINE,
+    LINE_HEIGHT,
     WIDE,
     Look,
     LookName,
@@ -26,7 +26,7 @@ from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
 
 WIDEST_NAME = 96.0
-BAR = 24.0
+BAR_HEIGHT = 24.0
 EDGE = 22.0
 """The room beside the axis, for half of a tick's label."""
 _LANE_GAP = 12
@@ -112,15 +112,15 @@ def _draw_lane_name(
     """
     look = KEY._replace(weight=600)
     lines = lines_of(name, KEY, width or form.width, form)
-    height = LINE * len(lines)
+    height = LINE_HEIGHT * len(lines)
     if width:
-        height = max(BAR, height)
+        height = max(BAR_HEIGHT, height)
         y = top + height / 2 + 2
         return paragraph(f"{prefix}/name", 0, y, lines, look), y, top + height
     # The line of a decisive event may pass behind the name.
     labels = paragraph(f"{prefix}/name", 0, top + height / 2, lines, look)
     bottom = top + height
-    return [replace(label, halo="paper") for label in labels], bottom + BAR / 2 + 3, bottom
+    return [replace(label, halo="paper") for label in labels], bottom + BAR_HEIGHT / 2 + 3, bottom
 
 
 def _draw_lane(
@@ -148,7 +148,7 @@ def _draw_lane(
             shapes.append(item.look.label(f"{key}/text", text_left, y, item.text))
         elif item.text:
             below.append(((left + right) / 2, key, item))
-    notes, bottom = _draw_notes(below, y + BAR / 2, form, left=axis.left - EDGE / 2)
+    notes, bottom = _draw_notes(below, y + BAR_HEIGHT / 2, form, left=axis.left - EDGE / 2)
     return shapes + notes, bottom
 
 
@@ -167,9 +167,9 @@ def _draw_bar(shape_id: str, left: float, right: float, y: float, look: Look) ->
     return Rect(
         shape_id,
         left,
-        y - BAR / 2,
+        y - BAR_HEIGHT / 2,
         max(right - left, 1),
-        BAR,
+        BAR_HEIGHT,
         r=3,
         fill=look.fill,
         stroke=look.stroke,
@@ -193,7 +193,7 @@ def _draw_notes(
         start = min(x - 4, form.width - width)
         blocking_bottoms = [bottom for edge, bottom in occupied if edge < start + width + 10]
         y = max([top + 6, *blocking_bottoms])
-        height = LINE * len(lines)
+        height = LINE_HEIGHT * len(lines)
         occupied.append((start, y + height))
         shapes.append(Line(f"{prefix}/stem", x, top - 6, x, y, stroke=item.look.stroke, layer=-1))
         # A line may still pass behind a text that had to move left at the edge of the paper.

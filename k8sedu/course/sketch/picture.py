@@ -9,10 +9,10 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.stage.layout.text_styles import body_text, muted_text
-from k8sedu.stage.rendering.dark_theme import on_both_papers
+from k8sedu.stage.rendering.dark_theme import combine_themes_in_html
 from k8sedu.stage.rendering.svg import still
 from k8sedu.stage.scenes.descriptions import Description
-from k8sedu.stage.scenes.forms import PAGE, PHONE, Form, in_both_forms
+from k8sedu.stage.scenes.forms import PAGE, PHONE, Form, combine_page_and_phone
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, text_width, wrap
@@ -25,8 +25,8 @@ NARROW = PHONE._replace(width=316.0)
 NARROW_MARGIN = 6.0
 SHORT_NAME = 64.0
 """On a phone, wider names stand above what they name."""
-SIZE = 14
-LINE = 18.0
+FONT_SIZE = 14
+LINE_HEIGHT = 18.0
 LookName: TypeAlias = Literal["plain", "key", "good", "bad", "faint"]
 
 
@@ -46,15 +46,15 @@ class Look(NamedTuple):
 
     def width(self, text: str) -> float:
         """Return the room that a line of text needs."""
-        return text_width(text, SIZE) * (BOLD if self.weight > 400 else 1)
+        return text_width(text, FONT_SIZE) * (BOLD if self.weight > 400 else 1)
 
     def lines(self, text: str, width: float) -> list[str]:
         """Split a text into lines of at most this width."""
-        return wrap(text, width / (BOLD if self.weight > 400 else 1), SIZE)
+        return wrap(text, width / (BOLD if self.weight > 400 else 1), FONT_SIZE)
 
     def label(self, name: str, x: float, y: float, text: str) -> Label:
         """Write a line of text that starts at `x`."""
-        return body_text(name, x, y, text, size=SIZE, fill=self.ink, weight=self.weight)
+        return body_text(name, x, y, text, size=FONT_SIZE, fill=self.ink, weight=self.weight)
 
 
 LOOKS: dict[str, Look] = {
@@ -113,16 +113,17 @@ def heading_of(name: str, text: str, middle: float, form: Form) -> list[Label]:
     """Write a heading whose first line is centered on y = `middle`. It wraps only on a phone."""
     lines = [text] if form is WIDE else lines_of(text, PLAIN, form.width, form)
     return [
-        muted_text(f"{name}/heading/{row}", 0, middle + LINE * row, line, size=SIZE)
+        muted_text(f"{name}/heading/{row}", 0, middle + LINE_HEIGHT * row, line, size=FONT_SIZE)
         for row, line in enumerate(lines)
     ]
 
 
 def paragraph(name: str, x: float, middle: float, lines: list[str], look: Look) -> list[Label]:
     """Write lines of text that are centered on y = `middle`."""
-    first_y = middle - LINE * (len(lines) - 1) / 2
+    first_y = middle - LINE_HEIGHT * (len(lines) - 1) / 2
     return [
-        look.label(f"{name}/{row}", x, first_y + LINE * row, line) for row, line in enumerate(lines)
+        look.label(f"{name}/{row}", x, first_y + LINE_HEIGHT * row, line)
+        for row, line in enumerate(lines)
     ]
 
 
@@ -162,5 +163,5 @@ class Sketch:
     def _repr_html_(self) -> str:
         light = still(self.phone, theme="light", margin=NARROW_MARGIN)
         dark = still(self.phone, theme="dark", margin=NARROW_MARGIN)
-        page = on_both_papers(self.svg("light"), self.svg("dark"))
-        return in_both_forms(page, on_both_papers(light, dark))
+        page = combine_themes_in_html(self.svg("light"), self.svg("dark"))
+        return combine_page_and_phone(page, combine_themes_in_html(light, dark))

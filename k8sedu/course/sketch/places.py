@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from k8sedu.course.sketch.picture import (
     KEY,
-    LINE,
+    LINE_HEIGHT,
     WIDE,
     Look,
     LookName,
@@ -108,7 +108,7 @@ def _draw_cases(
         if heading:
             labels = heading_of(prefix, heading, top + 12, form)
             shapes += labels
-            top += 26 + LINE * (len(labels) - 1)
+            top += 26 + LINE_HEIGHT * (len(labels) - 1)
         for row, (name, content) in enumerate(places.items()):
             things = [_apply_version_color(_as_thing(item), colors) for item in content]
             box_shapes, height = _draw_box(
@@ -144,7 +144,7 @@ def _draw_box(
 ) -> tuple[list[Shape], float]:
     """Return the shapes of one box, and its height."""
     lines = lines_of(name, KEY, name_width or form.width - 3 * PADDING, form)
-    below_name = top + GAP + LINE * len(lines) + PADDING
+    below_name = top + GAP + LINE_HEIGHT * len(lines) + PADDING
     if name_width:
         layout = list(_lay_out_rows(things, form, left=name_width + 3 * PADDING, top=top + GAP))
     else:
@@ -176,7 +176,7 @@ def _lay_out_rows(
         if x > left and x + width > right:
             x = left
             y = bottom + GAP
-        box = Box(x, y, width, LINE * max(len(lines), 1) + PADDING)
+        box = Box(x, y, width, LINE_HEIGHT * max(len(lines), 1) + PADDING)
         yield box, lines
         x += width + GAP
         bottom = max(bottom, y + box.h)

@@ -10,11 +10,11 @@ Lessons use it through `k8sedu.course.lessons`.
 - `tasks`: `task`, whose check runs after each action in a laboratory or each cell
 - `result_picture`: the picture of each attempt at a task on code
 - `outputs`: pictures as outputs, for places that are filled later
-- `beside`: the cards of a lab
+- `lab_cards`: the cards of a lab
 - `attempts`, `instructions`: which cells belong to a task on code, and where its instruction goes
-- `carried`: a stored answer, carried over to reworded or reordered choices
+- `answer_migration`: a stored answer, carried over to reworded or reordered choices
 - `score`: the score at the end, and whether the lesson is finished
 - `progress`: what a reader has done
-- `way`: the next lesson on the path, and the map
+- `navigation`: the next lesson on the path, and the map
 - `resume`: continue a lesson in a new kernel
 """

@@ -18,7 +18,7 @@ from typing import Any, Literal, TypeAlias
 import anywidget
 import traitlets
 
-from k8sedu.course.steps.forms import with_latex
+from k8sedu.course.steps.forms import restore_latex
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words, language_tag
@@ -156,7 +156,7 @@ def text_of(html: str) -> str:
     >>> text_of('Who is "first"?<ul><li>n1</li><li>n2 &amp; n3</li></ul>')
     'Who is "first"?\n- n1\n- n2 & n3'
     """
-    text = re.sub(r"<[^>]+>", "", re.sub(r"(?=<li\b)", "\n- ", with_latex(html)))
+    text = re.sub(r"<[^>]+>", "", re.sub(r"(?=<li\b)", "\n- ", restore_latex(html)))
     return re.sub(r"\s*\n\s*", "\n", unescape(text)).strip()
 
 

@@ -52,13 +52,13 @@ def html(markdown: str) -> str:
         elements.append(element.replace("<math", f'<math alttext="{source}"', 1))
         return f"\ue000{len(elements) - 1}\ue001"  # a placeholder that Markdown leaves alone
 
-    text = str(_markdown(formulas.replaced(markdown, stash_formula))).strip()
+    text = str(_markdown(formulas.replace_formulas(markdown, stash_formula))).strip()
     text = re.sub("\ue000([0-9]+)\ue001", lambda placeholder: elements[int(placeholder[1])], text)
     # An image's alt text cannot contain MathML.
-    return re.sub(r'(?<= alt=")(?:<math.*?</math>|[^"])*', lambda alt: with_latex(alt[0]), text)
+    return re.sub(r'(?<= alt=")(?:<math.*?</math>|[^"])*', lambda alt: restore_latex(alt[0]), text)
 
 
-def with_latex(text: str) -> str:
+def restore_latex(text: str) -> str:
     """Return the HTML of a card with its formulas as written, for places without MathML."""
     return re.sub(r'<math alttext="([^"]*)".*?</math>', r"\1", text)
 
@@ -209,16 +209,16 @@ def _render_replies(marked: Marked) -> Form:
     }
 
 
-def with_values(form: Any, values: Mapping[str, object]) -> Any:
+def substitute_values(form: Any, values: Mapping[str, object]) -> Any:
     """Return a form in which the values of a run replace `{name}`. Other braces are unchanged.
 
-    >>> with_values({"text": "{lost} of {all}"}, {"lost": 0})
+    >>> substitute_values({"text": "{lost} of {all}"}, {"lost": 0})
     {'text': '0 of {all}'}
     """
     if isinstance(form, dict):
-        return {name: with_values(part, values) for name, part in form.items()}
+        return {name: substitute_values(part, values) for name, part in form.items()}
     if isinstance(form, list | tuple):
-        return [with_values(part, values) for part in form]
+        return [substitute_values(part, values) for part in form]
     if not isinstance(form, str):
         return form
     return re.sub(

@@ -36,12 +36,12 @@ def capture_outputs(value: object) -> list[dict[str, Any]]:
     return [dict(output.data) for output in capture.outputs]
 
 
-def reserve_places(pictures: int) -> list[Any]:
+def reserve_outputs(pictures: int) -> list[Any]:
     """Add empty outputs for this many pictures to the running cell, and return their handles."""
     return [display(EMPTY, raw=True, display_id=True) for _ in range(FORMS_PER_OUTPUT * pictures)]
 
 
-def fill_places(places: list[Any], outputs: Iterable[dict[str, Any]]) -> None:
+def fill_outputs(handles: list[Any], outputs: Iterable[dict[str, Any]]) -> None:
     """Put outputs into reserved places, and empty the remaining ones."""
-    for handle, output in zip(places, chain(outputs, repeat(EMPTY)), strict=False):
+    for handle, output in zip(handles, chain(outputs, repeat(EMPTY)), strict=False):
         handle.update(output, raw=True)

@@ -21,7 +21,7 @@ from k8sedu.stage.widgets.player import view_of
 
 WIDE = {"width": "auto"}
 AGAIN = Words("start again", "重新排序")
-ASKED = {"number": Words("a number", "一个数"), "words": Words("your answer", "你的答案")}
+PLACEHOLDERS = {"number": Words("a number", "一个数"), "words": Words("your answer", "你的答案")}
 NO_NUMBER = Words("This is not a number. Enter one, such as 120.", "这不是数；请写成 120 这样。")
 
 
@@ -53,7 +53,7 @@ def _set_answer(prediction: Prediction, answer: Any) -> None:
 
 
 def _build_text_input(prediction: Prediction) -> Textarea:
-    hint = ASKED["words"].in_()
+    hint = PLACEHOLDERS["words"].in_()
     control = Textarea(
         value=prediction.answer or "",
         placeholder=hint,
@@ -69,7 +69,7 @@ def _build_number_input(prediction: Prediction) -> HBox:
     value = "" if prediction.answer is None else f"{prediction.answer:g}"
     control = Text(
         value=value,
-        placeholder=ASKED["number"].in_(),
+        placeholder=PLACEHOLDERS["number"].in_(),
         continuous_update=False,
         layout=Layout(width="9em"),
     )

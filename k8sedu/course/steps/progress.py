@@ -19,7 +19,12 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
-from k8sedu.course.steps.carried import ALIKE, carried, outline, similarity
+from k8sedu.course.steps.answer_migration import (
+    MIN_REWORDING_SIMILARITY,
+    migrate_answer,
+    outline,
+    similarity,
+)
 from k8sedu.host.files import read_progress, write_whole
 
 FILE = ".k8sedu-progress.json"
@@ -75,7 +80,7 @@ class Progress:
         stored_outline = _read_dict(_read_dict(entry, "asked"), name)
         if answer is None or form is None or not stored_outline:
             return answer
-        return carried(answer, stored_outline, outline(form))
+        return migrate_answer(answer, stored_outline, outline(form))
 
     def keep_answer(
         self, question: str, answer: Any, form: Mapping[str, Any] | None = None
@@ -196,7 +201,7 @@ def _match_wording(text: str, position: str, wordings: Mapping[str, Any]) -> str
         for name, record in records.items()
         if position
         and record.get("place") == position
-        and similarity(str(record.get("text")), text) >= ALIKE
+        and similarity(str(record.get("text")), text) >= MIN_REWORDING_SIMILARITY
     ]
     if identical:
         return identical[0]

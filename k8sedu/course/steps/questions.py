@@ -14,11 +14,11 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.course.steps.attempts import current_shell
-from k8sedu.course.steps.beside import Beside, Posed
 from k8sedu.course.steps.card import Card
-from k8sedu.course.steps.forms import Form, StepError, form_of, html, is_right, with_values
+from k8sedu.course.steps.forms import Form, StepError, form_of, html, is_right, substitute_values
+from k8sedu.course.steps.lab_cards import LabCards, LabExercise
 from k8sedu.course.steps.markup import parts
-from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_places, reserve_places
+from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_outputs, reserve_outputs
 from k8sedu.course.steps.predictions import BLANK, display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words
@@ -105,7 +105,7 @@ class Question:
         waits_us = lab.now_us if at_ms is None else round(at_ms * 1000)
         self.lab_pause = (lab, waits_us)
         if Progress.is_on:
-            Beside.of(lab).add(Posed(self.name, self.card, waits_us=waits_us))
+            LabCards.of(lab).add(LabExercise(self.name, self.card, waits_us=waits_us))
         self.card.show(is_carried=Progress.is_on)
 
     def detach(self) -> None:
@@ -118,7 +118,9 @@ class Question:
 
     def _substitute_values(self, values: Mapping[str, object]) -> None:
         self.values = values
-        self.explained = with_values({"form": self.form, "answer": html(self._answer)}, values)
+        self.explained = substitute_values(
+            {"form": self.form, "answer": html(self._answer)}, values
+        )
 
     def _store_answer(self) -> None:
         answer = SKIPPED if self.answer is None and self.is_answered else self.answer
@@ -174,7 +176,7 @@ class Reveal:
         self.shown = [picture if callable(picture) else displayable(picture) for picture in shown]
         answer = html(question._answer) if holds else _explain_changed_result(question)
         form = question.form if holds else {**question.form, "type": "words"}
-        content = with_values(
+        content = substitute_values(
             {"form": form, "answer": answer, "question": question.card.key}, values
         )
         content["has_picture"] = bool(shown)
@@ -211,7 +213,7 @@ class Reveal:
                 display(picture)
             self._open_cards(pictures)
         else:
-            self.places = reserve_places(len(self.shown))
+            self.places = reserve_outputs(len(self.shown))
             self._sync_with_question()
         self.card.show()
         self.question.listeners.append(self._sync_with_question)
@@ -244,7 +246,7 @@ class Reveal:
         if self.is_due and not self.card.state.get("open"):
             pictures = self._render_pictures()
             outputs = [output for picture in pictures for output in capture_outputs(picture)]
-            fill_places(self.places, outputs)
+            fill_outputs(self.places, outputs)
             self._open_cards(pictures)
 
     def _open_cards(self, pictures: list[Any]) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_places, reserve_places
+from k8sedu.course.steps.outputs import capture_outputs, displayable, fill_outputs, reserve_outputs
 
 
 class ResultPicture:
@@ -26,8 +26,8 @@ class ResultPicture:
     def show(self) -> None:
         """Reserve the picture's place in the current cell, and put the latest picture there."""
         if self.draw is not None:
-            self._display_handles = reserve_places(1)
-            fill_places(self._display_handles, self._outputs)
+            self._display_handles = reserve_outputs(1)
+            fill_outputs(self._display_handles, self._outputs)
 
     def redraw(self, value: object) -> None:
         """Replace the picture with that of a new value."""
@@ -37,12 +37,12 @@ class ResultPicture:
             self._outputs = capture_outputs(displayable(self.draw(value)))
         except Exception:  # a reader's value can be anything, and the card says what is wrong
             self._outputs = []
-        fill_places(self._display_handles, self._outputs)
+        fill_outputs(self._display_handles, self._outputs)
 
     def clear(self) -> None:
         """Remove the picture, which would now show an earlier attempt."""
         self._outputs = []
-        fill_places(self._display_handles, self._outputs)
+        fill_outputs(self._display_handles, self._outputs)
 
     def find_problem(self, solution: object) -> str:
         """Return why a right value cannot be drawn. Readers never see this error, so its author

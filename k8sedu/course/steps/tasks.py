@@ -21,9 +21,9 @@ from textwrap import dedent
 from typing import Any, TypeAlias
 
 from k8sedu.course.steps.attempts import KERNEL, CellRun, TaskCode, current_shell
-from k8sedu.course.steps.beside import Beside, Posed, heading_of, known_controls
 from k8sedu.course.steps.card import Card
-from k8sedu.course.steps.forms import StepError, html, items_of, with_values
+from k8sedu.course.steps.forms import StepError, html, items_of, substitute_values
+from k8sedu.course.steps.lab_cards import LabCards, LabExercise, heading_of, known_controls
 from k8sedu.course.steps.markup import Marked, parts
 from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.result_picture import ResultPicture
@@ -179,8 +179,8 @@ class Task:
         lab.listeners.append(self._after_action)
         if not isinstance(lab, Explorer):
             return
-        cards = Beside.of(lab)
-        cards.add(Posed(self.id, self.card, self._controls))
+        cards = LabCards.of(lab)
+        cards.add(LabExercise(self.id, self.card, self._controls))
         lab.observe(self._after_move, "step")
         self._event_count = len(lab.events)
         if lab.kept:
@@ -221,7 +221,7 @@ class Task:
             # "Start afresh" is the only action that adds no event.
             is_afresh = len(lab.events) <= self._event_count
             self._event_count = len(lab.events)
-            self._is_attempted = not is_afresh and Beside.of(lab).current.card is self.card
+            self._is_attempted = not is_afresh and LabCards.of(lab).current.card is self.card
             self._check_when_seen()
 
     def look(self) -> None:
@@ -317,7 +317,7 @@ class Task:
             # Python's messages contain names such as <lambda>, which are not HTML.
             return False, html(self._explain_error(error).replace("<", "\\<"))
         name = "done" if result.is_done else f"not yet {result.reply}".strip()
-        return bool(result.is_done), with_values(html(self._text.text(name)), result.values)
+        return bool(result.is_done), substitute_values(html(self._text.text(name)), result.values)
 
     def _explain_error(self, error: Exception) -> str:
         """Return why the check raised an error. In a laboratory, a missing key is an object that

@@ -27,7 +27,7 @@ from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.seeds import stream
-from k8sedu.sim.settings import Need, Reader, positive, switch, whole
+from k8sedu.sim.settings import Need, Reader, positive, switch, whole_number_rule
 from k8sedu.sim.shared_faults import request
 from k8sedu.trace import Frozen, Trace
 
@@ -44,7 +44,7 @@ class DockerRunError(K8sEduError, ValueError):
 READER = Reader(
     DockerRunError,
     **dict.fromkeys(("every_ms", "duration", "duration_ms"), positive),
-    containers=whole(),
+    containers=whole_number_rule(),
     insist=switch,
 )
 

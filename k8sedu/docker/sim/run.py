@@ -9,7 +9,7 @@ import simpy
 from k8sedu.docker.commands import HOST, OUTSIDE, USUAL, Command, is_address, next_port
 from k8sedu.docker.host import DockerError, Host
 from k8sedu.docker.ports import PortError
-from k8sedu.docker.sim.scribe import Scribe
+from k8sedu.docker.sim.recording import HostRecorder
 from k8sedu.docker.walk import Hop, Packet, Walk, answer, walk
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
@@ -19,7 +19,7 @@ from k8sedu.sim.seeds import stream
 HOP_US = 100
 RESTART_FIRST_US = 100_000
 RESTART_LAST_US = 60_000_000
-FORGIVEN_US = 10_000_000
+BACKOFF_RESET_US = 10_000_000
 
 
 class Setting(NamedTuple):
@@ -38,7 +38,7 @@ class Run:
         self.env = simpy.Environment()
         self.setting = setting
         self.host = Host("host", address=setting.address, subnet=setting.subnet)
-        self.scribe = Scribe(recorder, self.host)
+        self.scribe = HostRecorder(recorder, self.host)
         self.ports = stream(seed, "client")
         """Random numbers for the source ports of clients."""
         self.boots = stream(seed, "boot")
@@ -58,11 +58,11 @@ class Run:
         """The simulated time in microseconds."""
         return int(self.env.now)
 
-    def happen(self, fault: Fault, order: Command | None) -> Any:
+    def happen(self, fault: Fault, command: Command | None) -> Any:
         """Apply one line of the plan."""
         yield self.env.timeout(fault.at_us)
-        if order is not None:
-            self._execute_command(order, fault.arguments.data)
+        if command is not None:
+            self._execute_command(command, fault.arguments.data)
         elif fault.arguments.node != HOST:
             if fault.kind == "crash":
                 self._crash_container(fault.arguments.node)
@@ -170,7 +170,7 @@ class Run:
                 text=f"container {name} does not run, so it cannot crash",
             )
             return
-        if self.now_us - self.started_us[name] >= FORGIVEN_US:
+        if self.now_us - self.started_us[name] >= BACKOFF_RESET_US:
             self.falls[name] = 0
         container = self.host.stop(name)
         wait_us = min(RESTART_FIRST_US << self.falls.get(name, 0), RESTART_LAST_US)

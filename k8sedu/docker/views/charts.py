@@ -11,10 +11,10 @@ import pandas as pd
 from matplotlib.axes import Axes
 from matplotlib.ticker import MaxNLocator
 
-from k8sedu.docker.views.film import pictured
+from k8sedu.docker.views.film import require_docker_steps
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
-from k8sedu.stage.plots.incidents import CRASHES, IS_BACK, by_kind, mark
+from k8sedu.stage.plots.incidents import CRASHES, IS_BACK, find_incidents_by_kind, mark
 from k8sedu.stage.scenes.theme import VERSION_COLORS, Theme, colour
 from k8sedu.stage.signatures import chart_in_microseconds, chart_without_time
 from k8sedu.trace import Step, Trace
@@ -80,7 +80,7 @@ def growth(trace: Trace) -> pd.DataFrame:
     """
     last = {
         step.frame.counts.running: step.frame.counts
-        for step in pictured(trace)
+        for step in require_docker_steps(trace)
         if step.frame is not None
     }
     rows = [
@@ -138,7 +138,7 @@ def address_timeline(
     ax.invert_yaxis()
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
     kinds = {"crash": CRASHES, "host_down": CRASHES, "host_up": IS_BACK}
-    mark(ax, by_kind(trace, kinds), theme=theme, language=language)
+    mark(ax, find_incidents_by_kind(trace, kinds), theme=theme, language=language)
     return ax
 
 
@@ -147,7 +147,7 @@ def tenures(trace: Trace) -> Iterator[tuple[str, str, int, int]]:
     had.
     """
     open_spans: dict[str, tuple[str, int]] = {}
-    for step in pictured(trace):
+    for step in require_docker_steps(trace):
         containers = step.expect_frame().containers
         addresses = {name: state.address for name, state in containers.items() if state.address}
         for name, (address, start_us) in list(open_spans.items()):
@@ -192,7 +192,7 @@ def port_table(trace: Trace, *, step: SupportsIndex | Step = -1) -> pd.DataFrame
     One row per published port; columns host_port int64, protocol, container, container_address,
     container_port int64.
     """
-    pictured(trace)
+    require_docker_steps(trace)
     frame = trace.step(step).expect_frame()
     columns = ["host_port", "protocol", "container", "container_address", "container_port"]
     rows = pd.DataFrame([[row[name] for name in columns] for row in frame.rows], columns=columns)

@@ -48,7 +48,7 @@ def film(
     Raises:
         PortsError: the trace is not a Docker run, or it has no frames.
     """
-    steps = pictured(trace)
+    steps = require_docker_steps(trace)
     frames = []
     container_slots: dict[str, int] = {}
     table_slots: dict[str, int] = {}
@@ -56,8 +56,8 @@ def film(
     key_steps = {point.place for point in choose_host_steps(steps, caption)}
     for index, step in enumerate(steps):
         frame = step.expect_frame()
-        container_slots = kept(container_slots, frame.containers)
-        table_slots = kept(table_slots, (row_key(row) for row in frame.rows))
+        container_slots = assign_stable_slots(container_slots, frame.containers)
+        table_slots = assign_stable_slots(table_slots, (row_key(row) for row in frame.rows))
         number = str(step.detail["packet"]) if "packet" in step.detail else None
         scene = host_scene(
             frame, container_slots, table_slots, caption=caption(step), packet=number, labels=labels
@@ -91,7 +91,7 @@ def film(
 play = player_of(film, "play")
 
 
-def pictured(trace: Trace) -> tuple[Step, ...]:
+def require_docker_steps(trace: Trace) -> tuple[Step, ...]:
     """Return the steps of a Docker run that can be drawn.
 
     Raises:
@@ -104,11 +104,11 @@ def pictured(trace: Trace) -> tuple[Step, ...]:
     return tuple(trace)
 
 
-def kept(before: dict[str, int], names: Iterable[str]) -> dict[str, int]:
+def assign_stable_slots(before: dict[str, int], names: Iterable[str]) -> dict[str, int]:
     """Map each name to a position. Existing names keep their positions, and each new name gets the
     lowest free position.
 
-    >>> kept({"a": 0, "b": 1}, ["b", "c", "d"])
+    >>> assign_stable_slots({"a": 0, "b": 1}, ["b", "c", "d"])
     {'b': 1, 'c': 0, 'd': 2}
     """
     all_names = tuple(names)

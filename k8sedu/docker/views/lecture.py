@@ -13,13 +13,13 @@ from typing import NamedTuple
 from k8sedu.docker.views.scene import label_containers
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.animation.lecture import beginning, halo_box, lecture, picture
+from k8sedu.stage.animation.lecture import halo_box, lecture, picture, shorten_to_bold_part
 from k8sedu.stage.animation.lecture_packet import (
     CARD_H,
     CARD_W,
     CARD_Y,
     CLIENT_X,
-    MOST_ROWS,
+    MAX_RULE_ROWS,
     PROGRAM_W,
     PROGRAM_X,
     RULES_W,
@@ -28,11 +28,11 @@ from k8sedu.stage.animation.lecture_packet import (
     Rule,
     address,
     client,
+    draw_backend_box,
+    draw_path_segment,
+    draw_rule_rows,
     machine,
-    program,
     row_y,
-    rules,
-    way,
 )
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
@@ -70,19 +70,19 @@ def host_lecture(
         scene = picture(
             tuple(_draw_slide(step, layout, first_hops)), layout.labels.rewrite(point.full_caption)
         )
-        frames.append(Frame(step.time_us, moment(step), step.actor, scene, is_key=True))
+        frames.append(Frame(step.time_us, classify_step(step), step.actor, scene, is_key=True))
     return lecture(title, frames)
 
 
 def choose_host_steps(steps: Sequence[Step], caption: Callable[[Step], Words]) -> list[Point]:
     """Return the steps to show: every command and fault, and what becomes of every packet."""
     first_hops = {step.detail.packet: step for step in steps if step.kind == "packet"}
-    points = [Point(0, "opening", says(steps[0], first_hops, caption))]
+    points = [Point(0, "opening", write_slide_caption(steps[0], first_hops, caption))]
     for index, step in enumerate(steps[1:], start=1):
-        kind = moment(step)
+        kind = classify_step(step)
         if kind not in {"", "end"}:
             role: Role = "detail" if kind in DETAILS else "line"
-            points.append(Point(index, role, says(step, first_hops, caption), kind))
+            points.append(Point(index, role, write_slide_caption(step, first_hops, caption), kind))
     return choose_steps([*points, Point(len(steps) - 1, "ending", _describe_end(steps))])
 
 
@@ -109,7 +109,7 @@ def _has_rows(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> boo
     return not step.detail.get("container") or step.detail.container in layout.containers
 
 
-def moment(step: Step) -> str:
+def classify_step(step: Step) -> str:
     """Return the kind of moment that a step shows. For a packet, the kind depends on the sender and
     on what happens to the packet.
     """
@@ -151,8 +151,10 @@ def _assign_rows(
     published = {row.host_port for step in steps for row in step.expect_frame().rows}
     names = [step.detail.container for step in key_steps if step.detail.get("container")]
     names += [name for step in steps for name in step.expect_frame().containers]
-    visible_ports = sorted([port for port in dict.fromkeys(ports) if port in published][:MOST_ROWS])
-    visible_names = list(dict.fromkeys(names))[:MOST_ROWS]
+    visible_ports = sorted(
+        [port for port in dict.fromkeys(ports) if port in published][:MAX_RULE_ROWS]
+    )
+    visible_names = list(dict.fromkeys(names))[:MAX_RULE_ROWS]
     port_rows = {port: row for row, port in enumerate(visible_ports)}
     container_rows = {name: row for row, name in enumerate(visible_names)}
     return Places(port_rows, container_rows, label_containers(steps))
@@ -161,19 +163,21 @@ def _assign_rows(
 # -- the sentence ----------------------------------------------------------------------------------
 
 
-def says(step: Step, asked: Mapping[int, Step], caption: Callable[[Step], Words]) -> Words:
+def write_slide_caption(
+    step: Step, first_hops: Mapping[int, Step], caption: Callable[[Step], Words]
+) -> Words:
     """Return a short sentence about a step."""
-    kind = moment(step)
+    kind = classify_step(step)
     detail = step.detail
     if kind == "run":
         return _describe_start(step)
     if kind not in SENTENCES:
-        return beginning(caption(step))
+        return shorten_to_bold_part(caption(step))
     english, chinese = SENTENCES[kind]
     values = {
         **detail,
         "name": step.actor,
-        "port": _find_host_port(step, asked),
+        "port": _find_host_port(step, first_hops),
         "host": step.expect_frame().host.address,
         "container": detail.get("container") or "",
     }
@@ -233,7 +237,7 @@ SENTENCES = {
 
 def _draw_slide(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> Iterator[Shape]:
     frame = step.expect_frame()
-    kind = moment(step)
+    kind = classify_step(step)
     detail = step.detail
     host = frame.host.address
     yield from machine(Words(f"machine {host}", f"机器 {host}"), right=RIGHT)
@@ -247,14 +251,14 @@ def _draw_slide(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> I
         yield from _draw_container_rule(step, frame)
     else:
         matching_port = port if is_lit or kind == "conflict" else 0
-        yield from rules(
+        yield from draw_rule_rows(
             _build_rules(frame, layout, matching_port), has_halo=kind in {"rewritten", "conflict"}
         )
     reached = detail.get("container") if is_lit or kind == "inside" else None
     yield from _draw_containers(frame, layout, {reached, step.actor if kind == "run" else None})
     if kind == "conflict" and step.actor in layout.containers:
         refused = Program(layout.labels[step.actor], (Words("refused", "被拒绝"),), is_dead=True)
-        yield from program(refused, *_locate_container(layout, step.actor))
+        yield from draw_backend_box(refused, *_locate_container(layout, step.actor))
     if is_lit and port in layout.ports and detail.container in layout.containers:
         rule_y = row_y(layout.ports[port], len(layout.ports))
         container_y, _ = _locate_container(layout, detail.container)
@@ -268,11 +272,11 @@ def _draw_arrows(rule_y: float, container_y: float, *, is_reply: bool) -> Iterat
     rule_right = (RULES_X + RULES_W, rule_y)
     container_left = (PROGRAM_X - PROGRAM_W / 2 - 4, container_y)
     if is_reply:
-        yield way("way/in", rule_left, client_right, role="green")
-        yield way("way/out", container_left, rule_right, role="green")
+        yield draw_path_segment("way/in", rule_left, client_right, role="green")
+        yield draw_path_segment("way/out", container_left, rule_right, role="green")
     else:
-        yield way("way/in", client_right, rule_left)
-        yield way("way/out", rule_right, container_left)
+        yield draw_path_segment("way/in", client_right, rule_left)
+        yield draw_path_segment("way/out", rule_right, container_left)
 
 
 def _draw_sender(first_hop: Step, step: Step) -> Iterator[Shape]:
@@ -329,7 +333,7 @@ def _draw_container_rule(step: Step, frame: Frozen) -> Iterator[Shape]:
             target=sender,
             state="fits",
         )
-    yield from rules((rule,))
+    yield from draw_rule_rows((rule,))
 
 
 def _locate_container(layout: Places, name: str) -> tuple[float, float]:
@@ -352,4 +356,4 @@ def _draw_containers(
                 is_lit=is_up and name in highlighted,
                 is_dead=not is_up,
             )
-            yield from program(card, *_locate_container(layout, name))
+            yield from draw_backend_box(card, *_locate_container(layout, name))

@@ -28,7 +28,7 @@ from k8sedu.trace import Frozen, Step
 
 WIDTH = 904.0
 HEIGHT = 464.0
-LETTERS = 14.0
+FONT_SIZE = 14.0
 ROWS = 9
 CONTAINERS = 12
 ROLES = (*VERSION_COLORS, "green")
@@ -42,10 +42,10 @@ MASQUERADE = Box(274, 290, 238, 44)
 PROXY = Box(274, 342, 238, 44)
 BRIDGE = Box(538, 56, 66, 330)
 NAME_ROOM = 88.0
-SHELF = Box(638, 56, 248, 330)
+CONTAINER_AREA = Box(638, 56, 248, 330)
 PACKET = Box(8, 404, 888, 58)
 ROW_HEIGHT = 22.0
-ADDRESS = 184.0
+ADDRESS_WIDTH = 184.0
 _COLUMN_GAP = 10
 _ROW_GAP = 8
 """The gaps between the boxes of containers."""
@@ -73,7 +73,7 @@ def host_scene(
         packet: number of the packet in this step.
         labels: the labels of the run's containers; by default, those of this frame.
     """
-    labels = labels or label_names(frame.containers, NAME_ROOM, LETTERS, weight=600)
+    labels = labels or label_names(frame.containers, NAME_ROOM, FONT_SIZE, weight=600)
     boxes = container_boxes(places)
     packet_state = frame.packets.get(packet) if packet else None
     shapes = [
@@ -104,13 +104,16 @@ def container_boxes(places: Mapping[str, int]) -> dict[str, Box]:
     count = max(visible.values(), default=0) + 1
     columns = 1 if count <= 4 else 2
     per_column = 4 if count <= 4 else 6
-    w = (SHELF.w - _COLUMN_GAP * (columns - 1)) / columns
-    h = (SHELF.h - _ROW_GAP * (per_column - 1)) / per_column
+    w = (CONTAINER_AREA.w - _COLUMN_GAP * (columns - 1)) / columns
+    h = (CONTAINER_AREA.h - _ROW_GAP * (per_column - 1)) / per_column
     boxes = {}
     for name, slot in visible.items():
         column, row = divmod(slot, per_column)
         boxes[name] = Box(
-            SHELF.x + (w + _COLUMN_GAP) * column, SHELF.y + (h + _ROW_GAP) * row, w, h
+            CONTAINER_AREA.x + (w + _COLUMN_GAP) * column,
+            CONTAINER_AREA.y + (h + _ROW_GAP) * row,
+            w,
+            h,
         )
     return boxes
 
@@ -119,7 +122,7 @@ def label_containers(steps: Sequence[Step]) -> Labels:
     """Return the labels of a run's containers, including those that Docker has refused."""
     names = {name for step in steps for name in step.expect_frame().containers}
     names.update(step.actor for step in steps if step.kind == "conflict")
-    return label_names(names, NAME_ROOM, LETTERS, weight=600)
+    return label_names(names, NAME_ROOM, FONT_SIZE, weight=600)
 
 
 def role_of(place: int) -> str:
@@ -145,7 +148,7 @@ def _draw_fixed_parts(frame: Frozen, packet: Frozen | None) -> Iterator[Shape]:
     yield from named_box(
         Rect("host", *HOST, r=12, stroke="muted", dashed=not frame.up),
         TextRow("name", title, 15, left=12, weight=600),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
     yield from _draw_labeled_box(
         "card", CARD, "eth0", frame.host.address, is_here=packet_place in {"eth0", "INPUT"}
@@ -174,7 +177,7 @@ def _draw_client(*, is_here: bool) -> Iterator[Shape]:
     title = TextRow("name", Words("outside", "外部"), CLIENT.h / 2 + 14, weight=600)
     examples = Words("clients, internet", "客户端、互联网")
     subtitle = TextRow("more", examples, CLIENT.h / 2 + 32, fill="muted")
-    yield from named_box(outline, title, subtitle, size=LETTERS)
+    yield from named_box(outline, title, subtitle, size=FONT_SIZE)
     yield Icon("client/icon", x, y - 20, "person", size=26, fill="muted", layer=2)
     yield Line("wire", CLIENT.x + CLIENT.w, y, CARD.x, y, width=2)
 
@@ -184,15 +187,15 @@ def _draw_bridge(address: str, *, is_here: bool) -> Iterator[Shape]:
     outline = Rect("bridge", *BRIDGE, r=8, fill="tint:grey", stroke=stroke, width=width)
     title = TextRow("name", Words("bridge docker0", "网桥 docker0"), -28, weight=600)
     subtitle = TextRow("address", address, -11, fill="muted")
-    return named_box(outline, title, subtitle, size=LETTERS)
+    return named_box(outline, title, subtitle, size=FONT_SIZE)
 
 
 def _draw_labeled_box(
     name: str, box: Box, title: str, text: str, *, is_here: bool
 ) -> Iterator[Shape]:
     title_row = TextRow("title", title, box.h / 2 - 10, weight=600)
-    text_row = TextRow("text", fit(text, box.w - 4, LETTERS), box.h / 2 + 10, fill="muted")
-    return named_box(_draw_outline(name, box, is_here=is_here), title_row, text_row, size=LETTERS)
+    text_row = TextRow("text", fit(text, box.w - 4, FONT_SIZE), box.h / 2 + 10, fill="muted")
+    return named_box(_draw_outline(name, box, is_here=is_here), title_row, text_row, size=FONT_SIZE)
 
 
 def _draw_outline(name: str, box: Box, *, is_here: bool) -> Rect:
@@ -207,8 +210,8 @@ def _draw_strip(
     return named_box(
         _draw_outline(name, box, is_here=is_here),
         TextRow("title", title, 14, weight=600),
-        TextRow("text", fit(text, box.w - 12, LETTERS), box.h - 13, fill="muted"),
-        size=LETTERS,
+        TextRow("text", fit(text, box.w - 12, FONT_SIZE), box.h - 13, fill="muted"),
+        size=FONT_SIZE,
     )
 
 
@@ -238,7 +241,7 @@ def _draw_table(
         empty = Words("nothing is published", "没有发布任何端口")
         notes.append(TextRow("empty", empty, 30, fill="muted"))
     yield from named_box(
-        Rect("table", *TABLE, r=8, fill="paper", stroke="line"), *notes, size=LETTERS
+        Rect("table", *TABLE, r=8, fill="paper", stroke="line"), *notes, size=FONT_SIZE
     )
     for row in frame.rows:
         line = lines[row_key(row)]
@@ -275,7 +278,10 @@ def _draw_row(row: Frozen, y: float, role: str, *, is_used: bool) -> Iterator[Sh
         details=_row_details(row),
     )
     return named_box(
-        rect, TextRow("port", left, left=8, weight=600), TextRow("to", right, right=8), size=LETTERS
+        rect,
+        TextRow("port", left, left=8, weight=600),
+        TextRow("to", right, right=8),
+        size=FONT_SIZE,
     )
 
 
@@ -287,9 +293,9 @@ def _format_row(row: Frozen) -> tuple[str, str]:
     port = f"{row.host_port}{protocol}"
     target = f"{row.container_address}:{row.container_port}"
     if row.address == "0.0.0.0":
-        return fit(port, 88, LETTERS), f"→ {target}"
+        return fit(port, 88, FONT_SIZE), f"→ {target}"
     second_dot = target.index(".", len("172."))
-    return fit(f"{row.address}:{port}", 124, LETTERS), f"→ …{target[second_dot:]}"
+    return fit(f"{row.address}:{port}", 124, FONT_SIZE), f"→ …{target[second_dot:]}"
 
 
 def row_middle(line: int) -> float:
@@ -357,7 +363,7 @@ def _draw_container(
         details=_container_details(name, state),
         menu="container" if is_running else "stopped",
     )
-    yield from named_box(rect, *_build_container_rows(label, state, box), size=LETTERS)
+    yield from named_box(rect, *_build_container_rows(label, state, box), size=FONT_SIZE)
     if not is_running:
         corner = box.x + box.w - 16, box.y + 16
         yield Icon(f"{shape_id}/cross", *corner, "cross", size=14, fill="muted", layer=3)
@@ -382,7 +388,7 @@ def _build_container_rows(label: str, state: Frozen, box: Box) -> list[TextRow]:
     ]
     if is_tall:
         listens = ", ".join(port.removesuffix("/tcp") for port in state.listens) or "–"
-        text = fit(Words(f"listens on {listens}", f"监听 {listens}"), box.w - 24, LETTERS)
+        text = fit(Words(f"listens on {listens}", f"监听 {listens}"), box.w - 24, FONT_SIZE)
         rows.append(
             TextRow("listens", text, top + 37, left=10, fill="ink" if is_running else "muted")
         )
@@ -405,7 +411,13 @@ def _draw_overflow_count(frame: Frozen, boxes: Mapping[str, Box]) -> Iterator[Sh
     hidden = len(frame.containers) - sum(name in boxes for name in frame.containers)
     if hidden > 0:
         text = Words(f"and {plural(hidden, 'more container')}", f"还有 {hidden} 个容器")
-        yield muted_right("shelf/more", SHELF.x + SHELF.w, SHELF.y - 10, text, size=LETTERS)
+        yield muted_right(
+            "shelf/more",
+            CONTAINER_AREA.x + CONTAINER_AREA.w,
+            CONTAINER_AREA.y - 10,
+            text,
+            size=FONT_SIZE,
+        )
 
 
 # -- the packet ------------------------------------------------------------------------------------
@@ -419,7 +431,7 @@ def _draw_packet(
     if packet is None:
         idle = Words("no packet in transit", "没有数据包在途")
         row = TextRow("idle", idle, _ADDRESS_LINE_Y, left=14, fill="muted")
-        yield from named_box(box, row, size=LETTERS)
+        yield from named_box(box, row, size=FONT_SIZE)
         return
     is_reply = bool(packet.back)
     is_lost = packet.kind in {"refused", "dropped"}
@@ -427,18 +439,18 @@ def _draw_packet(
     if is_lost:
         icon = "cross"
         role = "vermillion"
-    x, y = where(packet, boxes)
+    x, y = locate_packet(packet, boxes)
     fill, text = ("paper", "") if icon else (role, "?")
     yield Token(
         f"token/{number}", x, y, text=text, icon=icon, fill=fill, stroke=role, r=12, layer=9
     )
-    yield from named_box(box, *_build_packet_rows(packet), size=LETTERS)
+    yield from named_box(box, *_build_packet_rows(packet), size=FONT_SIZE)
     yield from _draw_address("source", packet, PACKET.x + 122)
     yield from _draw_address("destination", packet, PACKET.x + 390)
 
 
 def _build_packet_rows(packet: Frozen) -> Iterator[TextRow]:
-    rule = fit(packet.rule, PACKET.w - 98, LETTERS)
+    rule = fit(packet.rule, PACKET.w - 98, FONT_SIZE)
     no_rule = Words("no rule applies here", "这里没有适用的规则")
     title = Words("answer", "回应") if packet.back else Words("packet", "数据包")
     yield TextRow("what", title, _ADDRESS_LINE_Y, left=14, weight=600)
@@ -452,7 +464,7 @@ def _draw_trail(packet: Frozen | None, boxes: Mapping[str, Box]) -> Iterator[Sha
     """Yield the path of the packet so far, behind all text. For a reply, no path is drawn."""
     if packet is None or packet.back:
         return
-    points = [where(packet.evolve(place=place), boxes) for place in packet.way]
+    points = [locate_packet(packet.evolve(place=place), boxes) for place in packet.way]
     for index, (start, end) in enumerate(pairwise(points)):
         if start != end:
             yield Line(f"trail/{index}", *start, *end, stroke="blue", width=2.5, dashed=True)
@@ -465,23 +477,31 @@ def _draw_address(end: str, packet: Frozen, x: float) -> Iterator[Shape]:
     text = packet[end]
     changed = end in packet.changed
     fill, stroke = ("tint:orange", "orange") if changed else ("paper", "line")
-    yield Rect(f"packet/{end}/box", x, PACKET.y + 6, ADDRESS, 26, r=6, fill=fill, stroke=stroke)
+    yield Rect(
+        f"packet/{end}/box", x, PACKET.y + 6, ADDRESS_WIDTH, 26, r=6, fill=fill, stroke=stroke
+    )
     weight = 600 if changed else 400
     y = PACKET.y + _ADDRESS_LINE_Y
-    yield body_text(f"packet/{end}", x + 7, y, text, size=LETTERS, weight=weight, layer=1)
+    yield body_text(f"packet/{end}", x + 7, y, text, size=FONT_SIZE, weight=weight, layer=1)
     if changed:
-        yield Icon(f"packet/{end}/changed", x + ADDRESS + 14, y, "swap", size=15, fill="orange")
+        yield Icon(
+            f"packet/{end}/changed", x + ADDRESS_WIDTH + 14, y, "swap", size=15, fill="orange"
+        )
 
 
-def where(flight: Frozen, boxes: Mapping[str, Box]) -> tuple[float, float]:
+def locate_packet(packet: Frozen, boxes: Mapping[str, Box]) -> tuple[float, float]:
     """Return the position of a packet in the picture."""
-    place = flight.place
+    place = packet.place
     if place == "sender":
         sender_places = {"outside": "outside", "host": "process"}
-        place = sender_places.get(flight.origin, f"container {flight.origin}")
+        place = sender_places.get(packet.origin, f"container {packet.origin}")
     if place.startswith("container "):
         box = boxes.get(place.removeprefix("container "))
-        return (box.x - 12, box.level) if box else (SHELF.x + SHELF.w - 60, SHELF.y - 30)
+        return (
+            (box.x - 12, box.level)
+            if box
+            else (CONTAINER_AREA.x + CONTAINER_AREA.w - 60, CONTAINER_AREA.y - 30)
+        )
     return SPOTS.get(place, SPOTS["eth0"])
 
 
@@ -499,8 +519,8 @@ SPOTS: Mapping[str, tuple[float, float]] = {
 }
 """Place on a packet's path → the position of the packet in the picture."""
 
-NARROW = LETTERS * LETTERS_ACROSS
-DOWN = 124.0
+NARROW = FONT_SIZE * LETTERS_ACROSS
+PHONE_Y_OFFSET = 124.0
 PANELS = (
     # The client is above the host, and the network card above the table.
     pinned((CLIENT.x + CLIENT.w, CLIENT.level), (64, 82), "wire"),
@@ -508,15 +528,18 @@ PANELS = (
     pinned(SPOTS["outside"], (136, 42), "token/", "trail/"),
     pinned(SPOTS["network"], (64, 90), "token/", "trail/"),
     pinned(SPOTS["eth0"], (130, 128), "token/", "trail/"),
-    pinned(SPOTS["PREROUTING"], (92, TABLE.level + DOWN), "token/", "trail/"),
+    pinned(SPOTS["PREROUTING"], (92, TABLE.level + PHONE_Y_OFFSET), "token/", "trail/"),
     Panel(CLIENT, Box(1, 1, CLIENT.w, 82)),
     Panel(CARD, Box(12, 104, CARD.w, 50), ("card",)),
     moved(Box(HOST.x, HOST.y, 240, 30), 140, 96, "host/"),
-    Panel(HOST, Box(1, 94, NARROW - 2, HOST.h + DOWN - 92), ("host",)),
-    moved(Box(BRIDGE.middle - 70, 16, 140, 38), 196, 16 + DOWN, "bridge/"),
-    Panel(Box(TABLE.x - 4, 36, TABLE.w + 8, 356), Box(4, 36 + DOWN, 236, 356)),
-    Panel(Box(BRIDGE.x - 22, 36, BRIDGE.w + 44, 356), Box(240, 36 + DOWN, 32, 356)),
-    Panel(Box(SHELF.x - 12, 16, SHELF.w + 14, 376), Box(268, 16 + DOWN, NARROW - 272, 376)),
+    Panel(HOST, Box(1, 94, NARROW - 2, HOST.h + PHONE_Y_OFFSET - 92), ("host",)),
+    moved(Box(BRIDGE.middle - 70, 16, 140, 38), 196, 16 + PHONE_Y_OFFSET, "bridge/"),
+    Panel(Box(TABLE.x - 4, 36, TABLE.w + 8, 356), Box(4, 36 + PHONE_Y_OFFSET, 236, 356)),
+    Panel(Box(BRIDGE.x - 22, 36, BRIDGE.w + 44, 356), Box(240, 36 + PHONE_Y_OFFSET, 32, 356)),
+    Panel(
+        Box(CONTAINER_AREA.x - 12, 16, CONTAINER_AREA.w + 14, 376),
+        Box(268, 16 + PHONE_Y_OFFSET, NARROW - 272, 376),
+    ),
     # The two addresses and the rule are below each other.
     moved(Box(PACKET.x + 340, PACKET.y, 270, 33), 73, 556, "packet/destination"),
     Panel(Box(8, PACKET.y + 34, NARROW - 8, 24), Box(1, 590, NARROW - 8, 24), ("packet/rule",), 3),

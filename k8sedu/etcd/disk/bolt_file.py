@@ -29,7 +29,7 @@ from k8sedu.etcd.disk.bolt import (
 )
 
 PAGE_BYTES = 4096
-MOST_ELEMENTS = 0xFFFF
+MAX_ELEMENTS = 0xFFFF
 _CHILDREN_PER_BRANCH = 64
 _FREELIST_PAGE = 2
 Pair = tuple[bytes, bytes]
@@ -106,7 +106,7 @@ def _split_into_pages(pairs: Iterable[Pair]) -> list[list[Pair]]:
     size = HEADER.size
     for key, value in pairs:
         needed_bytes = LEAF_ELEMENT.size + len(key) + len(value)
-        if chunks[-1] and (size + needed_bytes > PAGE_BYTES or len(chunks[-1]) == MOST_ELEMENTS):
+        if chunks[-1] and (size + needed_bytes > PAGE_BYTES or len(chunks[-1]) == MAX_ELEMENTS):
             chunks.append([])
             size = HEADER.size
         chunks[-1].append((key, value))

@@ -54,7 +54,7 @@ LEASE_TICKS = 5
 """Interval at which the leader checks for expired leases, and members repeat unanswered reads: half
 a second.
 """
-OWN_KEPT = 1_000
+MAX_INTERNAL_TICKETS = 1_000
 """Maximum number of the leader's own unanswered requests that the group remembers."""
 AT_LEADER = (LeaseKeepAliveRequest, LeaseTimeToLiveRequest)
 """Requests that only the leader can answer, because only it tracks the remaining TTL of leases."""
@@ -393,7 +393,7 @@ class Group:
         answered = [ticket for ticket in self._internal_tickets if ticket.response is not None]
         self._internal_tickets = [
             ticket for ticket in self._internal_tickets if ticket.response is None
-        ][-OWN_KEPT:]
+        ][-MAX_INTERNAL_TICKETS:]
         return answered
 
     def settle(self) -> None:

@@ -40,7 +40,7 @@ from k8sedu.limits import FILE_SIZE, MIB
 
 MODEL_MEMBERS = range(1, 10)
 """The IDs of the model's members; those of a real etcd are hashes, which are much larger."""
-TAR_AT = 257
+TAR_SIGNATURE_OFFSET = 257
 TAR = b"ustar"
 """The position and value of the signature in tar archives."""
 PARTS = {
@@ -114,7 +114,7 @@ def _load_file(path: Path, release: str) -> Member:
             raise MemberError(
                 f"{path} unpacks to more than the limit of {FILE_SIZE}; unpack it first."
             )
-    if data[TAR_AT : TAR_AT + len(TAR)] == TAR:
+    if data[TAR_SIGNATURE_OFFSET : TAR_SIGNATURE_OFFSET + len(TAR)] == TAR:
         raise MemberError(
             f"{path} is a tar archive; extract it, and pass the member's directory or the snapshot."
         )

@@ -56,10 +56,10 @@ def one_line(raw: bytes) -> str:
     return CONTROL.sub(lambda match: repr(match[0])[1:-1], readable(raw))
 
 
-def described(value: bytes) -> str:
+def summarize_value(value: bytes) -> str:
     r"""Format a value in one line; for a Kubernetes object, its kind and size.
 
-    >>> described(b"k8s\x00\n\t\n\x02v1\x12\x03Pod\x12\x00")
+    >>> summarize_value(b"k8s\x00\n\t\n\x02v1\x12\x03Pod\x12\x00")
     'v1 Pod, 17 bytes'
     """
     if value.startswith(KUBERNETES):

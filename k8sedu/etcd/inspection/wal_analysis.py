@@ -10,7 +10,7 @@ its existing bytes and the size from its header.
 >>> from k8sedu.etcd.disk.wal import Encoder
 >>> writer = Encoder()
 >>> log = writer.start(b"n1") + writer.save([LogEntry(Term=1, Index=1)], None)
->>> [(piece.kind, piece.status) for piece in take_apart([("0.wal", log[:-5])])][-2:]
+>>> [(piece.kind, piece.status) for piece in dissect_log([("0.wal", log[:-5])])][-2:]
 [('snapshot', 'counts'), ('entry', 'torn')]
 >>> [(part.name, part.start, part.end) for part in parts_of(log[:16])]
 [('length', 0, 8), ('type', 8, 10), ('crc', 10, 12), ('padding', 12, 16)]
@@ -86,7 +86,7 @@ class Piece(NamedTuple):
         return next((text for field_name, text in self.fields if field_name == name), "")
 
 
-def take_apart(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) -> tuple[Piece, ...]:
+def dissect_log(segments: Sequence[tuple[str, bytes]], *, last_index: int = 0) -> tuple[Piece, ...]:
     """Return every record of a log, oldest first; in a torn log, the last one is incomplete.
     O(bytes).
 

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
 from k8sedu.etcd.views.lease.scene import Window
 from k8sedu.language import Words
 from k8sedu.sim import faults as make
@@ -27,13 +27,13 @@ from k8sedu.stage.scenes.scene import Handle
 
 GRANT_MS = 300
 """The time that a client leaves for its grant before the first KeepAlive."""
-TOOTH_US = 3 * SECOND_US
+MIN_PLAY_US = 3 * SECOND_US
 """How long the lab plays before it pauses at a KeepAlive. The first one follows its grant at once,
 so a pause there would show no sawtooth, and the marks of the next action would cover it.
 """
 MOVE = "move/"
 """Prefix of the control ID of a crash marker. The node and the number of its crash follow."""
-MEMORY = 500
+LOOKBACK_MOMENTS = 500
 """How many moments to search back for a restarted client's last lease."""
 _SNAP_SPAN_S = 36
 """A crash marker snaps to half seconds; the step grows with each such span of the time axis."""
@@ -43,7 +43,7 @@ class LaboratoryError(K8sEduError, ValueError):
     """The action is not possible at this time."""
 
 
-class Wish(NamedTuple):
+class LeaseAction(NamedTuple):
     """A user's action: its time, the clicked lease, client or member, and the selected options."""
 
     now_ms: float
@@ -77,7 +77,7 @@ class Wish(NamedTuple):
             )
         return self.now.leader
 
-    def held(self) -> Held:
+    def held(self) -> LeaseState:
         """Return the lease that was clicked, or else the newest one of the chosen client."""
         if self.name:
             matches = [lease for lease in self.now.leases.values() if str(lease.lease) == self.name]
@@ -114,7 +114,7 @@ class Wish(NamedTuple):
             )
         return client
 
-    def sender(self, held: Held) -> str:
+    def sender(self, held: LeaseState) -> str:
         """Return the client of a lease if it runs, and otherwise any client that does."""
         clients = sorted(self.now.frame["clients"], key=lambda name: name != held.client)
         running = [name for name in clients if not self.is_stopped(name)]
@@ -128,15 +128,15 @@ class Wish(NamedTuple):
         return str(running[0])
 
 
-def _stop_leader(action: Wish) -> list[Fault]:
+def _stop_leader(action: LeaseAction) -> list[Fault]:
     return [make.crash(action.leader(), at_ms=action.now_ms)]
 
 
-def _stop_member(action: Wish) -> list[Fault]:
+def _stop_member(action: LeaseAction) -> list[Fault]:
     return [make.crash(action.name, at_ms=action.now_ms)]
 
 
-def _restart_members(action: Wish) -> list[Fault]:
+def _restart_members(action: LeaseAction) -> list[Fault]:
     nodes = action.now.frame["nodes"]
     names = [
         name for name in nodes if nodes[name]["status"] == "stopped" and action.name in ("", name)
@@ -151,11 +151,11 @@ def _restart_members(action: Wish) -> list[Fault]:
     return [make.restart(name, at_ms=action.now_ms) for name in names]
 
 
-def _kill_client(action: Wish) -> list[Fault]:
+def _kill_client(action: LeaseAction) -> list[Fault]:
     return [make.crash(action.running(action.client), at_ms=action.now_ms)]
 
 
-def _restart_client(action: Wish) -> list[Fault]:
+def _restart_client(action: LeaseAction) -> list[Fault]:
     """Restart a client. It renews its leases, or registers again if they have ended."""
     client = action.client
     now_ms = action.now_ms
@@ -184,10 +184,10 @@ def _restart_client(action: Wish) -> list[Fault]:
     return faults + _register_client(action, lease_state)
 
 
-def _grant_lease(action: Wish) -> list[Fault]:
+def _grant_lease(action: LeaseAction) -> list[Fault]:
     client = action.running(action.client)
     lease = 1 + max((lease for moment in action.past for lease in moment.leases), default=0)
-    lease_state = Held(
+    lease_state = LeaseState(
         lease,
         ttl_s=action.picks["ttl_s"],
         expiry_us=None,
@@ -206,7 +206,7 @@ def actions_in(faults: Iterable[Fault]) -> int:
     return len(starts)
 
 
-def _register_client(action: Wish, lease_state: Held) -> list[Fault]:
+def _register_client(action: LeaseAction, lease_state: LeaseState) -> list[Fault]:
     """Return the requests with which a client gets a lease, attaches its keys and renews it."""
     puts = (words_of("put", key, "up", "lease", lease_state.lease) for key in lease_state.keys)
     keep_alive = make.request(
@@ -220,7 +220,7 @@ def _register_client(action: Wish, lease_state: Held) -> list[Fault]:
     ]
 
 
-def _attach_key(action: Wish) -> list[Fault]:
+def _attach_key(action: LeaseAction) -> list[Fault]:
     lease_state = action.held()
     folder = (
         lease_state.keys[0].rpartition("/")[0]
@@ -235,7 +235,7 @@ def _attach_key(action: Wish) -> list[Fault]:
     )
 
 
-def _detach_key(action: Wish) -> list[Fault]:
+def _detach_key(action: LeaseAction) -> list[Fault]:
     lease_state = action.held()
     if not lease_state.keys:
         raise LaboratoryError(
@@ -249,17 +249,17 @@ def _detach_key(action: Wish) -> list[Fault]:
     )
 
 
-def _revoke_lease(action: Wish) -> list[Fault]:
+def _revoke_lease(action: LeaseAction) -> list[Fault]:
     lease_state = action.held()
     return action.requests(action.sender(lease_state), [words_of("revoke", lease_state.lease)])
 
 
-def _start_renewing(action: Wish) -> list[Fault]:
+def _start_renewing(action: LeaseAction) -> list[Fault]:
     lease_state = action.held()
     return action.requests(action.sender(lease_state), [words_of("keep", lease_state.lease)])
 
 
-def _stop_renewing(action: Wish) -> list[Fault]:
+def _stop_renewing(action: LeaseAction) -> list[Fault]:
     lease_state = action.held()
     if lease_state.renewal in ("unwanted", "stopped"):
         raise LaboratoryError(
@@ -275,7 +275,7 @@ def _stop_renewing(action: Wish) -> list[Fault]:
     ]
 
 
-ACTIONS: dict[str, Callable[[Wish], list[Fault]]] = {
+ACTIONS: dict[str, Callable[[LeaseAction], list[Fault]]] = {
     "stop_leader": _stop_leader,
     "stop_member": _stop_member,
     "restart_members": _restart_members,
@@ -290,10 +290,12 @@ ACTIONS: dict[str, Callable[[Wish], list[Fault]]] = {
 }
 """Button or menu item → the function that returns its faults."""
 
-ENDING = ("lease_revoke", "lessor_promoted")
+CRASH_CONSEQUENCES = ("lease_revoke", "lessor_promoted")
 """The kinds of steps that show the consequence of a member's crash."""
 CONSEQUENCES = {
-    **dict.fromkeys(("stop_leader", "stop_member", "crash_leader", "crash", MOVE), ENDING),
+    **dict.fromkeys(
+        ("stop_leader", "stop_member", "crash_leader", "crash", MOVE), CRASH_CONSEQUENCES
+    ),
     **dict.fromkeys(("kill_client", "stop_renewing", "leave"), ("lease_revoke",)),
     **dict.fromkeys(("revoke_lease", "revoke"), ("lease_revoke", "request_failed")),
     **dict.fromkeys(("attach_key", "detach_key", "attach"), ("put", "request_failed")),
@@ -306,10 +308,12 @@ CONSEQUENCES = {
 """Action → the kinds of steps that show its consequence, the most important first."""
 
 
-def wish_at(time_us: int, moments: Sequence[Moment], name: str, picks: Mapping[str, Any]) -> Wish:
+def make_lease_action(
+    time_us: int, moments: Sequence[Moment], name: str, picks: Mapping[str, Any]
+) -> LeaseAction:
     """Return an action with the moments before it."""
     end = max(bisect_right(moments, time_us, key=attrgetter("time_us")), 1)
-    return Wish(time_us / 1000, name, picks, moments[max(end - MEMORY, 0) : end])
+    return LeaseAction(time_us / 1000, name, picks, moments[max(end - LOOKBACK_MOMENTS, 0) : end])
 
 
 def horizon_us(action: str, now: Moment) -> int:
@@ -318,7 +322,7 @@ def horizon_us(action: str, now: Moment) -> int:
         return 0
     ttl_s = max((lease.ttl_s for lease in now.leases.values() if lease.ttl_s <= 60), default=0)
     # An election takes a second or two, and adds another one to every TTL.
-    margin_s = 5 if CONSEQUENCES[action] == ENDING else 2
+    margin_s = 5 if CONSEQUENCES[action] == CRASH_CONSEQUENCES else 2
     return (ttl_s + margin_s) * SECOND_US
 
 
@@ -326,7 +330,7 @@ def consequence(film: Document, action: str, time_us: int) -> int:
     """Return the step at which the film pauses after an action; its end if nothing comes of it."""
     first = film.step_at(time_us) + 1
     kinds = [
-        "" if frame.kind == "keep_alive" and frame.time_us < time_us + TOOTH_US else frame.kind
+        "" if frame.kind == "keep_alive" and frame.time_us < time_us + MIN_PLAY_US else frame.kind
         for frame in film.frames[first:]
     ]
     matching_steps = (
@@ -335,7 +339,7 @@ def consequence(film: Document, action: str, time_us: int) -> int:
     return next(matching_steps, len(film.frames) - 1)
 
 
-class Crosses:
+class CrashMarkers:
     """The crashes of a plan, drawn as crosses that the user can drag along the time axis."""
 
     def __init__(self, faults: Sequence[Fault]) -> None:
@@ -346,23 +350,27 @@ class Crosses:
             if fault.kind == "crash":
                 self._crash_indexes.setdefault(fault.arguments["node"], []).append(index)
 
-    def handle(self, window: Window, m: Moment) -> Handle | None:
+    def handle(self, window: Window, moment: Moment) -> Handle | None:
         """Return the handle of a moment, if it is a crash."""
-        if m.kind not in ("crash", "client_crash"):
+        if moment.kind not in ("crash", "client_crash"):
             return None
-        times = [self.faults[index].at_us for index in self._crash_indexes.get(m.actor, ())]
-        if m.time_us not in times:
+        times = [self.faults[index].at_us for index in self._crash_indexes.get(moment.actor, ())]
+        if moment.time_us not in times:
             return None
-        number = times.index(m.time_us)
+        number = times.index(moment.time_us)
         axis = window.axis
-        low_us, high_us = self._find_drag_limits(self._crash_indexes[m.actor][number])
+        low_us, high_us = self._find_drag_limits(self._crash_indexes[moment.actor][number])
         half_seconds = max((axis.end_us - axis.start_us) // (_SNAP_SPAN_S * SECOND_US), 1)
         step_us = SECOND_US // 2 * half_seconds
         grid = range(axis.start_us + step_us, axis.end_us + 1, step_us)
-        stops = sorted({m.time_us, *(stop_us for stop_us in grid if low_us < stop_us < high_us)})
-        cross = window.faults(m)[0]
+        stops = sorted(
+            {moment.time_us, *(stop_us for stop_us in grid if low_us < stop_us < high_us)}
+        )
+        cross = window.faults(moment)[0]
         positions = tuple((axis.x(stop_us), stop_us / 1000) for stop_us in stops)
-        return Handle(cross, f"{MOVE}{m.actor}/{number}", positions, m.time_us / 1000, unit="ms")
+        return Handle(
+            cross, f"{MOVE}{moment.actor}/{number}", positions, moment.time_us / 1000, unit="ms"
+        )
 
     def moved(self, control: str, to_ms: float) -> tuple[int, list[Fault]]:
         """Return the time from which the plan changes when a cross moves, and its faults from then.

@@ -18,7 +18,7 @@ REACH_US = 3 * SECOND_US
 ENTRIES = frozenset(
     {"put", "delete_range", "txn", "lease_grant", "lease_revoke", "lease_checkpoint"}
 )
-ALWAYS = frozenset(
+STOP_KINDS = frozenset(
     [
         "start",
         "end",
@@ -91,4 +91,4 @@ def _is_stop(trace: Trace, step: Step) -> bool:
         command: str = step.detail.get("command", "")
         is_leased = command.startswith(("put", "delete", "txn")) and " lease " in command
         return is_leased or command.startswith(("grant", "revoke", "keep_alive"))
-    return step.kind in ALWAYS
+    return step.kind in STOP_KINDS

@@ -20,12 +20,12 @@ from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.lab.lease_actions import (
     ACTIONS,
     MOVE,
-    Crosses,
+    CrashMarkers,
     LaboratoryError,
     actions_in,
     consequence,
     horizon_us,
-    wish_at,
+    make_lease_action,
 )
 from k8sedu.etcd.lab.lease_plans import (
     CLIENTS,
@@ -41,14 +41,14 @@ from k8sedu.etcd.lab.lease_stops import last_stop, next_stop
 from k8sedu.etcd.run_frames import ClusterFrame
 from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
 from k8sedu.etcd.views.lease.film import LiveFilm
-from k8sedu.etcd.views.lease.moments import counting
+from k8sedu.etcd.views.lease.moments import find_primary_lessor
 from k8sedu.language import Words
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.widgets.explore import TOLD, Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
@@ -122,7 +122,7 @@ class LeaseLaboratory(Explorer):
 
     # -- actions ---------------------------------------------------------------------------
 
-    @told
+    @records_call
     def ask(self, command: str, *, client: str = "c1") -> None:
         """Run a command on a client now: one of `etcd.commands`, or `keep 7`, `leave 7`.
 
@@ -154,7 +154,7 @@ class LeaseLaboratory(Explorer):
         """Revoke a lease immediately."""
         self.ask(words_of("revoke", lease), client=client)
 
-    @told
+    @records_call
     def crash(self, name: str = "") -> None:
         """Crash a client or a member now; by default, the leader.
 
@@ -164,12 +164,12 @@ class LeaseLaboratory(Explorer):
         """
         self._fork_now([make.crash(name or self._find_leader(), at_ms=self.now_ms)])
 
-    @told
+    @records_call
     def restart(self, name: str) -> None:
         """Start a client or a member again."""
         self._fork_now([make.restart(name, at_ms=self.now_ms)])
 
-    @told
+    @records_call
     def wait(self, seconds: float) -> None:
         """Go to a later time, and extend the run if necessary."""
         goal_ms = self.now_ms + seconds * 1000
@@ -185,7 +185,7 @@ class LeaseLaboratory(Explorer):
         """Go back to an earlier time; actions at that time replace everything after it."""
         self.stand_at(self.now_us - seconds * 1_000_000)
 
-    @told
+    @records_call
     def undo(self) -> None:
         """Undo the last change."""
         now_us = self.now_us
@@ -212,12 +212,14 @@ class LeaseLaboratory(Explorer):
         """Fork the run with these faults now; the player stays at the current time."""
         now_us = self.now_us
         notice = self._describe_dropped_actions(now_us)
-        self.history.change(forked(self.trace, now_us, faults))
+        self.history.change(fork_with_faults(self.trace, now_us, faults))
         self._show_time(now_us, notice)
 
     def _describe_dropped_actions(self, time_us: int) -> str | Words:
         faults = RERUNS.parameters_of(self.trace).faults
-        return dropped(actions_in(fault for fault in faults if fault.at_us > time_us))
+        return describe_replaced_actions(
+            actions_in(fault for fault in faults if fault.at_us > time_us)
+        )
 
     def _show_time(self, time_us: int, notice: str | Words = "") -> None:
         film = self._build_film()
@@ -229,7 +231,7 @@ class LeaseLaboratory(Explorer):
         self._position = min(event.step, len(self.film.frames) - 1), event.time_us
         return super()._replay_call(event)
 
-    @told
+    @records_call
     def start_as_before(self) -> None:
         """Replace the opening example by the empty cluster, on which release 0.3.0 opened."""
         self._leave_example()
@@ -248,7 +250,7 @@ class LeaseLaboratory(Explorer):
             return
         self._example_end_us = None
         self.picks["scene"] = "own"
-        empty = opened((), size=self.trace.parameters["size"], seed=self.trace.seed)
+        empty = simulate_lease_plan((), size=self.trace.parameters["size"], seed=self.trace.seed)
         self.history = History(empty, _IncrementalRenderer().film)
         self._show_time(
             self.history.run.document.frames[_find_start_step(self._build_film())].time_us
@@ -258,7 +260,7 @@ class LeaseLaboratory(Explorer):
         is_consecutive = first_call_us == example_us
         for event in self.events:
             time_us = self.now_us if is_consecutive else event.time_us
-            handle = self._replay_call if event.action == TOLD else self._handle_lab_event
+            handle = self._replay_call if event.action == RECORDED_CALL else self._handle_lab_event
             with suppress(K8sEduError):  # such as the crash of a leader that is not elected yet
                 handle(event._replace(time_us=time_us, step=self.step))
         self._show_time(self.now_us if is_consecutive else original_us)
@@ -288,8 +290,8 @@ class LeaseLaboratory(Explorer):
         return self._perform_action(event)
 
     def _open_scene(self, scene: str) -> Document:
-        notice = dropped(_count_user_actions(self.trace))
-        self.history.change(opened(_look_up_plan(scene), seed=self.trace.seed))
+        notice = describe_replaced_actions(_count_user_actions(self.trace))
+        self.history.change(simulate_lease_plan(_look_up_plan(scene), seed=self.trace.seed))
         self.picks |= {"scene": scene, "clients": CLIENTS}
         self._example_end_us = self._position = None
         film = self._build_film()
@@ -303,14 +305,18 @@ class LeaseLaboratory(Explorer):
         if action in ACTIONS:
             shape_parts = (event.shape or "").split("/")  # such as lease/7
             name = shape_parts[1] if len(shape_parts) > 1 else ""
-            lease_action = wish_at(now_us, self.history.run.reading.moments, name, self.picks)
+            lease_action = make_lease_action(
+                now_us, self.history.run.reading.moments, name, self.picks
+            )
             future_us = max(horizon_us(action, lease_action.now), FUTURE_MS * 1000)
             self.history.change(
                 _fork_and_extend(self.trace, now_us, ACTIONS[action](lease_action), future_us)
             )
             self._example_end_us = None
         else:
-            self.history.change(forked(self.trace, now_us, self._faults_for_simple_action(event)))
+            self.history.change(
+                fork_with_faults(self.trace, now_us, self._faults_for_simple_action(event))
+            )
         self.picks["scene"] = "own"  # so that the same plan can be selected again
         self._position = self.step, now_us
         film = self._build_film()
@@ -318,9 +324,11 @@ class LeaseLaboratory(Explorer):
 
     def _drag_crash(self, control: str, to_ms: float) -> Document:
         """Move a crash, keep all other faults, and play from the crash."""
-        fork_us, faults = Crosses(RERUNS.parameters_of(self.trace).faults).moved(control, to_ms)
+        fork_us, faults = CrashMarkers(RERUNS.parameters_of(self.trace).faults).moved(
+            control, to_ms
+        )
         to_us = round(to_ms * 1000)
-        now = wish_at(to_us, self.history.run.reading.moments, "", self.picks).now
+        now = make_lease_action(to_us, self.history.run.reading.moments, "", self.picks).now
         future_us = to_us - fork_us + horizon_us(MOVE, now)
         self.history.change(_fork_and_extend(self.trace, fork_us, faults, future_us))
         self.picks["scene"] = "own"
@@ -364,7 +372,7 @@ class _IncrementalRenderer:
 
     def film(self, trace: Trace) -> LiveFilm:
         """Return the film of a run."""
-        handles = Crosses(RERUNS.parameters_of(trace).faults).handle
+        handles = CrashMarkers(RERUNS.parameters_of(trace).faults).handle
         if self._last is None:
             film = LiveFilm.of(trace, handles)
         else:
@@ -410,7 +418,7 @@ def lease_lab(
     if trace is not None:
         return LeaseLaboratory(trace)
     name = EXAMPLE if scene is None else scene
-    run = opened(_look_up_plan(name), size=size, seed=seed)
+    run = simulate_lease_plan(_look_up_plan(name), size=size, seed=seed)
     return LeaseLaboratory(run, scene=name, is_example=scene is None)
 
 
@@ -428,7 +436,7 @@ def _count_user_actions(trace: Trace) -> int:
     return actions_in(fault for fault in RERUNS.parameters_of(trace).faults if fault not in planned)
 
 
-def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
+def simulate_lease_plan(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
     """Run a plan in a cluster with two passive clients that elects n1 immediately.
 
     The clients retry on another member if there is no answer, so that the user's actions work even
@@ -444,7 +452,7 @@ def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
     )
 
 
-def forked(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
+def fork_with_faults(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
     """Fork a run at the given time, and add these faults."""
     return _fork_and_extend(trace, here_us, faults, FUTURE_MS * 1000)
 
@@ -462,7 +470,9 @@ def leader_at(trace: Trace, now_ms: float) -> str:
     Raises:
         LaboratoryError: the cluster has no leader at that time.
     """
-    member = counting(cast("ClusterFrame", trace.at_ms(now_ms).frame or Frozen(nodes=Frozen())))
+    member = find_primary_lessor(
+        cast("ClusterFrame", trace.at_ms(now_ms).frame or Frozen(nodes=Frozen()))
+    )
     if member is None:
         raise LaboratoryError(
             Words(

@@ -32,7 +32,7 @@ from k8sedu.etcd.frames import readable, store_frame
 from k8sedu.etcd.run_frames import ReplayFrame
 from k8sedu.etcd.serving.gateway import Gateway
 from k8sedu.etcd.serving.remote import File, Remote
-from k8sedu.etcd.views.trees.moments import Moment, at_rest, changed
+from k8sedu.etcd.views.trees.moments import Moment, make_change_moment, make_idle_moment
 from k8sedu.etcd.views.trees.scene import Painter
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, LazyFrames
@@ -42,7 +42,7 @@ from k8sedu.stage.widgets.player import Player
 from k8sedu.trace import Frozen
 
 STEPS_KEPT = 60
-CHANGES_TOLD = 3
+MAX_CHANGES_IN_CAPTION = 3
 STEP_US = 1_000_000
 STATES = {
     "become_leader": Words(
@@ -59,7 +59,7 @@ STATES = {
 """Kind of event → its caption."""
 
 
-class Growing(Player):
+class LiveStorePlayer(Player):
     """A film of a live store, to which each event adds a step."""
 
     def __init__(self, frame: Frozen, url: str) -> None:
@@ -71,7 +71,7 @@ class Growing(Player):
         )
         self._painter = Painter(PAGE)
         self._steps: list[tuple[Moment, Frame]] = []
-        self._append_step("start", at_rest(self._current_frame), start)
+        self._append_step("start", make_idle_moment(self._current_frame), start)
         super().__init__(self._build_film())
 
     @property
@@ -82,7 +82,7 @@ class Growing(Player):
         """Add a step with the current store, and a line to its new records, if it has any."""
         before = self._current_frame
         self._frame = frame
-        self._show_new_step(kind, changed(before, self._current_frame, key), caption)
+        self._show_new_step(kind, make_change_moment(before, self._current_frame, key), caption)
 
     def _show_new_step(self, kind: str, moment: Moment, caption: Words) -> None:
         self._append_step(kind, moment, caption)
@@ -118,7 +118,7 @@ def _draw_scene(painter: Painter, moment: Moment, caption: str | Words) -> Scene
     return replace(painter.picture(moment), caption=caption)
 
 
-class Followed(Growing):
+class Followed(LiveStorePlayer):
     """The film of a store that this process serves, with a step for every request."""
 
     def __init__(self, gateway: Gateway) -> None:
@@ -149,7 +149,7 @@ class Followed(Growing):
             "**The store has stopped.** Run the cell again to serve a new one.",
             "**存储已经停止。** 再次运行这个单元格即可启动新的存储。",
         )
-        self._show_new_step("stop", at_rest(self._current_frame), caption)
+        self._show_new_step("stop", make_idle_moment(self._current_frame), caption)
 
     def happened(self, name: str, kind: str, detail: dict[str, Any]) -> None:
         """Add a step for an event of a member, if it affects clients; the store does not change."""
@@ -159,10 +159,10 @@ class Followed(Growing):
             caption = Words(
                 *(text.format(name=name, term=detail.get("term", 0)) for text in STATES[kind])
             )
-            self._show_new_step(kind, at_rest(self._current_frame), caption)
+            self._show_new_step(kind, make_idle_moment(self._current_frame), caption)
 
 
-class Attached(Growing):
+class RemoteStorePlayer(LiveStorePlayer):
     """The film of a store in another process, with a step for every change."""
 
     def __init__(self, remote: Remote) -> None:
@@ -177,9 +177,10 @@ class Attached(Growing):
         with self.remote.lock:
             frame = store_frame(self.remote.store, self._frame)
         changes = ", ".join(
-            f"{'PUT' if kv.version else 'DELETE'} {readable(kv.key)}" for kv in kvs[:CHANGES_TOLD]
+            f"{'PUT' if kv.version else 'DELETE'} {readable(kv.key)}"
+            for kv in kvs[:MAX_CHANGES_IN_CAPTION]
         )
-        ellipsis = " …" if len(kvs) > CHANGES_TOLD else ""
+        ellipsis = " …" if len(kvs) > MAX_CHANGES_IN_CAPTION else ""
         caption = Words(
             f"**{changes}{ellipsis}:** a client created revision {revision}.",
             f"**{changes}{ellipsis}：** 某个客户端产生了修订版本 {revision}。",
@@ -196,7 +197,7 @@ def follow(
     cacert: File = "",
     cert: File = "",
     key: File = "",
-) -> Growing:
+) -> LiveStorePlayer:
     """Show a served store live: pass the gateway of this process, or the address of any other etcd.
 
     `order` and `page_records` are the sizes of nodes and pages for a store in another process.
@@ -211,7 +212,7 @@ def follow(
     remote = Remote(
         served, order=order, page_records=page_records, user=user, cacert=cacert, cert=cert, key=key
     )
-    return Attached(remote)
+    return RemoteStorePlayer(remote)
 
 
 def _key_of(request: Any) -> str:

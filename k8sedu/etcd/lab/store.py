@@ -16,14 +16,14 @@ from dataclasses import replace
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, commands_in, words_of
 from k8sedu.etcd.sim.replay import Replay
-from k8sedu.etcd.views.trees.captions import told as told_of
+from k8sedu.etcd.views.trees.captions import narrate_moment as told_of
 from k8sedu.etcd.views.trees.film import OPEN, Story
 from k8sedu.etcd.views.trees.generations import AT
 from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Button, Choice, Control, Document, Prompt, Slider
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace
 
 KEYS = ("/config", "/hosts", "/jobs", "/nodes/a", "/nodes/b", "/pods/web", "/svc/web")
@@ -150,7 +150,7 @@ class Laboratory(Explorer):
     def _run_commands(self, lines: tuple[str, ...]) -> Trace:
         return self._replay.run(lines)
 
-    @told
+    @records_call
     def run(self, command: str) -> None:
         """Add a command to the run, and show its answer.
 
@@ -266,7 +266,12 @@ class Laboratory(Explorer):
             if put_positions
             else 0
         )
-        return replace(film, start=start, plays=bool(self.lines), notice=dropped(dropped_count))
+        return replace(
+            film,
+            start=start,
+            plays=bool(self.lines),
+            notice=describe_replaced_actions(dropped_count),
+        )
 
     def _picked_command(self) -> str:
         """Return the command for "do", which saved sessions and programs use."""

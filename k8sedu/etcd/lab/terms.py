@@ -17,17 +17,17 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
-from k8sedu.etcd.views.term_revision.course import Course
 from k8sedu.etcd.views.term_revision.drawing import menu_of
 from k8sedu.etcd.views.term_revision.film import LiveFilm
-from k8sedu.etcd.views.term_revision.moments import Standing
+from k8sedu.etcd.views.term_revision.history import TermHistory
+from k8sedu.etcd.views.term_revision.moments import MemberProgress
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import format_ms
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Action, Button, Document
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -51,7 +51,7 @@ WINDOW_US = 7_500_000
 """The length of the visible period."""
 FUTURE_US = 8_000_000
 """How long the run continues after an action."""
-PATIENCE_US = 4_000_000
+DEFAULT_PLAY_US = 4_000_000
 """How long the animation plays after an action that has no visible consequence."""
 CONTROLS = (
     Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
@@ -61,24 +61,24 @@ CONTROLS = (
 )
 STOP = Action("crash", Words("Stop", "停止"))
 START = Action("restart", Words("Start", "启动"))
-POWER = {
+STATUS_ACTIONS = {
     "up": (STOP,),
     "stopped": (START,),
     "paused": (Action("resume", Words("Resume", "恢复")), STOP),
 }
 """A member's status → the actions that change it."""
-CABLE = {
+NETWORK_ACTIONS = {
     False: Action("isolate", Words("Isolate", "隔离")),
     True: Action("reconnect", Words("Reconnect", "重新连接")),
 }
 """Whether a member is isolated → the action that changes that."""
 MENUS = {
     menu_of(status, is_cut=is_cut): (*actions, cable)
-    for status, actions in POWER.items()
-    for is_cut, cable in CABLE.items()
+    for status, actions in STATUS_ACTIONS.items()
+    for is_cut, cable in NETWORK_ACTIONS.items()
 }
 DELAY_US = 250_000
-LEAST_US = 1_000_000
+MIN_PLAY_US = 1_000_000
 """How long an action that changes no revision and no leader plays at least."""
 REPAIRS = ("restart", "resume", "reconnect")
 
@@ -124,7 +124,7 @@ class TermLaboratory(Explorer):
         """The run so far as a scenario."""
         return scenario_of(self.trace)
 
-    @told
+    @records_call
     def stop(self, member: str = "") -> None:
         """Stop a member, by default the leader, and go to the consequence.
 
@@ -135,7 +135,7 @@ class TermLaboratory(Explorer):
             self._perform_action("crash", member or self._find_leader(self.now_us), self.now_us)
         )
 
-    @told
+    @records_call
     def start(self, member: str = "") -> None:
         """Start a member again, by default the one that was stopped last."""
         self._jump_to_consequence(
@@ -144,19 +144,19 @@ class TermLaboratory(Explorer):
             )
         )
 
-    @told
+    @records_call
     def isolate(self, member: str = "") -> None:
         """Cut a member off from all others, by default the leader."""
         self._jump_to_consequence(
             self._perform_action("isolate", member or self._find_leader(self.now_us), self.now_us)
         )
 
-    @told
+    @records_call
     def reconnect(self, member: str) -> None:
         """Connect an isolated member to the others again."""
         self._jump_to_consequence(self._perform_action("reconnect", member, self.now_us))
 
-    @told
+    @records_call
     def wait(self, seconds: float) -> None:
         """Go to the last step within this time, and extend the run if necessary."""
         goal_us = self.now_us + round(seconds * 1_000_000)
@@ -164,7 +164,7 @@ class TermLaboratory(Explorer):
             self._extend_run(goal_us + FUTURE_US)
         self.show(replace(self.history.run, start=self.history.run.step_at(goal_us)))
 
-    @told
+    @records_call
     def undo(self) -> None:
         """Undo the last action."""
         self.show(self._undo_last_action(self.now_us))
@@ -186,7 +186,7 @@ class TermLaboratory(Explorer):
         return self._play_period("terms", start_us, end_us)
 
     @property
-    def _course(self) -> Course:
+    def _course(self) -> TermHistory:
         return self.history.done.drawn.course
 
     def _jump_to_consequence(self, film: Document) -> None:
@@ -200,7 +200,7 @@ class TermLaboratory(Explorer):
             if now_us + FUTURE_US > self.trace.duration_us:
                 self._extend_run(now_us + FUTURE_US)
             film = self.history.run
-            return replace(film, plays=True, until=film.step_at(now_us + PATIENCE_US))
+            return replace(film, plays=True, until=film.step_at(now_us + DEFAULT_PLAY_US))
         if event.control == "stop_leader":
             return self._perform_action("crash", self._find_leader(now_us), now_us)
         if event.control == "start_again":
@@ -230,7 +230,9 @@ class TermLaboratory(Explorer):
             film,
             plays=True,
             until=film.step_at(_consequence_us(self._course, action, name, now_us)),
-            notice=dropped(len({fault.at_us for fault in later_faults if fault.kind != "request"})),
+            notice=describe_replaced_actions(
+                len({fault.at_us for fault in later_faults if fault.kind != "request"})
+            ),
         )
 
     def _effective_time_us(self, now_us: int) -> int:
@@ -310,7 +312,7 @@ def _build_animation(run: Run) -> Document:
     return replace(run.drawn.film, title=TITLE, menus=MENUS, controls=CONTROLS, source=source)
 
 
-def _validate_action(action: str, name: str, members: tuple[Standing, ...]) -> Standing:
+def _validate_action(action: str, name: str, members: tuple[MemberProgress, ...]) -> MemberProgress:
     """Return the member that an action is for, if its menu has that action now."""
     member = next((candidate for candidate in members if candidate.name == name), None)
     if member is None:
@@ -326,8 +328,8 @@ def _validate_action(action: str, name: str, members: tuple[Standing, ...]) -> S
 
 def _faults_for_action(
     action: str,
-    member: Standing,
-    members: tuple[Standing, ...],
+    member: MemberProgress,
+    members: tuple[MemberProgress, ...],
     faults: Sequence[Fault],
     now_us: int,
 ) -> list[Fault]:
@@ -354,12 +356,12 @@ def _find_isolated(faults: Sequence[Fault]) -> set[str]:
     return {group[0] for group in smallest_groups if len(group) == 1}
 
 
-def _format_partition(member: Standing, members: tuple[Standing, ...]) -> str:
+def _format_partition(member: MemberProgress, members: tuple[MemberProgress, ...]) -> str:
     others = " ".join(peer.name for peer in members if peer is not member)
     return f"partition {member.name} | {others}"
 
 
-def _consequence_us(course: Course, action: str, name: str, now_us: int) -> int:
+def _consequence_us(course: TermHistory, action: str, name: str, now_us: int) -> int:
     """Return when the consequence of an action is on screen: a member has caught up, the revision
     has grown without it, or the leader has stepped down for lack of a quorum.
     """
@@ -383,5 +385,5 @@ def _consequence_us(course: Course, action: str, name: str, now_us: int) -> int:
         role_changes = [beat for beat in later_beats if beat.kind.startswith("become_")]
         awaited_beats = role_changes[-1:]
     if not awaited_beats:
-        awaited_beats = [beat for beat in later_beats if beat.time_us >= now_us + LEAST_US][:1]
-    return max((beat.time_us for beat in awaited_beats), default=now_us + PATIENCE_US)
+        awaited_beats = [beat for beat in later_beats if beat.time_us >= now_us + MIN_PLAY_US][:1]
+    return max((beat.time_us for beat in awaited_beats), default=now_us + DEFAULT_PLAY_US)

@@ -47,7 +47,7 @@ from k8sedu.etcd.serving.live import LiveGroup
 
 SESSION_TTL_S = 60
 """The TTL of the lease for a client that brings none."""
-NEWS_S = 0.5
+POLL_INTERVAL_S = 0.5
 """How often a waiting call checks whether its client is still there."""
 
 
@@ -241,7 +241,7 @@ class Concurrency:
         stream = self._live.open_stream(member=self._member)
         try:
             self._live.watch(stream, watch)
-            while (responses := self._live.news(stream, timeout_s=NEWS_S)) is not None:
+            while (responses := self._live.news(stream, timeout_s=POLL_INTERVAL_S)) is not None:
                 if not self._is_client_connected():
                     raise ConcurrencyError("context canceled")
                 for response in responses:

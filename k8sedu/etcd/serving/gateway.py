@@ -53,25 +53,25 @@ from k8sedu.etcd.serving.grpc_server import GrpcMissingError, GrpcServer
 from k8sedu.etcd.serving.live import LiveGroup
 from k8sedu.host import tls
 from k8sedu.host.http_server import (
-    SILENCE_S,
+    IDLE_TIMEOUT_S,
     BodyError,
     BodyTooLargeError,
     Handler,
     HttpServer,
     ListenError,
-    hand_on,
+    forward_connection,
 )
 
-__all__ = ["SILENCE_S", "Gateway", "ListenError", "serve"]
+__all__ = ["IDLE_TIMEOUT_S", "Gateway", "ListenError", "serve"]
 
-NEWS_S = 1.0
+POLL_INTERVAL_S = 1.0
 NOT_FOUND = {"error": "Not Found", "code": 5, "message": "Not Found"}
 NOT_ALLOWED = {"error": "Method Not Allowed", "code": 12, "message": "Method Not Allowed"}
 NO_CERTIFICATE = (
     b"Client sent an HTTP request to an HTTPS server. This etcd requires https:// and a client"
     b" certificate.\n"
 )
-LOOKED_AT = ("/health", "/version", "/metrics", "/k8sedu/members")
+GET_PATHS = ("/health", "/version", "/metrics", "/k8sedu/members")
 """Paths for GET requests."""
 _MEMBER_PATH = re.compile(r"/k8sedu/(n\d+)(/.*)")
 
@@ -182,14 +182,16 @@ class _Https(_Http):
 
     def finish_request(self, request: Any, client_address: Any) -> None:
         """Serve a connection. No request reaches the store before a certificate is verified."""
-        request.settimeout(SILENCE_S)
+        request.settimeout(IDLE_TIMEOUT_S)
         if request.recv(1, socket.MSG_PEEK) != tls.HANDSHAKE:
             _PlainHandler(request, client_address, self)
         elif not tls.needs_http2(request, self._context):
             with self._context.wrap_socket(request.dup(), server_side=True) as secure:
                 super().finish_request(secure, client_address)
         elif port := self.http2_port():
-            hand_on(request, port)  # still encrypted: the gRPC server verifies the certificate
+            forward_connection(
+                request, port
+            )  # still encrypted: the gRPC server verifies the certificate
 
 
 class _PlainHandler(Handler):
@@ -256,7 +258,7 @@ class _Handler(Handler):
         """Respond to a request with the wrong method, without reading its body."""
         self.close_connection = True
         _, path = self._split_member_path()
-        if route(path) is None and path not in LOOKED_AT:
+        if route(path) is None and path not in GET_PATHS:
             self._send_json(404, NOT_FOUND)
         else:
             self._send_json(405, NOT_ALLOWED)
@@ -393,7 +395,7 @@ class _Handler(Handler):
                 if confirmation is not None:
                     self._send_json_line({"result": write(confirmation)})
             while not self.server.is_over.is_set() and self.is_there():
-                responses = live.news(stream, timeout_s=NEWS_S)
+                responses = live.news(stream, timeout_s=POLL_INTERVAL_S)
                 if responses is None:
                     break
                 for response in responses:

@@ -38,11 +38,11 @@ if TYPE_CHECKING:
 THREADS = 128
 """Maximum number of concurrent calls, including open watches and clients that wait for a lock."""
 PIECE_BYTES = 32 * 1024
-MOST_BYTES = 3 * 2**19
+MAX_REQUEST_BYTES = 3 * 2**19
 """Maximum size of a valid request: 1.5 MiB."""
-MOST_RECEIVED = 2**21
+MAX_MESSAGE_BYTES = 2**21
 """Maximum size of any message that the server reads: 2 MiB."""
-NEWS_S = 0.5
+POLL_INTERVAL_S = 0.5
 MISSING = (
     'etcdctl speaks gRPC, which needs the package "grpcio"; `k8sedu doctor` says how to install it,'
     " and curl works without it"
@@ -74,7 +74,7 @@ class GrpcServer:
         self._stopped = threading.Event()
         self._server = grpc.server(
             ThreadPoolExecutor(THREADS, thread_name_prefix="k8sedu-etcd-grpc"),
-            options=[("grpc.max_receive_message_length", MOST_RECEIVED)],
+            options=[("grpc.max_receive_message_length", MAX_MESSAGE_BYTES)],
         )
         services: dict[str, dict[str, Any]] = {}
         for call in (*rpc.CALLS, "Watch/Watch"):
@@ -127,7 +127,7 @@ class GrpcServer:
         """Answer one request; an error becomes a status with etcd's message."""
 
         def respond() -> bytes:
-            if len(data) > MOST_BYTES:
+            if len(data) > MAX_REQUEST_BYTES:
                 raise RequestTooLargeError
             return rpc.write(self._execute_request(rpc.read_request(call, data), context))
 
@@ -208,7 +208,9 @@ class GrpcServer:
         threading.Thread(target=listen, name="k8sedu-etcd-watch", daemon=True).start()
         try:
             while not call_ended.is_set() and not self._stopped.is_set():
-                responses = self.live.news(stream, timeout_s=NEWS_S) if not confirmations else []
+                responses = (
+                    self.live.news(stream, timeout_s=POLL_INTERVAL_S) if not confirmations else []
+                )
                 while confirmations:
                     yield rpc.write(confirmations.pop(0))
                 if responses is None:

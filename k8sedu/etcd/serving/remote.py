@@ -43,7 +43,7 @@ EVERYTHING = {"key": "AA==", "range_end": "AA=="}
 TIMEOUT_S = 5.0
 QUIET_S = 30.0
 """Time without events after which a watch is restarted, since the connection may be dead."""
-AGAIN_S = 0.5
+RECONNECT_DELAY_S = 0.5
 """Delay before reconnecting."""
 NEEDS_CERTIFICATE = "it requires a client certificate, so pass cacert, cert and key, as for etcdctl"
 UNKNOWN_ISSUER = "pass the certificate of the issuer as cacert, or set SSL_CERT_FILE to it"
@@ -151,7 +151,7 @@ class Remote:
             try:
                 self._watch_once()
             except (OSError, ValueError, KeyError, HTTPException):
-                self._stopped.wait(AGAIN_S)  # etcd has stopped, but may start again
+                self._stopped.wait(RECONNECT_DELAY_S)  # etcd has stopped, but may start again
 
     def _watch_once(self) -> None:
         """Watch on one connection, from the copy's revision onward."""

@@ -40,10 +40,10 @@ from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.faults.buttons import MEMBERSHIP_CHANGES
 from k8sedu.raft.flat_settings import SENDS_MESSAGES, Range, change_config, change_network
-from k8sedu.raft.parameters import ClientsError, check_steps, gather
+from k8sedu.raft.parameters import ClientsError, build_parameters, check_steps
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
-from k8sedu.raft.sim.driver import drive, judged_invariants
+from k8sedu.raft.sim.driver import choose_invariants, drive
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.sim.durations import Duration, read_duration_ms
@@ -201,7 +201,7 @@ def simulate(
             valid.
     """
     duration_ms = read_duration_ms(duration, duration_ms)
-    parameters = gather(
+    parameters = build_parameters(
         Parameters,
         "etcd",
         size=size,
@@ -278,7 +278,7 @@ def _build_cluster(
     checker = None
     if checks:
         nodes = [member.node for member in members.values()]
-        checker = Checker(nodes, invariants=judged_invariants(parameters.faults))
+        checker = Checker(nodes, invariants=choose_invariants(parameters.faults))
     world = Cluster(
         members,
         agreement=Agreement() if checks else None,
@@ -378,7 +378,7 @@ def _add_operator(parameters: Parameters) -> Parameters:
 
 def _describe_setup(parameters: Parameters) -> object:
     """Return what a script decides before the run starts; its first command adds a client."""
-    return judged_invariants(parameters.faults), parameters.clients, tuple(parameters.client_names)
+    return choose_invariants(parameters.faults), parameters.clients, tuple(parameters.client_names)
 
 
 MARGIN_MS = 4_000

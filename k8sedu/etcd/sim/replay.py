@@ -41,7 +41,7 @@ from k8sedu.etcd.sim.step_details import event_row
 from k8sedu.etcd.store.ranges import bounds
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.scenario import SimulationError
-from k8sedu.sim.settings import Reader, whole
+from k8sedu.sim.settings import Reader, whole_number_rule
 from k8sedu.trace import Frozen, Step, Trace
 
 STEP_US = 1_000_000
@@ -49,7 +49,9 @@ SYSTEM = "etcd-store"
 
 
 @suggests_keywords
-@Reader(SimulationError, order=whole(-math.inf), page_records=whole(-math.inf)).serves()
+@Reader(
+    SimulationError, order=whole_number_rule(-math.inf), page_records=whole_number_rule(-math.inf)
+).serves()
 def run_commands(
     lines: str | Iterable[str], *, order: int = 4, page_records: int = 4, release: str = "3.5.1"
 ) -> Trace:
@@ -203,7 +205,9 @@ class _CommandRunner:
     def run(self, command: str, request: Any) -> None:
         """Run one request, from command to response."""
         self.walk = Frozen(command=command, key="", nodes=(), revisions=(), pages=())
-        self.account = txn_trace.asked(request) if isinstance(request, TxnRequest) else None
+        self.account = (
+            txn_trace.trace_before_txn(request) if isinstance(request, TxnRequest) else None
+        )
         self._record_step("ask", {"command": command})
         if isinstance(request, WatchCreateRequest):
             self._start_watch(request)
@@ -216,7 +220,7 @@ class _CommandRunner:
             response = _execute_request(self.server, request)
         except EtcdError as refusal:
             if self.account:
-                self.account = txn_trace.refused(self.account, refusal)
+                self.account = txn_trace.trace_after_refusal(self.account, refusal)
             self._record_step("refused", {"message": refusal.message, "code": refusal.code})
             return
         if isinstance(request, RangeRequest):
@@ -224,7 +228,9 @@ class _CommandRunner:
         else:
             self._show_changes(request)
         if self.account is not None:
-            self.account = txn_trace.finished(self.account, response, revision=self.store.revision)
+            self.account = txn_trace.trace_after_operations(
+                self.account, response, revision=self.store.revision
+            )
         detail = {"revision": self.store.revision, **_summarize_response(request, response)}
         if updates := _drain_watches(self.server):
             detail["notified"] = tuple(
@@ -305,7 +311,7 @@ class _CommandRunner:
     # -- writing -----------------------------------------------------------------------------------
 
     def _show_comparisons(self, request: TxnRequest) -> None:
-        self.account = txn_trace.compared(self.store, request)
+        self.account = txn_trace.trace_after_comparisons(self.store, request)
         verdicts = tuple(row["holds"] for row in self.account["txn"]["compare"])
         self._record_step("compare", {"verdicts": verdicts, "succeeded": all(verdicts)})
 

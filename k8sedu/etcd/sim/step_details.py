@@ -28,7 +28,7 @@ from k8sedu.etcd.api import (
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.entry import kind_of, read_entry
 from k8sedu.etcd.sim.frames import text
-from k8sedu.etcd.txn_trace import finished, refused
+from k8sedu.etcd.txn_trace import trace_after_operations, trace_after_refusal
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.trace import Frozen
 
@@ -45,9 +45,9 @@ def detail_of(
     if account is not None:
         is_refused = isinstance(response, EtcdError)
         detail["account"] = (
-            refused(account, response)
+            trace_after_refusal(account, response)
             if is_refused
-            else finished(account, response, revision=revision)
+            else trace_after_operations(account, response, revision=revision)
         )
     if isinstance(response, EtcdError):
         return {**detail, "error": str(response), "code": response.code}

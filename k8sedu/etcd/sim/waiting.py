@@ -35,7 +35,7 @@ from k8sedu.raft.algorithm.ready import Ready
 
 REPEAT_US = 500_000
 """Interval at which a member repeats an unanswered read request."""
-PATIENCE_MS = 5_000
+BASE_TIMEOUT_MS = 5_000
 """Maximum time for a request, in addition to two election timeouts."""
 
 
@@ -67,7 +67,7 @@ class Environment(Protocol):
 
 def timeout_us(member: Member) -> int:
     """Return the time after which a member gives up a request."""
-    return PATIENCE_MS * 1000 + 2 * election_us(member)
+    return BASE_TIMEOUT_MS * 1000 + 2 * election_us(member)
 
 
 def election_us(member: Member) -> int:
@@ -75,7 +75,7 @@ def election_us(member: Member) -> int:
     return member.config.election_ticks_min * member.tick_us
 
 
-def watch_write(world: Environment, member: Member, request_id: str) -> None:
+def arm_write_timeout(world: Environment, member: Member, request_id: str) -> None:
     """Answer the client of a write with an error if it takes too long."""
     epoch = member.epoch
 

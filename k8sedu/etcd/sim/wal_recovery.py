@@ -27,7 +27,7 @@ from k8sedu.etcd.commands import CommandError, commands_in, parse
 from k8sedu.etcd.disk.schema import LogEntry, LogState, MarkedSnapshot, encode_request
 from k8sedu.etcd.disk.wal import Encoder, WalError, must_sync, read
 from k8sedu.etcd.inspection.identity import LOG_OWNER, LogOwner
-from k8sedu.etcd.inspection.wal_analysis import take_apart
+from k8sedu.etcd.inspection.wal_analysis import dissect_log
 from k8sedu.etcd.wire.protobuf import encode
 from k8sedu.language import plural
 from k8sedu.loading.suggestions import suggests_keywords
@@ -111,7 +111,7 @@ class _Writer:
             )
         try:
             detail = self._handlers[verb](arguments)
-            take_apart(self.segments)  # raises a WalError if the command made the log invalid
+            dissect_log(self.segments)  # raises a WalError if the command made the log invalid
         except (ValueError, IndexError) as error:
             reason = (
                 str(error)
@@ -122,7 +122,7 @@ class _Writer:
         self._record_step(verb, {"command": command, **detail})
 
     def _record_step(self, kind: str, detail: dict[str, object]) -> None:
-        selected = len(take_apart(self.segments)) - 1
+        selected = len(dissect_log(self.segments)) - 1
         rows = tuple((name, data.hex()) for name, data in self.segments)
         self.recorder.record(
             self.now_us, kind, "log", detail, Frozen(segments=rows, selected=selected)
@@ -186,7 +186,7 @@ class _Writer:
     def _tear_last_record(self, arguments: list[str]) -> dict[str, object]:
         """Keep only the first bytes of the last record."""
         surviving_bytes = int(arguments[0])
-        last = take_apart(self.segments)[-1]
+        last = dissect_log(self.segments)[-1]
         if not 0 < surviving_bytes < len(last.raw):
             raise LogStoryError(
                 f"cannot keep {surviving_bytes} of the last record's {plural(len(last.raw), 'byte')}; keep 1"

@@ -64,7 +64,7 @@ def _create_watch(
         return  # the network delivered the request twice
     confirmation = hub.create(request, stream=session.stream)
     _send_response(world, member, client, confirmation, watch=request.watch_id)
-    send_news(world, member)
+    send_watch_events(world, member)
 
 
 def _report_progress(world: Environment, member: Member, client: str, connection: int) -> None:
@@ -79,12 +79,12 @@ def _report_progress(world: Environment, member: Member, client: str, connection
         _close_connection(member, client)
         _post_message(world, member, client, (connection, 0), {"closed": reason})
         return
-    send_news(world, member)
+    send_watch_events(world, member)
     member.etcd.hub.progress(session.stream)
-    send_news(world, member)
+    send_watch_events(world, member)
 
 
-def send_news(world: Environment, member: Member) -> None:
+def send_watch_events(world: Environment, member: Member) -> None:
     """Send all pending events to the clients."""
     hub = member.etcd.hub
     if not hub.watchers:

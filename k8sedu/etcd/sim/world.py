@@ -38,20 +38,20 @@ from k8sedu.etcd.sim.member import Member, RequestSender
 from k8sedu.etcd.sim.step_details import answer_of, detail_of, spell_entries
 from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.algorithm.ready import Read, Ready
-from k8sedu.raft.faults.orders import current_leader, waits_for_disk
+from k8sedu.raft.faults.orders import current_leader, postpone_if_writing
 from k8sedu.raft.safety.invariants import Violation
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import Receiver, World
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 
-LEASE_LOOK_MS = 500
+LEASE_CHECK_MS = 500
 """Interval at which the leader checks for expired leases."""
 
-OF_RAFT = {"change": "member_change"}
+RAFT_ENTRY_STEPS = {"change": "member_change"}
 """Kind of entry that the store does not execute → the kind of its step."""
 
-ABOUT_MEMBERS = tuple(name for name, each in INVARIANTS.items() if each.scope == "member")
+MEMBER_INVARIANTS = tuple(name for name, each in INVARIANTS.items() if each.scope == "member")
 """The invariants that read more of a member than its store."""
 
 _MEMBER_STEP_KINDS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "disk_written"})
@@ -155,7 +155,7 @@ class Cluster(World):
         # All members make the same changes to their stores, so each change is checked only once.
         change = (previous and previous.store, frame.store)
         is_known = change in self._valid_changes
-        violation = check_frame(frame, previous, names=ABOUT_MEMBERS if is_known else None)
+        violation = check_frame(frame, previous, names=MEMBER_INVARIANTS if is_known else None)
         if violation is not None:
             self.judge(f"{violation.name}: at {member.name}, {violation.message}")
         if not is_known:
@@ -262,7 +262,7 @@ class Cluster(World):
         answer.
         """
         server = self.servers[name] if name is not None else current_leader(self)
-        if waits_for_disk(server, lambda: self.order(line, name)):
+        if postpone_if_writing(server, lambda: self.order(line, name)):
             return
         if server is None or not server.is_free:
             reason = "no leader" if server is None else f"{server.name} is {server.status}"
@@ -295,7 +295,7 @@ class Cluster(World):
         member.askers[request_id] = asker
         if asker.client:
             self._unapplied[request_id] = asker
-            waiting.watch_write(self, member, request_id)
+            waiting.arm_write_timeout(self, member, request_id)
         if proposal_target(member.node) is None:
             member.unsent[request_id] = request
             self.carry_out(member, Ready(), cause, {**detail, "accepted": True, "waits": True})
@@ -404,7 +404,7 @@ class Cluster(World):
                 )
             self._apply_entries(member, ready.committed)
             self._answer_due_reads(member, ready.reads)
-        watching.send_news(self, member)
+        watching.send_watch_events(self, member)
         self._snapshot_if_due(member)
         self.arm_leases(member)
 
@@ -430,13 +430,17 @@ class Cluster(World):
         request_id, request = request_of(entry)
         previous_revision = member.etcd.store.revision
         txn_record = (
-            txn_trace.compared(member.etcd.store, request)
+            txn_trace.trace_after_comparisons(member.etcd.store, request)
             if isinstance(request, TxnRequest)
             else None
         )
         response = member.apply_entry(entry, now_us=self.now_us)
         revision = member.etcd.store.revision
-        kind = kind_of(request) if request is not None else OF_RAFT.get(entry.kind, "empty_entry")
+        kind = (
+            kind_of(request)
+            if request is not None
+            else RAFT_ENTRY_STEPS.get(entry.kind, "empty_entry")
+        )
         entry_detail = {
             "index": entry.index,
             "term": entry.term,
@@ -511,9 +515,9 @@ class Cluster(World):
         if due_ms is None:
             return
         # Checks happen at multiples of the interval, on the member's own clock.
-        due_check = -(-due_ms // LEASE_LOOK_MS)  # rounded up
-        next_check = member.clock_ms(self.now_us) // LEASE_LOOK_MS + 1
-        check_ms = max(due_check, next_check) * LEASE_LOOK_MS
+        due_check = -(-due_ms // LEASE_CHECK_MS)  # rounded up
+        next_check = member.clock_ms(self.now_us) // LEASE_CHECK_MS + 1
+        check_ms = max(due_check, next_check) * LEASE_CHECK_MS
         wake_us = max(member.true_us_of_clock(check_ms), self.now_us)
         if member.lease_alarm_us is None or wake_us < member.lease_alarm_us:
             member.lease_alarm_us = wake_us

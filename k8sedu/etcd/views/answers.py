@@ -29,10 +29,10 @@ def describe_answer(command: str, answer: Frozen, labels: Labels = NO_LABELS) ->
     '“get a” returns 1'
     """
     result = _describe_result(command, answer)
-    return tell_command(command, result, labels)
+    return join_command_and_result(command, result, labels)
 
 
-def tell_command(command: str, result: Words, labels: Labels) -> Words:
+def join_command_and_result(command: str, result: Words, labels: Labels) -> Words:
     """Return a headline in which a command gets all the room that its result leaves."""
     command_width = max(HEADLINE_ROOM - QUOTES_PX - widest(result), COMMAND_PX)
     return say("{c} {r}", "{c}{r}", c=quote_command(command, labels, command_width), r=result)

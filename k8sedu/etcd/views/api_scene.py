@@ -19,10 +19,10 @@ from k8sedu.stage.scenes.text_metrics import fit
 WIDTH = 904.0
 COLUMNS = 3
 SPACE = 16.0
-CARD = (WIDTH - SPACE * (COLUMNS - 1)) / COLUMNS
-HEAD = 62.0
+CARD_WIDTH = (WIDTH - SPACE * (COLUMNS - 1)) / COLUMNS
+HEADER_HEIGHT = 62.0
 ROW = 44.0
-LETTERS = 12.5
+FONT_SIZE = 12.5
 BOLD = 1.1
 """Width of bold text relative to normal text."""
 _PADDING = 14
@@ -63,32 +63,34 @@ def api_scene(cards: Sequence[Card], *, caption: str | Words = "") -> Scene:
     shapes: list[Shape] = []
     y = 0.0
     for row in rows:
-        height = HEAD + ROW * max(len(card.calls) for card in row) + 8
+        height = HEADER_HEIGHT + ROW * max(len(card.calls) for card in row) + 8
         for column, card in enumerate(row):
-            shapes += _draw_card(card, column * (CARD + SPACE), y, height)
+            shapes += _draw_card(card, column * (CARD_WIDTH + SPACE), y, height)
         y += height + SPACE
     return Scene(shapes=tuple(shapes), caption=caption, width=WIDTH, height=y - SPACE, card_width=0)
 
 
 def _draw_card(card: Card, x: float, y: float, height: float) -> Iterator[Shape]:
     card_id = f"card/{card.name}"
-    yield Rect(card_id, x, y, CARD, height, r=10, fill="card", stroke="line")
+    yield Rect(card_id, x, y, CARD_WIDTH, height, r=10, fill="card", stroke="line")
     title_y = y + _TITLE_Y
     yield Icon(f"{card_id}/icon", x + 22, title_y, card.icon, size=18, fill="accent")
     yield body_text(f"{card_id}/name", x + 40, title_y, card.name, size=15, weight=700)
-    yield muted_right(f"{card_id}/route", x + CARD - _PADDING, title_y, card.route, size=12)
-    yield muted_text(f"{card_id}/what", x + _PADDING, y + _PURPOSE_Y, card.what, size=LETTERS)
+    yield muted_right(f"{card_id}/route", x + CARD_WIDTH - _PADDING, title_y, card.route, size=12)
+    yield muted_text(f"{card_id}/what", x + _PADDING, y + _PURPOSE_Y, card.what, size=FONT_SIZE)
     for number, call in enumerate(card.calls):
-        yield from _draw_call(call, f"{card_id}/{number}", x + _PADDING, y + HEAD + ROW * number)
+        yield from _draw_call(
+            call, f"{card_id}/{number}", x + _PADDING, y + HEADER_HEIGHT + ROW * number
+        )
 
 
 def _draw_call(call: Call, call_id: str, x: float, y: float) -> Iterator[Shape]:
     """Draw a request, and below it an arrow and the response."""
-    width = CARD - 2 * _PADDING
-    request = fit(call.asked, width / BOLD, LETTERS)
-    response = fit(call.answered, width - _RESPONSE_INDENT, LETTERS)
+    width = CARD_WIDTH - 2 * _PADDING
+    request = fit(call.asked, width / BOLD, FONT_SIZE)
+    response = fit(call.answered, width - _RESPONSE_INDENT, FONT_SIZE)
     response_y = y + _RESPONSE_Y
     yield Line(f"{call_id}/line", x, y, x + width, y, width=1)
-    yield bold_text(call_id, x, y + _REQUEST_Y, request, size=LETTERS)
+    yield bold_text(call_id, x, y + _REQUEST_Y, request, size=FONT_SIZE)
     yield Icon(f"{call_id}/arrow", x + 6, response_y, "arrow", size=11, fill="good")
-    yield body_text(f"{call_id}/answer", x + _RESPONSE_INDENT, response_y, response, size=LETTERS)
+    yield body_text(f"{call_id}/answer", x + _RESPONSE_INDENT, response_y, response, size=FONT_SIZE)

@@ -17,9 +17,9 @@ from k8sedu.language import Words, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
-MOST_EVENTS = 24
+MAX_EVENTS = 24
 """How many events of one kind a history lists."""
-MOST_EARLIER_FAULTS = 6
+MAX_EARLIER_FAULTS = 6
 _Event = TypeVar("_Event")
 
 
@@ -61,7 +61,7 @@ def sample_events(events: Sequence[_Event]) -> Sequence[_Event]:
     >>> len(sample_events(range(20))), sample_events(range(100))
     (20, range(0, 100, 5))
     """
-    stride = ceil(len(events) / MOST_EVENTS) or 1
+    stride = ceil(len(events) / MAX_EVENTS) or 1
     return events[::stride]
 
 
@@ -79,7 +79,7 @@ def describe_leaders(
     leaders: Leadership, start_us: int, end_us: int, part: str
 ) -> Iterator[TimedRow]:
     """Yield the start of each reign and gap of a period, after the latest faults before it."""
-    if earlier_faults := leaders.between(0, start_us - 1)[-MOST_EARLIER_FAULTS:]:
+    if earlier_faults := leaders.between(0, start_us - 1)[-MAX_EARLIER_FAULTS:]:
         subject = Words("Latest faults before this period", "这段时间之前最近的故障")
         yield TimedRow(
             0, StateRow(subject, tuple(map(_describe_timed_fault, earlier_faults)), part)

@@ -39,7 +39,7 @@ FILMS = {system: _films_of(system) for system in ("etcd-store", "etcd", "etcd-wa
 
 
 TIMES = frozenset({"start_ms", "end_ms"})
-STRETCHES = {
+RANGE_ARGUMENTS = {
     "trees": frozenset({"after"}),
     "members": TIMES,
     "member": TIMES | {"member"},
@@ -103,10 +103,10 @@ def play(
             f"unknown view {name!r} for a trace of {trace.system!r}, expected one of"
             f" {', '.join(films)}."
         )
-    unsupported = stretch.keys() - STRETCHES.get(name, frozenset())
+    unsupported = stretch.keys() - RANGE_ARGUMENTS.get(name, frozenset())
     if unsupported:
         hint = choices(
-            (view for view, names in STRETCHES.items() if names >= unsupported),
+            (view for view, names in RANGE_ARGUMENTS.items() if names >= unsupported),
             nothing="no view accepts them together",
         )
         raise ViewError(

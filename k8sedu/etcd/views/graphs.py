@@ -8,7 +8,7 @@ from __future__ import annotations
 import networkx as nx
 
 from k8sedu.etcd.run_frames import cluster_frame_of
-from k8sedu.etcd.views.lease.moments import counting
+from k8sedu.etcd.views.lease.moments import find_primary_lessor
 from k8sedu.etcd.views.stores import newest_member, records, store_at
 from k8sedu.trace import Step, Trace
 
@@ -57,7 +57,7 @@ def lease_graph(_trace: Trace, step: Step) -> nx.DiGraph[str]:
     """
     frame = cluster_frame_of(step)
     member = newest_member(step)
-    leader = counting(frame)
+    leader = find_primary_lessor(frame)
     graph: nx.DiGraph[str] = nx.DiGraph()
     for name, lease in member["leases"].items():
         leader_lease = leader["leases"].get(name) if leader else None

@@ -17,7 +17,7 @@ from os.path import commonprefix
 from k8sedu.etcd.commands import FORMS
 from k8sedu.etcd.frames import StoreFrame
 from k8sedu.etcd.inspection.one_line import CONTROL
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, fit_sentence, label_names
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width, widest
 
@@ -32,7 +32,7 @@ HEADLINE_ROOM = 445.0
 CAPTION_ROOM = 690.0
 VALUE_WIDTHS = (215, 170, 135, 100)
 """The widths that a value in a sentence gets, until the sentence fits."""
-LONGEST_SPOKEN = 200
+MAX_DESCRIBED_CHARS = 200
 """The most characters of a key, a value or a command in a description."""
 LONG_FOLDER = len("/registry/")
 BEFORE_KEYS = {"put", "get", "delete", "watch", "to", "mod", "create", "version", "value"}
@@ -120,8 +120,8 @@ def list_key_forms(key: str, labels: Labels) -> Iterator[str]:
 
 def spell_out(text: str) -> str:
     """Return a key, a value or a command for a description, which cuts only very long ones."""
-    if len(text) > LONGEST_SPOKEN:
-        half = LONGEST_SPOKEN // 2
+    if len(text) > MAX_DESCRIBED_CHARS:
+        half = MAX_DESCRIBED_CHARS // 2
         text = f"{text[:half]}…{text[-half:]}"
     return printable(text)
 
@@ -149,11 +149,11 @@ def fit_command(command: str, labels: Labels, width: float) -> str:
     """
     text = spell_out(command)
     for value_width in VALUE_WIDTHS:
-        fitted = fit_keys(both(text), labels, width).en
+        fitted = fit_keys(as_bilingual(text), labels, width).en
         if text_width(fitted) <= width and fitted.count("…") == text.count("…"):
             return fitted
         text = label_command(command, spell_labels(labels), value_width)
-    return fit(fit_keys(both(text), labels, width).en, width)
+    return fit(fit_keys(as_bilingual(text), labels, width).en, width)
 
 
 def key_of(command: str) -> str:

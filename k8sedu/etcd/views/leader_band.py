@@ -12,19 +12,19 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import product
 
 from k8sedu.etcd.views.leadership import ENDINGS, UNNAMED, Incident, Leadership, Reign
-from k8sedu.etcd.views.riders import rider, riding
+from k8sedu.etcd.views.playhead_labels import draw_playhead_label, follow_playhead
 from k8sedu.language import Words
 from k8sedu.stage.layout.notes import Notes, Spot
 from k8sedu.stage.scenes.axis import NOTES, TimeAxis, duration, since
 from k8sedu.stage.scenes.box import Box
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Group, Icon, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
 HEIGHT = 26.0
 PADDING = 8.0
 """The space before a label."""
-SIGN = 18.0
+FAULT_ICON_WIDTH = 18.0
 """The width of a fault's icon, with its margins."""
 WEIGHTS = 700, 400
 """The font weights of a label's two parts."""
@@ -100,7 +100,7 @@ class _Band:
         bottom = axis.bottom if reign.is_gap else wash_bottom
         if bottom is not None:
             # Labels may extend beyond this background, so it is not a `Rect`.
-            outline = f"M0,0H{fixed(box.w)}V{fixed(bottom - box.y)}H0Z"
+            outline = f"M0,0H{format_svg_number(box.w)}V{format_svg_number(bottom - box.y)}H0Z"
             yield Path(f"ground/{name}", outline, x=box.x, y=box.y, fill=f"wash:{reign.role}")
         if reign.is_gap:
             yield Rect(f"gap/{name}", *box, fill="tint:vermillion", label=_gap_name(reign))
@@ -143,7 +143,7 @@ class _Band:
         label_id = f"band/{reign.start_us}/{reign.cause}"
         wordings = list(_list_wordings(reign, has_terms=has_terms))
         # If an icon leaves no room at the start, the label goes to the right of the icon.
-        starts = [box.x, *(x + SIGN / 2 for x in self._icon_xs if x > box.x)]
+        starts = [box.x, *(x + FAULT_ICON_WIDTH / 2 for x in self._icon_xs if x > box.x)]
         boxes = [box._replace(x=x, w=box.x + box.w - x) for x in starts]
         # A label with both term and leader, wherever it fits, is better than half of it.
         choices = sorted(product(boxes, wordings), key=lambda choice: -len(choice[1]))
@@ -154,10 +154,10 @@ class _Band:
                 uncovered_us = appears_us
                 break
         texts = [_join_parts(parts) for parts in wordings]
-        position = (riding(self.axis, PADDING), self.y)
+        position = (follow_playhead(self.axis, PADDING), self.y)
         period = (reign.start_us, min(uncovered_us, end_us))
         color = f"text:{reign.role}"
-        self.playhead_labels += rider(
+        self.playhead_labels += draw_playhead_label(
             f"{label_id}/now", texts, self.axis, position, period, fill=color, weight=700
         )
 
@@ -165,7 +165,9 @@ class _Band:
         """Describe a fault to the left of its icon, if there is room; see `fault_notes`."""
         x = self._icon_x(incident)
         time_us = max(
-            self.axis.time_at(x - SIGN / 2), self.axis.start_us, self.leaders.reigns[0].start_us
+            self.axis.time_at(x - FAULT_ICON_WIDTH / 2),
+            self.axis.start_us,
+            self.leaders.reigns[0].start_us,
         )
         reign, end_us = self.leaders.spans(time_us, time_us)[-1]
         is_about_leader = (
@@ -177,7 +179,7 @@ class _Band:
             other.actor == incident.actor for other in earlier_faults
         )
         text = VERBS[incident.kind] if is_about_leader else incident.text
-        spots = [Spot(x - SIGN / 2 - 1, self.y, "end", self._reign_box(reign, end_us))]
+        spots = [Spot(x - FAULT_ICON_WIDTH / 2 - 1, self.y, "end", self._reign_box(reign, end_us))]
         style = {"fill": _text_color(reign), "weight": 700, "opacity": since(incident.time_us)}
         self.notes.write(f"{incident.id}/text", [text], spots, **style)
 
@@ -203,7 +205,11 @@ class _Band:
         return uncovered_us
 
     def _icon_x(self, incident: Incident) -> float:
-        return max(self.axis.x(incident.time_us), self.axis.left + SIGN) - SIGN / 2 - 1
+        return (
+            max(self.axis.x(incident.time_us), self.axis.left + FAULT_ICON_WIDTH)
+            - FAULT_ICON_WIDTH / 2
+            - 1
+        )
 
     def _reign_box(self, reign: Reign, end_us: int) -> Box:
         left = self.axis.x(reign.start_us)

@@ -15,13 +15,13 @@ from k8sedu.etcd.views.term_revision.moments import Write
 from k8sedu.etcd.views.term_revision.notes import name_write
 from k8sedu.etcd.views.trees.captions import describe_condition
 from k8sedu.language import Words
-from k8sedu.stage.animation.story import MOST_ALIKE
+from k8sedu.stage.animation.story import MAX_DETAILS_PER_TOPIC
 from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.scenes.text_metrics import fit
 
 SHARED = "…/"
 LETTERS = 24
-MOST_OF = dict.fromkeys(("keep_alive", "lease_grant", "put", "old_deadline"), MOST_ALIKE)
+MOST_OF = dict.fromkeys(("keep_alive", "lease_grant", "put", "old_deadline"), MAX_DETAILS_PER_TOPIC)
 RANKS = dict.fromkeys(MOST_OF, 1) | dict.fromkeys((*KINDS, *ROLES, *sorted(OUTCOMES)), 0)
 
 

@@ -14,7 +14,7 @@ from k8sedu.etcd.txn_trace import operations
 from k8sedu.etcd.views.lease.moments import moments
 from k8sedu.etcd.views.stores import add_versions, records, store_at
 from k8sedu.raft.views import run_tables as raft
-from k8sedu.raft.views.run_tables import Row, ending, pending_row, typed_table
+from k8sedu.raft.views.run_tables import Row, outcome_columns, pending_row, typed_table
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.moments import time_in
 from k8sedu.trace.run import Moment
@@ -88,7 +88,8 @@ def request_table(trace: Trace) -> pd.DataFrame:
             row["outcome"] = "timed out"
         elif final_step is not None:
             row.update(
-                ending(request_step, final_step, "ok") | _build_answer_columns(final_step.detail)
+                outcome_columns(request_step, final_step, "ok")
+                | _build_answer_columns(final_step.detail)
             )
             row["txn_reads"] = _list_reads(final_step.detail, final_step.detail.get("account"))
         rows.append(row)

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.etcd.etcdserver.entry import KINDS as ENTRIES
-from k8sedu.etcd.faults import OF_CLIENTS
+from k8sedu.etcd.faults import CLIENT_VERBS
 from k8sedu.etcd.views.answers import describe_answer, find_error, quote_command
 from k8sedu.etcd.views.key_labels import key_of, label_keys
 from k8sedu.etcd.views.leadership import KINDS
@@ -22,7 +22,7 @@ from k8sedu.sim.faults import Fault
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.trace import Frozen, Step, Trace
 
-WITHOUT_REPLY = ("watch", *OF_CLIENTS)
+WITHOUT_REPLY = ("watch", *CLIENT_VERBS)
 QUOTED_PX = 270
 """The room for a command in a headline that has no answer to report."""
 HEADLINES = {

@@ -110,7 +110,7 @@ def _is_zero(name: str, value: Any) -> bool:
     )
 
 
-def one_byte_each(text: str) -> bytes:
+def encode_latin1(text: str) -> bytes:
     """Encode a Latin-1 string to bytes.
 
     Raises:
@@ -128,7 +128,7 @@ def from_json(
     kind: type[Request],
     data: Mapping[str, Any],
     *,
-    to_bytes: Callable[[str], bytes] = one_byte_each,
+    to_bytes: Callable[[str], bytes] = encode_latin1,
 ) -> Request:
     """Parse a request of this type.
 

@@ -27,7 +27,7 @@ from k8sedu.loading.library import TEACHING_TOOLS
 from k8sedu.text.shell_words import split_leniently
 
 IN_PRELUDE = ("check", "earned", "judge")
-HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
+IPYTHON_NAMES = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
 """Matches the names with which plain Python uses IPython."""
 USES_ENVIRONMENT = re.compile(
     r"\b(?:subprocess|multiprocessing|ProcessPoolExecutor|getsource|__IPYTHON__)"
@@ -69,7 +69,7 @@ def runnable(source: str) -> str:
     with open('rules.py', 'w', encoding='utf-8') as _file:
         _file.write('size = 3')
     """
-    source = without_checks(source)
+    source = remove_check_imports(source)
     if tree_of(source) is not None:
         return source
     if match := CELL_MAGIC.match(source):
@@ -96,16 +96,16 @@ def needs_ipython(source: str) -> bool:
     names = names_of(source)
     return (
         tree_of(source) is None
-        or any(map(HISTORY.fullmatch, names.needs - names.gives))
+        or any(map(IPYTHON_NAMES.fullmatch, names.needs - names.gives))
         or "display_id" in source
         or USES_ENVIRONMENT.search(source) is not None
     )
 
 
-def with_last_value(source: str) -> str:
+def bind_last_value(source: str) -> str:
     r"""Change a cell so that it binds the value of its last line to `_`, as Jupyter does.
 
-    >>> with_last_value("x = 3\nx + 1")
+    >>> bind_last_value("x = 3\nx + 1")
     'x = 3\n_ = x + 1'
     """
     tree = tree_of(source)
@@ -130,15 +130,15 @@ def written_module(source: str) -> str:
     return source[match.end() :] if match and is_module else ""
 
 
-def without_checks(source: str) -> str:
+def remove_check_imports(source: str) -> str:
     r"""Return a cell without the import of `check` and similar names, which the prelude of the
     sandbox defines. Other names of the grader become functions without results.
 
-    >>> without_checks("from k8sedu.homework import check, earned\nlimit = 3")
+    >>> remove_check_imports("from k8sedu.homework import check, earned\nlimit = 3")
     'pass\nlimit = 3'
-    >>> without_checks("from k8sedu.homework import check, close_to as near")
+    >>> remove_check_imports("from k8sedu.homework import check, close_to as near")
     'near = _judge.near'
-    >>> without_checks("from k8sedu import homework as hw, raft")
+    >>> remove_check_imports("from k8sedu import homework as hw, raft")
     'hw = _judge.hw; from k8sedu import raft'
     """
     return IMPORTS_CHECKS.sub(_replace_import, source)
@@ -158,10 +158,10 @@ def _replace_import(match: re.Match[str]) -> str:
     return indent + ("; ".join(lines) or "pass")
 
 
-def fenced(text: str) -> str:
+def extract_fenced_code(text: str) -> str:
     r"""Return the code between code fences, or the whole text if there are no fences.
 
-    >>> fenced("My answer:\n```python\nx = 1\n```")
+    >>> extract_fenced_code("My answer:\n```python\nx = 1\n```")
     'x = 1'
     """
     return "\n".join(FENCED.findall(text)) or text

@@ -49,7 +49,7 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
     below=Code(source='x = 2', own='x = 2'))
     """
     if not role.is_test and role.purpose != "setup" and "given" not in names_of(released).gives:
-        student_code = "" if source == released else added(source, released)
+        student_code = "" if source == released else extract_added_code(source, released)
         return Copy(Code(runnable(source), student_code), Code("", ""))
     statements = _parse_statements(source) or _parse_statements(released)
     released_dumps = set(map(ast.dump, _parse_statements(released)))
@@ -94,10 +94,10 @@ def own_part_of(source: str, role: Cell) -> Copy:
     return Copy(Code(text, text), Code("", ""))
 
 
-def added(source: str, released: str) -> str:
+def extract_added_code(source: str, released: str) -> str:
     r"""Return the statements that a student added to one of the assignment's cells.
 
-    >>> added("import math\nx = 1", "x = 1")
+    >>> extract_added_code("import math\nx = 1", "x = 1")
     'import math'
     """
     released_dumps = set(map(ast.dump, _parse_statements(released)))

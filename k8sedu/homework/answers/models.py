@@ -17,9 +17,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.beside import files_of
+from k8sedu.homework.assignment.companion_files import files_of
 from k8sedu.homework.assignment.notebook import Cell
 from k8sedu.homework.assignment.scopes import IMPORTS_CHECKS
 from k8sedu.homework.assignment.statements import Statement, name_of, statements
@@ -152,7 +152,7 @@ def describe_borrowing(assignment: Assignment, own_code: Iterable[str]) -> Itera
         return
     lines = [line for source in code for line in statements(source)]
     student_names = {name for line in lines if not line.is_import for name in line.binds}
-    for grade_id, names in asked(assignment).items():
+    for grade_id, names in find_required_names(assignment).items():
         if borrowed := sorted(
             _collect_dependencies(set(names), lines) & (model_names - student_names)
         ):

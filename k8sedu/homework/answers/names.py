@@ -57,7 +57,7 @@ def names_of(source: str) -> Names:
     )
 
 
-def asked(assignment: Assignment) -> dict[str, frozenset[str]]:
+def find_required_names(assignment: Assignment) -> dict[str, frozenset[str]]:
     """Map the grade_id of each answer to the names that the answer should bind: the names called by
     the checks below the answer.
     """

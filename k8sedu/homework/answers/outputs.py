@@ -11,7 +11,7 @@ from base64 import b64encode
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-KINDS = ("png", "jpeg", "jpg", "gif", "webp", "bmp", "tiff", "avif", "heic", "svg+xml")
+IMAGE_TYPES = ("png", "jpeg", "jpg", "gif", "webp", "bmp", "tiff", "avif", "heic", "svg+xml")
 PICTURES_MAX = 20_000_000
 """Maximum size of all pictures in one answer, in base64 characters: enough for three or four
 photos.
@@ -36,11 +36,11 @@ def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
         bundle = output.get("data")
         data = bundle if isinstance(bundle, dict) else {}
         texts += [_join_lines(output.get("text")), _join_lines(data.get("text/markdown"))]
-        pictures += attached({"output": data})
+        pictures += read_attached_pictures({"output": data})
     return "\n".join(filter(None, texts)).strip()[:OUTPUT_MAX], tuple(pictures)
 
 
-def printed(raw: Mapping[str, Any]) -> str:
+def format_output_as_comments(raw: Mapping[str, Any]) -> str:
     """Return the text below a code cell as comments, for the person who marks the code. The names
     of objects, such as `<Axes: >` above a plot, are left out.
     """
@@ -86,13 +86,13 @@ def _join_lines(content: object) -> str:
     return content if isinstance(content, str) else ""
 
 
-def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
+def extract_inline_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
     """Return the text with its embedded pictures replaced by their names, and the pictures."""
     pictures: list[tuple[str, str]] = []
 
     def replace_with_name(match: re.Match[str]) -> str:
         kind, encoded = match.groups()
-        if kind not in KINDS:
+        if kind not in IMAGE_TYPES:
             return match[0]
         file_name, content = _encode_picture(f"picture-{count + len(pictures) + 1}", kind, encoded)
         pictures.append((file_name, content))
@@ -101,7 +101,7 @@ def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]
     return _DATA_URL.sub(replace_with_name, text), pictures
 
 
-def attached(attachments: object) -> Iterator[tuple[str, str]]:
+def read_attached_pictures(attachments: object) -> Iterator[tuple[str, str]]:
     """Return the pictures that Jupyter stores as attachments of a cell: name → type → content."""
     if not isinstance(attachments, dict):
         return
@@ -110,7 +110,7 @@ def attached(attachments: object) -> Iterator[tuple[str, str]]:
             continue
         for mime_type, content in bundle.items():
             kind = mime_type.removeprefix("image/")
-            if kind in KINDS and mime_type.startswith("image/") and _join_lines(content):
+            if kind in IMAGE_TYPES and mime_type.startswith("image/") and _join_lines(content):
                 short_name = str(name)[:60]
                 stem = short_name.rpartition(".")[0] or short_name
                 yield _encode_picture(stem, kind, _join_lines(content))

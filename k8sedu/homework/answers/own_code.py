@@ -3,7 +3,7 @@
 `own_code` is the notebook as *Restart and Run All* runs it: every code cell, in its place. Nothing
 is selected, so whatever holds in Jupyter holds here.
 
-`lenient` is for a notebook that loses points in this way. It repairs what students often do to
+`repair_own_code` is for a notebook that loses points in this way. It repairs what students often do to
 cells: they write an answer into a text cell or above the untouched answer cell, move or change a
 locked cell, or use a name that a cell with checks binds, too.
 """
@@ -15,11 +15,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.homework.answers.as_python import fenced, runnable, written_module
+from k8sedu.homework.answers.as_python import extract_fenced_code, runnable, written_module
 from k8sedu.homework.answers.given_cells import Copy, copy_of, own_part_of
-from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.answers.outputs import ran_without_error
-from k8sedu.homework.answers.places import Places, code_for_a_person, places
+from k8sedu.homework.answers.places import Places, find_manually_graded_code, places
 from k8sedu.homework.assignment.assignment import Assignment, is_trusted
 from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, Cell, Notebook
 from k8sedu.homework.assignment.split import tree_of
@@ -57,12 +57,12 @@ def own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     return _assign_to_answers(assignment, [piece for piece in pieces if not piece.is_text])
 
 
-def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
+def repair_own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code with the original locked cells first, and with the text cells that contain a
     missing answer. Released code never overwrites a name that the student defined.
     """
     released_cells = places(assignment)
-    required_names = asked(assignment)
+    required_names = find_required_names(assignment)
     pieces = list(_split_into_pieces(assignment, submitted))
     defined = _find_student_names(piece for piece in pieces if not piece.is_text or piece.is_answer)
     missing = frozenset().union(*required_names.values()) - defined
@@ -103,7 +103,11 @@ def _assign_to_answers(assignment: Assignment, pieces: Sequence[Piece]) -> list[
     that bind its names get its grade_id, so that feedback shows them with the question.
     """
     answered = {piece.name for piece in pieces if piece.own}
-    unanswered = {name: names for name, names in asked(assignment).items() if name not in answered}
+    unanswered = {
+        name: names
+        for name, names in find_required_names(assignment).items()
+        if name not in answered
+    }
 
     def name_of(piece: Piece) -> str:
         bound_names = frozenset() if piece.is_answer else names_of(piece.own).gives
@@ -132,7 +136,7 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
         name for name, test in assignment.splits.items() if test.live and test.live.direct
     }
     positions = released_cells.of_all(submitted)
-    manual_answers = code_for_a_person(released_cells, submitted)
+    manual_answers = find_manually_graded_code(released_cells, submitted)
     present_cells = [
         released_cells.cells[place]
         for cell, place in zip(submitted.cells, positions, strict=True)
@@ -156,7 +160,7 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
         released = cell.source if place is None or is_untouched else released_cells.texts[place]
         name = role.grade_id if role and role.solution else f"#{number}"
         if cell.kind != "code":
-            text = "" if is_untouched else fenced(cell.source)
+            text = "" if is_untouched else extract_fenced_code(cell.source)
             is_answer = role is not None and role.is_answer
             text = runnable(text) if is_answer else text
             yield Piece(name, text, text, role if is_answer else None, is_text=True)

@@ -22,14 +22,14 @@ from k8sedu.homework.assignment.notebook import (
     SOLUTION,
     Cell,
     Notebook,
-    without_region,
+    remove_region,
 )
 
-TELLING = 3
+MIN_DISTINCTIVE_LETTERS = 3
 """Minimum number of letters in a line that identifies a cell. Shorter lines may occur in any
 notebook.
 """
-PIECE = 20
+MAX_COINCIDENCE_LENGTH = 20
 """A text of at most this length may appear in a released cell by chance."""
 
 
@@ -77,7 +77,9 @@ class Places(NamedTuple):
         """Return True if the text is part of a released cell. Splitting a cell creates such
         parts.
         """
-        return len(text) > PIECE and any(text.strip() in released for released in self.texts)
+        return len(text) > MAX_COINCIDENCE_LENGTH and any(
+            text.strip() in released for released in self.texts
+        )
 
     def answer_at(self, place: int) -> str:
         """Return the written answer to which prose at this place belongs: the cell itself, or the
@@ -109,7 +111,7 @@ class Places(NamedTuple):
         return text if student_lines == all_lines else "\n".join(student_lines).strip()
 
 
-def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
+def find_manually_graded_code(released_cells: Places, submitted: Notebook) -> dict[int, int]:
     """Map the number of each submitted code cell that a person marks, such as a plot, to the
     position of its answer in the assignment.
 
@@ -117,23 +119,27 @@ def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
     metadata, new code belongs to the answer that is missing at this position.
     """
     manual_places = {
-        index for index, cell in enumerate(known.cells) if cell.is_manual and cell.kind == "code"
+        index
+        for index, cell in enumerate(released_cells.cells)
+        if cell.is_manual and cell.kind == "code"
     }
     if not manual_places:
         return {}
-    positions = known.of_all(submitted)
+    positions = released_cells.of_all(submitted)
     place_by_number: dict[int, int] = {}
     above = -1
     for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):
         # `above` and `below` are the positions of the nearest recognized cells.
         if place is not None:
             above = place
-        below = next((index for index in positions[number:] if index is not None), len(known.cells))
+        below = next(
+            (index for index in positions[number:] if index is not None), len(released_cells.cells)
+        )
         between = range(above + 1, below if place is None else 0)
         missing = (
             index
             for index in between
-            if known.cells[index].kind == "code" and index not in positions
+            if released_cells.cells[index].kind == "code" and index not in positions
         )
         answers = [index for index in (above, next(missing, -1)) if index in manual_places]
         if answers and cell.kind == "code":
@@ -170,7 +176,7 @@ def _index_released_cells(content: bytes) -> Places:
         line.strip()
         for text in prose
         for line in text.splitlines()
-        if sum(map(str.isalpha, line)) >= TELLING
+        if sum(map(str.isalpha, line)) >= MIN_DISTINCTIVE_LETTERS
     )
     return Places(
         cells,
@@ -188,10 +194,10 @@ def _build_released_text(cell: Cell) -> str:
     if cell.solution:
         stub = nb.CODE_STUB if cell.kind == "code" else nb.TEXT_STUB
         return (
-            without_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
+            remove_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
         ).strip()
     for region in REGIONS:
-        source = without_region(source, region)
+        source = remove_region(source, region)
     return source.strip()
 
 

@@ -14,26 +14,26 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from k8sedu.homework.answers.as_python import (
+    bind_last_value,
     needs_ipython,
+    remove_check_imports,
     runnable,
-    with_last_value,
-    without_checks,
 )
 from k8sedu.homework.answers.models import describe_borrowing, models_of
 from k8sedu.homework.answers.names import names_of
-from k8sedu.homework.answers.own_code import Piece, lenient, own_code, stops_early
+from k8sedu.homework.answers.own_code import Piece, own_code, repair_own_code, stops_early
 from k8sedu.homework.answers.plots import plots
-from k8sedu.homework.answers.written import Written, without_file, written
+from k8sedu.homework.answers.written import Written, find_missing_pictures, written
 from k8sedu.homework.assignment.assignment import Assignment, is_trusted
-from k8sedu.homework.assignment.beside import files_of, with_local_paths
-from k8sedu.homework.assignment.judging import told
+from k8sedu.homework.assignment.companion_files import files_of, localize_paths
+from k8sedu.homework.assignment.judging import choose_translation
 from k8sedu.homework.assignment.limits import limits_of
 from k8sedu.homework.assignment.notebook import (
     HIDDEN,
     Cell,
     Notebook,
     NotebookError,
-    without_region,
+    remove_region,
 )
 from k8sedu.homework.sandbox.inside import JUDGE
 from k8sedu.language import plural
@@ -53,7 +53,7 @@ get_ipython = lambda: {JUDGE}
 PRELUDE_ID = "prelude"
 """Its name, which no message may show, because no user knows this cell."""
 
-OTHER_SHARE = 0.2
+SCRATCH_CELL_TIME_SHARE = 0.2
 """Fraction of the time limit that a cell has at first, unless it is locked or contains an answer.
 Most of these cells are experiments, and some never end.
 """
@@ -111,7 +111,7 @@ class Prepared(NamedTuple):
         """Return the notebook as it was typed."""
         # The first cell is the prelude, of which IPython needs only a part.
         pairs = zip(self.cells[1:], self.typed[1:], strict=True)
-        cells = (without_checks(text) or source for source, (_, text) in pairs)
+        cells = (remove_check_imports(text) or source for source, (_, text) in pairs)
         return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)
 
     @property
@@ -122,11 +122,11 @@ class Prepared(NamedTuple):
 
 def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
     """Prepare a submission for grading: as Jupyter runs it, or with `is_lenient`, with the repairs
-    of `own_code.lenient`, with paths to the files beside it, and with parameters that no cell can
+    of `own_code.repair_own_code`, with paths to the files beside it, and with parameters that no cell can
     change.
     """
     cells_by_id = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
-    extract_code = lenient if is_lenient else own_code
+    extract_code = repair_own_code if is_lenient else own_code
     code = [Piece(PRELUDE_ID, PRELUDE), *extract_code(assignment, submitted)]
     student_code = tuple((piece.name, piece.own) for piece in code if piece.own)
     student_sources = [source for _, source in student_code]
@@ -134,7 +134,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         "_" in names.needs - names.gives for names in map(names_of, student_sources)
     )
     cells = [
-        with_last_value(piece.source) if uses_last_value or piece.draws else piece.source
+        bind_last_value(piece.source) if uses_last_value or piece.draws else piece.source
         for piece in code
     ]
     models = models_of(assignment)
@@ -157,7 +157,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         if name in manual and not manual[name].pictures
     }
     return Prepared(
-        cells=with_local_paths(cells, files) if is_lenient else tuple(cells),
+        cells=localize_paths(cells, files) if is_lenient else tuple(cells),
         names=tuple(piece.name for piece in code),
         manual=manual,
         notes=notes,
@@ -200,7 +200,11 @@ def _read_student_modules(assignment: Assignment, submitted: Notebook) -> Iterab
 def _choose_time_share(piece: Piece, assignment: Assignment) -> float:
     """Return the fraction of the time limit that a piece of code has at first."""
     is_released = piece.role is not None and (piece.role.is_test or is_trusted(piece.role))
-    return 1.0 if is_released or piece.draws or piece.name in assignment.answers else OTHER_SHARE
+    return (
+        1.0
+        if is_released or piece.draws or piece.name in assignment.answers
+        else SCRATCH_CELL_TIME_SHARE
+    )
 
 
 def _locate_tests(
@@ -241,17 +245,17 @@ def _write_student_notes(
             and name not in answered
         ):
             english = f"the cell {name} is missing, and no other cell contains its answer"
-            yield told(english, f"缺少单元 {name}，其他单元里也没有它的答案")
+            yield choose_translation(english, f"缺少单元 {name}，其他单元里也没有它的答案")
         if (
             is_same_edition
             and cell.is_manual
             and name not in submitted_ids
             and name not in answered
         ):
-            yield told(f"the answer {name} is missing", f"缺少答案 {name}")
+            yield choose_translation(f"the answer {name} is missing", f"缺少答案 {name}")
         if cell.is_answer and submitted_ids.count(name) > 1:
             count = submitted_ids.count(name)
-            yield told(
+            yield choose_translation(
                 f"the cell {name} appears {count} times; the last one counts",
                 f"单元 {name} 出现了 {count} 次；以最后一个为准",
             )
@@ -269,12 +273,12 @@ def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool)
     """Yield notes on what the student did to one cell of the assignment."""
     name = cell.grade_id
     if original.is_answer and cell.kind != "code":
-        yield told(
+        yield choose_translation(
             f"the cell {name} was changed to a text cell; it was run as code",
             f"单元 {name} 变成了文本单元；仍按代码运行",
         )
     if original.is_answer and stops_early(cell.source) and not stops_early(original.source):
-        yield told(
+        yield choose_translation(
             f"{name} still has the line raise NotImplementedError() above your code, so nothing"
             " below it runs",
             f"{name} 里你的代码上面还有 raise NotImplementedError() 这一行，它下面的代码不会运行",
@@ -282,9 +286,9 @@ def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool)
     if (
         is_same_edition
         and original.is_test
-        and cell.source.strip() != without_region(original.source, HIDDEN).strip()
+        and cell.source.strip() != remove_region(original.source, HIDDEN).strip()
     ):
-        yield told(
+        yield choose_translation(
             f"the checks {name} were changed; the original ones were used",
             f"检查 {name} 被改动；使用的是原来的检查",
         )
@@ -293,8 +297,10 @@ def _describe_cell_changes(cell: Cell, original: Cell, *, is_same_edition: bool)
 def _describe_foreign_cells(grade_ids: Sequence[str]) -> str:
     name, *others = grade_ids
     if not others:
-        return told(f"the cell {name} belongs to another assignment", f"单元 {name} 属于别的作业")
-    return told(
+        return choose_translation(
+            f"the cell {name} belongs to another assignment", f"单元 {name} 属于别的作业"
+        )
+    return choose_translation(
         f"{name} and {plural(len(others), 'more cell')} belong to another assignment",
         f"{name} 和另外 {len(others)} 个单元属于别的作业",
     )
@@ -302,12 +308,12 @@ def _describe_foreign_cells(grade_ids: Sequence[str]) -> str:
 
 def _report_missing_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
     for name, answer in manual.items():
-        for picture in without_file(answer):
+        for picture in find_missing_pictures(answer):
             english = (
                 f"{name} refers to the picture {picture[:60]!r}, which is not in the notebook: drag"
                 " the file into the cell"
             )
-            yield told(
+            yield choose_translation(
                 english, f"{name} 引用了图片 {picture[:60]!r}，但它不在笔记本里：请把文件拖进单元"
             )
 
@@ -340,7 +346,7 @@ def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: st
     new_questions = [
         question.id for question in assignment.questions if question.id not in submitted_questions
     ]
-    if not unchanged and not reads_alike(assignment, submitted):
+    if not unchanged and not has_same_visible_checks(assignment, submitted):
         yield (
             f"the notebook is from edition {edition[:20]!r}, but was graded with"
             f" {assignment.edition!r}"
@@ -352,7 +358,7 @@ def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: st
         )
 
 
-def expect_some_of(assignment: Assignment, submitted: Notebook) -> None:
+def require_same_assignment(assignment: Assignment, submitted: Notebook) -> None:
     """Raise an error if a notebook contains nothing from the assignment, neither released text nor
     a name that the checks call.
 
@@ -367,7 +373,7 @@ def expect_some_of(assignment: Assignment, submitted: Notebook) -> None:
         for cell in assignment.notebook.cells
         if cell.is_test or (cell.kind != "code" and not cell.solution)
     ]
-    released_texts = {without_region(cell.source, HIDDEN).strip() for cell in fixed_cells}
+    released_texts = {remove_region(cell.source, HIDDEN).strip() for cell in fixed_cells}
     required_names = (
         set()
         if assignment_name
@@ -389,7 +395,7 @@ def expect_some_of(assignment: Assignment, submitted: Notebook) -> None:
     )
 
 
-def reads_alike(assignment: Assignment, submitted: Notebook) -> bool:
+def has_same_visible_checks(assignment: Assignment, submitted: Notebook) -> bool:
     """Return True if both editions have the same visible checks and generate the same parameters,
     so that only hidden checks differ.
     """
@@ -398,5 +404,5 @@ def reads_alike(assignment: Assignment, submitted: Notebook) -> bool:
         cell for cell in assignment.notebook.cells if cell.is_test or cell.purpose == "setup"
     ]
     return all(
-        without_region(cell.source, HIDDEN).strip() in submitted_texts for cell in fixed_cells
+        remove_region(cell.source, HIDDEN).strip() in submitted_texts for cell in fixed_cells
     )

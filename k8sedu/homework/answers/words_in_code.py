@@ -1,9 +1,9 @@
 r"""Detect written answers in code cells. New cells in JupyterLab are code cells, and few students
 change the type before they write.
 
->>> is_said("It stays safe (a log is checked)."), is_said("x = 1\nprint(x)")
+>>> is_only_prose("It stays safe (a log is checked)."), is_only_prose("x = 1\nprint(x)")
 (True, False)
->>> says_something('print("No, since the follower refuses it.")')
+>>> contains_prose('print("No, since the follower refuses it.")')
 True
 
 Left out: judging the answer, which a person reads.
@@ -20,18 +20,18 @@ from functools import lru_cache
 
 from k8sedu.homework.assignment.split import tree_of
 
-SENTENCE = 4
+MIN_SENTENCE_WORDS = 4
 """Minimum number of words or Chinese characters in a sentence. A shorter text may be just a
 name.
 """
-WORDY = 0.85
+MIN_PROSE_RATIO = 0.85
 """Minimum share of letters, spaces and punctuation in a sentence. A program has more symbols of
 other kinds.
 """
 _CODE_SYMBOLS = re.compile(r"^\s*[%!]|[=()]", re.MULTILINE)
 
 
-def is_said(source: str) -> bool:
+def is_only_prose(source: str) -> bool:
     """Return True if the source is only prose: text that is not Python, comments, or an unused
     string.
     """
@@ -58,13 +58,13 @@ def is_sentence(text: str) -> bool:
     text = " ".join(text.split())
     words = re.findall(r"[^\W\d_]{2,}", text)
     chinese_characters = re.findall("[\u3400-\u9fff]", text)
-    if len(words) + len(chinese_characters) < SENTENCE:
+    if len(words) + len(chinese_characters) < MIN_SENTENCE_WORDS:
         return False
     prose_length = sum(char.isalpha() or char in " ,.;'，。；：、" for char in text)
-    return prose_length >= WORDY * len(text)
+    return prose_length >= MIN_PROSE_RATIO * len(text)
 
 
-def says_something(source: str) -> bool:
+def contains_prose(source: str) -> bool:
     """Return True if a code cell contains a sentence, a single word, or text that is not code."""
     tree = tree_of(source)
     if tree is None:
@@ -92,17 +92,19 @@ def _find_comments_and_strings(source: str) -> Iterator[str]:
 
 
 @lru_cache(maxsize=512)  # most cells in a notebook are the same for the whole class
-def remarks(source: str, given: str) -> str:
+def extract_added_sentences(source: str, released: str) -> str:
     r"""Return the sentences next to the code of a cell: comments and strings that are not in the
     released cell.
 
-    >>> remarks("# Sum up\nx = 1  # It stays safe, since a majority knows.", "# Sum up\nx = 0")
+    >>> extract_added_sentences(
+    ...     "# Sum up\nx = 1  # It stays safe, since a majority knows.", "# Sum up\nx = 0"
+    ... )
     'It stays safe, since a majority knows.'
     """
-    if is_said(source):
-        return "\n".join(line for line in source.splitlines() if line not in given)
+    if is_only_prose(source):
+        return "\n".join(line for line in source.splitlines() if line not in released)
     return "\n".join(
         text
         for text in _find_comments_and_strings(source)
-        if text not in given and is_sentence(text)
+        if text not in released and is_sentence(text)
     )

@@ -14,22 +14,22 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from k8sedu.homework.answers.as_python import fenced
-from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.answers.as_python import extract_fenced_code
+from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.answers.outputs import (
     Pictures,
-    attached,
+    extract_inline_pictures,
+    format_output_as_comments,
     output_of,
-    printed,
+    read_attached_pictures,
     within_limit,
-    without_pictures,
 )
-from k8sedu.homework.answers.places import Places, code_for_a_person, has_letters, places
+from k8sedu.homework.answers.places import Places, find_manually_graded_code, has_letters, places
 from k8sedu.homework.answers.words_in_code import (
-    is_said,
+    contains_prose,
+    extract_added_sentences,
+    is_only_prose,
     is_sentence,
-    remarks,
-    says_something,
 )
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import Cell, Notebook
@@ -91,11 +91,13 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
     return {name: _join_parts(answer) for name, answer in parts_by_answer.items() if answer}
 
 
-def without_file(answer: Written) -> list[str]:
+def find_missing_pictures(answer: Written) -> list[str]:
     """Return the pictures to which an answer refers but which the notebook does not contain. This
     happens if a student copies only the text of a cell.
 
-    >>> without_file(Written("see ![](attachment:a.png) and <img src='b.jpg'>", (("a.png", ""),)))
+    >>> find_missing_pictures(
+    ...     Written("see ![](attachment:a.png) and <img src='b.jpg'>", (("a.png", ""),))
+    ... )
     ['b.jpg']
     """
     stored_stems = {name.rpartition(".")[0] for name, _ in answer.pictures}
@@ -164,7 +166,7 @@ def _join_parts(parts: Sequence[Part]) -> Written:
     unique_texts: dict[str, None] = {}
     pictures: list[tuple[str, str]] = []
     for part in parts:
-        text, inline = without_pictures(part.text, len(pictures))
+        text, inline = extract_inline_pictures(part.text, len(pictures))
         unique_texts[text] = None
         pictures += [*inline, *part.pictures]
     accepted = within_limit(pictures)
@@ -191,10 +193,10 @@ def _collect_parts(
     last_place = -1
     place_by_name = {
         name: released_cells.names[answer]
-        for answer, names in asked(assignment).items()
+        for answer, names in find_required_names(assignment).items()
         for name in names
     }
-    manual_answers = code_for_a_person(released_cells, submitted)
+    manual_answers = find_manually_graded_code(released_cells, submitted)
     cells = zip(submitted.cells, submitted.data["cells"], strict=True)
     for number, (cell, raw) in enumerate(cells, 1):
         place = released_cells.of(cell, raw)
@@ -217,7 +219,7 @@ def _collect_parts(
             continue
         if number in manual_answers and not answer_places:
             code = released_cells.own_lines(cell.source)
-            text = f"{code}{printed(raw)}" if code else ""
+            text = f"{code}{format_output_as_comments(raw)}" if code else ""
             part = Part(manual_answers[number], text, _read_output_pictures(raw), is_free=False)
         elif cell.kind == "code" and (place is None or released_cells.cells[place].kind == "code"):
             part = _read_code_cell(
@@ -231,7 +233,10 @@ def _collect_parts(
                 part = _read_plot_cell(cell, raw, _skip_to_answer(released_cells, last_place))
         else:
             is_answer = place is not None and released_cells.cells[place].is_manual
-            pictures = (*attached(raw.get("attachments")), *_read_output_pictures(raw))
+            pictures = (
+                *read_attached_pictures(raw.get("attachments")),
+                *_read_output_pictures(raw),
+            )
             part = Part(
                 last_place, released_cells.own_lines(cell.source), pictures, is_free=not is_answer
             )
@@ -241,7 +246,7 @@ def _collect_parts(
 
 def _find_answer_places(cell: Cell, place_by_name: Mapping[str, int]) -> list[int]:
     """Return the positions of the code answers whose names a cell binds."""
-    code = cell.source if cell.kind == "code" else fenced(cell.source)
+    code = cell.source if cell.kind == "code" else extract_fenced_code(cell.source)
     return [place_by_name[name] for name in sorted(names_of(code).gives) if name in place_by_name]
 
 
@@ -269,7 +274,7 @@ def _expects_code_answer(released_cells: Places, place: int) -> bool:
 
 def _read_plot_cell(cell: Cell, raw: Mapping[str, Any], place: int) -> Part:
     """Return a plot with its code, which is fenced so that it is not read as Markdown."""
-    code = f"{cell.source.strip()}{printed(raw)}"
+    code = f"{cell.source.strip()}{format_output_as_comments(raw)}"
     return Part(place, f"```python\n{code}\n```", _read_output_pictures(raw), is_sure=False)
 
 
@@ -300,11 +305,11 @@ def _read_code_cell(cell: Cell, raw: Mapping[str, Any], place: int, released: st
     code of an answer.
     """
     if released is not None:
-        return Part(place, remarks(cell.source, released), is_sure=False)
-    if is_said(cell.source):
+        return Part(place, extract_added_sentences(cell.source, released), is_sure=False)
+    if is_only_prose(cell.source):
         return Part(place, cell.source if has_letters(cell.source) else "")
     output_text, output_pictures = output_of(raw)
     pictures = output_pictures if _SHOWS_IMAGE_FILE.search(cell.source) else ()
-    if says_something(cell.source) or pictures:
+    if contains_prose(cell.source) or pictures:
         return Part(place, cell.source, pictures, is_sure=False)
     return Part(place, output_text if is_sentence(output_text) else "", is_sure=False)

@@ -25,9 +25,9 @@ from types import CodeType
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside, from_nbgrader, markers
+from k8sedu.homework.assignment import companion_files, from_nbgrader, markers
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.checking import Spoken
+from k8sedu.homework.assignment.checking import IndirectCall
 from k8sedu.homework.assignment.direct_calls import direct_names
 from k8sedu.homework.assignment.judging import AnswerError, plain
 from k8sedu.homework.assignment.limits import faults_of_limits
@@ -42,7 +42,7 @@ from k8sedu.homework.assignment.notebook import (
     region_lines,
 )
 from k8sedu.homework.assignment.scopes import prepared_cells
-from k8sedu.homework.assignment.sent_values import Packed, sent
+from k8sedu.homework.assignment.sent_values import Packed, pack_for_sandbox
 from k8sedu.homework.assignment.split import (
     BUILTIN,
     Split,
@@ -52,8 +52,14 @@ from k8sedu.homework.assignment.split import (
     split_cells,
     used_names,
 )
-from k8sedu.homework.assignment.statements import SHOWING, Statement, name_of, parsed, statements
-from k8sedu.language import inflected, speaking
+from k8sedu.homework.assignment.statements import (
+    DISPLAY_FUNCTIONS,
+    Statement,
+    name_of,
+    parse_without_magics,
+    statements,
+)
+from k8sedu.language import inflect, using_language
 
 REFERENCE = ("reference", 0)
 """The student name and the seed in the instructor's notebook."""
@@ -180,7 +186,7 @@ class Assignment(NamedTuple):
             source = self.seed_line(student=student, seed=seed) if is_seed else cell.source
             try:
                 code = _compile_locked_cell(source, name, restores_given=given is not None)
-                with speaking(self.language), beside.reachable(self.notebook):
+                with using_language(self.language), companion_files.reachable(self.notebook):
                     exec(code, names)  # the instructor's own code
             except Exception as error:
                 problem = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
@@ -241,7 +247,10 @@ def _sets_hidden_state(line: Statement, varying: set[str], imported: set[str]) -
     """
     if any(name_of(node).endswith("seed") for node in ast.walk(line.node)):
         return True
-    is_command = isinstance(line.node, ast.Expr) and name_of(line.node.value) not in ("", *SHOWING)
+    is_command = isinstance(line.node, ast.Expr) and name_of(line.node.value) not in (
+        "",
+        *DISPLAY_FUNCTIONS,
+    )
     return bool(line.reads & varying) and (is_command or bool(line.changes & imported))
 
 
@@ -308,7 +317,7 @@ def sent_given(names: Mapping[str, Any]) -> Any:
         AssignmentError: the parameters cannot be sent.
     """
     try:
-        return sent(names.get("given", {}))
+        return pack_for_sandbox(names.get("given", {}))
     except AnswerError as error:
         raise AssignmentError(f"'given' {error}") from None
 
@@ -337,7 +346,7 @@ def load(path: Path) -> Assignment:
         AssignmentError: the notebook is not a valid assignment; the message has the first problem
             and the number of others.
     """
-    return assemble(nb.parse(beside.read(path, is_instructors=True), name=path.name))
+    return assemble(nb.parse(companion_files.read(path, is_instructors=True), name=path.name))
 
 
 def assemble(notebook: Notebook) -> Assignment:
@@ -347,11 +356,11 @@ def assemble(notebook: Notebook) -> Assignment:
         AssignmentError: the message has the first problem and the number of others.
     """
     name = str(notebook.homework.get("name") or notebook.name.removesuffix(".ipynb"))
-    notebook = from_nbgrader.adapted(notebook)
+    notebook = from_nbgrader.upgrade_metadata(notebook)
     if problems := [*faults(notebook), *_find_invalid_tests(notebook).values()]:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{notebook.name}: {problems[0]}{suffix}")
-    grouped = from_nbgrader.grouped(notebook)
+    grouped = from_nbgrader.group_into_questions(notebook)
     # Grouping changes the edition and the names of the questions, which stored results refer to.
     if grouped is not notebook and not has_only_direct_calls(notebook):
         notebook = grouped
@@ -360,7 +369,7 @@ def assemble(notebook: Notebook) -> Assignment:
     )
 
 
-def without_wrong_tests(notebook: Notebook) -> tuple[Notebook, dict[str, str]]:
+def remove_invalid_tests(notebook: Notebook) -> tuple[Notebook, dict[str, str]]:
     """Leave out the test cells that are not valid Python, so that the other tests can still run.
     Return the remaining notebook, and the grade_id and the problem of each cell that was left out.
     """
@@ -380,7 +389,7 @@ def _find_invalid_tests(notebook: Notebook) -> dict[str, str]:
         try:
             if cell.is_test:
                 flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
-                compile(parsed(cell.source), "test", "exec", flags, dont_inherit=True)
+                compile(parse_without_magics(cell.source), "test", "exec", flags, dont_inherit=True)
         except SyntaxError as error:
             problems[cell.grade_id] = (
                 f"{cell.grade_id}, line {error.lineno}: the test is not valid Python ({error.msg}),"
@@ -408,7 +417,8 @@ def has_only_direct_calls(notebook: Notebook) -> bool:
     tests = _split_tests(notebook, older_asserts=True)
     live_tests = [test.live for test in tests.values() if test.live]
     if notebook.homework.get("imported") or not all(
-        live.has_older_asserts or direct_names(parsed(live.source)) for live in live_tests
+        live.has_older_asserts or direct_names(parse_without_magics(live.source))
+        for live in live_tests
     ):
         return False
     trusted = trusted_names(notebook) | BUILTIN
@@ -422,14 +432,14 @@ def has_only_direct_calls(notebook: Notebook) -> bool:
         claims = [claim for test in direct for claim in checks(test, names).claims]
     except (AssignmentError, SplitError):
         return False
-    return not any(isinstance(claim.call, Spoken) for claim in claims)
+    return not any(isinstance(claim.call, IndirectCall) for claim in claims)
 
 
 def trusted_names(notebook: Notebook) -> frozenset[str]:
     """Return the names that locked cells bind, including those of `from math import *`."""
     sources = [cell.source for cell in notebook.cells if is_trusted(cell)]
     names: dict[str, Any] = {}
-    with beside.reachable(notebook):
+    with companion_files.reachable(notebook):
         for line in STAR_IMPORT.findall("\n".join(sources)):
             with suppress(Exception):  # `rehearse` reports the error
                 exec(line, names)  # the instructor's own code
@@ -438,7 +448,7 @@ def trusted_names(notebook: Notebook) -> frozenset[str]:
 
 def faults(notebook: Notebook) -> Iterator[str]:
     """Yield the problems in the cells of an assignment, one sentence each."""
-    notebook = from_nbgrader.adapted(notebook)
+    notebook = from_nbgrader.upgrade_metadata(notebook)
     if reason := from_nbgrader.needs_import(notebook):
         yield f"{reason}; convert it once with k8sedu homework import {notebook.name}"
         return
@@ -468,7 +478,7 @@ def _find_cell_faults(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
     try:
         regions = [region for region in REGIONS if any(region_lines(cell.source, region))]
     except NotebookError as error:
-        yield next(markers.in_text(cell), f"has misplaced markers: {error}")
+        yield next(markers.find_marker_faults(cell), f"has misplaced markers: {error}")
         return
     if SOLUTION in regions and not cell.solution:
         yield (
@@ -536,7 +546,7 @@ def rehearse(
             if cell.points and not sum(claim.weight for claim in recorded.claims):
                 problems.append(
                     f"{cell.grade_id} checks nothing, so every answer would earn its"
-                    f" {cell.points:g} {inflected(cell.points, 'point')}"
+                    f" {cell.points:g} {inflect(cell.points, 'point')}"
                 )
             if not recorded.is_strict and recorded.earned != ((question.id, cell.points),):
                 expectation = f"earned({question.id!r}, {cell.points:g}) as its last line"
@@ -550,6 +560,6 @@ def rehearse(
             if total and total != cell.points:
                 problems.append(
                     f"the rubric of {cell.grade_id} adds up to {total:g}"
-                    f" {inflected(total, 'point')}, expected {cell.points:g}"
+                    f" {inflect(total, 'point')}, expected {cell.points:g}"
                 )
     return problems

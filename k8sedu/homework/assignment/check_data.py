@@ -8,7 +8,7 @@ is stored and shown. To add a kind, add its class to `KINDS` and return it from 
 >>> print(table.text())
 item | yours | expected
 2    | n1    | n2
->>> restored(stored([table])) == (table,)
+>>> load_check_data(dump_check_data([table])) == (table,)
 True
 """
 
@@ -55,13 +55,13 @@ KINDS: dict[str, type[Data]] = {"table": Table}
 """Name of a kind of data in stored results → the class for that kind."""
 
 
-def stored(data: Iterable[Data]) -> list[dict[str, Any]]:
+def dump_check_data(data: Iterable[Data]) -> list[dict[str, Any]]:
     """Convert data to JSON data."""
     names = {kind: name for name, kind in KINDS.items()}
     return [{"kind": names[type(item)], **item._asdict()} for item in data]
 
 
-def restored(content: Sequence[Mapping[str, Any]]) -> tuple[Data, ...]:
+def load_check_data(content: Sequence[Mapping[str, Any]]) -> tuple[Data, ...]:
     """Convert JSON data to check data. Kinds from a newer release are left out."""
     return tuple(_load_known_kinds(content))
 

@@ -33,7 +33,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.blame import Results, classify_faults, corrected_faults, select_hint
 from k8sedu.homework.assignment.check_data import Data
-from k8sedu.homework.assignment.constants import Given, as_text, question_in, unearned
+from k8sedu.homework.assignment.constant_answers import (
+    ObservedAnswer,
+    as_text,
+    find_constant_functions,
+    identify_call,
+)
 from k8sedu.homework.assignment.judging import (
     AnswerError,
     Judge,
@@ -51,12 +56,12 @@ from k8sedu.homework.assignment.running_cell import (
     isolate_arguments,
     read_running_cell,
 )
-from k8sedu.homework.assignment.sent_values import Batch, sent
-from k8sedu.homework.assignment.unanswered import go_on
+from k8sedu.homework.assignment.sent_values import Batch, pack_for_sandbox
+from k8sedu.homework.assignment.unanswered import continue_after_placeholders
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -116,7 +121,7 @@ class Answer:
         if self.arguments is not None or self.path:
             raise CheckError(f"{self!r} is called again, expected one call to a student's function")
         try:
-            return Answer(self.name, tuple(map(sent, arguments)), test=self.test)
+            return Answer(self.name, tuple(map(pack_for_sandbox, arguments)), test=self.test)
         except AnswerError as error:
             raise CheckError(f"an argument of {self.name}(…) {error}") from None
 
@@ -141,7 +146,7 @@ class Answer:
     __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
 
 
-class Spoken(Answer):
+class IndirectCall(Answer):
     """A call that is not direct (`direct_calls`), identified by its source text."""
 
     __slots__ = ("text",)
@@ -190,7 +195,7 @@ class Finding(NamedTuple):
     """The reason why the check fails; empty if the check passes."""
     hint: str = ""
     weight: float = 1
-    given: Given = Given("", "", "", is_right=True)
+    given: ObservedAnswer = ObservedAnswer("", "", "", is_right=True)
     data: tuple[Data, ...] = ()
     """Data shown next to the fault."""
     draw: Callable[[], str] | None = None
@@ -198,7 +203,7 @@ class Finding(NamedTuple):
     results: Results | None = None
 
 
-class Asked(NamedTuple):
+class LastCheckRun(NamedTuple):
     """The last run of a question's checks: the results, and the source of the test cell, so that
     the checks can run again.
     """
@@ -216,7 +221,7 @@ class Ledger:
     findings: list[Finding] = field(default_factory=list)
     earned: list[tuple[str, float]] = field(default_factory=list)
     """(question, points) of each call to `earned` so far."""
-    asked: dict[str, Asked] = field(default_factory=dict)
+    asked: dict[str, LastCheckRun] = field(default_factory=dict)
     on_check: Callable[[Claim], None] | None = None
     """If set, this function gets each check, with the lambda as its call."""
 
@@ -236,7 +241,7 @@ def recording() -> Iterator[Ledger]:
 
 
 @contextmanager
-def asking(on_check: Callable[[Claim], None]) -> Iterator[Ledger]:
+def intercepting_checks(on_check: Callable[[Claim], None]) -> Iterator[Ledger]:
     """Hand each `check` to a function, which decides whether and where its call is made."""
     with recording() as ledger:
         ledger.on_check = on_check
@@ -300,8 +305,8 @@ def check(
             )
         return None
     ledger = _ledger.get()
-    label = spoken(cast("Text", label))
-    hint = spoken(hint)
+    label = localize_label(cast("Text", label))
+    hint = localize_label(hint)
     if call is NOT_GIVEN:
         return ask_again(label)
     if expected is NOT_GIVEN:
@@ -332,10 +337,10 @@ def _call_batch(call: Any, batch: Batch) -> Any:
     return call_each(function, batch.inputs(), plain)
 
 
-def spoken(text: Text) -> str:
+def localize_label(text: Text) -> str:
     """Return a string unchanged, or the half of a pair that is in the current language.
 
-    >>> spoken("a majority"), spoken(("a majority", "多数派"))
+    >>> localize_label("a majority"), localize_label(("a majority", "多数派"))
     ('a majority', 'a majority')
 
     Raises:
@@ -363,18 +368,18 @@ def earned(question: str, points: float) -> Earned:
         return Earned.of(question, points, ())
     if not (ledger.claims or ledger.findings):
         raise CheckError(
-            f"{question} earns {points:g} {inflected(points, 'point')} but has no check, expected"
+            f"{question} earns {points:g} {inflect(points, 'point')} but has no check, expected"
             " check(…) above it"
         )
     ledger.earned.append((question, points))
-    findings = without_constants(with_blame(ledger.findings))
+    findings = fail_constant_functions(assign_blame(ledger.findings))
     ledger.findings = []
     if not ledger.records_only:
-        ledger.asked[question] = Asked(findings, read_running_cell())
+        ledger.asked[question] = LastCheckRun(findings, read_running_cell())
     return Earned.of(question, points, findings)
 
 
-def with_blame(findings: Sequence[Finding]) -> list[Finding]:
+def assign_blame(findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings, with each difference charged only to the rule that causes it."""
     blamed = list(findings)
     results = [finding.results for finding in findings]
@@ -387,12 +392,12 @@ def with_blame(findings: Sequence[Finding]) -> list[Finding]:
     return blamed
 
 
-def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
+def fail_constant_functions(findings: Iterable[Finding]) -> tuple[Finding, ...]:
     """Return the same findings, but with every check of a function that ignores its arguments
     marked as failed.
     """
     results = list(findings)
-    reasons = unearned(finding.given for finding in results)
+    reasons = find_constant_functions(finding.given for finding in results)
     for index, finding in enumerate(results):
         if not finding.fault and finding.given.function in reasons:
             fault = Remark(reasons[finding.given.function].in_(), Kind.UNEARNED)
@@ -404,7 +409,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
     """Make the call in this process and judge its value."""
     written_call = call.args[0] if judge.batch else call
     function, arguments = (
-        question_in(written_call) if isinstance(written_call, FunctionType) else ("", "")
+        identify_call(written_call) if isinstance(written_call, FunctionType) else ("", "")
     )
     if judge.batch:
         arguments = as_text(judge.batch)
@@ -433,7 +438,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         result.fault,
         hint,
         weight,
-        given=Given(
+        given=ObservedAnswer(
             function,
             arguments,
             answer=answer or result.fault,
@@ -508,7 +513,7 @@ class Report(NamedTuple):
     @property
     def summary(self) -> str:
         """Return a sentence with the number of checks that pass."""
-        return holding(len(self.findings) - len(self.wrong), len(self.findings))
+        return describe_pass_count(len(self.findings) - len(self.wrong), len(self.findings))
 
     def _repr_html_(self) -> str:
         rows = "".join(_render_row(finding) for finding in self.findings)
@@ -541,20 +546,20 @@ def shows_only_passes(markup: str) -> bool:
     return ">✓</td>" in markup and ">✗</td>" not in markup
 
 
-def holding(good: int, count: int) -> str:
+def describe_pass_count(passed: int, count: int) -> str:
     """Return a sentence with the number of checks that pass.
 
-    >>> holding(1, 2)
+    >>> describe_pass_count(1, 2)
     '1 of 2 checks pass'
     """
     checks_pass = plural(count, "check passes", "checks pass")
-    return Words(f"{good} of {checks_pass}", f"{count} 项检查中 {good} 项通过").in_()
+    return Words(f"{passed} of {checks_pass}", f"{count} 项检查中 {passed} 项通过").in_()
 
 
-def said(fault: str, hint: str) -> str:
+def append_hint(fault: str, hint: str) -> str:
     """Return why a check fails, followed by the hint if it fits.
 
-    >>> said("gave 2, expected 1", "one less")
+    >>> append_hint("gave 2, expected 1", "one less")
     'gave 2, expected 1. Hint: one less'
     """
     hint = select_hint(fault, hint)
@@ -562,17 +567,17 @@ def said(fault: str, hint: str) -> str:
 
 
 def _format_failure(finding: Finding) -> str:
-    line = f"  ✗ {finding.label}: {said(finding.fault, finding.hint)}"
+    line = f"  ✗ {finding.label}: {append_hint(finding.fault, finding.hint)}"
     return "\n".join([line, *(indent(item.text(), "    ") for item in finding.data)])
 
 
 def _render_row(finding: Finding) -> str:
     sign = "✓" if not finding.fault else "✗"
-    texts = (sign, finding.label, said(finding.fault, finding.hint))
+    texts = (sign, finding.label, append_hint(finding.fault, finding.hint))
     data = "".join(item.html() for item in finding.data)
     cells = "".join(f"<td style='text-align:left'>{escape(text)}</td>" for text in texts)
     cells = cells.removesuffix("</td>") + f"{data}</td>"
     return f"<tr>{cells}</tr>"
 
 
-go_on(find_shell())
+continue_after_placeholders(find_shell())

@@ -104,7 +104,7 @@ def add_seal(data: dict[str, Any]) -> dict[str, Any]:
     return data
 
 
-def with_older_seal(data: Mapping[str, Any]) -> dict[str, Any]:
+def add_older_seal(data: Mapping[str, Any]) -> dict[str, Any]:
     """Return a new notebook as releases up to 0.5.0 wrote it, with only the hash of its text."""
     section = {"homework": {"text": digest(data["cells"])}}
     return {**data, "metadata": {**data["metadata"], "k8sedu": section}}

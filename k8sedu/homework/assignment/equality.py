@@ -23,13 +23,13 @@ import math
 from fractions import Fraction
 from typing import Any, NamedTuple, TypeAlias
 
-from k8sedu.homework.assignment.shown_values import shown
+from k8sedu.homework.assignment.shown_values import format_briefly
 from k8sedu.homework.sandbox.inside.labelled_values import kind_of
 from k8sedu.language import Words
 
 TOLERANCE = 1e-9
 """The relative difference up to which two floats are equal, as in `math.isclose`."""
-REMNANTS = (1e-18, 1e-12)
+ROUNDING_ERROR_RANGE = (1e-18, 1e-12)
 """A number between these sizes is a rounding error where the result should be 0, such as 5.6e-17.
 Smaller numbers may be physical constants.
 """
@@ -117,7 +117,7 @@ def _is_same_number(actual: Number, expected: Number, tolerance: float) -> bool:
 
 def _drop_rounding_error(number: float) -> float:
     """Return 0 if the number is only a rounding error, otherwise the number itself."""
-    smallest, largest = REMNANTS
+    smallest, largest = ROUNDING_ERROR_RANGE
     return 0.0 if smallest < abs(number) < largest else number
 
 
@@ -376,7 +376,8 @@ _EMPTY_CELL = Words("an empty cell", "空单元格")
 
 def _format_message(english: str, chinese: str, *values: Any) -> Words:
     texts = [
-        _EMPTY_CELL if value is None else Words(shown(value), shown(value)) for value in values
+        _EMPTY_CELL if value is None else Words(format_briefly(value), format_briefly(value))
+        for value in values
     ]
     return Words(
         english.format(*(text.en for text in texts)), chinese.format(*(text.zh for text in texts))

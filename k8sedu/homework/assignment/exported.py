@@ -6,7 +6,9 @@ and written answers are then found as in any notebook without metadata.
 
 >>> [
 ...     cell["source"]
-...     for cell in of_script("# # Raft\n\n# In[1]:\n\n\nx = 1\n# why\n\n\n# ## Next\n")["cells"]
+...     for cell in parse_exported_script(
+...         "# # Raft\n\n# In[1]:\n\n\nx = 1\n# why\n\n\n# ## Next\n"
+...     )["cells"]
 ... ]
 ['# Raft', 'x = 1\n# why', '## Next']
 
@@ -33,7 +35,7 @@ def is_script(text: str) -> bool:
     return bool(PROMPT.search(text) or COLAB.search(text))
 
 
-def of_script(text: str) -> dict[str, Any]:
+def parse_exported_script(text: str) -> dict[str, Any]:
     """Return the notebook's data.
 
     Raises:

@@ -1,8 +1,8 @@
 """Read an nbgrader notebook as it is, also an older one.
 
 nbgrader allows more than this package's own notebooks use: older schema versions, tests that are
-not locked, task cells, and cell names that say nothing about their question. `adapted` and
-`grouped` fill in what is missing. Applying them again changes nothing.
+not locked, task cells, and cell names that say nothing about their question. `upgrade_metadata` and
+`group_into_questions` fill in what is missing. Applying them again changes nothing.
 
 Source: nbgrader 0.9, nbgraderformat/v1.py to v3.py.
 """
@@ -33,11 +33,15 @@ def needs_import(notebook: Notebook) -> str:
     return next((f"{name} has nbgrader's AUTOTEST lines" for name in names), "")
 
 
-def adapted(notebook: Notebook) -> Notebook:
+def upgrade_metadata(notebook: Notebook) -> Notebook:
     """Return the notebook with current metadata, and with an answer cell below each task."""
     pairs = zip(notebook.data["cells"], notebook.cells, strict=True)
     cells = [new for raw, cell in pairs for new in _upgrade_cell(raw, cell)]
-    return notebook if cells == notebook.data["cells"] else grouped(_replace_cells(notebook, cells))
+    return (
+        notebook
+        if cells == notebook.data["cells"]
+        else group_into_questions(_replace_cells(notebook, cells))
+    )
 
 
 def _upgrade_cell(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]]:
@@ -98,7 +102,7 @@ def _replace_metadata(raw: Mapping[str, Any], nbgrader: Mapping[str, Any] | None
     return {**raw, "metadata": others | ({"nbgrader": nbgrader} if nbgrader else {})}
 
 
-def grouped(notebook: Notebook) -> Notebook:
+def group_into_questions(notebook: Notebook) -> Notebook:
     """Return the notebook with a question for each cell, if the grade_ids do not name them. A
     question is then a run of answers with the tests below them, and is named after its first cell.
     """

@@ -34,7 +34,7 @@ from k8sedu.homework.assignment.notebook import (
     Notebook,
     digest_of,
 )
-from k8sedu.homework.assignment.statements import name_of, parsed
+from k8sedu.homework.assignment.statements import name_of, parse_without_magics
 
 BOUNDARY = re.compile(
     r"\s*(?:```otter\s*)?#\s*"
@@ -48,17 +48,17 @@ CONFIG = re.compile(r"(?s)[^\n]*# BEGIN TEST CONFIG[^\n]*\n(.*?)[^\n]*# END TEST
 IS_HIDDEN = re.compile(r"\A\s*#+\s*hidden[# ]*(?:\n|$)", re.IGNORECASE)
 IGNORED_CELL = re.compile(r"\s*##\s*ignore\s*##", re.IGNORECASE)
 IGNORED = re.compile(r"^[^\n]*# BEGIN IGNORE.*?# END IGNORE[^\n]*\n?", re.DOTALL | re.MULTILINE)
-SOLVED = re.compile(r"(\s*)(.*?)\s*# ?SOLUTION( NO PROMPT)?\b.*")
+SOLUTION_LINE = re.compile(r"(\s*)(.*?)\s*# ?SOLUTION( NO PROMPT)?\b.*")
 TARGET = re.compile(r"[\w.,\s]+(?:\[.*?\])*\s*=(?!=)")
-WRITTEN = re.compile(r"(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>):?\s*", re.IGNORECASE)
-KEPT = {
+WRITTEN_SOLUTION = re.compile(r"(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>):?\s*", re.IGNORECASE)
+CONVERTED_SETTINGS = {
     "assignment": {"name", "files", "autograder_files"},
     "question": {"name", "points", "manual", "all_or_nothing"},
     "test": {"points", "hidden", "failure_message", "success_message"},
 }
 """The settings that an import converts."""
 CONDITIONS = ("isinstance", "isclose", "allclose", "array_equal", "all", "any")
-OWN_CALLS = re.compile(
+OTTER_CALLS = re.compile(
     r"^(?:import otter\b|grader = otter\.|grader\.(?:check|export)).*\n?", re.MULTILINE
 )
 
@@ -127,7 +127,7 @@ def dropped_settings(notebook: Notebook) -> list[str]:
     names = []
     for kind, group in groups:
         for key, value in group.items():
-            is_converted = key in KEPT[kind] or (key == "seed" and type(value) is int)
+            is_converted = key in CONVERTED_SETTINGS[kind] or (key == "seed" and type(value) is int)
             if not is_converted:
                 names.append(f"{key} ({kind})")
     return list(dict.fromkeys(names))
@@ -195,7 +195,7 @@ def _upgrade_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, Any
         is_test = cell.kind == "code" and (
             FIRST_TEST.match(cell.source) or CONFIG.search(cell.source)
         )
-        is_solution = block == "question" or (block and WRITTEN.search(cell.source))
+        is_solution = block == "question" or (block and WRITTEN_SOLUTION.search(cell.source))
         if block and not head and (is_test or is_solution):
             block = "tests" if is_test else "solution"
             yield Cell("raw", f"# BEGIN {block}"), {}
@@ -305,8 +305,8 @@ def _convert_plain_cell(part: _Part) -> Iterator[dict[str, Any]]:
         name = f"example_{digest_of(source.encode())[:6]}"
         yield _convert_answer(part, name, None, is_last=True)
     elif kind == "code":
-        yield _build_cell(kind, OWN_CALLS.sub("", source)) | _copy_id_and_attachments(part.raw)
-    elif source.strip() and not WRITTEN.search(source):
+        yield _build_cell(kind, OTTER_CALLS.sub("", source)) | _copy_id_and_attachments(part.raw)
+    elif source.strip() and not WRITTEN_SOLUTION.search(source):
         yield _build_cell(kind, source) | _copy_id_and_attachments(part.raw)
 
 
@@ -320,7 +320,9 @@ def _convert_answer(
     if kind != "code" or (points is not None and is_last):
         roles |= {"grade": True, "points": (points or 0) if is_last else 0}
     if kind != "code":
-        source = f"### {SOLUTION.begin}\n{WRITTEN.sub('', source).strip()}\n### {SOLUTION.end}"
+        source = (
+            f"### {SOLUTION.begin}\n{WRITTEN_SOLUTION.sub('', source).strip()}\n### {SOLUTION.end}"
+        )
     elif SOLUTION.begin not in (source := solution(source)):
         # Students get such a cell as it is. Without a marker, they would get an empty one.
         source = f"{source}\n### {SOLUTION.begin}\n### {SOLUTION.end}"
@@ -334,7 +336,7 @@ def solution(source: str) -> str:
     for line in source.split("\n"):
         indent = line[: len(line) - len(line.lstrip())]
         marker = re.search(r"# (BEGIN|END) (SOLUTION|PROMPT)", line)
-        solution_line = SOLVED.fullmatch(line)
+        solution_line = SOLUTION_LINE.fullmatch(line)
         if marker:
             side, kind = marker.groups()
             block = kind if side == "BEGIN" else ""
@@ -376,7 +378,7 @@ def _convert_test(part: _Part) -> _Test:
 
 def _add_failure_message(source: str, message: str) -> str:
     """Return a test that shows a message if one of its assertions fails."""
-    tree = parsed(source)
+    tree = parse_without_magics(source)
     asserts = [node for node in ast.walk(tree) if isinstance(node, ast.Assert)]
     if asserts and not any(node.msg for node in asserts) and "assert_" not in source:
         for node in asserts:
@@ -390,7 +392,7 @@ def _add_failure_message(source: str, message: str) -> str:
 
 def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
     """Return a test with an assertion for its saved output, or with a call of its function."""
-    body = parsed(source).body
+    body = parse_without_magics(source).body
     last = body[-1] if body else None
     if isinstance(last, ast.FunctionDef):
         names = (
@@ -414,7 +416,9 @@ def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
         test = comparison(last.value, result_text) if result_text else _guess_condition(last.value)
         source = "\n".join((*above, f"assert {test}")) if test else source
     if stdout.strip():
-        inner = "\n".join(f"    {line}" for line in ast.unparse(parsed(source)).split("\n"))
+        inner = "\n".join(
+            f"    {line}" for line in ast.unparse(parse_without_magics(source)).split("\n")
+        )
         return (
             "import contextlib, io\nwith contextlib.redirect_stdout(io.StringIO()) as printed:\n"
             f"{inner}\nassert printed.getvalue().split() == {stdout.split()!r}"

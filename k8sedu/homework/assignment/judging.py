@@ -34,7 +34,7 @@ from k8sedu.homework.assignment.equality import (
     has_same_rows,
     is_same,
 )
-from k8sedu.homework.assignment.shown_values import SHOWN_MAX, in_full
+from k8sedu.homework.assignment.shown_values import SHOWN_MAX, format_in_full
 from k8sedu.homework.remarks import Kind, Remark, reword
 from k8sedu.homework.sandbox.inside.labelled_values import (
     TooManyCellsError,
@@ -44,10 +44,10 @@ from k8sedu.homework.sandbox.inside.labelled_values import (
     unlabelled,
 )
 from k8sedu.homework.sandbox.inside.plain_values import usual, whole
-from k8sedu.host.endless_loops import at_most
+from k8sedu.host.endless_loops import limit_cpu_time
 from k8sedu.language import Words
 
-shown = shown_values.shown
+shown = shown_values.format_briefly
 """Return the text that represents a value in a message, shortened if it is long."""
 
 DEPTH_MAX = 50
@@ -128,7 +128,7 @@ class Equals(Judge):
             message = difference(value, self.expected, self.tolerance)
             return message.in_() if message else ""
         is_right = is_same(value, self.expected, self.tolerance)
-        return "" if is_right else gave(value, shown(self.expected))
+        return "" if is_right else describe_mismatch(value, shown(self.expected))
 
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the items that differ if the whole value is too long for the message."""
@@ -136,7 +136,7 @@ class Equals(Judge):
             return ()
         if kind_of(value) or kind_of(self.expected):
             return ()
-        if max(len(in_full(value)), len(in_full(self.expected))) <= SHOWN_MAX:
+        if max(len(format_in_full(value)), len(format_in_full(self.expected))) <= SHOWN_MAX:
             return ()
         actual = _index_items(value)
         expected = _index_items(self.expected)
@@ -168,12 +168,14 @@ class AnyOrder(Judge):
         else:
             items = value["$series"]["values"] if kind_of(value) == "series" else value
             if type(items) is not list:
-                return gave(value, Words("a list", "一个列表"))
+                return describe_mismatch(value, Words("a list", "一个列表"))
             is_right = has_same_items(items, self.expected)
         if is_right:
             return ""
         expected = shown(self.expected)
-        return gave(value, Words(f"{expected} in any order", f"{expected}（顺序不限）"))
+        return describe_mismatch(
+            value, Words(f"{expected} in any order", f"{expected}（顺序不限）")
+        )
 
 
 class CloseTo(Judge):
@@ -186,10 +188,10 @@ class CloseTo(Judge):
     def fault(self, value: Any) -> str:
         """Compare the two numbers with a tolerance."""
         if type(value) not in (int, float) or not math.isfinite(value):
-            return gave(value, Words("a number", "一个数"))
+            return describe_mismatch(value, Words("a number", "一个数"))
         if abs(value - self.expected) <= self.within:
             return ""
-        return gave(value, f"{self.expected:g} ± {self.within:g}")
+        return describe_mismatch(value, f"{self.expected:g} ± {self.within:g}")
 
 
 class OneOf(Judge):
@@ -204,7 +206,7 @@ class OneOf(Judge):
         if any(is_same(value, item) for item in self.expected):
             return ""
         possible = ", ".join(map(shown, self.expected))
-        return gave(value, Words(f"one of {possible}", f"其中之一：{possible}"))
+        return describe_mismatch(value, Words(f"one of {possible}", f"其中之一：{possible}"))
 
 
 class AllOf(Judge):
@@ -257,7 +259,7 @@ def verdict(judge: Judge, value: Any) -> Verdict:
     Verdict(fault='gave 2, expected 3', data=(), results=None)
     """
     try:
-        with at_most(JUDGING_S):
+        with limit_cpu_time(JUDGING_S):
             value = _convert_for_judge(judge, value)
             fault = judge.fault(value)
             fault = reword(fault, fault[:1_000])
@@ -279,7 +281,7 @@ def excerpt_of(judge: Judge, value: Any) -> Any:
     if judge.batch is None:
         return judge.excerpt(value)
     try:
-        with at_most(JUDGING_S):
+        with limit_cpu_time(JUDGING_S):
             return judge.excerpt(value)
     except Exception:
         return None
@@ -292,7 +294,7 @@ def picture_of(judge: Judge, excerpt: Any) -> str:
     if len(json.dumps(excerpt)) > DRAWN_MAX:
         return ""
     try:
-        with at_most(DRAWING_S):
+        with limit_cpu_time(DRAWING_S):
             return judge.picture(excerpt)
     except Exception:
         return ""
@@ -400,10 +402,10 @@ def plain(value: Any, *, depth: int = 0, is_labelled: bool = False) -> Any:
     )
 
 
-def gave(value: Any, expected: str | Words) -> str:
+def describe_mismatch(value: Any, expected: str | Words) -> str:
     """Return the usual message for a wrong answer, with the returned value and the expected one.
 
-    >>> gave(2, "1")
+    >>> describe_mismatch(2, "1")
     'gave 2, expected 1'
     """
     expectation = Words(expected, expected) if isinstance(expected, str) else expected
@@ -413,10 +415,10 @@ def gave(value: Any, expected: str | Words) -> str:
     ).in_()
 
 
-def told(english: str, chinese: str) -> str:
+def choose_translation(english: str, chinese: str) -> str:
     """Return a message in the current language.
 
-    >>> told("breaks no promise", "没有违反任何承诺")
+    >>> choose_translation("breaks no promise", "没有违反任何承诺")
     'breaks no promise'
     """
     return Words(english, chinese).in_()

@@ -25,7 +25,7 @@ LIMITS: dict[str, dict[str, float]] = {
 """Limit in the notebook → the corresponding sandbox limits, each with the factor that converts the
 unit.
 """
-MOST = 100_000
+MAX_LIMIT = 100_000
 
 
 def limits_of(notebook: Notebook) -> dict[str, float]:
@@ -61,4 +61,4 @@ def _read_limit_settings(notebook: Notebook) -> Mapping[str, Any]:
 
 
 def _is_valid(key: str, number: object) -> bool:
-    return key in LIMITS and type(number) in (int, float) and 0 < float(str(number)) <= MOST
+    return key in LIMITS and type(number) in (int, float) and 0 < float(str(number)) <= MAX_LIMIT

@@ -6,9 +6,15 @@ or `###` in code), the less it has to resemble a marker; an ordinary comment or 
 if it consists of a marker's words and nothing else. In checks and answers, a label such as
 `# hidden tests:` also counts if students would get the code that it labels.
 
->>> meant("### BEGIN HIDDEN TEST", is_code=True), meant("# end solution", is_code=True)
+>>> (
+...     suggest_marker("### BEGIN HIDDEN TEST", is_code=True),
+...     suggest_marker("# end solution", is_code=True),
+... )
 ('BEGIN HIDDEN TESTS', 'END SOLUTION')
->>> meant("# begin your solution here", is_code=True), meant("## Hidden tests", is_code=False)
+>>> (
+...     suggest_marker("# begin your solution here", is_code=True),
+...     suggest_marker("## Hidden tests", is_code=False),
+... )
 ('', '')
 
 Source: nbgrader 0.9, "Creating assignments"; Otter-Grader, "Notebook Format" of Otter Assign.
@@ -65,7 +71,7 @@ OTHER_TOOLS = re.compile(
     r"BEGIN (?:QUESTION|TESTS?|PROMPT|ANSWER|ASSIGNMENT|TEST CONFIG)|ASSIGNMENT CONFIG"
     r"|(?:HASHED )?AUTOTEST\b.*"
 )
-LONE_WORDS = re.compile(r"SOLUTION(?: NO PROMPT)?|HIDDEN(?:[ _-]*(?:TESTS?|CHECKS?))?|IGNORE")
+OTTER_COMMENTS = re.compile(r"SOLUTION(?: NO PROMPT)?|HIDDEN(?:[ _-]*(?:TESTS?|CHECKS?))?|IGNORE")
 """Otter hides a line or a cell that has one of these comments."""
 AFTER_LABEL = (
     r"(?: (?:below|follows?|only|(?:from |go |starts? |begins? )?here))?(?:\s*[:(].*|\s+\d+)?"
@@ -80,7 +86,9 @@ LABELS = {
         rf"(?i:{AFTER_LABEL})"
     ),
 }
-FRAME = re.compile(r"\s*(?:#.*|@.*|earned\(.*|(?:async def|def|class|import|from) .*|[)\]].*:|)")
+HARMLESS_LINE = re.compile(
+    r"\s*(?:#.*|@.*|earned\(.*|(?:async def|def|class|import|from) .*|[)\]].*:|)"
+)
 """Matches lines that may come between a label and its marker without giving anything away."""
 STUB = re.compile(r"\s*(?:pass|raise NotImplemented.*|(?:\w+ = )?(?:\.\.\.|None))\s*(?:#.*)?")
 DOCSTRING = re.compile(r"(?ms)^[ \t]*r?(\"{3}|'{3}).*?\1")
@@ -108,14 +116,14 @@ def faults(notebook: Notebook) -> Iterator[str]:
         cell_name = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
         metadata = raw.get("metadata") if isinstance(raw.get("metadata"), dict) else {}
         for fault in (
-            *in_text(cell),
+            *find_marker_faults(cell),
             *_find_tag_faults(cell, metadata),
             *_find_metadata_faults(cell, metadata),
         ):
             yield f"{cell_name} {fault}"
 
 
-def in_text(cell: Cell) -> Iterator[str]:
+def find_marker_faults(cell: Cell) -> Iterator[str]:
     """Yield the first fault in the lines of a cell; the matching END would only repeat it."""
     is_code = cell.kind != "markdown"
     try:
@@ -127,7 +135,7 @@ def in_text(cell: Cell) -> Iterator[str]:
         if any(region.begin in line or region.end in line for region in REGIONS):
             continue
         quoted = f"{line.strip()[:60]!r} on line {number}"
-        if marker := meant(line, is_code=is_code):
+        if marker := suggest_marker(line, is_code=is_code):
             yield f"has {quoted}, which is not a marker and hides nothing; write ### {marker}"
             return
         if line in visible_lines and _is_of_another_tool(line, is_code=is_code):
@@ -158,12 +166,12 @@ def _find_unmarked_region(cell: Cell, line: str, below: Sequence[str]) -> Region
     for next_line in DOCSTRING.sub("", "\n".join(below)).split("\n"):
         if any(marked.begin in next_line for marked in REGIONS) or STUB.fullmatch(next_line):
             break
-        if not FRAME.fullmatch(next_line):
+        if not HARMLESS_LINE.fullmatch(next_line):
             return region
     return None
 
 
-def meant(line: str, *, is_code: bool) -> str:
+def suggest_marker(line: str, *, is_code: bool) -> str:
     """Return the marker that a line resembles, or an empty string."""
     text, is_banner = _extract_comment(line, is_code=is_code)
     is_loud = is_banner or text.isupper()
@@ -265,7 +273,7 @@ def _is_of_another_tool(line: str, *, is_code: bool) -> bool:
         return bool(OTHER_TOOLS.fullmatch(text)) or line.lstrip().startswith("**SOLUTION")
     if is_banner and text.upper().startswith("HIDDEN"):
         text = text.upper()
-    return bool(OTHER_TOOLS.fullmatch(text) or LONE_WORDS.fullmatch(text))
+    return bool(OTHER_TOOLS.fullmatch(text) or OTTER_COMMENTS.fullmatch(text))
 
 
 def _has_overlapping_regions(source: str) -> bool:

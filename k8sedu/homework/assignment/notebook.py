@@ -7,7 +7,7 @@ of them, and validating each against a schema would take longer than running it.
 that grading needs are checked. Every error is one sentence, for a teaching assistant who has to
 handle 300 files.
 
->>> without_region(
+>>> remove_region(
 ...     "def f(n):\n    ### BEGIN SOLUTION\n    return n\n    ### END SOLUTION",
 ...     SOLUTION,
 ...     stub=CODE_STUB,
@@ -31,7 +31,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.rescued import UnreadableError, as_format_4, rescued
+from k8sedu.homework.assignment.notebook_recovery import UnreadableError, as_format_4, recover_json
 from k8sedu.language import plural
 
 BYTES_MAX = 40_000_000
@@ -48,7 +48,7 @@ PICTURE_IMPORT = "from k8sedu.homework import picture"
 
 SCHEMA_VERSION = 3
 
-READING = os.O_RDONLY | sum(
+OPEN_FLAGS = os.O_RDONLY | sum(
     getattr(os, name, 0) for name in ("O_NOFOLLOW", "O_NONBLOCK", "O_BINARY")
 )
 """Flags for opening a file, as far as the system supports them: opening a pipe does not block, and
@@ -179,7 +179,7 @@ def read_bytes(path: Path, *, bytes_max: int = BYTES_MAX) -> bytes:
     try:
         if path.is_symlink():
             raise OSError
-        descriptor = os.open(path, READING)
+        descriptor = os.open(path, OPEN_FLAGS)
     except OSError as error:
         reason = (
             "a symbolic link"
@@ -224,7 +224,7 @@ def _decode_json(content: bytes, name: str) -> Any:
         data = json.loads(content.decode("utf-8-sig"))
     except (ValueError, RecursionError):
         try:
-            data = rescued(content, name)
+            data = recover_json(content, name)
         except UnreadableError as error:
             raise NotebookError(str(error)) from None
     is_format_3 = isinstance(data, dict) and data.get("nbformat") == 3 and data.get("worksheets")
@@ -279,7 +279,7 @@ def _parse_cell(cell: object, cell_name: str) -> Cell:
     grade_id = nbgrader.get("grade_id", "")
     return Cell(
         kind,
-        whole_text(text).replace("\r\n", "\n"),
+        replace_lone_surrogates(text).replace("\r\n", "\n"),
         grade_id=grade_id[:100] if isinstance(grade_id, str) else "",
         points=float(points) if _is_valid_points(points) else 0,
         grade=nbgrader.get("grade") is True,
@@ -291,10 +291,10 @@ def _parse_cell(cell: object, cell_name: str) -> Cell:
     )
 
 
-def whole_text(text: str) -> str:
+def replace_lone_surrogates(text: str) -> str:
     r"""Return the text without lone surrogates, which JSON can contain but no file can store.
 
-    >>> whole_text("a\ud800b")
+    >>> replace_lone_surrogates("a\ud800b")
     'a?b'
     """
     return text if text.isascii() else text.encode("utf-8", "replace").decode("utf-8")
@@ -347,7 +347,7 @@ def region_lines(source: str, region: Region) -> Iterator[range]:
 
 
 @lru_cache(maxsize=512)  # every submission needs the assignment's own cells
-def without_region(source: str, region: Region, *, stub: str = "") -> str:
+def remove_region(source: str, region: Region, *, stub: str = "") -> str:
     """Return the text with a region replaced by a placeholder, which gets the region's
     indentation.
     """
@@ -364,7 +364,7 @@ def visible(cell: Cell) -> str:
     """Return the text of an instructor's cell that all students may read."""
     source = cell.source
     for region in REGIONS:
-        source = without_region(source, region)
+        source = remove_region(source, region)
     return "" if cell.solution and SOLUTION.begin not in cell.source else source
 
 

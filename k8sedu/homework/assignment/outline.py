@@ -21,11 +21,17 @@ from tempfile import TemporaryDirectory
 from types import CodeType
 from typing import Any, TypeAlias
 
-from k8sedu.homework.assignment.checking import Answer, Claim, Spoken, asking, check
+from k8sedu.homework.assignment.checking import (
+    Answer,
+    Claim,
+    IndirectCall,
+    check,
+    intercepting_checks,
+)
 from k8sedu.homework.assignment.direct_calls import direct_call
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL
-from k8sedu.homework.assignment.scopes import Live
+from k8sedu.homework.assignment.scopes import LiveTest
 from k8sedu.homework.sandbox.inside.shared_containers import is_changeable
 from k8sedu.language import Words
 
@@ -76,7 +82,7 @@ class _Builtins(dict[str, Any]):
 
 
 def outline(
-    name: str, live: Live, namespace: Mapping[str, Any]
+    name: str, live: LiveTest, namespace: Mapping[str, Any]
 ) -> tuple[tuple[Claim, ...], tuple[bool, ...], tuple[tuple[str, float], ...], bool]:
     """Return the checks of a test, whether each is hidden, its calls of `earned`, and whether it
     earns all points or none.
@@ -101,7 +107,7 @@ def outline(
     parts = []
     for index, is_hidden in enumerate(live.parts):
         label = LABELS[is_hidden].in_().format(name)
-        parts.append(Claim(label, Spoken(name, name, (), test=f"{name} {index}"), Passes()))
+        parts.append(Claim(label, IndirectCall(name, name, (), test=f"{name} {index}"), Passes()))
     return tuple(parts), live.parts, (), True
 
 
@@ -111,7 +117,7 @@ def key_of(claim: Claim, counts: Counter[tuple[int, str]]) -> Key:
     return claim.line, claim.label, counts[claim.line, claim.label]
 
 
-def with_own_given(namespace: Mapping[str, Any]) -> dict[str, Any]:
+def copy_mutable_values(namespace: Mapping[str, Any]) -> dict[str, Any]:
     """Return the names with a copy of the parameters and other data, which a test may change."""
     names = dict(namespace)
     copies: dict[int, Any] = {}
@@ -123,7 +129,7 @@ def with_own_given(namespace: Mapping[str, Any]) -> dict[str, Any]:
 
 
 @contextmanager
-def seeded(live: Live) -> Iterator[None]:
+def fixed_random_seed(live: LiveTest) -> Iterator[None]:
     """Give a test the same random numbers for every student."""
     state = random.getstate()
     random.seed(live.whole.co_filename)
@@ -138,7 +144,7 @@ def seeded(live: Live) -> Iterator[None]:
 
 
 @contextmanager
-def _use_scratch_folder(live: Live) -> Iterator[None]:
+def _use_scratch_folder(live: LiveTest) -> Iterator[None]:
     """Keep the files that a test may write out of the instructor's folder."""
     with ExitStack() as stack:
         if WRITES.search(live.source):
@@ -146,12 +152,12 @@ def _use_scratch_folder(live: Live) -> Iterator[None]:
         yield
 
 
-def call_of(claim: Claim, live: Live, names: Mapping[str, Any]) -> Answer:
+def call_of(claim: Claim, live: LiveTest, names: Mapping[str, Any]) -> Answer:
     """Return the call in a check's lambda: a direct one with its arguments, or else its text."""
     text, name = live.calls.get(claim.line, ("", ""))
     call = direct_call(claim.written_call, live.direct, names) if live.direct else None
     if call is None:
-        return Spoken(text, name or text, None if text == name else ())
+        return IndirectCall(text, name or text, None if text == name else ())
     if claim.judge.batch:
         call = Answer(call.name, (claim.judge.batch,))
     call.is_labelled = call.is_labelled or claim.judge.reads_labels
@@ -159,7 +165,7 @@ def call_of(claim: Claim, live: Live, names: Mapping[str, Any]) -> Answer:
 
 
 def _record_checks(
-    live: Live, code: CodeType, namespace: Mapping[str, Any]
+    live: LiveTest, code: CodeType, namespace: Mapping[str, Any]
 ) -> tuple[dict[Key, Claim], tuple[tuple[str, float], ...]]:
     """Run a test without making its calls, and return its checks and its calls of `earned`."""
     disabled = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
@@ -167,7 +173,7 @@ def _record_checks(
         CHECK: check,
         IDENTICAL: lambda left, right, expects_same: (left is right) == expects_same,
     }
-    names = with_own_given(namespace) | {
+    names = copy_mutable_values(namespace) | {
         "__builtins__": _Builtins(vars(builtins) | disabled | tools)
     }
     claims: list[Claim] = []
@@ -175,13 +181,13 @@ def _record_checks(
     def record_claim(claim: Claim) -> None:
         claims.append(claim._replace(call=call_of(claim, live, names)))
 
-    with redirect_stdout(io.StringIO()), seeded(live):
+    with redirect_stdout(io.StringIO()), fixed_random_seed(live):
         for earlier_code in live.drafts[:-2]:
             with suppress(Exception):
                 exec(earlier_code, names)  # the instructor's own code
         for name in live.owned:
             names.pop(name, None)
-        with asking(record_claim) as ledger:
+        with intercepting_checks(record_claim) as ledger:
             exec(code, names)  # the instructor's own test
     counts: Counter[tuple[int, str]] = Counter()
     return {key_of(claim, counts): claim for claim in claims}, tuple(ledger.earned)

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.checking import Text, spoken
+from k8sedu.homework.assignment.checking import Text, localize_label
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.remarks import Kind, Remark
@@ -34,7 +34,7 @@ class JudgedBy(Judge):
             return Remark(
                 Words(f"cannot run: {error}", f"无法运行：{error}").in_(), Kind.UNFORESEEN
             )
-        return "" if text is None else spoken(text)
+        return "" if text is None else localize_label(text)
 
     def picture(self, value: Any) -> str:
         """Draw what the value does."""

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 
 HEADING = re.compile(r"^(?=## )", re.MULTILINE)
 DRAFT_HASHES = ("text", "settings")
@@ -49,7 +49,7 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     name = "-".join(filter(None, (assignment.name, *sorted_names, suffix)))
     points = sum(question.points for question in questions)
     names = ", ".join(question.id for question in questions)
-    unit = inflected(points, "point")
+    unit = inflect(points, "point")
     english = f"**This part of the assignment has only {names}: {points:g} {unit}.**"
     chinese = f"**本次只布置这份作业中的 {names}，共 {points:g} 分。**"
     remark = Words(english, chinese).in_(assignment.language)
@@ -85,10 +85,10 @@ def link_to_whole(part: Assignment, whole: Path) -> Assignment:
         relative = Path(os.path.relpath(whole)).as_posix()
     except ValueError:  # on a different drive of Windows
         relative = whole.name
-    return with_origin(part, Origin(relative, seal_of(part.notebook)))
+    return record_origin(part, Origin(relative, seal_of(part.notebook)))
 
 
-def with_origin(part: Assignment, origin: Origin) -> Assignment:
+def record_origin(part: Assignment, origin: Origin) -> Assignment:
     """Return the part with its name and this origin in its metadata."""
     data = part.notebook.data
     homework = {**part.notebook.homework, "name": part.name, "origin": origin._asdict()}

@@ -8,7 +8,7 @@ from collections.abc import Collection
 from contextlib import suppress
 
 from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
-from k8sedu.homework.assignment.statements import name_of, parsed, root_of
+from k8sedu.homework.assignment.statements import name_of, parse_without_magics, root_of
 
 RESULT = "__result__"
 """The name that receives the value of a cell's last line."""
@@ -26,12 +26,14 @@ def visible_tree(source: str) -> ast.Module:
     numbered = list(enumerate(source.split("\n"), 1))
     blank = ["" if number in hidden else line for number, line in numbered]
     with suppress(SyntaxError):
-        return parsed("\n".join(blank))
+        return parse_without_magics("\n".join(blank))
     # A block may consist of hidden lines only.
     marker = re.compile(rf"#.*{HIDDEN.begin}.*")
     passes = {number: marker.sub("pass", line) for number, line in numbered if marker.search(line)}
     with suppress(SyntaxError):
-        return parsed("\n".join(passes.get(number, line) for number, line in enumerate(blank, 1)))
+        return parse_without_magics(
+            "\n".join(passes.get(number, line) for number, line in enumerate(blank, 1))
+        )
     return ast.Module([], [])
 
 
@@ -40,7 +42,7 @@ def is_check(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and name_of(node) in ("check", CHECK) and len(node.args) > 1
 
 
-def rewritten(
+def rewrite_test(
     tree: ast.Module, *, shared: Collection[str], owned: Collection[str], has_checks: bool
 ) -> ast.Module:
     """Return the test as it runs. `shared` are the names that it patches in the notebook, and

@@ -22,11 +22,11 @@ from typing import NamedTuple
 
 from k8sedu.homework.assignment.direct_calls import AssertsAsChecks, direct_names
 from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region, visible
-from k8sedu.homework.assignment.rewriting import is_check, rewritten, visible_tree
+from k8sedu.homework.assignment.rewriting import is_check, rewrite_test, visible_tree
 from k8sedu.homework.assignment.statements import (
     Statement,
     name_of,
-    parsed,
+    parse_without_magics,
     root_of,
     statement,
     statements,
@@ -45,7 +45,7 @@ USES_FILES = re.compile(r"\b(?:open|load\w*|read\w*|exists|is_?file|Path|genfrom
 RUNS_TEXT = re.compile(r"\b(?:sympify|parse_expr|subprocess|system|popen|allow_pickle|doctest)\b")
 OS_CALLS = re.compile(r"\b(?:os|shutil|importlib|getattr|to_csv|save\w*|query|eval)\b")
 SETS_GIVEN = re.compile(r"^given(?:\[.*\])? *\|?=(?!=)|^given\.update\(", re.MULTILINE)
-WRITTEN = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
+WRITES_MODULE = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
 IMPORTS_CHECKS = re.compile(
     r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu"
     r"(?:\.(?:course|homework|quiz|slides|web)\b"
@@ -72,7 +72,7 @@ class Step(NamedTuple):
     is_import: bool = False
 
 
-class Live(NamedTuple):
+class LiveTest(NamedTuple):
     """A test cell that runs on proxies of the student's objects."""
 
     source: str
@@ -120,9 +120,9 @@ class Live(NamedTuple):
     """True if it may use a string as a path or a command."""
 
 
-def lives(
+def analyze_tests(
     cells: Sequence[Cell], known: frozenset[str], *, older_asserts: bool = False
-) -> Iterator[tuple[Cell, Live]]:
+) -> Iterator[tuple[Cell, LiveTest]]:
     """Yield each test of a notebook. `known` are the names that the cell `setup` provides.
     With `older_asserts`, `assert f(3) == 4` compares as `check` does.
 
@@ -163,7 +163,7 @@ class _ScopeAnalyzer:
         self._modules = dict(
             _find_imported_modules(line.node for line in (*self._code_lines, *self._test_lines))
         )
-        module_writes = (WRITTEN.match(cell.source) for cell in cells)
+        module_writes = (WRITES_MODULE.match(cell.source) for cell in cells)
         self._sandbox_modules = PLOTTING | {match[1] for match in module_writes if match}
         """The modules that must be imported in the sandbox."""
         self._answer_names = _merge_sets(
@@ -282,7 +282,7 @@ class _ScopeAnalyzer:
             self._steps.append(Step(code, names, source, line.is_import))
             self._earlier_code.append(code)
 
-    def test(self, cell: Cell, lines: Sequence[Statement], *, older_asserts: bool) -> Live:
+    def test(self, cell: Cell, lines: Sequence[Statement], *, older_asserts: bool) -> LiveTest:
         """Return a test cell, with the steps since the last one."""
         source = cell.source
         name = cell.grade_id
@@ -294,7 +294,7 @@ class _ScopeAnalyzer:
         shared = self._find_patched_names(binds)
         answers = self._find_answer_names(reads, binds)
         older_trees = _convert_asserts(source, answers - binds) if older_asserts else []
-        visible_part, whole = older_trees or [visible_tree(source), parsed(source)]
+        visible_part, whole = older_trees or [visible_tree(source), parse_without_magics(source)]
         has_checks = bool(
             older_trees or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
         )
@@ -307,7 +307,7 @@ class _ScopeAnalyzer:
         )
 
         visible_part, whole = (
-            rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
+            rewrite_test(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
             for tree in (visible_part, whole)
         )
         is_hidden = len(visible_lines) < len(lines) or ast.dump(visible_part) != ast.dump(whole)
@@ -327,7 +327,7 @@ class _ScopeAnalyzer:
         imported = {
             alias: text for alias, text in self._solution_imports.items() if alias in free_names
         }
-        live = Live(
+        live = LiveTest(
             source=source,
             visible=_compile_node(visible_part, name),
             whole=_compile_node(whole, name),
@@ -411,7 +411,7 @@ def _convert_asserts(source: str, answers: frozenset[str]) -> list[ast.Module]:
     them are direct calls.
     """
     visible_part = visible_tree(source)
-    whole = parsed(source)
+    whole = parse_without_magics(source)
     if any(map(is_check, ast.walk(whole))):
         return []
     visible_part = AssertsAsChecks(answers).visit(visible_part)
@@ -512,7 +512,7 @@ def _find_patched_attributes(
 def _find_check_calls(
     tree: ast.Module, owned: frozenset[str]
 ) -> Iterator[tuple[int, tuple[str, str]]]:
-    """Yield the items of `Live.calls`."""
+    """Yield the items of `LiveTest.calls`."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and is_check(node):
             call = getattr(node.args[1], "body", node.args[1])  # the body, if it is a lambda

@@ -5,9 +5,9 @@ These values are the instructor's own, and only the sandbox unpacks them. So a p
 this direction. The values that the sandbox returns are never pickles
 (`k8sedu.homework.sandbox.inside.labelled_values`).
 
->>> sent([1, 2.0, "a"]), sent((1, 2))
+>>> pack_for_sandbox([1, 2.0, "a"]), pack_for_sandbox((1, 2))
 ([1, 2.0, 'a'], (1, 2))
->>> type(sent((1, 2))) is Packed
+>>> type(pack_for_sandbox((1, 2))) is Packed
 True
 """
 
@@ -24,18 +24,18 @@ from k8sedu.homework.assignment.judging import plain
 from k8sedu.homework.assignment.shown_values import SHOWN_MAX
 from k8sedu.homework.sandbox.inside.batches import BATCH
 
-OWN = (b"k8sedu", b"__main__")
+GRADER_ONLY_MODULES = (b"k8sedu", b"__main__")
 """Classes from these modules do not exist in the sandbox. Their objects are sent as plain
 values.
 """
-HEAVY = ("numpy", "pandas")
+HEAVY_PACKAGES = ("numpy", "pandas")
 
 
 class Packed(dict[str, Any]):
     """A value that JSON cannot represent, as a pickle in base64. `repr` shows the value itself."""
 
     def __init__(self, value: Any, data: bytes) -> None:
-        needs = [name for name in HEAVY if name.encode() in data]
+        needs = [name for name in HEAVY_PACKAGES if name.encode() in data]
         super().__init__({"$pickle": b2a_base64(data, newline=False).decode(), "needs": needs})
         self.text = repr(value)
         if "\n" in self.text or len(self.text) > SHOWN_MAX:
@@ -60,7 +60,7 @@ class Batch(Packed):
         return list(pickle.loads(self._data))
 
 
-def sent(value: Any) -> Any:
+def pack_for_sandbox(value: Any) -> Any:
     """Return a value in a form that JSON can represent, from which the sandbox can restore an equal
     one.
 
@@ -74,7 +74,7 @@ def sent(value: Any) -> Any:
         packed = Packed(value, data)
     except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
         return plain(value)  # a class that only the assignment defines, or a function
-    if any(name in data for name in OWN):
+    if any(name in data for name in GRADER_ONLY_MODULES):
         return plain(value)
     if not packed["needs"]:
         plain(value, is_labelled=True)  # rejects values such as object()
@@ -89,7 +89,7 @@ def is_data(value: Any) -> bool:
         data = pickle.dumps(value)
     except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
         return False
-    return not isinstance(value, Iterator) and not any(name in data for name in OWN)
+    return not isinstance(value, Iterator) and not any(name in data for name in GRADER_ONLY_MODULES)
 
 
 def _is_json(value: Any) -> bool:

@@ -1,6 +1,10 @@
 """Show values in messages: as in Python, shortened, and tables by their size and columns.
 
->>> shown([1, "a", None]), shown({"$float": "nan"}), shown({"$ratio": [1, 3]})
+>>> (
+...     format_briefly([1, "a", None]),
+...     format_briefly({"$float": "nan"}),
+...     format_briefly({"$ratio": [1, 3]}),
+... )
 ('[1, "a", None]', 'nan', '1/3')
 """
 
@@ -31,13 +35,13 @@ class _UnquotedText(str):
     __slots__ = ()
 
 
-def shown(value: Any) -> str:
+def format_briefly(value: Any) -> str:
     """Return the text that represents a value in a message, shortened if it is long."""
-    text = in_full(value)
+    text = format_in_full(value)
     return text if len(text) <= SHOWN_MAX else f"{text[: SHOWN_MAX - 1]}…"
 
 
-def in_full(value: Any) -> str:
+def format_in_full(value: Any) -> str:
     """Return the whole value as text. If that fails, for example because a student has forged a
     labeled value, name only its type.
     """
@@ -56,8 +60,8 @@ def in_full(value: Any) -> str:
         return f"a {type(value).__name__}"
 
 
-as_json = in_full
-"""The name of `in_full` in earlier releases."""
+as_json = format_in_full
+"""The name of `format_in_full` in earlier releases."""
 
 
 def _make_readable(value: Any) -> Any:
@@ -75,12 +79,14 @@ def _convert_series(content: dict[str, Any]) -> Any:
     labels = content["labels"]
     if labels is None:
         return values
-    return {in_full(label).strip('"'): item for label, item in zip(labels, values, strict=True)}
+    return {
+        format_in_full(label).strip('"'): item for label, item in zip(labels, values, strict=True)
+    }
 
 
 def _describe_table(content: dict[str, Any]) -> str:
     count = len(content["values"][0]) if content["values"] else 0
-    columns = ", ".join(in_full(column).strip('"') for column in content["columns"])
+    columns = ", ".join(format_in_full(column).strip('"') for column in content["columns"])
     return _UnquotedText(
         Words(
             f"a table with {plural(count, 'row')} and the columns {columns}",
@@ -97,7 +103,7 @@ _CONVERTERS: dict[str, Callable[[Any], Any]] = {
     "duration": lambda seconds: _UnquotedText(f"{seconds:g} s"),
     "text": _UnquotedText,
     "dict": lambda pairs: {
-        key if type(key) is str else f"{_KEY_PREFIX}{in_full(key)}": _make_readable(item)
+        key if type(key) is str else f"{_KEY_PREFIX}{format_in_full(key)}": _make_readable(item)
         for key, item in pairs
     },
     "series": _convert_series,

@@ -19,12 +19,12 @@ from types import CodeType
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.beside import reachable
 from k8sedu.homework.assignment.checking import CheckError, Claim
+from k8sedu.homework.assignment.companion_files import reachable
 from k8sedu.homework.assignment.judging import JudgeError
 from k8sedu.homework.assignment.notebook import HIDDEN, Cell, Notebook, region_lines
 from k8sedu.homework.assignment.outline import outline
-from k8sedu.homework.assignment.scopes import Live, lives
+from k8sedu.homework.assignment.scopes import LiveTest, analyze_tests
 
 BUILTIN = frozenset(dir(builtins))
 ADVICE = "expected only wrong answers to fail"
@@ -46,7 +46,7 @@ class Split(NamedTuple):
     """True if the tests are written with assert, and so earn all points or none, as in nbgrader."""
     notebook: Notebook | None = None
     """The notebook that contains the test cell. The test may read files next to this notebook."""
-    live: Live | None = None
+    live: LiveTest | None = None
     """The test as it runs on proxies."""
 
 
@@ -64,8 +64,8 @@ class Checks(NamedTuple):
 def split_cells(
     cells: Sequence[Cell], known: frozenset[str], *, older_asserts: bool = False
 ) -> Iterator[Split]:
-    """Yield the tests among these cells. The arguments are those of `scopes.lives`."""
-    for cell, live in lives(cells, known, older_asserts=older_asserts):
+    """Yield the tests among these cells. The arguments are those of `scopes.analyze_tests`."""
+    for cell, live in analyze_tests(cells, known, older_asserts=older_asserts):
         hidden = tuple(region_lines(cell.source, HIDDEN))
         is_strict = live.has_older_asserts or not live.calls
         yield Split(
@@ -94,20 +94,20 @@ def split(source: str, *, name: str, trusted: Collection[str]) -> Split:
         raise SplitError(f"{name}, line {error.lineno}: the test is not valid Python") from None
 
 
-def checks(found: Split, namespace: Mapping[str, Any]) -> Checks:
+def checks(test: Split, namespace: Mapping[str, Any]) -> Checks:
     """Return the checks of a test cell, without calling any student code.
 
     Raises:
         SplitError: the cell fails by itself.
     """
-    assert found.live is not None
+    assert test.live is not None
     try:
-        with reachable(found.notebook):
-            return Checks(*outline(found.name, found.live, namespace))
+        with reachable(test.notebook):
+            return Checks(*outline(test.name, test.live, namespace))
     except (CheckError, JudgeError) as error:
-        raise SplitError(f"{found.name}: {error}") from None
+        raise SplitError(f"{test.name}: {error}") from None
     except Exception as error:
-        problem = f"{found.name} itself fails with {type(error).__name__}: {error}"
+        problem = f"{test.name} itself fails with {type(error).__name__}: {error}"
         raise SplitError(f"{problem}, {ADVICE}") from error
 
 

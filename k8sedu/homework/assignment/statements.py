@@ -17,12 +17,14 @@ from typing import NamedTuple
 MAGIC = re.compile(r"^([^\S\n]*)(?:%time +(?=\S)|((?:\w+ *= *)?(?:%+[A-Za-z]|![^=]).*|.*\w\?+$))")
 PYLAB = re.compile(r"^%pylab\b.*", re.MULTILINE)
 NOT_PYTHON = re.compile(r"\s*%%(?!time|capture|prun)")
-CHANGING = frozenset(
+MUTATING_METHODS = frozenset(
     {"append", "extend", "insert", "pop", "remove", "clear", "sort", "reverse", "add", "update"}
     | {"discard", "setdefault", "popitem", "fit", "fit_transform", "fill", "resize"}
 )
 """Methods that change their object even where their result is used."""
-SHOWING = frozenset({"print", "display", "head", "tail", "describe", "info", "show", "len", "type"})
+DISPLAY_FUNCTIONS = frozenset(
+    {"print", "display", "head", "tail", "describe", "info", "show", "len", "type"}
+)
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
@@ -49,7 +51,7 @@ class Statement(NamedTuple):
         return isinstance(self.node, DEFINITIONS)
 
 
-def parsed(source: str) -> ast.Module:
+def parse_without_magics(source: str) -> ast.Module:
     """Return the syntax tree of a cell, without IPython's magics and shell commands.
 
     Raises:
@@ -79,7 +81,7 @@ def _replace_magic(match: re.Match[str]) -> str:
 def statements(source: str) -> list[Statement]:
     """Return the statements of a cell; none if it is not valid Python."""
     try:
-        return [statement(node) for node in parsed(source).body]
+        return [statement(node) for node in parse_without_magics(source).body]
     except (SyntaxError, ValueError, RecursionError):
         return []
 
@@ -124,12 +126,12 @@ def _find_mutated_names(statement: ast.stmt) -> Iterator[str]:
     for node in ast.walk(statement):
         if isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load):
             yield root_of(node)
-        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in CHANGING:
+        elif isinstance(node, ast.Call) and getattr(node.func, "attr", "") in MUTATING_METHODS:
             yield root_of(node.func)
         elif (
             isinstance(node, ast.Expr)
             and isinstance(node.value, ast.Call)
-            and name_of(node.value) not in SHOWING
+            and name_of(node.value) not in DISPLAY_FUNCTIONS
         ):
             yield from _find_call_mutations(node.value)
 

@@ -78,12 +78,12 @@ def as_html(value: Any) -> str:
 
 def image(light: str, dark: str, text: str) -> str:
     """Return an `<img>` that shows one of two SVGs, according to the reader's theme."""
-    from k8sedu.stage.rendering.dark_theme import in_both_themes
+    from k8sedu.stage.rendering.dark_theme import combine_themes_in_svg
 
     svg = light
     if dark != light:
         # Both themes become inner SVGs, whose size must be in the units of the outer one's viewBox.
-        outer, _, inner = in_both_themes(light, dark).partition(">")
+        outer, _, inner = combine_themes_in_svg(light, dark).partition(">")
         svg = f"{outer}>" + POINTS.sub("", inner)
     return _build_img_tag("svg+xml", svg.encode(), text)
 
@@ -117,7 +117,7 @@ def _find_figure(value: Any) -> Any:
 def _capture_figure(figure: Any) -> Still:
     from k8sedu.stage.plots import charts
     from k8sedu.stage.rendering.alternatives import read_alternative
-    from k8sedu.stage.rendering.dark_theme import redressed
+    from k8sedu.stage.rendering.dark_theme import recolor_svg
 
     document = charts.svg(figure)
     light = document[document.index("<svg") :]
@@ -126,7 +126,7 @@ def _capture_figure(figure: Any) -> Still:
         sys.modules["matplotlib.pyplot"].close(figure)
     titles = (ax.get_title(side) for ax in figure.axes for side in ("left", "center"))
     text = next(filter(None, titles), "")
-    dark = redressed(light, "dark") if is_ours else light
+    dark = recolor_svg(light, "dark") if is_ours else light
     return Still(image(light, dark, read_alternative(light)), text)
 
 

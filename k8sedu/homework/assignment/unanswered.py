@@ -5,7 +5,7 @@ If an answer is a value, not a function, its placeholder `raise NotImplementedEr
 that an answer is missing, and the next cell runs.
 
 >>> cell = ast.parse("letter = '?'\nraise NotImplementedError()")
->>> print(ast.unparse(GoOn().visit(cell)))
+>>> print(ast.unparse(PlaceholderReplacer().visit(cell)))
 letter = '?'
 print('Not answered yet: replace raise NotImplementedError() with your answer.')
 
@@ -26,7 +26,7 @@ MISSING = Words(
 )
 
 
-class GoOn(ast.NodeTransformer):
+class PlaceholderReplacer(ast.NodeTransformer):
     """Replaces the placeholder for an answer if the placeholder is at the top level of a cell."""
 
     def visit_Module(self, node: ast.Module) -> ast.Module:
@@ -41,12 +41,12 @@ def _build_reminder(line: ast.stmt) -> ast.stmt:
     return ast.copy_location(ast.parse(f"print({MISSING.in_()!r})").body[0], line)
 
 
-def go_on(shell: Any) -> None:
+def continue_after_placeholders(shell: Any) -> None:
     """Make a notebook continue after a missing answer. Calling this function again has no
     effect.
     """
     transformers = getattr(shell, "ast_transformers", None)
     if transformers is not None and not any(
-        isinstance(transformer, GoOn) for transformer in transformers
+        isinstance(transformer, PlaceholderReplacer) for transformer in transformers
     ):
-        transformers.append(GoOn())
+        transformers.append(PlaceholderReplacer())

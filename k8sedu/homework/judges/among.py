@@ -12,8 +12,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from k8sedu.homework.assignment.constants import IGNORES
-from k8sedu.homework.assignment.judging import Judge, gave, judge_of, told
+from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS
+from k8sedu.homework.assignment.judging import (
+    Judge,
+    choose_translation,
+    describe_mismatch,
+    judge_of,
+)
 
 
 class Among(Judge):
@@ -30,9 +35,12 @@ class Among(Judge):
             items = value.values() if type(value) is dict else value
             first, *others = map(_strip_details, items)
         except (LookupError, TypeError, ValueError):
-            return gave(value, told(f"an answer for {self.key!r}", f"在 {self.key!r} 处有一个答案"))
+            return describe_mismatch(
+                value,
+                choose_translation(f"an answer for {self.key!r}", f"在 {self.key!r} 处有一个答案"),
+            )
         if others and all(other == first for other in others):
-            return IGNORES.in_()
+            return IGNORES_ARGUMENTS.in_()
         return self.expected.fault(item)
 
 

@@ -20,16 +20,16 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.pictures import open_at_end
-from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.kube import views
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.kube.controllers.custom.controller import Controller, Reconcile
 from k8sedu.kube.controllers.custom.known_calls import KnownCalls
 from k8sedu.kube.sim import LiveCluster, find_violation
-from k8sedu.kube.sim.custom.search.runs import Outcome, parsed, run
-from k8sedu.kube.sim.custom.search.users import HABITS
+from k8sedu.kube.sim.custom.search.runs import Outcome, parse_plan_line, run
+from k8sedu.kube.sim.custom.search.users import OPTIONAL_STORIES
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.language import Words
 from k8sedu.trace import Trace
@@ -119,7 +119,7 @@ def _build_ownership_check(kind: str, names: str) -> Callable[[Document, Any], b
         owned = [child["metadata"]["name"] for child in api.list(kind, owner=shop)]
         return set(owned) <= set(expected) and all(api.get(kind, name) for name in expected)
 
-    has_its_objects.__doc__ = told(
+    has_its_objects.__doc__ = choose_translation(
         f"Each shop owns the expected {kind}s and no others.", f"每个商店恰好拥有应有的 {kind}。"
     )
     return has_its_objects
@@ -188,7 +188,7 @@ class Case(NamedTuple):
         return find_violation(
             controller=self.controller(reconcile),
             promises=[_build_ownership_check(self.kind, self.names)],
-            without=HABITS,  # a table of calls knows only the given shops and their own objects
+            without=OPTIONAL_STORIES,  # a table of calls knows only the given shops and their own objects
             manifest="---\n".join(text for _, text in self.files),
         )
 
@@ -316,10 +316,10 @@ def table_in(value: Any) -> str | None:
 
 def _describe_invalid_table(value: Any) -> str:
     english = f"is {shown(value)}, expected what every_call returns"
-    return told(english, f"是 {shown(value)}，应为 every_call 返回的内容")
+    return choose_translation(english, f"是 {shown(value)}，应为 every_call 返回的内容")
 
 
-@remembered(tuple)
+@cache_simulation(tuple)
 def _find_first_mistake(
     table: str, case: Case, runs: tuple[tuple[str, ...], ...]
 ) -> tuple[str, int]:
@@ -342,7 +342,9 @@ def _describe_mistake(outcome: Outcome, case: Case) -> str:
     for finalizer in case.foreign:
         if not any(finalizer in shop["metadata"].get("finalizers", ()) for shop in remaining_shops):
             english = f"removes another controller's finalizer {finalizer} {circumstance.en}"
-            return told(english, f"{circumstance.zh}，移除了另一个控制器的终结器 {finalizer}")
+            return choose_translation(
+                english, f"{circumstance.zh}，移除了另一个控制器的终结器 {finalizer}"
+            )
     remaining_shops = [
         shop for shop in remaining_shops if not _waits_for_others(shop["metadata"], case)
     ]
@@ -351,10 +353,12 @@ def _describe_mistake(outcome: Outcome, case: Case) -> str:
         name = metadata["name"]
         if metadata.get("deletionTimestamp"):
             english = f"never lets the shop {name} go away {circumstance.en}: its finalizer remains"
-            return told(english, f"{circumstance.zh}，商店 {name} 一直不消失：它的终结器还在")
+            return choose_translation(
+                english, f"{circumstance.zh}，商店 {name} 一直不消失：它的终结器还在"
+            )
         if case.finalizer and case.finalizer not in (metadata.get("finalizers") or ()):
             english = f"leaves the shop {name} without the finalizer {case.finalizer}"
-            return told(english, f"没有给商店 {name} 加上终结器 {case.finalizer}")
+            return choose_translation(english, f"没有给商店 {name} 加上终结器 {case.finalizer}")
     expected = sorted(name for shop in remaining_shops for name in names_of(case.names, shop))
     names = sorted(
         api_object.name for api_object in outcome.objects if case.kind == api_object.KIND
@@ -363,7 +367,7 @@ def _describe_mistake(outcome: Outcome, case: Case) -> str:
         return ""
     actual_text = _describe_objects(case.kind, names)
     expected_text = _describe_objects(case.kind, expected)
-    return told(
+    return choose_translation(
         f"ends with {actual_text.en} {circumstance.en}, expected {expected_text.en}",
         f"{circumstance.zh}，最后{actual_text.zh}，应为{expected_text.zh}",
     )
@@ -405,11 +409,11 @@ def _describe_last_event(outcome: Outcome) -> Words:
     return Words(f"after `{last}`", f"执行 `{last}` 之后")
 
 
-@remembered(str)
+@cache_simulation(str)
 def _render_film(table: str, case: Case, lines: tuple[str, ...], fault: str) -> str:
     """Repeat a run in a complete simulated cluster, and return it as a film."""
     trace = simulate_story(KnownCalls(json.loads(table)), case, lines)
-    caption = told(f"Your controller {fault}.", f"你的控制器：{fault}。")
+    caption = choose_translation(f"Your controller {fault}.", f"你的控制器：{fault}。")
     return open_at_end(views.film(trace), caption.replace("`", ""))
 
 
@@ -418,7 +422,7 @@ def simulate_story(reconcile: Reconcile, case: Case, lines: Sequence[str]) -> Tr
     controllers = [case.controller(reconcile)]
     settings = Settings(requests_per_s=0)
     live = LiveCluster(settings, seed=0, files=dict(case.files), controllers=controllers)
-    planned = [parsed(line) for line in lines]
+    planned = [parse_plan_line(line) for line in lines]
     live.go_on(planned, until_us=planned[-1].at_us + FILM_S * 1_000_000)
     return live.trace()
 
@@ -456,17 +460,17 @@ class Search(Judge):
         return html
 
 
-@remembered(tuple)
+@cache_simulation(tuple)
 def _find_shortest_failure(table: str, case: Case) -> tuple[str, str]:
     """Return the mistake that the search finds, and a film of the run that shows the mistake."""
     try:
         counterexample = case.mistake_of(KnownCalls(json.loads(table)))
     except K8sEduError as error:
-        return told(f"cannot be tested: {error}", f"无法测试：{error}"), ""
+        return choose_translation(f"cannot be tested: {error}", f"无法测试：{error}"), ""
     if counterexample is None:
         return "", ""
     detail = counterexample[-1].detail
-    reason = told(detail.message, detail.zh).replace("**", "").rstrip(".。")
-    return told(f"breaks in this run: {reason}", f"在这次运行中出错：{reason}"), film(
+    reason = choose_translation(detail.message, detail.zh).replace("**", "").rstrip(".。")
+    return choose_translation(f"breaks in this run: {reason}", f"在这次运行中出错：{reason}"), film(
         counterexample
     )

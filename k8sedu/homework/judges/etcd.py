@@ -37,7 +37,7 @@ from k8sedu.etcd.api import (
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
-from k8sedu.homework.assignment.judging import Judge, all_of, shown, told
+from k8sedu.homework.assignment.judging import Judge, all_of, choose_translation, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.language import Words
 
@@ -197,13 +197,13 @@ def holds(
             if actual != expected:
                 actual_text = _describe_key(key, actual)
                 expected_text = _describe_key(key, expected)
-                return told(
+                return choose_translation(
                     f"leaves {actual_text.en}, expected {expected_text.en}",
                     f"最后是 {actual_text.zh}，应为 {expected_text.zh}",
                 )
         final_revision = story.server.store.revision
         if revision is not None and final_revision != revision:
-            return told(
+            return choose_translation(
                 f"ends at revision {final_revision}, expected {revision}",
                 f"结束时修订版本为 {final_revision}，应为 {revision}",
             )
@@ -225,11 +225,11 @@ def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
     def find_fault(story: Story) -> str:
         stored = story.value(key)
         if stored is None:
-            return told(f"ends without the key {key}", f"最后没有键 {key}，应当有")
+            return choose_translation(f"ends without the key {key}", f"最后没有键 {key}，应当有")
         for name, expected in fields.items():
             actual = getattr(stored, name)
             if actual != expected:
-                return told(
+                return choose_translation(
                     f"leaves {key} with {name} {actual}, expected {expected}",
                     f"{key} 的 {name} 最后是 {actual}，应为 {expected}",
                 )
@@ -248,12 +248,12 @@ def is_one(kind: str, *, before: Iterable[str] = ()) -> Judge:
         student_steps = story.steps[skipped:]
         first = student_steps[0]
         if len(student_steps) != 1 or not isinstance(first.request, KINDS[kind]):
-            return told(
+            return choose_translation(
                 f"contains {len(student_steps)} commands, the first {first.line!r}, expected a single {kind}",
                 f"是 {len(student_steps)} 条命令，第一条 {first.line!r}，应为单独一条 {kind}",
             )
         if first.refusal:
-            return told(f"is rejected: {first.refusal}", f"被拒绝：{first.refusal}")
+            return choose_translation(f"is rejected: {first.refusal}", f"被拒绝：{first.refusal}")
         return ""
 
     return Commands(find_fault, before=tuple(before))
@@ -268,7 +268,7 @@ def refuses_none(*, before: Iterable[str] = ()) -> Judge:
             return ""
         line = refused[0].line
         reason = refused[0].refusal
-        return told(
+        return choose_translation(
             f"contains {line!r}, which is rejected: {reason}", f"其中 {line!r} 被拒绝：{reason}"
         )
 
@@ -285,7 +285,7 @@ def learns(key: str, value: str, *, before: Iterable[str] = ()) -> Judge:
             kv.key.decode(): kv.value.decode("utf-8", "replace")
             for kv in _list_returned_kvs(story.steps[-1].response)
         }
-        fault = told(
+        fault = choose_translation(
             f"does not return {key} = {shown(value)} in its response",
             f"应答里没有 {key} = {shown(value)}",
         )
@@ -323,7 +323,7 @@ class Revision(Judge):
 
     def fault(self, value: Any) -> str:
         """Check that the answer is an integer above 0."""
-        fault = told(
+        fault = choose_translation(
             f"is {shown(value)}, expected a positive whole number",
             f"是 {shown(value)}，应为大于 0 的整数",
         )

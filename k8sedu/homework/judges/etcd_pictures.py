@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from k8sedu import etcd
 from k8sedu.etcd.commands import parse
 from k8sedu.homework.judges import etcd as model
-from k8sedu.homework.judges.pictures import Picture, with_answers
+from k8sedu.homework.judges.pictures import Picture, add_answer_rows
 from k8sedu.language import Words, say
 
 if TYPE_CHECKING:
@@ -74,7 +74,7 @@ def draw_numbers(yours: Any, lines: Sequence[str]) -> str:
     wrong_keys = (
         key for key in expected if not isinstance(yours, dict) or yours.get(key) != expected[key]
     )
-    scene = with_answers(
+    scene = add_answer_rows(
         _draw_trees(*lines, f"get {next(wrong_keys, 'a')}"), yours, expected, "etcd"
     )
     return Picture(scene, Words("The store at the end", "最后的存储"), "; ".join(lines)).html()
@@ -83,7 +83,7 @@ def draw_numbers(yours: Any, lines: Sequence[str]) -> str:
 def draw_read(yours: Any, current: int, compacted: int, wanted: int) -> str:
     """Draw a read from a compacted store."""
     lines = model.read_commands(current, compacted, wanted)
-    scene = with_answers(_draw_trees(*lines), yours, model.read_result(lines), "etcd")
+    scene = add_answer_rows(_draw_trees(*lines), yours, model.read_result(lines), "etcd")
     return Picture(scene, say("A read at revision {r}", "在修订版本 {r} 处读取", r=wanted)).html()
 
 
@@ -97,7 +97,7 @@ def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int
         r=compacted,
     )
     return Picture(
-        with_answers(before, yours, model.revisions_after(lines, "a"), "etcd"), title
+        add_answer_rows(before, yours, model.revisions_after(lines, "a"), "etcd"), title
     ).html()
 
 
@@ -109,7 +109,7 @@ def draw_watch(yours: Any, right: int) -> str:
     # Revision 0 means "from now on", and revision 1 is the empty store.
     events = list(range(max(yours, 2), current + 1)) if yours else []
     store = _draw_pod_store(current, f"get /pods/ prefix at {right - 1}")
-    scene = with_answers(store, events, list(range(right, current + 1)), "etcd")
+    scene = add_answer_rows(store, events, list(range(right, current + 1)), "etcd")
     title = say(
         "A watch from revision {r} misses changes", "从修订版本 {r} 开始监视会漏掉修改", r=yours
     )
@@ -138,7 +138,7 @@ def draw_transaction(lines: Sequence[str]) -> str:
 def draw_leases(yours: Any, lines: Sequence[str]) -> str:
     """Draw the countdowns of the leases, above the keys that exist at the end."""
     lanes = _draw_lease_lanes(lines, Words("Which keys exist at the end?", "最后还有哪些键？"))
-    lanes.scene = with_answers(lanes.scene, yours, model.keys_after(lines), "etcd")
+    lanes.scene = add_answer_rows(lanes.scene, yours, model.keys_after(lines), "etcd")
     return lanes.html()
 
 

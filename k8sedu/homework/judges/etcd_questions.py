@@ -14,7 +14,7 @@ from random import Random
 from typing import Any
 
 from k8sedu.homework.assignment.checking import Criterion
-from k8sedu.homework.assignment.judging import Judge, JudgeError, any_order, told
+from k8sedu.homework.assignment.judging import Judge, JudgeError, any_order, choose_translation
 from k8sedu.homework.judges import etcd, etcd_pictures
 from k8sedu.homework.judges.etcd import carry_out, compaction_commands, read_commands
 from k8sedu.homework.judges.etcd_pictures import picture
@@ -146,8 +146,8 @@ class Transaction(Judge):
         if not fault:
             return ""
         if not history:
-            return told(f"in an empty store, {fault}", f"在空的存储里，{fault}")
-        return told(f"after {commands!r}, {fault}", f"在 {commands!r} 之后，{fault}")
+            return choose_translation(f"in an empty store, {fault}", f"在空的存储里，{fault}")
+        return choose_translation(f"after {commands!r}, {fault}", f"在 {commands!r} 之后，{fault}")
 
     def picture(self, value: Any) -> str:
         """Draw the branch that the transaction takes after that history."""

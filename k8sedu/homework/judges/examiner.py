@@ -33,9 +33,16 @@ from typing import Any, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.blame import Result, Results
 from k8sedu.homework.assignment.check_data import Data, Table
-from k8sedu.homework.assignment.checking import Criterion, Text, spoken
-from k8sedu.homework.assignment.constants import as_text
-from k8sedu.homework.assignment.judging import AnyOrder, Equals, Judge, JudgeError, judge_of, told
+from k8sedu.homework.assignment.checking import Criterion, Text, localize_label
+from k8sedu.homework.assignment.constant_answers import as_text
+from k8sedu.homework.assignment.judging import (
+    AnyOrder,
+    Equals,
+    Judge,
+    JudgeError,
+    choose_translation,
+    judge_of,
+)
 from k8sedu.homework.assignment.sent_values import Batch
 from k8sedu.homework.assignment.stills import as_html
 from k8sedu.homework.sandbox.inside.batches import ERROR
@@ -50,10 +57,10 @@ REPEATED_INPUTS = 6
 UNSEEN = ("all rules, on other inputs", "全部规则，换一批输入")
 
 
-def without_one_item(*arguments: Any) -> Iterator[Arguments]:
+def remove_one_item(*arguments: Any) -> Iterator[Arguments]:
     """Yield the arguments with one item removed from one of the lists among them.
 
-    >>> list(without_one_item([1, 2], 7))
+    >>> list(remove_one_item([1, 2], 7))
     [([2], 7), ([1], 7)]
     """
     for position, items in enumerate(arguments):
@@ -109,7 +116,7 @@ class Exam:
     model: Callable[..., Any]
     rules: Mapping[str, Rule]
     draw: Callable[..., Any] | None = None
-    shrink: Callable[..., Iterator[Arguments]] = without_one_item
+    shrink: Callable[..., Iterator[Arguments]] = remove_one_item
     count: int = 16
     present: Callable[..., Arguments] = lambda *arguments: arguments
     _examiners: dict[str, Examiner] = field(default_factory=dict, init=False, repr=False)
@@ -134,7 +141,7 @@ class Exam:
     def hidden_checks(self, weight: float = 1) -> list[Criterion]:
         """Return checks with other inputs: one for all rules together, and one without weight for
         each rule. Those tell a partly right function from a table of the visible inputs, which
-        earns nothing (`k8sedu.homework.assignment.constants`).
+        earns nothing (`k8sedu.homework.assignment.constant_answers`).
         """
         mixed = (
             case for name in self.rules for case in self._generate_cases(name, "mixed", self.count)
@@ -215,7 +222,7 @@ class Exam:
         except Exception as error:
             raise JudgeError(
                 f"the exam raised {type(error).__name__}: {error} for the arguments {key}; if they"
-                f" are invalid, exclude them with applies= in the rule {spoken(rule.label)!r}"
+                f" are invalid, exclude them with applies= in the rule {localize_label(rule.label)!r}"
             ) from error
         return self._cases[key]
 
@@ -267,7 +274,7 @@ class Examiner(Judge):
             return ""
         fault = self._fault_at(index, value[index])
         inline = self._inline_arguments(index)
-        return told(
+        return choose_translation(
             f"for {inline or 'the input below'}, {fault}",
             f"对于 {inline}，{fault}" if inline else f"对于下面的输入，{fault}",
         )
@@ -280,7 +287,7 @@ class Examiner(Judge):
         details = () if _read_error(value[index]) else self._judges[index].data(value[index])
         if self._inline_arguments(index):
             return details
-        columns = told("argument", "参数"), told("value", "值")
+        columns = choose_translation("argument", "参数"), choose_translation("value", "值")
         return (Table(columns, self._name_arguments(index)), *details)
 
     def results(self, value: Any) -> Results | None:
@@ -295,7 +302,7 @@ class Examiner(Judge):
         wrong_indexes = [index for index, result in enumerate(results) if result.answer is None]
         if not wrong_indexes:
             return None
-        label = spoken(self.exam.rules[self.rule].label)
+        label = localize_label(self.exam.rules[self.rule].label)
         is_explained = self._is_explained(wrong_indexes[0], value[wrong_indexes[0]])
         other_rules = self.exam.rules.keys() - {self.rule}
         exam_key = (id(self.exam), self._stream)
@@ -333,7 +340,7 @@ class Examiner(Judge):
 
     def _fault_at(self, index: int, value: Any) -> str:
         if error := _read_error(value):
-            return told(f"raised {error}", f"出错：{error}")
+            return choose_translation(f"raised {error}", f"出错：{error}")
         return self._judges[index].fault(value)
 
     def _is_malformed(self, index: int, value: Any) -> bool:

@@ -12,14 +12,14 @@ from k8sedu import docker
 from k8sedu.borg.views.cell_board import PLACING
 from k8sedu.homework.judges import ports
 from k8sedu.homework.judges.boards import draw_rows
-from k8sedu.homework.judges.pictures import WIDTH, Picture, with_answers
+from k8sedu.homework.judges.pictures import WIDTH, Picture, add_answer_rows
 from k8sedu.language import Words, plural, say
 from k8sedu.mesos.drf import Allocation, Vector, consumed, dominant, dominant_shares
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.workload.resources import GIB
 from k8sedu.workload.views.decision.board import Board, Row, Section, Task, Verdict
 from k8sedu.workload.views.decision.description import describe_queue
-from k8sedu.workload.views.decision.queue import column
+from k8sedu.workload.views.decision.queue import draw_queue_column
 from k8sedu.workload.views.decision.scene import draw_cell
 from k8sedu.workload.views.palette import ROLES
 
@@ -95,7 +95,7 @@ def draw_scan(answer: Sequence[str], jobs: Sequence[Sequence[Any]]) -> Scene:
     task_by_name = {task.name: task for task in _list_tasks(jobs)}
     tasks = tuple(task_by_name.get(name, Task(name, role="grey")) for name in answer)
     queue = Section(Words("scan order", "扫描顺序"), "blue", tasks)
-    shapes = column(Board(PLACING, (), (), queue=(queue,)), _QUEUE_BOTTOM).shapes
+    shapes = draw_queue_column(Board(PLACING, (), (), queue=(queue,)), _QUEUE_BOTTOM).shapes
     height = _QUEUE_HEADING_HEIGHT + _TASK_HEIGHT * len(tasks)
     return Scene(
         shapes=shapes, width=_QUEUE_WIDTH, height=height, description=describe_queue((queue,))
@@ -107,7 +107,9 @@ def draw_queue(
 ) -> str:
     """Return the queue as HTML, above both answers to a question about it."""
     scene = replace(draw_scan(order, jobs), width=WIDTH)
-    return Picture(with_answers(scene, yours, right, Words("Expected", "应为").in_()), title).html()
+    return Picture(
+        add_answer_rows(scene, yours, right, Words("Expected", "应为").in_()), title
+    ).html()
 
 
 def draw_quota(
@@ -207,7 +209,7 @@ def draw_offer(
         shares=", ".join(shares),
         names=", ".join(map(str, refusers)) or NONE,
     )
-    rows = with_answers(_draw_agents(scene, launcher), yours[number], right[number], "Mesos")
+    rows = add_answer_rows(_draw_agents(scene, launcher), yours[number], right[number], "Mesos")
     return Picture(rows, say("Offer {n}", "第 {n} 次邀约", n=number + 1), caption).html()
 
 

@@ -30,7 +30,13 @@ from k8sedu.borg.cluster_state.jobs import BorgJob, Vector, tasks_of
 from k8sedu.borg.cluster_state.quota import Grant, Quota
 from k8sedu.borg.scheduling import scoring
 from k8sedu.borg.scheduling.queue import FifoQueue, PendingQueue, positions
-from k8sedu.homework.assignment.judging import Judge, JudgeError, gave, shown, told
+from k8sedu.homework.assignment.judging import (
+    Judge,
+    JudgeError,
+    choose_translation,
+    describe_mismatch,
+    shown,
+)
 from k8sedu.homework.judges import manager_pictures
 from k8sedu.homework.judges.among import among  # noqa: F401  # notebooks say judge.among
 from k8sedu.homework.judges.ports import (  # noqa: F401  # the same
@@ -108,7 +114,7 @@ def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
     machines = cell["machines"]
     tasks = cell["tasks"]
     if type(value) is not list or len(value) != len(tasks):
-        return gave(
+        return describe_mismatch(
             value,
             Words(
                 f"a list of {plural(len(tasks), 'machine')}, one per task",
@@ -127,7 +133,7 @@ def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
                     f"refuses task {number}, which needs {request}, although machine {fitting} has"
                     f" {free[fitting]} left"
                 )
-                return told(
+                return choose_translation(
                     english,
                     f"拒绝了任务 {number}，它需要 {request}，而机器 {fitting} 还剩 {free[fitting]}",
                 )
@@ -137,7 +143,7 @@ def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
             english = (
                 f"puts task {number} on {shown(place)}, expected a machine from 0 to {last} or None"
             )
-            return told(
+            return choose_translation(
                 english, f"把任务 {number} 放到 {shown(place)}，应为 0 到 {last} 的机器或 None"
             )
         if not _fits_in(request, free[place]):
@@ -145,7 +151,7 @@ def _replay_placement(cell: Cell, value: Any) -> list[list[int]] | str:
                 f"puts task {number} on machine {place}, which has too little room: it needs"
                 f" {request}, and {free[place]} is left"
             )
-            return told(
+            return choose_translation(
                 english,
                 f"把任务 {number} 放到机器 {place}，那里空闲不够：需要 {request}，只剩"
                 f" {free[place]}",
@@ -176,7 +182,7 @@ def fills(cell: Cell, *, at_least: int) -> Judge:
         chinese = (
             f"{count} 个任务中放置了 {outcome.placed} 个，应为 {at_least} 个；机器的 {share} 搁浅"
         )
-        return "" if outcome.placed >= at_least else told(english, chinese)
+        return "" if outcome.placed >= at_least else choose_translation(english, chinese)
 
     return Placement(cell, find_fault)
 
@@ -448,7 +454,7 @@ class Listed(Judge):
     def fault(self, value: Any) -> str:
         """Check the length and each item."""
         if type(value) is not list or len(value) != self.count:
-            return gave(
+            return describe_mismatch(
                 value, Words(f"a list of {plural(self.count, 'item')}", f"{self.count} 项的列表")
             )
         invalid = [item for item in value if item not in self.possible]
@@ -456,7 +462,7 @@ class Listed(Judge):
         if not invalid:
             return ""
         item_text = shown(invalid[0])
-        return told(
+        return choose_translation(
             f"contains {item_text}, expected each item to be one of {possible}",
             f"里面有 {item_text}，每项应为其中之一：{possible}",
         )
@@ -485,7 +491,7 @@ class Counts(Judge):
         if is_valid:
             return ""
         english = f"a list of {plural(self.count, 'whole number')}, 0 or more"
-        return gave(value, Words(english, f"{self.count} 个不小于 0 的整数的列表"))
+        return describe_mismatch(value, Words(english, f"{self.count} 个不小于 0 的整数的列表"))
 
 
 def counts(count: int) -> Judge:

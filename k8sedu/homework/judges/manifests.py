@@ -120,7 +120,9 @@ def _parse_and_compare(
                 "还是原来给出的清单，应当有所改动",
             ).in_()
         )
-    changed = difference(fixed(original, may_change), fixed(objects[0], may_change))
+    changed = difference(
+        extract_fixed_fields(original, may_change), extract_fixed_fields(objects[0], may_change)
+    )
     if changed:
         changeable = list(dict.fromkeys(path.rpartition(".")[2] for path in may_change))
         english = f"changes {changed}, but only {', '.join(changeable)} may change"
@@ -135,31 +137,31 @@ def as_json(document: Mapping[str, Any]) -> str:
     return json.dumps(document, ensure_ascii=False)
 
 
-def without_defaults(found: Any) -> Any:
+def remove_default_fields(part: Any) -> Any:
     """Return an object without the fields that have their default value.
 
     >>> text = "{apiVersion: v1, kind: Pod, spec: {nodeName: a, restartPolicy: Always}}"
-    >>> plain(without_defaults(*manifest.load(text)))["spec"]
+    >>> plain(remove_default_fields(*manifest.load(text)))["spec"]
     {'nodeName': 'a'}
     """
-    if isinstance(found, tuple):
-        return tuple(map(without_defaults, found))
-    if not isinstance(found, Value):
-        return found
-    kind = type(found)
-    set_fields = {name: getattr(found, name) for name in fields_of(kind) if found.gives(name)}
+    if isinstance(part, tuple):
+        return tuple(map(remove_default_fields, part))
+    if not isinstance(part, Value):
+        return part
+    kind = type(part)
+    set_fields = {name: getattr(part, name) for name in fields_of(kind) if part.gives(name)}
     defaults = [name for name, value in set_fields.items() if value == getattr(kind, name)]
     changes = {
-        name: without_defaults(value)
+        name: remove_default_fields(value)
         for name, value in set_fields.items()
         if name not in defaults and isinstance(value, tuple | Value)
     }
-    return found.without(*defaults).evolve(**changes)
+    return part.without(*defaults).evolve(**changes)
 
 
-def fixed(found: ApiObject, may_change: tuple[str, ...]) -> dict[str, Any]:
+def extract_fixed_fields(api_object: ApiObject, may_change: tuple[str, ...]) -> dict[str, Any]:
     """Return an object's manifest without the fields that may differ."""
-    document: dict[str, Any] = plain(found)
+    document: dict[str, Any] = plain(api_object)
     for path in may_change:
         _delete_path(document, path.split("."))
     return document

@@ -127,7 +127,7 @@ def draw_beside(model: Callable[..., Any], draw: Callable[..., Scene]) -> Callab
     return draw_both
 
 
-def with_answers(scene: Scene, yours: Any, right: Any, model: str) -> Scene:
+def add_answer_rows(scene: Scene, yours: Any, right: Any, model: str) -> Scene:
     """Add two rows below a scene: the items of the student's answer, and those of the model's.
     Items that the other row lacks are marked.
     """

@@ -20,9 +20,9 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.homework.assignment.check_data import Data, Table
-from k8sedu.homework.assignment.judging import Judge, gave, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, describe_mismatch
 from k8sedu.homework.judges.pictures import open_at_end
-from k8sedu.host.endless_loops import at_most
+from k8sedu.host.endless_loops import limit_cpu_time
 from k8sedu.language import Words, say
 from k8sedu.protocol import views
 from k8sedu.protocol.counterexample import Result
@@ -63,7 +63,7 @@ class Passes(Judge):
             return self._verify_transcript(transcript)
         sentence = _select_strings(_read_field(value, "sentence"))
         if len(sentence) != len(Words._fields):
-            return gave(value, Words("what report returns", "report 返回的内容"))
+            return describe_mismatch(value, Words("what report returns", "report 返回的内容"))
         rule = _read_field(value, "rule")
         if not isinstance(rule, str):
             return _format_fault("cannot be checked: {what}", "无法检查：{what}", Words(*sentence))
@@ -72,7 +72,7 @@ class Passes(Judge):
     def data(self, value: Any) -> tuple[Data, ...]:
         """Return the events of the counterexample."""
         rows = tuple((line,) for line in _select_strings(_read_field(value, "events"))[:EVENTS_MAX])
-        return (Table((told("the run", "这次运行"),), rows),) if rows else ()
+        return (Table((choose_translation("the run", "这次运行"),), rows),) if rows else ()
 
     def picture(self, value: Any) -> str:
         """Return the animation of the counterexample, opened at the violation."""
@@ -81,7 +81,7 @@ class Passes(Judge):
 
     def _verify_transcript(self, transcript: str) -> str:
         try:
-            with at_most(VERIFYING_S):
+            with limit_cpu_time(VERIFYING_S):
                 counterexample = verify(self.task, transcript)
         except CodeError as error:
             return _format_fault("cannot be checked: {what}", "无法检查：{what}", error.words)

@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 from k8sedu import raft
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import Judge, letter, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, letter, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.raft_elections import (
     CRASH_AFTER_TICKS,
@@ -34,10 +34,10 @@ from k8sedu.homework.judges.raft_elections import (
     first_run,
     tick_length,
 )
-from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.language import Words, plural
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.counterexamples.schedule_trace import STEP_US, retell
+from k8sedu.raft.counterexamples.schedule_trace import STEP_US, record_schedule
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.drivers.schedule import Action, parse_schedule
 from k8sedu.raft.safety.invariants import known_names
@@ -65,7 +65,7 @@ LINES_MAX = 200
 CHARACTERS_MAX = 20_000
 
 
-class Table(NamedTuple):
+class GroupSetup(NamedTuple):
     """The settings for the group of servers that runs a schedule."""
 
     size: int
@@ -78,7 +78,7 @@ class Table(NamedTuple):
         return Group(self.size, rules=Rules(self.without), invariants=self.invariants)
 
 
-class Played(NamedTuple):
+class ScheduleRun(NamedTuple):
     """The result of running a schedule."""
 
     actions: tuple[Action, ...]
@@ -99,7 +99,7 @@ class Unreadable(NamedTuple):
 
 
 @lru_cache(maxsize=256)  # several judges check the same schedule
-def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreadable:
+def play(text: str, table: GroupSetup, *, has_steps: bool = True) -> ScheduleRun | Unreadable:
     """Run a schedule, or return why it cannot run. Recording the steps takes half of the time."""
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
         english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
@@ -107,10 +107,12 @@ def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreada
     try:
         actions = parse_schedule(text)
         group = table.group()
-        trace = retell(actions, lambda: group) if has_steps else _run_untraced(actions, group)
+        trace = (
+            record_schedule(actions, lambda: group) if has_steps else _run_untraced(actions, group)
+        )
         broken = group.violation.name if group.violation else ""
         commands = tuple(action.text for action in group.actions if action.kind == "propose")
-        return Played(
+        return ScheduleRun(
             actions,
             idle=_describe_impossible_action(actions, group),
             trace=trace,
@@ -150,8 +152,8 @@ class Schedule(Judge):
 
     def __init__(
         self,
-        table: Table,
-        question: Callable[[Played], str],
+        table: GroupSetup,
+        question: Callable[[ScheduleRun], str],
         *,
         has_steps: bool = True,
         crashes: str = "",
@@ -167,19 +169,21 @@ class Schedule(Judge):
         value = text_of(value)
         if type(value) is not str:
             english = f"is {shown(value)}, expected a schedule as a string, one action per line"
-            return told(english, f"是 {shown(value)}，应为文本形式的日程，每行一个动作")
+            return choose_translation(
+                english, f"是 {shown(value)}，应为文本形式的日程，每行一个动作"
+            )
         played = play(value, self.table, has_steps=self.has_steps)
         if isinstance(played, Unreadable):
             return played.reason.in_()
         if not played.actions:
-            return told("is empty, expected a schedule", "是空的，应为一个日程")
+            return choose_translation("is empty, expected a schedule", "是空的，应为一个日程")
         return self.question(played)
 
     def picture(self, value: Any) -> str:
         """Return the run as a film that opens at the first wrong action, or else at its end."""
         text = text_of(value)
         played = play(text, self.table) if type(text) is str else None
-        if not isinstance(played, Played) or not played.actions:
+        if not isinstance(played, ScheduleRun) or not played.actions:
             return ""
         for step in played.trace.where("crash"):
             if self.crashes not in ("", step.actor):
@@ -208,7 +212,7 @@ def acts(
     whether only this server crashes.
     """
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         wrongly_crashed = [
             action.node
             for action in played.actions
@@ -216,26 +220,28 @@ def acts(
         ]
         if wrongly_crashed:
             english = f"crashes {wrongly_crashed[0]}, but only {crashes} may crash"
-            return told(
+            return choose_translation(
                 english, f"让 {wrongly_crashed[0]} 崩溃，除 {crashes} 外不应有别的服务器崩溃"
             )
         count = len(played.actions)
-        too_many = told(
+        too_many = choose_translation(
             f"has {count} actions, expected at most {lines_max}",
             f"有 {count} 个动作，最多 {lines_max} 个",
         )
         return played.idle.in_() or (too_many if count > lines_max else "")
 
-    return Schedule(Table(size, _as_tuple(without)), find_fault, has_steps=False, crashes=crashes)
+    return Schedule(
+        GroupSetup(size, _as_tuple(without)), find_fault, has_steps=False, crashes=crashes
+    )
 
 
 def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Judge:
     """Return a judge that checks whether a leader accepts this command. The command differs for
     each student, so a copied run fails.
     """
-    table = Table(size, _as_tuple(without))
+    table = GroupSetup(size, _as_tuple(without))
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         if played.broken and command not in played.commands:
             # A run stops at a violation, but the command may come after it.
             text = "\n".join(map(str, played.actions))
@@ -250,18 +256,18 @@ def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Ju
 
 def _describe_missing_command(command: str) -> str:
     english = f"does not send your own command, {command}, to a leader"
-    return told(english, f"没有让任何领导者收到你自己的命令 {command}")
+    return choose_translation(english, f"没有让任何领导者收到你自己的命令 {command}")
 
 
 def writes(command: str, *, size: int) -> Judge:
     """Like `accepts`, but a command counts even if no leader gets it, as in earlier editions."""
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         if any(action.kind == "propose" and action.text == command for action in played.actions):
             return ""
         return _describe_missing_command(command)
 
-    return Schedule(Table(size), find_fault, has_steps=False)
+    return Schedule(GroupSetup(size), find_fault, has_steps=False)
 
 
 def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
@@ -270,23 +276,27 @@ def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
     """
     known_names([invariant])
 
-    def find_fault(played: Played) -> str:
-        fault = told(
+    def find_fault(played: ScheduleRun) -> str:
+        fault = choose_translation(
             f"breaks no invariant, but must break {invariant}",
             f"没有违反任何承诺，应当违反 {invariant}",
         )
         return "" if played.broken == invariant else fault
 
-    return Schedule(Table(size, _as_tuple(without), (invariant,)), find_fault, has_steps=False)
+    return Schedule(GroupSetup(size, _as_tuple(without), (invariant,)), find_fault, has_steps=False)
 
 
 def keeps_promises(*, size: int) -> Judge:
     """Return a judge that checks whether all invariants hold with all rules enabled."""
 
-    def find_fault(played: Played) -> str:
-        return told(f"breaks {played.broken}", f"违反了 {played.broken}") if played.broken else ""
+    def find_fault(played: ScheduleRun) -> str:
+        return (
+            choose_translation(f"breaks {played.broken}", f"违反了 {played.broken}")
+            if played.broken
+            else ""
+        )
 
-    return Schedule(Table(size), find_fault, has_steps=False)
+    return Schedule(GroupSetup(size), find_fault, has_steps=False)
 
 
 def leads(node: str, *, size: int, term: int | None = None) -> Judge:
@@ -294,17 +304,17 @@ def leads(node: str, *, size: int, term: int | None = None) -> Judge:
     given.
     """
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         terms = [step.detail.term for step in played.trace.where("become_leader", actor=node)]
         if terms and (term is None or term in terms):
             return ""
         of_term = Words("", "") if term is None else Words(f" in term {term}", f"任期 {term} 的")
-        return told(
+        return choose_translation(
             f"never makes {node} leader{of_term.en}",
             f"没有让 {node} 成为{of_term.zh}领导者",
         )
 
-    return Schedule(Table(size), find_fault)
+    return Schedule(GroupSetup(size), find_fault)
 
 
 def diverges(node: str, *, size: int) -> Judge:
@@ -312,7 +322,7 @@ def diverges(node: str, *, size: int) -> Judge:
     another log's entry at the same index.
     """
     return Schedule(
-        Table(size),
+        GroupSetup(size),
         lambda played: (
             "" if _find_conflict(played.trace, node) is not None else _report_no_conflict(node)
         ),
@@ -324,7 +334,7 @@ def heals(node: str, *, size: int) -> Judge:
     other logs at the end.
     """
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         first = _find_conflict(played.trace, node)
         if first is None:
             return _report_no_conflict(node)
@@ -333,14 +343,16 @@ def heals(node: str, *, size: int) -> Judge:
         if not different:
             return ""
         english = f"ends with different logs on {node} and {different[0]}, but all logs must match"
-        return told(english, f"结束时 {node} 与 {different[0]} 的日志不同，所有日志应当相同")
+        return choose_translation(
+            english, f"结束时 {node} 与 {different[0]} 的日志不同，所有日志应当相同"
+        )
 
-    return Schedule(Table(size), find_fault)
+    return Schedule(GroupSetup(size), find_fault)
 
 
 def _report_no_conflict(node: str) -> str:
     english = f"never gives {node} an entry that differs from another log's at the same index"
-    return told(english, f"从未让 {node} 持有在同一索引处与别的日志不同的条目")
+    return choose_translation(english, f"从未让 {node} 持有在同一索引处与别的日志不同的条目")
 
 
 def _find_conflict(trace: Trace, node: str) -> int | None:
@@ -361,7 +373,7 @@ def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
     was elected in a higher one.
     """
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         elected = next(
             (
                 step
@@ -372,16 +384,16 @@ def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
         )
         if elected is None:
             english = f"never makes {new} leader while {old} still believes it is the leader"
-            return told(english, f"没有让 {new} 在 {old} 仍自认为领导者时成为领导者")
+            return choose_translation(english, f"没有让 {new} 在 {old} 仍自认为领导者时成为领导者")
         before = _commit_index(elected, old)
         later = (step for step in played.trace.steps[elected.index :] if _is_leader(step, old))
-        fault = told(
+        fault = choose_translation(
             f"does not let {old} commit anything after {new} was elected",
             f"{new} 当选之后 {old} 没有再提交任何条目",
         )
         return "" if any(_commit_index(step, old) > before for step in later) else fault
 
-    return Schedule(Table(size), find_fault)
+    return Schedule(GroupSetup(size), find_fault)
 
 
 def two_leaders(old: str, new: str, *, size: int) -> Judge:
@@ -389,26 +401,26 @@ def two_leaders(old: str, new: str, *, size: int) -> Judge:
     in different terms.
     """
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         if any(_is_leader(step, old) and _is_leader(step, new) for step in played.trace):
             return ""
         english = f"never lets {old} and {new} lead at the same time"
-        return told(english, f"{old} 和 {new} 从未同时是领导者")
+        return choose_translation(english, f"{old} 和 {new} 从未同时是领导者")
 
-    return Schedule(Table(size), find_fault)
+    return Schedule(GroupSetup(size), find_fault)
 
 
 def deposes(old: str, new: str, *, size: int) -> Judge:
     """Return a judge that checks whether `new` leads a higher term while `old` still leads."""
 
-    def find_fault(played: Played) -> str:
+    def find_fault(played: ScheduleRun) -> str:
         overlap = (step for step in played.trace if _is_leader(step, old) and _is_leader(step, new))
         if any(_server_at(step, old).term < _server_at(step, new).term for step in overlap):
             return ""
         english = f"never lets {new} lead a higher term while {old} still leads"
-        return told(english, f"从未让 {new} 在 {old} 仍是领导者时领导更高的任期")
+        return choose_translation(english, f"从未让 {new} 在 {old} 仍是领导者时领导更高的任期")
 
-    return Schedule(Table(size), find_fault)
+    return Schedule(GroupSetup(size), find_fault)
 
 
 def _server_at(step: Step, name: str) -> Any:
@@ -454,7 +466,7 @@ class Timers(Judge):
                 f"应为 [最短, 最长]，{TIMEOUT_MS_MIN} 到 {max_ms} 的整毫秒，"
                 f"最长不超过最短的 {RATIO_MAX} 倍"
             )
-            return told(
+            return choose_translation(
                 f"is {shown(value)}, expected [shortest, longest] in {valid_range}",
                 f"是 {shown(value)}，{chinese}",
             )
@@ -473,7 +485,7 @@ class Timers(Judge):
         failed = [run for run in runs if self.question([run] * RUNS)]
         if (
             all(run.terms == run.leaders for run in failed)
-            or shortest_ms > PATIENT_DELAYS * self.delay_ms[1]
+            or shortest_ms > MAX_TIMEOUT_DELAYS * self.delay_ms[1]
         ):
             return Words("; the timeouts are too long", "；超时太长")
         return Words(
@@ -497,7 +509,7 @@ TIMEOUT_MS_MAX = 20_000
 RATIO_MAX = 20
 ELECTION_DELAYS = 3
 """An election takes three messages: the request, the vote, and the first heartbeat."""
-PATIENT_DELAYS = 15
+MAX_TIMEOUT_DELAYS = 15
 """A shortest timeout of more message delays than this is too long, whatever else goes wrong."""
 RUNS = len(RUN_SEEDS)
 CRASH_AFTER_MS = float(CRASH_AFTER_TICKS)
@@ -509,7 +521,7 @@ def _timeout_ms_max(delay_ms: tuple[float, float]) -> int:
     return round(TIMEOUT_MS_MAX * max(tick_length(delay_ms), 1))
 
 
-@remembered(str)
+@cache_simulation(str)
 def _render_election_film(
     size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int], seed: int
 ) -> str:
@@ -546,7 +558,7 @@ def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
         if not leaderless:
             return ""
         english = f"leaves {leaderless} of {plural(len(runs), 'run')} without a leader"
-        return told(english, f"{len(runs)} 次运行中有 {leaderless} 次没有领导者")
+        return choose_translation(english, f"{len(runs)} 次运行中有 {leaderless} 次没有领导者")
 
     return Timers(size, delay_ms, find_fault)
 
@@ -565,7 +577,9 @@ def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: i
         english = (
             f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {allowed}"
         )
-        return told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {allowed} 次")
+        return choose_translation(
+            english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {allowed} 次"
+        )
 
     return Timers(size, delay_ms, find_fault)
 
@@ -583,6 +597,8 @@ def recovers(
             return ""
         slow = len(runs) - good
         english = f"takes longer than {within_ms:g} ms in {slow} of {plural(len(runs), 'run')}"
-        return told(english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒")
+        return choose_translation(
+            english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒"
+        )
 
     return Timers(size, delay_ms, find_fault)

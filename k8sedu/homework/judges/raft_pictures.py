@@ -10,21 +10,21 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from k8sedu import raft
-from k8sedu.homework.assignment.judging import shown, told
+from k8sedu.homework.assignment.judging import choose_translation, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.pictures import (
     LEFT,
     WIDTH,
     Picture,
+    add_answer_rows,
     box_rows,
     side_by_side,
-    with_answers,
 )
-from k8sedu.homework.judges.raft import Table
-from k8sedu.language import Words, joined, say
+from k8sedu.homework.judges.raft import GroupSetup
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.algorithm.messages import Entry
-from k8sedu.raft.counterexamples.schedule_trace import retell
-from k8sedu.raft.situations.given import recency, shared
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
+from k8sedu.raft.situations.given import common_log_prefix, recency
 from k8sedu.raft.written.figure_2 import decide
 from k8sedu.raft.written.server import AppendRequest, Decision, Request, State, VoteRequest
 
@@ -45,8 +45,8 @@ NUMBERED = Words(
 
 def watch(schedule: str | list[str], *, size: int = 3, without: str = "") -> Player:
     """Play a schedule, optionally with one of Raft's rules turned off."""
-    table = Table(size, (without,) if without else ())
-    return raft.views.play(retell(text_of(schedule), table.group), has_short=False)
+    table = GroupSetup(size, (without,) if without else ())
+    return raft.views.play(record_schedule(text_of(schedule), table.group), has_short=False)
 
 
 def picture(given: Mapping[str, Any], question: str) -> Picture:
@@ -132,17 +132,17 @@ def _simulate_old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Fram
 @lru_cache(maxsize=8)
 def _simulate_election(size: int, leader: str, last_action: str) -> Frame:
     lines = [f"timeout {leader}"]
-    voters = [name for name in Table(size).group().names if name != leader]
+    voters = [name for name in GroupSetup(size).group().names if name != leader]
     lines += [f"deliver request_vote {leader}->{voter}" for voter in voters]
     lines += [f"deliver request_vote_reply {voter}->{leader}" for voter in voters[: size // 2]]
-    run = retell("\n".join([*lines, last_action]), Table(size).group)
+    run = record_schedule("\n".join([*lines, last_action]), GroupSetup(size).group)
     return raft.views.film(run, has_short=False).frames[-1]
 
 
 def draw_legal(yours: Any, right: list[bool], logs: Sequence[Sequence[Sequence[int]]]) -> str:
     """Draw single logs, above both verdicts on them."""
     return Picture(
-        with_answers(_draw_numbered_logs(logs), [yours], [right], "Raft"), CAN_EXIST, NUMBERED
+        add_answer_rows(_draw_numbered_logs(logs), [yours], [right], "Raft"), CAN_EXIST, NUMBERED
     ).html()
 
 
@@ -150,7 +150,7 @@ def draw_possible(
     yours: Any, right: list[bool], leader: Sequence[int], followers: Sequence[Sequence[int]]
 ) -> str:
     """Draw the logs of a leader and its followers, above both verdicts on them."""
-    scene = with_answers(_draw_followers(leader, followers), [yours], [right], "Raft")
+    scene = add_answer_rows(_draw_followers(leader, followers), [yours], [right], "Raft")
     return Picture(scene, FOLLOWERS, TERMS).html()
 
 
@@ -158,7 +158,9 @@ def draw_safe(yours: Any, right: int, logs: Logs) -> str:
     """Draw the logs twice: with the entries that the student calls safe, and with the safe ones."""
     dashed = Words("The other entries are dashed.", "其余条目画成虚线。")
     electable = raft.Situation(logs).electable
-    winners = say("{n} can win the next election.", "{n} 能赢得下一次选举。", n=joined(electable))
+    winners = say(
+        "{n} can win the next election.", "{n} 能赢得下一次选举。", n=join_with_and(electable)
+    )
     # An index alone names no entry, because the logs may differ there.
     newest = max((tuple(logs[name]) for name in electable), key=recency)
     index = max(yours, 0) if type(yours) is int else 0
@@ -190,9 +192,9 @@ def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index
     )
     decision = decide(follower, request)
     rows = {
-        told("leader", "领导者"): log,
-        told("follower", "跟随者"): follower.log,
-        told("afterward", "收到之后"): decision.log,
+        choose_translation("leader", "领导者"): log,
+        choose_translation("follower", "跟随者"): follower.log,
+        choose_translation("afterward", "收到之后"): decision.log,
     }
     scene = _draw_logs({name: [entry.term for entry in entries] for name, entries in rows.items()})
     title = say(
@@ -208,7 +210,7 @@ def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index
             "The follower keeps the entries that it already has, and appends the rest.",
             "跟随者保留已有的条目，并追加其余的条目。",
         )
-    return Picture(with_answers(scene, [yours], [right], "Raft"), title, caption).html()
+    return Picture(add_answer_rows(scene, [yours], [right], "Raft"), title, caption).html()
 
 
 def draw_votes(
@@ -217,7 +219,7 @@ def draw_votes(
     """Draw the votes of both groups, above both verdicts."""
     title = Words("Do these votes (✓) elect a leader?", "这些选票（✓）能选出领导者吗？")
     return Picture(
-        with_answers(_draw_groups(votes, old, new), [yours], [right], "Raft"), title
+        add_answer_rows(_draw_groups(votes, old, new), [yours], [right], "Raft"), title
     ).html()
 
 
@@ -257,15 +259,15 @@ def _draw_groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -
 
 def _draw_followers(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> Scene:
     logs = {
-        told(f"follower {number}", f"跟随者 {number}"): log
+        choose_translation(f"follower {number}", f"跟随者 {number}"): log
         for number, log in enumerate(followers, 1)
     }
-    return _draw_logs({told("leader", "领导者"): leader, **logs})
+    return _draw_logs({choose_translation("leader", "领导者"): leader, **logs})
 
 
 def _draw_numbered_logs(logs: Sequence[Sequence[Sequence[int]]]) -> Scene:
     terms = {
-        told(f"log {number}", f"日志 {number}"): [term for _, term in log]
+        choose_translation(f"log {number}", f"日志 {number}"): [term for _, term in log]
         for number, log in enumerate(logs, 1)
     }
     return _draw_logs(terms, indexes=[[index for index, _ in log] for log in logs])
@@ -291,7 +293,7 @@ def _draw_logs(
         shapes.append(bold_right(f"name/{row}", LEFT - 12, middle, name, size=14))
         if not log:
             shapes.append(muted_text(f"log/{row}/empty", LEFT, middle, Words("empty", "空")))
-        solid_count = len(log if safe is None else shared(tuple(log), tuple(safe)))
+        solid_count = len(log if safe is None else common_log_prefix(tuple(log), tuple(safe)))
         for position, term in enumerate(log, 1):
             index = f"#{indexes[row][position - 1]}" if indexes else ""
             shapes += block.box(

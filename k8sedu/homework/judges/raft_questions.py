@@ -19,19 +19,19 @@ from typing import Any
 from k8sedu.homework.assignment.checking import Criterion, Text
 from k8sedu.homework.assignment.judging import JudgeError, all_of, letter
 from k8sedu.homework.judges import raft, raft_pictures
-from k8sedu.homework.judges.examiner import Arguments, PublishedExam, Rule, without_one_item
+from k8sedu.homework.judges.examiner import Arguments, PublishedExam, Rule, remove_one_item
 from k8sedu.homework.judges.pictures import Illustrated
 from k8sedu.homework.judges.raft_pictures import Logs, picture, watch
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result, majority
 from k8sedu.raft.situations.given import (
-    Given,
+    GivenServer,
     ImpossibleLogsError,
-    checked,
-    on_a_majority,
+    check_and_fill_terms,
+    common_log_prefix,
+    find_majority_log,
     recency,
-    shared,
 )
-from k8sedu.raft.situations.outlook import fates
+from k8sedu.raft.situations.outlook import predict_fates
 
 __all__ = ["LEGAL", "POSSIBLE", "SAFE", "WINS", "picture", "watch"]
 
@@ -46,7 +46,12 @@ def _generate_terms(random: Random, count: int, first: int = 1) -> list[int]:
 def _can_coexist(*logs: Sequence[int]) -> bool:
     """Return whether a group can have these logs, if its other servers vote for anyone."""
     try:
-        checked([Given(f"n{number}", tuple(log)) for number, log in enumerate([*logs, (), (), ()])])
+        check_and_fill_terms(
+            [
+                GivenServer(f"n{number}", tuple(log))
+                for number, log in enumerate([*logs, (), (), ()])
+            ]
+        )
     except ImpossibleLogsError:
         return False
     return True
@@ -146,7 +151,7 @@ LEGAL = PublishedExam(
 
 def _classify_follower(leader: Sequence[int], follower: Sequence[int]) -> str:
     """Return the rule of `POSSIBLE` that decides on a follower."""
-    agreed = len(shared(tuple(leader), tuple(follower)))
+    agreed = len(common_log_prefix(tuple(leader), tuple(follower)))
     if agreed == len(follower) or follower != sorted(follower):
         return "alone"
     if any(map(eq, leader[agreed:], follower[agreed:])):
@@ -240,18 +245,21 @@ def _shrink_group(logs: Logs) -> Iterator[Arguments]:
         yield ({name: [*log[:position], *log[position + 1 :]] for name, log in logs.items()},)
 
 
-def _to_servers(logs: Logs) -> list[Given]:
-    return [Given(name, tuple(log)) for name, log in logs.items()]
+def _to_servers(logs: Logs) -> list[GivenServer]:
+    return [GivenServer(name, tuple(log)) for name, log in logs.items()]
 
 
 def _count_surviving_entries(logs: Logs, votes: int) -> int:
     """Return the length of the prefix that every server that can get these votes has."""
     ranked = sorted((tuple(log) for log in logs.values()), key=recency)
-    return len(reduce(shared, ranked[votes - 1 :]))
+    return len(reduce(common_log_prefix, ranked[votes - 1 :]))
 
 
 def _count_safe_entries(logs: Logs) -> int:
-    safe = sum(fate.status in ("committed", "safe") for fate in fates(checked(_to_servers(logs))))
+    safe = sum(
+        fate.status in ("committed", "safe")
+        for fate in predict_fates(check_and_fill_terms(_to_servers(logs)))
+    )
     # Rarely, only a later leader can lose an entry. The question looks one election ahead.
     if safe != _count_surviving_entries(logs, majority(len(logs))):
         raise JudgeError(f"{logs} needs several elections, expected logs that need one")
@@ -260,7 +268,7 @@ def _count_safe_entries(logs: Logs) -> int:
 
 def _is_figure_8(logs: Logs) -> bool:
     return _count_surviving_entries(logs, majority(len(logs))) < len(
-        on_a_majority(_to_servers(logs))
+        find_majority_log(_to_servers(logs))
     )
 
 
@@ -369,7 +377,7 @@ WINS = PublishedExam(
         ),
     },
     lambda yours, *groups: raft_pictures.draw_votes(yours, _wins_joint_election(*groups), *groups),
-    lambda votes, *groups: ((*fewer, *groups) for fewer in without_one_item(votes)),
+    lambda votes, *groups: ((*fewer, *groups) for fewer in remove_one_item(votes)),
     count=20,
     exercises={
         "even": lambda _, old, new: len(old) % 2 == 0 or len(new) % 2 == 0,

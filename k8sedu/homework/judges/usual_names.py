@@ -6,9 +6,12 @@ alike. Only the names of Pods and ReplicaSets depend on the Pod template, so a t
 keeps its own names.
 
 >>> names = {"wiki:3.2.": "xapp:1.1.", "wiki": "xapp"}
->>> renamed(["set image deployment/wiki wiki=wiki:3.2.1"], names)
+>>> normalize_names(["set image deployment/wiki wiki=wiki:3.2.1"], names)
 ('set image deployment/xapp xapp=xapp:1.1.1',)
->>> renamed(["delete pod wiki-6b7d9f8c5-x2x4z"], names), renamed(["xapp wiki"], names)
+>>> (
+...     normalize_names(["delete pod wiki-6b7d9f8c5-x2x4z"], names),
+...     normalize_names(["xapp wiki"], names),
+... )
 (None, None)
 """
 
@@ -26,7 +29,7 @@ HASH = "-[bcdfghj-np-tv-xz2456789]{5,}"
 """The hash in the names of a ReplicaSet and its Pods."""
 
 
-def renamed(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str, ...] | None:
+def normalize_names(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str, ...] | None:
     """Return the texts with new names, or None if a text would change its meaning.
 
     Args:
@@ -44,8 +47,8 @@ def renamed(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str, ...] |
     return tuple(normalized)
 
 
-def own(text: str, names: Mapping[str, str]) -> str:
-    """Restore the student's own names in a text about a simulated cluster, if `renamed` has
+def restore_student_names(text: str, names: Mapping[str, str]) -> str:
+    """Restore the student's own names in a text about a simulated cluster, if `normalize_names` has
     replaced any.
     """
     return _replace_names(text, tuple((new, old) for old, new in names.items())) if names else text

@@ -18,7 +18,7 @@ from typing import Any
 
 from k8sedu import raft
 from k8sedu.homework.assignment import check_data
-from k8sedu.homework.assignment.judging import Judge, JudgeError, told
+from k8sedu.homework.assignment.judging import Judge, JudgeError, choose_translation
 from k8sedu.homework.judges.pictures import EXPECTED, YOURS, Picture, side_by_side
 from k8sedu.homework.judges.raft import film
 from k8sedu.homework.judges.raft_pictures import draw_call
@@ -82,8 +82,8 @@ class Follows(Judge):
             return ""
         reason = mistake.sentence.replace("`", "").rstrip(".。")
         if mistake.call is None or mistake.call.yours is None:
-            return told(f"has an error: {reason}", f"有错误：{reason}")
-        return told(f"differs from Figure 2: {reason}", f"与图 2 不符：{reason}")
+            return choose_translation(f"has an error: {reason}", f"有错误：{reason}")
+        return choose_translation(f"differs from Figure 2: {reason}", f"与图 2 不符：{reason}")
 
     def data(self, value: Any) -> tuple[check_data.Data, ...]:
         """Return the arguments of the call, and the student's answer beside that of Figure 2."""

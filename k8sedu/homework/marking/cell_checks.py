@@ -12,7 +12,11 @@ from k8sedu.homework.assignment.blame import (
     select_hint,
 )
 from k8sedu.homework.assignment.checking import Claim
-from k8sedu.homework.assignment.constants import Given, as_text, unearned
+from k8sedu.homework.assignment.constant_answers import (
+    ObservedAnswer,
+    as_text,
+    find_constant_functions,
+)
 from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, judge_failure, verdict
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.marking.evidence import CallResult
@@ -20,7 +24,7 @@ from k8sedu.homework.marking.examined import key_of
 from k8sedu.homework.marking.results import (
     CheckResult,
 )
-from k8sedu.homework.marking.steady import strip_volatile_text
+from k8sedu.homework.marking.volatile_text import strip_volatile_text
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.sandbox.inside.labelled_values import item_of
 from k8sedu.language import Words
@@ -75,7 +79,7 @@ def _judge_claims(cell_checks: Checks, call_results: dict[str, CallResult]) -> l
     for index, fault in corrected_faults(results).items():
         verdicts[index] = Verdict(fault)
     judged_claims = list(zip(cell_checks.claims, verdicts, cell_checks.hidden, strict=True))
-    unearned_reasons = unearned(
+    unearned_reasons = find_constant_functions(
         _summarize_answer(claim, call_results[key_of(claim.call)], verdict.fault, is_hidden=hidden)
         for claim, verdict, hidden in judged_claims
         # Calls that were never made would look like one constant, wrong answer.
@@ -92,10 +96,10 @@ def _judge_claims(cell_checks: Checks, call_results: dict[str, CallResult]) -> l
 
 def _summarize_answer(
     claim: Claim, call_result: CallResult, fault: str, *, is_hidden: bool
-) -> Given:
+) -> ObservedAnswer:
     name = "" if claim.call.arguments is None else claim.call.name
     answer = call_result.fault or as_text(call_result.value)
-    return Given(
+    return ObservedAnswer(
         function=name,
         arguments=json.dumps(claim.call.arguments),
         answer=answer,

@@ -24,20 +24,20 @@ from k8sedu.homework import sandbox
 from k8sedu.homework.answers.names import names_of
 from k8sedu.homework.answers.submission import Prepared
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.beside import all_files_of
-from k8sedu.homework.assignment.checking import Answer, Claim, Spoken
+from k8sedu.homework.assignment.checking import Answer, Claim, IndirectCall
+from k8sedu.homework.assignment.companion_files import all_files_of
 from k8sedu.homework.assignment.judging import verdict
-from k8sedu.homework.assignment.outline import Key, Passes, key_of, with_own_given
-from k8sedu.homework.assignment.scopes import Live
+from k8sedu.homework.assignment.outline import Key, Passes, copy_mutable_values, key_of
+from k8sedu.homework.assignment.scopes import LiveTest
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.proxies.link import CHANGES, RAISES, Rules, Site, Sites, Stopped
-from k8sedu.homework.proxies.running import Failure, Ran, Tests
-from k8sedu.homework.proxies.surroundings import apart, site_of
+from k8sedu.homework.proxies.running import CellTestResult, Failure, Tests
+from k8sedu.homework.proxies.surroundings import isolate_tests, site_of
 from k8sedu.homework.proxies.timing import OTHER_CELLS, TimedLink
 from k8sedu.homework.sandbox import CellReport, Job, Limits, Outcome, Refusal, Value
 from k8sedu.homework.sandbox.inside import FIGURES
-from k8sedu.homework.sandbox.job import NOT_CHECKED, missing
-from k8sedu.homework.sandbox.reply import StrangeLineError, answer_in, cell_report
+from k8sedu.homework.sandbox.job import NOT_CHECKED, make_refusal
+from k8sedu.homework.sandbox.reply import StrangeLineError, parse_answer, parse_cell_report
 from k8sedu.homework.sandbox.time_left import BUSY, Account, account
 from k8sedu.language import Words
 
@@ -56,7 +56,7 @@ class _Run(NamedTuple):
     """One run of a notebook with its tests."""
 
     outcome: Outcome
-    tests: dict[str, Ran]
+    tests: dict[str, CellTestResult]
     fatal: int | str = ""
     """The index of the cell, or the name of the test, during which the notebook's process ended."""
     interruption: Refusal | None = None
@@ -181,7 +181,7 @@ class Conversation:
         self._notes.update(run.outcome.notes)
         test_result = run.tests.get(run.fatal)
         is_slow = run.outcome.ended == "time" or (test_result and _has_refusal(test_result, "time"))
-        self._skipped[run.fatal] = run.interruption or (missing("time") if is_slow else EXITED)
+        self._skipped[run.fatal] = run.interruption or (make_refusal("time") if is_slow else EXITED)
         return True
 
     def _give_up(self, run: _Run) -> _Run:
@@ -214,10 +214,10 @@ class Conversation:
         raised_limits = self._raise_limits(limits)
         with (
             sandbox.talk(driven_job, limits=raised_limits, unsandboxed=unsandboxed) as talk,
-            apart(self._files) as folder,
+            isolate_tests(self._files) as folder,
         ):
             link = TimedLink(talk, rules, folder, limits, times)
-            names = with_own_given(self._names)
+            names = copy_mutable_values(self._names)
             tests = Tests(link, names, self._files, limits.cell_s)
             if has_hidden:
                 tests.values = dict(self._values)
@@ -228,12 +228,12 @@ class Conversation:
                 driver.run_all(self._list_tests(has_hidden=has_hidden), has_hidden=has_hidden)
             link.hang_up()
         if talk.outcome.ended == "crashed" and not unsandboxed:
-            sandbox.expect()  # the cause may be the machine, not the notebook
+            sandbox.require_sandbox()  # the cause may be the machine, not the notebook
         if link.is_forged:
             self._notes.add("forged result")
         return driver.result(talk.outcome)
 
-    def _list_tests(self, *, has_hidden: bool) -> Iterator[tuple[str, Live, int]]:
+    def _list_tests(self, *, has_hidden: bool) -> Iterator[tuple[str, LiveTest, int]]:
         """Yield each test with its place. A run for the hidden tests ends with the last of them."""
         names = list(self._test_code)
         hidden = {name for name, checks in self.asked.items() if any(checks.hidden)}
@@ -290,11 +290,11 @@ class _NotebookDriver:
         self._tests = tests
         self._cells: dict[int, CellReport] = {}
         self._answers: dict[int, Value | Refusal] = {}
-        self._test_results: dict[str, Ran] = {}
+        self._test_results: dict[str, CellTestResult] = {}
         self._running: int | str = ""
         """The cell or the test that was started last."""
 
-    def run_all(self, tests: Iterator[tuple[str, Live, int]], *, has_hidden: bool) -> None:
+    def run_all(self, tests: Iterator[tuple[str, LiveTest, int]], *, has_hidden: bool) -> None:
         """Run the cells and the tests. Those that lack a name run again at the end, because
         students run cells in any order.
         """
@@ -320,7 +320,7 @@ class _NotebookDriver:
                 self._link.rules.doubts.add(site_of(live, OUT_OF_ORDER))
         self._running = ""
 
-    def _lend_test_names(self, name: str, live: Live) -> None:
+    def _lend_test_names(self, name: str, live: LiveTest) -> None:
         """Give the notebook the names that a test has defined and that the cells need."""
         if live.direct or not (live.lent or live.definitions):
             return
@@ -329,7 +329,9 @@ class _NotebookDriver:
             self._tests.around.lend(live, frozenset[str]().union(*needed_names))
         self._expect_open()
 
-    def _find_tests_to_retry(self, tests: list[tuple[str, Live, int]]) -> list[tuple[str, Live]]:
+    def _find_tests_to_retry(
+        self, tests: list[tuple[str, LiveTest, int]]
+    ) -> list[tuple[str, LiveTest]]:
         return [
             (name, live)
             for name, live, _ in tests
@@ -364,7 +366,7 @@ class _NotebookDriver:
             report = (
                 dict(zip(("status", "says"), reply, strict=False)) if type(reply) is list else {}
             )
-        self._cells[index] = cell_report(report, cell.id)
+        self._cells[index] = parse_cell_report(report, cell.id)
 
     def _collect_plots(self, index: int) -> None:
         for number, call in enumerate(self._job.calls):
@@ -372,9 +374,11 @@ class _NotebookDriver:
                 self._running = index
                 with self._link.charge_to(f"plot {number}", is_retry=index in self._retried):
                     reply = self._link.reply("lead", ("call", call._asdict())).get("report")
-                self._answers[number] = answer_in(reply if type(reply) is dict else {})
+                self._answers[number] = parse_answer(reply if type(reply) is dict else {})
 
-    def _run_test(self, name: str, live: Live, *, has_hidden: bool, is_again: bool = False) -> None:
+    def _run_test(
+        self, name: str, live: LiveTest, *, has_hidden: bool, is_again: bool = False
+    ) -> None:
         with self._start_step(name):
             self._test_results[name] = self._tests.run(
                 live, with_hidden=has_hidden, is_again=is_again
@@ -391,7 +395,7 @@ class _NotebookDriver:
             self._cells.get(index, CellReport(cell.id, "not reached"))
             for index, cell in enumerate(self._job.cells)
         )
-        not_reached = missing("not reached")
+        not_reached = make_refusal("not reached")
         answers = tuple(
             self._answers.get(index, not_reached) for index in range(len(self._job.calls))
         )
@@ -424,7 +428,7 @@ def _explain_refusal(site: Site) -> Site:
     return site._replace(operation=reason)
 
 
-def _merge_test_results(first: Ran, second: Ran) -> Ran:
+def _merge_test_results(first: CellTestResult, second: CellTestResult) -> CellTestResult:
     """Return the result of a test that has run twice. A check keeps the first value that it got."""
     if first.failure or second.failure:
         return first if second.failure else second
@@ -436,7 +440,7 @@ def _merge_test_results(first: Ran, second: Ran) -> Ran:
     return first._replace(checks={**first.checks, **values}) if values else first
 
 
-def _has_refusal(test_result: Ran, reason: str) -> bool:
+def _has_refusal(test_result: CellTestResult, reason: str) -> bool:
     errors = [
         test_result.failure and test_result.failure.error,
         *(answer for _, answer in test_result.checks.values()),
@@ -444,7 +448,7 @@ def _has_refusal(test_result: Ran, reason: str) -> bool:
     return any(isinstance(error, Refusal) and error.reason == reason for error in errors)
 
 
-def _needs_later_cells(test_result: Ran, live: Live) -> bool:
+def _needs_later_cells(test_result: CellTestResult, live: LiveTest) -> bool:
     """Return True if a test may have failed only because a cell below it has not run yet."""
     return _has_refusal(test_result, "no name") or bool(
         live.direct and _has_refusal(test_result, "error")
@@ -456,7 +460,7 @@ def _is_right(claim: Claim, answer: Value | Refusal) -> bool:
 
 
 def _read_check_answer(
-    checks: Checks, index: int, live: Live, test_result: Ran | None
+    checks: Checks, index: int, live: LiveTest, test_result: CellTestResult | None
 ) -> tuple[Claim, Value | Refusal]:
     """Return a check with the call that it has made, and its answer in one run."""
     claim = checks.claims[index]
@@ -467,7 +471,7 @@ def _read_check_answer(
         _find_first_failure(test_result) if is_all_or_nothing else None
     )
     if failure is not None:
-        failing_call = Spoken(
+        failing_call = IndirectCall(
             _quote_line(live.source, failure.line) or repr(claim.call), claim.call.name, ()
         )
         if isinstance(failure.error, Refusal):
@@ -484,10 +488,10 @@ def _read_check_answer(
         for earlier_claim, is_hidden in earlier
         if checks.hidden[index] or not is_hidden
     ]
-    return test_result.checks.get(keys[-1], (claim, missing("not reached")))
+    return test_result.checks.get(keys[-1], (claim, make_refusal("not reached")))
 
 
-def _find_first_failure(test_result: Ran) -> Failure | None:
+def _find_first_failure(test_result: CellTestResult) -> Failure | None:
     """Return the first `check` that fails in a cell that earns all points or none."""
     for claim, answer in test_result.checks.values():
         if isinstance(answer, Refusal):

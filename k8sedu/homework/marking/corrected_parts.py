@@ -22,7 +22,7 @@ from statistics import mode
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside, drafts, parts
+from k8sedu.homework.assignment import companion_files, drafts, parts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble, load
 from k8sedu.homework.assignment.notebook import Notebook
@@ -93,7 +93,7 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
         whole = load(path.parent / whole_path)
         current = parts.part_of(whole, questions)
     except K8sEduError as error:
-        if name in sources.own() and not (origin.whole or last_correction):
+        if name in sources.list_built_in_assignments() and not (origin.whole or last_correction):
             return Choice(part)
         used = "the copy from the last run" if last_correction else path.name
         note = f"{used} is used without checking the whole assignment for corrections: {error}"
@@ -126,12 +126,12 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
     if last_correction and parts.seal_of(last_correction.notebook) == current_seal:
         return Choice(last_correction, note)
     new_origin = parts.Origin(whole_path, current_seal, replaces=seal)
-    return Choice(parts.with_origin(current._replace(name=part.name), new_origin), note)
+    return Choice(parts.record_origin(current._replace(name=part.name), new_origin), note)
 
 
 def _load_last_correction(results: Path, seal: str) -> Assignment | None:
     """Return the version of the last run, if it took the place of the part with this seal."""
-    path = results / sources.KEPT
+    path = results / sources.SAVED_ASSIGNMENT_FILE
     if not path.is_file():
         return None
     notebook = nb.read(path)
@@ -168,7 +168,7 @@ def _find_whole(name: str, folder: Path, origin: parts.Origin) -> str:
 def _is_same_draft(whole: Notebook, part: Notebook) -> bool:
     """Return True if the whole still has the hashes of `homework new` that its part inherited."""
     is_same = all(whole.homework.get(key) == part.homework.get(key) for key in parts.DRAFT_HASHES)
-    has_same_files = beside.all_files_of(whole) == beside.all_files_of(part)
+    has_same_files = companion_files.all_files_of(whole) == companion_files.all_files_of(part)
     return is_same and has_same_files and not drafts.is_edited(whole.data)
 
 

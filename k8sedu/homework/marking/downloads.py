@@ -7,12 +7,12 @@ from contextlib import suppress
 from pathlib import Path
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.notebook import NotebookError
-from k8sedu.homework.marking.belongings import resolve_from_results
 from k8sedu.homework.marking.editions import load_kept
+from k8sedu.homework.marking.input_files import resolve_from_results
 from k8sedu.homework.marking.marking import Settings, Task
 from k8sedu.homework.record.attempts import list_attempts
 from k8sedu.homework.record.facts import Attempt
@@ -38,8 +38,10 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
     if submission.path is not None:
         file = submission.path.name
         try:
-            content = beside.read(submission.path, others=_list_added_files(assignment, submission))
-        except beside.FilesError as error:
+            content = companion_files.read(
+                submission.path, others=_list_added_files(assignment, submission)
+            )
+        except companion_files.FilesError as error:
             content = nb.read_bytes(submission.path)
             remarks = (*remarks, str(error))
         except (NotebookError, OSError) as error:
@@ -65,7 +67,9 @@ def _list_added_files(assignment: Assignment, submission: Submission) -> dict[st
     """
     if submission.path is None or (submission.source and not submission.source.is_dir()):
         return {}
-    return beside.added(submission.path.parent, beside.files_of(assignment.notebook))
+    return companion_files.find_added_files(
+        submission.path.parent, companion_files.files_of(assignment.notebook)
+    )
 
 
 def store_submissions(
@@ -122,7 +126,7 @@ def find_ungraded_notebooks(store: Store) -> dict[str, Path]:
 def _list_new_senders(store: Store, folder: Path) -> list[str]:
     facts = store.facts
     policy = facts.policy
-    submissions = roster.matched(
+    submissions = roster.match_submissions(
         roster.entries(folder),
         assignment=policy.assignment,
         students=add_former_ids(policy.class_list, policy.former_ids),

@@ -19,7 +19,7 @@ from fnmatch import fnmatch
 from pathlib import Path
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
     Assignment,
@@ -29,7 +29,7 @@ from k8sedu.homework.assignment.assignment import (
     load,
 )
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
-from k8sedu.homework.marking.belongings import locate_from_results
+from k8sedu.homework.marking.input_files import locate_from_results
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions import roster, sources
@@ -53,14 +53,14 @@ def find(
     Raises:
         AssignmentError: no assignment was found, or the assignment has errors.
     """
-    copy_path = store.folder / sources.KEPT
+    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
     instructor_path = None if source else _find_instructor_file(store)
     if not notebooks and copy_path.is_file():
         instructor_path = instructor_path or copy_path
     if source:
         path = sources.find(source)
     else:
-        path = instructor_path or sources.of_owners(owners, copy_path, notebooks)
+        path = instructor_path or sources.find_for_owners(owners, copy_path, notebooks)
     try:
         assignment = _load_instructor_notebook(path)
     except K8sEduError as error:
@@ -86,7 +86,7 @@ def owners_of_one_assignment(entries: Sequence[roster.Entry], store: Store) -> l
     Raises:
         AssignmentError: for a new table, many students have submitted several assignments.
     """
-    owners = roster.owners(entries)
+    owners = roster.list_owners(entries)
     names_by_student = [
         {notebook.owner.assignment for notebook in entry.notebooks} - {""} for entry in entries
     ]
@@ -113,7 +113,7 @@ def apply_assert_semantics(
     older = loaded.with_older_asserts()
     if not older.has_older_asserts or loaded.notebook.homework.get("assert") == "python":
         return loaded
-    copy_path = store.folder / sources.KEPT
+    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
     if "older_asserts" in store.rule:
         return older if store.rule["older_asserts"] else loaded
     votes: Counter[str] = Counter()
@@ -150,8 +150,8 @@ def _find_instructor_file(store: Store) -> Path | None:
     None for the course's own assignments.
     """
     recorded_path = store.rule.get("notebook", "")
-    copy_path = store.folder / sources.KEPT
-    is_built_in = store.assignment in sources.own()
+    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
+    is_built_in = store.assignment in sources.list_built_in_assignments()
     path = store.folder / recorded_path if recorded_path else Path(f"{store.assignment}.ipynb")
     if not copy_path.is_file() or (is_built_in and not recorded_path):
         return None
@@ -195,7 +195,11 @@ def locate_notebook(store: Store, loaded: Assignment, source: str | None) -> str
     for path in files:
         is_copy = path.parent.resolve() == store.folder.resolve()
         content = loaded.notebook.content
-        if path.is_file() and not is_copy and beside.read(path, is_instructors=True) == content:
+        if (
+            path.is_file()
+            and not is_copy
+            and companion_files.read(path, is_instructors=True) == content
+        ):
             return locate_from_results(store, path)
     return str(store.rule.get("notebook", ""))
 
@@ -217,8 +221,8 @@ def save_copy(store: Store, loaded: Assignment) -> Path | None:
     """Store a copy of the notebook with the results. If the last call used a different version,
     keep that one, too, and return its path.
     """
-    previous_digest = store.list_copies().get(sources.KEPT, loaded.notebook.digest)
-    store.keep_copy(sources.KEPT, loaded.notebook.content)
+    previous_digest = store.list_copies().get(sources.SAVED_ASSIGNMENT_FILE, loaded.notebook.digest)
+    store.keep_copy(sources.SAVED_ASSIGNMENT_FILE, loaded.notebook.content)
     if previous_digest == loaded.notebook.digest:
         return None
     archive_name = EDITION_FILE_NAME.format(previous_digest[:12])
@@ -228,7 +232,9 @@ def save_copy(store: Store, loaded: Assignment) -> Path | None:
 
 def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict[str, Assignment]]:
     """Return the class's assignment, and the other editions by which students were graded."""
-    class_assignment = load(store.folder / sources.KEPT)._replace(name=store.assignment)
+    class_assignment = load(store.folder / sources.SAVED_ASSIGNMENT_FILE)._replace(
+        name=store.assignment
+    )
     class_assignment = apply_assert_semantics(class_assignment, store, ())
     other_editions = {result.edition for result in results} - {class_assignment.edition}
     by_edition = {}

@@ -47,7 +47,7 @@ EXIT_MESSAGES = {
 }
 """How a run ended → the message for the student. Runs that ended normally have no message.
 """
-EXCESSES = ("memory", "processes", "time")
+LIMIT_ENDINGS = ("memory", "processes", "time")
 """The endings for which the note on a cell names the limit."""
 
 REASONS = {
@@ -72,7 +72,7 @@ UNCHECKED = Words(
 COMMANDS = re.compile(r"(?:# |^[^\S\n]*)(![^=\n].*)$", re.MULTILINE)
 """Shell commands, including those that `as_python` has turned into comments."""
 
-MISSING = re.compile(r"No module named '(\w+)'")
+MISSING_MODULE = re.compile(r"No module named '(\w+)'")
 
 REFUSED = re.compile(r"PermissionError|Operation not permitted|Read-only file system")
 """Python's error messages for operations that the sandbox forbids."""
@@ -129,7 +129,7 @@ class _LastRun(NamedTuple):
 def has_sandbox() -> bool:
     """Return True if this machine has a sandbox."""
     try:
-        sandbox.expect()
+        sandbox.require_sandbox()
     except sandbox.SandboxError:
         return False
     return True
@@ -215,7 +215,9 @@ def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
         if cell.status == "exited":
             ending = run.endings.get(index, "exited")
             description = (
-                f"was stopped: {EXIT_MESSAGES[ending].en}" if ending in EXCESSES else "ended Python"
+                f"was stopped: {EXIT_MESSAGES[ending].en}"
+                if ending in LIMIT_ENDINGS
+                else "ended Python"
             )
             yield f"the cell {cell.id} {description}; the others ran without it"
 
@@ -289,7 +291,7 @@ def _run_to_the_end(
         job = job._replace(cells=tuple(cells))
     reports = list(outcome.cells)
     for index, ending in endings.items():
-        message = EXIT_MESSAGES[ending].in_() if ending in EXCESSES else "it exited Python"
+        message = EXIT_MESSAGES[ending].in_() if ending in LIMIT_ENDINGS else "it exited Python"
         reports[index] = sandbox.CellReport(job.cells[index].id, "exited", message)
     return _LastRun(outcome._replace(cells=tuple(reports)), job, endings)
 
@@ -300,7 +302,9 @@ def _flag_invisible_packages(outcome: sandbox.Outcome) -> Iterator[str]:
     """
     if Kind.SANDBOX_LACKS_FEATURE in map(kind_of, outcome.notes):
         return  # WebAssembly has named them, and installing them would not help
-    for name in sorted({name for cell in outcome.cells for name in MISSING.findall(cell.says)}):
+    for name in sorted(
+        {name for cell in outcome.cells for name in MISSING_MODULE.findall(cell.says)}
+    ):
         with suppress(ValueError):  # a module that this process has created
             if find_spec(name) and outcome.sandboxed:
                 advice = (

@@ -18,12 +18,12 @@ from pathlib import Path
 
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.submissions.class_columns import COLUMNS
-from k8sedu.homework.submissions.class_list import opened
+from k8sedu.homework.submissions.class_list import open_class_table
 from k8sedu.homework.submissions.students import Directory, RosterError, Student
 from k8sedu.homework.tables.saved_tables import read_saved
 from k8sedu.text.csv_tables import CellError, Column, Table, TableError, is_sum
 from k8sedu.text.decoding import TextInputError
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 GROUP_HEADERS = (
     "group name",
@@ -80,9 +80,9 @@ def read_groups(
     seen_ids = set()
     previous_group = ""
     groups: dict[str, list[str]] = defaultdict(list)
-    first_header = folded(next(filter(None, table.header)))
+    first_header = fold_word(next(filter(None, table.header)))
     # If the group is the first column, its name may be only in the row of its first member.
-    is_group_first = first_header in map(folded, (GROUP.name, *GROUP_HEADERS))
+    is_group_first = first_header in map(fold_word, (GROUP.name, *GROUP_HEADERS))
     for line, row in table:
         if isinstance(row, CellError):
             raise RosterError(f"{path.name}, line {line}: {row}")
@@ -132,9 +132,9 @@ def has_group_column(class_list: Path | None) -> bool:
     """
     if class_list is None:
         return False
-    table = opened(class_list)[1]
-    group_headers = set(map(folded, (GROUP.name, *GROUP_HEADERS)))
-    return not group_headers.isdisjoint(map(folded, table.header))
+    table = open_class_table(class_list)[1]
+    group_headers = set(map(fold_word, (GROUP.name, *GROUP_HEADERS)))
+    return not group_headers.isdisjoint(map(fold_word, table.header))
 
 
 def _normalize_group_name(group: str) -> str:

@@ -21,7 +21,7 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.marking.results import Late, Result
-from k8sedu.homework.submissions.times import iso, placed, read_written
+from k8sedu.homework.submissions.times import attach_zone, read_written, to_iso_date
 from k8sedu.language import Words, plural
 
 PENALTY = Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。")
@@ -125,7 +125,7 @@ def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
         LateError: it is not a date.
     """
     try:
-        iso_text = iso(text).strip()
+        iso_text = to_iso_date(text).strip()
         if re.search(r"[ T]24:00(?::00)?(?![:\d])", iso_text):  # the end of that day
             date = datetime.fromisoformat(iso_text.replace("24:00", "00:00")) + timedelta(days=1)
         else:
@@ -138,4 +138,4 @@ def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
             ) from None
         date = parsed
     is_end_of_day = len(iso_text) == len("2026-12-01") or (date.hour, date.minute) == (23, 59)
-    return placed(date.replace(hour=23, minute=59, second=59) if is_end_of_day else date, zone)
+    return attach_zone(date.replace(hour=23, minute=59, second=59) if is_end_of_day else date, zone)

@@ -24,8 +24,8 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from k8sedu.homework.answers.given_cells import added
-from k8sedu.homework.answers.submission import Prepared, expect_some_of
+from k8sedu.homework.answers.given_cells import extract_added_code
+from k8sedu.homework.answers.submission import Prepared, require_same_assignment
 from k8sedu.homework.answers.written import Written
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
@@ -38,13 +38,11 @@ from k8sedu.homework.assignment.assignment import (
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.seeds import seed as seed_of
 from k8sedu.homework.assignment.split import SplitError, checks
-from k8sedu.homework.judges.remembered import keep_in
-from k8sedu.homework.marking.at_home import flag_saved_passes
+from k8sedu.homework.judges.simulation_cache import set_cache_parent
 from k8sedu.homework.marking.cell_checks import judged, judged_cell
 from k8sedu.homework.marking.evidence import Evidence
 from k8sedu.homework.marking.examined import Examined, examine, key_of, run_attempts
 from k8sedu.homework.marking.late import LatePolicy
-from k8sedu.homework.marking.pace import estimate_time_spent
 from k8sedu.homework.marking.results import (
     CheckResult,
     ManualResult,
@@ -53,7 +51,8 @@ from k8sedu.homework.marking.results import (
     as_json,
     from_json,
 )
-from k8sedu.homework.marking.steady import strip_volatile_text
+from k8sedu.homework.marking.saved_outputs import flag_saved_passes
+from k8sedu.homework.marking.time_spent import estimate_time_spent
 from k8sedu.homework.marking.tries import (
     Attempt,
     Choice,
@@ -61,14 +60,15 @@ from k8sedu.homework.marking.tries import (
     has_inconsistent_answers,
     rank,
 )
+from k8sedu.homework.marking.volatile_text import strip_volatile_text
 from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.proxies.link import FOR_THE_AUTHOR
 from k8sedu.homework.remarks import Kind, Remark, kind_of
-from k8sedu.homework.sandbox import time_for_all
+from k8sedu.homework.sandbox import share_time_limit
 from k8sedu.homework.submissions.owners import Owner, is_genuine
 from k8sedu.homework.submissions.roster import EVERYONE
-from k8sedu.language import speaking
-from k8sedu.text.control_characters import escaped_in
+from k8sedu.language import using_language
+from k8sedu.text.control_characters import escape_controls_in_json
 
 CODE_MAX = 50_000
 ESCAPES = ("\\u00", "\\r", "\\b", "\\f")
@@ -166,7 +166,7 @@ def _mark_task(task: Task) -> Result:
     assignment = assembled(task.assignment, task.assignment_name)
     if task.has_older_asserts:
         assignment = assignment.with_older_asserts()
-    keep_in(None if task.settings.unsandboxed else task.settings.simulated)
+    set_cache_parent(None if task.settings.unsandboxed else task.settings.simulated)
     start = time.perf_counter()
     try:
         result = _parse_and_mark(assignment, task)
@@ -200,8 +200,8 @@ def whole(result: Result) -> Result:
     text = json.dumps(as_json(result), ensure_ascii=False)
     if text.isprintable() and not any(code in text for code in ESCAPES):
         return result
-    plain = json.dumps(escaped_in(json.loads(text)), ensure_ascii=False)
-    return from_json(json.loads(nb.whole_text(plain)), result.student)
+    plain = json.dumps(escape_controls_in_json(json.loads(text)), ensure_ascii=False)
+    return from_json(json.loads(nb.replace_lone_surrogates(plain)), result.student)
 
 
 @lru_cache(maxsize=4)
@@ -229,7 +229,7 @@ def _parse_and_mark(assignment: Assignment, task: Task) -> Result:
         return _make_empty_result(assignment, task, status, notes=(task.fault,))
     try:
         notebook = nb.parse(task.content, name=task.file)
-        expect_some_of(assignment, notebook)
+        require_same_assignment(assignment, notebook)
     except NotebookError as error:
         return _make_empty_result(assignment, task, "refused", notes=(str(error),))
     mark_notebook = partial(
@@ -266,7 +266,7 @@ def _replace_setup_cell(
     cells = list(submitted.cells)
     for index, cell in enumerate(submitted.cells):
         if cell.kind == "code" and released_lines <= set(cell.source.splitlines()):
-            student_code = added(cell.source, released_setup)
+            student_code = extract_added_code(cell.source, released_setup)
             cells[index] = cell._replace(source=f"{current_setup}\n{student_code}".strip())
     return submitted._replace(cells=tuple(cells))
 
@@ -331,7 +331,7 @@ def mark(
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
     """
-    with speaking(assignment.language), time_for_all():
+    with using_language(assignment.language), share_time_limit():
         runs = run_attempts(
             assignment, submitted, student=student, seed=seed, given=given, unsandboxed=unsandboxed
         )

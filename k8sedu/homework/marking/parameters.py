@@ -20,11 +20,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from k8sedu.homework.answers.as_python import without_checks
+from k8sedu.homework.answers.as_python import remove_check_imports
 from k8sedu.homework.answers.submission import PRELUDE
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, given_of
-from k8sedu.homework.assignment.beside import files_of
+from k8sedu.homework.assignment.companion_files import files_of
 from k8sedu.homework.assignment.notebook import REGIONS, Notebook, NotebookError
 from k8sedu.homework.marking.evidence import values_of
 from k8sedu.homework.marking.marking import Task
@@ -64,7 +64,7 @@ def setup_text(notebook: Notebook, known: Iterable[str] = ()) -> str:
             return text
     source = setup_cells[0].source if setup_cells else ""
     for region in REGIONS:
-        source = nb.without_region(source, region) if region.begin in source else source
+        source = nb.remove_region(source, region) if region.begin in source else source
     return source.strip()
 
 
@@ -159,6 +159,6 @@ def _generate_in_sandbox(assignment: Assignment, task: Task, text: str) -> Any:
     cells = {
         "prelude": PRELUDE,
         "seed": assignment.seed_line(student=task.student, seed=task.seed),
-        "setup": without_checks(text),
+        "setup": remove_check_imports(text),
     }
     return values_of(["given"], cells, unsandboxed=task.settings.unsandboxed).get("given")

@@ -12,7 +12,7 @@ from datetime import datetime
 from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.check_data import Data, restored, stored
+from k8sedu.homework.assignment.check_data import Data, dump_check_data, load_check_data
 from k8sedu.homework.marking.older_remarks import infer_kind
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 
@@ -292,7 +292,7 @@ def _dump_question(question: QuestionResult) -> dict[str, Any]:
 
 
 def _dump_check(check: CheckResult) -> dict[str, Any]:
-    return check._asdict() | {"data": stored(check.data), "kind": kind_of(check.fault)}
+    return check._asdict() | {"data": dump_check_data(check.data), "kind": kind_of(check.fault)}
 
 
 def from_json(data: Mapping[str, Any], where: str) -> Result:
@@ -346,7 +346,7 @@ def _load_manual_answer(data: Mapping[str, Any]) -> ManualResult:
 def _load_check(data: Mapping[str, Any]) -> CheckResult:
     fields = dict(data)
     fields["fault"] = _load_remark(fields.get("fault", ""), fields.pop("kind", ""))
-    fields["data"] = restored(fields.get("data", ()))
+    fields["data"] = load_check_data(fields.get("data", ()))
     return CheckResult(**fields)
 
 

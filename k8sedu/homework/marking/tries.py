@@ -35,7 +35,9 @@ def choose_attempt(shown: QuestionResult, attempts: Sequence[Attempt]) -> Choice
     """Choose the attempt whose points count. `shown` is the one that the student reads about."""
     best_visible = max((shown, *(attempt.result for attempt in attempts)), key=rank_visible_checks)
     # A run that fails more visible checks must not be another guess at the hidden ones.
-    eligible = [attempt for attempt in attempts if is_alike(attempt.result, best_visible)]
+    eligible = [
+        attempt for attempt in attempts if agree_in_visible_checks(attempt.result, best_visible)
+    ]
     best = max(
         eligible, key=lambda attempt: (attempt.result.auto, rank([attempt.result], hidden=True))
     )
@@ -73,9 +75,9 @@ def rank_visible_checks(question: QuestionResult) -> tuple[float, int]:
     return round(passed_points, 6), answer_count
 
 
-def is_alike(one: QuestionResult, other: QuestionResult) -> bool:
+def agree_in_visible_checks(first: QuestionResult, second: QuestionResult) -> bool:
     """Return True if two runs agree in all visible checks that have points."""
-    pairs = zip(one.checks, other.checks, strict=True)
+    pairs = zip(first.checks, second.checks, strict=True)
     return all(a.holds == b.holds for a, b in pairs if a.max and not a.hidden)
 
 

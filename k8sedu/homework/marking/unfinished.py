@@ -12,7 +12,7 @@ MAX_NAMES = 3
 """Maximum number of students who are named in a message."""
 
 
-def runs(store: Store) -> set[str]:
+def list_run_times(store: Store) -> set[str]:
     """Return the times of this run and of the unfinished runs that it continues."""
     facts = store.facts
     return {store.now}.union(*map(facts.unfinished_runs, facts.policy.students))

@@ -10,10 +10,10 @@ import re
 from collections.abc import Collection, Iterator
 
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment
-from k8sedu.homework.assignment.scopes import LOADS_CODE, RUNS_TEXT, Live
+from k8sedu.homework.assignment.scopes import LOADS_CODE, RUNS_TEXT, LiveTest
 from k8sedu.homework.assignment.split import checks
 from k8sedu.homework.marking.conversation import OUT_OF_ORDER
-from k8sedu.homework.proxies.link import CHANGES, RAISES, TEST, Site, Sites
+from k8sedu.homework.proxies.link import CHANGES, RAISES, TEST_FILE_PREFIX, Site, Sites
 from k8sedu.homework.proxies.proxies import ARITHMETIC
 
 OPENS = re.compile(
@@ -21,7 +21,7 @@ OPENS = re.compile(
 )
 EVALUATES = re.compile(r"(?<![\w.])(?:eval|exec)\(")
 COMMAND = re.compile(r"\s*(?:\w+ *= *)?(?:![^=]|%%(?:bash|sh|script)|%run)")
-INPUTS = frozenset(
+INPUT_OPERATORS = frozenset(
     f"__{side}{name}__" for name in ARITHMETIC if name != "sub" for side in ("", "r", "i")
 )
 """Operators whose other operand is an input, as in `vector * 2`."""
@@ -31,7 +31,7 @@ def weak_tests(assignment: Assignment, sites: Sites) -> list[str]:
     """Return one sentence for each cause in each test cell."""
     first_lines: dict[tuple[str, str], int] = {}
     for site in sorted(sites):
-        if site.lines and site.operation not in {*INPUTS, RAISES}:
+        if site.lines and site.operation not in {*INPUT_OPERATORS, RAISES}:
             name, line = _locate_in_test(site)
             first_lines.setdefault((name, _describe_operation(site.operation)), line)
     for name, split in assignment.splits.items():
@@ -73,7 +73,7 @@ def _locate_in_test(site: Site) -> tuple[str, int]:
     if not site.lines:
         return "", 0
     file, line = site.lines[-1]
-    return file[len(TEST) : -1], line  # the file name is "<test NAME>"
+    return file[len(TEST_FILE_PREFIX) : -1], line  # the file name is "<test NAME>"
 
 
 def _describe_operation(operation: str) -> str:
@@ -88,7 +88,7 @@ def _describe_operation(operation: str) -> str:
     )
 
 
-def _scan_source(live: Live) -> Iterator[tuple[int, str]]:
+def _scan_source(live: LiveTest) -> Iterator[tuple[int, str]]:
     for number, line in enumerate(live.source.split("\n"), 1):
         code = line.partition("#")[0]
         if word := RUNS_TEXT.search(code) or LOADS_CODE.search(code):

@@ -16,16 +16,22 @@ import types
 from collections.abc import Callable, Generator, Iterator, Mapping
 from typing import Any
 
-from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, own
+from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, read_local_attribute
 from k8sedu.homework.sandbox.inside.serving import BORROWED, EVENT_STATE
 from k8sedu.homework.sandbox.inside.tagged_values import name_of_nan
 
 PLAIN = frozenset({type(None), bool, int, float, str, bytes, tuple})
-OF_THE_TEST = frozenset(
+LENT_PACKAGES = frozenset(
     {"__main__", "k8sedu", "simpy", "unittest", "mock", "_io", "io", "tempfile"}
 )
 """Packages whose objects stay here. A copy of a simulation's event would never happen."""
-INSIDES = (types.FrameType, types.CodeType, types.TracebackType, types.ModuleType, types.CellType)
+INTROSPECTION_TYPES = (
+    types.FrameType,
+    types.CodeType,
+    types.TracebackType,
+    types.ModuleType,
+    types.CellType,
+)
 """Objects through which all names of the test can be reached."""
 PRIVATE = ("_", "gi_", "cr_", "ag_")
 
@@ -92,7 +98,7 @@ class Lender:
         if kind in PLAIN or kind in (list, dict):
             return None
         if is_proxy(value):
-            return "object", own(value, NUMBER)
+            return "object", read_local_attribute(value, NUMBER)
         if (number := self._find_original_number(value)) is not None:
             return "object", number
         if kind is types.ModuleType:
@@ -117,7 +123,9 @@ class Lender:
             return False
         file = getattr(sys.modules.get(module), "__file__", None) or ""
         is_local = "<" in definition.__qualname__ or module not in sys.modules
-        return is_local or module.partition(".")[0] in OF_THE_TEST or file.startswith(self._folder)
+        return (
+            is_local or module.partition(".")[0] in LENT_PACKAGES or file.startswith(self._folder)
+        )
 
     def used(self, number: int, verb: str, arguments: Any, options: Any) -> Any:
         """Do with an object what the student's code has asked for, if that is allowed."""
@@ -141,7 +149,7 @@ class Lender:
             value = method(target, *arguments)
         else:
             raise TypeError(f"the objects of a test do not support {verb}")
-        if issubclass(type(value), INSIDES):
+        if issubclass(type(value), INTROSPECTION_TYPES):
             raise AttributeError("the objects of a test have only public attributes")
         return value
 

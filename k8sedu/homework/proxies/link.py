@@ -28,15 +28,21 @@ from k8sedu.homework.assignment.judging import AnswerError, plain
 from k8sedu.homework.proxies.lending import Lender, is_of_simpy
 from k8sedu.homework.proxies.loose_views import LooseViews
 from k8sedu.homework.proxies.parsing import Reader, expect_few_items
-from k8sedu.homework.proxies.proxies import NUMBER, TEXT, Mirror, mirrored, own
+from k8sedu.homework.proxies.proxies import (
+    NUMBER,
+    TEXT,
+    Mirror,
+    make_mirror_class,
+    read_local_attribute,
+)
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
 from k8sedu.homework.sandbox.inside.serving import ORIGINAL
 from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, containers_in, fill
 from k8sedu.homework.sandbox.inside.tagged_values import loses_views
-from k8sedu.homework.sandbox.job import Refusal, Value, missing
-from k8sedu.homework.sandbox.reply import answer_in
+from k8sedu.homework.sandbox.job import Refusal, Value, make_refusal
+from k8sedu.homework.sandbox.reply import parse_answer
 
-TEST = "<test "
+TEST_FILE_PREFIX = "<test "
 """The beginning of the file name of the code that runs here."""
 CHANGES = "changes an argument"
 DEPTH_MAX = 70
@@ -54,7 +60,7 @@ LARGE_CHANGED = "uses its own copy of your large {!r}, which the student's noteb
 FOR_THE_AUTHOR = (LOSES_VIEWS, TOO_LARGE)
 """These doubts are the same for every answer, so only `release` reports them."""
 RAISES = "raises an error that ends a loop or Python"
-WHERE = "_k8sedu_where"
+ERROR_LOCATION_ATTRIBUTE = "_k8sedu_where"
 
 
 class Site(NamedTuple):
@@ -88,7 +94,7 @@ def current_site(operation: str) -> Site:
     frame = sys._getframe()
     while frame.f_back is not None:
         frame = frame.f_back
-        if frame.f_code.co_filename.startswith(TEST):
+        if frame.f_code.co_filename.startswith(TEST_FILE_PREFIX):
             lines.append((frame.f_code.co_filename, frame.f_lineno))
     return Site(tuple(dict.fromkeys(lines)), operation)
 
@@ -205,7 +211,7 @@ class Link:
         request = {"name": call.name, "arguments": call.arguments, "is_labelled": call.is_labelled}
         report = self.reply("lead", ("call", json.loads(json.dumps(request))), by_value=True)
         with self._stop_if_unreadable():
-            return answer_in(report["report"])
+            return parse_answer(report["report"])
 
     def plain(self, value: Any, *, is_labelled: bool) -> Value | Refusal:
         """Return a value as a judge reads it. The sandbox converts the student's own objects."""
@@ -213,15 +219,15 @@ class Link:
             try:
                 plain_value = plain(value, is_labelled=is_labelled)
             except AnswerError as error:
-                return missing("no plain value", f"it {error}")
+                return make_refusal("no plain value", f"it {error}")
             return (
                 Value(plain_value)
                 if len(json.dumps(plain_value)) <= BYTES_MAX
-                else missing("too large")
+                else make_refusal("too large")
             )
         report = self.reply("lead", ("plain", value, is_labelled))
         with self._stop_if_unreadable():
-            return answer_in(report["report"])
+            return parse_answer(report["report"])
 
     def permits(self, operation: str) -> bool:
         """Return True if the instructor's solution needs this operation at the running line."""
@@ -234,13 +240,13 @@ class Link:
         With `by_value`, the sandbox gets copies that are not kept in step.
         """
         if time.process_time() > self._deadline_s and not (self._depth or self._is_syncing):
-            self.stop(missing("time", f"longer than {self._allowed_s:g} s"))
+            self.stop(make_refusal("time", f"longer than {self._allowed_s:g} s"))
         if verb == "call" and self.notes_calls:
             self.calls.append(hash(self.lender.packed(arguments)))
         reply = self._run_request(verb, arguments, by_value=bool(by_value))
         if "stopped" in reply:
             with self._stop_if_unreadable():
-                refusal = answer_in({key: reply["stopped"][key] for key in ("reason", "says")})
+                refusal = parse_answer({key: reply["stopped"][key] for key in ("reason", "says")})
             assert isinstance(refusal, Refusal)
             self.stop(refusal)
         return reply
@@ -262,17 +268,17 @@ class Link:
         request = verb.encode() + b" " + b2a_base64(data, newline=False)
         line = self._exchange(request) if was_open else None
         if line is None:
-            self.stop(missing("not reached"))
+            self.stop(make_refusal("not reached"))
         try:
             reply: dict[str, Any] = json.loads(line or b"", parse_constant=int)
             classes = reply["classes"]
         except (ValueError, LookupError, TypeError, RecursionError):
             self.is_forged = True
-            self.stop(missing("forged"))
+            self.stop(make_refusal("forged"))
         with self._stop_if_unreadable():
             for number, *names, parents, special_methods in classes:
                 parent_classes = [self._classes[parent] for parent in parents]
-                self._classes[number] = mirrored(
+                self._classes[number] = make_mirror_class(
                     self, int(number), names, parent_classes, special_methods
                 )
             if reply["printed"]:
@@ -291,7 +297,7 @@ class Link:
         try:
             yield
         except Exception as error:
-            self.stop(missing("no plain value", f"{type(error).__name__}: {error}"[:200]))
+            self.stop(make_refusal("no plain value", f"{type(error).__name__}: {error}"[:200]))
 
     def _run_callback(self, request: Any) -> bytes:
         """Run a function of the test for the student's code. Return a pickle of (False, its value)
@@ -343,7 +349,7 @@ class Link:
             if not (self.permits(RAISES) if is_ending else issubclass(kind, Exception)):
                 error = RuntimeError(f"the student's code raised {type(error).__name__}")
             error.__cause__ = cause
-            vars(error)[WHERE] = str(reply.get("where", ""))[:300]
+            vars(error)[ERROR_LOCATION_ATTRIBUTE] = str(reply.get("where", ""))[:300]
         raise error
 
     def _parse_value(self, description: Any) -> Any:
@@ -362,14 +368,14 @@ class Link:
             proxy = (
                 self._make_error(kind, *details[1:]) if tag == "error" else self._make_proxy(kind)
             )
-            own(proxy, "__dict__")[NUMBER] = int(number)
+            read_local_attribute(proxy, "__dict__")[NUMBER] = int(number)
             self._objects[number] = proxy
         return self._objects[number]
 
     def _make_proxy(self, kind: type) -> Any:
         if type(kind) is not Mirror:  # a plain `object()`, or a very long range
             special = ("__iter__", "__len__", "__getitem__") if kind is not object else ()
-            kind = mirrored(self, -1, ("", kind.__name__, ""), [kind], special)
+            kind = make_mirror_class(self, -1, ("", kind.__name__, ""), [kind], special)
         return object.__new__(kind)
 
     def _make_error(self, kind: Any, arguments: Any, text: str) -> Any:

@@ -41,10 +41,10 @@ ITEMS_MAX = 20_000_000
 """Maximum number of items in a value. A list that contains another one twice counts it twice."""
 DIGITS_MAX = 100_000
 DTYPE = re.compile(r"[<>|=](?:[biufcSUMmV]\d{1,6}(?:\[\w+\])?|O)")
-WORDS = re.compile(r"[\w +:,\[\]-]+(?:/[\w+-]+){0,2}\]?")
+SAFE_NAME = re.compile(r"[\w +:,\[\]-]+(?:/[\w+-]+){0,2}\]?")
 """Matches the name of a time zone or of a pandas dtype, but no path."""
 SPARSE = re.compile(r"(?:coo|csr|csc|lil|dok|dia|bsr)_(?:matrix|array)")
-KEPT = frozenset({"object", "class", "error", "borrowed", "original"})
+REFERENCE_TAGS = frozenset({"object", "class", "error", "borrowed", "original"})
 
 
 class StrangeValueError(K8sEduError, ValueError):
@@ -80,7 +80,7 @@ class Reader:
             _expect_valid(type(described) is not dict)
             return described
         tag, *fields = described
-        if tag in KEPT:
+        if tag in REFERENCE_TAGS:
             return self._resolve_reference(tag, *fields)
         if tag == "new":
             return self._new_container(fields[0], fields[1], depth)
@@ -214,7 +214,7 @@ def _build_sparse_matrix(kind: str, shape: tuple[int, int], *cells: Any) -> Any:
 
 
 def _check_name(name: str) -> str:
-    _expect_valid(WORDS.fullmatch(name))
+    _expect_valid(SAFE_NAME.fullmatch(name))
     return name
 
 

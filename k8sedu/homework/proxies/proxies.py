@@ -37,7 +37,16 @@ FORWARDED = (
     *("neg", "pos", "abs", "invert", "int", "float", "complex", "index", "round"),
     *("floor", "ceil", "trunc", "bytes"),
 )
-NEVER = ("__array", "__dlpack", "__cuda", "__reduce", "__signature__", "__pandas", "_typ", "_sympy")
+UNFORWARDED_PREFIXES = (
+    "__array",
+    "__dlpack",
+    "__cuda",
+    "__reduce",
+    "__signature__",
+    "__pandas",
+    "_typ",
+    "_sympy",
+)
 """Attributes with which libraries would take a student's word for a memory address or a type."""
 VALUE_TYPES = (
     *(object, type(None), bool, int, float, complex, str, bytes, bytearray),
@@ -49,8 +58,8 @@ LINK = "_k8sedu_link"
 NUMBER = "_k8sedu_number"
 SPECIAL = "_k8sedu_special"
 TEXT = "_k8sedu_text"
-REAL = "_k8sedu_real"
-LIKE = "_k8sedu_like"
+LOCAL_CLASS = "_k8sedu_real"
+LOCAL_PARENT = "_k8sedu_like"
 """Attributes of a mirror: the grader's class with the same name, and that of a parent."""
 
 
@@ -70,7 +79,7 @@ class Remote(Protocol):
         """Return True if the running line of the test may hand a value to this method."""
 
 
-def own(value: Any, name: str) -> Any:
+def read_local_attribute(value: Any, name: str) -> Any:
     """Return an attribute that a proxy has here, without asking the sandbox."""
     reader: Any = type if issubclass(type(value), type) else object
     return reader.__getattribute__(value, name)
@@ -82,7 +91,7 @@ def is_proxy(value: Any) -> bool:
 
 
 def _link_of(value: Any) -> Remote:
-    link: Remote = own(value if type(value) is Mirror else type(value), LINK)
+    link: Remote = read_local_attribute(value if type(value) is Mirror else type(value), LINK)
     return link
 
 
@@ -99,15 +108,15 @@ class Mirror(type):
         return _link_of(cls).call(cls, arguments, options)
 
     def __getattr__(cls, name: str) -> Any:
-        if name.startswith((*NEVER, "_k8sedu", "_abc")):
+        if name.startswith((*UNFORWARDED_PREFIXES, "_k8sedu", "_abc")):
             raise AttributeError(name)
         return _link_of(cls).ask("builtin", "getattr", cls, name)
 
     def __eq__(cls, other: object) -> bool:
-        return cls is other or (other is not None and other is vars(cls).get(REAL))
+        return cls is other or (other is not None and other is vars(cls).get(LOCAL_CLASS))
 
     def __hash__(cls) -> int:
-        return hash(vars(cls).get(REAL) or id(cls))
+        return hash(vars(cls).get(LOCAL_CLASS) or id(cls))
 
     def __bool__(cls) -> bool:
         return True
@@ -124,10 +133,10 @@ def _get_attribute(self: Any, name: str) -> Any:
     """Return an attribute of a proxy."""
     kind = type(self)
     if name == "__class__":  # `isinstance` reads it, for the classes of libraries
-        return vars(kind).get(REAL) or vars(kind).get(LIKE) or kind
-    if name.startswith(NEVER) or name in _LOCAL_NAMES:
+        return vars(kind).get(LOCAL_CLASS) or vars(kind).get(LOCAL_PARENT) or kind
+    if name.startswith(UNFORWARDED_PREFIXES) or name in _LOCAL_NAMES:
         return object.__getattribute__(self, name)
-    if vars(kind).get(REAL) is types.GeneratorType and name in ("send", "throw", "close"):
+    if vars(kind).get(LOCAL_CLASS) is types.GeneratorType and name in ("send", "throw", "close"):
         # A simulation drives a process with these, and expects StopIteration at its end.
         link = _link_of(self)
         return (
@@ -157,11 +166,11 @@ def _make_operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, A
     apply = getattr(operator, f"__{name}__")
 
     def method(self: Any, other: Any) -> Any:
-        is_defined = special in own(type(self), SPECIAL)
+        is_defined = special in read_local_attribute(type(self), SPECIAL)
         if is_defined and name in ARITHMETIC and is_proxy(other):
             return _link_of(self).ask("special", self, special, other)
         data = _fetch_data(self)
-        is_inherited = f"own {special}" not in own(type(self), SPECIAL)
+        is_inherited = f"own {special}" not in read_local_attribute(type(self), SPECIAL)
         if data is not None and name in COMPARISONS and is_inherited:
             return apply(data, other)
         if is_defined and _link_of(self).permits(special):
@@ -182,7 +191,7 @@ def _call_student_operator(value: Any, special: str, other: Any) -> Any:
 
 
 def _is_unequal(self: Any, other: Any) -> Any:
-    if "__ne__" in own(type(self), SPECIAL):
+    if "__ne__" in read_local_attribute(type(self), SPECIAL):
         return _make_operator("ne")(self, other)
     is_equal = _make_operator("eq")(self, other)
     return is_equal if is_equal is NotImplemented else not is_equal
@@ -198,8 +207,8 @@ def _has_item(self: Any, item: Any) -> bool:
 
 
 def _compute_hash(self: Any) -> int:
-    if "__eq__" not in own(type(self), SPECIAL):
-        return int(own(self, NUMBER))
+    if "__eq__" not in read_local_attribute(type(self), SPECIAL):
+        return int(read_local_attribute(self, NUMBER))
     data = _fetch_data(self)
     return int(_forward_builtin("hash")(self)) if data is None else hash(data)
 
@@ -266,7 +275,7 @@ _ERROR_METHODS: dict[str, Any] = {
 }
 
 
-def mirrored(
+def make_mirror_class(
     link: Remote, number: int, names: Iterable[str], parents: list[type], special: Iterable[str]
 ) -> type:
     """Return the class that stands for a class in the sandbox. `names` are its module, its name and
@@ -285,7 +294,7 @@ def mirrored(
         "__doc__": docstring or None,
         SPECIAL: special_names,
     }
-    namespace |= {LINK: link, NUMBER: number, REAL: local_class}
+    namespace |= {LINK: link, NUMBER: number, LOCAL_CLASS: local_class}
     error_parents = [parent for parent in parents if issubclass(parent, BaseException)]
     if error_parents:
         bases = (local_class,) if local_class and is_error else tuple(error_parents)
@@ -293,7 +302,7 @@ def mirrored(
             return Mirror(name, bases, namespace | _ERROR_METHODS)
         return Mirror(name, (error_parents[0],), namespace | _ERROR_METHODS)
     mirrors = tuple(parent for parent in parents if type(parent) is Mirror)
-    namespace[LIKE] = next(filter(None, map(_find_local_parent, parents)), None)
+    namespace[LOCAL_PARENT] = next(filter(None, map(_find_local_parent, parents)), None)
     methods = {name: method for name, method in _OPTIONAL_METHODS.items() if name in special_names}
     return Mirror(name, mirrors, namespace | _COMMON_METHODS | methods)
 
@@ -301,7 +310,7 @@ def mirrored(
 def _find_local_parent(parent: type) -> type | None:
     """Return the class of the grader's that an object with this parent counts as, if any."""
     if type(parent) is Mirror:
-        return vars(parent).get(REAL) or vars(parent).get(LIKE)
+        return vars(parent).get(LOCAL_CLASS) or vars(parent).get(LOCAL_PARENT)
     is_data = parent.__module__.startswith(("numpy", "pandas"))
     return None if parent is object or is_data else parent
 

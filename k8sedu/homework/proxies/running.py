@@ -15,24 +15,37 @@ from k8sedu.homework.assignment.checking import (
     Answer,
     Claim,
     Earned,
-    Spoken,
-    asking,
+    IndirectCall,
     check,
+    intercepting_checks,
 )
 from k8sedu.homework.assignment.judging import Judge, verdict
-from k8sedu.homework.assignment.outline import Key, call_of, key_of, seeded, with_own_given
+from k8sedu.homework.assignment.outline import (
+    Key,
+    call_of,
+    copy_mutable_values,
+    fixed_random_seed,
+    key_of,
+)
 from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL, RESULT
-from k8sedu.homework.assignment.scopes import Live
-from k8sedu.homework.proxies.link import LOOSE_VIEW, TEST, WHERE, Link, Stopped, current_site
+from k8sedu.homework.assignment.scopes import LiveTest
+from k8sedu.homework.proxies.link import (
+    ERROR_LOCATION_ATTRIBUTE,
+    LOOSE_VIEW,
+    TEST_FILE_PREFIX,
+    Link,
+    Stopped,
+    current_site,
+)
 from k8sedu.homework.proxies.loose_views import inspects_memory
 from k8sedu.homework.proxies.proxies import is_proxy
 from k8sedu.homework.proxies.surroundings import Surroundings, as_notebook, site_of
 from k8sedu.homework.sandbox.inside.shared_containers import ATOMS, is_changeable
 from k8sedu.homework.sandbox.inside.tagged_values import parts_of
-from k8sedu.homework.sandbox.job import Refusal, Value, missing
-from k8sedu.host.endless_loops import TooLongError, at_most
+from k8sedu.homework.sandbox.job import Refusal, Value, make_refusal
+from k8sedu.host.endless_loops import TooLongError, limit_cpu_time
 
-SAYS_MAX = 1_000
+MAX_MESSAGE_LENGTH = 1_000
 TESTING_RATIO = 3
 """A test that makes no more requests is interrupted after this many times its time limit."""
 IDENTITY = (
@@ -50,7 +63,7 @@ class Failure(NamedTuple):
     """What stopped the student's code, or the message of a failed assertion."""
 
 
-class Ran(NamedTuple):
+class CellTestResult(NamedTuple):
     """The result of one test cell."""
 
     failure: Failure | None
@@ -84,7 +97,7 @@ class Tests:
         self._counts: Counter[tuple[int, str]] = Counter()
         self._last_comparison: _Comparison | None = None
 
-    def run(self, live: Live, *, with_hidden: bool, is_again: bool = False) -> Ran:
+    def run(self, live: LiveTest, *, with_hidden: bool, is_again: bool = False) -> CellTestResult:
         """Run a test cell. No answer of the student's can make this method raise an error."""
         self._checks = {}
         self._last_comparison = None
@@ -98,8 +111,11 @@ class Tests:
             {COMPARED: self._record_operand, IDENTICAL: self._compare_identity, CHECK: check}
         )
         try:
-            with at_most(TESTING_RATIO * self._seconds), as_notebook(self.around):
-                with asking(lambda claim: self._run_check(claim, live)), seeded(live):
+            with limit_cpu_time(TESTING_RATIO * self._seconds), as_notebook(self.around):
+                with (
+                    intercepting_checks(lambda claim: self._run_check(claim, live)),
+                    fixed_random_seed(live),
+                ):
                     self.around.prepare(live._replace(steps=()) if is_again else live)
                     self._watch_views(live.whole if with_hidden else live.visible)
                     with self.around.shared(live):
@@ -118,7 +134,7 @@ class Tests:
         score: Any = dict.get(names, RESULT)
         is_number = not is_proxy(score) and isinstance(score, int | float)
         is_score = is_number and not isinstance(score, bool | Earned)
-        return Ran(failure, self._checks, float(score) if is_score else None)
+        return CellTestResult(failure, self._checks, float(score) if is_score else None)
 
     def _watch_views(self, code: CodeType) -> None:
         are_inspected = inspects_memory(code, self.around.names)
@@ -143,7 +159,7 @@ class Tests:
             return True
         return not expects_same
 
-    def _describe_failure(self, error: BaseException, live: Live) -> Failure:
+    def _describe_failure(self, error: BaseException, live: LiveTest) -> Failure:
         line = 0
         innermost_line = 0
         traceback = error.__traceback__
@@ -151,12 +167,12 @@ class Tests:
             file = traceback.tb_frame.f_code.co_filename
             if not line and file == live.whole.co_filename:
                 line = traceback.tb_lineno
-            if file.startswith(TEST):
+            if file.startswith(TEST_FILE_PREFIX):
                 innermost_line = traceback.tb_lineno
             traceback = traceback.tb_next
         if self._link.lender.has_lent_instance:
             self._link.rules.doubts.add(site_of(live, UNSUPPORTED))
-        if not isinstance(error, AssertionError) or WHERE in vars(error):
+        if not isinstance(error, AssertionError) or ERROR_LOCATION_ATTRIBUTE in vars(error):
             return Failure(line, _to_refusal(error, live))
         message = " ".join(_format_safely(str, error).split())
         comparison = self._last_comparison
@@ -164,9 +180,9 @@ class Tests:
             left = _format_safely(repr, comparison.left)[:200]
             right = _format_safely(repr, comparison.right)[:200]
             message = "; ".join(filter(None, (f"{left} ≠ {right}", message)))
-        return Failure(line, message[:SAYS_MAX])
+        return Failure(line, message[:MAX_MESSAGE_LENGTH])
 
-    def _run_check(self, claim: Claim, live: Live) -> None:
+    def _run_check(self, claim: Claim, live: LiveTest) -> None:
         """Make the call of a `check`. If it fails, only this check is lost."""
         link = self._link
         call = call_of(claim, live, self.around.names)
@@ -174,7 +190,7 @@ class Tests:
         earlier_failure = link.failure
         answer: Value | Refusal
         try:
-            is_direct = not isinstance(call, Spoken)
+            is_direct = not isinstance(call, IndirectCall)
             answer = (
                 self._call_directly(call, claim.judge, live)
                 if is_direct
@@ -187,7 +203,7 @@ class Tests:
             link.failure = earlier_failure
         if link.lender.has_lent_instance and _is_wrong(claim, answer):
             link.rules.doubts.add(site_of(live, UNSUPPORTED))
-        if isinstance(call, Spoken):
+        if isinstance(call, IndirectCall):
             _, name = live.calls.get(claim.line, ("", ""))
             call.arguments = (hash(tuple(link.calls)),) if link.calls and name else None
         self._checks[key_of(claim, self._counts)] = claim._replace(call=call), answer
@@ -199,12 +215,12 @@ class Tests:
         data = {name: value for name, value in used_values.items() if is_changeable(value)}
         self._link.notes_calls = True
         try:
-            with self.around.override(with_own_given(data)):
+            with self.around.override(copy_mutable_values(data)):
                 return self._link.plain(claim.call(), is_labelled=claim.judge.reads_labels)
         finally:
             self._link.notes_calls = False
 
-    def _call_directly(self, call: Answer, judge: Judge, live: Live) -> Value | Refusal:
+    def _call_directly(self, call: Answer, judge: Judge, live: LiveTest) -> Value | Refusal:
         """Make a direct call. The course's judges each test one property of the same answer, so
         they share one value. So do the checks of a cell that only reads variables.
         """
@@ -230,20 +246,20 @@ def _is_course_judge(judge: Judge) -> bool:
     return is_built_in or any(map(_is_course_judge, getattr(judge, "judges", ())))
 
 
-def _to_refusal(error: BaseException, live: Live) -> Refusal:
+def _to_refusal(error: BaseException, live: LiveTest) -> Refusal:
     if isinstance(error, Stopped):
         return error.refusal
     if isinstance(error, TooLongError):
-        return missing("time", str(error))
-    message = f"{type(error).__name__}: {_format_safely(str, error)}"[:SAYS_MAX]
+        return make_refusal("time", str(error))
+    message = f"{type(error).__name__}: {_format_safely(str, error)}"[:MAX_MESSAGE_LENGTH]
     name = message.removeprefix("NameError: name '").partition("'")[0]
     if (
         type(error) is NameError
-        and not vars(error).get(WHERE)
+        and not vars(error).get(ERROR_LOCATION_ATTRIBUTE)
         and name in {*live.owned, *live.answers, *live.imported}
     ):
-        return missing("no name", name)
-    return missing("error", message + vars(error).get(WHERE, ""))
+        return make_refusal("no name", name)
+    return make_refusal("error", message + vars(error).get(ERROR_LOCATION_ATTRIBUTE, ""))
 
 
 def _format_safely(convert: Any, value: Any) -> str:

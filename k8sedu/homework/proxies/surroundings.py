@@ -19,8 +19,8 @@ from types import ModuleType
 from typing import Any
 from warnings import catch_warnings, simplefilter
 
-from k8sedu.homework.assignment import beside
-from k8sedu.homework.assignment.scopes import FILE, Live
+from k8sedu.homework.assignment import companion_files
+from k8sedu.homework.assignment.scopes import FILE, LiveTest
 from k8sedu.homework.proxies import nose_tools
 from k8sedu.homework.proxies.link import CHANGES, LARGE_CHANGED, TOO_LARGE, Link, Site, Stopped
 from k8sedu.homework.proxies.proxies import is_proxy
@@ -107,7 +107,7 @@ class Surroundings:
         self.names.link = self._fallback.link = link
         self._fallback.update(self._make_builtins())
         self.names.update(__name__="__main__", __builtins__=self._fallback)
-        self._live: Live | None = None
+        self._live: LiveTest | None = None
         self._bound: dict[str, Any] = {}
         self._patches: dict[tuple[str, str], tuple[Any, Any]] = {}
         """(module, name) → its original value, and the value that the notebook has."""
@@ -146,7 +146,7 @@ class Surroundings:
             sys.modules.update(nose_tools.modules())
         return builtins.__import__(name, *arguments, **options)
 
-    def prepare(self, live: Live) -> None:
+    def prepare(self, live: LiveTest) -> None:
         """Run the instructor's code between the last test and this one. A name that it cannot bind
         here is the student's.
         """
@@ -160,13 +160,13 @@ class Surroundings:
                     continue
             except Exception:
                 if step.is_import:  # or a student could supply the test's assertions
-                    self.names.update(dict.fromkeys(step.names, Lacking(step.source)))
+                    self.names.update(dict.fromkeys(step.names, FailedImport(step.source)))
                     continue
             for name in step.names:
                 self.names.pop(name, None)
 
     @contextmanager
-    def shared(self, live: Live) -> Iterator[None]:
+    def shared(self, live: LiveTest) -> Iterator[None]:
         """Keep both sides in step while a test runs, and afterwards undo its patches of modules."""
         self._bound = {name: dict.get(self.names, name, ABSENT) for name in live.shared}
         self._patches = {
@@ -199,7 +199,7 @@ class Surroundings:
         finally:
             self.names.update(originals)
 
-    def _find_missing_imports(self, live: Live) -> Iterator[tuple[str, Any]]:
+    def _find_missing_imports(self, live: LiveTest) -> Iterator[tuple[str, Any]]:
         """Yield the imports of the solution that the student's notebook lacks."""
         for name in sorted((live.imported.keys() & self.names.keys()) - live.direct):
             is_defined = False
@@ -214,7 +214,7 @@ class Surroundings:
                     self.link.rules.doubts.add(site_of(live, reason))
             yield name, ABSENT
 
-    def _fetch_notebook_data(self, live: Live) -> Iterator[tuple[str, Any]]:
+    def _fetch_notebook_data(self, live: LiveTest) -> Iterator[tuple[str, Any]]:
         """Yield the notebook's own objects for the instructor's containers, so that a test notices
         aliases of them and changes to them. Each counts as an argument of the whole cell.
         """
@@ -250,7 +250,7 @@ class Surroundings:
             elif not is_same:
                 self.link.rules.doubts.add(site_of(live, REPLACED.format(name)))
 
-    def _compare_large_data(self, live: Live) -> None:
+    def _compare_large_data(self, live: LiveTest) -> None:
         """Note the large data that has another content in the notebook."""
         while self._large_data:
             name = self._large_data.pop()
@@ -260,7 +260,7 @@ class Surroundings:
                     self.link.rules.doubts.add(site_of(live, LARGE_CHANGED.format(name)))
             self.link.failure = failure  # this request is not part of the test
 
-    def lend(self, live: Live, wanted: frozenset[str]) -> None:
+    def lend(self, live: LiveTest, wanted: frozenset[str]) -> None:
         """Give the notebook what later cells need from a test's visible part."""
         for name, source in live.definitions:
             if name in wanted:
@@ -341,10 +341,10 @@ class Surroundings:
             if may_overwrite and (content is None or type(content) is bytes):
                 self._files[name] = content
                 Path(name).unlink(missing_ok=True)
-                beside.write({} if content is None else {name: content}, Path())
+                companion_files.write({} if content is None else {name: content}, Path())
 
 
-class Lacking:
+class FailedImport:
     """Stands for something that the grader could not import. Any use of it fails the test."""
 
     def __init__(self, source: str) -> None:
@@ -358,7 +358,7 @@ class Lacking:
         raise ImportError(f"{vars(self)['_source']!r} fails in the grader")
 
 
-def site_of(live: Live, operation: str) -> Site:
+def site_of(live: LiveTest, operation: str) -> Site:
     """Return an operation with a whole test cell as its place."""
     return Site(((live.whole.co_filename, 1),), operation)
 
@@ -420,7 +420,7 @@ class _NullWriter(io.TextIOBase):
 
 
 @contextmanager
-def apart(files: Mapping[str, bytes]) -> Iterator[str]:
+def isolate_tests(files: Mapping[str, bytes]) -> Iterator[str]:
     """Give the tests of one run a folder of their own, and yield the folder.
     Nothing of them remains for the next student.
     """
@@ -430,7 +430,7 @@ def apart(files: Mapping[str, bytes]) -> Iterator[str]:
     with ExitStack() as stack:
         temporary = tempfile.TemporaryDirectory(prefix="k8sedu-", ignore_cleanup_errors=True)
         folder = stack.enter_context(temporary)
-        beside.write(files, Path(folder))
+        companion_files.write(files, Path(folder))
         for manager in (
             chdir(folder),
             redirect_stdout(_NullWriter()),

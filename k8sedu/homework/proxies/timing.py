@@ -16,7 +16,7 @@ from k8sedu.homework.sandbox import Limits, Talk
 from k8sedu.homework.sandbox.clock import PERIOD_S, Times
 from k8sedu.homework.sandbox.inside.patience import BUSY_RATIO, LEAST_RATIO, PATIENCE_RATIO
 from k8sedu.homework.sandbox.inside.run_queue import STRETCH_RATIO
-from k8sedu.homework.sandbox.job import NOT_CHECKED, Refusal, missing
+from k8sedu.homework.sandbox.job import NOT_CHECKED, Refusal, make_refusal
 from k8sedu.homework.sandbox.time_left import SPARE_RATIO, Account
 
 OTHER_CELLS = "other cells"
@@ -104,7 +104,9 @@ class TimedLink(Link):
         spent_s = self._update_spent_time()
         if spent_s >= self._budget_s + self._reserve_s and action != "cell":
             self._timed_out.add(self._budget)
-            self.stop(missing("time", f"longer than {self._budget_s:g} s for the whole question"))
+            self.stop(
+                make_refusal("time", f"longer than {self._budget_s:g} s for the whole question")
+            )
         if spent_s >= self._budget_s:
             return self._limits.cell_s * LEAST_RATIO
         if key in self._account.slow_tests and action != "plain":
@@ -132,7 +134,7 @@ class TimedLink(Link):
         """Return True if the worker has to be killed, and note the reason."""
         times = self._clock.measure_since(self._request_start)
         if times.cpu_s >= self._limits.cpu_s or times.own_s >= self._limits.wall_s:
-            self.interruption = missing("time")
+            self.interruption = make_refusal("time")
             self._timed_out.add(self._budget)
         elif times.wall_s >= STRETCH_RATIO * self._limits.wall_s:
             self.interruption = NOT_CHECKED

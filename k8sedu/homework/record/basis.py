@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from k8sedu.homework.answers.names import Names, names_of
 from k8sedu.homework.assignment.assignment import Assignment
-from k8sedu.homework.assignment.beside import all_files_of
+from k8sedu.homework.assignment.companion_files import all_files_of
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.assignment.statements import statements
 from k8sedu.homework.marking.parameters import without_module_paths

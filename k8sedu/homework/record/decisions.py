@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from k8sedu.homework.marking.hands import MAX_BONUS, HandError, parse_points
+from k8sedu.homework.marking.manual_points import MAX_BONUS, HandError, parse_points
 from k8sedu.homework.marking.results import BONUS, Result
 from k8sedu.homework.record.facts import (
     WHOLE_CLASS,
@@ -26,7 +26,7 @@ from k8sedu.homework.record.grades import (
 )
 from k8sedu.homework.record.moments import Moment, is_same_moment
 from k8sedu.homework.submissions.students import EVERYONE
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 
 class Signature(NamedTuple):
@@ -74,7 +74,7 @@ def find_target(targets: Sequence[Target], name: str, student: str) -> Target:
         HandError: there is none.
     """
     for target in targets:
-        if folded(target.name) == folded(name):
+        if fold_word(target.name) == fold_word(name):
             return target
     names = ", ".join(dict.fromkeys(target.name for target in targets))
     raise HandError(f"{student or 'the class'} has no question {name!r}, expected one of {names}")

@@ -10,9 +10,9 @@ from k8sedu.homework.record.attempts import find_time_decision, list_attempts
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Decision, Fact, Facts, Matter
 from k8sedu.homework.record.grades import Grade, Review, is_accepted
 from k8sedu.homework.record.moments import Moment
-from k8sedu.homework.submissions.students import with_name
-from k8sedu.language import inflected
-from k8sedu.text.control_characters import escaped, one_line
+from k8sedu.homework.submissions.students import label_student
+from k8sedu.language import inflect
+from k8sedu.text.control_characters import escape_controls, one_line
 
 MAX_QUOTED_LINES = 20
 
@@ -23,7 +23,7 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
     """
     result = grade.result
     state = ", unsettled" if result.unsettled else ""
-    student = one_line(with_name(result.student, facts.policy.class_list))
+    student = one_line(label_student(result.student, facts.policy.class_list))
     yield f"{student}: {result.points:g} of {_format_points(result.max)}{state}"
     rows = list(_list_summands(facts, grade))
     width = max(len(name) for name, _, _ in rows)
@@ -150,7 +150,7 @@ def _compare_answers(review: Review) -> Iterator[str]:
         (f"the answer to {decision.target} now:", review.basis.answer),
     ):
         yield title
-        lines = escaped(answer).splitlines()
+        lines = escape_controls(answer).splitlines()
         yield from (f"  | {line}" for line in lines[:MAX_QUOTED_LINES])
         if len(lines) > MAX_QUOTED_LINES:
             yield "  …"
@@ -226,4 +226,4 @@ def _format_time(iso: str) -> str:
 
 
 def _format_points(points: float) -> str:
-    return f"{points:g} {inflected(points, 'point')}"
+    return f"{points:g} {inflect(points, 'point')}"

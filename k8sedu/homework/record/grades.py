@@ -39,7 +39,7 @@ from k8sedu.homework.record.facts import (
 from k8sedu.homework.record.verdicts import Checked, look_up_checks
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.roster import DRAFT
-from k8sedu.language import inflected
+from k8sedu.language import inflect
 
 WITHDRAWN = Remark("earlier points or submissions were withdrawn", Kind.WITHDRAWN)
 
@@ -168,7 +168,7 @@ def _review_target(decisions: Sequence[Decision], now: Basis) -> Review:
     elif then.max != now.max:
         # Nobody can know how a part of a rubric's points translates to another maximum.
         counts = decision.matter is Matter.OVERRIDE or decision.points in (None, 0, then.max)
-        cause = f"its maximum is now {now.max:g} {inflected(now.max, 'point')}"
+        cause = f"its maximum is now {now.max:g} {inflect(now.max, 'point')}"
     elif not basis.has_same_test(then, now):
         cause = "its test or rubric has changed"
     if not cause or decision.points is None:
@@ -218,7 +218,7 @@ def _describe_unchecked(checked: Checked, questions: Sequence[str]) -> Iterator[
     for name in questions:
         by_cause.setdefault(checked.unchecked[name], []).append(name)
     for cause, names in by_cause.items():
-        yield f"{', '.join(names)} {inflected(len(names), 'was', 'were')} not checked: {cause}"
+        yield f"{', '.join(names)} {inflect(len(names), 'was', 'were')} not checked: {cause}"
 
 
 # -- the points ------------------------------------------------------------------------------------
@@ -285,7 +285,7 @@ def _describe_points(decision: Decision) -> str:
     if decision.points is None:
         return ""
     max_points = decision.basis.max
-    return f"{decision.points:g} of {max_points:g} {inflected(max_points, 'point')}"
+    return f"{decision.points:g} of {max_points:g} {inflect(max_points, 'point')}"
 
 
 def _add_bonuses(bonuses: Sequence[HandMark]) -> HandMark | None:

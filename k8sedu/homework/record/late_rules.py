@@ -11,7 +11,7 @@ from k8sedu.homework.marking.results import NO_DEADLINE
 from k8sedu.homework.record.facts import LateRule, Matter
 from k8sedu.homework.record.moments import Moment, moment_of, read_moment
 from k8sedu.homework.submissions.students import Student
-from k8sedu.homework.submissions.times import UNPLACED, read_written
+from k8sedu.homework.submissions.times import UNKNOWN_ZONE, read_written
 
 DATE_OPTIONS = {"extension": Matter.EXTENSION, "handed_in": Matter.SUBMISSION_TIME}
 """Options that apply to single students."""
@@ -30,7 +30,7 @@ def read_late_rule(options: Mapping[str, Any], class_list: Sequence[Student]) ->
     for student in class_list:
         if student.due and not is_off:
             deadlines[student.id] = read_own_date(student.id, student.due)
-        if time := read_written(student.submitted, UNPLACED):
+        if time := read_written(student.submitted, UNKNOWN_ZONE):
             submission_times[student.id] = moment_of(time)
     class_deadline = read_moment(due) if due and not is_off else None
     return LateRule(

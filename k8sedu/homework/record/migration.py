@@ -41,11 +41,11 @@ from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.late_rules import read_late_rule, read_own_date
 from k8sedu.homework.record.totals import total_of
 from k8sedu.homework.submissions.owners import owner_of
-from k8sedu.homework.submissions.sources import KEPT
+from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE
 from k8sedu.homework.submissions.students import Student
 from k8sedu.host.files import write_whole
 from k8sedu.host.format_numbers import check_format
-from k8sedu.text.control_characters import escaped_in
+from k8sedu.text.control_characters import escape_controls_in_json
 
 CLASS_FILE = "_class.json"
 CLASS_BACKUP = "_class.backup.json"
@@ -90,7 +90,7 @@ def read_student_file(path: Path) -> list[Result]:
         ResultError: the file is damaged.
     """
     try:
-        data = escaped_in(_read_json(path, FORMAT))
+        data = escape_controls_in_json(_read_json(path, FORMAT))
         return [from_json(result, path.name) for result in (data["result"], *data["history"])]
     except (ResultError, KeyError, TypeError):
         raise ResultError(
@@ -163,7 +163,7 @@ def _record_class(
     options["groups"] = class_data.get("groups", {})
     class_list = tuple(Student(*fields) for fields in class_data.get("listed", ()))
     digests = {result.student: result.submission for result in results}
-    notebook = folder / KEPT
+    notebook = folder / SAVED_ASSIGNMENT_FILE
     assignment = class_data["assignment"] if class_data else results[0].assignment
     edition = nb.digest_of(notebook.read_bytes())[:12] if notebook.is_file() else ""
     policy = Policy(

@@ -15,7 +15,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from k8sedu.homework.marking.late import read_date
-from k8sedu.homework.submissions.times import UNPLACED, zone_of
+from k8sedu.homework.submissions.times import UNKNOWN_ZONE, zone_of
 
 
 class Moment(NamedTuple):
@@ -32,8 +32,8 @@ class Moment(NamedTuple):
 
 
 def moment_of(time: datetime) -> Moment:
-    """Convert a time, whose zone may be `UNPLACED`."""
-    if time.tzinfo is UNPLACED:
+    """Convert a time, whose zone may be `UNKNOWN_ZONE`."""
+    if time.tzinfo is UNKNOWN_ZONE:
         return Moment(time.replace(tzinfo=None).astimezone().isoformat(), is_wall_clock=True)
     return Moment(time.isoformat())
 
@@ -44,7 +44,7 @@ def read_moment(text: str) -> Moment:
     Raises:
         LateError: it is not a date.
     """
-    return moment_of(read_date(text, UNPLACED))
+    return moment_of(read_date(text, UNKNOWN_ZONE))
 
 
 def is_same_moment(first: Moment | None, second: Moment | None) -> bool:

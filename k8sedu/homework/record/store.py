@@ -25,8 +25,8 @@ from k8sedu.homework.record.facts import WHOLE_CLASS, Facts, Matter, Total, Verd
 from k8sedu.homework.record.folder import ResultsFolder
 from k8sedu.homework.record.grades import Grade, derive_grade, derive_grades, mark_of
 from k8sedu.homework.record.late_rules import DATE_OPTIONS
-from k8sedu.homework.submissions.students import Student, known_student, place_name
-from k8sedu.text.control_characters import escaped_in
+from k8sedu.homework.submissions.students import Student, check_student_id, place_name
+from k8sedu.text.control_characters import escape_controls_in_json
 
 
 def results_folder(output: Path) -> Path:
@@ -133,24 +133,26 @@ class Store(ResultsFolder):
 
     def keep_list(self, path: Path) -> None:
         """Store the class list unchanged, because an export fills in the platform's own table."""
-        from k8sedu.homework.tables.saved_tables import as_kept
+        from k8sedu.homework.tables.saved_tables import read_for_copy
 
         previous = self.class_list
         name = f"{migration.CLASS_LIST_STEM}{path.suffix}"
-        self.keep_copy(name, as_kept(path), replaces=previous.name if previous else "")
+        self.keep_copy(name, read_for_copy(path), replaces=previous.name if previous else "")
 
     # -- for programs that were written for k8sedu 0.6.0 or earlier --------------------------------
 
     def path(self, student: str) -> Path:
         """Return the file in which those releases stored a student's results."""
-        legacy_path = self.folder / f"{known_student(student)}.json"
+        legacy_path = self.folder / f"{check_student_id(student)}.json"
         if os.path.isfile(legacy_path):  # noqa: PTH113  # a Path raises where Windows refuses the name
             return legacy_path
         return self.folder / f"{place_name(student)}.json"
 
     def write(self, result: Result, *, keep: bool = True) -> Result:  # noqa: ARG002  # all is kept
         """Record the facts that lead to this result, and return it as it is derived from them."""
-        result = from_json(escaped_in(as_json(result)), known_student(result.student))
+        result = from_json(
+            escape_controls_in_json(as_json(result)), check_student_id(result.student)
+        )
         with self.transaction() as facts:
             if result != self.read(result.student):
                 older_results.record_groups(facts, {}, [result.group])

@@ -7,10 +7,10 @@ import io
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from k8sedu.homework.marking.hands import describe_overrides
+from k8sedu.homework.marking.manual_points import describe_overrides
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.submissions.students import Student
-from k8sedu.homework.tables.written_tables import as_id, as_text, harmless
+from k8sedu.homework.tables.written_tables import as_id, as_text, escape_formula
 from k8sedu.text.control_characters import one_line
 
 COLUMNS = ("student", "name", "points", "max", "status", "late", "auto", "manual", "open")
@@ -73,4 +73,4 @@ def _format_row(result: Result, name: str, questions: list[str]) -> list[Any]:
         result.graded,
         notes,
     ]
-    return [harmless(cell) for cell in cells]
+    return [escape_formula(cell) for cell in cells]

@@ -45,10 +45,10 @@ from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.export import as_text, gradescope
 from k8sedu.homework.reports.feedback import WORDS
 from k8sedu.homework.reports.requirements import requirements_of
-from k8sedu.homework.submissions.roster import in_folder
+from k8sedu.homework.submissions.roster import find_submission_in
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.host.files import write_whole
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 ROOT = "/autograder"
 PRIVATE = "homework"
@@ -105,10 +105,10 @@ def package(
     directory = Directory(students)
     marks = [
         _build_marks_entry(result, directory)
-        for result in shared(results)
+        for result in one_result_per_submission(results)
         if result.status != "missing"
     ]
-    packages = [*needed(), *requirements_of(assignment.notebook).packages]
+    packages = [*list_required_packages(), *requirements_of(assignment.notebook).packages]
     files: dict[str, str | bytes] = {"requirements.txt": "\n".join(packages) + "\n"}
     files[f"{PRIVATE}/{assignment.name}.ipynb"] = assignment.notebook.content
     files[f"{PRIVATE}/course.secret"] = secret
@@ -129,7 +129,7 @@ def package(
     return buffer.getvalue()
 
 
-def shared(results: Iterable[Result]) -> list[Result]:
+def one_result_per_submission(results: Iterable[Result]) -> list[Result]:
     """Return one result for each submission, because Gradescope gives all members of a group the
     same marks. It is the result of a member whose marks were not changed by hand.
     """
@@ -150,13 +150,13 @@ def _list_student_names(student_id: str, directory: Directory) -> list[str]:
     """Return the names that Gradescope may use for a student."""
     student = directory.find(student_id) or Student(student_id)
     return [
-        folded(name)
+        fold_word(name)
         for name in (student.id, student.email, student.others.get("number", ""), student.name)
         if name
     ]
 
 
-def needed() -> list[str]:
+def list_required_packages() -> list[str]:
     """Return the packages that k8sedu declares, without its extras."""
     return [name for name in importlib.metadata.requires("k8sedu") or () if "extra ==" not in name]
 
@@ -202,7 +202,7 @@ def _look_up_or_grade(folder: Path, private: Mapping[str, bytes], *, unsandboxed
     if "older-asserts" in private:
         assignment = assignment.with_older_asserts()
     senders = _read_senders(folder / "submission_metadata.json")
-    submission = in_folder(
+    submission = find_submission_in(
         folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")
     )
     settings = Settings(private["course.secret"].strip(), unsandboxed=unsandboxed)
@@ -210,7 +210,9 @@ def _look_up_or_grade(folder: Path, private: Mapping[str, bytes], *, unsandboxed
         nb.parse(private[file], name=name) for file in sorted(private) if file.endswith(EDITION)
     )
     task = published.assign(task_of(assignment, submission, settings), assignment)
-    stored = known(json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders)
+    stored = find_stored_marks(
+        json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders
+    )
     return stored or _grade_now(task, assignment.points)
 
 
@@ -221,10 +223,10 @@ def _grade_now(task: Task, total: float) -> Any:
     with ExitStack() as stack:
         try:
             sandbox_name = (
-                "none" if task.settings.unsandboxed else stack.enter_context(sandbox.only(None))
+                "none" if task.settings.unsandboxed else stack.enter_context(sandbox.use_only(None))
             )
         except sandbox.SandboxError as error:
-            sys.exit(NO_SANDBOX.format(str(error).removesuffix(sandbox.choice.WAY_OUT)))
+            sys.exit(NO_SANDBOX.format(str(error).removesuffix(sandbox.choice.UNSANDBOXED_HINT)))
         result = mark_task(task)
     # Gradescope shows the printed output to the staff only.
     sys.stdout.write("".join(f"{line}\n" for line in (f"sandbox: {sandbox_name}", *result.flags)))
@@ -264,7 +266,9 @@ def _expect_nothing_lacking(result: Result) -> None:
         )
 
 
-def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[str]) -> Any:
+def find_stored_marks(
+    marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[str]
+) -> Any:
     """Return the existing marks for this notebook. If several students have the same notebook,
     return the marks of the student who submitted it.
 
@@ -272,12 +276,16 @@ def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[s
     ...     {"notebook": "a1", "names": ["ada"], "result": 38},
     ...     {"notebook": "a1", "names": ["bob"], "result": 36},
     ... ]
-    >>> known(marks, "a1", ["Bob"]), known(marks, "a1", ["Eve"]), known(marks[:1], "a1", ["Eve"])
+    >>> (
+    ...     find_stored_marks(marks, "a1", ["Bob"]),
+    ...     find_stored_marks(marks, "a1", ["Eve"]),
+    ...     find_stored_marks(marks[:1], "a1", ["Eve"]),
+    ... )
     (36, None, 38)
     """
     same_notebook = [mark for mark in marks if mark["notebook"] == notebook]
     candidate_lists = [
-        [mark for mark in same_notebook if folded(name) in mark["names"]] for name in senders
+        [mark for mark in same_notebook if fold_word(name) in mark["names"]] for name in senders
     ]
     # A submission without a notebook must not get the marks of another student.
     if notebook != nb.digest_of(b""):

@@ -20,7 +20,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, kind_of
@@ -33,23 +33,23 @@ from k8sedu.homework.submissions.roster import (
     LATE,
     LATE_NOTE,
     Submission,
+    add_platform_times,
     entries,
-    matched,
-    owners,
-    sent_by,
-    with_times,
+    group_by_student,
+    list_owners,
+    match_submissions,
 )
 from k8sedu.homework.submissions.students import (
     RosterError,
     Student,
+    label_student,
     place_name,
-    with_name,
-    with_zeros,
+    restore_leading_zeros,
 )
-from k8sedu.homework.submissions.times import UNPLACED, stamp
+from k8sedu.homework.submissions.times import UNKNOWN_ZONE, stamp
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 
 class Collected(NamedTuple):
@@ -63,7 +63,7 @@ class Collected(NamedTuple):
         unknown or duplicate, or who handed in another student's notebook.
         """
         missing = [
-            with_name(submission.student, students)
+            label_student(submission.student, students)
             for submission in self.submissions
             if kind_of(submission.fault) is Kind.NOT_SUBMITTED
         ]
@@ -81,7 +81,7 @@ class Collected(NamedTuple):
             if submission.fault and kind_of(submission.fault) is not Kind.NOT_SUBMITTED:
                 sentences = (submission.fault, *sentences)
             for sentence in sentences:
-                yield f"look at {with_name(submission.student, students)}: {sentence}"
+                yield f"look at {label_student(submission.student, students)}: {sentence}"
 
 
 def collect(
@@ -112,26 +112,32 @@ def collect(
         )
     with TemporaryDirectory(prefix="k8sedu-") as scratch_folder:
         download_entries = entries(
-            _unpack_download(download, Path(scratch_folder)), zone=zone or UNPLACED
+            _unpack_download(download, Path(scratch_folder)), zone=zone or UNKNOWN_ZONE
         )
-        senders = {folded(entry.sender.called) for entry in download_entries}
+        senders = {fold_word(entry.sender.called) for entry in download_entries}
         groups = groups or {
             name: members
             for name, members in (listed_groups or {}).items()
-            if folded(name) in senders
+            if fold_word(name) in senders
         }
-        names = Counter(owner.assignment for owner in owners(download_entries) if owner.assignment)
+        names = Counter(
+            owner.assignment for owner in list_owners(download_entries) if owner.assignment
+        )
         name = assignment or next(
             (most_common for most_common, _ in names.most_common(1)), "homework"
         )
-        class_list = with_zeros(students, (owner.student for owner in owners(download_entries)))
-        files_by_student = sent_by(
+        class_list = restore_leading_zeros(
+            students, (owner.student for owner in list_owners(download_entries))
+        )
+        files_by_student = group_by_student(
             download_entries, assignment=name, students=class_list, groups=groups
         )
-        submissions = with_times(
-            matched(download_entries, assignment=name, students=class_list, groups=groups),
+        submissions = add_platform_times(
+            match_submissions(
+                download_entries, assignment=name, students=class_list, groups=groups
+            ),
             class_list,
-            zone or UNPLACED,
+            zone or UNKNOWN_ZONE,
         )
         with _create_folder_atomically(output) as staging_folder:
             for submission in submissions:
@@ -244,8 +250,10 @@ def _store_submission(
     folder.mkdir(parents=True, exist_ok=True)
     shutil.copyfile(submission.path, folder / f"{folder.name}.ipynb", follow_symlinks=False)
     with suppress(NotebookError):  # `grade` reports the problem
-        files = beside.read(submission.path, others=_find_extra_files(submission, sent_files))
-        beside.write(beside.files_of(nb.parse(files)), folder)
+        files = companion_files.read(
+            submission.path, others=_find_extra_files(submission, sent_files)
+        )
+        companion_files.write(companion_files.files_of(nb.parse(files)), folder)
     if Kind.LATE_WITHOUT_TIME in map(kind_of, submission.remarks):
         write_whole(folder / LATE_NOTE, f"{LATE}\n")
     if submission.submitted:
@@ -257,7 +265,7 @@ def _find_extra_files(submission: Submission, sent_files: Sequence[Submission]) 
     number to the name if it is not the first attempt.
     """
     if submission.path and submission.source != submission.path:
-        return beside.in_folder(submission.path.parent)
+        return companion_files.list_candidate_files(submission.path.parent)
     paths = [file.source for file in sent_files if file.source and file.source.is_file()]
     paths.sort(key=lambda path: str(sender(path.stem).submitted or ""))  # the latest attempt counts
     files = {f"{sender(path.stem).file or path.stem}{path.suffix}": path for path in paths}

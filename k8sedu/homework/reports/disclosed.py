@@ -19,7 +19,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from k8sedu.homework.assignment.constants import Given, as_text, unearned
+from k8sedu.homework.assignment.constant_answers import (
+    ObservedAnswer,
+    as_text,
+    find_constant_functions,
+)
 from k8sedu.homework.marking.results import (
     CheckResult,
     ManualResult,
@@ -51,7 +55,7 @@ def hidden_mistakes(results: Iterable[Result]) -> list[str]:
     )
 
 
-def revealed(result: Result) -> Result:
+def reveal_hidden_checks(result: Result) -> Result:
     """Return the same result with every hidden check marked as visible."""
     questions = (
         question._replace(checks=tuple(check._replace(hidden=False) for check in question.checks))
@@ -60,7 +64,7 @@ def revealed(result: Result) -> Result:
     return result._replace(questions=tuple(questions), until="")
 
 
-def concealed(result: Result) -> Result:
+def conceal_hidden_checks(result: Result) -> Result:
     """Return the result without rubrics, and until the last deadline, without the results of hidden
     checks.
     """
@@ -91,8 +95,10 @@ def visible_part(question: QuestionResult) -> QuestionResult:
     if question.hand:
         return question
     visible_checks = [check for check in question.checks if not check.hidden]
-    constant_functions = unearned(
-        Given(_name_called_function(check), check.answer, as_text(check.value), check.is_right)
+    constant_functions = find_constant_functions(
+        ObservedAnswer(
+            _name_called_function(check), check.answer, as_text(check.value), check.is_right
+        )
         for check in visible_checks
     )
     checks = []

@@ -36,7 +36,7 @@ def expect_unedited(grades: Path, results: Iterable[Result], older: Older = lamb
     Raises:
         EditedError: a person has changed a mark in the table.
     """
-    change = next(edited(grades, results, older), None)
+    change = next(describe_table_edits(grades, results, older), None)
     if change:
         advice = (
             "use `k8sedu homework manual set`, which keeps changes; `homework grade` rewrites the"
@@ -45,7 +45,9 @@ def expect_unedited(grades: Path, results: Iterable[Result], older: Older = lamb
         raise EditedError(f"{grades.name} was changed by hand: {change}; {advice}")
 
 
-def edited(grades: Path, results: Iterable[Result], older: Older = lambda _: ()) -> Iterator[str]:
+def describe_table_edits(
+    grades: Path, results: Iterable[Result], older: Older = lambda _: ()
+) -> Iterator[str]:
     """Yield a sentence for each mark that differs in the table. A missing or unreadable table is
     ignored.
     """

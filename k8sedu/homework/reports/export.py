@@ -23,8 +23,8 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.marking.hands import reasons
 from k8sedu.homework.marking.late import LateError, describe_penalty, read_date
+from k8sedu.homework.marking.manual_points import reasons
 from k8sedu.homework.marking.results import (
     NO_DEADLINE,
     CheckResult,
@@ -35,7 +35,7 @@ from k8sedu.homework.marking.results import (
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.disclosed import visible_part
 from k8sedu.homework.submissions.students import Directory, Student
-from k8sedu.homework.tables.written_tables import harmless
+from k8sedu.homework.tables.written_tables import escape_formula
 
 ALL_OR_NONE = "counts only if all checks of the question pass"
 
@@ -44,7 +44,7 @@ class ExportError(K8sEduError, ValueError):
     """Results that cannot be exported to a platform."""
 
 
-def finished(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
+def select_final_results(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
     """Return the settled results if every answer has been graded.
 
     Raises:
@@ -71,7 +71,7 @@ def expect_written_points(results: Iterable[Result], *, open_as_zero: bool) -> N
         )
 
 
-def of_class(
+def match_to_class_list(
     results: Iterable[Result], students: Sequence[Student], before: Iterable[Student] = ()
 ) -> tuple[list[Result], list[str]]:
     """Return the results of the students on the class list, with the ids used there, and the other
@@ -93,7 +93,7 @@ def of_class(
     return listed_results, unlisted_ids
 
 
-def with_later_deadlines(
+def apply_later_deadlines(
     results: Iterable[Result], students: Iterable[Student], zone: tzinfo | None
 ) -> list[Result]:
     """Give students who have not handed in the deadline in a class list, if that is later. The list
@@ -128,7 +128,7 @@ def expect_current_penalties(
             )
 
 
-def without_time(results: Iterable[Result], now: datetime) -> list[Result]:
+def select_not_yet_due(results: Iterable[Result], now: datetime) -> list[Result]:
     """Return the students who have not handed in but still can. They should not get a zero before
     the deadline.
     """
@@ -394,6 +394,6 @@ def as_csv(rows: Iterable[Iterable[Any]], separator: str = ",") -> str:
     """Return the rows as CSV, without any cell that a spreadsheet would run as a formula."""
     text = io.StringIO()
     csv.writer(text, delimiter=separator, lineterminator="\n").writerows(
-        [harmless(cell) for cell in row] for row in rows
+        [escape_formula(cell) for cell in row] for row in rows
     )
     return text.getvalue()

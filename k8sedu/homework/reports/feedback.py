@@ -27,8 +27,8 @@ from k8sedu.homework.assignment.assignment import (
     Question,
 )
 from k8sedu.homework.assignment.notebook import to_text
-from k8sedu.homework.marking.hands import reason
 from k8sedu.homework.marking.late import describe_penalty
+from k8sedu.homework.marking.manual_points import reason
 from k8sedu.homework.marking.marking import assembled, import_models
 from k8sedu.homework.marking.results import (
     CheckResult,
@@ -38,20 +38,20 @@ from k8sedu.homework.marking.results import (
 )
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.answer_pictures import draw_answers
-from k8sedu.homework.reports.disclosed import concealed, revealed
+from k8sedu.homework.reports.disclosed import conceal_hidden_checks, reveal_hidden_checks
 from k8sedu.homework.reports.page_labels import label_tag
-from k8sedu.homework.reports.report import without_points
+from k8sedu.homework.reports.report import strip_points_from_title
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import Words, inflected, speaking
-from k8sedu.stage.widgets.sentence import with_code
+from k8sedu.language import Words, inflect, using_language
+from k8sedu.stage.widgets.sentence import format_inline_code
 
 PICTURE_MAX = 1_500_000
 REPEATED_MAX = 160
 """A longer fault is not repeated in the next row."""
-A_CLASS = 8
+MIN_PAGES_FOR_POOL = 8
 """Minimum number of pages for which starting more processes saves time."""
 
 WORDS = {
@@ -127,13 +127,13 @@ def page(
     """Return the feedback for one student as an HTML page. If `reveal` is set, hidden checks are
     shown like visible ones, and written answers with their rubrics.
     """
-    result = revealed(result) if reveal else result
+    result = reveal_hidden_checks(result) if reveal else result
     lang = language or assignment.language
     title = f"{title_of(assignment)} · {result.student}"
     questions = {question.id: question for question in assignment.questions}
-    with speaking(lang):
+    with using_language(lang):
         pictures, player = _share_one_player(draw_answers(assignment, result))
-    result = result if reveal else concealed(result)
+    result = result if reveal else conceal_hidden_checks(result)
     question_results = [question for question in result.questions if question.id in questions]
     sections = "".join(
         _render_section(assignment, result, question, pictures.get(question.id, ()), lang)
@@ -163,13 +163,13 @@ def _share_one_player(
         return pictures, ""
     # These are slow to load, and only a page with animations needs them.
     from k8sedu.web.pages.outputs import PLAYER
-    from k8sedu.web.pages.page import players
+    from k8sedu.web.pages.page import render_player_scripts
 
     stripped = {
         question: tuple(picture.replace(PLAYER, "") for picture in group)
         for question, group in pictures.items()
     }
-    return stripped, players()
+    return stripped, render_player_scripts()
 
 
 def notebook(
@@ -178,7 +178,7 @@ def notebook(
     """Return the feedback as a notebook with text but without films, for a platform that returns
     feedback under the notebook's own name.
     """
-    result = revealed(result) if reveal else concealed(result)
+    result = reveal_hidden_checks(result) if reveal else conceal_hidden_checks(result)
     lang = language or assignment.language
     results_by_id = (
         {question.id: question for question in result.questions}
@@ -252,7 +252,7 @@ def _format_score(points: float, max_points: float, lang: str) -> str:
     return (
         WORDS["points"]
         .in_(lang)
-        .format(f"{points:g}", f"{max_points:g}", noun=inflected(max_points, "point"))
+        .format(f"{points:g}", f"{max_points:g}", noun=inflect(max_points, "point"))
     )
 
 
@@ -281,10 +281,10 @@ def _describe_status(result: Result, lang: str) -> Iterator[str]:
         yield (
             WORDS["not final"]
             .in_(lang)
-            .format(f"{round(hidden_points, 2):g}", minute(result.until))
+            .format(f"{round(hidden_points, 2):g}", format_to_minute(result.until))
         )
     if delay := describe_penalty(result, lang):
-        times = map(minute, (result.submitted, result.due))
+        times = map(format_to_minute, (result.submitted, result.due))
         yield delay + (WORDS["times"].in_(lang).format(*times) if result.deadline else "")
     if not result.sandboxed:
         yield WORDS["unsandboxed"].in_(lang)
@@ -297,7 +297,7 @@ def _render_overview(
     ungraded_note = f" <small>{WORDS['waits'].in_(lang)}</small>"
     rows = []
     for result in results:
-        title = with_code(without_points(questions[result.id].title))
+        title = format_inline_code(strip_points_from_title(questions[result.id].title))
         link = f'<a href="#{escape(result.id)}">{title}</a>'
         note = ungraded_note if _is_open(result) else ""
         percent = 100 * result.points / (result.max or 1)
@@ -330,7 +330,7 @@ def _render_section(
     answers = [
         code[cell.grade_id] for cell in question.cells if cell.is_answer and cell.grade_id in code
     ]
-    title = with_code(without_points(question.title))
+    title = format_inline_code(strip_points_from_title(question.title))
     parts = [f'<div class="head"><h2>{title}</h2><span class="points">{points}</span></div>']
     parts += [f'<p class="note">{escape(note)}</p>' for note in notes]
     prose = _render_prose(question.prose)
@@ -409,7 +409,9 @@ def _render_hidden_row(
     label = WORDS["hidden"].in_(lang).format(len(hidden))
     if submission.until:
         return _render_row(
-            label, _render_message(WORDS["later"].in_(lang).format(minute(submission.until))), ""
+            label,
+            _render_message(WORDS["later"].in_(lang).format(format_to_minute(submission.until))),
+            "",
         )
     faults = [check.fault for check in hidden if check.fault]
     text = (
@@ -486,7 +488,7 @@ def _render_message(text: str, data: str = "") -> str:
     return f'<div class="said">{escape(text)}{data}</div>'
 
 
-def minute(date: str) -> str:
+def format_to_minute(date: str) -> str:
     """Convert a date from ISO format to a form that is easy to read."""
     return f"{date[:10]} {date[11:16]}"
 
@@ -559,7 +561,7 @@ def write(
     task = partial(
         _write_page, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal
     )
-    if len(all_results) < A_CLASS:
+    if len(all_results) < MIN_PAGES_FOR_POOL:
         yield from map(task, contents, all_results)
         return
     import_models(assignment.notebook.content, f"{assignment.name}.ipynb")

@@ -13,7 +13,7 @@ from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
 from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.submissions.roster import Student
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 
 
 def write(
@@ -33,7 +33,7 @@ def write(
         from nbgrader.api import Gradebook, MissingEntry
     except ImportError:
         raise ExportError(
-            f"nbgrader is not installed; install it with: {for_extra('nbgrader')}"
+            f"nbgrader is not installed; install it with: {install_hint_for_extra('nbgrader')}"
         ) from None
     students_by_id = {student.id: student for student in students}
     count = 0
@@ -61,7 +61,7 @@ def write(
     return count
 
 
-def with_questions_of(assignment: Assignment, result: Result) -> Result:
+def restrict_to_edition(assignment: Assignment, result: Result) -> Result:
     """Turn the points for questions of another edition into extra credit, because nbgrader knows
     only the cells of the class's edition.
     """

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.unfinished import format_students
@@ -24,7 +24,7 @@ from k8sedu.outputs.kinds import Kind
 NOTEBOOK = Kind("an unanswered notebook", is_untouched)
 
 
-class Place(NamedTuple):
+class StudentRelease(NamedTuple):
     """One student's part of a release."""
 
     student: str
@@ -34,7 +34,9 @@ class Place(NamedTuple):
     """The edition of the notebook that is already there; None if there is none."""
 
 
-def places(assignment: Assignment, students: Iterable[str], folder: Path) -> list[Place]:
+def plan_student_releases(
+    assignment: Assignment, students: Iterable[str], folder: Path
+) -> list[StudentRelease]:
     """Return what a release would write for each student, and what is there now."""
     by_folder = {place_name(student): student for student in students}
     return [
@@ -42,7 +44,7 @@ def places(assignment: Assignment, students: Iterable[str], folder: Path) -> lis
     ]
 
 
-def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> Place:
+def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> StudentRelease:
     path = folder / f"{assignment.name}.ipynb"
     try:
         old = nb.read(path)
@@ -54,12 +56,14 @@ def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> Pla
         "a file of this assignment", lambda _: edition not in (None, assignment.edition)
     )
     files: list[tuple[Path, Kind, bytes | None]] = [(path, NOTEBOOK, None)]
-    for name, content in beside.files_of(assignment.notebook).items():
+    for name, content in companion_files.files_of(assignment.notebook).items():
         files.append((folder / name, file_kind, content))
-    return Place(student, files, edition)
+    return StudentRelease(student, files, edition)
 
 
-def replacing(assignment: Assignment, planned: Sequence[Place], *, force: bool) -> str:
+def check_replaced_notebooks(
+    assignment: Assignment, planned: Sequence[StudentRelease], *, force: bool
+) -> str:
     """Return a note if a release replaces notebooks with different ones.
 
     Raises:

@@ -17,23 +17,23 @@ from typing import Any
 from k8sedu.homework.answers.as_python import runnable
 from k8sedu.homework.assignment import from_otter
 from k8sedu.homework.assignment.assignment import AssignmentError
-from k8sedu.homework.assignment.beside import all_files_of
+from k8sedu.homework.assignment.companion_files import all_files_of
 from k8sedu.homework.assignment.drafts import add_seal
 from k8sedu.homework.assignment.from_nbgrader import AUTOTEST, QUESTION
 from k8sedu.homework.assignment.notebook import HIDDEN, Notebook, region_lines
 from k8sedu.homework.marking.evidence import has_sandbox, values_of
 
-SEEN = "_autotest"
+AUTOTEST_VARIABLE = "_autotest"
 RECORD = f"""
-{SEEN} = {{}}
-def {SEEN}_of(place, value):
+{AUTOTEST_VARIABLE} = {{}}
+def {AUTOTEST_VARIABLE}_of(place, value):
     text = repr(sorted(value, key=repr)) if isinstance(value, set) else repr(value)
-    {SEEN}.setdefault(place, []).append([type(value).__name__, text])
+    {AUTOTEST_VARIABLE}.setdefault(place, []).append([type(value).__name__, text])
 """
 FLOATS = ("float", "float64", "float32")
 
 
-def imported(notebook: Notebook) -> dict[str, Any]:
+def convert_to_assignment(notebook: Notebook) -> dict[str, Any]:
     """Return the data of the assignment for a notebook of nbgrader or Otter-Grader.
 
     Raises:
@@ -115,13 +115,15 @@ def _record_tested_values(notebook: Notebook) -> dict[str, Any]:
                 expressions = (
                     (f"{number} {index} {text}", text) for text in _split_expressions(match)
                 )
-                calls = (f"{SEEN}_of({key!r}, ({text}))" for key, text in expressions)
+                calls = (f"{AUTOTEST_VARIABLE}_of({key!r}, ({text}))" for key, text in expressions)
                 lines[index] = match[1] + "; ".join(calls)
         if cell.kind == "code":
             cells[f"#{number + 1}"] = runnable("\n".join(lines))
     files = all_files_of(notebook)
-    variables: dict[str, Any] = values_of([SEEN], cells, files=files, unsandboxed=not has_sandbox())
-    return dict(variables.get(SEEN, {}))
+    variables: dict[str, Any] = values_of(
+        [AUTOTEST_VARIABLE], cells, files=files, unsandboxed=not has_sandbox()
+    )
+    return dict(variables.get(AUTOTEST_VARIABLE, {}))
 
 
 def _write_assertion(expression: str, values: list[list[str]], where: str) -> str:

@@ -38,7 +38,7 @@ COLUMNS = (
 belong, and `before` has the points of an answer that has changed since. Nothing is added to
 `answer`, so a student's text cannot pass for a remark of the grader.
 """
-READ = (
+IMPORTED_COLUMNS = (
     Column("student", others=(*class_columns.COLUMNS[0].others, *class_columns.NAMES)),
     Column(
         "question",

@@ -9,7 +9,7 @@ from math import isclose
 from typing import NamedTuple
 from unicodedata import normalize
 
-from k8sedu.homework.marking.hands import HandError
+from k8sedu.homework.marking.manual_points import HandError
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record import decisions
 from k8sedu.homework.record.decisions import Signature, Target
@@ -19,8 +19,8 @@ from k8sedu.homework.record.grades import derive_grade, rescale_points
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports.manual import (
     COLUMNS,
+    IMPORTED_COLUMNS,
     OVERRIDE_PREFIX,
-    READ,
     ManualError,
     code_name,
     hash_cells,
@@ -30,9 +30,9 @@ from k8sedu.homework.reports.manual import (
 )
 from k8sedu.homework.submissions.class_rows import DATE, FAULT, TIME
 from k8sedu.homework.submissions.students import Directory, Student
-from k8sedu.homework.tables.headers import understood
+from k8sedu.homework.tables.headers import add_header_aliases
 from k8sedu.homework.tables.written_tables import as_text, as_written
-from k8sedu.text.control_characters import escaped
+from k8sedu.text.control_characters import escape_controls
 from k8sedu.text.csv_tables import CellError, Row, Table, TableError, is_sum
 
 _TYPED_POINTS = re.compile(
@@ -66,7 +66,7 @@ def _read_mark(row: Row) -> _Mark:
     return _Mark(*row["mark"].split("-", maxsplit=3))
 
 
-def bring_in(
+def import_manual_points(
     text: str,
     store: Store,
     *,
@@ -204,7 +204,7 @@ def _read_entry(row: Row, student: str, target: Target, where: str) -> ImportedR
         target=target.name,
         revision=_read_mark(row).revision or row["mark"],
         points=points,
-        comment=escaped(_read_comment(row["comment"], where)),
+        comment=escape_controls(_read_comment(row["comment"], where)),
     )
 
 
@@ -255,7 +255,12 @@ def _read_rows(text: str, name: str) -> Iterator[tuple[str, Row]]:
         text = text.removeprefix("\ufeff")
         # A row that a script adds may end with its mark, as in earlier releases.
         min_cells = COLUMNS.index("before") if text.startswith(",".join(COLUMNS)) else None
-        table = Table(io.StringIO(text), understood(READ, text), where=name, least=min_cells)
+        table = Table(
+            io.StringIO(text),
+            add_header_aliases(IMPORTED_COLUMNS, text),
+            where=name,
+            least=min_cells,
+        )
     except TableError as error:
         raise ManualError(str(error)) from None
     is_empty = True

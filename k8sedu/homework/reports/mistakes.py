@@ -32,7 +32,7 @@ NO_NAME = re.compile(r"NameError: name '(\w+)' is not defined")
 NO_FILE = re.compile(r"FileNotFoundError: .*?No such file or directory: '(.+?)'")
 NO_PACKAGE = re.compile(r"ModuleNotFoundError: No module named '([\w.]+)'")
 ONLINE = re.compile(r"\b(?:URLError|HTTPError|ConnectionError|ConnectError|gaierror)\b")
-TOO_MUCH = re.compile(r"longer than ([\d.]+) s|MemoryError")
+LIMIT_EXCEEDED = re.compile(r"longer than ([\d.]+) s|MemoryError")
 
 
 class Mistake(NamedTuple):
@@ -49,7 +49,7 @@ class Mistake(NamedTuple):
 # -- without running anything ----------------------------------------------------------------------
 
 
-def same_for_all(assignment: Assignment) -> frozenset[str]:
+def find_unparameterized_questions(assignment: Assignment) -> frozenset[str]:
     """Return the questions whose answers are values that do not depend on `given`, either directly
     or through other cells. The right answer to these questions is the same for all students.
     """
@@ -88,7 +88,7 @@ def _find_dependencies(
 # -- in a notebook that has run --------------------------------------------------------------------
 
 
-def missing(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+def find_missing_dependencies(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
     """Yield the names, files and packages that are missing when the grader runs the reference
     solutions, and other reasons why their cells do not finish.
     """
@@ -137,7 +137,7 @@ def _explain_missing_dependency(assignment: Assignment, message: str) -> tuple[s
             f"your solution imports {package[1]!r}, which does not exist where answers run; install"
             f" it with pip, or name your own {package[1]}.py in the code that students see"
         )
-    if limit := TOO_MUCH.search(message):
+    if limit := LIMIT_EXCEEDED.search(message):
         problem = f"takes {limit[0]}" if limit[1] else "needs more memory than it may"
         return "limit", (
             f"your solution {problem}; set a higher limit in the metadata of the cell 'setup', such as"
@@ -170,7 +170,7 @@ def _describe_definition(assignment: Assignment, name: str) -> str:
     return "which no cell defines; define it in a locked cell above the answer"
 
 
-def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+def find_exact_float_checks(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
     """Yield checks that reject a number because of its last digit, in which two correct ways to
     calculate a mean can differ. With `tolerance=0`, the author wants this behavior, so it is not a
     mistake.
@@ -181,7 +181,7 @@ def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mi
             keys = [key_of(claim.call) for claim in claims]
             values = {key: examined.found[key] for key in keys}
             nudged_values = {
-                key: call_result._replace(value=nudged(call_result.value))
+                key: call_result._replace(value=nudge_floats(call_result.value))
                 for key, call_result in values.items()
             }
             if nudged_values == values:
@@ -202,7 +202,7 @@ def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mi
                 )
 
 
-def unfinished(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+def find_failing_manual_solutions(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
     """Yield the reference solutions that fail and are marked by a person, such as plots. No check
     runs these solutions.
     """
@@ -216,7 +216,7 @@ def unfinished(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
                 )
 
 
-def out_of_order(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+def find_misordered_tests(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
     """Yield the tests that fail when Jupyter runs the solutions from top to bottom."""
     for cell in (cell for question in assignment.questions for cell in question.tests):
         live = assignment.splits[cell.grade_id].live
@@ -224,17 +224,21 @@ def out_of_order(assignment: Assignment, examined: Examined) -> Iterator[Mistake
             yield Mistake(cell.question, "order", f"{cell.grade_id} {OUT_OF_ORDER}; move it down")
 
 
-def nudged(value: Any) -> Any:
+def nudge_floats(value: Any) -> Any:
     """Return the value after changing the last digit of each decimal number.
 
-    >>> nudged([0.3, 2, "a"])
+    >>> nudge_floats([0.3, 2, "a"])
     [0.30000000000000004, 2, 'a']
     """
     if isinstance(value, float):
         return math.nextafter(value, math.inf)
     if isinstance(value, list):
-        return [nudged(item) for item in value]
-    return {key: nudged(item) for key, item in value.items()} if isinstance(value, dict) else value
+        return [nudge_floats(item) for item in value]
+    return (
+        {key: nudge_floats(item) for key, item in value.items()}
+        if isinstance(value, dict)
+        else value
+    )
 
 
 def _find_new_failures(

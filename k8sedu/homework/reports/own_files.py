@@ -16,7 +16,7 @@ from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.record.facts import Total
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.tables.written_tables import harmless
+from k8sedu.homework.tables.written_tables import escape_formula
 from k8sedu.outputs.kinds import PAGE, Kind, form, member, members
 from k8sedu.text.decoding import decode
 
@@ -110,14 +110,14 @@ GRADES = Kind(
 """A table that was changed is kept under another name."""
 
 
-def exported(rows: Sequence[Sequence[str]], store: Store) -> Kind:
+def make_export_kind(rows: Sequence[Sequence[str]], store: Store) -> Kind:
     """Return the kind of a platform's table with these rows. An earlier export differs from it only
     in its comments, and in marks that the results once had.
     """
 
     def has_form(data: bytes) -> bool:
         old = _read_rows(data)
-        new = [[str(harmless(cell)) for cell in row] for row in rows]
+        new = [[str(escape_formula(cell)) for cell in row] for row in rows]
         marks = _list_past_points(store)
         if len(old) < 2 or old[0] != new[0]:
             return False

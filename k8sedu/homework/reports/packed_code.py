@@ -6,7 +6,7 @@ A student may hide a copied solution in this way. So every long string, number a
 in an answer is decoded and decompressed in the usual ways, one after the other, until the result is
 Python code.
 
-Left out: strings that the student's own functions decode. `runs_a_text` finds such answers, too,
+Left out: strings that the student's own functions decode. `executes_packed_code` finds such answers, too,
 but not what they run.
 """
 
@@ -24,14 +24,14 @@ from collections.abc import Callable, Iterator
 
 from k8sedu.homework.assignment.split import tree_of
 
-LEAST = 40
+MIN_CODE_LENGTH = 40
 """Minimum length of a string that may contain code."""
-MOST = 1_000_000
+MAX_DECODED_LENGTH = 1_000_000
 """Maximum length of a decompressed string."""
-TRIES_MOST = 300
+MAX_EXAMINED_STRINGS = 300
 """Maximum number of strings that are examined for one answer."""
-LAYERS_MOST = 5
-OPAQUE = 80
+MAX_ENCODING_LAYERS = 5
+MIN_OPAQUE_LENGTH = 80
 """A string with this many characters and no spaces was not written by a person."""
 RUNNERS = frozenset({"exec", "eval", "compile", "__import__", "FunctionType", "marshal", "pickle"})
 """Names of functions and modules that can run code from a string."""
@@ -47,27 +47,27 @@ def packed_code(source: str) -> list[str]:
     tree = tree_of(source)
     queue = deque((content, 0) for content in (_extract_constants(tree) if tree else ()))
     is_code_by_content: dict[bytes, bool] = {}
-    while queue and len(is_code_by_content) < TRIES_MOST:
+    while queue and len(is_code_by_content) < MAX_EXAMINED_STRINGS:
         content, layers = queue.popleft()
-        if len(content) < LEAST or content in is_code_by_content:
+        if len(content) < MIN_CODE_LENGTH or content in is_code_by_content:
             continue
         inner_tree = _parse_code(content)
         is_code_by_content[content] = inner_tree is not None
         if inner_tree is not None:
             queue.extend((constant, layers + 1) for constant in _extract_constants(inner_tree))
-        elif layers < LAYERS_MOST:
+        elif layers < MAX_ENCODING_LAYERS:
             queue.extend((payload, layers + 1) for payload in _try_decodings(content))
     return [content.decode() for content, is_code in is_code_by_content.items() if is_code]
 
 
-def runs_a_text(source: str) -> bool:
+def executes_packed_code(source: str) -> bool:
     """Return True if an answer runs code from a long string that a person cannot read."""
     tree = tree_of(source)
     if tree is None:
         return False
     names = {getattr(node, "id", getattr(node, "attr", "")) for node in ast.walk(tree)}
     is_opaque = any(
-        len(word) >= OPAQUE for text in _extract_constants(tree) for word in text.split()
+        len(word) >= MIN_OPAQUE_LENGTH for text in _extract_constants(tree) for word in text.split()
     )
     return bool(names & RUNNERS) and (is_opaque or bool(packed_code(source)))
 
@@ -82,11 +82,11 @@ def _extract_constants(tree: ast.AST) -> Iterator[bytes]:
         if isinstance(value, str | bytes) and isinstance(node, ast.Constant):
             content = value if isinstance(value, bytes) else value.encode("utf-8", "replace")
             pieces[node.lineno, node.col_offset] = content
-        elif type(value) is int and value.bit_length() > 8 * LEAST:
+        elif type(value) is int and value.bit_length() > 8 * MIN_CODE_LENGTH:
             size = (value.bit_length() + 7) // 8
             yield value.to_bytes(size, "big")
             yield value.to_bytes(size, "little")
-        elif isinstance(node, ast.List | ast.Tuple) and len(node.elts) >= LEAST:
+        elif isinstance(node, ast.List | ast.Tuple) and len(node.elts) >= MIN_CODE_LENGTH:
             numbers = [getattr(item, "value", None) for item in node.elts]
             if all(type(number) is int and 0 <= number < 256 for number in numbers):
                 yield bytes(number for number in numbers if type(number) is int)
@@ -138,7 +138,7 @@ def _decode_rot13(content: bytes) -> bytes:
 
 
 def _make_inflater(bits: int) -> Callable[[bytes], bytes]:
-    return lambda content: zlib.decompressobj(bits).decompress(content, MOST)
+    return lambda content: zlib.decompressobj(bits).decompress(content, MAX_DECODED_LENGTH)
 
 
 DECODINGS: tuple[Callable[[bytes], bytes], ...] = (
@@ -146,8 +146,8 @@ DECODINGS: tuple[Callable[[bytes], bytes], ...] = (
     lambda content: base64.b16decode(content, casefold=True),
     base64.b32decode,
     _make_inflater(47),  # zlib and gzip
-    lambda content: bz2.BZ2Decompressor().decompress(content, MOST),
-    lambda content: lzma.LZMADecompressor().decompress(content, MOST),
+    lambda content: bz2.BZ2Decompressor().decompress(content, MAX_DECODED_LENGTH),
+    lambda content: lzma.LZMADecompressor().decompress(content, MAX_DECODED_LENGTH),
     lambda content: content[::-1],
     _decode_rot13,
     base64.b85decode,

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 
 if TYPE_CHECKING:
@@ -38,7 +38,9 @@ class Label(NamedTuple):
         # `grade --handed-in` replaces the time, so that only the content identifies the submission.
         for path in folder.rglob("*.ipynb"):
             with suppress(K8sEduError, OSError):
-                content = beside.read(path, others=beside.added(path.parent, self.given_files))
+                content = companion_files.read(
+                    path, others=companion_files.find_added_files(path.parent, self.given_files)
+                )
                 if nb.digest_of(content) == self.digest:
                     return True
         return False
@@ -46,7 +48,7 @@ class Label(NamedTuple):
 
 def label_tag(assignment: nb.Notebook, result: Result) -> str:
     """Return the HTML tag that labels the page of a result."""
-    given_files = sorted(beside.files_of(assignment))
+    given_files = sorted(companion_files.files_of(assignment))
     label = Label(result.submission, given_files, result.submitted, result.group)
     return _TAG.format(escape(json.dumps(label._asdict())))
 

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, rehearse
 from k8sedu.homework.assignment.notebook import (
@@ -31,23 +31,23 @@ from k8sedu.homework.assignment.notebook import (
     SOLUTION,
     Cell,
     inside_region,
+    remove_region,
     visible,
-    without_region,
 )
 from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.assignment.stills import Still, picture
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
-TELLING = 12
+MIN_LEAK_LENGTH = 12
 """Minimum length of the hidden lines for which the released file is searched. Shorter ones, such as
 `)`, appear everywhere.
 """
 
 
-def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, Any]:
+def make_student_notebook(assignment: Assignment, *, student: str, seed: int) -> dict[str, Any]:
     """Return the notebook for one student as JSON data.
 
     Raises:
@@ -78,8 +78,8 @@ def _clear_cell(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str,
         source = seed_line
     elif cell.solution:
         stub = nb.CODE_STUB if cell.kind == "code" else nb.TEXT_STUB
-        source = without_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
-    source = without_region(without_region(source, HIDDEN), SCHEME)
+        source = remove_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
+    source = remove_region(remove_region(source, HIDDEN), SCHEME)
     cleared = {**raw, "source": source.splitlines(keepends=True)}
     if cell.kind == "code":
         cleared |= {"outputs": [], "execution_count": None}
@@ -121,7 +121,7 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
         )
         for line in hidden_lines:
             escaped_line = json.dumps(line, ensure_ascii=False)[1:-1]  # without the quotes
-            if len(line) >= TELLING and line not in visible_text and escaped_line in text:
+            if len(line) >= MIN_LEAK_LENGTH and line not in visible_text and escaped_line in text:
                 raise AssignmentError(
                     f"{cell.grade_id}: the hidden line {line[:60]!r} would remain in the student"
                     " version"
@@ -144,7 +144,7 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
     for raw, cell in zip(data["cells"], cells, strict=True):
         if cell.kind != "code" or cell in prepared or not (cell.is_picture or cell.is_trusted):
             continue
-        with speaking(assignment.language), beside.reachable(assignment.notebook):
+        with using_language(assignment.language), companion_files.reachable(assignment.notebook):
             if cell.is_picture:
                 still = _draw_cell(cell.source, names)
                 forms = {"text/html": still.html, "text/plain": still.text}
@@ -185,11 +185,11 @@ def release(
     paths = []
     for student in students:
         own_seed = seed(secret, assignment.name, student)
-        data = released(assignment, student=student, seed=own_seed)
+        data = make_student_notebook(assignment, student=student, seed=own_seed)
         draw_pictures(assignment, data, student=student, seed=own_seed)
         path = folder / place_name(student) / f"{assignment.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)
-        beside.write(beside.files_of(assignment.notebook), path.parent)
+        companion_files.write(companion_files.files_of(assignment.notebook), path.parent)
         write_whole(path, nb.to_text(data))
         paths.append(path)
     return paths

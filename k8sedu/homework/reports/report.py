@@ -28,9 +28,9 @@ from k8sedu.homework.assignment.checking import Claim
 from k8sedu.homework.assignment.split import checks
 from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.homework.reports.blamed import Blamed, find_blamed_checks, is_mistake
-from k8sedu.language import Words, speaking
+from k8sedu.language import Words, using_language
 from k8sedu.stage.scenes.theme import PALETTE
-from k8sedu.stage.widgets.sentence import with_code
+from k8sedu.stage.widgets.sentence import format_inline_code
 from k8sedu.web.pages.palette import variables
 
 POINTS = re.compile(r"\s*[（(][\d.+\s]+(?:points?|分)\s*[)）]\s*$")
@@ -55,16 +55,16 @@ WORDS = {
 }
 
 
-def without_points(title: str) -> str:
+def strip_points_from_title(title: str) -> str:
     """Remove the number of points from a heading.
 
-    >>> without_points("1. Can this log exist? (4 points)")
+    >>> strip_points_from_title("1. Can this log exist? (4 points)")
     '1. Can this log exist?'
     """
     return POINTS.sub("", title)
 
 
-COLUMN = 7
+MAX_QUESTIONS_PER_COLUMN = 7
 """Maximum number of questions in one column. More questions are shown in two columns."""
 
 
@@ -126,7 +126,9 @@ def report(
                     blame_counts.update(find_blamed_checks(answer, claims))
         if answers:
             missed = _choose_most_missed(blame_counts, answers)
-            rows.append(_summarize_question(without_points(question.title), answers, missed))
+            rows.append(
+                _summarize_question(strip_points_from_title(question.title), answers, missed)
+            )
     return rows
 
 
@@ -134,7 +136,7 @@ def _list_claims(assignment: Assignment, language: str) -> dict[str, list[Claim]
     """Map each question to its checks in one language."""
     names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
     splits = assignment.splits
-    with speaking(language):
+    with using_language(language):
         return {
             question.id: [
                 claim
@@ -242,7 +244,7 @@ def page(
         title=escape(title),
         summary=summary,
         warning=warning,
-        columns="two" if len(rows) > COLUMN else "one",
+        columns="two" if len(rows) > MAX_QUESTIONS_PER_COLUMN else "one",
         questions=sections,
     )
 
@@ -255,7 +257,7 @@ def _render_section(row: Row, language: str, *, reveal: bool) -> str:
         if count
     )
     aria_label = ", ".join(f"{WORDS[name].in_(language)}: {count}" for name, count in parts.items())
-    heading = with_code(row.title)
+    heading = format_inline_code(row.title)
     paragraphs = "".join(
         f"<p>{escape(line)}</p>" for line in _describe_row(row, language, reveal=reveal)
     )

@@ -15,7 +15,7 @@ from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from k8sedu.homework.answers.as_python import runnable
-from k8sedu.homework.assignment.beside import all_files_of
+from k8sedu.homework.assignment.companion_files import all_files_of
 from k8sedu.homework.assignment.notebook import Notebook
 
 PROVIDED = ("k8sedu", "nose", "__main__")

@@ -57,7 +57,7 @@ class Sent(NamedTuple):
     left_out: tuple[str, ...]
 
 
-def addressed(
+def name_feedback_files(
     platform: str,
     results: Sequence[Result],
     students: Sequence[Student] = (),

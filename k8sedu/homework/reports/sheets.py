@@ -31,13 +31,13 @@ from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.column_names import is_named_in, is_same_name
 from k8sedu.homework.reports.export import ExportError, as_csv, comment
 from k8sedu.homework.submissions.class_columns import CANVAS
-from k8sedu.homework.submissions.class_list import opened, read_class
+from k8sedu.homework.submissions.class_list import open_class_table, read_class
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.homework.tables.written_tables import write_table
 from k8sedu.host.files import write_whole
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 from k8sedu.text.numerals import AmbiguousNumberError, read
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 _ASSIGNMENT_HEADERS = {"canvas": re.compile(r".* \(\d+\)"), "blackboard": re.compile(r".*\|\d+")}
 """The platform's header for an assignment: its name, with the number that identifies it."""
@@ -100,7 +100,7 @@ def read_sheet(path: Path) -> Sheet | None:
     Raises:
         RosterError: the file is not a class list.
     """
-    saved, table = opened(path)
+    saved, table = open_class_table(path)
     students_by_line = read_class(path).lines
     rows = []
     line = table.header_line + 1
@@ -138,13 +138,15 @@ def _detect_decimal_separator(platform: str, header: Sequence[str], cells: Itera
     if platform != "blackboard":
         return "."
     has_comma = any(re.fullmatch(r"\d+,\d{1,2}", cell) for cell in cells)
-    return "," if has_comma or folded(next(filter(None, header))) in _DECIMAL_COMMA_HEADERS else "."
+    return (
+        "," if has_comma or fold_word(next(filter(None, header))) in _DECIMAL_COMMA_HEADERS else "."
+    )
 
 
 def _detect_platform(header: Sequence[str], students: Iterable[Student]) -> str:
     if (
         any(student.others.get("Moodle") for student in students)
-        and {folded(name) for name in header} & _GRADES
+        and {fold_word(name) for name in header} & _GRADES
     ):
         return "moodle"
     return (
@@ -160,7 +162,9 @@ def _detect_platform(header: Sequence[str], students: Iterable[Student]) -> str:
 def assignments(sheet: Sheet) -> dict[int, str]:
     """Map the index of each column for marks to its header."""
     if sheet.form == "moodle":  # a worksheet belongs to one assignment
-        return {index: name for index, name in enumerate(sheet.header) if folded(name) in _GRADES}
+        return {
+            index: name for index, name in enumerate(sheet.header) if fold_word(name) in _GRADES
+        }
     return {
         index: name
         for index, name in enumerate(sheet.header)
@@ -168,18 +172,23 @@ def assignments(sheet: Sheet) -> dict[int, str]:
     }
 
 
-def target(
-    sheet: Sheet, wanted: str, *, most: float, scale: bool = False, is_chosen: bool = False
+def find_grade_column(
+    sheet: Sheet,
+    assignment_name: str,
+    *,
+    max_points: float,
+    scale: bool = False,
+    is_chosen: bool = False,
 ) -> Target | None:
     """Return the column of the assignment with this name, or None if the platform does not have the
     assignment yet.
 
     Args:
         sheet: the platform's table.
-        wanted: the assignment's name on the platform, or whole words of it.
-        most: the maximum number of points.
+        assignment_name: the assignment's name on the platform, or whole words of it.
+        max_points: the maximum number of points.
         scale: convert the grades if the platform has a different maximum.
-        is_chosen: the user has named the column, so its grades may be replaced even if `wanted`
+        is_chosen: the user has named the column, so its grades may be replaced even if `assignment_name`
             is not its full name.
 
     Raises:
@@ -188,28 +197,28 @@ def target(
     """
     headers = assignments(sheet)
     # Moodle accepts a worksheet only on its assignment's page, so the user chooses the column.
-    exact = list(headers)[:1] if sheet.form == "moodle" else _find_exact(headers, wanted)
-    columns = exact or _find_similar(headers, wanted)
+    exact = list(headers)[:1] if sheet.form == "moodle" else _find_exact(headers, assignment_name)
+    columns = exact or _find_similar(headers, assignment_name)
     if len(columns) > 1:
         names = ", ".join(repr(headers[index]) for index in columns)
         raise ExportError(
-            f"{sheet.form.title()} has {len(columns)} assignments that match {wanted!r}; choose one"
+            f"{sheet.form.title()} has {len(columns)} assignments that match {assignment_name!r}; choose one"
             f" with --column: {names}"
         )
     if not columns:
         return None
     if not (exact or is_chosen):
-        _expect_no_grades(sheet, columns[0], wanted)
+        _expect_no_grades(sheet, columns[0], assignment_name)
     platform_max = _read_max_points(sheet, columns[0])
-    if not platform_max or not most or platform_max == most:
+    if not platform_max or not max_points or platform_max == max_points:
         return Target(columns[0], platform_max)
     if not scale:
         problem = (
-            f"{sheet.form.title()} has a maximum of {platform_max:g} {inflected(platform_max, 'point')}"
-            f" for {headers[columns[0]]!r}, but these grades have a maximum of {most:g}"
+            f"{sheet.form.title()} has a maximum of {platform_max:g} {inflect(platform_max, 'point')}"
+            f" for {headers[columns[0]]!r}, but these grades have a maximum of {max_points:g}"
         )
         raise ExportError(f"{problem}; change it there, or convert the grades with --scale")
-    return Target(columns[0], platform_max, platform_max / most)
+    return Target(columns[0], platform_max, platform_max / max_points)
 
 
 def _find_exact(headers: Mapping[int, str], assignment_name: str) -> list[int]:
@@ -275,7 +284,7 @@ def _read_max_points(sheet: Sheet, column: int) -> float:
         return _parse_number(match[1]) if match else 0
     if sheet.form == "canvas":
         for student, cells in sheet.rows:
-            if student is None and folded(cells[0]) == "pointspossible":
+            if student is None and fold_word(cells[0]) == "pointspossible":
                 return _parse_number(cells[column])
         return 0
     maximum = next((cells[column + 1] for _, cells in sheet.rows if len(cells) > column + 1), "")
@@ -301,34 +310,36 @@ def _parse_number(cell: str) -> float:
 # -- filling in ------------------------------------------------------------------------------------
 
 
-def filled(sheet: Sheet, results: Iterable[Result], to: Target) -> list[list[str]]:
+def fill_sheet(sheet: Sheet, results: Iterable[Result], grade_column: Target) -> list[list[str]]:
     """Return the rows to import: the students with the platform's ids, and their marks in the
     assignment's column.
     """
-    marks = by_student(sheet, results)
+    marks = match_results_to_sheet(sheet, results)
     rows = [
-        _fill_row(sheet, cells, marks.get(student.id) if student else None, to)
+        _fill_row(sheet, cells, marks.get(student.id) if student else None, grade_column)
         for student, cells in sheet.rows
     ]
-    columns = _select_columns(sheet, to.place)
+    columns = _select_columns(sheet, grade_column.place)
     return [[cells[index] for index in columns] for cells in [sheet.header, *rows]]
 
 
-def standing(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
+def list_preserved_grades(
+    sheet: Sheet, results: Iterable[Result], grade_column: Target
+) -> list[str]:
     """Return the students who have a mark on the platform but have not handed in here. That mark
     was set for a different reason, so it is not changed.
     """
-    marks = by_student(sheet, results)
+    marks = match_results_to_sheet(sheet, results)
     return [
         student.id
         for student, cells in sheet.rows
-        if student and _keeps_platform_grade(cells, marks.get(student.id), to)
+        if student and _keeps_platform_grade(cells, marks.get(student.id), grade_column)
     ]
 
 
 def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
     """Return the number of grades on the platform that the import changes."""
-    marks = by_student(sheet, results)
+    marks = match_results_to_sheet(sheet, results)
     count = 0
     for student, cells in sheet.rows:
         old = cells[to.place]
@@ -339,16 +350,18 @@ def count_replaced(sheet: Sheet, results: Iterable[Result], to: Target) -> int:
     return count
 
 
-def cut(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
+def list_capped_students(
+    sheet: Sheet, results: Iterable[Result], grade_column: Target
+) -> list[str]:
     """Return the students with more than the maximum number of points, which Moodle does not
     accept.
     """
-    if sheet.form != "moodle" or not to.possible:
+    if sheet.form != "moodle" or not grade_column.possible:
         return []
     return [
         student
-        for student, result in by_student(sheet, results).items()
-        if result.points * to.factor > to.possible
+        for student, result in match_results_to_sheet(sheet, results).items()
+        if result.points * grade_column.factor > grade_column.possible
     ]
 
 
@@ -362,7 +375,7 @@ def _keeps_platform_grade(cells: list[str], result: Result | None, grade_column:
     return _is_grade(cell) and not re.fullmatch(r"0+(?:[.,]0+)?", cell.strip())
 
 
-def by_student(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:
+def match_results_to_sheet(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:
     """Return the results of the students in the table, by their ids in the table."""
     directory = Directory(student for student, _ in sheet.rows if student)
     return {student.id: result for result in results if (student := directory.find(result.student))}
@@ -371,7 +384,7 @@ def by_student(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:
 def _select_columns(sheet: Sheet, column: int) -> list[int]:
     """Return the columns to import: those that identify the student, and the mark."""
     if sheet.form == "canvas":
-        names = [folded(name) for name in sheet.header]
+        names = [fold_word(name) for name in sheet.header]
         return [*(names.index(name) for name in _CANVAS_ID_COLUMNS if name in names), column]
     others = {} if sheet.form == "moodle" else assignments(sheet)
     return [index for index in range(len(sheet.header)) if index == column or index not in others]

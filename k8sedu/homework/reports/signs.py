@@ -19,7 +19,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.answers.as_python import without_checks
+from k8sedu.homework.answers.as_python import remove_check_imports
 from k8sedu.homework.answers.submission import PRELUDE
 from k8sedu.homework.assignment.assignment import Assignment, given_of
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
@@ -27,27 +27,27 @@ from k8sedu.homework.assignment.split import tree_of
 from k8sedu.homework.marking.evidence import has_sandbox, values_of
 from k8sedu.homework.marking.groups import one_per_group
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.packed_code import runs_a_text
+from k8sedu.homework.reports.packed_code import executes_packed_code
 
 PACKED = "code hidden in a string"
 SAME = "the same long strings as the reference solutions produce"
 QUOTED = "sentences of the reference answer"
 TYPED = "long results without a calculation"
 
-LINES = 6
+MIN_TEXT_LINES = 6
 """Minimum number of lines in a text that two people would not write alike. Lines that the student
 was given do not count.
 """
-LETTERS = 80
+MIN_TEXT_LENGTH = 80
 """Minimum number of characters in such a text."""
-SEVERAL = 2
+MIN_MATCHING_TEXTS = 2
 """Minimum number of such texts that counts as a sign."""
-LONG = 1_000
+LONG_TEXT_LENGTH = 1_000
 """With this many characters in total, fewer texts or lines count, too."""
-SENTENCE = 60
-DIGITS = 8
+MIN_SENTENCE_LENGTH = 60
+MIN_DIGITS = 8
 """Minimum number of digits in a result that suggests a calculation."""
-NUMBERS = 20
+MIN_NUMBER_COUNT = 20
 """Minimum count of numbers in an answer that suggests a calculation."""
 
 
@@ -84,7 +84,7 @@ def signs(
     unsandboxed = not has_sandbox()  # only the instructor's own code runs
     for result in graded_results:
         edition = edition_by_student[result.student]
-        packed_answers = [name for name, source in result.code if runs_a_text(source)]
+        packed_answers = [name for name, source in result.code if executes_packed_code(source)]
         answers_by_sign = {
             PACKED: packed_answers,
             SAME: _find_reference_texts(edition, result, unsandboxed=unsandboxed),
@@ -112,7 +112,7 @@ def _find_reference_texts(
         for check in question.checks
         if check.answer.isidentifier()
         and check.holds
-        and len(_join_strings(check.value)) >= LETTERS
+        and len(_join_strings(check.value)) >= MIN_TEXT_LENGTH
     }
     if not values:
         return []
@@ -123,7 +123,7 @@ def _find_reference_texts(
     except K8sEduError:  # the assignment does not work with this student's parameters
         return []
     cells = {
-        cell.grade_id: without_checks(cell.source)
+        cell.grade_id: remove_check_imports(cell.source)
         for cell in assignment.notebook.cells
         if cell.is_answer
     }
@@ -138,11 +138,16 @@ def _find_reference_texts(
             line for line in _normalize_lines(reference_values.get(name)) if line not in given_lines
         ]
         length = sum(map(len, lines))
-        if lines == expected and length >= LETTERS and (len(lines) >= LINES or length >= LONG):
+        if (
+            lines == expected
+            and length >= MIN_TEXT_LENGTH
+            and (len(lines) >= MIN_TEXT_LINES or length >= LONG_TEXT_LENGTH)
+        ):
             match_lengths[name] = length
     return (
         list(match_lengths)
-        if len(match_lengths) >= SEVERAL or sum(match_lengths.values()) >= LONG
+        if len(match_lengths) >= MIN_MATCHING_TEXTS
+        or sum(match_lengths.values()) >= LONG_TEXT_LENGTH
         else []
     )
 
@@ -183,7 +188,7 @@ def _find_quoting_answers(assignment: Assignment, result: Result) -> list[str]:
             sentences[cell.grade_id] = [
                 sentence
                 for sentence in re.split(r"[.\n。]", solution)
-                if len(plain := _keep_alphanumerics(sentence)) >= SENTENCE
+                if len(plain := _keep_alphanumerics(sentence)) >= MIN_SENTENCE_LENGTH
                 and plain not in question_text
             ]
     return [
@@ -222,8 +227,8 @@ def _find_literal_answers(assignment: Assignment, result: Result) -> Iterator[st
                 for node in ast.walk(tree)
                 if isinstance(node, ast.Constant) and type(node.value) in (int, float)
             ]
-            if len(numbers) >= NUMBERS or any(
-                type(number) is float and sum(map(str.isdigit, repr(number))) >= DIGITS
+            if len(numbers) >= MIN_NUMBER_COUNT or any(
+                type(number) is float and sum(map(str.isdigit, repr(number))) >= MIN_DIGITS
                 for number in numbers
             ):
                 yield name

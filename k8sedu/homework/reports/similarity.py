@@ -39,7 +39,7 @@ from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.groups import one_per_group
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports.packed_code import packed_code
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.reports.signs import Sign
 from k8sedu.homework.reports.variants import original_of
 from k8sedu.homework.submissions import sources
@@ -48,7 +48,7 @@ GRAM = 12
 """Number of tokens in a window. Shorter sequences occur in every program."""
 WINDOW = 6
 """Number of neighboring hashes of which winnowing keeps the smallest."""
-USUAL = 0.5
+MAX_CLASS_SHARE = 0.5
 """Code that more than this share of the class has is not a sign of copying."""
 
 REFERENCE = "reference solutions"
@@ -145,7 +145,9 @@ def pairs(
     """
     prints = _fingerprint_students(codes, known)
     count = Counter(value for fingerprints in prints.values() for value in fingerprints)
-    common = {value for value, times in count.items() if times > max(2, USUAL * len(prints))}
+    common = {
+        value for value, times in count.items() if times > max(2, MAX_CLASS_SHARE * len(prints))
+    }
     rare = {
         student: {value: line for value, line in fingerprints.items() if value not in common}
         for student, fingerprints in prints.items()
@@ -258,7 +260,7 @@ def _quote_lines(code: str, lines: Iterable[int]) -> tuple[str, ...]:
     return tuple(text[line - 1].strip() for line in sorted(set(lines)) if line <= len(text))
 
 
-def of_class(
+def find_similar_pairs(
     assignment: Assignment,
     results: Iterable[Result],
     *,
@@ -274,7 +276,7 @@ def of_class(
     return [pair for pair in similar if pair.shared > BY_CHANCE]
 
 
-def of_solutions(
+def find_reference_copies(
     assignment: Assignment,
     results: Iterable[Result],
     *,
@@ -310,7 +312,7 @@ def _collect_code(
     editions: Iterable[Assignment], results: Iterable[Result]
 ) -> tuple[dict[str, list[str]], list[str]]:
     """Return the code that each student wrote, and the code that all students were given."""
-    templates = (released(edition, student="everyone", seed=0) for edition in editions)
+    templates = (make_student_notebook(edition, student="everyone", seed=0) for edition in editions)
     cells = [cell for notebook in templates for cell in notebook["cells"]]
     given_code = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
     untouched = {source.strip() for source in given_code}
@@ -334,10 +336,10 @@ def _render_pair(pair: Pair) -> str:
     return f"<tr>{students}{amounts}<td>{answers}</td><td><pre>{code}</pre></td></tr>"
 
 
-def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
+def page(similar_pairs: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
     """Return the report as an HTML page."""
     sign_items = "".join(f"<li>{escape(sign.student)}: {escape(str(sign))}</li>" for sign in signs)
-    rows = "".join(map(_render_pair, found))
+    rows = "".join(map(_render_pair, similar_pairs))
     style = (
         ":root{color-scheme:light dark}body{font:16px/1.5 system-ui;margin:24px auto;padding:0"
         " 24px;max-width:1100px}table{border-collapse:collapse;width:100%}td,th{padding:6px"

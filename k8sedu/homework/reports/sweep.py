@@ -18,7 +18,7 @@ from typing import NamedTuple
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.cell_checks import judged_cell
 from k8sedu.homework.marking.examined import Examined
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 
 NAMED_MAX = 8
 """Maximum number of seeds that a sentence lists for one number of points."""
@@ -63,7 +63,7 @@ class Difference(NamedTuple):
         exceptions = " and ".join(
             f"{points:g} with {_format_seeds(seeds)}" for points, seeds in others
         )
-        score = f"{usual_points:g} of {self.most:g} {inflected(self.most, 'point')}"
+        score = f"{usual_points:g} of {self.most:g} {inflect(self.most, 'point')}"
         frequency = f"{len(seeds)} of {plural(count, 'seed')}"
         return f"{subject} earns {score} with {frequency}, but {exceptions}"
 
@@ -71,7 +71,7 @@ class Difference(NamedTuple):
         return f"{self.question}: {self.says}"
 
 
-def earned(
+def score_questions(
     assignment: Assignment, examined: Examined, questions: Collection[str], answer: str, seed: int
 ) -> Iterator[Earned]:
     """Judge these questions of a run, and yield the points of each."""
@@ -94,10 +94,10 @@ def earned(
         )
 
 
-def differences(found: Iterable[Earned]) -> list[Difference]:
+def differences(scores: Iterable[Earned]) -> list[Difference]:
     """Return the answers that do not earn the same points with all seeds."""
     table: dict[tuple[str, str, float], dict[float, list[int]]] = defaultdict(dict)
-    for score in sorted(found):
+    for score in sorted(scores):
         table[score.question, score.answer, score.most].setdefault(score.points, []).append(
             score.seed
         )

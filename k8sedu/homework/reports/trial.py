@@ -50,30 +50,30 @@ from k8sedu.homework.marking.marking import (
 from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import inflected, speaking
+from k8sedu.language import inflect, using_language
 
 SEEDS = range(50)
-BELIEVERS = 10
-"""One of every `BELIEVERS` seeds is used to test the empty notebook."""
+EMPTY_NOTEBOOK_INTERVAL = 10
+"""One of every `EMPTY_NOTEBOOK_INTERVAL` seeds is used to test the empty notebook."""
 SHARE_MAX = 1 / 20
 """A function that always returns the same value, or a copied answer, may not earn more than this
 share of the points.
 """
-COPIERS = 2
-"""One of every `COPIERS` seeds is used for a student who copies. A single copy may be lucky, so the
+COPIER_INTERVAL = 2
+"""One of every `COPIER_INTERVAL` seeds is used for a student who copies. A single copy may be lucky, so the
 check uses all of them together.
 """
-CHUNK = COPIERS + 1
+CHUNK = COPIER_INTERVAL + 1
 """Number of consecutive students that one process tests, because a student who copies needs the
 answers of the next one.
 """
-USUAL: tuple[Any, ...] = (True, False, None, 0, 1, "", [], {})
+COMMON_CONSTANTS: tuple[Any, ...] = (True, False, None, 0, 1, "", [], {})
 """Values that a function may return if its author has given up."""
 _NO_ANSWER = CallResult(fault="-")
 
-Belief: TypeAlias = tuple[Mapping[str, str], Mapping[str, float]]
+Misconception: TypeAlias = tuple[Mapping[str, str], Mapping[str, float]]
 """grade_id → answer, and label of a check → the points that it costs."""
 
 
@@ -88,7 +88,7 @@ class Student(NamedTuple):
     """True if the student copies from the next student."""
 
 
-class Tried(NamedTuple):
+class TrialFindings(NamedTuple):
     """The mistakes in an assignment that one simulated student has found."""
 
     faults: tuple[Mistake, ...] = ()
@@ -109,7 +109,7 @@ def wrong_answers(path: Path) -> dict[str, Any]:
     return runpy.run_path(str(file)) if file.is_file() else {}
 
 
-def misconceptions(answers: Mapping[str, Any], name: str) -> dict[str, Belief]:
+def misconceptions(answers: Mapping[str, Any], name: str) -> dict[str, Misconception]:
     """Return the tables `MISCONCEPTIONS` and `ALTERNATIVES` from an assignment's file as one. An
     alternative fails no checks. Both tables are optional.
 
@@ -143,7 +143,7 @@ def reads_the_seed(assignment: Assignment) -> bool:
     return re.findall(r"\b(?:STUDENT|SEED|given)\b", code) != ["STUDENT", "SEED"]
 
 
-def students(beliefs: Mapping[str, Belief], seeds: Sequence[int] = SEEDS) -> list[Student]:
+def students(beliefs: Mapping[str, Misconception], seeds: Sequence[int] = SEEDS) -> list[Student]:
     """Return all simulated students. A student has a misconception for each question, so one run
     tests several. Alternatives have their own students, because an answer may use an earlier one.
     """
@@ -154,12 +154,12 @@ def students(beliefs: Mapping[str, Belief], seeds: Sequence[int] = SEEDS) -> lis
     basic_students = []
     for seed in seeds:
         basic_students.append(Student(seed))
-        if seed % COPIERS == 0:
+        if seed % COPIER_INTERVAL == 0:
             basic_students.append(Student(seed, copies=True))
     return [*basic_students, *(Student(seed, group) for seed in seeds for group in groups)]
 
 
-def _combine_misconceptions(beliefs: Mapping[str, Belief]) -> list[tuple[str, ...]]:
+def _combine_misconceptions(beliefs: Mapping[str, Misconception]) -> list[tuple[str, ...]]:
     """Combine beliefs that are about different questions."""
     groups: list[dict[str, str]] = []
     for name, belief in beliefs.items():
@@ -174,20 +174,20 @@ def _combine_misconceptions(beliefs: Mapping[str, Belief]) -> list[tuple[str, ..
     return [tuple(dict.fromkeys(group.values())) for group in groups if group]
 
 
-def _list_affected_questions(belief: Belief) -> set[str]:
+def _list_affected_questions(belief: Misconception) -> set[str]:
     answers = belief[0]
     return {nb.Cell("code", "", grade_id).question for grade_id in answers}
 
 
 def faults(
     assignment: Assignment,
-    beliefs: Mapping[str, Belief],
+    beliefs: Mapping[str, Misconception],
     hand_in: Sequence[Student],
     *,
     copied: Mapping[str, str] | None = None,
     workers: int | None = None,
     executor: Executor | None = None,
-) -> Iterator[Tried]:
+) -> Iterator[TrialFindings]:
     """Yield each student's findings as they arrive. They are graded on the executor, or else on
     all processors.
     """
@@ -210,11 +210,11 @@ def faults(
         yield from processes.map(task, hand_in, chunksize=CHUNK)
 
 
-def told_once(found: Iterable[Tried]) -> list[str]:
+def summarize_findings(findings: Iterable[TrialFindings]) -> list[str]:
     """Return each kind of problem only once for each question, because other seeds usually find the
     same one.
     """
-    trial_runs = list(found)
+    trial_runs = list(findings)
     all_faults = [fault for trial_run in trial_runs for fault in trial_run.faults]
     all_faults += _check_copied_answers(
         [trial_run.copied for trial_run in trial_runs if trial_run.copied is not None]
@@ -227,9 +227,9 @@ def told_once(found: Iterable[Tried]) -> list[str]:
     return [*list(first.values())[::-1], *seed_dependent]
 
 
-def differences(found: Iterable[Tried]) -> list[sweep.Difference]:
+def differences(findings: Iterable[TrialFindings]) -> list[sweep.Difference]:
     """Return the answers whose points depend on the seed."""
-    return sweep.differences(score for trial_run in found for score in trial_run.earned)
+    return sweep.differences(score for trial_run in findings for score in trial_run.earned)
 
 
 def _check_copied_answers(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
@@ -258,12 +258,12 @@ def _check_copied_answers(shares: Sequence[Mapping[str, float]]) -> Iterator[Mis
 def _test_with_student(
     content: bytes,
     name: str,
-    beliefs: Mapping[str, Belief],
+    beliefs: Mapping[str, Misconception],
     copied: Mapping[str, str],
     student: Student,
     *,
     unsandboxed: bool,
-) -> Tried:
+) -> TrialFindings:
     """Return the mistakes found with one simulated student. This can run in any process."""
     assignment = assembled(content, name)
     if student.beliefs:
@@ -276,20 +276,20 @@ def _test_with_student(
         values = _read_variable_values(run_solutions(student.seed + 1))
         if copied:
             values |= _run_adapted_copy(assignment, copied, student.seed, unsandboxed=unsandboxed)
-        return Tried(copied=_score_copied_values(assignment, values, student.seed))
+        return TrialFindings(copied=_score_copied_values(assignment, values, student.seed))
     examined = run_solutions(student.seed)
     problems = list(_check_solutions(assignment, examined, student.seed))
     if not problems:  # without right answers, constant answers cannot be judged
         problems += _check_constant_answers(assignment, examined, student.seed)
-    problems += mistakes.to_the_last_digit(assignment, examined)
-    if student.seed % BELIEVERS == 0 and not problems:
+    problems += mistakes.find_exact_float_checks(assignment, examined)
+    if student.seed % EMPTY_NOTEBOOK_INTERVAL == 0 and not problems:
         problems += _check_empty_notebook(assignment, student.seed, unsandboxed=unsandboxed)
     if student.seed == SEEDS[0]:
-        problems += mistakes.unfinished(assignment, examined)
-        problems += mistakes.out_of_order(assignment, examined)
+        problems += mistakes.find_failing_manual_solutions(assignment, examined)
+        problems += mistakes.find_misordered_tests(assignment, examined)
     question_ids = [question.id for question in assignment.questions]
-    scores = sweep.earned(assignment, examined, question_ids, "", student.seed)
-    return Tried(tuple(problems), earned=tuple(scores))
+    scores = sweep.score_questions(assignment, examined, question_ids, "", student.seed)
+    return TrialFindings(tuple(problems), earned=tuple(scores))
 
 
 @lru_cache(maxsize=CHUNK)
@@ -318,7 +318,7 @@ def _check_solutions(assignment: Assignment, examined: Examined, seed: int) -> I
         Mistake(question, "solution", message)
         for question, message in reference.find_failing_questions(assignment, examined, seed)
     ]
-    causes = list(mistakes.missing(assignment, examined)) if failures else []
+    causes = list(mistakes.find_missing_dependencies(assignment, examined)) if failures else []
     explained = {cause.question for cause in causes}
     yield from causes
     yield from (fault for fault in failures if fault.question not in explained)
@@ -343,28 +343,30 @@ def _check_empty_notebook(
     assignment: Assignment, seed: int, *, unsandboxed: bool
 ) -> Iterator[Mistake]:
     """Check that the released notebook earns no points without answers."""
-    empty = nb.parse(nb.to_text(released(assignment, student=REFERENCE[0], seed=seed)).encode())
+    empty = nb.parse(
+        nb.to_text(make_student_notebook(assignment, student=REFERENCE[0], seed=seed)).encode()
+    )
     result = mark(assignment, empty, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed)
     for question in result.questions:
         if question.auto:
             yield Mistake(
                 question.id,
                 "nothing",
-                f"the empty notebook earns {question.auto:g} {inflected(question.auto, 'point')}"
+                f"the empty notebook earns {question.auto:g} {inflect(question.auto, 'point')}"
                 f" (seed {seed}), expected none",
             )
 
 
 def _check_misconceptions(
-    assignment: Assignment, beliefs: Mapping[str, Belief], seed: int, *, unsandboxed: bool
-) -> Tried:
+    assignment: Assignment, beliefs: Mapping[str, Misconception], seed: int, *, unsandboxed: bool
+) -> TrialFindings:
     """Grade the questions that these misconceptions or alternatives answer."""
     answers = {name: answer for belief, _ in beliefs.values() for name, answer in belief.items()}
     cells = tuple(
         cell._replace(source=answers.get(cell.grade_id, cell.source))
         for cell in assignment.notebook.cells
     )
-    with speaking(assignment.language):
+    with using_language(assignment.language):
         examined = examine(
             assignment,
             assignment.notebook._replace(cells=cells),
@@ -375,7 +377,9 @@ def _check_misconceptions(
         )
         scores_by_name = {
             name: list(
-                sweep.earned(assignment, examined, _list_affected_questions(belief), name, seed)
+                sweep.score_questions(
+                    assignment, examined, _list_affected_questions(belief), name, seed
+                )
             )
             for name, belief in beliefs.items()
         }
@@ -384,14 +388,14 @@ def _check_misconceptions(
         for name in beliefs
         for fault in _find_unexpected_points(name, beliefs[name], scores_by_name[name])
     )
-    return Tried(
+    return TrialFindings(
         tuple(problems),
         earned=tuple(score for scores in scores_by_name.values() for score in scores),
     )
 
 
 def _find_unexpected_points(
-    name: str, belief: Belief, scores: Sequence[sweep.Earned]
+    name: str, belief: Misconception, scores: Sequence[sweep.Earned]
 ) -> Iterator[Mistake]:
     """Check that a misconception costs points, and that an alternative does not."""
     answers, losses = belief
@@ -424,7 +428,7 @@ def _score_copied_values(
     right for every student, and does not count. Neither does a question that does not use `given`.
     """
     names = assignment.namespace(student=REFERENCE[0], seed=seed)
-    exempt = mistakes.same_for_all(assignment)
+    exempt = mistakes.find_unparameterized_questions(assignment)
     share: dict[str, float] = defaultdict(float)
     for cell in (cell for question in assignment.questions for cell in question.tests):
         if cell.question in exempt or not cell.points:
@@ -490,7 +494,7 @@ def _check_constant_answers(
     for earned_points, value, name, cell in best:
         if earned_points and (earned_points >= cell.points or total > max_total):
             problem = (
-                f"{name} earns {earned_points:g} of {cell.points:g} {inflected(cell.points, 'point')}"
+                f"{name} earns {earned_points:g} of {cell.points:g} {inflect(cell.points, 'point')}"
                 f" although it always returns {value} (seed {seed})"
             )
             yield Mistake(
@@ -512,7 +516,7 @@ def _find_best_constant(cell: Cell, name: str, examined: Examined) -> tuple[floa
     call_keys = {key_of(claim.call) for claim in cell_checks.claims if claim.call.name == name}
     reference_values = [examined.found[key].value for key in call_keys]
     best = (0.0, "")
-    for value in {shown(value): value for value in (*reference_values, *USUAL)}.values():
+    for value in {shown(value): value for value in (*reference_values, *COMMON_CONSTANTS)}.values():
         results = {
             key: CallResult(value) if key in call_keys else _NO_ANSWER for key in examined.found
         }

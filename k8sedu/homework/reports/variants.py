@@ -35,7 +35,7 @@ from k8sedu.homework.assignment.assignment import (
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.own_edition import Editions
-from k8sedu.homework.submissions.sources import own, releases, translation
+from k8sedu.homework.submissions.sources import list_built_in_assignments, releases, translation
 
 VARIANT_OF = "variant_of"
 """The field in the notebook's metadata that names the original assignment."""
@@ -71,11 +71,11 @@ def changes(name: str, choose: Random) -> dict[str, list[Change]]:
 
 
 def _current_file(name: str) -> Path:
-    if name not in own():
+    if name not in list_built_in_assignments():
         raise AssignmentError(
-            f"there is no assignment {name!r}, expected one of {', '.join(own())}"
+            f"there is no assignment {name!r}, expected one of {', '.join(list_built_in_assignments())}"
         )
-    return own()[name]
+    return list_built_in_assignments()[name]
 
 
 def _changes_file(path: Path) -> Path:
@@ -87,15 +87,15 @@ def _read_changes(path: Path, random: Random) -> dict[str, list[Change]]:
     text = _changes_file(path).read_text(encoding="utf-8")
     _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
     for part in parts:
-        change = parsed(part, random.random())
+        change = parse_change(part, random.random())
         table.setdefault(change.question, []).append(change)
     return table
 
 
-def parsed(text: str, chance: float) -> Change:
+def parse_change(text: str, chance: float) -> Change:
     r"""Parse one change from the file of variants. `chance` chooses among words.
 
-    >>> parsed("@@ q1 @@ ⟨two|three⟩ / ⟨二|三⟩\n-one\n-line\n+⟨two|three⟩", 0.7)
+    >>> parse_change("@@ q1 @@ ⟨two|three⟩ / ⟨二|三⟩\n-one\n-line\n+⟨two|three⟩", 0.7)
     Change(question='q1', rule=('three', '三'), texts=(('one\nline', 'three'),))
     """
 
@@ -113,7 +113,7 @@ def parsed(text: str, chance: float) -> Change:
     return Change(question, (english, chinese), texts)
 
 
-def varied(name: str, *, seed: str, language: str = "en") -> Variant:
+def make_variant(name: str, *, seed: str, language: str = "en") -> Variant:
     """Return a variant of one of the course's assignments. The seed chooses among the changes.
 
     Raises:
@@ -173,7 +173,7 @@ def _replace_in_cells(cells: list[dict[str, Any]], old: str, new: str) -> bool:
 def original_of(assignment: Assignment) -> Assignment | None:
     """Return the original assignment if this one is a variant, otherwise None."""
     name = str(assignment.notebook.homework.get(VARIANT_OF, ""))
-    if name not in own():
+    if name not in list_built_in_assignments():
         return None
     # The variant may have been made by an earlier release.
     texts = {cell.source for cell in assignment.notebook.cells}

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from textwrap import indent
 
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
     REFERENCE,
@@ -22,17 +22,17 @@ from k8sedu.homework.assignment.assignment import (
     assemble,
     load,
 )
-from k8sedu.homework.assignment.checking import UNANSWERED, holding, said
+from k8sedu.homework.assignment.checking import UNANSWERED, append_hint, describe_pass_count
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.homework.remarks import Kind, kind_of
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions.sources import find_edition
 from k8sedu.language import Words
 
-BEGINS = 60
+PREVIEW_LENGTH = 60
 """Number of characters shown from an answer, so that the student can see that the answer was found.
 """
 
@@ -45,9 +45,9 @@ def check_file(path: Path) -> Result:
             tests were changed and are no longer valid.
     """
     try:
-        submitted = nb.parse(beside.read(path), name=path.name)
+        submitted = nb.parse(companion_files.read(path), name=path.name)
         note = ""
-    except beside.FilesError as error:
+    except companion_files.FilesError as error:
         submitted = nb.read(path)
         note = str(error)
     student, seed = owner(submitted)
@@ -64,7 +64,7 @@ def check_file(path: Path) -> Result:
 def _load_visible_tests(submitted: Notebook, student: str, seed: int) -> Assignment:
     homework = submitted.homework
     if source := find_edition(str(homework.get("name")), str(homework.get("edition"))):
-        text = nb.to_text(released(load(source), student=student, seed=seed)).encode()
+        text = nb.to_text(make_student_notebook(load(source), student=student, seed=seed)).encode()
         return assemble(nb.parse(text, name=submitted.name))
     return assemble(submitted)
 
@@ -97,16 +97,16 @@ def lines(question: QuestionResult) -> Iterator[str]:
     elif all(kind_of(check.fault) is Kind.UNANSWERED for check in checks):
         yield f"{question.title}: {UNANSWERED.in_()}"
     else:
-        yield f"{question.title}: {holding(sum(check.holds for check in checks), len(checks))}"
+        yield f"{question.title}: {describe_pass_count(sum(check.holds for check in checks), len(checks))}"
         for check in checks:
             if not check.holds:
                 sign = "?" if kind_of(check.fault) is Kind.NOT_CHECKED else "✗"
-                message = said(f"{check.answer} {check.fault}", check.hint)
+                message = append_hint(f"{check.answer} {check.fault}", check.hint)
                 yield f"  {sign} {check.label}: {message}"
                 yield from (indent(item.text(), "    ") for item in check.data)
     for answer in question.manual:
         text = " ".join(answer.answer.split())
-        preview = text if len(text) <= BEGINS else f"{text[:BEGINS]}…"
+        preview = text if len(text) <= PREVIEW_LENGTH else f"{text[:PREVIEW_LENGTH]}…"
         if text:
             status = Words(f"a person will read “{preview}”", f"由人工批阅：“{preview}”")
         else:

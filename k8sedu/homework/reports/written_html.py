@@ -14,9 +14,9 @@ from html import escape
 
 import mistune
 
-from k8sedu.host.endless_loops import at_most
+from k8sedu.host.endless_loops import limit_cpu_time
 from k8sedu.markup import formulas
-from k8sedu.markup.prose import BOLD, LETTER, PLACE, bold_in_chinese
+from k8sedu.markup.prose import BOLD, FORMULA_PLACEHOLDER, LETTER, pad_chinese_bold
 from k8sedu.text.mathml import mathml
 
 READING_S = 2.0
@@ -30,7 +30,7 @@ def as_html(text: str, *, has_mathml: bool = True) -> str:
     are formulas if the viewer has no MathML.
     """
     try:
-        with at_most(READING_S):
+        with limit_cpu_time(READING_S):
             return f'<div class="written">{_AnswerRenderer(has_mathml=has_mathml).html(text)}</div>'
     except Exception:  # no text may cost a student the feedback page
         return f"<pre>{escape(text)}</pre>"
@@ -47,14 +47,16 @@ class _AnswerRenderer(mistune.HTMLRenderer):
 
     def html(self, markdown: str) -> str:
         """Return the HTML of one answer."""
-        text = formulas.replaced(
+        text = formulas.replace_formulas(
             re.sub("[\ue000\ue001]", "\ufffd", markdown), self._extract_formula
         )
         render = mistune.create_markdown(
             renderer=self, hard_wrap=True, plugins=["table", "strikethrough"]
         )
-        html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
-        html = re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][1], html)
+        html = str(render(BOLD.sub(pad_chinese_bold, text))).replace(LETTER, "")
+        html = re.sub(
+            FORMULA_PLACEHOLDER, lambda placeholder: self._formulas[int(placeholder[1])][1], html
+        )
         return _BREAK_AFTER_BLOCK.sub(r"\1", html)
 
     def _extract_formula(self, source: str, tex: str, *, is_displayed: bool) -> str:
@@ -64,7 +66,11 @@ class _AnswerRenderer(mistune.HTMLRenderer):
 
     def _restore_formula_sources(self, text: str) -> str:
         return escape(
-            re.sub(PLACE, lambda placeholder: self._formulas[int(placeholder[1])][0], text)
+            re.sub(
+                FORMULA_PLACEHOLDER,
+                lambda placeholder: self._formulas[int(placeholder[1])][0],
+                text,
+            )
         )
 
     def block_code(self, code: str, info: str | None = None) -> str:

@@ -32,7 +32,7 @@ from contextlib import closing, contextmanager
 
 from k8sedu.homework.sandbox import choice, plain
 from k8sedu.homework.sandbox.cage import Cage
-from k8sedu.homework.sandbox.choice import MEMORY_LEAST, chosen, expect, only
+from k8sedu.homework.sandbox.choice import MIN_MEMORY_BYTES, choose_kind, require_sandbox, use_only
 from k8sedu.homework.sandbox.interface import Sandbox
 from k8sedu.homework.sandbox.job import (
     REASONS,
@@ -47,10 +47,10 @@ from k8sedu.homework.sandbox.job import (
     Value,
 )
 from k8sedu.homework.sandbox.talks import Talk, run_in, talk_in
-from k8sedu.homework.sandbox.time_left import time_for_all
+from k8sedu.homework.sandbox.time_left import share_time_limit
 
 __all__ = [
-    "MEMORY_LEAST",
+    "MIN_MEMORY_BYTES",
     "REASONS",
     "Cage",
     "Call",
@@ -63,13 +63,13 @@ __all__ = [
     "SandboxError",
     "Talk",
     "Value",
-    "chosen",
+    "choose_kind",
     "close",
-    "expect",
-    "only",
+    "require_sandbox",
+    "use_only",
     "run",
     "talk",
-    "time_for_all",
+    "share_time_limit",
 ]
 
 _idle: dict[tuple[int, str], list[Sandbox]] = {}
@@ -113,7 +113,7 @@ def _borrow_sandbox(*, unsandboxed: bool) -> Iterator[Sandbox]:
         with closing(plain.Plain()) as no_sandbox:
             yield no_sandbox
         return
-    kind = chosen()
+    kind = choose_kind()
     idle = _idle.setdefault((os.getpid(), kind), [])
     try:
         sandbox = idle.pop()

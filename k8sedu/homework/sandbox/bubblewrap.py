@@ -29,7 +29,7 @@ from k8sedu.homework.sandbox import contents
 from k8sedu.homework.sandbox.contents import DEVICES, SYSTEM
 from k8sedu.homework.sandbox.inside import PYTHONS, SCRATCH
 from k8sedu.homework.sandbox.job import SandboxError
-from k8sedu.host.installing import for_program
+from k8sedu.host.installing import install_hint_for_program
 from k8sedu.host.operating_system import anonymous_file, can_fork
 
 PRELOAD = ("json", "math", "re")
@@ -53,13 +53,13 @@ LINKS = {
     "/dev/shm": SCRATCH,
     "/tmp": SCRATCH,
 }
-RIGHTS = ("CAP_SYS_ADMIN", "CAP_SETUID", "CAP_SETGID", "CAP_SETPCAP", "CAP_KILL")
+ZYGOTE_CAPABILITIES = ("CAP_SYS_ADMIN", "CAP_SETUID", "CAP_SETGID", "CAP_SETPCAP", "CAP_KILL")
 """The capabilities that the zygote needs to isolate a child and to stop it. The child has none of
 them.
 """
 
 
-def program() -> str:
+def find_bwrap() -> str:
     """Return the path of bubblewrap.
 
     Raises:
@@ -69,12 +69,14 @@ def program() -> str:
         raise SandboxError("bubblewrap needs Linux (on Windows, use WSL)")
     path = shutil.which("bwrap")
     if path is None:
-        raise SandboxError(f"bubblewrap (bwrap) is not installed ({for_program('bwrap')})")
+        raise SandboxError(
+            f"bubblewrap (bwrap) is not installed ({install_hint_for_program('bwrap')})"
+        )
     return path
 
 
 @contextmanager
-def accounts() -> Iterator[dict[str, int]]:
+def open_account_files() -> Iterator[dict[str, int]]:
     """Open lists of users and groups that contain only the student, and Python's `sitecustomize`.
     Yield their paths in the sandbox with their descriptors.
     """
@@ -86,7 +88,7 @@ def accounts() -> Iterator[dict[str, int]]:
     text_by_path = {
         "/etc/passwd": f"student:x:{user}:{group}::{SCRATCH}:/bin/sh\n",
         "/etc/group": f"student:x:{group}:\n",
-        f"{LESSON}/sitecustomize.py": contents.site(),
+        f"{LESSON}/sitecustomize.py": contents.build_sitecustomize(),
     }
     with ExitStack() as stack:
         descriptors = {}
@@ -114,7 +116,7 @@ def command(
     )
     python = [_locate_python(), "-s", "-S", "-B", "-c", bootstrap_code]
     return [
-        program(),
+        find_bwrap(),
         *_build_isolation_options(),
         *mount_options,
         *file_options,
@@ -132,7 +134,7 @@ def _plan_file_system(_path: tuple[str, ...]) -> tuple[list[str], list[str], lis
     """
     return (
         [LESSON, *_map_package_folders().values()],
-        [*map(_choose_mount_point, contents.targets())],
+        [*map(_choose_mount_point, contents.find_pip_targets())],
         _build_mount_options(),
     )
 
@@ -152,7 +154,7 @@ def _build_isolation_options() -> list[str]:
     ]
     user_options = [] if os.getuid() == 0 else ["--unshare-user"]
     capability_options = [
-        argument for capability in RIGHTS for argument in ("--cap-add", capability)
+        argument for capability in ZYGOTE_CAPABILITIES for argument in ("--cap-add", capability)
     ]
     variables = contents.environment()
     if _map_system_folders()[contents.prefix()] == PYTHON and sysconfig.get_config_var(
@@ -202,7 +204,7 @@ def _build_mount_options() -> list[str]:
     for path, sandbox_path in _map_package_folders().items():
         if sandbox_path.startswith(f"{PACKAGES}/"):  # the others are mounted as part of the system
             options += ["--ro-bind", path, sandbox_path]
-    for folder, names in contents.targets().items():
+    for folder, names in contents.find_pip_targets().items():
         options += _build_folder_options([_choose_mount_point(folder)])
         for name in names:
             options += ["--ro-bind", f"{folder}/{name}", f"{_choose_mount_point(folder)}/{name}"]

@@ -32,13 +32,13 @@ START_S = 120.0
 GRACE_S = 2.0
 """Time that a job may take beyond its own time limit before its zygote is replaced."""
 CHUNK = 65_536
-ZYGOTES_MOST = 6
-SMALL = (
+MAX_ZYGOTES = 6
+LIGHT_MODULES = (
     *("random", "collections", "itertools", "heapq", "bisect", "statistics", "dataclasses"),
     *("datetime", "fractions", "decimal", "string", "threading", "pickle"),
 )
 """Modules that every zygote imports if it imports anything, so that a class needs few zygotes."""
-INCLUDED = {"pandas": {"numpy"}, "scipy": {"numpy"}, "seaborn": {"numpy", "pandas", "scipy"}}
+IMPLIED_IMPORTS = {"pandas": {"numpy"}, "scipy": {"numpy"}, "seaborn": {"numpy", "pandas", "scipy"}}
 """A package → those that it imports anyway."""
 
 
@@ -57,19 +57,19 @@ class Cage:
 
     def check(self) -> None:
         """Raise an error if this machine lacks something that is needed to start a zygote."""
-        bubblewrap.program()
+        bubblewrap.find_bwrap()
 
     def launch(
         self, descriptor: int, preload: tuple[str, ...], _: ExitStack
     ) -> subprocess.Popen[bytes]:
         """Start a zygote that listens on a descriptor. The stack is closed when it has exited."""
-        with bubblewrap.accounts() as accounts:
+        with bubblewrap.open_account_files() as accounts:
             command = bubblewrap.command(descriptor, preload=preload, files=accounts)
-            return started(command, pass_fds=[descriptor, *accounts.values()])
+            return spawn_zygote(command, pass_fds=[descriptor, *accounts.values()])
 
     def refusal(self, said: str, *, starts: bool) -> str:
         """Return the cause and the remedy for the last message of a zygote that does not work."""
-        return troubles.refusal(said, starts=starts)
+        return troubles.explain_bwrap_failure(said, starts=starts)
 
     def run(self, job: Job, limits: Limits) -> Outcome:
         """Run one job. It returns an outcome, whatever the student's code does."""
@@ -77,13 +77,15 @@ class Cage:
 
     def start(self, text: bytes, limits: Limits, needs: Needs) -> _Child:
         """Start a worker for a job."""
-        included = {*SMALL}.union(*(INCLUDED.get(name, ()) for name in needs.imports))
+        included = {*LIGHT_MODULES}.union(
+            *(IMPLIED_IMPORTS.get(name, ()) for name in needs.imports)
+        )
         large = (name for name in needs.imports if name not in included)
-        imports = (*SMALL, *large) if needs.imports else ()
+        imports = (*LIGHT_MODULES, *large) if needs.imports else ()
         for _ in range(2):  # an idle zygote may have died since its last job
             zygote = self._zygotes.pop(imports, None) or _Zygote(self, (*self.preload, *imports))
             self._zygotes[imports] = zygote
-            if len(self._zygotes) > ZYGOTES_MOST:
+            if len(self._zygotes) > MAX_ZYGOTES:
                 least_recently_used = next(iter(self._zygotes))
                 self._drop_zygote(least_recently_used)
             try:
@@ -101,10 +103,12 @@ class Cage:
             self._drop_zygote(imports)
 
 
-def started(words: list[str], **options: Any) -> subprocess.Popen[bytes]:
+def spawn_zygote(command: list[str], **options: Any) -> subprocess.Popen[bytes]:
     """Start a zygote, whose error messages can be read if it fails."""
     devnull = subprocess.DEVNULL
-    return subprocess.Popen(words, stdin=devnull, stdout=devnull, stderr=subprocess.PIPE, **options)
+    return subprocess.Popen(
+        command, stdin=devnull, stdout=devnull, stderr=subprocess.PIPE, **options
+    )
 
 
 class _Zygote:

@@ -12,7 +12,7 @@ from k8sedu.homework.sandbox.inside.limits import allowed
 from k8sedu.homework.sandbox.interface import Sandbox
 from k8sedu.homework.sandbox.job import Call, Cell, Job, Limits, SandboxError, Value
 from k8sedu.homework.sandbox.talks import run_in
-from k8sedu.homework.sandbox.time_left import time_for_all
+from k8sedu.homework.sandbox.time_left import share_time_limit
 
 VARIABLE = "K8SEDU_SANDBOX"
 KINDS = {
@@ -21,9 +21,9 @@ KINDS = {
     "webassembly": "k8sedu.homework.sandbox.webassembly:WebAssembly",
 }
 """The name of each kind → its class, in the order in which they are tried."""
-MEMORY_LEAST = 400 * 1024**2
+MIN_MEMORY_BYTES = 400 * 1024**2
 """Minimum memory of a process. With less, `import pandas` fails in a correct answer."""
-WAY_OUT = ". Or use --unsandboxed, which marks every result"
+UNSANDBOXED_HINT = ". Or use --unsandboxed, which marks every result"
 TRIAL = Job((Cell("trial", "def double(n): return 2 * n"),), (Call("double", (21,)),))
 
 _working_kinds: dict[tuple[str, str], str] = {}
@@ -41,18 +41,18 @@ def make(kind: str) -> Sandbox:
     return sandbox
 
 
-def chosen() -> str:
+def choose_kind() -> str:
     """Return the name of the sandbox in use.
 
     Raises:
         SandboxError: this machine has no sandbox; the message names the cause and the solution.
     """
     if _read_settings() not in _working_kinds:
-        expect()
+        require_sandbox()
     return _working_kinds[_read_settings()]
 
 
-def expect() -> None:
+def require_sandbox() -> None:
     """Choose a sandbox with a call that must return a value. On some systems, a sandbox starts but
     cannot isolate a process.
 
@@ -64,10 +64,10 @@ def expect() -> None:
         raise SandboxError(
             f"there is no sandbox {requested_kind!r}, expected one of {', '.join(KINDS)}"
         )
-    if (memory := allowed().get("memory_bytes", MEMORY_LEAST)) < MEMORY_LEAST:
+    if (memory := allowed().get("memory_bytes", MIN_MEMORY_BYTES)) < MIN_MEMORY_BYTES:
         problem = (
             f"this user's processes may use {memory >> 20} MB of memory, expected"
-            f" {MEMORY_LEAST >> 20} or more for a notebook"
+            f" {MIN_MEMORY_BYTES >> 20} or more for a notebook"
         )
         raise SandboxError(f"{problem}; remove the limit: ulimit -v unlimited")
     refusals = []
@@ -82,12 +82,14 @@ def expect() -> None:
     _working_kinds.pop(_read_settings(), None)
     reasons = ". ".join(refusals)
     raise SandboxError(
-        reasons if requested_kind else f"no sandbox works on this machine: {reasons}{WAY_OUT}"
+        reasons
+        if requested_kind
+        else f"no sandbox works on this machine: {reasons}{UNSANDBOXED_HINT}"
     )
 
 
 @contextmanager
-def only(kind: str | None) -> Iterator[str]:
+def use_only(kind: str | None) -> Iterator[str]:
     """Use one kind of sandbox in this block and in the processes that it starts: the named one, or
     the first that works. Yield its name.
 
@@ -97,8 +99,8 @@ def only(kind: str | None) -> Iterator[str]:
     previous_kind = os.environ.get(VARIABLE)
     os.environ[VARIABLE] = (kind or previous_kind or "").lower()
     try:
-        expect()
-        os.environ[VARIABLE] = name = chosen()
+        require_sandbox()
+        os.environ[VARIABLE] = name = choose_kind()
         _working_kinds[_read_settings()] = name
         yield name
     finally:
@@ -113,7 +115,7 @@ def _read_settings() -> tuple[str, str]:
 
 
 def _run_trial(kind: str) -> None:
-    with closing(make(kind)) as sandbox, time_for_all():
+    with closing(make(kind)) as sandbox, share_time_limit():
         outcome = run_in(sandbox, TRIAL, Limits())
     if outcome.answers != (Value(42),):
         # The child prints the reason if it cannot isolate itself.

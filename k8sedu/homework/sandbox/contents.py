@@ -16,7 +16,7 @@ from k8sedu.loading.library import LIBRARY
 PACKAGE = Path(k8sedu.__file__).parent
 INSIDE = "homework/sandbox/inside"
 """The only folder of the grader that exists in a sandbox."""
-HEAVY = (
+HEAVY_PACKAGES = (
     "random",
     "collections",
     "itertools",
@@ -81,7 +81,7 @@ other notebooks. All threads share two pools of memory, because 64 MB for each w
 limit. Matplotlib writes to an allowed folder, sets have the same order in each run, and library
 functions are resolved once, not in every child.
 """
-KEPT = ("LD_LIBRARY_PATH",)
+INHERITED_VARIABLES = ("LD_LIBRARY_PATH",)
 """Environment variables that Python needs to start if it was built by hand, or loaded as a module
 on a cluster.
 """
@@ -94,10 +94,10 @@ def readable_parts() -> list[str]:
 
 def environment() -> dict[str, str]:
     """Return the environment variables."""
-    return SETTINGS | {name: os.environ[name] for name in KEPT if name in os.environ}
+    return SETTINGS | {name: os.environ[name] for name in INHERITED_VARIABLES if name in os.environ}
 
 
-def site() -> str:
+def build_sitecustomize() -> str:
     """Return the module `sitecustomize` for each Python that a job starts."""
     source = Path(__file__).with_name("inside") / "stand_ins.py"
     return source.read_text(encoding="utf-8") + "\ninstall()\n"
@@ -135,7 +135,7 @@ def package_folders() -> list[str]:
     return list(dict.fromkeys(str(Path(path).resolve()) for path in folders if Path(path).is_dir()))
 
 
-def targets() -> dict[str, list[str]]:
+def find_pip_targets() -> dict[str, list[str]]:
     """Return the folders to which `pip install --target` has installed packages, each with these
     packages. Only these packages are included, because the same folder may also contain marks and
     answers.

@@ -21,7 +21,7 @@ from k8sedu.homework.sandbox.job import (
     Refusal,
     SandboxError,
     Value,
-    missing,
+    make_refusal,
 )
 from k8sedu.homework.sandbox.reply import Reply, read
 
@@ -62,28 +62,32 @@ class Raw(NamedTuple):
     """The verified `results`, if they were read before the later calls were sent."""
 
 
-def within(limits: Limits, most: Mapping[str, int]) -> Limits:
+def clamp_limits(limits: Limits, max_limits: Mapping[str, int]) -> Limits:
     """Return the limits, lowered where the grader's own process has a lower limit.
 
-    >>> within(Limits(), {"open_files": 50, "cpu_s": 3600}) == Limits(open_files=50)
+    >>> clamp_limits(Limits(), {"open_files": 50, "cpu_s": 3600}) == Limits(open_files=50)
     True
     """
     # The hard limit applies one second later.
-    cpu_s = min(limits.cpu_s, most.get("cpu_s", math.inf) - 1)
-    clamped = {name: min(getattr(limits, name), value) for name, value in most.items()}
+    cpu_s = min(limits.cpu_s, max_limits.get("cpu_s", math.inf) - 1)
+    clamped = {name: min(getattr(limits, name), value) for name, value in max_limits.items()}
     return limits._replace(**clamped | {"cpu_s": cpu_s})
 
 
-def heavy(job: Job) -> list[str]:
-    r"""Return the packages of `contents.HEAVY` that the cells or the modules beside them name, or
+def find_heavy_imports(job: Job) -> list[str]:
+    r"""Return the packages of `contents.HEAVY_PACKAGES` that the cells or the modules beside them name, or
     that an argument needs.
 
     >>> from k8sedu.homework.sandbox.job import Cell
-    >>> heavy(Job((Cell("q1", "import numpy as np"), Cell("q2", "from pandas import Series"))))
+    >>> find_heavy_imports(
+    ...     Job((Cell("q1", "import numpy as np"), Cell("q2", "from pandas import Series")))
+    ... )
     ['numpy', 'pandas', 'numpy.random']
-    >>> heavy(Job((Cell("q1", "import pandas as pd"), Cell("q2", "table.plot()"))))
+    >>> find_heavy_imports(Job((Cell("q1", "import pandas as pd"), Cell("q2", "table.plot()"))))
     ['pandas', 'matplotlib.pyplot', 'numpy.random']
-    >>> heavy(Job((Cell("q1", "try:\n    import google.colab\nexcept ImportError:\n    pass"),)))
+    >>> find_heavy_imports(
+    ...     Job((Cell("q1", "try:\n    import google.colab\nexcept ImportError:\n    pass"),))
+    ... )
     []
     """
     modules = (content for name, content in job.files.items() if name.endswith(".py"))
@@ -108,7 +112,9 @@ def heavy(job: Job) -> list[str]:
         if isinstance(value, dict) and "$pickle" in value
     ]
     imported_names.update(name for value in pickled for name in value["needs"])
-    names = [name for name in contents.HEAVY if imported_names.issuperset(name.split(".")[:2])]
+    names = [
+        name for name in contents.HEAVY_PACKAGES if imported_names.issuperset(name.split(".")[:2])
+    ]
     if USE_NUMPY.intersection(names):
         names.append("numpy.random")
     if pickled:
@@ -119,7 +125,7 @@ def heavy(job: Job) -> list[str]:
 
 
 def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None) -> bytes:
-    """Return a job in the worker's format. `imports` is the result of `heavy`, if it is known.
+    """Return a job in the worker's format. `imports` is the result of `find_heavy_imports`, if it is known.
 
     Raises:
         SandboxError: JSON cannot represent a value in the job.
@@ -135,7 +141,7 @@ def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None
         "kept": sorted(checkpoint_cells),
         "given": dict(job.given),
         "files": files,
-        "imports": heavy(job) if imports is None else imports,
+        "imports": find_heavy_imports(job) if imports is None else imports,
         "restores_given": job.restores_given,
         "needs_ipython": job.needs_ipython,
         "starts_programs": job.starts_programs,
@@ -171,7 +177,7 @@ def _encode_json(value: Any) -> bytes:
         ) from None
 
 
-def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
+def build_outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
     """Build the outcome from the output that can be trusted."""
     reply = raw.reply or read(raw.results, job, word)
     later_reply = None if raw.later is None else read(raw.later, Job((), job.later), word)
@@ -218,7 +224,7 @@ def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
 def _list_answers(reply: Reply, call_count: int, why_missing: str) -> tuple[Value | Refusal, ...]:
     """Return one result for each call, with a refusal for each call that was not reached."""
     return tuple(
-        reply.answers.get(index) or missing("not reached", why_missing)
+        reply.answers.get(index) or make_refusal("not reached", why_missing)
         for index in range(call_count)
     )
 

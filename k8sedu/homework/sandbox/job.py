@@ -186,10 +186,10 @@ class Outcome(NamedTuple):
     """True if the later calls were sent, so that the process knows their arguments."""
 
 
-def missing(reason: str, more: str = "") -> Refusal:
+def make_refusal(reason: str, detail: str = "") -> Refusal:
     """Return a refusal with the sentence for its reason.
 
-    >>> missing("no name", "'answer'").says
+    >>> make_refusal("no name", "'answer'").says
     "the code does not define this name: 'answer'"
     """
-    return Refusal(reason, REASONS[reason] + (f": {more}" if more else ""))
+    return Refusal(reason, REASONS[reason] + (f": {detail}" if detail else ""))

@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.sandbox import contents
-from k8sedu.homework.sandbox.cage import Cage, started
+from k8sedu.homework.sandbox.cage import Cage, spawn_zygote
 from k8sedu.homework.sandbox.job import SandboxError
 from k8sedu.host.files import write_whole
 from k8sedu.host.operating_system import can_fork
@@ -72,9 +72,9 @@ class Landlock(Cage):
             f" main; import marshal; sys.path += {path_after!r};"
             f" main({descriptor}, {list(preload)!r}, marshal.loads(open('view', 'rb').read()))"
         )
-        write_whole(base / "view", marshal.dumps(view(base)))
+        write_whole(base / "view", marshal.dumps(plan_file_access(base)))
         folder_variables = dict.fromkeys(("HOME", "MPLCONFIGDIR", "TMPDIR"), str(base / "scratch"))
-        return started(
+        return spawn_zygote(
             [contents.python(), "-s", "-S", "-B", "-c", bootstrap_code],
             pass_fds=[descriptor],
             cwd=base,
@@ -107,7 +107,7 @@ def version() -> int:
     return abi_version
 
 
-def view(base: Path) -> dict[str, Any]:
+def plan_file_access(base: Path) -> dict[str, Any]:
     """Return what a zygote in this folder may read. `roots` has a few folders that contain all
     `readable` paths.
     """
@@ -117,12 +117,14 @@ def view(base: Path) -> dict[str, Any]:
     copies = (Path(folder, package.name) for folder in contents.package_folders())
     hidden = [package, package.parent / "notebooks", *copies, *contents.other_environments()]
     package_parts = [
-        f"{folder}/{name}" for folder, names in contents.targets().items() for name in names
+        f"{folder}/{name}"
+        for folder, names in contents.find_pip_targets().items()
+        for name in names
     ]
     package_parts += map(str, _list_readable_parts(package))
-    readable = [path for root in full_paths for path in without(Path(root), hidden)]
+    readable = [path for root in full_paths for path in cover_except_hidden(Path(root), hidden)]
     zygote_folders = [str(base / name) for name in ("lesson", "programs", "packages")]
-    roots = [*full_paths, *contents.targets(), str(package)]
+    roots = [*full_paths, *contents.find_pip_targets(), str(package)]
     becomes_nobody = os.getuid() == 0 and all(map(_is_public, [*roots, str(base.parent)]))
     return {
         "version": version(),
@@ -136,7 +138,7 @@ def view(base: Path) -> dict[str, Any]:
     }
 
 
-def without(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
+def cover_except_hidden(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
     """Yield paths that cover everything below a folder, except for the hidden paths."""
     hidden_below = [path for path in hidden if path.is_relative_to(root) and path.exists()]
     if not hidden_below:
@@ -144,7 +146,7 @@ def without(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
     elif root not in hidden_below:
         for entry in root.iterdir():
             if not entry.is_symlink():  # a rule would apply to its target
-                yield from without(entry, hidden_below)
+                yield from cover_except_hidden(entry, hidden_below)
 
 
 def _list_readable_parts(package: Path) -> list[Path]:
@@ -163,13 +165,13 @@ def _create_links(base: Path) -> tuple[list[str], list[str]]:
     }
     links |= {base / "programs" / name: Path(contents.python()) for name in ("python", "python3")}
     path_after = []
-    for number, (folder, names) in enumerate(contents.targets().items()):
+    for number, (folder, names) in enumerate(contents.find_pip_targets().items()):
         path_after.append(f"{base}/packages/{number}")
         links |= {Path(path_after[-1], name): Path(folder, name) for name in names}
     for link, target in links.items():
         link.parent.mkdir(parents=True, exist_ok=True)
         link.symlink_to(target)
-    write_whole(lesson / "sitecustomize.py", contents.site())
+    write_whole(lesson / "sitecustomize.py", contents.build_sitecustomize())
     for path in base.rglob("*"):
         if not path.is_symlink():
             path.chmod(0o755)  # the zygote may become another user

@@ -25,7 +25,7 @@ from k8sedu.homework.sandbox.job import Limits
 from k8sedu.host.operating_system import wait_for
 
 CHUNK = 65_536
-GLANCE_S = 0.1
+POLL_INTERVAL_S = 0.1
 """Time between two polls of the process, because a program that it started may keep a pipe open."""
 DRAIN_S = 5.0
 
@@ -83,14 +83,14 @@ class Piped:
             elif not self._is_stopped and (time.monotonic() >= deadline_s or self._is_overdue()):
                 self._stop_process("time")
             try:
-                data = self._results.get(timeout=DRAIN_S if self._is_stopped else GLANCE_S)
+                data = self._results.get(timeout=DRAIN_S if self._is_stopped else POLL_INTERVAL_S)
             except Empty:
                 self._has_ended = self._is_stopped
                 continue
             if data:
                 return data
             self._has_ended = True
-            while wait_for(self._process, GLANCE_S) is None:
+            while wait_for(self._process, POLL_INTERVAL_S) is None:
                 if time.monotonic() >= deadline_s or self._is_overdue():
                     self._stop_process("time")
         return b""
@@ -116,7 +116,7 @@ class Piped:
 
     def _compute_deadline_s(self) -> float:
         """Return when the job's time is up, unless it has to wait for a processor again."""
-        if time.monotonic() >= self._sampled_s + GLANCE_S and not self._is_stopped:
+        if time.monotonic() >= self._sampled_s + POLL_INTERVAL_S and not self._is_stopped:
             before = self._queued_before
             waits = (
                 wait_s - before.get(name, 0) for name, wait_s in self._read_queue_times().items()

@@ -29,7 +29,7 @@ from k8sedu.homework.sandbox.piped import Piped
 from k8sedu.homework.sandbox.talks import run_in
 from k8sedu.host.operating_system import has_process_groups, kill_group
 
-START = """
+BOOTSTRAP_CODE = """
 import json, os, sys, types
 sys.path.insert(1, {package!r})
 grader = "k8sedu.homework"
@@ -48,7 +48,7 @@ os.dup2(2, 1)
 worker.run(job, worker.writer(results), more=more)
 os._exit(0)  # without waiting for threads
 """
-KEPT = ("SYSTEMROOT", "LD_LIBRARY_PATH")
+INHERITED_VARIABLES = ("SYSTEMROOT", "LD_LIBRARY_PATH")
 """Environment variables that Python may need to start, on Windows or if it was built by hand."""
 PROCESSES = Path("/proc")
 PR_SET_CHILD_SUBREAPER = 36
@@ -77,13 +77,13 @@ class Plain:
         work_folder.mkdir()
         package = Path(k8sedu.__file__).parent.parent
         sandbox = Path(__file__).parent
-        bootstrap_code = START.format(
+        bootstrap_code = BOOTSTRAP_CODE.format(
             package=str(package),
             grader=str(sandbox.parent),
             sandbox=str(sandbox),
             job=str(job_file),
         )
-        inherited = {name: os.environ[name] for name in KEPT if name in os.environ}
+        inherited = {name: os.environ[name] for name in INHERITED_VARIABLES if name in os.environ}
         folder_variables = dict.fromkeys(("HOME", "USERPROFILE", "MPLCONFIGDIR"), str(work_folder))
         other_children = _adopt_orphans()
         process = subprocess.Popen(

@@ -17,9 +17,9 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.sandbox.job import REASONS, CellReport, Job, Refusal, Value, missing
+from k8sedu.homework.sandbox.job import REASONS, CellReport, Job, Refusal, Value, make_refusal
 
-SAYS_MAX = 2_000
+MAX_MESSAGE_CHARS = 2_000
 DEPTH_MAX = 100
 STATUSES = ("ok", "error", "time", "memory", "exited")
 
@@ -69,7 +69,7 @@ def read(text: bytes, job: Job, word: str) -> Reply:
         else:
             forged_count += 1
             if kind == "call":
-                answers[index] = missing("forged")
+                answers[index] = make_refusal("forged")
     return Reply(
         answers,
         cells,
@@ -99,29 +99,29 @@ def _parse_line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
     if kind == "start":
         return "start", index, started_kind
     if kind == "cell":
-        return "cell", index, cell_report(data, job.cells[index].id)
-    return "call", index, answer_in(data)
+        return "cell", index, parse_cell_report(data, job.cells[index].id)
+    return "call", index, parse_answer(data)
 
 
-def cell_report(found: dict[str, Any], name: str) -> CellReport:
+def parse_cell_report(data: dict[str, Any], cell_id: str) -> CellReport:
     """Return the report on a cell, or raise `StrangeLineError`."""
-    status = found.get("status")
-    message = found.get("says", "")
+    status = data.get("status")
+    message = data.get("says", "")
     if status not in STATUSES or type(message) is not str:
         raise StrangeLineError
-    return CellReport(name, status, message[:SAYS_MAX])
+    return CellReport(cell_id, status, message[:MAX_MESSAGE_CHARS])
 
 
-def answer_in(found: dict[str, Any]) -> Value | Refusal:
+def parse_answer(data: dict[str, Any]) -> Value | Refusal:
     """Return the result of a call, or raise `StrangeLineError`."""
-    if "value" in found:
-        check_depth(found["value"])
-        return Value(found["value"])
-    reason = found.get("reason")
-    message = found.get("says", "")
+    if "value" in data:
+        check_depth(data["value"])
+        return Value(data["value"])
+    reason = data.get("reason")
+    message = data.get("says", "")
     if type(reason) is not str or reason not in REASONS or type(message) is not str:
         raise StrangeLineError
-    return missing(reason, message[:SAYS_MAX])
+    return make_refusal(reason, message[:MAX_MESSAGE_CHARS])
 
 
 def check_depth(value: Any, room: int = DEPTH_MAX) -> None:

@@ -23,9 +23,9 @@ from k8sedu.homework.sandbox.inside.limits import allowed
 from k8sedu.homework.sandbox.inside.run_queue import queued_s
 from k8sedu.homework.sandbox.interface import Exit, Needs, Running, Sandbox
 from k8sedu.homework.sandbox.job import Job, Limits, Outcome
-from k8sedu.homework.sandbox.reply import SAYS_MAX, Reply, read
+from k8sedu.homework.sandbox.reply import MAX_MESSAGE_CHARS, Reply, read
 
-STILL_RUNS = {"exit": 0, "cpu_ms": 0, "killed": ""}
+RUNNING_STATUS = {"exit": 0, "cpu_ms": 0, "killed": ""}
 USED_RATIO = 0.75
 """A run that was stopped with this fraction of its processor time has used it up."""
 
@@ -49,7 +49,7 @@ class _TimedOutWorker:
         return set()
 
     def finish(self) -> Exit:
-        return Exit(STILL_RUNS | {"killed": "time"}, b"", is_cut=False)
+        return Exit(RUNNING_STATUS | {"killed": "time"}, b"", is_cut=False)
 
 
 class Talk:
@@ -61,14 +61,14 @@ class Talk:
     def __init__(self, sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool) -> None:
         self._account = time_left.account()
         self._sandboxed = sandboxed
-        self._job, run_limits = self._account.allowed(job, host.within(limits, allowed()))
+        self._job, run_limits = self._account.allowed(job, host.clamp_limits(limits, allowed()))
         self._limits = limits
         self._wall_s = run_limits.wall_s
         self._cpu_s = run_limits.cpu_s
         self.word = secrets.token_hex(16)
         self.is_open = False
         """True while the worker takes requests."""
-        needs = Needs(host.heavy(job), job.starts_programs)
+        needs = Needs(host.find_heavy_imports(job), job.starts_programs)
         text = host.encode(self._job, run_limits, self.word, needs.imports)
         self._worker: Running = (
             sandbox.start(text, run_limits, needs) if run_limits.wall_s > 0 else _TimedOutWorker()
@@ -100,8 +100,8 @@ class Talk:
         """Return the outcome of the cells and the calls."""
         if not self.is_open and not self._has_asked:
             return self.end()
-        raw = Raw(self._results, b"", STILL_RUNS, is_cut=False, wall_ms=0, reply=self._reply)
-        return host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
+        raw = Raw(self._results, b"", RUNNING_STATUS, is_cut=False, wall_ms=0, reply=self._reply)
+        return host.build_outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
 
     def ask(self, line: bytes, seconds: float | None = None) -> bytes | None:
         """Send a line, and return the next line, which a student may have written. Return None if
@@ -117,8 +117,8 @@ class Talk:
             self.is_open = False
             self._has_ended_mid_request = True
             return None
-        if self._sandboxed and b"Error" in answer[:SAYS_MAX]:
-            self._causes[cause_of(answer[:SAYS_MAX].decode(errors="replace"))] = None
+        if self._sandboxed and b"Error" in answer[:MAX_MESSAGE_CHARS]:
+            self._causes[cause_of(answer[:MAX_MESSAGE_CHARS].decode(errors="replace"))] = None
         return answer[:-1]
 
     def stop_when(self, is_overdue: Callable[[], bool]) -> None:
@@ -160,7 +160,7 @@ class Talk:
             later=self._later_results,
             reply=self._reply,
         )
-        outcome = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
+        outcome = host.build_outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
         if (
             self._has_ended_mid_request
             and outcome.ended == "killed"

@@ -20,7 +20,7 @@ SPARE_RATIO = 0.25
 """All runs together get this fraction more than one run. So a notebook that has used up its time
 can still run without the cells that were stopped.
 """
-AGAIN_RATIO = PATIENCE_RATIO
+RERUN_RATIO = PATIENCE_RATIO
 """A cell that has timed out gets this fraction of its limit in later runs."""
 USED_UP = "all runs of the notebook together took longer than allowed (notebook_s)"
 BUSY = "time ran out while the machine was busy; the next call of grade grades this notebook again"
@@ -46,7 +46,7 @@ class Account:
     def allowed(self, job: Job, limits: Limits) -> tuple[Job, Limits]:
         """Return the job and its limits for the next run."""
         remaining_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
-        rerun_limit_s = limits.cell_s * AGAIN_RATIO
+        rerun_limit_s = limits.cell_s * RERUN_RATIO
         cells = tuple(
             cell._replace(seconds=rerun_limit_s) if cell.id in self._slow_cells else cell
             for cell in job.cells
@@ -85,7 +85,7 @@ _account: ContextVar[Account | None] = ContextVar("account", default=None)
 
 
 @contextmanager
-def time_for_all() -> Iterator[None]:
+def share_time_limit() -> Iterator[None]:
     """Let all runs in this block share the limit `wall_s`."""
     token = _account.set(Account())
     try:
@@ -95,5 +95,5 @@ def time_for_all() -> Iterator[None]:
 
 
 def account() -> Account:
-    """Return the account of the current notebook; outside `time_for_all`, a new one."""
+    """Return the account of the current notebook; outside `share_time_limit`, a new one."""
     return _account.get() or Account()

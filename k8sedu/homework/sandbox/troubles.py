@@ -5,7 +5,7 @@ Bubblewrap needs namespaces. Some systems allow them only to root, or allow them
 privileges. You need to know the kernel to understand bubblewrap's own messages, so this module
 names the usual causes, each with the command that solves the problem.
 
->>> cause("bwrap: Unknown option --perms")
+>>> find_remedy("bwrap: Unknown option --perms")
 'this bubblewrap is older than 0.5; install a newer one, from conda-forge for example'
 
 Source: Ubuntu, "Restricted unprivileged user namespaces"; apparmor 4,
@@ -66,7 +66,7 @@ REMEDIES = {
 }
 """Key of a problem → its cause and solution."""
 
-SAID = {
+PROBLEM_BY_MESSAGE = {
     "nknown option": "old",
     "Exec format error": "broken",
     "bwrap: No such file or directory": "broken",
@@ -87,7 +87,7 @@ forbidden, not why.
 """
 
 
-def refusal(said: str, *, starts: bool) -> str:
+def explain_bwrap_failure(message: str, *, starts: bool) -> str:
     """Return bubblewrap's last message, the cause and the solution. If `starts` is set, bubblewrap
     itself works, but the program inside does not.
     """
@@ -96,18 +96,20 @@ def refusal(said: str, *, starts: bool) -> str:
         if starts
         else "cannot start a sandbox on this machine"
     )
-    return f"bubblewrap {failure} ({said}): {cause(said)}"
+    return f"bubblewrap {failure} ({message}): {find_remedy(message)}"
 
 
-def cause(said: str, *, kernel: Path = KERNEL, container: tuple[Path, ...] = CONTAINER) -> str:
+def find_remedy(
+    message: str, *, kernel: Path = KERNEL, container: tuple[Path, ...] = CONTAINER
+) -> str:
     """Return the cause and the solution, based on bubblewrap's last message and the kernel's
     settings.
     """
-    return REMEDIES[_identify_problem(said, kernel, container)]
+    return REMEDIES[_identify_problem(message, kernel, container)]
 
 
 def _identify_problem(message: str, kernel: Path, container: tuple[Path, ...]) -> str:
-    for fragment, problem in SAID.items():
+    for fragment, problem in PROBLEM_BY_MESSAGE.items():
         if fragment in message:
             return problem
     if any(path.exists() for path in container):

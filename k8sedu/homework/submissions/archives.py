@@ -28,9 +28,9 @@ from k8sedu.text.code_pages import NAMED_PAGE, NoDetectorError, code_pages
 
 BYTES_MAX = 4 << 30
 FILES_MAX = 50_000
-STUDENTS_MAX = 100 << 20
+MAX_STUDENT_ARCHIVE_BYTES = 100 << 20
 """Maximum size of a student's archive within the platform's archive."""
-LONGEST = 200
+MAX_NAME_BYTES = 200
 """Maximum length of a file name in bytes; file systems allow 255."""
 DEPTH = 3
 """Maximum depth of archives within archives."""
@@ -72,7 +72,7 @@ def unpack_inner(folder: Path, depth: int = DEPTH) -> None:
         if inner.exists() or path.suffix.lower() != ".zip":
             inner = path.with_name(f"{path.name} (unpacked)")
         with suppress(ArchiveError):
-            _extract_files(path, inner, STUDENTS_MAX)
+            _extract_files(path, inner, MAX_STUDENT_ARCHIVE_BYTES)
             path.unlink()
             if depth > 1:
                 unpack_inner(inner, depth - 1)
@@ -83,7 +83,7 @@ def is_archive(path: Path) -> bool:
     return path.name.lower().endswith((".zip", *TARS))
 
 
-def opens(path: Path) -> bool:
+def can_unpack(path: Path) -> bool:
     """Return True if an archive can be unpacked; False if it is not an archive or has a
     password.
     """
@@ -159,9 +159,11 @@ def _shorten_name(name: str) -> str:
     >>> _shorten_name("raft.ipynb"), _shorten_name("x" * 300 + ".ipynb")[-20:]
     ('raft.ipynb', 'xxxxx~555a4505.ipynb')
     """
-    if len(name.encode()) <= LONGEST:
+    if len(name.encode()) <= MAX_NAME_BYTES:
         return name
-    start = name.encode()[: LONGEST - 9].decode(errors="ignore")  # 9 for "~" and the checksum
+    start = name.encode()[: MAX_NAME_BYTES - 9].decode(
+        errors="ignore"
+    )  # 9 for "~" and the checksum
     suffix = PurePosixPath(name).suffix[:10]
     return f"{start}~{zlib.crc32(name.encode()):08x}{suffix}"
 

@@ -185,8 +185,8 @@ COLUMNS = (
     Column("handed in", is_needed=False, others=HANDED_IN),
     STATUS,
 )
-BY_NAME = tuple(column._replace(is_needed=column.name == "name") for column in COLUMNS)
-IN_TWO = tuple(
+FULL_NAME_COLUMNS = tuple(column._replace(is_needed=column.name == "name") for column in COLUMNS)
+SPLIT_NAME_COLUMNS = tuple(
     column._replace(is_needed=column.name in ("first name", "last name")) for column in COLUMNS
 )
 """The columns in a class list that contains only names."""

@@ -26,19 +26,25 @@ from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.homework.submissions.class_columns import BY_NAME, CANVAS, COLUMNS, IN_TWO, STATUS
+from k8sedu.homework.submissions.class_columns import (
+    CANVAS,
+    COLUMNS,
+    FULL_NAME_COLUMNS,
+    SPLIT_NAME_COLUMNS,
+    STATUS,
+)
 from k8sedu.homework.submissions.class_rows import (
     EMPTY,
     PARTICIPANT,
+    convert_canvas_row,
+    find_skip_reason,
     full_name,
     is_count,
-    no_student,
-    of_canvas,
-    student_in,
+    parse_student,
 )
 from k8sedu.homework.submissions.students import RosterError, Student, file_name
 from k8sedu.homework.submissions.times import read_written
-from k8sedu.homework.tables.headers import understood
+from k8sedu.homework.tables.headers import add_header_aliases
 from k8sedu.homework.tables.saved_tables import Saved, read_saved
 from k8sedu.text.csv_tables import (
     CellError,
@@ -46,11 +52,11 @@ from k8sedu.text.csv_tables import (
     Row,
     Table,
     TableError,
-    columns_found,
+    count_matching_columns,
     is_missing,
 )
 from k8sedu.text.decoding import TextInputError
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 REMARK = re.compile(r"\s.*\d|\d.*\s|\s\S+\s|[:：#*]|[\u4e00-\u9fff]{6}")
 """Matches a remark below the list of students, which is not an id."""
@@ -62,11 +68,11 @@ _IS_NAME = re.compile(r"[^\d@]*[ ,\u4e00-\u9fff][^\d@]*|[^\W\d_a-z][^\W\d_A-Z]+"
 """Matches a name in the column `Student`: several words, or one word with a capital letter."""
 
 
-MOST_DELETED = 20
+MAX_EXTRA_DELETED_ROWS = 20
 """Ids still count as row numbers if the form has at most this many more deleted answers than
 existing ones.
 """
-LONG = 6
+LONG_NUMBER_DIGITS = 6
 """Student numbers with at least this many digits should all have the same length. Shorter ones are
 numbered consecutively.
 """
@@ -98,18 +104,18 @@ def read_class(path: Path) -> ClassList:
         RosterError: no column identifies the students, an id is not valid, or a student appears
             twice.
     """
-    saved, table = opened(path)
+    saved, table = open_class_table(path)
     students_by_line: dict[int, Student] = {}
     notes = list(saved.notes)
-    if table.columns in (BY_NAME, IN_TWO):
+    if table.columns in (FULL_NAME_COLUMNS, SPLIT_NAME_COLUMNS):
         notes.append(f"{path.name} has only names, so they are used as the students' ids")
     rows = dict(_read_rows(table))
     remarks = _find_remarks(saved, table, rows)
     for line, row in rows.items():
         where = f"{path.name}, line {line}"
-        skip_reason = no_student(row) or remarks.get(line, "")
+        skip_reason = find_skip_reason(row) or remarks.get(line, "")
         if not skip_reason:
-            students_by_line[line] = student_in(row, where)
+            students_by_line[line] = parse_student(row, where)
         elif skip_reason != EMPTY:
             notes.append(f"{where}: {skip_reason}")
     if not students_by_line:
@@ -131,10 +137,10 @@ def _read_rows(table: Table) -> Iterator[tuple[int, Row]]:
     for line, row in table:
         if isinstance(row, CellError):
             raise RosterError(f"{table.where}, line {line}: {row}")
-        rows[line] = of_canvas(row) if table.columns == CANVAS else row
+        rows[line] = convert_canvas_row(row) if table.columns == CANVAS else row
     rows = _clear_placeholders(rows)
-    headers = set(map(folded, table.header))
-    if table.columns in (BY_NAME, IN_TWO):
+    headers = set(map(fold_word, table.header))
+    if table.columns in (FULL_NAME_COLUMNS, SPLIT_NAME_COLUMNS):
         yield from (
             (line, row | {"student": file_name(_put_first_name_first(full_name(row)))})
             for line, row in rows.items()
@@ -210,7 +216,7 @@ def _find_remarks(saved: Saved, table: Table, rows: Mapping[int, Row]) -> dict[i
     ids_have_spaces = any(" " in row["student"] for row in rows.values() if full_name(row))
     is_below_list = False
     for line, row in rows.items():
-        is_below_list = is_below_list or line in remarks or no_student(row) not in ("", EMPTY)
+        is_below_list = is_below_list or line in remarks or find_skip_reason(row) not in ("", EMPTY)
         lacks_name = has_names and not full_name(row)
         is_heading = " " in row["student"] and not ids_have_spaces  # for example, Group A
         if lacks_name and (is_below_list or is_heading):
@@ -264,7 +270,7 @@ def _warn_of_lost_zeros(path: Path, students_by_line: Mapping[int, Student]) -> 
         len(student.id) for student in students_by_line.values() if student.id.isdecimal()
     )
     commonest_length = max(lengths, key=lambda length: (lengths[length], length), default=0)
-    expected_length = max(lengths) if commonest_length >= LONG else commonest_length
+    expected_length = max(lengths) if commonest_length >= LONG_NUMBER_DIGITS else commonest_length
     for line, student in students_by_line.items():
         if student.id.isdecimal() and len(student.id) < expected_length:
             problem = f"{path.name}, line {line}: the number {student.id} is shorter than others"
@@ -318,7 +324,7 @@ def _are_row_numbers(ids: Sequence[str]) -> bool:
     return (
         len(numbers) == len(ids)
         and numbers == sorted(set(numbers))
-        and numbers[-1] <= 2 * len(ids) + MOST_DELETED
+        and numbers[-1] <= 2 * len(ids) + MAX_EXTRA_DELETED_ROWS
     )
 
 
@@ -335,7 +341,7 @@ def _expect_unique_ids(path: Path, students_by_line: Mapping[int, Student]) -> N
         seen_ids.add(student.id.casefold())
 
 
-def opened(path: Path) -> tuple[Saved, Table]:
+def open_class_table(path: Path) -> tuple[Saved, Table]:
     """Read a class list, and return its text and its table. The columns are `CANVAS` if Canvas
     created the list.
 
@@ -344,8 +350,8 @@ def opened(path: Path) -> tuple[Saved, Table]:
     """
     try:
         saved = read_saved(path, COLUMNS)
-        columns = CANVAS if _is_canvas(saved.text) else understood(COLUMNS, saved.text)
-        if not columns_found(saved.lines, columns[:1]):
+        columns = CANVAS if _is_canvas(saved.text) else add_header_aliases(COLUMNS, saved.text)
+        if not count_matching_columns(saved.lines, columns[:1]):
             columns = _detect_name_columns(saved) or columns
         table = Table(saved.lines, columns, where=path.name, least=1)
         return saved, _add_override_column(saved, table)
@@ -360,18 +366,18 @@ def _add_override_column(saved: Saved, table: Table) -> Table:
     Three dates then follow the status: opening, deadline and cut-off (mod/assign/gradingtable.php).
     Only their order is reliable, because in Chinese, one word can name the second or the third.
     """
-    statuses = {folded(name) for name in (STATUS.name, *STATUS.others)}
+    statuses = {fold_word(name) for name in (STATUS.name, *STATUS.others)}
     index = next(
-        (index for index, name in enumerate(table.header) if folded(name) in statuses), None
+        (index for index, name in enumerate(table.header) if fold_word(name) in statuses), None
     )
     date_headers = (
-        [] if index is None else [folded(name) for name in table.header[index + 1 : index + 4]]
+        [] if index is None else [fold_word(name) for name in table.header[index + 1 : index + 4]]
     )
     if len(date_headers) < 3 or table.columns == CANVAS:
         return table
     columns = [
         column._replace(
-            others=tuple(name for name in column.others if folded(name) not in date_headers)
+            others=tuple(name for name in column.others if fold_word(name) not in date_headers)
         )
         for column in table.columns
     ]
@@ -389,8 +395,10 @@ def _detect_name_columns(saved: Saved) -> tuple[Column, ...] | None:
     """Return the columns of a list that contains only names, or None if an unknown column could
     contain ids.
     """
-    known_headers = {folded(name) for column in COLUMNS for name in (column.name, *column.others)}
-    for columns in (BY_NAME, IN_TWO):
+    known_headers = {
+        fold_word(name) for column in COLUMNS for name in (column.name, *column.others)
+    }
+    for columns in (FULL_NAME_COLUMNS, SPLIT_NAME_COLUMNS):
         with suppress(TableError, csv.Error):
             table = Table(saved.lines, columns, least=1)
             names = [full_name(row) for _, row in table if not isinstance(row, CellError)]
@@ -399,7 +407,7 @@ def _detect_name_columns(saved: Saved) -> tuple[Column, ...] | None:
                 cell
                 for row in rows
                 for name, cell in zip(table.header, row, strict=False)
-                if folded(name) not in known_headers
+                if fold_word(name) not in known_headers
             ]
             has_other_data = bool("".join(other_cells).strip())
             has_digits = any(letter.isdecimal() for letter in "".join(names))
@@ -418,6 +426,6 @@ def _is_canvas(text: str) -> bool:
     )
     name_column = Column("name", others=("student", "last name"))
     id_column, section_column = CANVAS[1:3]
-    return columns_found(lines, (name_column, id_column, section_column)) == 3 and bool(
+    return count_matching_columns(lines, (name_column, id_column, section_column)) == 3 and bool(
         canvas_marker
     )

@@ -20,13 +20,13 @@ from unicodedata import decimal, normalize
 from k8sedu.homework.submissions.students import (
     RosterError,
     Student,
-    known_student,
+    check_student_id,
 )
 from k8sedu.homework.submissions.times import read_written
 from k8sedu.text.csv_tables import Row, is_sum
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
-NOBODY = frozenset({"", "pointspossible", "studenttest", "teststudent"})
+NON_STUDENT_NAMES = frozenset({"", "pointspossible", "studenttest", "teststudent"})
 """Names in Canvas's table that are not students."""
 TEST_LOGIN = re.compile(r"[0-9a-f]{40}")
 """The login of Canvas's test student, whose name depends on the language."""
@@ -77,7 +77,7 @@ EMPTY = "nobody"
 """The reason for skipping a row that needs no note."""
 
 
-def of_canvas(row: Row) -> Row:
+def convert_canvas_row(row: Row) -> Row:
     """Return a row of Canvas's gradebook with the column names of a class list.
 
     Canvas's import finds students by their account number, so the row keeps it.
@@ -93,12 +93,14 @@ def of_canvas(row: Row) -> Row:
     }
 
 
-def no_student(row: Row) -> str:
+def find_skip_reason(row: Row) -> str:
     """Return why a row is skipped, such as a missing student or a person who does not hand in.
     Return an empty string for a student.
     """
     account = row.get("account", "")
-    if "account id" in row and (folded(full_name(row)) in NOBODY or TEST_LOGIN.fullmatch(account)):
+    if "account id" in row and (
+        fold_word(full_name(row)) in NON_STUDENT_NAMES or TEST_LOGIN.fullmatch(account)
+    ):
         return EMPTY
     if "account id" in row and not (row["account id"] or row["number"] or account):
         return f"{full_name(row)!r} has no number in Canvas and was skipped"
@@ -132,7 +134,7 @@ def is_count(cells: Sequence[str]) -> bool:
     return bool(labels) and all(cell in labels or _TOTAL_START.match(cell) for cell in cells)
 
 
-def student_in(row: Row, where: str) -> Student:
+def parse_student(row: Row, where: str) -> Student:
     """Create a student from a row of the class list.
 
     Raises:
@@ -207,7 +209,7 @@ def _expect_id(student_id: str, where: str) -> str:
         advice = "not its result; open the file in a spreadsheet and save it again"
         raise RosterError(f"{where}: a student's id is the formula {student_id[:60]!r}, {advice}")
     try:
-        return known_student(student_id)
+        return check_student_id(student_id)
     except RosterError as error:
         raise RosterError(f"{where}: {error}") from None
 

@@ -26,12 +26,12 @@ from k8sedu.homework.submissions.students import (
     ACCOUNTS,
     Student,
     plain_letters,
-    turned,
+    rotate_words,
+    strip_leading_zeros,
     two_letters,
-    without_zeros,
 )
 
-LONG = 4
+MIN_ID_DIGITS = 4
 """Minimum number of digits that identify a student. A shorter number may count anything."""
 WORDS_MAX = 8
 """Maximum number of words, or of Chinese characters, in a student's name."""
@@ -80,7 +80,7 @@ class FileNames:
         for student in listed:
             for key in _ids_of(student):
                 self._ids[key].add(student.id)
-            for name in turned(student.name) if student.name else ():
+            for name in rotate_words(student.name) if student.name else ():
                 self._names[plain_letters(name)].add(student.id)
                 self._names[two_letters(name)].add(student.id)
         self._accounts = {
@@ -147,7 +147,7 @@ class FileNames:
             if not generic_positions.issuperset(range(mention.start, mention.end))
         ]
         parts = [text[mention.start : mention.end] for mention in mentions]
-        if all(part.isdecimal() and len(part) < LONG for part in parts):
+        if all(part.isdecimal() and len(part) < MIN_ID_DIGITS for part in parts):
             return Reading()
         in_all_mentions = frozenset.intersection(*(mention.students for mention in mentions))
         if len(in_all_mentions) != 1:
@@ -166,7 +166,7 @@ class FileNames:
         for first, word in enumerate(words):
             for last in range(first, min(first + WORDS_MAX, len(words))):
                 part = text[word.start() : words[last].end()]
-                students = self._ids.get(without_zeros(part) or part, set())
+                students = self._ids.get(strip_leading_zeros(part) or part, set())
                 students = students | self._names.get("".join(letters[first : last + 1]), set())
                 if students:
                     yield _Mention(word.start(), words[last].end(), frozenset(students))
@@ -176,7 +176,7 @@ class FileNames:
     ) -> Reading:
         """Decide whether the rest of a file name may belong to someone who is not listed."""
         distinctive_words = [word for word in other_words if word not in self._shared_words]
-        has_student_number = any(sum(map(str.isdecimal, part)) >= LONG for part in parts)
+        has_student_number = any(sum(map(str.isdecimal, part)) >= MIN_ID_DIGITS for part in parts)
         if has_student_number:
             # Two or three further Chinese characters may be another person's name.
             is_name = len(re.findall(f"[{_HAN}]", "".join(distinctive_words))) in (2, 3)
@@ -186,7 +186,7 @@ class FileNames:
         # A number that is as long as the student's own may be another student's.
         lengths = {len(key) for key in (student.id, *student.others.values()) if key.isdecimal()}
         if any(
-            word.isdecimal() and len(word) >= LONG and len(word) in lengths
+            word.isdecimal() and len(word) >= MIN_ID_DIGITS and len(word) in lengths
             for word in distinctive_words
         ):
             return Reading((student.id,), is_contradicted=True)
@@ -213,7 +213,7 @@ def _ids_of(student: Student) -> set[str]:
     other_ids = (value for key, value in student.others.items() if key not in ACCOUNTS)
     ids = (student.id, student.email, student.email.partition("@")[0], *other_ids)
     github = student.others.get("GitHub", "")
-    return {without_zeros(key) or _normalize_name(key) for key in (*ids, github) if key}
+    return {strip_leading_zeros(key) or _normalize_name(key) for key in (*ids, github) if key}
 
 
 def _list_prefixes(name: str) -> list[str]:

@@ -17,10 +17,10 @@ from k8sedu.homework.submissions.file_names import FileNames, Reading
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.platforms import Sender
 from k8sedu.homework.submissions.students import EVERYONE, Directory, Student, file_name
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 
-class Class:
+class SenderMatcher:
     """The students who may have handed in, and how to identify the student who sent a file."""
 
     def __init__(
@@ -45,7 +45,7 @@ class Class:
         self.is_listed = bool(students)
         self.people = Directory(students or map(Student, self.senders))
         self.file_names = FileNames(students, free_form_names, assignment)
-        self.groups = {folded(name): members for name, members in (groups or {}).items()}
+        self.groups = {fold_word(name): members for name, members in (groups or {}).items()}
 
     def student(
         self, by: Sender, owner: Owner, mates: Iterable[Sender] = ()
@@ -120,7 +120,7 @@ class Class:
         )
         is_repository = not sender.platform and self.people.find(sender.called) is None
         endings = self.file_names.endings(sender.called) if is_repository else ()
-        names = map(folded, (sender.called, name_with_number, *endings))
+        names = map(fold_word, (sender.called, name_with_number, *endings))
         return next((self.groups[name] for name in names if name in self.groups), ())
 
     def _note_possible_group(self, sender: Sender, submitter: Student) -> tuple[str, ...]:
@@ -140,9 +140,9 @@ class Class:
         )
         return (note,)
 
-    def twins(self, by: Sender) -> tuple[str, ...]:
+    def twins(self, sender: Sender) -> tuple[str, ...]:
         """Return the ids of all students who may be the sender, if the names do not settle it."""
-        reading = self._interpret_names(by)
+        reading = self._interpret_names(sender)
         return reading.students if self.is_listed and not reading.is_sure else ()
 
     def _are_teammates(self, student: Student, other: Student, mates: Iterable[Sender]) -> bool:
@@ -190,7 +190,7 @@ def is_moodle_folder_of(student: Student, name: str) -> bool:
 
     is_anonymous = PARTICIPANT.search(f"{name} 1") is not None
     # Older releases of Moodle put the group's name before the student's.
-    return is_anonymous or folded(name).endswith(folded(student.name or student.id))
+    return is_anonymous or fold_word(name).endswith(fold_word(student.name or student.id))
 
 
 def _is_named(owner: Owner) -> bool:

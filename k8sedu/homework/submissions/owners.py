@@ -26,7 +26,7 @@ from k8sedu.homework.assignment.seeds import SecretError, read_secret, seed
 from k8sedu.homework.submissions.students import EVERYONE
 from k8sedu.language import plural
 
-LOOKED_AT = 50
+MAX_CHECKED_NOTEBOOKS = 50
 """Number of released notebooks that are checked against a secret."""
 
 
@@ -126,7 +126,7 @@ def expect_first_secret(secret: Path, released: Path) -> None:
     """
     seeded = [
         owner
-        for path in sorted(released.glob("*/*.ipynb"))[:LOOKED_AT]
+        for path in sorted(released.glob("*/*.ipynb"))[:MAX_CHECKED_NOTEBOOKS]
         if (owner := read_owner(path)).seed
     ]
     if seeded and not secret.exists():

@@ -5,7 +5,7 @@ or the names used in downloads from Canvas, Moodle, Blackboard, Brightspace and 
 (`platforms`), or a name such as `20260001-张三` or `raft-ada` (`file_names`). Anything else in it
 (a photo, a link, a second notebook) is reported, and does not stop grading.
 
-A notebook names its owner (`owners`). File names only show who *handed it in*, and only if the
+A notebook names its owner (`list_owners`). File names only show who *handed it in*, and only if the
 class has such a student.
 
 The submission time comes from the platform: from the file name, its metadata, or nbgrader's
@@ -28,16 +28,16 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions import notes
-from k8sedu.homework.submissions.matching import Class
+from k8sedu.homework.submissions.matching import SenderMatcher
 from k8sedu.homework.submissions.owners import Owner, read_owner
 from k8sedu.homework.submissions.platforms import METADATA, Sender, gradescope, sender
 from k8sedu.homework.submissions.students import (
     EVERYONE,
     RosterError,
     Student,
+    check_student_id,
     file_name,
-    known_student,
-    with_zeros,
+    restore_leading_zeros,
 )
 from k8sedu.homework.submissions.submitted_files import (
     find_exports,
@@ -47,7 +47,7 @@ from k8sedu.homework.submissions.submitted_files import (
     read_nbgrader_time,
     read_small_text,
 )
-from k8sedu.homework.submissions.times import placed, read_written
+from k8sedu.homework.submissions.times import attach_zone, read_written
 
 __all__ = [
     "EVERYONE",
@@ -56,8 +56,8 @@ __all__ = [
     "Student",
     "Submission",
     "entries",
-    "known_student",
-    "matched",
+    "check_student_id",
+    "match_submissions",
     "submissions",
 ]
 
@@ -71,11 +71,11 @@ archives add folders.
 """
 NOTHING = Remark("nothing was submitted", Kind.NOT_SUBMITTED)
 UNLISTED = "is not in the class list"
-STRANGER = f"{{!r}} {UNLISTED}, expected the folder or file of a listed student"
-A_GROUP = "; if this is a group, name its students with --groups"
+UNLISTED_MESSAGE = f"{{!r}} {UNLISTED}, expected the folder or file of a listed student"
+GROUP_HINT = "; if this is a group, name its students with --groups"
 ANONYMOUS = "; Canvas hides the names in an anonymous assignment: show them, and download again"
 DOUBT = " could be "
-TWINS = (
+NAMESAKES_MESSAGE = (
     f"{{!r}}{DOUBT}{{}}, expected the platform's own class list, which distinguishes them, or a"
     " folder named after one student's id"
 )
@@ -123,7 +123,7 @@ class Submission(NamedTuple):
     """The member of the group who sent it."""
 
 
-class Found(NamedTuple):
+class FoundNotebook(NamedTuple):
     """A notebook found in a student's submission."""
 
     path: Path | None
@@ -136,7 +136,7 @@ class Entry(NamedTuple):
 
     name: str
     sender: Sender
-    notebooks: tuple[Found, ...] = ()
+    notebooks: tuple[FoundNotebook, ...] = ()
     fault: str = ""
     is_surely_sent: bool = True
     """False if the file may have been put there for another reason. Everything in a platform's
@@ -156,21 +156,23 @@ def submissions(
         RosterError: the folder does not exist.
     """
     all_entries = entries(folder, zone=zone)
-    return matched(
+    return match_submissions(
         all_entries,
         assignment=assignment,
-        students=with_zeros(students, (owner.student for owner in owners(all_entries))),
+        students=restore_leading_zeros(
+            students, (owner.student for owner in list_owners(all_entries))
+        ),
     )
 
 
-def in_folder(folder: Path, *, assignment: str, student: str) -> Submission:
+def find_submission_in(folder: Path, *, assignment: str, student: str) -> Submission:
     """Return the submission in a student's own folder."""
     entry = next(
         _read_entry(folder, Sender((student,)), None),
         Entry(folder.name, Sender((student,)), fault=NOTHING),
     )
     entry, notebook = _choose_notebook(entry, assignment)
-    path, owner, submitted = notebook or Found(None)
+    path, owner, submitted = notebook or FoundNotebook(None)
     return Submission(
         student,
         path=None if entry.fault else path,
@@ -243,9 +245,9 @@ def _strip_extension(path: Path) -> str:
 
 def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[Entry]:
     name = normalize("NFC", _strip_extension(path))
-    submitted = placed(submitter.submitted, zone) if submitter.submitted else None
+    submitted = attach_zone(submitter.submitted, zone) if submitter.submitted else None
     if (_is_notebook(path) or is_export(path)) and (path.is_symlink() or not path.is_dir()):
-        yield Entry(name, submitter, (Found(path, read_owner(path), submitted),))
+        yield Entry(name, submitter, (FoundNotebook(path, read_owner(path), submitted),))
     elif path.is_symlink():
         yield Entry(
             name,
@@ -255,7 +257,7 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
     elif path.is_dir():
         paths = list(_find_notebooks(path, DEPTH)) or find_exports(path)
         notebooks = tuple(
-            Found(
+            FoundNotebook(
                 notebook,
                 read_owner(notebook),
                 submitted or read_nbgrader_time(path, notebook, submitter, zone),
@@ -275,7 +277,7 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
         is_archive = archives.is_archive(path)
         advice = (
             "`k8sedu homework collect` unpacks it"
-            if is_archive and archives.opens(path)
+            if is_archive and archives.can_unpack(path)
             else "ask the student for the notebook itself"
         )
         fault = f"{path.name} was submitted, expected a notebook (.ipynb); {advice}"
@@ -284,9 +286,9 @@ def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[
         )
 
 
-def owners(found: Iterable[Entry]) -> list[Owner]:
+def list_owners(all_entries: Iterable[Entry]) -> list[Owner]:
     """Return the owners named in the notebooks of a folder."""
-    return [notebook.owner for entry in found for notebook in entry.notebooks]
+    return [notebook.owner for entry in all_entries for notebook in entry.notebooks]
 
 
 def _is_notebook(path: Path) -> bool:
@@ -309,8 +311,8 @@ def _find_notebooks(folder: Path, depth: int) -> Iterator[Path]:
 # -- the students ----------------------------------------------------------------------------------
 
 
-def matched(
-    found: Sequence[Entry],
+def match_submissions(
+    all_entries: Sequence[Entry],
     *,
     assignment: str,
     students: Sequence[Student] = (),
@@ -319,15 +321,17 @@ def matched(
     """Return the submissions by student. With a class list, this includes students who did not hand
     in anything. A submission from any student of a group counts for the whole group.
     """
-    by_student = sent_by(found, assignment=assignment, students=students, groups=groups)
+    by_student = group_by_student(
+        all_entries, assignment=assignment, students=students, groups=groups
+    )
     return [
         _choose_submission(student, attempts, assignment)
         for student, attempts in sorted(by_student.items())
     ]
 
 
-def sent_by(
-    found: Sequence[Entry],
+def group_by_student(
+    all_entries: Sequence[Entry],
     *,
     assignment: str,
     students: Sequence[Student] = (),
@@ -336,8 +340,8 @@ def sent_by(
     """Return student → everything they sent, including students on the class list who did not send
     anything.
     """
-    with_notebooks = [_choose_notebook(entry, assignment) for entry in found]
-    matcher = Class(
+    with_notebooks = [_choose_notebook(entry, assignment) for entry in all_entries]
+    matcher = SenderMatcher(
         ((entry.sender, notebook.owner) for entry, notebook in with_notebooks if notebook),
         students,
         groups or {},
@@ -349,9 +353,9 @@ def sent_by(
     ambiguity_faults: dict[str, str] = {}
     # Notebooks come first, because they identify the student of the text next to them.
     for entry, notebook in sorted(with_notebooks, key=lambda pair: pair[1] is None):
-        path, owner, submitted = notebook or Found(None)
+        path, owner, submitted = notebook or FoundNotebook(None)
         mates = (
-            [other.sender for other in found if other.source == entry.source]
+            [other.sender for other in all_entries if other.source == entry.source]
             if entry.sender.platform == "Gradescope"
             else ()
         )
@@ -385,27 +389,27 @@ def sent_by(
     for name, fault in ambiguity_faults.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
     joint_senders = [tuple(sorted(names)) for names in students_by_source.values()]
-    return shared(by_student, [*(groups or {}).values(), *joint_senders])
+    return share_within_groups(by_student, [*(groups or {}).values(), *joint_senders])
 
 
 def _explain_ambiguous_sender(name: str, students: Sequence[str], submitter: Sender) -> str:
     """Return the message for a submission that may belong to any of these students."""
     has_accounts = submitter.platform != "Brightspace" and bool(submitter.platform)
-    template = TWINS if has_accounts else UNSETTLED
+    template = NAMESAKES_MESSAGE if has_accounts else UNSETTLED
     return Remark(template.format(name, " or ".join(students)), Kind.UNKNOWN_SENDER)
 
 
 def _explain_unlisted_sender(name: str, submitter: Sender, *, is_grouped: bool) -> str:
     """Return why no student on the class list has this submission, and what to do."""
-    message = STRANGER.format(name)
+    message = UNLISTED_MESSAGE.format(name)
     if submitter.names[0].startswith("Canvas anon_"):
         message += ANONYMOUS
     elif submitter.platform and not is_grouped:
-        message += A_GROUP
+        message += GROUP_HINT
     return Remark(message, Kind.UNKNOWN_SENDER)
 
 
-def shared(
+def share_within_groups(
     by_student: dict[str, list[Submission]], groups: Iterable[tuple[str, ...]]
 ) -> dict[str, list[Submission]]:
     """Give all students of a group the submissions of each member. The same notebook counts
@@ -429,7 +433,7 @@ def shared(
     return by_student
 
 
-def with_times(
+def add_platform_times(
     submissions: Iterable[Submission], students: Iterable[Student], zone: tzinfo | None
 ) -> list[Submission]:
     """Add what only the platform's export knows: missing submission times, and drafts."""
@@ -446,7 +450,9 @@ def with_times(
     return timed
 
 
-def came(submissions: Iterable[Submission], times: Mapping[str, datetime]) -> list[Submission]:
+def add_manual_times(
+    submissions: Iterable[Submission], times: Mapping[str, datetime]
+) -> list[Submission]:
     """Add submission times that the grader has looked up."""
     timed = []
     for submission in submissions:
@@ -461,7 +467,7 @@ def came(submissions: Iterable[Submission], times: Mapping[str, datetime]) -> li
     return timed
 
 
-def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, Found | None]:
+def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, FoundNotebook | None]:
     """Choose this assignment's notebook in a student's folder by its metadata, by its answers, or
     otherwise by its name.
     """
@@ -483,11 +489,11 @@ def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, Found | None
     return entry._replace(fault=f"{problem}, expected one called {assignment}.ipynb"), None
 
 
-def _belongs_to(notebook: Found, assignment: str) -> bool:
+def _belongs_to(notebook: FoundNotebook, assignment: str) -> bool:
     return notebook.owner.assignment == assignment
 
 
-def _has_answers(notebook: Found, _: str = "") -> bool:
+def _has_answers(notebook: FoundNotebook, _: str = "") -> bool:
     """Return True if the student has written an answer in the notebook. Some students also hand in
     the empty notebook.
     """
@@ -505,7 +511,9 @@ def _has_answers(notebook: Found, _: str = "") -> bool:
     )
 
 
-def _note_ignored_notebooks(entry: Entry, chosen: Found | None, assignment: str) -> tuple[str, ...]:
+def _note_ignored_notebooks(
+    entry: Entry, chosen: FoundNotebook | None, assignment: str
+) -> tuple[str, ...]:
     """Return a note on the student's other notebooks for the same assignment, which do not
     count.
     """
@@ -529,7 +537,7 @@ def _note_ignored_notebooks(entry: Entry, chosen: Found | None, assignment: str)
     return (note,)
 
 
-def _is_named_after(notebook: Found, assignment: str) -> bool:
+def _is_named_after(notebook: FoundNotebook, assignment: str) -> bool:
     return notebook.path is not None and assignment in (
         _strip_extension(notebook.path),
         notebook.path.parent.name,
@@ -555,7 +563,7 @@ def _choose_submission(student: str, attempts: Sequence[Submission], assignment:
         remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
     candidates = [
-        attempt for attempt in candidates if _has_answers(Found(attempt.path))
+        attempt for attempt in candidates if _has_answers(FoundNotebook(attempt.path))
     ] or candidates
     digests = {nb.digest_of(read_content(attempt.path)) for attempt in candidates}
     if len(digests) == 1:  # the same file twice, or only one file with answers

@@ -16,8 +16,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from k8sedu.course.lessons import home
-from k8sedu.homework.answers.submission import reads_alike
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.answers.submission import has_same_visible_checks
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
 from k8sedu.homework.assignment.notebook import NotebookError
@@ -26,15 +26,15 @@ from k8sedu.homework.submissions.roster import Submission
 
 EARLIER = "earlier"
 """The folder with earlier editions, in a subfolder for each release."""
-LOOKED_AT = 9
+MAX_SAMPLED_SUBMISSIONS = 9
 """The number of submissions that are checked to find a class's edition."""
-KEPT = "_assignment.ipynb"
+SAVED_ASSIGNMENT_FILE = "_assignment.ipynb"
 """The name of the copy that is stored with the results, so that feedback uses the same edition as
 grading.
 """
 
 
-def own() -> dict[str, Path]:
+def list_built_in_assignments() -> dict[str, Path]:
     """Map the name of each of the course's own assignments to its file."""
     folder = home() / "homework"
     archive = home() / "homework.zip"
@@ -64,25 +64,28 @@ def find(name: str, *, language: str = "en") -> Path:
     path = Path(name)
     if path.is_file():
         return path
-    built_in_path = own().get(name)
+    built_in_path = list_built_in_assignments().get(name)
     if built_in_path is None:
         raise AssignmentError(
             f"{name!r} is neither a file nor an assignment, expected one of"
-            f" {', '.join(['a notebook file', *own()])}"
+            f" {', '.join(['a notebook file', *list_built_in_assignments()])}"
         )
     return translation(built_in_path, language)
 
 
-def is_there(name: str) -> bool:
+def assignment_exists(name: str) -> bool:
     """Return True if `find` finds an assignment with this name."""
-    return Path(name).is_file() or name in own()
+    return Path(name).is_file() or name in list_built_in_assignments()
 
 
-def in_language(assignment: Assignment, language: str | None) -> Assignment:
+def translate_assignment(assignment: Assignment, language: str | None) -> Assignment:
     """Return the course's own assignment in another language, or the same one if there is no
     translation.
     """
-    if language in (None, assignment.language) or assignment.name not in own():
+    if (
+        language in (None, assignment.language)
+        or assignment.name not in list_built_in_assignments()
+    ):
         return assignment
     path = find_edition(assignment.name, assignment.edition) or find(assignment.name)
     translated = load(translation(path, str(language)))
@@ -103,16 +106,16 @@ def translation(path: Path, language: str) -> Path:
     return chinese if language == "zh" and chinese.is_file() else folder / path.name
 
 
-def of_submissions(submissions: Iterable[Submission]) -> Path:
+def find_for_submissions(submissions: Iterable[Submission]) -> Path:
     """Return the course's own assignment to which most of these submissions belong.
 
     Raises:
         AssignmentError: the course has no such assignment.
     """
-    return of_owners(submission.owner for submission in submissions)
+    return find_for_owners(submission.owner for submission in submissions)
 
 
-def of_owners(
+def find_for_owners(
     owners: Iterable[Owner], kept: Path | None = None, notebooks: Sequence[Path] = ()
 ) -> Path:
     """Return the assignment to which most of these notebooks belong, in the edition that was
@@ -148,7 +151,7 @@ def of_owners(
     released = releases(name)
     local_paths = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
     for path in (*released, *local_paths):
-        if nb.digest_of(beside.read(path, is_instructors=True))[:12] == edition:
+        if nb.digest_of(companion_files.read(path, is_instructors=True))[:12] == edition:
             return path
     if not released:
         for path in reversed(local_paths):
@@ -170,7 +173,7 @@ def releases(name: str) -> list[Path]:
     """
     return (
         [find(name), find(name, language="zh"), *_list_earlier_editions(name)]
-        if name in own()
+        if name in list_built_in_assignments()
         else []
     )
 
@@ -179,7 +182,7 @@ def _list_earlier_editions(name: str) -> list[Path]:
     """Return earlier editions of the assignment, so that a class in the middle of its term is
     graded with the questions that it got.
     """
-    folder = own()[name].parent / EARLIER
+    folder = list_built_in_assignments()[name].parent / EARLIER
     return [
         path
         for release in sorted(folder.glob("*"), reverse=True)
@@ -201,7 +204,7 @@ def _choose_closest_edition(candidates: Sequence[Path], notebooks: Sequence[Path
     match.
     """
     sample = []
-    for path in notebooks[:LOOKED_AT]:
+    for path in notebooks[:MAX_SAMPLED_SUBMISSIONS]:
         with suppress(NotebookError, OSError):
             sample.append(nb.read(path))
     if not sample:
@@ -209,7 +212,7 @@ def _choose_closest_edition(candidates: Sequence[Path], notebooks: Sequence[Path
     matches: dict[Path, int] = {}
     for path in candidates:
         edition = load(path)
-        matches[path] = sum(reads_alike(edition, notebook) for notebook in sample)
+        matches[path] = sum(has_same_visible_checks(edition, notebook) for notebook in sample)
         if matches[path] == len(
             sample
         ):  # no later edition can match more, and each is slow to load

@@ -23,7 +23,7 @@ from typing import NamedTuple
 from unicodedata import combining, normalize
 
 from k8sedu.errors import K8sEduError
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 EVERYONE = "everyone"
 """The student name in a notebook that is the same for the whole class."""
@@ -65,12 +65,12 @@ class Student(NamedTuple):
     """True if the platform says that the student has uploaded a file, but not submitted it."""
 
 
-def known_student(name: str) -> str:
+def check_student_id(name: str) -> str:
     """Check a student's id, which must be valid as a file name.
 
-    >>> known_student("ada@example.org")
+    >>> check_student_id("ada@example.org")
     'ada@example.org'
-    >>> known_student("../ada")
+    >>> check_student_id("../ada")
     Traceback (most recent call last):
     RosterError: the student's id is '../ada', expected a letter or a digit, then letters, ...
 
@@ -94,7 +94,7 @@ def place_name(student: str) -> str:
     Raises:
         RosterError: the student's id is not valid as a file name.
     """
-    checked_id = known_student(student)
+    checked_id = check_student_id(student)
     return DEVICE.sub(r"\1_", checked_id, count=1) if DEVICE.match(student) else checked_id
 
 
@@ -110,17 +110,21 @@ def file_name(name: str) -> str:
     return cleaned if NAME.fullmatch(cleaned) else f"x{cleaned}"
 
 
-def with_name(called: str, students: Iterable[Student]) -> str:
+def label_student(student_id: str, students: Iterable[Student]) -> str:
     """Return an id for people to read, followed by the name unless the id already contains it.
 
     >>> [
-    ...     with_name(one, [Student("0042", "Ada Lovelace"), Student("bob", "Bob Noyce")])
+    ...     label_student(one, [Student("0042", "Ada Lovelace"), Student("bob", "Bob Noyce")])
     ...     for one in ("0042", "bob", "eve")
     ... ]
     ['0042 (Ada Lovelace)', 'bob', 'eve']
     """
-    name = next((student.name for student in students if student.id == called), "")
-    return f"{called} ({name})" if name and folded(called) not in folded(name) else called
+    name = next((student.name for student in students if student.id == student_id), "")
+    return (
+        f"{student_id} ({name})"
+        if name and fold_word(student_id) not in fold_word(name)
+        else student_id
+    )
 
 
 class Directory:
@@ -161,11 +165,11 @@ class Directory:
 
     def all_called(self, name: str) -> list[Student]:
         """Return all students who match a name at the most reliable level that has a match."""
-        orders = list(turned(name))
+        orders = list(rotate_words(name))
         keys_by_level = (
             [_normalize_name(name)],
-            [without_zeros(name)],
-            map(folded, orders),
+            [strip_leading_zeros(name)],
+            map(fold_word, orders),
             map(plain_letters, orders),
             map(two_letters, orders),
         )
@@ -195,14 +199,14 @@ def _list_names_by_level(student: Student) -> Iterator[list[str]]:
         *(value for name, value in student.others.items() if name not in ACCOUNTS),
     ]
     yield [_normalize_name(name) for name in (*ids, *accounts) if name]
-    yield [without_zeros(name) for name in ids]
-    orders = list(turned(student.name))
-    yield [folded(name) for name in (*orders, student.id, student.email.partition("@")[0])]
+    yield [strip_leading_zeros(name) for name in ids]
+    orders = list(rotate_words(student.name))
+    yield [fold_word(name) for name in (*orders, student.id, student.email.partition("@")[0])]
     yield [plain_letters(name) for name in orders]
     yield [two_letters(name) for name in orders]
 
 
-def turned(name: str) -> Iterator[str]:
+def rotate_words(name: str) -> Iterator[str]:
     """Yield both `Ada Lovelace` and `Lovelace Ada`, because no platform says which name is the last
     name.
     """
@@ -210,11 +214,15 @@ def turned(name: str) -> Iterator[str]:
     yield from (" ".join(words[start:] + words[:start]) for start in range(len(words)))
 
 
-def without_zeros(name: str) -> str:
+def strip_leading_zeros(name: str) -> str:
     """Return a number without leading zeros, as a spreadsheet saves it; empty if it is not a
     number.
 
-    >>> without_zeros("00123456"), without_zeros("123456.0"), without_zeros("ada01")
+    >>> (
+    ...     strip_leading_zeros("00123456"),
+    ...     strip_leading_zeros("123456.0"),
+    ...     strip_leading_zeros("ada01"),
+    ... )
     ('123456', '123456', '')
     """
     digits = name.strip().removeprefix("'").removesuffix(".0")
@@ -230,7 +238,7 @@ def plain_letters(name: str) -> str:
     ('sorenzak', 'lukasz')
     """
     decomposed = normalize("NFD", name.casefold().translate(_PLAIN_SPELLINGS))
-    return folded("".join(letter for letter in decomposed if not combining(letter)))
+    return fold_word("".join(letter for letter in decomposed if not combining(letter)))
 
 
 def two_letters(name: str) -> str:
@@ -242,14 +250,18 @@ def two_letters(name: str) -> str:
     return plain_letters(normalize("NFC", name).casefold().translate(_TWO_LETTER_SPELLINGS))
 
 
-def with_zeros(students: Iterable[Student], known: Iterable[str]) -> tuple[Student, ...]:
+def restore_leading_zeros(
+    students: Iterable[Student], notebook_ids: Iterable[str]
+) -> tuple[Student, ...]:
     """Restore the leading zeros that a spreadsheet removed from ids, if a notebook still has them.
 
-    >>> with_zeros([Student("123456", "Zoe")], ["00123456"])[0].id
+    >>> restore_leading_zeros([Student("123456", "Zoe")], ["00123456"])[0].id
     '00123456'
     """
     padded_ids = {
-        without_zeros(name): name for name in known if name.startswith("0") and without_zeros(name)
+        strip_leading_zeros(name): name
+        for name in notebook_ids
+        if name.startswith("0") and strip_leading_zeros(name)
     }
     return tuple(
         student._replace(id=padded_ids.get(student.id, student.id)) for student in students

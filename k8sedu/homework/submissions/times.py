@@ -71,7 +71,7 @@ Dutch.
 """
 
 
-UNPLACED = timezone(timedelta(0), "unknown")
+UNKNOWN_ZONE = timezone(timedelta(0), "unknown")
 """A placeholder for a time zone that is not known yet."""
 
 
@@ -98,10 +98,10 @@ def zone_of(name: str) -> tzinfo:
         ) from None
 
 
-def placed(moment: datetime, zone: tzinfo | None) -> datetime:
+def attach_zone(moment: datetime, zone: tzinfo | None) -> datetime:
     """Add a time zone to a time that has none: the given one, or by default that of this machine.
 
-    >>> placed(datetime(2026, 12, 1, 18), zone_of("America/New_York")).isoformat()
+    >>> attach_zone(datetime(2026, 12, 1, 18), zone_of("America/New_York")).isoformat()
     '2026-12-01T18:00:00-05:00'
     """
     if moment.tzinfo is not None:
@@ -126,7 +126,7 @@ def read_stamp(text: str, zone: tzinfo | None = None) -> datetime | None:
         return None
     try:
         moment = datetime.fromisoformat(f"{match[1]}T{match[2]}")
-        return placed(moment, _parse_zone(match[3], moment, zone) if match[3] else zone)
+        return attach_zone(moment, _parse_zone(match[3], moment, zone) if match[3] else zone)
     except (ValueError, ZoneError):
         return None
 
@@ -137,11 +137,11 @@ def stamp(moment: datetime) -> str:
 
     >>> (
     ...     stamp(datetime(2026, 12, 1, 18, tzinfo=zone_of("Europe/Berlin"))),
-    ...     stamp(datetime(2026, 12, 1, 18, tzinfo=UNPLACED)),
+    ...     stamp(datetime(2026, 12, 1, 18, tzinfo=UNKNOWN_ZONE)),
     ... )
     ('2026-12-01 17:00:00.000000 UTC', '2026-12-01 18:00:00.000000')
     """
-    is_known = moment.tzinfo is not UNPLACED
+    is_known = moment.tzinfo is not UNKNOWN_ZONE
     return f"{moment.astimezone(UTC):%Y-%m-%d %H:%M:%S.%f}{' UTC' if is_known else ''}"
 
 
@@ -151,18 +151,18 @@ def _parse_zone(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
     """
     if offset := _OFFSET.fullmatch(name):
         return datetime.fromisoformat(f"2026-01-01T00:00{offset[1]}:{offset[2]}").tzinfo or UTC
-    class_time = placed(moment, zone)
+    class_time = attach_zone(moment, zone)
     if class_time.tzname() == name:
         return class_time.tzinfo or UTC
     return zone_of(name)
 
 
-def iso(text: str) -> str:
+def to_iso_date(text: str) -> str:
     """Convert a date written by people or spreadsheets to ISO 8601 order. A text that is not a
     date, or is ambiguous, is returned unchanged.
 
     >>> [
-    ...     iso(text)
+    ...     to_iso_date(text)
     ...     for text in (
     ...         "10.12.2026 18:00",
     ...         "2026/12/10",
@@ -173,7 +173,12 @@ def iso(text: str) -> str:
     ...     )
     ... ]
     ['2026-12-10T18:00', '2026-12-10', '2026-12-31', '2026-12-31', '2026-12-01', '2026-12-10']
-    >>> iso("12/31/2026 6:05 PM"), iso("Dec 31, 2026"), iso("46387.75"), iso("10/12/2026")
+    >>> (
+    ...     to_iso_date("12/31/2026 6:05 PM"),
+    ...     to_iso_date("Dec 31, 2026"),
+    ...     to_iso_date("46387.75"),
+    ...     to_iso_date("10/12/2026"),
+    ... )
     ('2026-12-31T18:05', '2026-12-31', '2026-12-31T18:00', '10/12/2026')
     """
     if _SERIAL.fullmatch(text.strip()):
@@ -246,6 +251,8 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
     else:
         return read_stamp(text, zone)
     try:
-        return placed(datetime(year, month, day, hour, minute), zone)  # the time zone is added now
+        return attach_zone(
+            datetime(year, month, day, hour, minute), zone
+        )  # the time zone is added now
     except ValueError:
         return None

@@ -2,10 +2,10 @@
 numbers, and readable dates.
 
 >>> (
-...     shown(123456, "00000000"),
-...     shown(20260012, '0000"-"0000'),
-...     shown(0.5, "0%"),
-...     shown(202612345678901234),
+...     format_cell(123456, "00000000"),
+...     format_cell(20260012, '0000"-"0000'),
+...     format_cell(0.5, "0%"),
+...     format_cell(202612345678901234),
 ... )
 ('00123456', '2026-0012', '50%', '2.02612345678901E+17')
 
@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-MOST_DIGITS = 15
+MAX_DIGITS = 15
 _FORMAT = re.compile(r'(?:"[^"]*"|\\.|[0 ()-])+')
 """A number format that shows all digits."""
 _PART = re.compile(r'"([^"]*)"|\\(.)|0')
@@ -47,7 +47,7 @@ class Grid(NamedTuple):
     """The first formula without a result."""
 
 
-def shown(value: Any, number_format: str = "") -> str:
+def format_cell(value: Any, number_format: str = "") -> str:
     """Return the text that a spreadsheet shows for a cell."""
     if isinstance(value, datetime):
         return (
@@ -56,15 +56,15 @@ def shown(value: Any, number_format: str = "") -> str:
             else value.date().isoformat()
         )
     if isinstance(value, float):
-        value = float(f"{value:.{MOST_DIGITS}g}")  # 0.1 + 0.2 is 0.3 in a spreadsheet
+        value = float(f"{value:.{MAX_DIGITS}g}")  # 0.1 + 0.2 is 0.3 in a spreadsheet
     if isinstance(value, int | float) and number_format.endswith("%"):
         return f"{value * 100:g}%"
     if isinstance(value, float) and value.is_integer():
         value = int(value)
     if isinstance(value, int) and not isinstance(value, bool):
         return (
-            f"{value:.{MOST_DIGITS - 1}E}"
-            if abs(value) >= 10**MOST_DIGITS
+            f"{value:.{MAX_DIGITS - 1}E}"
+            if abs(value) >= 10**MAX_DIGITS
             else _apply_number_format(value, number_format)
         )
     return "" if value is None else str(value)

@@ -4,7 +4,7 @@ remark.
 >>> columns = (Column("number", others=("student id", "学号")), Column("name", others=("姓名",)))
 >>> [
 ...     column.others[-1]
-...     for column in understood(columns, "学号 Student ID;姓名 (as in the passport)")
+...     for column in add_header_aliases(columns, "学号 Student ID;姓名 (as in the passport)")
 ... ]
 ['学号 Student ID', '姓名 (as in the passport)']
 
@@ -22,19 +22,19 @@ from functools import lru_cache
 from itertools import islice
 
 from k8sedu.text.csv_tables import HEADER_LINES, SEPARATORS, Column
-from k8sedu.text.spelling import folded
+from k8sedu.text.spelling import fold_word
 
 _REMARK = re.compile(r"[(（][^()（）]*[^\W\d][^()（）]*[)）]")
-LONGEST = 100
+MAX_HEADER_LENGTH = 100
 """Maximum length of a header."""
 
 
-def understood(columns: Sequence[Column], text: str) -> tuple[Column, ...]:
+def add_header_aliases(columns: Sequence[Column], text: str) -> tuple[Column, ...]:
     """Return the columns with the additional names that the header of this text uses for them."""
     unknown_cells = [
         cell
         for cell in dict.fromkeys(_list_header_cells(text))
-        if not any(folded(cell) in _fold_names(column) for column in columns)
+        if not any(fold_word(cell) in _fold_names(column) for column in columns)
     ]
     aliases_by_column = (
         [cell for cell in unknown_cells if _is_alias(cell, _fold_names(column))]
@@ -49,7 +49,7 @@ def understood(columns: Sequence[Column], text: str) -> tuple[Column, ...]:
 @lru_cache(maxsize=256)
 def _fold_names(column: Column) -> frozenset[str]:
     """Return all names of a column, in a form that can be compared."""
-    return frozenset(map(folded, (column.name, *column.others)))
+    return frozenset(map(fold_word, (column.name, *column.others)))
 
 
 def _list_header_cells(text: str) -> Iterator[str]:
@@ -58,14 +58,14 @@ def _list_header_cells(text: str) -> Iterator[str]:
     for separator in SEPARATORS:
         with suppress(csv.Error):
             for fields in csv.reader(lines, delimiter=separator, skipinitialspace=True):
-                yield from (field for field in fields if len(field) <= LONGEST)
+                yield from (field for field in fields if len(field) <= MAX_HEADER_LENGTH)
 
 
 def _is_alias(cell: str, names: frozenset[str]) -> bool:
     """Return True if the cell contains a known name followed by a remark, or two known names."""
-    if folded(_REMARK.sub("", cell)) in names:
+    if fold_word(_REMARK.sub("", cell)) in names:
         return True
-    folded_cell = folded(cell)
+    folded_cell = fold_word(cell)
     return any(
         folded_cell[:split] in names and folded_cell[split:] in names
         for split in range(1, len(folded_cell))

@@ -14,13 +14,13 @@ from collections.abc import Iterable, Iterator
 from itertools import repeat
 from xml.etree import ElementTree as ET
 
-from k8sedu.homework.tables.cells import Grid, shown
+from k8sedu.homework.tables.cells import Grid, format_cell
 
 OFFICE, TABLE, TEXT, STYLE = (
     f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}"
     for name in ("office", "table", "text", "style")
 )
-MOST_CELLS = 2_000_000
+MAX_CELLS = 2_000_000
 """Maximum number of cells, because a short file can repeat a cell any number of times."""
 _GROUPED = re.compile(r"\d{1,3}(?:[.,'’\s]\d{3})+")
 
@@ -56,7 +56,7 @@ def _read_sheet(table: ET.Element, *, is_hidden: bool) -> Grid:
     rows: list[list[str]] = []
     hidden_rows: list[int] = []
     merged: list[tuple[int, int, int]] = []
-    cells_left = MOST_CELLS
+    cells_left = MAX_CELLS
     for row in _expand_repeats(table.iter(f"{TABLE}table-row"), "rows"):
         cells = list(_expand_repeats(filter(_is_cell, row), "columns"))
         if row.get(f"{TABLE}visibility", "visible") != "visible":
@@ -85,7 +85,7 @@ def _expand_repeats(elements: Iterable[ET.Element], axis: str) -> Iterator[ET.El
     pending: list[tuple[ET.Element, int]] = []
     for element in elements:
         repetitions = int(element.get(f"{TABLE}number-{axis}-repeated", "1"))
-        pending.append((element, min(repetitions, MOST_CELLS)))
+        pending.append((element, min(repetitions, MAX_CELLS)))
         has_content = any(
             part.tag == f"{TEXT}p" or f"{OFFICE}value" in part.attrib for part in element.iter()
         )
@@ -107,7 +107,7 @@ def _read_cell_text(cell: ET.Element) -> str:
     if kind == "date":
         return cell.get(f"{OFFICE}date-value", text).removesuffix("T00:00:00").replace("T", " ")
     if kind in ("float", "percentage") and value:
-        plain = shown(float(value), "0%" if kind == "percentage" else "")
+        plain = format_cell(float(value), "0%" if kind == "percentage" else "")
         shows_same_digits = (
             plain.isdecimal()
             and re.sub(r"\D", "", text).lstrip("0") == plain.lstrip("0")

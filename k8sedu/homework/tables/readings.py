@@ -4,7 +4,10 @@ Excel writes plain CSV files in the code page of Windows. A single name gives fe
 its bytes can also be letters in another code page, or even in UTF-8. A guess is therefore reported
 with an example. If the names could just as well be in another script, the user has to choose.
 
->>> [oddity(name) for name in ("姚平平", "Ҧƽƽ", "Jörg Müller", "J鰎g M黮ler", "ÀîÎ°", "Νίκος")]
+>>> [
+...     count_garbled_words(name)
+...     for name in ("姚平平", "Ҧƽƽ", "Jörg Müller", "J鰎g M黮ler", "ÀîÎ°", "Νίκος")
+... ]
 [0, 1, 0, 2, 1, 0]
 """
 
@@ -15,7 +18,7 @@ import re
 from collections.abc import Sequence
 
 from k8sedu.text.code_pages import FAMILY_NAME_FIRST, PAGES, Reading, readings
-from k8sedu.text.csv_tables import Column, columns_found
+from k8sedu.text.csv_tables import Column, count_matching_columns
 from k8sedu.text.personal_names import (
     SURNAMES,
     family_name_share,
@@ -28,19 +31,19 @@ __all__ = [
     "PAGES",
     "SURNAMES",
     "best_page",
-    "by_chance_page",
-    "differing",
+    "find_cjk_code_page",
+    "find_differing_word",
     "example",
-    "fitting",
-    "is_by_chance",
+    "find_best_readings",
+    "is_accidental_utf8",
     "is_mixed",
-    "oddity",
-    "put_right",
+    "count_garbled_words",
+    "repair_double_encoding",
 ]
 
-MOST_LETTERS = 20_000
+MAX_SAMPLED_LETTERS = 20_000
 """Maximum number of letters that are read to find the encoding of a text."""
-MOST_BY_CHANCE = 100
+MAX_ACCIDENTAL_UTF8_LETTERS = 100
 """A text with more non-ASCII letters than this cannot be valid UTF-8 by chance."""
 LONGEST_EXAMPLE = 40
 _MIXED = re.compile(
@@ -52,9 +55,9 @@ _DOUBLE_ENCODED = re.compile("[\x00-\x7f]*[\xc2-\xf4][\x80-\xbf€‚ƒ„…†
 """Matches a text whose first non-ASCII letter was saved in UTF-8 but read in Windows' code page."""
 
 
-def oddity(text: str) -> int:
+def count_garbled_words(text: str) -> int:
     """Return the number of words in a text that suggest a wrong encoding."""
-    return sum(map(is_misspelled, words_of(text[:MOST_LETTERS])))
+    return sum(map(is_misspelled, words_of(text[:MAX_SAMPLED_LETTERS])))
 
 
 def is_mixed(data: bytes) -> bool:
@@ -62,12 +65,12 @@ def is_mixed(data: bytes) -> bool:
     return _MIXED.search(data) is not None
 
 
-def fitting(data: bytes, columns: Sequence[Column]) -> list[Reading]:
+def find_best_readings(data: bytes, columns: Sequence[Column]) -> list[Reading]:
     """Return the best reading of a table, followed by those that fit about equally well. A reading
     whose header has more known columns always wins.
     """
     column_counts = {
-        reading: columns_found(io.StringIO(data.decode(reading.page)), columns)
+        reading: count_matching_columns(io.StringIO(data.decode(reading.page)), columns)
         for reading in readings(data)
     }
     best = [
@@ -78,21 +81,21 @@ def fitting(data: bytes, columns: Sequence[Column]) -> list[Reading]:
 
 def best_page(data: bytes, columns: Sequence[Column]) -> str:
     """Return the code page that fits a table best, or an empty string if none fits."""
-    candidates = [] if b"\0" in data or is_mixed(data) else fitting(data, columns)
+    candidates = [] if b"\0" in data or is_mixed(data) else find_best_readings(data, columns)
     return candidates[0].page if candidates else ""
 
 
-def differing(one: Reading, other: Reading) -> tuple[str, str]:
+def find_differing_word(first: Reading, second: Reading) -> tuple[str, str]:
     """Return a word that differs between two readings, as it appears in each."""
-    pairs = zip(one.text.split(" "), other.text.split(" "), strict=False)
-    return next((pair for pair in pairs if pair[0] != pair[1]), (one.text, other.text))
+    pairs = zip(first.text.split(" "), second.text.split(" "), strict=False)
+    return next((pair for pair in pairs if pair[0] != pair[1]), (first.text, second.text))
 
 
-def put_right(text: str) -> str:
+def repair_double_encoding(text: str) -> str:
     r"""Repair UTF-8 text that was opened in Windows' code page and saved; return any other
     text unchanged.
 
-    >>> put_right("JÃ¼rgen, çŽ‹å°\x8fæ˜Ž"), put_right("Jürgen, 王小明")
+    >>> repair_double_encoding("JÃ¼rgen, çŽ‹å°\x8fæ˜Ž"), repair_double_encoding("Jürgen, 王小明")
     ('Jürgen, 王小明', 'Jürgen, 王小明')
     """
     if not _DOUBLE_ENCODED.match(text):
@@ -105,24 +108,30 @@ def put_right(text: str) -> str:
         return text
 
 
-def is_by_chance(text: str, data: bytes) -> bool:
+def is_accidental_utf8(text: str, data: bytes) -> bool:
     """Return True if the text is probably not in UTF-8, although its bytes are valid. This can
     happen if it has only a few Chinese or Korean characters.
 
     >>> name = "姚平平".encode("gbk")
-    >>> name.decode(), is_by_chance(name.decode(), name), is_by_chance("Ия", "Ия".encode())
+    >>> (
+    ...     name.decode(),
+    ...     is_accidental_utf8(name.decode(), name),
+    ...     is_accidental_utf8("Ия", "Ия".encode()),
+    ... )
     ('Ҧƽƽ', True, False)
     """
-    if len(data) - len(text) >= MOST_BY_CHANCE or not any(map(_is_unlike_a_name, words_of(text))):
+    if len(data) - len(text) >= MAX_ACCIDENTAL_UTF8_LETTERS or not any(
+        map(_is_unlike_a_name, words_of(text))
+    ):
         return False
-    return bool(by_chance_page(data))
+    return bool(find_cjk_code_page(data))
 
 
-def by_chance_page(data: bytes) -> str:
+def find_cjk_code_page(data: bytes) -> str:
     """Return the code page in which all words are Chinese or Korean names, or an empty string."""
     for page in FAMILY_NAME_FIRST:
         text = data.decode(page, "replace")
-        if not oddity(text) and family_name_share(words_of(text)) == 1:
+        if not count_garbled_words(text) and family_name_share(words_of(text)) == 1:
             return page
     return ""
 
@@ -141,5 +150,5 @@ def example(text: str) -> str:
     cells = [cell.strip() for cell in re.findall(r'[^\x00-\x1f,;"]+', text) if not cell.isascii()]
     if not cells:
         return ""
-    garbled = (cell for cell in cells[:MOST_BY_CHANCE] if oddity(cell))
+    garbled = (cell for cell in cells[:MAX_ACCIDENTAL_UTF8_LETTERS] if count_garbled_words(cell))
     return next(garbled, cells[0])[:LONGEST_EXAMPLE]

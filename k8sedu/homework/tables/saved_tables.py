@@ -17,35 +17,35 @@ from typing import NamedTuple
 from unicodedata import normalize
 
 from k8sedu.homework.tables.readings import (
-    by_chance_page,
-    differing,
     example,
-    fitting,
-    is_by_chance,
+    find_best_readings,
+    find_cjk_code_page,
+    find_differing_word,
+    is_accidental_utf8,
     is_mixed,
-    put_right,
+    repair_double_encoding,
 )
-from k8sedu.homework.tables.workbooks import OLDER, PAGE, read_workbook
+from k8sedu.homework.tables.workbooks import PAGE, XLS_SIGNATURE, read_workbook
 from k8sedu.homework.tables.written_tables import (
     as_id,
     as_text,
     as_written,
-    harmless,
+    escape_formula,
     set_aside,
     write_table,
 )
-from k8sedu.host.files import MOST_BYTES
+from k8sedu.host.files import MAX_FILE_BYTES
 from k8sedu.text.code_pages import NAMED_PAGE, PAGES, NoDetectorError, Reading
 from k8sedu.text.csv_tables import Column
-from k8sedu.text.decoding import TextInputError, decode, encoding_of, refuse_others
+from k8sedu.text.decoding import TextInputError, decode, encoding_of, reject_non_text
 
 __all__ = [
     "Saved",
     "as_id",
-    "as_kept",
+    "read_for_copy",
     "as_text",
     "as_written",
-    "harmless",
+    "escape_formula",
     "read_saved",
     "set_aside",
     "write_table",
@@ -55,7 +55,7 @@ WORKBOOK = b"PK\x03\x04"
 """The first bytes of an .xlsx or .ods file."""
 FLAT = re.compile(rb"<\?xml[^>]*>\s*<office:document\b")
 """Matches the beginning of an .fods file, LibreOffice's uncompressed format."""
-MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+BYTE_ORDER_MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 """Byte-order marks, which identify the encoding of a text."""
 FOREIGN = {
     re.compile(rb"(?:\xef\xbb\xbf)?\s*<\?xml\b"): "an XML file that only spreadsheets can read",
@@ -85,13 +85,13 @@ def read_saved(path: Path, columns: Sequence[Column]) -> Saved:
         TextInputError: the file is neither a text nor a readable workbook, or no code page fits.
         OSError: the file cannot be read.
     """
-    data = path.read_bytes()[:MOST_BYTES]
+    data = path.read_bytes()[:MAX_FILE_BYTES]
     if _is_workbook(data):
         sheet = read_workbook(path, columns)
         saved = Saved(sheet.text, sheet.notes)
     else:
         saved = _read_text(data, path.name, columns)
-    repaired = put_right(saved.text)
+    repaired = repair_double_encoding(saved.text)
     if repaired == saved.text:
         return saved
     problem = f"{path.name} was opened with the wrong encoding and then saved"
@@ -101,7 +101,7 @@ def read_saved(path: Path, columns: Sequence[Column]) -> Saved:
     )
 
 
-def as_kept(path: Path) -> bytes:
+def read_for_copy(path: Path) -> bytes:
     """Return the content for a copy of a table that later commands read without `--encoding`."""
     data = path.read_bytes()
     page = "" if _is_workbook(data) else _named_page(data)
@@ -109,7 +109,7 @@ def as_kept(path: Path) -> bytes:
 
 
 def _is_workbook(data: bytes) -> bool:
-    return bool(data.startswith((WORKBOOK, OLDER)) or FLAT.match(data) or PAGE.match(data))
+    return bool(data.startswith((WORKBOOK, XLS_SIGNATURE)) or FLAT.match(data) or PAGE.match(data))
 
 
 def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
@@ -118,25 +118,25 @@ def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
             raise TextInputError(
                 f"{name} is {description}; open it in a spreadsheet and save it as .xlsx"
             )
-    refuse_others(data, name)
+    reject_non_text(data, name)
     if page := _named_page(data):
         return Saved(_decode_as(data, page, name))
     try:
         text = decode(data, name)
     except TextInputError as error:
-        if NAMED_PAGE.get() or data.startswith(MARKS) or b"\0" in data:
+        if NAMED_PAGE.get() or data.startswith(BYTE_ORDER_MARKS) or b"\0" in data:
             raise
         if is_mixed(data) or not (candidates := _detect_readings(data, name, columns)):
             raise TextInputError(f"{error}, or {NAME_IT}") from None
         return _decode_best_guess(data, name, candidates)
-    if NAMED_PAGE.get() or encoding_of(data) != "utf-8" or not is_by_chance(text, data):
+    if NAMED_PAGE.get() or encoding_of(data) != "utf-8" or not is_accidental_utf8(text, data):
         return Saved(text)
-    return _decode_with_note(data, name, by_chance_page(data))
+    return _decode_with_note(data, name, find_cjk_code_page(data))
 
 
 def _detect_readings(data: bytes, name: str, columns: Sequence[Column]) -> list[Reading]:
     try:
-        return fitting(data, columns)
+        return find_best_readings(data, columns)
     except NoDetectorError:
         raise NoDetectorError.about(name, f"save it as “CSV UTF-8”, {NAME_IT}") from None
 
@@ -149,7 +149,7 @@ def _named_page(data: bytes) -> str:
     if not page or page == "utf-8" or encoding_of(data) != "utf-8":
         return ""
     try:
-        return page if is_by_chance(data.decode(), data) else ""
+        return page if is_accidental_utf8(data.decode(), data) else ""
     except UnicodeDecodeError:
         return page
 
@@ -170,7 +170,7 @@ def _decode_best_guess(data: bytes, name: str, candidates: Sequence[Reading]) ->
     """Return a table in the best of its readings, unless another one changes whole names."""
     best, *alternatives = candidates
     for alternative in alternatives:
-        best_word, other_word = differing(best, alternative)
+        best_word, other_word = find_differing_word(best, alternative)
         letters = set(filter(str.isalpha, best_word))
         if letters and letters.isdisjoint(other_word):
             raise TextInputError(
@@ -180,7 +180,7 @@ def _decode_best_guess(data: bytes, name: str, candidates: Sequence[Reading]) ->
             )
     if not alternatives:
         return _decode_with_note(data, name, best.page)
-    best_word, other_word = differing(best, alternatives[0])
+    best_word, other_word = find_differing_word(best, alternatives[0])
     page = alternatives[0].page
     caveat = f"; {best_word!r} could also be {other_word!r}, in {PAGES.get(page, page)} (--encoding {page})"
     return _decode_with_note(data, name, best.page, caveat)

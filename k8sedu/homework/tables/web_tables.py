@@ -19,8 +19,8 @@ from k8sedu.text.code_pages import page_named
 from k8sedu.text.decoding import encoding_of
 
 _CHARSET = re.compile(rb"""<meta[^>]+charset\s*=\s*["']?([\w-]+)""", re.IGNORECASE)
-MOST_SPANNED = 1_000
-UNSHOWN = ("comment", "script", "style")
+MAX_SPAN = 1_000
+INVISIBLE_TAGS = ("comment", "script", "style")
 
 
 def grids(data: bytes) -> Iterator[Grid]:
@@ -86,12 +86,12 @@ class _TableParser(HTMLParser):
             if not table.rows:  # the page has left out <tr>
                 table.rows.append([])
             spans = dict(attrs)
-            columns = min(int(spans.get("colspan") or 1), MOST_SPANNED)
-            rows = min(int(spans.get("rowspan") or 1), MOST_SPANNED)
+            columns = min(int(spans.get("colspan") or 1), MAX_SPAN)
+            rows = min(int(spans.get("rowspan") or 1), MAX_SPAN)
             table.begin_cell(columns, rows)
         elif tag == "br":
             self.handle_data(" ")
-        self.is_shown = tag not in UNSHOWN
+        self.is_shown = tag not in INVISIBLE_TAGS
 
     def handle_endtag(self, tag: str) -> None:
         """Finish the current table at its end tag."""

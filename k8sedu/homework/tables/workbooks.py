@@ -17,14 +17,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.homework.tables import opendocument, web_tables
-from k8sedu.homework.tables.cells import Grid, shown
-from k8sedu.homework.tables.headers import understood
-from k8sedu.host.installing import for_extra
-from k8sedu.language import inflected, plural
-from k8sedu.text.csv_tables import Column, columns_found
+from k8sedu.homework.tables.cells import Grid, format_cell
+from k8sedu.homework.tables.headers import add_header_aliases
+from k8sedu.host.installing import install_hint_for_extra
+from k8sedu.language import inflect, plural
+from k8sedu.text.csv_tables import Column, count_matching_columns
 from k8sedu.text.decoding import TextInputError
 
-OLDER = b"\xd0\xcf\x11\xe0"
+XLS_SIGNATURE = b"\xd0\xcf\x11\xe0"
 """The first bytes of an .xls file."""
 PAGE = re.compile(
     rb"(?:\xef\xbb\xbf)?\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|!--|html|head|meta|style|table)\b",
@@ -34,7 +34,7 @@ PAGE = re.compile(
 
 
 LOCKED = "protected by a password"
-OTHERS = {
+NON_WORKBOOK_PARTS = {
     "word/document.xml": "a text document",
     "Index/Document.iwa": "an Apple Numbers file",
     "ppt/presentation.xml": "a presentation",
@@ -87,7 +87,7 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
 
 
 def _count_columns(sheet: Sheet, columns: Sequence[Column]) -> int:
-    return columns_found(io.StringIO(sheet.text), understood(columns, sheet.text))
+    return count_matching_columns(io.StringIO(sheet.text), add_header_aliases(columns, sheet.text))
 
 
 def _read_sheets(path: Path) -> list[Sheet]:
@@ -97,7 +97,9 @@ def _read_sheets(path: Path) -> list[Sheet]:
         kind = _name_unreadable_kind(data)
         sheets = [] if kind else [_as_sheet(grid, path.name) for grid in _read_grids(data)]
     except ImportError:
-        remedy = f"save it as “CSV UTF-8”, or install its reader: {for_extra('homework')}"
+        remedy = (
+            f"save it as “CSV UTF-8”, or install its reader: {install_hint_for_extra('homework')}"
+        )
         raise TextInputError(f"{path.name} is a workbook; {remedy}") from None
     except Exception as error:  # the libraries raise many kinds of errors
         raise TextInputError(
@@ -112,7 +114,7 @@ def _name_unreadable_kind(data: bytes) -> str:
     """Return what kind of file this is if no reader can open it, or an empty string for a
     workbook.
     """
-    if data.startswith(OLDER) and "EncryptedPackage".encode("utf-16-le") in data:
+    if data.startswith(XLS_SIGNATURE) and "EncryptedPackage".encode("utf-16-le") in data:
         return LOCKED
     if not zipfile.is_zipfile(io.BytesIO(data)):
         return ""
@@ -122,8 +124,8 @@ def _name_unreadable_kind(data: bytes) -> str:
         if manifest in parts and b"encryption-data" in archive.read(manifest):
             return LOCKED
     for part in parts:
-        if part in OTHERS:
-            return OTHERS[part]
+        if part in NON_WORKBOOK_PARTS:
+            return NON_WORKBOOK_PARTS[part]
     is_workbook = "content.xml" in parts or any(part.startswith("xl/") for part in parts)
     return "" if is_workbook else "an archive"
 
@@ -133,7 +135,7 @@ def _read_grids(data: bytes) -> Iterable[Grid]:
     if PAGE.match(data):
         return web_tables.grids(data)
     if not zipfile.is_zipfile(io.BytesIO(data)):
-        return _read_xls(data) if data.startswith(OLDER) else opendocument.grids(data)
+        return _read_xls(data) if data.startswith(XLS_SIGNATURE) else opendocument.grids(data)
     with zipfile.ZipFile(io.BytesIO(data)) as archive:
         parts = archive.namelist()
         has_formulas = any(
@@ -158,7 +160,7 @@ def _read_xlsx(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
     formula_book = openpyxl.load_workbook(io.BytesIO(data)) if has_formulas else book
     for sheet in book.worksheets:
         rows = [
-            [unescape(shown(cell.value, str(cell.number_format))) for cell in row]
+            [unescape(format_cell(cell.value, str(cell.number_format))) for cell in row]
             for row in sheet.iter_rows()
         ]
         unsolved = ""
@@ -235,13 +237,13 @@ def _format_xls_cell(cell: Any, book: Any) -> str:
     import xlrd
 
     if cell.ctype == xlrd.XL_CELL_DATE:
-        return shown(xlrd.xldate_as_datetime(cell.value, book.datemode))
+        return format_cell(xlrd.xldate_as_datetime(cell.value, book.datemode))
     if cell.ctype == xlrd.XL_CELL_ERROR:
         return str(xlrd.error_text_from_code.get(cell.value, "#N/A"))
     if cell.ctype == xlrd.XL_CELL_BOOLEAN:
         return str(bool(cell.value))
     format_key = book.xf_list[cell.xf_index].format_key
-    return shown(cell.value, str(book.format_map[format_key].format_str))
+    return format_cell(cell.value, str(book.format_map[format_key].format_str))
 
 
 def _read_xlsb(data: bytes) -> Iterator[Grid]:
@@ -253,7 +255,7 @@ def _read_xlsb(data: bytes) -> Iterator[Grid]:
         rows = book.get_sheet_by_name(sheet.name).to_python()
         yield Grid(
             sheet.name,
-            [[shown(value) for value in row] for row in rows],
+            [[format_cell(value) for value in row] for row in rows],
             is_hidden="Visible" not in str(sheet.visible),
         )
 
@@ -268,7 +270,7 @@ def _as_sheet(grid: Grid, file: str) -> Sheet:
     hidden_count = sum(any(rows[number]) for number in grid.hidden_rows if number < len(rows))
     notes = []
     if hidden_count:
-        were = inflected(hidden_count, "was", "were")
+        were = inflect(hidden_count, "was", "were")
         notes.append(
             f"{file}: {plural(hidden_count, 'hidden row')} of the sheet {grid.name!r} {were} read, too"
         )

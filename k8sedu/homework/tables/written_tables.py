@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.host.files import is_stream, write_whole
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.text.decoding import TextInputError
 
 _FORMULA = re.compile(r"\s*[=+\-@＝＋－＠]\s*\S|[\t\r]")
@@ -54,7 +54,7 @@ def _build_workbook(text: str) -> bytes:
         import openpyxl
     except ImportError:
         raise TextInputError(
-            f"writing a workbook needs a package: {for_extra('homework')}; or use a .csv file"
+            f"writing a workbook needs a package: {install_hint_for_extra('homework')}; or use a .csv file"
         ) from None
     book = openpyxl.Workbook()
     sheet = book.active
@@ -88,11 +88,16 @@ def set_aside(path: Path, content: str) -> Path | None:
     return path.replace(backup)
 
 
-def harmless(cell: Any) -> Any:
+def escape_formula(cell: Any) -> Any:
     """Return the text in a form that no spreadsheet reads as a formula, even if it begins with
     spaces or full-width characters.
 
-    >>> harmless("=HYPERLINK(...)"), harmless(" =1+1"), harmless("-"), harmless(-3)
+    >>> (
+    ...     escape_formula("=HYPERLINK(...)"),
+    ...     escape_formula(" =1+1"),
+    ...     escape_formula("-"),
+    ...     escape_formula(-3),
+    ... )
     ("'=HYPERLINK(...)", "' =1+1", '-', -3)
     """
     return f"'{cell}" if isinstance(cell, str) and _FORMULA.match(cell) else cell
@@ -105,7 +110,7 @@ def as_text(cell: str) -> str:
     >>> as_text("2.5"), as_text("3-4"), as_text("0012"), as_text("Mar 5"), as_text("three")
     ("'2.5", "'3-4", "'0012", "'Mar 5", 'three')
     """
-    return f"'{cell}" if _NUMBER_OR_DATE.fullmatch(cell) else str(harmless(cell))
+    return f"'{cell}" if _NUMBER_OR_DATE.fullmatch(cell) else str(escape_formula(cell))
 
 
 def as_id(name: str) -> str:
@@ -119,7 +124,7 @@ def as_id(name: str) -> str:
 
 
 def as_written(cell: str) -> str:
-    """Return the text of a cell without the apostrophe added by `harmless` or `as_text`.
+    """Return the text of a cell without the apostrophe added by `escape_formula` or `as_text`.
 
     >>> as_written("'=1"), as_written("'2.5"), as_written("'tis well said")
     ('=1', '2.5', "'tis well said")

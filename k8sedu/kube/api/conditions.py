@@ -55,15 +55,15 @@ def with_condition(conditions: Sequence[Condition], new: Condition) -> tuple[Con
     return tuple(new if condition is old else condition for condition in conditions)
 
 
-def disrupted(pod: Pod, reason: str, message: str, *, now_ms: int) -> Pod:
+def mark_disrupted(pod: Pod, reason: str, message: str, *, now_ms: int) -> Pod:
     """Return the Pod with the condition `DisruptionTarget`. It shows that the cluster terminates
     the Pod, so that a Job can ignore this failure. If the condition is already set, return the same
     Pod.
 
-    >>> pod = disrupted(Pod(), "PreemptionByScheduler", "preempted", now_ms=0)
+    >>> pod = mark_disrupted(Pod(), "PreemptionByScheduler", "preempted", now_ms=0)
     >>> (
     ...     pod.status.conditions[0].type,
-    ...     disrupted(pod, "PreemptionByScheduler", "preempted", now_ms=9_000) is pod,
+    ...     mark_disrupted(pod, "PreemptionByScheduler", "preempted", now_ms=9_000) is pod,
     ... )
     ('DisruptionTarget', True)
     """
@@ -82,14 +82,17 @@ def disrupted(pod: Pod, reason: str, message: str, *, now_ms: int) -> Pod:
     return pod.evolve(status=pod.status.evolve(conditions=with_condition(conditions, new)))
 
 
-def unready(pod: Pod, *, now_ms: int) -> Pod:
+def mark_unready(pod: Pod, *, now_ms: int) -> Pod:
     """Return the Pod marked as not ready, because its node is unreachable. If it was not ready
     before, return the same Pod.
 
     >>> pod = Pod.of(
     ...     {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
     ... )
-    >>> unready(pod, now_ms=0).status.conditions[0].status, unready(Pod(), now_ms=0) == Pod()
+    >>> (
+    ...     mark_unready(pod, now_ms=0).status.conditions[0].status,
+    ...     mark_unready(Pod(), now_ms=0) == Pod(),
+    ... )
     ('False', True)
     """
     ready = condition_of(pod.status.conditions, "Ready")

@@ -27,7 +27,7 @@ BUILT_IN = frozenset(
     }
 )
 OWN_METADATA = ("name", "namespace", "labels", "annotations")
-SERVER_NOTES = (
+SERVER_ANNOTATIONS = (
     "kubectl.kubernetes.io/last-applied",
     "deployment.kubernetes.io/",
     "pv.kubernetes.io/",
@@ -115,7 +115,7 @@ def _strip_server_fields(document: dict[str, Any]) -> dict[str, Any]:
     metadata = {key: value for key, value in document["metadata"].items() if key in OWN_METADATA}
     annotation_items = metadata.get("annotations", {}).items()
     metadata["annotations"] = {
-        key: text for key, text in annotation_items if not key.startswith(SERVER_NOTES)
+        key: text for key, text in annotation_items if not key.startswith(SERVER_ANNOTATIONS)
     }
     if kind != "Node":  # a node's size is in its status
         document.pop("status", None)

@@ -61,7 +61,7 @@ __all__ = [
     "fields_of",
     "nearest",
     "plain",
-    "quoted",
+    "to_go_fields",
     "reader",
     "shallow",
     "wire_name",
@@ -225,7 +225,7 @@ class Value:
 ValueT = TypeVar("ValueT", bound=Value)
 _IMMUTABLE = (str, Value, int, types.NoneType)
 
-SPELLED = {
+ACRONYMS = {
     word.capitalize(): word
     for word in ("IP", "IPs", "CIDR", "CIDRs", "ID", "PID", "IPC", "UUID", "FQDN")
 }
@@ -240,7 +240,7 @@ def wire_name(name: str) -> str:
     """
     first, *later_words = name.rstrip("_").split("_")
     return first + "".join(
-        SPELLED.get(word.capitalize(), word.capitalize()) for word in later_words
+        ACRONYMS.get(word.capitalize(), word.capitalize()) for word in later_words
     )
 
 
@@ -509,14 +509,14 @@ def shallow(value: Value | Quantity) -> Any:
     return {**document, **values["extra"]} if "extra" in values else document
 
 
-def quoted(value: Value) -> dict[str, Any]:
+def to_go_fields(value: Value) -> dict[str, Any]:
     """Return all fields of an object under their Go names, with null for missing ones. The API
     server quotes rejected objects in this form.
 
     >>> class Budget(Value):
     ...     min_available: int | None = None
     ...     max_unavailable: int | None = None
-    >>> quoted(Budget(min_available=1))
+    >>> to_go_fields(Budget(min_available=1))
     {'MinAvailable': 1, 'MaxUnavailable': None}
     """
     return {
@@ -526,7 +526,7 @@ def quoted(value: Value) -> dict[str, Any]:
     }
 
 
-def opened(value: Any) -> Any:
+def to_plain_except_parsed(value: Any) -> Any:
     """Return a value as plain data, like `plain`, except for the parts that were parsed from a
     document. These parts are known to be valid, so they are not parsed again.
 
@@ -534,20 +534,20 @@ def opened(value: Any) -> Any:
     ...     number: int = 0
     >>> class Server(Value):
     ...     ports: tuple[Port, ...] = ()
-    >>> opened(Server(ports=(Port.of({"number": 80}), Port(number=81))))
+    >>> to_plain_except_parsed(Server(ports=(Port.of({"number": 80}), Port(number=81))))
     {'ports': [Port(number=80), {'number': 81}]}
     """
     kind = type(value)
     if kind is str or kind is int or kind is bool:
         return value
     if kind is tuple or kind is list:
-        return [opened(item) for item in value]
+        return [to_plain_except_parsed(item) for item in value]
     if kind is Frozen or kind is dict:
-        return {key: opened(item) for key, item in value.items()}
+        return {key: to_plain_except_parsed(item) for key, item in value.items()}
     if isinstance(value, Value):
         if hasattr(value, "is_parsed"):
             return value
-        convert = plain if value.gives("extra") else opened
+        convert = plain if value.gives("extra") else to_plain_except_parsed
         return {wire: convert(part) for wire, part in shallow(value).items()}
     return str(value) if kind is Quantity else value
 

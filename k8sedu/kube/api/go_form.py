@@ -13,8 +13,8 @@ from collections.abc import Callable, Mapping
 from functools import cache
 from typing import Any
 
-from k8sedu.kube.api.resources import listed
-from k8sedu.kube.api.schema.go_types import by_word, is_struct, type_of
+from k8sedu.kube.api.resources import read_resource_table
+from k8sedu.kube.api.schema.go_types import index_struct_fields, is_struct_type, type_of
 
 Document = dict[str, Any]
 EVENT: Document = {
@@ -38,7 +38,7 @@ def as_written(document: Document, version: str, kind: str) -> Document:
     [{'name': 'web', 'state': {}, 'lastState': {}, 'ready': False, 'restartCount': 0, 'image': '',
     'imageID': ''}]
     """
-    if (version, kind) not in listed():
+    if (version, kind) not in read_resource_table():
         return document
     if (version, kind) == ("v1", "Event"):
         return {**EVENT, **document}
@@ -48,7 +48,7 @@ def as_written(document: Document, version: str, kind: str) -> Document:
         return {name: part for name, part in document.items() if part or name != "subsets"}
     if kind == "EndpointSlice":
         return document | {name: document.get(name) or None for name in ("endpoints", "ports")}
-    fields = by_word(type_of(version, kind))
+    fields = index_struct_fields(type_of(version, kind))
     if "status" not in fields:
         return document
     status = _make_writer(fields["status"].type)(document.get("status") or {})
@@ -64,7 +64,7 @@ def as_written(document: Document, version: str, kind: str) -> Document:
 @cache
 def _list_omitted_fields(go_type: str) -> tuple[frozenset[str], frozenset[str]]:
     """Return two sets of fields of a type: those omitted when null, and those omitted when zero."""
-    fields = by_word(go_type).items()
+    fields = index_struct_fields(go_type).items()
     return (
         frozenset(name for name, field in fields if field.omits_null),
         frozenset(name for name, field in fields if field.omits_zero),
@@ -94,13 +94,13 @@ def _make_writer(go_type: str) -> Callable[[Any], Any]:
         if write_item is _write_unchanged:
             return _write_unchanged
         return lambda value: [write_item(element) for element in value]
-    fields = by_word(go_type)
+    fields = index_struct_fields(go_type)
     if not fields:
         return _write_unchanged
     zero_values = {
         name: _make_zero_value(field.type)
         for name, field in fields.items()
-        if field.is_kept or is_struct(field.type)
+        if field.is_kept or is_struct_type(field.type)
     }
     writers = ((name, _make_writer(field.type)) for name, field in fields.items())
     nested_writers = [(name, write) for name, write in writers if write is not _write_unchanged]
@@ -121,36 +121,36 @@ def _write_unchanged(value: Any) -> Any:
 
 def _make_zero_value(go_type: str) -> Any:
     """Return what Go writes for an unset field; the fields of a struct are added later."""
-    if by_word(go_type):
+    if index_struct_fields(go_type):
         return {}
-    is_null = go_type[0] in "*[" or is_struct(go_type)  # "*" starts a pointer, and "[" a slice
+    is_null = go_type[0] in "*[" or is_struct_type(go_type)  # "*" starts a pointer, and "[" a slice
     return ZERO.get(go_type, None if is_null else "")
 
 
 ZERO: Mapping[str, Any] = {"bool": False, "int32": 0, "int64": 0, "intstr.IntOrString": 0}
 
 
-def without_zeros(found: Any, held: str) -> Any:
+def omit_zero_values(value: Any, go_type: str) -> Any:
     """Return a document without the fields that Go omits when they are empty, even if the client
     sent them.
 
-    >>> without_zeros(
+    >>> omit_zero_values(
     ...     {"spec": {"paused": False, "replicas": 0, "minReadySeconds": 0}}, "v1.Deployment"
     ... )
     {'spec': {'replicas': 0}}
     """
-    held = held.lstrip("*")
-    if isinstance(found, list):
-        item_type = held[2:]  # without "[]"
-        if not is_struct(item_type):
-            return found
-        return [without_zeros(item, item_type) for item in found]
-    fields = by_word(held) if isinstance(found, dict) else {}
+    go_type = go_type.lstrip("*")
+    if isinstance(value, list):
+        item_type = go_type[2:]  # without "[]"
+        if not is_struct_type(item_type):
+            return value
+        return [omit_zero_values(item, item_type) for item in value]
+    fields = index_struct_fields(go_type) if isinstance(value, dict) else {}
     if not fields:
-        return found
+        return value
     return {
-        name: without_zeros(part, fields[name].type) if name in fields else part
-        for name, part in _omit_empty_fields(found, held).items()
+        name: omit_zero_values(part, fields[name].type) if name in fields else part
+        for name, part in _omit_empty_fields(value, go_type).items()
         if part is not None
     }
 
@@ -170,7 +170,7 @@ def _complete_pod_status(status: Document, generation: int) -> Document:
     for name in ("containerStatuses", "initContainerStatuses"):
         if name in status:
             completed[name] = [
-                {**container_status, "image": qualified(container_status["image"])}
+                {**container_status, "image": qualify_image(container_status["image"])}
                 for container_status in status[name]
             ]
     if "startTime" in status:
@@ -205,10 +205,14 @@ def _add_container_resources(status: Document, spec: Document) -> Document:
     return status | {"containerStatuses": updated}
 
 
-def qualified(image: str) -> str:
+def qualify_image(image: str) -> str:
     """Return an image with its registry and tag, as the container runtime reports it.
 
-    >>> qualified("nginx:1.27"), qualified("shop/web"), qualified("registry.k8s.io/pause:3.10")
+    >>> (
+    ...     qualify_image("nginx:1.27"),
+    ...     qualify_image("shop/web"),
+    ...     qualify_image("registry.k8s.io/pause:3.10"),
+    ... )
     ('docker.io/library/nginx:1.27', 'docker.io/shop/web:latest', 'registry.k8s.io/pause:3.10')
     """
     if not image:

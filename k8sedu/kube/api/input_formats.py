@@ -144,12 +144,12 @@ KEYS: tuple[tuple[set[str], str], ...] = (
 """Keys by which a document without a kind is recognized → the format of the document."""
 
 
-def recognised(text: str) -> UnsupportedInput | None:
+def recognize_format(text: str) -> UnsupportedInput | None:
     r"""Return the format of an input that is not a manifest, or None if it is unknown.
 
-    >>> recognised("NAME   STATUS   AGE\nn1     Ready    10d\n").sentence
+    >>> recognize_format("NAME   STATUS   AGE\nn1     Ready    10d\n").sentence
     'this is a table that kubectl printed, expected the output of the same command with -o yaml'
-    >>> recognised("kind: Pod\nmetadata:\n  name: {{ .Release.Name }}\n").line
+    >>> recognize_format("kind: Pod\nmetadata:\n  name: {{ .Release.Name }}\n").line
     3
     """
     if template := TEMPLATE.search(text):
@@ -166,26 +166,26 @@ def recognised(text: str) -> UnsupportedInput | None:
     return None
 
 
-def recognised_document(found: Any) -> str:
+def recognize_document(document: Any) -> str:
     """Return the format of a document that is not an API object, or "" if it is unknown.
 
-    >>> recognised_document({"services": {"web": {"image": "nginx"}}})
+    >>> recognize_document({"services": {"web": {"image": "nginx"}}})
     'this is a Docker Compose file, expected Kubernetes manifests (kompose convert creates them)'
-    >>> recognised_document({"apiversion": "v1", "kind": "Pod"})
+    >>> recognize_document({"apiversion": "v1", "kind": "Pod"})
     'apiVersion not set; got "apiversion", did you mean "apiVersion"?'
     """
-    if not isinstance(found, Mapping):
+    if not isinstance(document, Mapping):
         return ""
-    if sentence := KINDS.get(str(found.get("kind"))):
+    if sentence := KINDS.get(str(document.get("kind"))):
         return sentence
-    if str(found.get("apiVersion")).startswith("kind.x-k8s.io/"):
+    if str(document.get("apiVersion")).startswith("kind.x-k8s.io/"):
         return PROGRAM
-    if "kind" not in found:
+    if "kind" not in document:
         for keys, description in KEYS:
-            if keys <= found.keys():
+            if keys <= document.keys():
                 return description
     for field in ("apiVersion", "kind"):
-        if not found.get(field):
-            typo = nearest(field, [str(name) for name in found if name != field], cutoff=0.8)
+        if not document.get(field):
+            typo = nearest(field, [str(name) for name in document if name != field], cutoff=0.8)
             return f'{field} not set; got "{typo}", did you mean "{field}"?' if typo else ""
     return ""

@@ -4,7 +4,7 @@ Each kind has four names: `Pod` in a manifest, `pods` in a URL, `po` on the comm
 `/registry/pods/…` in etcd. Two kinds have a different name in etcd for historical reasons: nodes
 are `minions`, and ReplicationControllers are `controllers`. The names are in `resources.txt`.
 
-Left out: most conversions between the versions of a kind. Versions in `ALIKE` have the same fields
+Left out: most conversions between the versions of a kind. Versions in `EQUIVALENT_VERSIONS` have the same fields
 and share a class, those in `CONVERTED` are converted. Any other unknown version becomes a plain
 `ApiObject`.
 """
@@ -19,7 +19,7 @@ from k8sedu.kube.api import objects
 from k8sedu.kube.api.fields import FieldError
 from k8sedu.kube.api.objects.autoscaling import from_v1
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.api.resources import listed
+from k8sedu.kube.api.resources import read_resource_table
 
 KINDS: dict[tuple[str, str], type[ApiObject]] = {
     (kind.API_VERSION, kind.KIND): kind
@@ -28,7 +28,7 @@ KINDS: dict[tuple[str, str], type[ApiObject]] = {
 }
 """(apiVersion, kind) → the class of the kind."""
 
-ALIKE = {
+EQUIVALENT_VERSIONS = {
     (version, kind.KIND): kind
     for version, kind in (
         ("batch/v1beta1", objects.CronJob),
@@ -50,7 +50,7 @@ version.
 
 SCALABLE = tuple(
     KINDS[version_and_kind]
-    for version_and_kind, line in listed().items()
+    for version_and_kind, line in read_resource_table().items()
     if "scale" in line.subresources and version_and_kind in KINDS
 )
 """Kinds with the subresource `scale`, which has the number of replicas and the selector for the
@@ -88,7 +88,7 @@ def resource(name: str | type[ApiObject] | ApiObject) -> type[ApiObject]:
         return type(name)
     if not isinstance(name, str):
         return name
-    kind = SPOKEN.get(name.lower())
+    kind = KINDS_BY_ALIAS.get(name.lower())
     if kind is None:
         raise UnknownKindError(
             f"there is no resource {name!r}, expected one of {', '.join(RESOURCES)}"
@@ -187,7 +187,9 @@ def read(document: Mapping[str, Any] | ApiObject) -> ApiObject:
         raise FieldError("", document, "an object: a mapping with apiVersion, kind and metadata")
     document = converted(document)
     version, kind = (_require_string(document, name) for name in ("apiVersion", "kind"))
-    return (KINDS.get((version, kind)) or ALIKE.get((version, kind)) or ApiObject).of(document)
+    return (KINDS.get((version, kind)) or EQUIVALENT_VERSIONS.get((version, kind)) or ApiObject).of(
+        document
+    )
 
 
 def converted(document: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -208,7 +210,7 @@ def _require_string(document: Mapping[str, Any], name: str) -> str:
     return text
 
 
-SPOKEN: dict[str, type[ApiObject]] = {
+KINDS_BY_ALIAS: dict[str, type[ApiObject]] = {
     word.lower(): kind
     for kind in KINDS.values()
     for word in (kind.RESOURCE, kind.KIND, *kind.SHORT, qualified(kind))

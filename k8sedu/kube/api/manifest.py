@@ -22,28 +22,28 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api import kinds
 from k8sedu.kube.api.fields import FieldError, UnknownFieldError, Value, fields_of, nearest, plain
-from k8sedu.kube.api.input_formats import TEMPLATE, recognised, recognised_document
+from k8sedu.kube.api.input_formats import TEMPLATE, recognize_document, recognize_format
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.schema.served import is_custom, is_kind, why_not_served
-from k8sedu.kube.api.schema.unknown import Unknown, examined
-from k8sedu.kube.api.terminal import without_chatter
+from k8sedu.kube.api.schema.unknown import Unknown, find_schema_errors
+from k8sedu.kube.api.terminal import strip_terminal_output
 from k8sedu.kube.api.yaml.form import Document, YamlError, documents, line_of, to_text
-from k8sedu.kube.api.yaml.slips import in_plain_words, slip
+from k8sedu.kube.api.yaml.typos import find_typo, simplify_parser_message
 from k8sedu.limits import OBJECTS
-from k8sedu.text.json_input import is_too_deep, too_deep
+from k8sedu.text.json_input import describe_nesting_limit, is_too_deep
 
-LONGEST_BY_HAND = 1 << 20
+MAX_HANDWRITTEN_LENGTH = 1 << 20
 """Maximum length of input in braces that may be hand-written YAML. A longer text comes from a
 program, so it is parsed as JSON.
 """
-MOST_OBJECTS = OBJECTS.most
+MAX_OBJECTS = OBJECTS.most
 """The maximum number of objects. The largest cluster that Kubernetes supports has 150,000 Pods on
 5,000 nodes.
 """
-TOO_DEEP = too_deep()
+TOO_DEEP = describe_nesting_limit()
 _BLANK = re.compile(r"[ \t\r\n]*")
 
 
@@ -123,7 +123,7 @@ class Found(NamedTuple):
         """
         version = self.document["apiVersion"]
         kind = self.document["kind"]
-        problem = recognised_document(self.document) or why_not_served(version, kind, release)
+        problem = recognize_document(self.document) or why_not_served(version, kind, release)
         if not problem:
             return None
         return self.fault("apiVersion" if is_kind(kind) else "kind", problem)
@@ -137,7 +137,7 @@ class Found(NamedTuple):
         prefix = "strict decoding error: " if is_strict else ""
         invalid: list[ManifestError] = []
         unknown: list[ManifestError] = []
-        for problem in examined(self.document, release):
+        for problem in find_schema_errors(self.document, release):
             if isinstance(problem, Unknown):
                 unknown.append(self.fault(problem.path, prefix + problem.sentence))
             else:
@@ -164,7 +164,7 @@ def load(text: str, source: str = "the manifest", *, strict: bool = False) -> tu
     Raises:
         ManifestError: the text is not valid YAML or JSON, or a value is not valid in the API.
     """
-    with collector_asleep():
+    with pause_gc():
         return tuple(
             _check_strictly(entry) if strict else entry.object for entry in read(text, source)
         )
@@ -190,7 +190,7 @@ def read(
     Raises:
         ManifestError: as `load`.
     """
-    text = without_chatter(text.lstrip("\ufeff"))
+    text = strip_terminal_output(text.lstrip("\ufeff"))
     for part in parts(text, source, twice=twice):
         try:
             entry = _parse_part(part, text, source)
@@ -211,7 +211,7 @@ def parts(
     Raises:
         ManifestError: the text is not valid YAML or JSON.
     """
-    text = without_chatter(text.lstrip("\ufeff"))
+    text = strip_terminal_output(text.lstrip("\ufeff"))
     try:
         yield from _split_into_parts(text, source, twice)
     except YamlError as error:
@@ -222,20 +222,20 @@ def explained(text: str, error: YamlError) -> tuple[int, str]:
     """Return the line and the cause of a YAML error: the text has a different format, or contains a
     character that looks like another one.
     """
-    if other_format := recognised(text):
+    if other_format := recognize_format(text):
         return other_format
     is_syntax_error = error.problem.startswith("not valid YAML")
-    typo = slip(text, error.line) if is_syntax_error else None
+    typo = find_typo(text, error.line) if is_syntax_error else None
     line, description = typo or (error.line, "")
     if description:
         return line, f"not valid YAML: {description}"
-    return line, in_plain_words(error.problem)
+    return line, simplify_parser_message(error.problem)
 
 
 def _split_into_parts(
     text: str, source: str, duplicate_keys: list[YamlError] | None
 ) -> Iterator[Part]:
-    if text.count("\n---") > MOST_OBJECTS:
+    if text.count("\n---") > MAX_OBJECTS:
         raise _make_limit_error(source)
     is_json = text.lstrip().startswith("{") and TEMPLATE.match(text.lstrip()) is None
     for document in (
@@ -246,13 +246,13 @@ def _split_into_parts(
         items = (
             document.value.get("items") if isinstance(document.value, Mapping) else document.value
         )
-        if isinstance(items, list) and len(items) > MOST_OBJECTS:
+        if isinstance(items, list) and len(items) > MAX_OBJECTS:
             raise _make_limit_error(source)
         yield from _flatten_lists(Part(document.value, "", document))
 
 
 def _make_limit_error(source: str) -> ManifestError:
-    return ManifestError(source, 1, f"more than {MOST_OBJECTS:,} objects, which is the limit")
+    return ManifestError(source, 1, f"more than {MAX_OBJECTS:,} objects, which is the limit")
 
 
 def _parse_json_or_yaml(
@@ -264,7 +264,7 @@ def _parse_json_or_yaml(
     try:
         return list(_parse_json_documents(text, source))
     except ManifestError as json_error:
-        if len(text) > LONGEST_BY_HAND:
+        if len(text) > MAX_HANDWRITTEN_LENGTH:
             raise
         try:
             return list(documents(text, duplicate_keys))
@@ -330,7 +330,7 @@ def _parse_json_documents(text: str, source: str) -> Iterator[Document]:
             value, end = decoder.raw_decode(text, start)
             # this check is too slow for long text from a program, for which only Python's own limit
             # applies
-            if len(text) <= LONGEST_BY_HAND and is_too_deep(value):
+            if len(text) <= MAX_HANDWRITTEN_LENGTH and is_too_deep(value):
                 raise RecursionError
             yield Document(value, as_yaml, start, end, line)
     except json.JSONDecodeError as error:
@@ -346,11 +346,11 @@ def _parse_part(part: Part, text: str, source: str) -> Found:
         raise ManifestError(source, 1, TOO_DEEP) from None
     except FieldError as error:
         if error.path in {"", "apiVersion", "kind"}:
-            if problem := recognised_document(part.value):
+            if problem := recognize_document(part.value):
                 raise ManifestError(source, part.line(), problem) from None
-            if other_format := recognised(text):
+            if other_format := recognize_format(text):
                 raise ManifestError(source, *other_format) from None
-            if isinstance(part.value, str) and (typo := slip(text, part.line())):
+            if isinstance(part.value, str) and (typo := find_typo(text, part.line())):
                 raise ManifestError(source, *typo) from None
         raise ManifestError(source, part.line(error.path), str(error), path=error.path) from None
 

@@ -21,7 +21,7 @@ LETTERS = "bcdfghjklmnpqrstvwxz2456789"
 """The characters of generated names: no vowels, so that no words appear, and no characters that are
 easily confused.
 """
-LONGEST = 63 - 5
+MAX_PREFIX_LENGTH = 63 - 5
 """The longest prefix of a generated name: a DNS label, without the five random characters."""
 
 _LABEL_MESSAGE = (
@@ -144,10 +144,12 @@ def _find_problem(text: str, pattern: re.Pattern[str], max_length: int, message:
     return "" if pattern.fullmatch(text) else message
 
 
-def generated(prefix: str, rng: Random) -> str:
+def generate_random_name(prefix: str, rng: Random) -> str:
     """Return a name with that prefix and a random suffix.
 
-    >>> generated("web-", Random(1))
+    >>> generate_random_name("web-", Random(1))
     'web-gx87d'
     """
-    return prefix[:LONGEST] + "".join(LETTERS[rng.randrange(len(LETTERS))] for _ in range(5))
+    return prefix[:MAX_PREFIX_LENGTH] + "".join(
+        LETTERS[rng.randrange(len(LETTERS))] for _ in range(5)
+    )

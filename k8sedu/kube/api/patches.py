@@ -71,7 +71,7 @@ def no_mapping(patch: Any) -> str:
 # -- JSON patch ------------------------------------------------------------------------------------
 
 
-MOST_COPIED_BYTES = 3 * 1024 * 1024
+MAX_COPIED_BYTES = 3 * 1024 * 1024
 """How much the `copy` operations of one JSON patch may add, as in the real server."""
 
 
@@ -111,9 +111,9 @@ def json_patch(document: Any, steps: Any) -> Any:
             )
         if step["op"] == "copy":  # each copy of the whole document doubles its size
             copied_bytes += len(repr(_look_up(document, _split_pointer(step.get("from")))))
-            if copied_bytes > MOST_COPIED_BYTES:
+            if copied_bytes > MAX_COPIED_BYTES:
                 raise BadRequestError(
-                    f"the JSON patch copies more than {MOST_COPIED_BYTES} bytes, which is the limit"
+                    f"the JSON patch copies more than {MAX_COPIED_BYTES} bytes, which is the limit"
                 )
         document = operation(document, step)
     return document

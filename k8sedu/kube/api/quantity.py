@@ -26,9 +26,9 @@ Format: TypeAlias = Literal["DecimalSI", "BinarySI", "DecimalExponent"]
 
 NANO = 10**9
 """The number of nano-units in one unit."""
-MOST = 2**63 - 1
+MAX_BINARY_AMOUNT = 2**63 - 1
 """The maximum for amounts with a binary unit, as in Kubernetes."""
-EXPONENTS = 300
+MAX_EXPONENT = 300
 """The largest exponent of a quantity that is accepted."""
 
 DECIMAL = {"n": -9, "u": -6, "m": -3, "": 0, "k": 3, "M": 6, "G": 9, "T": 12, "P": 15, "E": 18}
@@ -158,7 +158,7 @@ def parse(text: str) -> Quantity:
     denominator = 10 ** len(fraction) * base ** max(-power, 0)
     nano = -(-numerator // denominator)  # rounded up
     if form == "BinarySI":
-        nano = min(nano, MOST * NANO)
+        nano = min(nano, MAX_BINARY_AMOUNT * NANO)
         form = "DecimalSI" if 0 < nano < NANO else form
     return Quantity.of_nano(sign * nano, form)
 
@@ -183,9 +183,9 @@ def _split_quantity(text: str) -> _Parts:
     if _EXPONENT.fullmatch(suffix) is None:
         raise _make_syntax_error(text)
     power = int(suffix[1:])
-    if abs(power) > EXPONENTS:
+    if abs(power) > MAX_EXPONENT:
         raise QuantityError(
-            f"{text!r} has the exponent {power}, expected -{EXPONENTS} to {EXPONENTS}"
+            f"{text!r} has the exponent {power}, expected -{MAX_EXPONENT} to {MAX_EXPONENT}"
         )
     return parts._replace(power=power, format="DecimalExponent")
 

@@ -16,7 +16,7 @@ from typing import Any
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.manifest import Found, ManifestError
-from k8sedu.kube.api.names import generated
+from k8sedu.kube.api.names import generate_random_name
 from k8sedu.kube.api.objects import ApiObject, Node
 from k8sedu.kube.api.sources import ObjectsError, list_sources, read_texts
 from k8sedu.kube.api.yaml.form import YamlError
@@ -27,7 +27,7 @@ AMOUNTS = {"cpu": "4", "memory": "8Gi", "pods": "110"}
 DISK = "100Gi"
 """The ephemeral storage of a node, which holds images, containers and their volumes."""
 WITH_DISK = {**AMOUNTS, "ephemeral-storage": DISK}
-USUAL_NODES = 3
+DEFAULT_NODE_COUNT = 3
 PROVISIONER = "k8s.io/minikube-hostpath"
 STANDARD = {
     "apiVersion": "storage.k8s.io/v1",
@@ -161,7 +161,7 @@ class Reader:
             self.warnings.append(str(entry.fault("status", problem)))
             return item.evolve(status=item.status.evolve(capacity=WITH_DISK, allocatable=WITH_DISK))
         if is_wanted and meta.generate_name and not meta.name:
-            name = generated(meta.generate_name, self._name_rng)
+            name = generate_random_name(meta.generate_name, self._name_rng)
             return item.evolve(metadata=meta.evolve(name=name))
         return item
 
@@ -210,12 +210,12 @@ def plain_node(name: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "Node", "metadata": metadata, "status": status}
 
 
-def invent_nodes(count: int = USUAL_NODES) -> list[ApiObject]:
+def invent_nodes(count: int = DEFAULT_NODE_COUNT) -> list[ApiObject]:
     """Return the cluster for manifests without a Node."""
     return [Node.of(plain_node(f"node-{number + 1}")) for number in range(count)]
 
 
-def describe_invented(count: int = USUAL_NODES) -> Words:
+def describe_invented(count: int = DEFAULT_NODE_COUNT) -> Words:
     """Return what is assumed about the nodes if no manifest describes them."""
     return Words(
         f"{count} plain {'node' if count == 1 else 'nodes'} with 4 CPUs and 8 GiB",

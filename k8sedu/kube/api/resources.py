@@ -20,7 +20,7 @@ VERBS = ("create", "delete", "deletecollection", "get", "list", "patch", "update
 class Line(NamedTuple):
     """One line of `resources.txt`, which describes one kind of the API.
 
-    >>> budget = listed()["policy/v1", "PodDisruptionBudget"]
+    >>> budget = read_resource_table()["policy/v1", "PodDisruptionBudget"]
     >>> budget.plural, budget.short, budget.subresources
     ('poddisruptionbudgets', ('pdb',), ('status',))
     """
@@ -52,7 +52,7 @@ class Line(NamedTuple):
 
 
 @cache
-def listed() -> Mapping[tuple[str, str], Line]:
+def read_resource_table() -> Mapping[tuple[str, str], Line]:
     """Return the descriptions by (apiVersion, kind), in the order in which a server lists the
     kinds.
     """

@@ -10,7 +10,7 @@ from typing import Any
 
 from k8sedu.kube.api.field_errors import FieldError
 from k8sedu.kube.api.quantity import Quantity, QuantityError
-from k8sedu.kube.api.times import TIME, respelled
+from k8sedu.kube.api.times import TIME, convert_foreign_time
 
 Reader = Callable[[Any, str], Any]
 """A parser. It is called with a plain value and the path of the field, and returns the value for
@@ -75,7 +75,7 @@ def _normalize_time(text: str) -> str:
     """Return a time in the API's format, or "" if it is not valid. Results are cached, since many
     objects have the same timestamp.
     """
-    return text if TIME.fullmatch(text) is not None else respelled(text)
+    return text if TIME.fullmatch(text) is not None else convert_foreign_time(text)
 
 
 SCALARS: dict[Any, Reader] = {

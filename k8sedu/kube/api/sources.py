@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import MOST_BYTES, read_text
+from k8sedu.host.files import MAX_FILE_BYTES, read_text
 from k8sedu.kube.api.objects.meta import ApiObject
 
 Objects: TypeAlias = str | PathLike[str] | ApiObject | Mapping[str, Any] | Iterable["Objects"]
@@ -40,7 +40,7 @@ def list_sources(objects: object) -> list[object]:
 
 
 def read_texts(
-    source: object, warn: Callable[[str], object], *, most_bytes: int = MOST_BYTES
+    source: object, warn: Callable[[str], object], *, most_bytes: int = MAX_FILE_BYTES
 ) -> Iterator[tuple[str, str]]:
     """Yield the name and the text of each manifest in a source. A text has no name of its own.
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import re
 
-COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
+ESCAPE_SEQUENCE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 CHATTER = re.compile(
     r"""
     [IWEF]\d{4}\ \d\d:\d\d:\d\d                                          # klog: W0312 12:00:00.123456   4711 warnings.go:70]
@@ -30,17 +30,17 @@ PROMPT = re.compile(r"(\S*[@~\\/]\S*.*[$#%>]|[$%➜❯]|PS\ .*>|\^C)\s*")
 LONGEST_PROMPT = 500
 
 
-def without_chatter(text: str) -> str:
+def strip_terminal_output(text: str) -> str:
     r"""Return the text without terminal output at its start and end; line numbers stay the same.
 
-    >>> without_chatter(
+    >>> strip_terminal_output(
     ...     "$ kubectl get node n1 -o yaml\nWarning: v1 is old\n"
     ...     "apiVersion: v1\nkind: Node\nme@host:~$ "
     ... )
     '\n\napiVersion: v1\nkind: Node\n'
     """
     if "\x1b" in text:
-        text = COLOURS.sub("", text)
+        text = ESCAPE_SEQUENCE.sub("", text)
     skipped_lines = 0
     start = 0
     while start < len(text):

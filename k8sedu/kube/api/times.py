@@ -19,7 +19,7 @@ EPOCH = "2026-01-01T00:00:00Z"
 """The date at which a simulation starts."""
 TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)")
 
-OTHERWISE = re.compile(
+LENIENT_TIME = re.compile(
     r"(\d{4}-\d\d-\d\d)[ tT]+(\d\d:\d\d:\d\d(?:\.\d{1,9})?) ?(?:([zZ]|UTC)|([+-]\d\d):?(\d\d))?"
 )
 """Matches a time as other programs write it, such as `2026-03-01 09:15:02 +0800`."""
@@ -33,18 +33,18 @@ class TimeError(K8sEduError, ValueError):
     """The text is not a valid time."""
 
 
-def respelled(text: str) -> str:
+def convert_foreign_time(text: str) -> str:
     """Convert a time from another program's format to the API's format; a time without a zone is in
     UTC. Return "" if it is not a time.
 
     >>> (
-    ...     respelled("2026-03-01 09:15:02+00:00"),
-    ...     respelled("2026-03-01 09:15:02"),
-    ...     respelled("yesterday"),
+    ...     convert_foreign_time("2026-03-01 09:15:02+00:00"),
+    ...     convert_foreign_time("2026-03-01 09:15:02"),
+    ...     convert_foreign_time("yesterday"),
     ... )
     ('2026-03-01T09:15:02+00:00', '2026-03-01T09:15:02Z', '')
     """
-    match = OTHERWISE.fullmatch(text)
+    match = LENIENT_TIME.fullmatch(text)
     if match is None:
         return ""
     day, clock, _, offset_hours, offset_minutes = match.groups()
@@ -196,10 +196,10 @@ def to_ms(text: str) -> int:
     return (_to_unix_seconds(text) - _EPOCH_S) * 1000 + milliseconds
 
 
-def to_letter(text: str) -> str:
+def to_email_date(text: str) -> str:
     """Return a time in the format of an email header, with the day of the week.
 
-    >>> to_letter("2026-01-01T00:00:07Z")
+    >>> to_email_date("2026-01-01T00:00:07Z")
     'Thu, 01 Jan 2026 00:00:07 +0000'
     """
     seconds = _to_unix_seconds(text)

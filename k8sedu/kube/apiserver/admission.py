@@ -31,7 +31,7 @@ from k8sedu.kube.apiserver.admission_plugins import pod_security as admission_se
 from k8sedu.kube.apiserver.admission_plugins import pods as admission_pods
 from k8sedu.kube.apiserver.admission_plugins import resource_quota as admission_quota
 from k8sedu.kube.apiserver.admission_plugins import storage as admission_storage
-from k8sedu.kube.apiserver.admission_plugins.ingress_class import with_ingress_class
+from k8sedu.kube.apiserver.admission_plugins.ingress_class import set_default_ingress_class
 from k8sedu.kube.apiserver.lookup import Lookup
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
@@ -130,107 +130,109 @@ class _SubresourceAdapter(NamedTuple):
         return nullcontext()
 
 
-def with_subresources(policy: AdmissionPolicy) -> SubresourcePolicy:
+def adapt_to_subresources(policy: AdmissionPolicy) -> SubresourcePolicy:
     """Return a policy in the form that takes a subresource."""
     return cast(
         SubresourcePolicy, policy if hasattr(policy, "eviction") else _SubresourceAdapter(policy)
     )
 
 
-def in_a_namespace(known: Lookup, found: ObjectT) -> ObjectT:
+def check_namespace_active(lookup: Lookup, api_object: ObjectT) -> ObjectT:
     """Check that the namespace of an object exists and is not being deleted.
 
     Raises:
         NotFoundError: the namespace does not exist.
         ForbiddenError: the namespace is being deleted.
     """
-    if found.NAMESPACED:
-        namespace = known.get(Namespace, "", found.namespace)
+    if api_object.NAMESPACED:
+        namespace = lookup.get(Namespace, "", api_object.namespace)
         if namespace is None:
-            raise NotFoundError.of(Namespace, found.namespace)
+            raise NotFoundError.of(Namespace, api_object.namespace)
         if namespace.metadata.deletion_timestamp:
             reason = (
-                f"unable to create new content in namespace {found.namespace} because it is being"
+                f"unable to create new content in namespace {api_object.namespace} because it is being"
                 " terminated"
             )
-            raise ForbiddenError.of(type(found), found.name, reason)
-    return found
+            raise ForbiddenError.of(type(api_object), api_object.name, reason)
+    return api_object
 
 
 PLUGINS = (
-    Plugin("NamespaceLifecycle", mutates=in_a_namespace, kinds=()),
+    Plugin("NamespaceLifecycle", mutates=check_namespace_active, kinds=()),
     Plugin(
         "LimitRanger",
-        admission_limits.with_default_limits,
-        admission_limits.within_limits,
+        admission_limits.set_default_limits,
+        admission_limits.check_limit_ranges,
         (Pod, PersistentVolumeClaim),
     ),
-    Plugin("ServiceAccount", mutates=admission_pods.with_account),
-    Plugin("PodSecurity", validates=admission_security.secure),
-    Plugin("Priority", mutates=admission_pods.with_priority),
-    Plugin("Priority", validates=admission_pods.one_default_class, kinds=(PriorityClass,)),
-    Plugin("DefaultTolerationSeconds", mutates=admission_pods.bearing_bad_nodes),
+    Plugin("ServiceAccount", mutates=admission_pods.set_service_account),
+    Plugin("PodSecurity", validates=admission_security.enforce_pod_security),
+    Plugin("Priority", mutates=admission_pods.set_pod_priority),
+    Plugin("Priority", validates=admission_pods.check_single_default_class, kinds=(PriorityClass,)),
+    Plugin("DefaultTolerationSeconds", mutates=admission_pods.set_default_tolerations),
     Plugin(
         "DefaultStorageClass",
-        mutates=admission_storage.with_default_class,
+        mutates=admission_storage.set_default_storage_class,
         kinds=(PersistentVolumeClaim,),
     ),
     Plugin(
         "StorageObjectInUseProtection",
-        mutates=admission_storage.protected,
+        mutates=admission_storage.add_protection_finalizer,
         kinds=(PersistentVolume, PersistentVolumeClaim),
     ),
-    Plugin("RuntimeClass", admission_pods.with_runtime, admission_pods.as_its_runtime),
-    Plugin("DefaultIngressClass", mutates=with_ingress_class, kinds=(Ingress,)),
-    Plugin("ResourceQuota", validates=admission_quota.within_quotas, kinds=()),
+    Plugin(
+        "RuntimeClass", admission_pods.apply_runtime_class, admission_pods.check_runtime_overhead
+    ),
+    Plugin("DefaultIngressClass", mutates=set_default_ingress_class, kinds=(Ingress,)),
+    Plugin("ResourceQuota", validates=admission_quota.check_quotas, kinds=()),
 )
 """All plugins, in the order of the real server."""
 
 
-def mutate(known: Lookup, found: ObjectT) -> ObjectT:
+def run_mutating_plugins(lookup: Lookup, api_object: ObjectT) -> ObjectT:
     """Run the first phase: return a new object with the changes of all plugins.
 
     Raises:
         NotFoundError: the object's namespace does not exist.
         ForbiddenError: a plugin rejects the object.
     """
-    kind: Any = type(found)
+    kind: Any = type(api_object)
     mutators, _ = _build_chains(kind)
     for mutator in mutators:
-        found = mutator(known, found)
-    return found
+        api_object = mutator(lookup, api_object)
+    return api_object
 
 
-def validate(known: Lookup, found: ApiObject) -> tuple[ResourceQuota, ...]:
+def run_validating_plugins(lookup: Lookup, api_object: ApiObject) -> tuple[ResourceQuota, ...]:
     """Run the second phase for a valid object. Return the quotas whose usage changes when the
     object is stored.
 
     Raises:
         ForbiddenError: a plugin rejects the object.
     """
-    kind: Any = type(found)
+    kind: Any = type(api_object)
     _, validators = _build_chains(kind)
     for validator in validators:
-        validator(known, found)
-    return tuple(admission_quota.charged(known, found))
+        validator(lookup, api_object)
+    return tuple(admission_quota.charge_quotas(lookup, api_object))
 
 
-def validate_update(known: Lookup, new: ApiObject, old: ApiObject) -> None:
+def admit_update(lookup: Lookup, new: ApiObject, old: ApiObject) -> None:
     """Check an update with all plugins.
 
     Raises:
         ForbiddenError: a plugin rejects the update.
     """
     if isinstance(new, PersistentVolumeClaim) and isinstance(old, PersistentVolumeClaim):
-        admission_storage.may_grow(known, new, old)
+        admission_storage.check_claim_expansion(lookup, new, old)
         if new.spec.resources != old.spec.resources:
-            admission_limits.within_limits(known, new)
+            admission_limits.check_limit_ranges(lookup, new)
     if isinstance(new, PriorityClass):
-        admission_pods.one_default_class(known, new)
+        admission_pods.check_single_default_class(lookup, new)
     if isinstance(new, Pod) and isinstance(old, Pod) and new.spec is not old.spec:
-        admission_security.secure_update(known, new, old)
+        admission_security.enforce_pod_security_on_update(lookup, new, old)
     if isinstance(new, Pod | Service | PersistentVolumeClaim):
-        admission_quota.grows_within_quotas(known, new, old)
+        admission_quota.check_quotas_on_update(lookup, new, old)
 
 
 @cache

@@ -17,7 +17,14 @@ from k8sedu.kube.api.errors import (
     Problem,
     unsupported,
 )
-from k8sedu.kube.api.fields import ChoiceError, FieldError, fields_of, opened, plain, shallow
+from k8sedu.kube.api.fields import (
+    ChoiceError,
+    FieldError,
+    fields_of,
+    plain,
+    shallow,
+    to_plain_except_parsed,
+)
 from k8sedu.kube.api.kinds import Kinds, converted
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.api.patches import PATCHES
@@ -97,12 +104,16 @@ def _to_document(api_object: ApiObject, stored: ApiObject | None) -> dict[str, A
     valid_parts = shallow(stored) if stored is not None else {}
     parts = shallow(api_object)
     document = {
-        name: part if part is valid_parts.get(name) or name == "metadata" else opened(part)
+        name: part
+        if part is valid_parts.get(name) or name == "metadata"
+        else to_plain_except_parsed(part)
         for name, part in parts.items()
     }
     metadata = parts.get("metadata")
     if isinstance(metadata, ObjectMeta) and metadata is not valid_parts.get("metadata"):
-        document["metadata"] = {name: opened(part) for name, part in shallow(metadata).items()}
+        document["metadata"] = {
+            name: to_plain_except_parsed(part) for name, part in shallow(metadata).items()
+        }
     return document
 
 
@@ -134,7 +145,7 @@ def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
     try:
         return cls.of(document)
     except ChoiceError as error:
-        raise InvalidError.of(cls, _read_name(document), [no_choice(error)]) from None
+        raise InvalidError.of(cls, _read_name(document), [describe_choice_error(error)]) from None
     except FieldError as error:
         version = cls.API_VERSION.rpartition("/")[2]
         raise BadRequestError(
@@ -173,7 +184,7 @@ server sorts them alphabetically.
 """
 
 
-def no_choice(error: ChoiceError) -> Problem:
+def describe_choice_error(error: ChoiceError) -> Problem:
     """Return the problem for a value that is not in its list of allowed values."""
     field = error.path.removesuffix("[0]") if "accessModes" in error.path else error.path
     name = re.sub(r"\[\d+\]", "", field).rpartition(".")[2]
@@ -186,17 +197,17 @@ def _read_name(document: Mapping[str, Any]) -> str:
     return name if isinstance(name, str) else ""
 
 
-def refuse(found: ApiObject, problems: list[Problem]) -> None:
+def raise_if_invalid(api_object: ApiObject, problems: list[Problem]) -> None:
     """Raise an error if there are any problems with an object.
 
     Raises:
         InvalidError: there are problems; the message lists them all.
     """
     if problems:
-        raise InvalidError.of(type(found), found.name, problems)
+        raise InvalidError.of(type(api_object), api_object.name, problems)
 
 
-def same_object(cls: type[ApiObject], metadata: Mapping[str, Any], old: ApiObject) -> None:
+def check_same_object(cls: type[ApiObject], metadata: Mapping[str, Any], old: ApiObject) -> None:
     """Check that the UID and the version in a request, if any, are those of the stored object.
 
     Raises:

@@ -31,8 +31,8 @@ from k8sedu.kube.apiserver.cel.values import (
     Schema,
     Type,
     UnsupportedError,
+    to_cel_value,
     type_of,
-    typed,
 )
 
 Rule = Mapping[str, Any]
@@ -72,7 +72,7 @@ def _warn_skipped(expression: str, error: UnsupportedError, warn: Warn) -> None:
 # -- when an object is written ---------------------------------------------------------------------
 
 
-def with_unchecked(problems: list[Problem]) -> list[Problem]:
+def note_unchecked_rules(problems: list[Problem]) -> list[Problem]:
     """Return the schema errors of an object that has rules, with a last error if they are so
     serious that the rules were not evaluated.
     """
@@ -153,10 +153,10 @@ def _evaluate_rule(rule: Rule, value: Any, old: Any, schema: Schema, path: str) 
     expression = rule.get("rule") or "true"
     label = (rule.get("message") or expression).strip()
     schema_type = schema.get("type", "")
-    variables = {"self": typed(value, schema)}
+    variables = {"self": to_cel_value(value, schema)}
     try:
         if compiled(expression).reads("oldSelf"):
-            stored = Maybe([] if old is None else [typed(old, schema)])
+            stored = Maybe([] if old is None else [to_cel_value(old, schema)])
             if not stored and not rule.get("optionalOldSelf"):
                 return None
             variables["oldSelf"] = stored if rule.get("optionalOldSelf") else stored[0]

@@ -5,7 +5,7 @@ A binding grants one of these roles to a user in a namespace
 (`kubectl create rolebinding … --clusterrole=view`). `edit` includes all rules from `view`, and
 `admin` includes all rules from `edit`.
 
->>> [each["metadata"]["name"] for each in first_roles()]
+>>> [each["metadata"]["name"] for each in user_facing_roles()]
 ['view', 'edit', 'admin', 'cluster-admin']
 
 Source: kubernetes 1.35, plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go; the rules as
@@ -23,7 +23,7 @@ from k8sedu.kube.validation.role_rules import RBAC
 Document = dict[str, Any]
 Rule = tuple[str, str, str]
 """(group, resources, verbs)"""
-LOOK = "get list watch"
+READ_VERBS = "get list watch"
 WRITE = "create delete deletecollection patch update"
 ALL = "create delete deletecollection get list patch update watch"
 _EXTENSIONS_RESOURCES = (
@@ -39,7 +39,7 @@ VIEW: tuple[Rule, ...] = (
             " replicationcontrollers replicationcontrollers/scale serviceaccounts services"
             " services/status"
         ),
-        LOOK,
+        READ_VERBS,
     ),
     (
         "",
@@ -47,10 +47,10 @@ VIEW: tuple[Rule, ...] = (
             "bindings events limitranges namespaces/status pods/log pods/status"
             " replicationcontrollers/status resourcequotas resourcequotas/status"
         ),
-        LOOK,
+        READ_VERBS,
     ),
-    ("", "namespaces", LOOK),
-    ("discovery.k8s.io", "endpointslices", LOOK),
+    ("", "namespaces", READ_VERBS),
+    ("discovery.k8s.io", "endpointslices", READ_VERBS),
     (
         "apps",
         (
@@ -58,10 +58,10 @@ VIEW: tuple[Rule, ...] = (
             " deployments/status replicasets replicasets/scale replicasets/status statefulsets"
             " statefulsets/scale statefulsets/status"
         ),
-        LOOK,
+        READ_VERBS,
     ),
-    ("autoscaling", "horizontalpodautoscalers horizontalpodautoscalers/status", LOOK),
-    ("batch", "cronjobs cronjobs/status jobs jobs/status", LOOK),
+    ("autoscaling", "horizontalpodautoscalers horizontalpodautoscalers/status", READ_VERBS),
+    ("batch", "cronjobs cronjobs/status jobs jobs/status", READ_VERBS),
     (
         "extensions",
         (
@@ -69,14 +69,14 @@ VIEW: tuple[Rule, ...] = (
             " ingresses ingresses/status networkpolicies replicasets replicasets/scale"
             " replicasets/status replicationcontrollers/scale"
         ),
-        LOOK,
+        READ_VERBS,
     ),
-    ("policy", "poddisruptionbudgets poddisruptionbudgets/status", LOOK),
-    ("networking.k8s.io", "ingresses ingresses/status networkpolicies", LOOK),
-    ("resource.k8s.io", "resourceclaims resourceclaims/status resourceclaimtemplates", LOOK),
+    ("policy", "poddisruptionbudgets poddisruptionbudgets/status", READ_VERBS),
+    ("networking.k8s.io", "ingresses ingresses/status networkpolicies", READ_VERBS),
+    ("resource.k8s.io", "resourceclaims resourceclaims/status resourceclaimtemplates", READ_VERBS),
 )
 EDIT: tuple[Rule, ...] = (
-    ("", "pods/attach pods/exec pods/portforward pods/proxy secrets services/proxy", LOOK),
+    ("", "pods/attach pods/exec pods/portforward pods/proxy secrets services/proxy", READ_VERBS),
     ("", "serviceaccounts", "impersonate"),
     ("", "pods pods/attach pods/exec pods/portforward pods/proxy", WRITE),
     ("", "pods/eviction", "create"),
@@ -132,7 +132,7 @@ DELEGATOR: tuple[Rule, ...] = (
     ("authentication.k8s.io", "tokenreviews", "create"),
     ("authorization.k8s.io", "subjectaccessreviews", "create"),
 )
-BOUND = {
+GROUPS_BY_ROLE = {
     "cluster-admin": (MASTERS,),
     "system:basic-user": (AUTHENTICATED,),
     "system:discovery": (AUTHENTICATED,),
@@ -158,7 +158,7 @@ def _expand_rules(rules: tuple[Rule, ...]) -> list[Document]:
     ]
 
 
-def first_roles() -> list[Document]:
+def user_facing_roles() -> list[Document]:
     """Return the user-facing roles, as documents."""
     aggregations = (
         ("view", VIEW, "edit"),
@@ -207,5 +207,5 @@ def system_bindings() -> list[Document]:
             roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": name},
             subjects=[{"apiGroup": RBAC, "kind": "Group", "name": group} for group in groups],
         )
-        for name, groups in BOUND.items()
+        for name, groups in GROUPS_BY_ROLE.items()
     ]

@@ -26,7 +26,7 @@ from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.times import to_ms, to_text
-from k8sedu.kube.apiserver.bodies import same_object
+from k8sedu.kube.apiserver.bodies import check_same_object
 from k8sedu.kube.validation.custom_resources import CLEANUP, DEFINITION
 from k8sedu.kube.validation.validation import SYSTEM_PRIORITIES
 
@@ -77,7 +77,7 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
     cls = type(found)
     meta = found.metadata
     if isinstance(found, Namespace):  # checked later than for other kinds, as in an update
-        same_object(cls, {"uid": uid, "resourceVersion": resource_version}, found)
+        check_same_object(cls, {"uid": uid, "resourceVersion": resource_version}, found)
         return
     for name, expected, stored, likely_cause in (
         ("UID", uid, meta.uid, "deleted and then recreated"),
@@ -95,33 +95,33 @@ def check_preconditions(found: ApiObject, *, uid: str, resource_version: str) ->
             )
 
 
-def marked(found: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None:
+def mark_for_deletion(api_object: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None:
     """Return the object marked for deletion, or None if it can be removed at once.
 
     Raises:
         ForbiddenError: every cluster needs this namespace or priority class.
     """
-    if isinstance(found, Namespace) and found.name in IMMORTAL:
-        raise ForbiddenError.of(Namespace, found.name, "this namespace may not be deleted")
-    if found.BUILT_IN == "PriorityClass" and found.name in SYSTEM_PRIORITIES:
+    if isinstance(api_object, Namespace) and api_object.name in IMMORTAL:
+        raise ForbiddenError.of(Namespace, api_object.name, "this namespace may not be deleted")
+    if api_object.BUILT_IN == "PriorityClass" and api_object.name in SYSTEM_PRIORITIES:
         reason = "this is a system priority class and cannot be deleted"
-        raise ForbiddenError.of(type(found), found.name, reason)
-    propagation = deletion.propagation or _default_propagation(found)
-    finalizers = policy_finalizers(found.metadata, propagation)
-    grace_period_s = grace_s(found, deletion.grace_period_s)
+        raise ForbiddenError.of(type(api_object), api_object.name, reason)
+    propagation = deletion.propagation or _default_propagation(api_object)
+    finalizers = policy_finalizers(api_object.metadata, propagation)
+    grace_period_s = choose_grace_period_s(api_object, deletion.grace_period_s)
     if (
         not finalizers
         and not grace_period_s
-        and not _has_namespace_finalizer(found)
-        and not isinstance(found, Pod)
+        and not _has_namespace_finalizer(api_object)
+        and not isinstance(api_object, Pod)
     ):
         return None
-    meta = found.metadata
+    meta = api_object.metadata
     if finalizers != meta.finalizers or (not finalizers and meta.gives("finalizers")):
         meta = meta.evolve(finalizers=finalizers) if finalizers else meta.without("finalizers")
     if not _shortens_grace_period(meta, grace_period_s):
-        has_changed = finalizers != found.metadata.finalizers
-        return found.evolve(metadata=meta) if has_changed else found
+        has_changed = finalizers != api_object.metadata.finalizers
+        return api_object.evolve(metadata=meta) if has_changed else api_object
     grace_start_ms = now_ms
     if meta.deletion_timestamp:
         # The timestamp is the end of the old grace period. The new one counts from the same start.
@@ -132,9 +132,9 @@ def marked(found: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None
     changes: dict[str, Any] = {"deletion_timestamp": deadline}
     if meta.generation and not meta.deletion_timestamp:
         changes["generation"] = meta.generation + 1
-    if not isinstance(found, Namespace):
+    if not isinstance(api_object, Namespace):
         changes["deletion_grace_period_seconds"] = grace_period_s
-    return _set_terminating_phase(found.replace("metadata", meta.evolve(**changes)))
+    return _set_terminating_phase(api_object.replace("metadata", meta.evolve(**changes)))
 
 
 def requested_propagation(options: Mapping[str, Any]) -> Propagation | None:
@@ -169,33 +169,40 @@ def policy_finalizers(meta: ObjectMeta, propagation: Propagation | None) -> tupl
     return others + POLICY_FINALIZERS[propagation]
 
 
-def grace_s(found: ApiObject, asked: int | None) -> int:
+def choose_grace_period_s(api_object: ApiObject, requested_s: int | None) -> int:
     """Return the grace period of a delete in seconds: the requested one, or the one in the Pod's
     spec. The grace period is 0 if the Pod has no node or has terminated.
 
-    >>> grace_s(Pod.of({"spec": {"nodeName": "n1"}}), None), grace_s(Pod(), 30)
+    >>> (
+    ...     choose_grace_period_s(Pod.of({"spec": {"nodeName": "n1"}}), None),
+    ...     choose_grace_period_s(Pod(), 30),
+    ... )
     (30, 0)
-    >>> grace_s(Pod.of({"spec": {"nodeName": "n1", "terminationGracePeriodSeconds": 0}}), None)
+    >>> choose_grace_period_s(
+    ...     Pod.of({"spec": {"nodeName": "n1", "terminationGracePeriodSeconds": 0}}), None
+    ... )
     0
     """
     if (
-        not isinstance(found, Pod)
-        or not found.spec.node_name
-        or found.status.phase in {"Failed", "Succeeded"}
+        not isinstance(api_object, Pod)
+        or not api_object.spec.node_name
+        or api_object.status.phase in {"Failed", "Succeeded"}
     ):
         return 0
-    period_s = found.spec.termination_grace_period_seconds if asked is None else asked
+    period_s = (
+        api_object.spec.termination_grace_period_seconds if requested_s is None else requested_s
+    )
     return 1 if period_s < 0 else period_s
 
 
-def is_gone(found: ApiObject) -> bool:
+def is_ready_for_removal(api_object: ApiObject) -> bool:
     """Return whether the object is marked for deletion, and nothing delays the deletion now."""
-    meta = found.metadata
+    meta = api_object.metadata
     return (
         bool(meta.deletion_timestamp)
         and not meta.finalizers
         and not meta.deletion_grace_period_seconds
-        and not _has_namespace_finalizer(found)
+        and not _has_namespace_finalizer(api_object)
     )
 
 
@@ -234,16 +241,16 @@ def delete_objects_of(
             server.delete_collection(cls, namespace="", now_ms=now_ms)
 
 
-def with_cleanup(server: Any, found: ObjectT) -> ObjectT:
+def add_cleanup_finalizer(server: Any, api_object: ObjectT) -> ObjectT:
     """Add a finalizer to a CustomResourceDefinition if some of its objects are terminating."""
-    meta = found.metadata
+    meta = api_object.metadata
     if (
-        found.BUILT_IN != DEFINITION
+        api_object.BUILT_IN != DEFINITION
         or CLEANUP in meta.finalizers
-        or not _has_terminating_objects(server, found)
+        or not _has_terminating_objects(server, api_object)
     ):
-        return found
-    return found.evolve(metadata=meta.evolve(finalizers=(*meta.finalizers, CLEANUP)))
+        return api_object
+    return api_object.evolve(metadata=meta.evolve(finalizers=(*meta.finalizers, CLEANUP)))
 
 
 def finish_cleanup(server: Any, cls: type[ApiObject]) -> None:

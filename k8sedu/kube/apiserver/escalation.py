@@ -15,7 +15,7 @@ from itertools import product
 
 from k8sedu.kube.api.errors import ForbiddenError, NotFoundError
 from k8sedu.kube.apiserver.default_roles import EVERYTHING, MASTERS
-from k8sedu.kube.apiserver.rbac import Access, Attributes, Document, User, covers
+from k8sedu.kube.apiserver.rbac import Access, Attributes, Document, User, rule_allows
 from k8sedu.kube.validation.role_rules import RBAC
 
 
@@ -55,7 +55,7 @@ def check_grant(access: Access, user: User, document: Document, namespace: str) 
     missing = [
         permission
         for permission in _expand_permissions(rules)
-        if not any(covers(rule, permission) for rule in user_rules)
+        if not any(rule_allows(rule, permission) for rule in user_rules)
     ]
     if missing:
         subject = f'user "{user.name}" (groups={_format_go_list(user.groups)})'

@@ -22,13 +22,13 @@ from __future__ import annotations
 from typing import Protocol
 
 from k8sedu.kube.api import selectors
-from k8sedu.kube.api.conditions import condition_of, disrupted, is_true, with_condition
+from k8sedu.kube.api.conditions import condition_of, is_true, mark_disrupted, with_condition
 from k8sedu.kube.api.errors import ApiError, ForbiddenError, TooManyRequestsError
 from k8sedu.kube.api.objects.meta import Condition, LabelSelector
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import PodDisruptionBudget, PodDisruptionBudgetStatus
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.apiserver.bodies import same_object
+from k8sedu.kube.apiserver.bodies import check_same_object
 from k8sedu.kube.apiserver.storage import ObjectT, Storage
 
 ALLOWED = "DisruptionAllowed"
@@ -37,9 +37,9 @@ ENOUGH = "SufficientPods"
 TOO_FEW = "InsufficientPods"
 FAILED = "SyncFailed"
 
-MOST_DISRUPTED = 2000
+MAX_DISRUPTED_PODS = 2000
 VIOLATES = "Cannot evict pod as it would violate the pod's disruption budget."
-SEVERAL = (
+SEVERAL_BUDGETS_MESSAGE = (
     "This pod has more than one PodDisruptionBudget, which the eviction subresource does not"
     " support."
 )
@@ -98,28 +98,28 @@ def evict(
         ConflictError: the Pod's UID or version differs.
     """
     pod = server.get(Pod, name, namespace=namespace)
-    same_object(Pod, {"uid": uid, "resourceVersion": resource_version}, pod)
+    check_same_object(Pod, {"uid": uid, "resourceVersion": resource_version}, pod)
     budget = (
         None
-        if is_free_to_go(pod)
+        if can_ignore_budget(pod)
         else budget_of(pod, server.storage.all(PodDisruptionBudget, pod.namespace))
     )
-    if budget is not None and not may_go_unready(pod, budget):
-        server.update_status(budget.evolve(status=charged(budget, name, now_ms=now_ms)))
+    if budget is not None and not can_evict_unready(pod, budget):
+        server.update_status(budget.evolve(status=consume_disruption(budget, name, now_ms=now_ms)))
     server.update_status(
-        disrupted(pod, "EvictionByEvictionAPI", "Eviction API: evicting", now_ms=now_ms)
+        mark_disrupted(pod, "EvictionByEvictionAPI", "Eviction API: evicting", now_ms=now_ms)
     )
     return server.delete(
         Pod, name, namespace=namespace, grace_period_s=grace_period_s, uid=uid, now_ms=now_ms
     )
 
 
-def is_free_to_go(pod: Pod) -> bool:
+def can_ignore_budget(pod: Pod) -> bool:
     """Return whether the Pod can be evicted regardless of its budget.
 
     >>> (
-    ...     is_free_to_go(Pod.of({"status": {"phase": "Pending"}})),
-    ...     is_free_to_go(Pod.of({"status": {"phase": "Running"}})),
+    ...     can_ignore_budget(Pod.of({"status": {"phase": "Pending"}})),
+    ...     can_ignore_budget(Pod.of({"status": {"phase": "Running"}})),
     ... )
     (True, False)
     """
@@ -136,7 +136,7 @@ def budget_of(pod: Pod, budgets: tuple[PodDisruptionBudget, ...]) -> PodDisrupti
     """
     matching = [budget for budget in budgets if _selects_pod(budget.spec.selector, pod)]
     if len(matching) > 1:
-        raise ApiError(SEVERAL)
+        raise ApiError(SEVERAL_BUDGETS_MESSAGE)
     return matching[0] if matching else None
 
 
@@ -148,7 +148,7 @@ def _selects_pod(selector: LabelSelector | None, pod: Pod) -> bool:
     return has_labels and selectors.of(selector).matches(pod.labels)
 
 
-def may_go_unready(pod: Pod, budget: PodDisruptionBudget) -> bool:
+def can_evict_unready(pod: Pod, budget: PodDisruptionBudget) -> bool:
     """Return whether a Pod that is not ready can be evicted without using up a disruption, because
     enough other Pods are healthy, or because the budget always allows it.
     """
@@ -161,7 +161,9 @@ def may_go_unready(pod: Pod, budget: PodDisruptionBudget) -> bool:
     )
 
 
-def charged(budget: PodDisruptionBudget, pod: str, *, now_ms: int) -> PodDisruptionBudgetStatus:
+def consume_disruption(
+    budget: PodDisruptionBudget, pod_name: str, *, now_ms: int
+) -> PodDisruptionBudgetStatus:
     """Return the budget's status with one fewer allowed disruption, and with this Pod listed.
 
     Raises:
@@ -175,7 +177,7 @@ def charged(budget: PodDisruptionBudget, pod: str, *, now_ms: int) -> PodDisrupt
             f"The disruption budget {budget.name} is still being processed by the server.",
             retry_after_s=10,
         )
-    if len(status.disrupted_pods) > MOST_DISRUPTED:
+    if len(status.disrupted_pods) > MAX_DISRUPTED_PODS:
         # the real server uses the singular only in this message
         details = {
             "name": budget.name,
@@ -187,13 +189,13 @@ def charged(budget: PodDisruptionBudget, pod: str, *, now_ms: int) -> PodDisrupt
         )
     if not status.disruptions_allowed:
         raise _build_retry_error(_explain_exhausted_budget(budget))
-    disrupted_pods = {**status.disrupted_pods, pod: to_text(now_ms)}
-    return with_allowed(
+    disrupted_pods = {**status.disrupted_pods, pod_name: to_text(now_ms)}
+    return set_allowed_disruptions(
         status.evolve(disrupted_pods=disrupted_pods), status.disruptions_allowed - 1, now_ms=now_ms
     )
 
 
-def with_allowed(
+def set_allowed_disruptions(
     status: PodDisruptionBudgetStatus, allowed: int, *, now_ms: int
 ) -> PodDisruptionBudgetStatus:
     """Return the status with a new number of allowed disruptions, and the matching condition."""

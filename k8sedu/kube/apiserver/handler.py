@@ -47,7 +47,7 @@ from k8sedu.kube.apiserver.handling.requests import (
 from k8sedu.kube.apiserver.handling.writes import Write
 from k8sedu.kube.apiserver.operators import controller_warnings
 from k8sedu.kube.apiserver.policies import ADMISSION, Policies
-from k8sedu.kube.apiserver.rbac import Access, User, authenticated, token_of
+from k8sedu.kube.apiserver.rbac import Access, User, build_token_review_status, token_of
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.validation.role_rules import RBAC
@@ -200,7 +200,7 @@ class Handler:
             owner = self.user_of_token(
                 spec.get("token", ""), now_ms=now_ms, audiences=spec.get("audiences") or ()
             )
-            return {**document, "status": authenticated(owner)}
+            return {**document, "status": build_token_review_status(owner)}
         if resource.kind == "SelfSubjectReview":
             document["metadata"] = {"creationTimestamp": to_text(now_ms)}
         return self.access.review(resource.kind, document, request.user)
@@ -299,7 +299,7 @@ class Handler:
         document = write.request.body
         account = write.old()
         subresources.check_token_request(self.server, document, account.namespace)
-        spec = subresources.with_binding(self.server, document.get("spec") or {}, account)
+        spec = subresources.resolve_token_binding(self.server, document.get("spec") or {}, account)
         if self.credentials is None:
             status = {"token": token_of(account)}
         else:

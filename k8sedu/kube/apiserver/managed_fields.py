@@ -22,17 +22,17 @@ from k8sedu.kube.api.errors import BadRequestError, ConflictError
 from k8sedu.kube.api.objects.meta import LAST_APPLIED
 from k8sedu.kube.apiserver.field_management.field_sets import (
     Fields,
-    changed,
+    build_field_tree,
+    diff_fields,
     fields_of,
-    from_tree,
     leaves,
+    parse_field_tree,
     path_order,
     path_text,
-    to_tree,
 )
 from k8sedu.kube.apiserver.field_management.layouts import Layout, Schema, item_path, layout_of
 
-BEFORE = "before-first-apply"
+BEFORE_FIRST_APPLY = "before-first-apply"
 """The owner of all fields that existed before the first apply."""
 Document = dict[str, Any]
 
@@ -64,7 +64,7 @@ class Manager(NamedTuple):
         }
         if self.time:
             entry["time"] = self.time
-        entry |= {"fieldsType": "FieldsV1", "fieldsV1": to_tree(self.fields)}
+        entry |= {"fieldsType": "FieldsV1", "fieldsV1": build_field_tree(self.fields)}
         if self.subresource:
             entry["subresource"] = self.subresource
         return entry
@@ -78,7 +78,7 @@ def managers_of(document: Mapping[str, Any]) -> list[Manager]:
 
 
 def _parse_manager(entry: Mapping[str, Any]) -> Manager:
-    fields = from_tree(entry.get("fieldsV1") or {})
+    fields = parse_field_tree(entry.get("fieldsV1") or {})
     return Manager(
         name=entry.get("manager", ""),
         operation=entry.get("operation", ""),
@@ -89,7 +89,7 @@ def _parse_manager(entry: Mapping[str, Any]) -> Manager:
     )
 
 
-def with_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> Document:
+def replace_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> Document:
     """Return the object with these managers, without those that own no field."""
     metadata = {
         name: value for name, value in document["metadata"].items() if name != "managedFields"
@@ -110,15 +110,17 @@ def with_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> D
     return {**document, "metadata": metadata}
 
 
-def timeless(document: Mapping[str, Any]) -> Document:
+def strip_manager_times(document: Mapping[str, Any]) -> Document:
     """Return the object without the times of its managers. A write that changes only these times
     is not stored.
     """
-    return with_managers(document, [manager._replace(time="") for manager in managers_of(document)])
+    return replace_managers(
+        document, [manager._replace(time="") for manager in managers_of(document)]
+    )
 
 
-def written(
-    old: Mapping[str, Any], new: Document, *, by: Manager, schema: Schema | None = None
+def track_update(
+    old: Mapping[str, Any], new: Document, *, client: Manager, schema: Schema | None = None
 ) -> Document:
     """Return the object after an update: the client owns the fields that it has changed, and other
     managers lose them.
@@ -129,35 +131,37 @@ def written(
     if old["metadata"].get("uid") and not managers_of(old):
         return new
     if new.get("metadata", {}).get("managedFields") == [{}]:
-        return with_managers(new, ())  # a single empty entry removes all managers
+        return replace_managers(new, ())  # a single empty entry removes all managers
     if managers_of(new) != managers_of(old) and "managedFields" in new.get("metadata", {}):
         return new  # the client has changed the managers themselves
     try:
-        changed_fields, removed_fields = changed(old, new, schema)
+        changed_fields, removed_fields = diff_fields(old, new, schema)
     except BadRequestError:
         return new  # an item without its key: validation reports it later
-    if not by.subresource:  # the status has its own subresource
+    if not client.subresource:  # the status has its own subresource
         changed_fields = frozenset(path for path in changed_fields if path[0] != "f:status")
     if not changed_fields and not removed_fields:
-        return with_managers(new, managers_of(old))
+        return replace_managers(new, managers_of(old))
     managers = managers_of(old)
     other_managers = [
         manager._replace(fields=manager.fields - removed_fields - changed_fields)
         for manager in managers
-        if manager.key != by.key
+        if manager.key != client.key
     ]
     client_fields = next(
-        (manager.fields - removed_fields for manager in managers if manager.key == by.key),
+        (manager.fields - removed_fields for manager in managers if manager.key == client.key),
         frozenset(),
     )
-    return with_managers(new, [*other_managers, by._replace(fields=client_fields | changed_fields)])
+    return replace_managers(
+        new, [*other_managers, client._replace(fields=client_fields | changed_fields)]
+    )
 
 
-def applied(
+def apply_server_side(
     old: Mapping[str, Any] | None,
     patch: Document,
     *,
-    by: Manager,
+    client: Manager,
     force: bool,
     ceded: Fields = frozenset(),
     components: Sequence[Manager] = (),
@@ -166,20 +170,24 @@ def applied(
     """Return the object after a client has applied a document.
 
     >>> me, you = (Manager(name, "Apply", "v1", frozenset()) for name in ("me", "you"))
-    >>> mine = applied(
+    >>> mine = apply_server_side(
     ...     None, {"metadata": {"name": "a"}, "data": {"x": "1", "y": "1"}}, by=me, force=False
     ... )
-    >>> applied(mine, {"metadata": {"name": "a"}, "data": {"x": "2"}}, by=you, force=False)
+    >>> apply_server_side(
+    ...     mine, {"metadata": {"name": "a"}, "data": {"x": "2"}}, client=you, force=False
+    ... )
     Traceback (most recent call last):
         ...
     k8sedu.kube.api.errors.ConflictError: Apply failed with 1 conflict: conflict with "me": .data.x
-    >>> applied(mine, {"metadata": {"name": "a"}, "data": {"x": "1"}}, by=me, force=False)["data"]
+    >>> apply_server_side(
+    ...     mine, {"metadata": {"name": "a"}, "data": {"x": "1"}}, client=me, force=False
+    ... )["data"]
     {'x': '1'}
 
     Args:
         old: the stored object; None if there is none.
         patch: the applied document.
-        by: the client.
+        client: the client.
         force: whether to take fields from other managers.
         ceded: fields that the client may take over even without `force`.
         components: the managers that are not stored in the object, such as its controller.
@@ -190,29 +198,29 @@ def applied(
     """
     applied_fields = fields_of(patch, schema)
     if old is None:
-        return with_managers(patch, [by._replace(fields=applied_fields)])
+        return replace_managers(patch, [client._replace(fields=applied_fields)])
     owners = managers_of(old)
     if not owners and not components:
-        existing_fields, _ = changed({}, old, schema)
+        existing_fields, _ = diff_fields({}, old, schema)
         owners = [
             Manager(
-                name=BEFORE,
+                name=BEFORE_FIRST_APPLY,
                 operation="Update",
-                version=by.version,
+                version=client.version,
                 fields=existing_fields,
-                time=by.time,
+                time=client.time,
             )
         ]
     layout = layout_of(old, schema)
-    other_managers = [manager for manager in owners if manager.key != by.key]
+    other_managers = [manager for manager in owners if manager.key != client.key]
     previous_apply = next(
-        (manager for manager in owners if manager.key == by.key), by._replace(time="")
+        (manager for manager in owners if manager.key == client.key), client._replace(time="")
     )
-    new = merged(old, patch, layout)
+    new = merge_applied(old, patch, layout)
     owned = applied_fields.union(*(manager.fields for manager in (*other_managers, *components)))
     for path in _list_abandoned_paths(previous_apply.fields, owned):
-        new = without(new, path, layout)
-    changed_fields, removed_fields = changed(old, new, schema)
+        new = remove_field(new, path, layout)
+    changed_fields, removed_fields = diff_fields(old, new, schema)
     conflicts = [
         (manager, path)
         for manager in (*other_managers, *components)
@@ -226,9 +234,11 @@ def applied(
         for manager in other_managers
     ]
     # An apply that changes nothing keeps the manager's timestamp.
-    is_unchanged = with_managers(new, ()) == with_managers(old, ())
-    timestamp = previous_apply.time if is_unchanged else by.time
-    return with_managers(new, [*other_managers, by._replace(fields=applied_fields, time=timestamp)])
+    is_unchanged = replace_managers(new, ()) == replace_managers(old, ())
+    timestamp = previous_apply.time if is_unchanged else client.time
+    return replace_managers(
+        new, [*other_managers, client._replace(fields=applied_fields, time=timestamp)]
+    )
 
 
 def _list_abandoned_paths(previously_applied: Fields, owned: Fields) -> list[tuple[str, ...]]:
@@ -292,12 +302,12 @@ def ceded_by_client_side_apply(old: Mapping[str, Any], schema: Schema | None = N
 # -- merging documents -----------------------------------------------------------------------------
 
 
-def merged(old: Any, patch: Any, layout: Layout) -> Any:
+def merge_applied(old: Any, patch: Any, layout: Layout) -> Any:
     """Merge an applied document into an object. List items are matched by their keys.
 
     >>> from k8sedu.kube.apiserver.field_management.layouts import BuiltIn
     >>> old = [{"name": "a", "image": "a:1"}, {"name": "x"}]
-    >>> merged(old, [{"name": "b"}, {"name": "a"}], BuiltIn("[Container]"))
+    >>> merge_applied(old, [{"name": "b"}, {"name": "a"}], BuiltIn("[Container]"))
     [{'name': 'b'}, {'name': 'a', 'image': 'a:1'}, {'name': 'x'}]
     """
     if isinstance(patch, Mapping) and isinstance(old, Mapping) and not layout.is_whole:
@@ -306,7 +316,7 @@ def merged(old: Any, patch: Any, layout: Layout) -> Any:
             name: value for name, value in old.items() if patch.get(name, value) is not None
         }
         applied_fields = {
-            name: merged(old.get(name), value, layout.field(name))
+            name: merge_applied(old.get(name), value, layout.field(name))
             for name, value in patch.items()
             if value is not None
         }
@@ -315,7 +325,7 @@ def merged(old: Any, patch: Any, layout: Layout) -> Any:
         old_items = {item_path(item, layout): item for item in old}
         applied_items = {item_path(item, layout): item for item in patch}
         return [
-            merged(old_items.get(key), applied_items[key], layout.item)
+            merge_applied(old_items.get(key), applied_items[key], layout.item)
             if key in applied_items
             else old_items[key]
             for key in _interleave_keys(list(old_items), list(applied_items))
@@ -347,10 +357,10 @@ def _interleave_keys(old: list[str], new: list[str]) -> list[str]:
     return order + new[next_index:]
 
 
-def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
+def remove_field(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
     """Return a document without the field at a path.
 
-    >>> without({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), layout_of({}))
+    >>> remove_field({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), layout_of({}))
     {'data': {'b': '2'}}
     """
     step = path[0]
@@ -359,18 +369,18 @@ def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
     if isinstance(document, Mapping) and kind == "f" and name in document:
         if not remaining_path:
             return {key: value for key, value in document.items() if key != name}
-        return {**document, name: without(document[name], remaining_path, layout.field(name))}
+        return {**document, name: remove_field(document[name], remaining_path, layout.field(name))}
     if isinstance(document, list):
         items = [(item_path(item, layout), item) for item in document]
         return [
-            item if item_step != step else without(item, remaining_path, layout.item)
+            item if item_step != step else remove_field(item, remaining_path, layout.item)
             for item_step, item in items
             if item_step != step or remaining_path
         ]
     return document
 
 
-def remembering(new: Document, sent: Document) -> Document:
+def update_last_applied(new: Document, sent: Document) -> Document:
     """Return an object with an updated last-applied annotation, if kubectl has written one, so that
     client-side apply still works on it.
     """

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.errors import ApiError
-from k8sedu.kube.api.kinds import SPOKEN, registry_key
+from k8sedu.kube.api.kinds import KINDS_BY_ALIAS, registry_key
 from k8sedu.kube.api.matching.network_policy import NetworkPolicies
 from k8sedu.kube.apiserver.service_targets import (
     find_intended_pods,
@@ -109,7 +109,9 @@ class ObjectHistories:
         """
         text = _require_single_name(only)
         prefix, slash, after_prefix = text.partition("/")
-        named_kind = SPOKEN[prefix.lower()].KIND if prefix.lower() in SPOKEN else prefix
+        named_kind = (
+            KINDS_BY_ALIAS[prefix.lower()].KIND if prefix.lower() in KINDS_BY_ALIAS else prefix
+        )
         candidates = [
             (kind, after_prefix)
             for kind in self.by_kind

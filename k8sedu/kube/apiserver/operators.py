@@ -18,7 +18,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.apiserver.printing.pod_specs import spec_of
-from k8sedu.kube.apiserver.rbac import Access, Attributes, covers, user_of_pod
+from k8sedu.kube.apiserver.rbac import Access, Attributes, rule_allows, user_of_pod
 from k8sedu.kube.apiserver.resources import Resource
 
 IDLE = (
@@ -56,7 +56,9 @@ def _can_control(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
     group_rules = [rule for rule in rules if resource.group in (rule.get("apiGroups") or ())]
 
     def allows(verb: str, name: str) -> bool:
-        return any(covers(rule, Attributes(verb, resource.group, name)) for rule in group_rules)
+        return any(
+            rule_allows(rule, Attributes(verb, resource.group, name)) for rule in group_rules
+        )
 
     # Many programs change Ingresses, but only an ingress controller writes their status.
     write_targets = [f"{resource.name}/status"]

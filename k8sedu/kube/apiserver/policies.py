@@ -42,14 +42,14 @@ from k8sedu.kube.apiserver.policy_matching import (
 )
 from k8sedu.kube.apiserver.rbac import User
 from k8sedu.kube.apiserver.resources import Catalog
-from k8sedu.kube.apiserver.scale import scale_of
+from k8sedu.kube.apiserver.scale import build_scale
 from k8sedu.kube.apiserver.webhooks import (
     REVIEW,
     NoAnswerError,
     Response,
-    ask,
-    check_endpoints,
-    failed,
+    build_webhook_error,
+    check_webhook_endpoints,
+    send_review,
     service_of,
     url_of,
     webhook_problems,
@@ -208,7 +208,7 @@ class Policies:
         assert resource is not None, "a stored object has a resource"
         replica_paths = resource.replicas
         return write._replace(
-            sent=(scale_of(write.new, replica_paths), scale_of(write.old, replica_paths))
+            sent=(build_scale(write.new, replica_paths), build_scale(write.old, replica_paths))
         )
 
     def _check_write(self, server: Any, write: Write) -> None:
@@ -420,7 +420,7 @@ class Policies:
             return None
         except (NoAnswerError, CelError) as error:
             if webhook.get("failurePolicy", "Fail") == "Fail":
-                raise failed(webhook, str(error)) from None
+                raise build_webhook_error(webhook, str(error)) from None
             return None
         self.warnings += response.warnings
         return response.patch
@@ -430,14 +430,14 @@ class Policies:
     ) -> Response:
         """Return the response of a webhook on this machine, or the assumed one of a Pod."""
         if service := service_of(webhook, server):
-            check_endpoints(webhook, service, server)
+            check_webhook_endpoints(webhook, service, server)
             return Response(warnings=(ASSUMED.format(webhook["name"]),))
         url = url_of(webhook, server) if self.is_served else ""
         if not url:
             raise NoAnswerError("failed to call webhook: connect: connection refused")
         request = self._build_review_request(write, attributes)
         body = self.outward(json.dumps({**REVIEW, "request": request}).encode())
-        return ask(webhook, url, request, body)
+        return send_review(webhook, url, request, body)
 
     def _build_review_request(self, write: Write, request: Document) -> dict[str, Any]:
         """Return the field `request` of an admission review."""

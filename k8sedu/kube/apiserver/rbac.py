@@ -22,9 +22,9 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.default_roles import (
     AUTHENTICATED,
     MASTERS,
-    first_roles,
     system_bindings,
     system_roles,
+    user_facing_roles,
 )
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.validation.role_rules import RBAC
@@ -110,7 +110,7 @@ def token_of(account: ApiObject) -> str:
     return f"{text}.bm9uZQ"  # the signature is "none" in Base64
 
 
-def authenticated(user: User | None) -> dict[str, Any]:
+def build_token_review_status(user: User | None) -> dict[str, Any]:
     """Return the status of a TokenReview; the user is None if the token is not valid."""
     return (
         {"authenticated": False}
@@ -157,7 +157,7 @@ class Access:
             subjects = [
                 subject
                 for subject in binding.get("subjects") or ()
-                if is_meant(subject, user, binding_namespace)
+                if matches_subject(subject, user, binding_namespace)
             ]
             if subjects:
                 yield binding, subjects[0]
@@ -197,7 +197,7 @@ class Access:
         if MASTERS in user.groups:
             return ""
         granted = self._list_granted_rules(user, request.namespace)
-        return next((reason for rule, reason in granted if covers(rule, request)), None)
+        return next((reason for rule, reason in granted if rule_allows(rule, request)), None)
 
     def check(self, user: User, wanted: Attributes) -> None:
         """Check that a rule allows the user's request.
@@ -259,7 +259,7 @@ def _index_by_name(documents: Iterable[Document]) -> dict[str, Document]:
     return {document["metadata"]["name"]: document for document in documents}
 
 
-DEFAULT_ROLES = _index_by_name((*first_roles(), *system_roles()))
+DEFAULT_ROLES = _index_by_name((*user_facing_roles(), *system_roles()))
 DEFAULT_BINDINGS = _index_by_name(system_bindings())
 
 
@@ -292,13 +292,13 @@ def _parse_attributes(spec: Document) -> Attributes:
     )
 
 
-def is_meant(subject: Document, user: User, namespace: str = "") -> bool:
+def matches_subject(subject: Document, user: User, namespace: str = "") -> bool:
     """Return whether a subject of a binding is the user or one of its groups. A service account
     without a namespace is in the `namespace` of its RoleBinding.
 
     >>> robot = user_called("system:serviceaccount:shop:robot")
     >>> [
-    ...     is_meant({"kind": "ServiceAccount", "name": "robot"}, robot, at)
+    ...     matches_subject({"kind": "ServiceAccount", "name": "robot"}, robot, at)
     ...     for at in ("shop", "bank")
     ... ]
     [True, False]
@@ -314,29 +314,32 @@ def is_meant(subject: Document, user: User, namespace: str = "") -> bool:
     return False
 
 
-def covers(rule: Document, wanted: Attributes) -> bool:
+def rule_allows(rule: Document, request: Attributes) -> bool:
     """Return whether a rule allows the request.
 
     >>> rule = {"verbs": ["get"], "apiGroups": [""], "resources": ["pods"]}
     >>> (
-    ...     covers(rule, Attributes("get", "", "pods")),
-    ...     covers(rule, Attributes("get", "", "pods/log")),
+    ...     rule_allows(rule, Attributes("get", "", "pods")),
+    ...     rule_allows(rule, Attributes("get", "", "pods/log")),
     ... )
     (True, False)
     """
-    if not {"*", wanted.verb} & set(rule.get("verbs") or ()):
+    if not {"*", request.verb} & set(rule.get("verbs") or ()):
         return False
-    if wanted.path:
+    if request.path:
         paths = rule.get("nonResourceURLs") or ()
         return any(
-            path in {"*", wanted.path} or (path.endswith("*") and wanted.path.startswith(path[:-1]))
+            path in {"*", request.path}
+            or (path.endswith("*") and request.path.startswith(path[:-1]))
             for path in paths
         )
-    if not {"*", wanted.group} & set(rule.get("apiGroups") or ()):
+    if not {"*", request.group} & set(rule.get("apiGroups") or ()):
         return False
     names = rule.get("resourceNames") or ()
-    subresource = wanted.resource.partition("/")[2]
-    patterns = {"*", wanted.resource}
+    subresource = request.resource.partition("/")[2]
+    patterns = {"*", request.resource}
     if subresource:
         patterns.add(f"*/{subresource}")
-    return bool(patterns & set(rule.get("resources") or ())) and (not names or wanted.name in names)
+    return bool(patterns & set(rule.get("resources") or ())) and (
+        not names or request.name in names
+    )

@@ -18,16 +18,16 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api.fields import EMPTY
-from k8sedu.kube.api.kinds import KINDS, SPOKEN, Kinds, UnknownKindError
+from k8sedu.kube.api.kinds import KINDS, KINDS_BY_ALIAS, Kinds, UnknownKindError
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.api.resources import VERBS, Line, listed
+from k8sedu.kube.api.resources import VERBS, Line, read_resource_table
 from k8sedu.kube.apiserver.crd_rules import has_rules
-from k8sedu.kube.apiserver.printing.tables import own_columns
+from k8sedu.kube.apiserver.printing.tables import build_printer_columns
 from k8sedu.kube.validation.custom_resources import schema_of
 
 CUSTOM_VERBS = ("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch")
 """The verbs of custom resources, in the order in which the server lists them."""
-CHANGING = ("get", "patch", "update")
+SUBRESOURCE_VERBS = ("get", "patch", "update")
 
 
 class Subresource(NamedTuple):
@@ -37,7 +37,7 @@ class Subresource(NamedTuple):
     """The apiVersion of the subresource's kind; "" for the apiVersion of the resource."""
     kind: str = ""
     """The kind of the subresource; "" for the kind of the resource."""
-    verbs: tuple[str, ...] = CHANGING
+    verbs: tuple[str, ...] = SUBRESOURCE_VERBS
 
 
 _PROXY_VERBS = ("create", "delete", "get", "patch", "update")
@@ -198,7 +198,7 @@ class Catalog(Kinds):
             return name
         lowercase_name = name.lower()
         cls = (
-            SPOKEN.get(lowercase_name)
+            KINDS_BY_ALIAS.get(lowercase_name)
             or _classes_by_name().get(lowercase_name)
             or self._custom_by_name.get(lowercase_name)
         )
@@ -316,7 +316,7 @@ def _classes_by_name() -> dict[str, type[ApiObject]]:
 @cache
 def built_in() -> tuple[Resource, ...]:
     """Return the resources that every server has, in the order in which the server lists them."""
-    return tuple(map(_build_resource, listed().values()))
+    return tuple(map(_build_resource, read_resource_table().values()))
 
 
 @cache
@@ -334,7 +334,7 @@ def _build_resource(line: Line) -> Resource:
     version_and_kind = line.version, line.kind
     cls = STORED.get(version_and_kind) or KINDS.get(version_and_kind)
     if cls is None:
-        cls = made_class(line.version, line.kind, line.plural, namespaced=line.namespaced)
+        cls = create_kind_class(line.version, line.kind, line.plural, namespaced=line.namespaced)
     return Resource(
         line.version,
         name=line.plural,
@@ -359,7 +359,7 @@ STORED = {
 """Versions in which clients read and write objects, but which are not stored; see `versions`."""
 
 
-def made_class(
+def create_kind_class(
     version: str,
     kind: str,
     name: str,
@@ -409,7 +409,7 @@ def _build_custom_class(
 ) -> type[ApiObject]:
     """Return the class of a custom resource, with the details of its stored version."""
     names = spec["names"]
-    cls = existing_class or made_class(
+    cls = existing_class or create_kind_class(
         version,
         names["kind"],
         names["plural"],
@@ -425,7 +425,7 @@ def _build_custom_class(
     )
     selectable = storage_version.get("selectableFields") or ()
     cls.SELECTABLE = tuple(field.get("jsonPath", "").lstrip(".") for field in selectable)
-    cls.COLUMNS = own_columns(storage_version.get("additionalPrinterColumns") or ())
+    cls.COLUMNS = build_printer_columns(storage_version.get("additionalPrinterColumns") or ())
     return cls
 
 
@@ -446,7 +446,7 @@ def _build_custom_resource(
     categories = tuple(names.get("categories", ()))
     subresources = tuple(sorted(version_spec.get("subresources") or (), reverse=True))
     singular = names.get("singular") or names["kind"].lower()
-    columns = own_columns(version_spec.get("additionalPrinterColumns") or ())
+    columns = build_printer_columns(version_spec.get("additionalPrinterColumns") or ())
     return Resource(
         version,
         name=names["plural"],

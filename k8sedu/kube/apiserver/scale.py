@@ -15,10 +15,10 @@ from k8sedu.kube.apiserver.printing.jsonpath import find
 Document = dict[str, Any]
 
 
-def scale_of(
-    found: ApiObject, places: tuple[str, str] = ("spec.replicas", "status.replicas")
+def build_scale(
+    workload: ApiObject, replica_paths: tuple[str, str] = ("spec.replicas", "status.replicas")
 ) -> Document:
-    """Return the Scale of an object; `places` has the paths of its replica counts.
+    """Return the Scale of an object; `replica_paths` has the paths of its replica counts.
 
     >>> from k8sedu.kube.api.objects import ReplicaSet
     >>> web = ReplicaSet.of(
@@ -27,17 +27,17 @@ def scale_of(
     ...         "spec": {"replicas": 3, "selector": {"matchLabels": {"app": "web"}}},
     ...     }
     ... )
-    >>> scale_of(web)["spec"], scale_of(web)["status"]
+    >>> build_scale(web)["spec"], build_scale(web)["status"]
     ({'replicas': 3}, {'replicas': 0, 'selector': 'app=web'})
     """
-    document = found.document()
+    document = workload.document()
     names = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
     metadata = {name: document["metadata"][name] for name in names if name in document["metadata"]}
-    selector: Any = getattr(getattr(found, "spec", None), "selector", None)
+    selector: Any = getattr(getattr(workload, "spec", None), "selector", None)
     # The selector of a ReplicationController is a plain mapping of labels.
     is_label_selector = selector is not None and not hasattr(selector, "items")
     selector_text = str(selectors.of(selector)) if is_label_selector else _format_labels(selector)
-    spec_path, status_path = places
+    spec_path, status_path = replica_paths
     replicas = next(iter(find(f".{spec_path}", document)), 1)
     current_replicas = next(iter(find(f".{status_path}", document)), 0)
     return {

@@ -36,36 +36,40 @@ from k8sedu.kube.api.errors import (
     ServerTimeoutError,
 )
 from k8sedu.kube.api.kinds import KINDS, Kinds, registry_key
-from k8sedu.kube.api.names import generated
+from k8sedu.kube.api.names import generate_random_name
 from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.apiserver import admission, deletion
-from k8sedu.kube.apiserver.bodies import patch_object, refuse, same_object, taken
+from k8sedu.kube.apiserver.bodies import check_same_object, patch_object, raise_if_invalid, taken
 from k8sedu.kube.apiserver.capacity import CapacityCheck
 from k8sedu.kube.apiserver.deletion import (
     Deletion,
     Propagation,
     check_preconditions,
-    is_gone,
-    marked,
+    is_ready_for_removal,
+    mark_for_deletion,
 )
 from k8sedu.kube.apiserver.eviction import evict
 from k8sedu.kube.apiserver.listing import Listing, Token, list_page, revision_of
 from k8sedu.kube.apiserver.selection import select
-from k8sedu.kube.apiserver.services.addresses import ServiceAddresses, kept
-from k8sedu.kube.apiserver.storage import Storage, with_version
+from k8sedu.kube.apiserver.services.addresses import ServiceAddresses, preserve_allocations
+from k8sedu.kube.apiserver.storage import Storage, set_resource_version
 from k8sedu.kube.apiserver.strategy import (
-    born,
-    bound,
-    with_first_status,
-    with_status_of,
-    without_status_of,
+    bind_to_node,
+    prepare_for_create,
+    prepare_for_status_update,
+    prepare_for_update,
+    set_initial_status,
 )
-from k8sedu.kube.apiserver.subresources import Subresource, allowing
+from k8sedu.kube.apiserver.subresources import Subresource, apply_allowed_changes
 from k8sedu.kube.apiserver.watching import Watch, WatchCache, WatchEvent, bookmark
-from k8sedu.kube.validation.custom_resources import DEFINITION, established, redefined
+from k8sedu.kube.validation.custom_resources import (
+    DEFINITION,
+    mark_established,
+    refresh_definition_status,
+)
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of, problems_of_status, problems_of_update
 
@@ -309,13 +313,13 @@ class ApiServer:
             raise BadRequestError("resourceVersion should not be set on objects to be created")
         if meta.generate_name and not meta.name:
             new = new.evolve(metadata=meta.evolve(name=self._generate_unused_name(new)))
-        completed = born(with_defaults(new), rng=self.rng, now_ms=now_ms)
-        completed = with_first_status(admission.mutate(self.storage, completed))
+        completed = prepare_for_create(with_defaults(new), rng=self.rng, now_ms=now_ms)
+        completed = set_initial_status(admission.run_mutating_plugins(self.storage, completed))
         completed = self._run_mutating_webhooks("CREATE", completed, None)
-        refuse(completed, problems_of(completed))
+        raise_if_invalid(completed, problems_of(completed))
         if self.policy is not None:
             self.policy(self, "CREATE", completed, None)
-        quotas = admission.validate(self.storage, completed)
+        quotas = admission.run_validating_plugins(self.storage, completed)
         if existing := self.storage.get(cls, completed.namespace, completed.name):
             raise AlreadyExistsError.of(
                 cls, completed.name, is_leaving=bool(existing.metadata.deletion_timestamp)
@@ -327,7 +331,7 @@ class ApiServer:
         for quota in quotas:
             self.storage.replace(quota, quota)
         if cls.BUILT_IN == DEFINITION:
-            completed = cls.of(established(completed.document(), now_ms=now_ms))
+            completed = cls.of(mark_established(completed.document(), now_ms=now_ms))
         stored = self.storage.create(completed)
         if stored is None:
             raise AlreadyExistsError.of(cls, completed.name)
@@ -347,7 +351,7 @@ class ApiServer:
         """Return the new object with the changes that webhooks have made."""
         if self.policy is None:
             return new
-        mutated = admission.with_subresources(self.policy).mutated(
+        mutated = admission.adapt_to_subresources(self.policy).mutated(
             self, operation, new, old, subresource
         )
         return new if mutated is new else with_defaults(cast(ObjectT, mutated))
@@ -355,7 +359,7 @@ class ApiServer:
     def _generate_unused_name(self, new: ApiObject) -> str:
         """Return an unused name that begins with the object's `generateName`."""
         for _ in range(GENERATED_TRIES):
-            name = generated(new.metadata.generate_name, self.rng)
+            name = generate_random_name(new.metadata.generate_name, self.rng)
             if self.storage.get(type(new), new.namespace, name) is None:
                 break
         return name
@@ -430,22 +434,24 @@ class ApiServer:
         if status and "status" not in cls.SUBRESOURCES:
             raise NotFoundError("the server could not find the requested resource")
         old = self.get(cls, meta.name, namespace=meta.namespace)
-        same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
-        new = with_status_of(new, old) if status else without_status_of(new, old)
+        check_same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
+        new = prepare_for_status_update(new, old) if status else prepare_for_update(new, old)
         if isinstance(new, Service) and isinstance(old, Service) and not status:
-            new = kept(new, old)
+            new = preserve_allocations(new, old)
         if new == old:
             return old
         if status:
-            refuse(new, problems_of_status(new, old))
+            raise_if_invalid(new, problems_of_status(new, old))
         else:
             new = self._run_mutating_webhooks("UPDATE", new, old, subresource)
-            refuse(new, problems_of_update(new, allowing(new, old, subresource)))
+            raise_if_invalid(
+                new, problems_of_update(new, apply_allowed_changes(new, old, subresource))
+            )
         if self.policy is not None:
             target = "status" if status else subresource
-            admission.with_subresources(self.policy)(self, "UPDATE", new, old, target)
+            admission.adapt_to_subresources(self.policy)(self, "UPDATE", new, old, target)
         if not status:
-            admission.validate_update(self.storage, new, old)
+            admission.admit_update(self.storage, new, old)
             if self.capacity is not None:
                 self.capacity.admit(new, old)
         return self._commit_change(new, old, status=status)
@@ -453,12 +459,12 @@ class ApiServer:
     def _commit_change(self, new: ApiObject, old: ApiObject, *, status: bool) -> ApiObject:
         """Write an admitted change, or remove the object if nothing delays its deletion now."""
         cls = type(new)
-        if is_gone(new):
+        if is_ready_for_removal(new):
             return self._remove_object(old, new)
         if isinstance(new, Service) and isinstance(old, Service):
             new = self.addresses.changed(new, old, rng=self.rng)
         if cls.BUILT_IN == DEFINITION and not status:
-            new = cls.of(redefined(new.document()))
+            new = cls.of(refresh_definition_status(new.document()))
         stored = self.storage.replace(old, new)
         if stored is None:
             raise ConflictError.of(cls, old.name)
@@ -504,14 +510,14 @@ class ApiServer:
         check_preconditions(old, uid=uid, resource_version=resource_version)
         if self.policy is not None:
             self.policy(self, "DELETE", None, old)
-        protected = deletion.with_cleanup(self, old)
-        new = marked(protected, Deletion(propagation, grace_period_s), now_ms=now_ms)
+        protected = deletion.add_cleanup_finalizer(self, old)
+        new = mark_for_deletion(protected, Deletion(propagation, grace_period_s), now_ms=now_ms)
         if new is None:
             return self._remove_object(old, old)
         stored = self.storage.replace(old, new) if new is not old else old
         return (
             self._remove_object(stored, stored)
-            if stored is not None and is_gone(stored)
+            if stored is not None and is_ready_for_removal(stored)
             else stored
         )
 
@@ -539,7 +545,7 @@ class ApiServer:
         if not old.metadata.deletion_timestamp:
             raise ConflictError.of(Namespace, name, "it is not being deleted")
         new = old.evolve(spec=old.spec.without("finalizers"))
-        if is_gone(new):
+        if is_ready_for_removal(new):
             self._remove_object(old, new)
         else:
             self.storage.replace(old, new)
@@ -552,7 +558,7 @@ class ApiServer:
             self.addresses.take_back(old)
         self._define_kinds(type(old))
         deletion.finish_cleanup(self, type(old))
-        return with_version(final_state, revision)
+        return set_resource_version(final_state, revision)
 
     # -- binding -----------------------------------------------------------------------------------
 
@@ -566,8 +572,8 @@ class ApiServer:
             NotFoundError: the Pod does not exist.
         """
         old = self.get(Pod, name, namespace=namespace)
-        same_object(Pod, {"uid": uid}, old)
-        stored = self.storage.replace(old, bound(old, node, now_ms=now_ms))
+        check_same_object(Pod, {"uid": uid}, old)
+        stored = self.storage.replace(old, bind_to_node(old, node, now_ms=now_ms))
         assert stored is not None, "no other write can happen between the read and the write"
         return stored
 
@@ -587,4 +593,4 @@ class ApiServer:
                 expected_key = registry_key(cls, stored.namespace, stored.name).encode()
                 assert expected_key == kv.key, f"{kv.key!r} holds {stored.key}"
                 assert problems_of(stored) == [], f"{stored.key} is stored and invalid"
-                assert not is_gone(stored), f"{stored.key} should be gone"
+                assert not is_ready_for_removal(stored), f"{stored.key} should be gone"

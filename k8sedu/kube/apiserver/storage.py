@@ -39,7 +39,7 @@ from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
-RECENT = 4096
+MAX_PAST_VERSIONS = 4096
 """Number of older object versions that are cached until all watches have received them; the real
 server has a watch cache for this.
 """
@@ -98,7 +98,7 @@ class Storage:
         self._decoded: dict[bytes, tuple[int, ApiObject]] = {}
         """Key → the latest revision that was decoded, and its object."""
         self._past = OrderedDict[tuple[bytes, int], ApiObject]()
-        """The previous version of each object in the last `RECENT` changes, by key and revision.
+        """The previous version of each object in the last `MAX_PAST_VERSIONS` changes, by key and revision.
         Watches need these versions.
         """
         self._lists: dict[bytes, tuple[ApiObject, ...]] = {}
@@ -211,7 +211,7 @@ class Storage:
         )
         if not response.succeeded:
             return None
-        written = with_version(api_object, response.header.revision)
+        written = set_resource_version(api_object, response.header.revision)
         self._remember_past(self._decoded.get(key), key)
         self._decoded[key] = (response.header.revision, written)
         self.tell()
@@ -221,7 +221,7 @@ class Storage:
         if cached is not None:
             revision, api_object = cached
             self._past[key, revision] = api_object
-            if len(self._past) > RECENT:
+            if len(self._past) > MAX_PAST_VERSIONS:
                 self._past.popitem(last=False)
 
     def restore(self, left: Mapping[bytes, bytes]) -> None:
@@ -281,7 +281,7 @@ class Storage:
     def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:
         """Parse a stored value."""
         document: dict[str, Any] = json.loads(kv.value)
-        return with_version(
+        return set_resource_version(
             cls.of({"apiVersion": cls.API_VERSION, "kind": cls.KIND, **document}), kv.mod_revision
         )
 
@@ -344,9 +344,11 @@ def _index_snapshot(kvs: tuple[KeyValue, ...]) -> tuple[list[bytes], tuple[KeyVa
     return [kv.key for kv in kvs], kvs
 
 
-def with_version(found: ObjectT, revision: int) -> ObjectT:
+def set_resource_version(api_object: ObjectT, revision: int) -> ObjectT:
     """Return the object with a revision as its version."""
-    return found.replace("metadata", found.metadata.replace("resource_version", str(revision)))
+    return api_object.replace(
+        "metadata", api_object.metadata.replace("resource_version", str(revision))
+    )
 
 
 def _compare_revision(old: ApiObject, key: bytes) -> Compare:

@@ -24,7 +24,7 @@ from k8sedu.kube.api.objects.pod import Pod, PodSpec, PodStatus
 from k8sedu.kube.api.objects.workloads import DaemonSet, Deployment, Job
 from k8sedu.kube.api.pod_resources import qos_class
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.apiserver.admission_plugins.pods import tolerating
+from k8sedu.kube.apiserver.admission_plugins.pods import add_default_tolerations
 from k8sedu.kube.validation.defaults import FIRST_STATUS, with_defaults
 from k8sedu.kube.validation.job_rules import generated_labels
 
@@ -38,7 +38,7 @@ TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 """The annotation that counts how often the template of a DaemonSet has changed. Before apps/v1,
 this was a field.
 """
-SERVERS_OWN = (
+SERVER_SET_FIELDS = (
     "uid",
     "creation_timestamp",
     "deletion_timestamp",
@@ -62,24 +62,24 @@ def new_uid(rng: Random) -> str:
     return "-".join(groups)
 
 
-def born(found: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
+def prepare_for_create(new: ObjectT, *, rng: Random, now_ms: int) -> ObjectT:
     """Return a new object with its identity and its initial status."""
     identity: dict[str, Any] = {"uid": new_uid(rng), "creation_timestamp": to_text(now_ms)}
-    if found.HAS_GENERATION:
+    if new.HAS_GENERATION:
         identity["generation"] = 1
-    meta = _strip_metadata(found.metadata, *SERVERS_OWN, "resource_version").evolve(**identity)
-    if found.BUILT_IN in FIRST_STATUS:
-        initial: Any = type(found).of({"status": FIRST_STATUS[found.BUILT_IN]})
-        return found.evolve(metadata=meta, status=initial.status)
+    meta = _strip_metadata(new.metadata, *SERVER_SET_FIELDS, "resource_version").evolve(**identity)
+    if new.BUILT_IN in FIRST_STATUS:
+        initial: Any = type(new).of({"status": FIRST_STATUS[new.BUILT_IN]})
+        return new.evolve(metadata=meta, status=initial.status)
     if (
-        "status" in found.SUBRESOURCES
-        and found.BUILT_IN not in BORN_WITH_STATUS
-        and found.gives("status")
+        "status" in new.SUBRESOURCES
+        and new.BUILT_IN not in BORN_WITH_STATUS
+        and new.gives("status")
     ):
-        found = found.without("status")
-        if found.IS_CUSTOM:  # a default for the status applies again when the object is read
-            found = with_defaults(found)
-    prepared = _update_template_generation(found.replace("metadata", meta), None)
+        new = new.without("status")
+        if new.IS_CUSTOM:  # a default for the status applies again when the object is read
+            new = with_defaults(new)
+    prepared = _update_template_generation(new.replace("metadata", meta), None)
     if isinstance(prepared, Job) and not prepared.spec.manual_selector:
         return cast(ObjectT, _generate_job_selector(prepared))
     return prepared
@@ -123,14 +123,14 @@ def _update_template_generation(new: ObjectT, old: ApiObject | None) -> ObjectT:
     return new.evolve(metadata=new.metadata.evolve(annotations=annotations))
 
 
-def with_first_status(found: ObjectT) -> ObjectT:
+def set_initial_status(api_object: ObjectT) -> ObjectT:
     """Return a Pod with the initial status that follows from its spec: its phase and its QoS
     class.
     """
     return (
-        found.replace("status", _build_initial_status(found.spec))
-        if isinstance(found, Pod)
-        else found
+        api_object.replace("status", _build_initial_status(api_object.spec))
+        if isinstance(api_object, Pod)
+        else api_object
     )
 
 
@@ -139,7 +139,7 @@ def _build_initial_status(spec: PodSpec) -> PodStatus:
     return PodStatus(phase="Pending", qos_class=qos_class(spec))
 
 
-def bound(pod: Pod, node: str, *, now_ms: int) -> Pod:
+def bind_to_node(pod: Pod, node: str, *, now_ms: int) -> Pod:
     """Return a Pod that has been assigned to a node.
 
     Raises:
@@ -157,10 +157,12 @@ def bound(pod: Pod, node: str, *, now_ms: int) -> Pod:
         )
     if spec.scheduling_gates:
         raise ConflictError.of(Pod, name, f"pod {name} has non-empty .spec.schedulingGates")
-    return pod.evolve(spec=spec.evolve(node_name=node), status=scheduled(pod.status, now_ms=now_ms))
+    return pod.evolve(
+        spec=spec.evolve(node_name=node), status=mark_scheduled(pod.status, now_ms=now_ms)
+    )
 
 
-def scheduled(status: PodStatus, *, now_ms: int) -> PodStatus:
+def mark_scheduled(status: PodStatus, *, now_ms: int) -> PodStatus:
     """Return the status of a Pod that has been assigned to a node."""
     condition = Condition(type="PodScheduled", status="True", last_transition_time=to_text(now_ms))
     other_conditions = (other for other in status.conditions if other.type != "PodScheduled")
@@ -170,7 +172,7 @@ def scheduled(status: PodStatus, *, now_ms: int) -> PodStatus:
 # -- updates ---------------------------------------------------------------------------------------
 
 
-def with_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
+def prepare_for_status_update(new: ObjectT, old: ObjectT) -> ObjectT:
     """Return the old object with the new status. A Deployment also gets the new annotations,
     because its controller writes the revision together with the status. A custom resource also gets
     the new list of field managers.
@@ -185,7 +187,7 @@ def with_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
     return updated.evolve(metadata=_copy_fields(old.metadata, new.metadata, *metadata_fields))
 
 
-def without_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
+def prepare_for_update(new: ObjectT, old: ObjectT) -> ObjectT:
     """Return the new object with the old status and the old values of the fields that only the
     server sets. Increase `generation` if the desired state has changed.
     """
@@ -196,7 +198,7 @@ def without_status_of(new: ObjectT, old: ObjectT) -> ObjectT:
     if "status" in new.SUBRESOURCES:
         new = _copy_fields(new, old, "status")
     meta = _copy_fields(
-        _strip_metadata(new.metadata), old.metadata, *SERVERS_OWN, "resource_version"
+        _strip_metadata(new.metadata), old.metadata, *SERVER_SET_FIELDS, "resource_version"
     )
     if new.HAS_GENERATION and not _has_same_desired_state(new, old):
         meta = meta.evolve(generation=old.metadata.generation + 1)
@@ -215,7 +217,7 @@ def _restore_admitted_fields(new: PodSpec, old: PodSpec) -> PodSpec:
         for name in ("priority", "preemption_policy")
         if old.gives(name) and not new.gives(name)
     }
-    return new.evolve(**restored, tolerations=tolerating(new.tolerations))
+    return new.evolve(**restored, tolerations=add_default_tolerations(new.tolerations))
 
 
 def _copy_fields(target: ValueT, source: ValueT, *names: str) -> ValueT:

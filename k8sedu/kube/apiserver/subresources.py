@@ -23,7 +23,7 @@ Subresource: TypeAlias = Literal[
 QOS = "Pod QOS Class may not change as a result of resizing"
 
 
-def allowing(new: ApiObject, old: ApiObject, subresource: Subresource) -> ApiObject:
+def apply_allowed_changes(new: ApiObject, old: ApiObject, subresource: Subresource) -> ApiObject:
     """Return the stored object with the new values of the fields that this request may change. Any
     remaining difference from the new object is a forbidden change.
 
@@ -32,7 +32,11 @@ def allowing(new: ApiObject, old: ApiObject, subresource: Subresource) -> ApiObj
     ...     Pod.of({"spec": {"containers": [{"name": "a", "resources": size}]}}) for size in sizes
     ... )
     >>> [
-    ...     str(allowing(two, one, subresource).spec.containers[0].resources.requests["cpu"])
+    ...     str(
+    ...         apply_allowed_changes(two, one, subresource)
+    ...         .spec.containers[0]
+    ...         .resources.requests["cpu"]
+    ...     )
     ...     for subresource in ("resize", "")
     ... ]
     ['2', '1']

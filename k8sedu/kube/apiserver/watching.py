@@ -27,10 +27,10 @@ from k8sedu.kube.api.fields import Value
 from k8sedu.kube.api.kinds import registry_key
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.apiserver.selection import Selection
-from k8sedu.kube.apiserver.storage import Storage, with_version
+from k8sedu.kube.apiserver.storage import Storage, set_resource_version
 
 WATCH_EXPIRED = "The resourceVersion for the provided watch is too old."
-PAST_IS_GONE = 'etcd event received with PrevKv=nil (key="{}", modRevision={}, type={})'
+MISSING_PREV_KV = 'etcd event received with PrevKv=nil (key="{}", modRevision={}, type={})'
 INITIAL_EVENTS_END = "k8s.io/initial-events-end"
 """The annotation of the bookmark after the last existing object."""
 
@@ -78,11 +78,11 @@ class Watch:
         self.is_open = True
         self._bookmark_due = False
         self._ready: deque[WatchEvent] = deque()
-        self._feed: News | None = None
+        self._feed: ChangeFeed | None = None
         self._cursor = Link()
         """The last event that this watch has read from the shared stream."""
 
-    def follow(self, news: News) -> None:
+    def follow(self, news: ChangeFeed) -> None:
         """Receive all later changes from the shared stream, not from a separate watch of etcd."""
         self._cursor = news.read()
         self._feed = news
@@ -137,7 +137,7 @@ class Watch:
             self._bookmark_due = False
             self.tell(bookmark(self.cls, self.storage.revision))
 
-    def _read_feed(self, feed: News) -> None:
+    def _read_feed(self, feed: ChangeFeed) -> None:
         last = feed.read()
         while self._cursor is not last:
             assert self._cursor.next is not None
@@ -163,7 +163,9 @@ class Watch:
                 for event in response.events:
                     if _lacks_previous_version(event):
                         kv = event.kv
-                        message = PAST_IS_GONE.format(kv.key.decode(), kv.mod_revision, event.type)
+                        message = MISSING_PREV_KV.format(
+                            kv.key.decode(), kv.mod_revision, event.type
+                        )
                         self.fail(InternalError.of(message))
                         return
                     self._ready.extend(self._convert_event(event))
@@ -183,11 +185,11 @@ class Watch:
             return [WatchEvent("MODIFIED" if was_selected else "ADDED", new)]
         if was_selected:
             assert old is not None
-            return [WatchEvent("DELETED", with_version(old, event.kv.mod_revision))]
+            return [WatchEvent("DELETED", set_resource_version(old, event.kv.mod_revision))]
         return []
 
 
-class News:
+class ChangeFeed:
     """All changes to the objects of one kind, in all namespaces or in one. They are read from etcd
     and evaluated once for all watches.
 
@@ -225,17 +227,17 @@ class WatchCache:
 
     def __init__(self, storage: Storage) -> None:
         self.storage = storage
-        self._feeds: dict[tuple[type[ApiObject], str], News] = {}
+        self._feeds: dict[tuple[type[ApiObject], str], ChangeFeed] = {}
         self._streams = 0
 
-    def of(self, cls: type[ApiObject], namespace: str = "") -> News:
+    def of(self, cls: type[ApiObject], namespace: str = "") -> ChangeFeed:
         """Return the changes to the objects of a kind from now on, in all namespaces or in one."""
         feed = self._feeds.get((cls, namespace))
         if feed is not None:
             feed.read()
         if feed is None or not feed.watch.is_open:
             self._streams -= 1  # negative, since clients use only positive numbers
-            feed = self._feeds[cls, namespace] = News(
+            feed = self._feeds[cls, namespace] = ChangeFeed(
                 self.storage, cls, namespace, stream=self._streams
             )
         return feed
@@ -259,11 +261,11 @@ def bookmark(cls: type[ApiObject], revision: int, *, ends_initial: bool = False)
     return WatchEvent("BOOKMARK", cls(metadata=meta))
 
 
-def shown(event: WatchEvent) -> dict[str, Any]:
+def serialize_watch_event(event: WatchEvent) -> dict[str, Any]:
     """Return an event as the line of JSON that a client receives.
 
     >>> from k8sedu.kube.api.objects import Node
-    >>> shown(bookmark(Node, 7))
+    >>> serialize_watch_event(bookmark(Node, 7))
     {'type': 'BOOKMARK', 'object': {'apiVersion': 'v1', 'kind': 'Node', 'metadata':
     {'resourceVersion': '7'}}}
     """

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 Document = Mapping[str, Any]
 REVIEW = {"kind": "AdmissionReview", "apiVersion": "admission.k8s.io/v1"}
-MOST_BYTES = 3 * 1024 * 1024
+MAX_RESPONSE_BYTES = 3 * 1024 * 1024
 EFFECTS = ("None", "NoneOnDryRun")
 WITHOUT = "without explanation"
 HEADERS = {
@@ -106,16 +106,16 @@ def service_of(webhook: Document, server: Any) -> Document | None:
     return None if service is not None and service.spec.type == "ExternalName" else reference
 
 
-def check_endpoints(webhook: Document, place: Document, server: Any) -> None:
+def check_webhook_endpoints(webhook: Document, service: Document, server: Any) -> None:
     """Check that a Pod is ready to serve a webhook in the cluster.
 
     Raises:
         NoAnswerError: the webhook's Service has no ready endpoint.
     """
-    obstacle = obstacle_of(place, server.storage)
+    obstacle = obstacle_of(service, server.storage)
     if obstacle is not None:
-        host = f"{place.get('name')}.{place.get('namespace')}.svc:{place.get('port') or 443}"
-        path = str(place.get("path") or "/").lstrip("/")
+        host = f"{service.get('name')}.{service.get('namespace')}.svc:{service.get('port') or 443}"
+        path = str(service.get("path") or "/").lstrip("/")
         url = f"https://{host}/{path}?timeout={webhook.get('timeoutSeconds') or 10}s"
         raise NoAnswerError(f'failed to call webhook: Post "{url}": {obstacle.error}')
 
@@ -127,7 +127,7 @@ def _is_loopback(host: str) -> bool:
         return False
 
 
-def ask(webhook: Document, url: str, review: Document, body: bytes) -> Response:
+def send_review(webhook: Document, url: str, review: Document, body: bytes) -> Response:
     """Send a review to a webhook.
 
     Args:
@@ -173,7 +173,7 @@ def _post_review(webhook: Document, url: str, body: bytes, timeout_s: float) -> 
         try:
             connection.request("POST", f"{parts.path or '/'}?{parts.query}", body, HEADERS)
             response = connection.getresponse()
-            response_body = response.read(MOST_BYTES)
+            response_body = response.read(MAX_RESPONSE_BYTES)
         finally:
             connection.close()
     except (OSError, HTTPException, ValueError) as error:
@@ -216,9 +216,9 @@ def _describe_connection_error(error: Exception, address: str) -> str:
     return "context deadline exceeded" if isinstance(error, TimeoutError) else str(error)
 
 
-def failed(webhook: Document, why: str) -> InternalError:
+def build_webhook_error(webhook: Document, reason: str) -> InternalError:
     """Return the error for a write that a webhook should have reviewed."""
-    return InternalError.of(f'failed calling webhook "{webhook["name"]}": {why}')
+    return InternalError.of(f'failed calling webhook "{webhook["name"]}": {reason}')
 
 
 # -- configurations --------------------------------------------------------------------------------

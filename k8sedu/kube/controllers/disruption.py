@@ -37,7 +37,7 @@ from k8sedu.kube.api.objects.storage import (
     PodDisruptionBudgetStatus,
 )
 from k8sedu.kube.api.times import to_ms, to_text
-from k8sedu.kube.apiserver.eviction import ALLOWED, FAILED, with_allowed
+from k8sedu.kube.apiserver.eviction import ALLOWED, FAILED, set_allowed_disruptions
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.deployments.rolling_arithmetic import rounded_up
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -47,7 +47,7 @@ from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.ownership import FINISHED
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 
-PATIENCE_MS = 120_000
+DELETION_TIMEOUT_MS = 120_000
 """How long the controller expects an evicted Pod to be deleted."""
 POD = "pod "
 """The prefix of Pods in the queue, which also holds budgets."""
@@ -121,15 +121,21 @@ def budget_status(
         disrupted_pods=awaited,
         conditions=budget.status.conditions,
     )
-    return with_allowed(status, allowed, now_ms=now_ms)
+    return set_allowed_disruptions(status, allowed, now_ms=now_ms)
 
 
-def disrupted(noted: dict[str, str], pods: Iterable[Pod], *, now_ms: int) -> Disrupted:
+def classify_evicted_pods(
+    eviction_times: dict[str, str], pods: Iterable[Pod], *, now_ms: int
+) -> Disrupted:
     """Separate the evicted Pods that are still expected to be deleted from those that are late."""
-    undeleted = [pod for pod in pods if pod.name in noted and not pod.metadata.deletion_timestamp]
-    late = [pod for pod in undeleted if to_ms(noted[pod.name]) + PATIENCE_MS <= now_ms]
+    undeleted = [
+        pod for pod in pods if pod.name in eviction_times and not pod.metadata.deletion_timestamp
+    ]
+    late = [
+        pod for pod in undeleted if to_ms(eviction_times[pod.name]) + DELETION_TIMEOUT_MS <= now_ms
+    ]
     return Disrupted(
-        {pod.name: noted[pod.name] for pod in undeleted if pod not in late}, tuple(late)
+        {pod.name: eviction_times[pod.name] for pod in undeleted if pod not in late}, tuple(late)
     )
 
 
@@ -203,7 +209,7 @@ class DisruptionController:
             self.server.update_status(budget.evolve(status=status))
             yield f"allow {key}: {status.disruptions_allowed} of {status.expected_pods}"
         if status.disrupted_pods:
-            deadline_ms = min(map(to_ms, status.disrupted_pods.values())) + PATIENCE_MS
+            deadline_ms = min(map(to_ms, status.disrupted_pods.values())) + DELETION_TIMEOUT_MS
             self.loop.queue.add_after(key, deadline_ms - now_ms, now_ms=now_ms)
 
     def _compute_status(
@@ -224,7 +230,9 @@ class DisruptionController:
                 now_ms,
             )
             return _build_failed_status(budget.status, str(error), now_ms)
-        awaited, late = disrupted(dict(budget.status.disrupted_pods), pods, now_ms=now_ms)
+        awaited, late = classify_evicted_pods(
+            dict(budget.status.disrupted_pods), pods, now_ms=now_ms
+        )
         for pod in late:
             self._record_event(pod, "NotDeleted", NOT_DELETED.format(budget.namespace), now_ms)
         return budget_status(budget, pods, expected, awaited, now_ms=now_ms)
@@ -290,7 +298,9 @@ class DisruptionController:
         target = condition_of(pod.status.conditions, TARGET)
         if target is None:
             return
-        remaining_ms = to_ms(target.last_transition_time or to_text(now_ms)) + PATIENCE_MS - now_ms
+        remaining_ms = (
+            to_ms(target.last_transition_time or to_text(now_ms)) + DELETION_TIMEOUT_MS - now_ms
+        )
         if remaining_ms > 0:
             self.loop.queue.add_after(key, remaining_ms, now_ms=now_ms)
             return

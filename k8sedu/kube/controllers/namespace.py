@@ -21,15 +21,15 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.namespace_status import with_rest
+from k8sedu.kube.controllers.namespace_status import with_deletion_conditions
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.ownership import FINISHED
 
-BEGIN_MS = 5_000
+DELETION_DELAY_MS = 5_000
 FINALIZER_S = 15
 """How long a finalizer is expected to take."""
-OTHERS = tuple(cls for cls in KINDS.values() if cls.NAMESPACED and cls is not Pod)
+NON_POD_KINDS = tuple(cls for cls in KINDS.values() if cls.NAMESPACED and cls is not Pod)
 
 
 class NamespaceController:
@@ -69,7 +69,7 @@ class NamespaceController:
 
     def _on_change(self, change: Change[Namespace]) -> None:
         if change.new is not None and change.new.metadata.deletion_timestamp:
-            self.loop.queue.add_after(change.new.name, BEGIN_MS, now_ms=self.loop.now_ms)
+            self.loop.queue.add_after(change.new.name, DELETION_DELAY_MS, now_ms=self.loop.now_ms)
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return the actions taken."""
@@ -87,17 +87,17 @@ class NamespaceController:
             return
         if not namespace.metadata.deletion_timestamp or not namespace.spec.finalizers:
             return
-        wait_s = longest_s(
+        wait_s = longest_grace_period_s(
             self._list_content(name, (Pod,)),
             waited_ms=now_ms - to_ms(namespace.metadata.deletion_timestamp),
         )
         yield from self._delete_content(name, (Pod,), now_ms)
         remaining = self._list_content(name, (Pod,))
         if not remaining:
-            other_kinds = (*OTHERS, *(cls for cls in self.more_kinds() if cls.NAMESPACED))
+            other_kinds = (*NON_POD_KINDS, *(cls for cls in self.more_kinds() if cls.NAMESPACED))
             yield from self._delete_content(name, other_kinds, now_ms)
             remaining = self._list_content(name, other_kinds)
-        updated = with_rest(namespace, remaining, now_ms=now_ms)
+        updated = with_deletion_conditions(namespace, remaining, now_ms=now_ms)
         if updated is not namespace:
             self.server.update_status(updated)
         if not remaining:
@@ -124,11 +124,14 @@ class NamespaceController:
                 yield f"delete {item.RESOURCE} {item.key}"
 
 
-def longest_s(pods: Iterable[ApiObject], *, waited_ms: int) -> int:
+def longest_grace_period_s(pods: Iterable[ApiObject], *, waited_ms: int) -> int:
     """Return the longest remaining grace period of the Pods, or 0 if it has passed.
 
     >>> slow = Pod.of({"spec": {"terminationGracePeriodSeconds": 60}})
-    >>> longest_s([slow, Pod()], waited_ms=5_000), longest_s([slow], waited_ms=60_000)
+    >>> (
+    ...     longest_grace_period_s([slow, Pod()], waited_ms=5_000),
+    ...     longest_grace_period_s([slow], waited_ms=60_000),
+    ... )
     (60, 0)
     """
     running = [pod for pod in pods if isinstance(pod, Pod) and pod.status.phase not in FINISHED]

@@ -18,7 +18,7 @@ from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject, Condition
 from k8sedu.kube.api.times import to_text
 
-FINE = (
+NO_FAILURE_CONDITIONS = (
     (
         "NamespaceDeletionDiscoveryFailure",
         "ResourcesDiscovered",
@@ -37,22 +37,24 @@ FINE = (
 )
 
 
-def with_rest(namespace: Namespace, left: Iterable[ApiObject], *, now_ms: int) -> Namespace:
+def with_deletion_conditions(
+    namespace: Namespace, remaining: Iterable[ApiObject], *, now_ms: int
+) -> Namespace:
     """Return the namespace with conditions about its remaining content, or the same object if
     nothing has changed.
 
     >>> from k8sedu.kube.api.objects import ConfigMap
     >>> held = ConfigMap.of({"metadata": {"name": "a", "finalizers": ["example.com/hold"]}})
-    >>> with_rest(Namespace(), [held], now_ms=0).status.conditions[-1].message
+    >>> with_deletion_conditions(Namespace(), [held], now_ms=0).status.conditions[-1].message
     'Some content in the namespace has finalizers remaining: example.com/hold in 1 resource
     instances'
-    >>> with_rest(Namespace(), [], now_ms=0).status.conditions[-1].message
+    >>> with_deletion_conditions(Namespace(), [], now_ms=0).status.conditions[-1].message
     'All content-preserving finalizers finished'
     """
     old_conditions = {condition.type: condition for condition in namespace.status.conditions}
     updated = [
-        *((name, "False", reason, message) for name, reason, message in FINE),
-        *_describe_remaining_content(list(left)),
+        *((name, "False", reason, message) for name, reason, message in NO_FAILURE_CONDITIONS),
+        *_describe_remaining_content(list(remaining)),
     ]
     if all(
         name in old_conditions

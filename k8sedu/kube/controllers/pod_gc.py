@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from k8sedu.kube.api.conditions import TARGET, condition_of, disrupted, is_true
+from k8sedu.kube.api.conditions import TARGET, condition_of, is_true, mark_disrupted
 from k8sedu.kube.api.errors import ApiError, NotFoundError
 from k8sedu.kube.api.matching.taints import OUT_OF_SERVICE
 from k8sedu.kube.api.objects.cluster import Node
@@ -36,7 +36,7 @@ from k8sedu.kube.controllers.runtime.workqueue import WorkQueue
 COLLECT = "collect"
 PERIOD_MS = 20_000
 QUARANTINE_MS = 40_000
-MOST_FINISHED = 12_500
+MAX_FINISHED_PODS = 12_500
 """How many finished Pods are kept: `--terminated-pod-gc-threshold` of kube-controller-manager."""
 
 
@@ -61,7 +61,7 @@ class PodGarbageCollector:
         most_finished: the number of finished Pods to keep; 0 keeps all.
     """
 
-    def __init__(self, server: ApiServer, *, most_finished: int = MOST_FINISHED) -> None:
+    def __init__(self, server: ApiServer, *, most_finished: int = MAX_FINISHED_PODS) -> None:
         self.server = server
         self.most_finished = most_finished
         self.nodes = Informer(server, Node)
@@ -106,7 +106,7 @@ class PodGarbageCollector:
             yield from self._force_delete(pod, now_ms)
         for name in self._find_deleted_nodes(now_ms):
             for pod in self.pods.cache.by("node", name):
-                marked = disrupted(
+                marked = mark_disrupted(
                     pod, "DeletionByPodGC", "PodGC: node no longer exists", now_ms=now_ms
                 )
                 yield from self._force_delete(

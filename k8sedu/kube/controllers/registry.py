@@ -167,12 +167,15 @@ DEFAULT_OBJECT_CONTROLLERS = (
 _KINDS = {kind.lower(): kind for _, kind in KINDS}
 
 
-def in_words(name: str) -> Words:
+def controller_display_name(name: str) -> Words:
     """Return the name of a controller for captions.
 
-    >>> in_words("replicaset-controller").en, in_words("garbage-collector-controller").en
+    >>> (
+    ...     controller_display_name("replicaset-controller").en,
+    ...     controller_display_name("garbage-collector-controller").en,
+    ... )
     ('ReplicaSet controller', 'garbage collector')
-    >>> in_words("my-own-controller").en
+    >>> controller_display_name("my-own-controller").en
     'my own controller'
     """
     descriptor = CONTROLLERS.get(name)

@@ -24,8 +24,12 @@ from k8sedu.kube.api.objects.storage import PersistentVolumeClaim
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
-from k8sedu.kube.controllers.services.selected_pods import by_namespace
-from k8sedu.kube.validation.quotas import counts, limited, total
+from k8sedu.kube.controllers.services.selected_pods import namespace_index
+from k8sedu.kube.validation.quotas import (
+    quota_applies_to,
+    select_limited_resources,
+    sum_quota_usage,
+)
 
 WATCHED: tuple[type[ApiObject], ...] = (Pod, PersistentVolumeClaim, Service)
 
@@ -63,7 +67,7 @@ class ResourceQuotaController:
         kinds = [*RESOURCES.values(), *(more_kinds() if more_kinds is not None else ())]
         self.counted = [cls for cls in kinds if cls.NAMESPACED and cls is not Event]
         watched = WATCHED if more_kinds is None else self.counted
-        self.quotas = Informer(server, ResourceQuota, indexes={"namespace": by_namespace})
+        self.quotas = Informer(server, ResourceQuota, indexes={"namespace": namespace_index})
         others: list[Informer[Any]] = [
             Informer(server, kind) for kind in watched if kind is not ResourceQuota
         ]
@@ -93,10 +97,10 @@ class ResourceQuotaController:
         items = [
             item
             for kind in self.counted
-            if limited(kind(), quota.spec.hard)
+            if select_limited_resources(kind(), quota.spec.hard)
             for item in self.server.list(kind, namespace=quota.namespace).items
         ]
-        updated = counted(quota, items)
+        updated = recount_quota(quota, items)
         if updated != quota:
             self.server.update_status(updated)
             used: Mapping[str, Any] = updated.status.used
@@ -106,8 +110,8 @@ class ResourceQuotaController:
             yield f"count {key}: {usage}"
 
 
-def counted(quota: ResourceQuota, found: Iterable[ApiObject]) -> ResourceQuota:
+def recount_quota(quota: ResourceQuota, objects: Iterable[ApiObject]) -> ResourceQuota:
     """Return the quota with its usage computed from the objects in its namespace."""
     hard = quota.spec.hard
-    used = total((item for item in found if counts(quota, item)), hard)
+    used = sum_quota_usage((item for item in objects if quota_applies_to(quota, item)), hard)
     return quota.evolve(status=ResourceQuotaStatus(hard=hard, used=used))

@@ -25,7 +25,7 @@ from k8sedu.kube.controllers.runtime.loop import Loop
 
 ACCOUNT = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "default"}}
 DESCRIPTION = "kubernetes.io/description"
-WHY = (
+CA_BUNDLE_DESCRIPTION = (
     "Contains a CA bundle that can be used to verify the kube-apiserver when using internal"
     " endpoints such as the internal service IP or kubernetes.default.svc. No other usage is"
     " guaranteed across distributions of Kubernetes clusters."
@@ -33,7 +33,7 @@ WHY = (
 CERTIFICATE = {
     "apiVersion": "v1",
     "kind": "ConfigMap",
-    "metadata": {"name": "kube-root-ca.crt", "annotations": {DESCRIPTION: WHY}},
+    "metadata": {"name": "kube-root-ca.crt", "annotations": {DESCRIPTION: CA_BUNDLE_DESCRIPTION}},
     "data": {
         "ca.crt": (
             "-----BEGIN CERTIFICATE-----\nbm8gY2VydGlmaWNhdGU6IGEgbW9kZWw=\n-----END"
@@ -96,7 +96,7 @@ class NamespaceDefaults:
             existing.data != self.document["data"]
             or DESCRIPTION not in existing.metadata.annotations
         ):
-            annotations = {**existing.metadata.annotations, DESCRIPTION: WHY}
+            annotations = {**existing.metadata.annotations, DESCRIPTION: CA_BUNDLE_DESCRIPTION}
             self.server.update(
                 existing.evolve(
                     data=self.document["data"],

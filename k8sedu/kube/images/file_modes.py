@@ -20,13 +20,13 @@ from k8sedu.kube.images.known_images.systems import has_capability, security_of,
 from k8sedu.kube.images.known_images.users import account_of
 from k8sedu.kube.kubelet.volumes import (
     FROM_KUBELET,
+    FileLocation,
     Files,
     Site,
-    Spot,
     is_plain,
     knows_user,
+    locate_container_path,
     place_of,
-    spot_of,
 )
 
 FOLDER = 0o755
@@ -62,7 +62,7 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     ... ]
     ['-r--------', '-rw-r--r--']
     """
-    location = spot_of(site, path.rstrip("/") or "/")
+    location = locate_container_path(site, path.rstrip("/") or "/")
     has_fs_group = files.shared_group(site, location) is not None
     if _is_from_objects(site, location) and not is_folder:
         is_private = _is_token(location) and (has_fs_group or _common_user(site) is not None)
@@ -79,7 +79,7 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     return mode
 
 
-def _is_inherited(files: Files, site: Site, spot: Spot) -> bool:
+def _is_inherited(files: Files, site: Site, spot: FileLocation) -> bool:
     """Return whether a file was on a claim before this Pod, so that `fsGroup` was applied to it."""
     since = site.pod.metadata.creation_timestamp
     if spot.place.scope != "claim" or not since:
@@ -89,7 +89,7 @@ def _is_inherited(files: Files, site: Site, spot: Spot) -> bool:
     return any(time_ms is not None and time_ms < to_ms(since) + 1000 for time_ms in times)
 
 
-def _folder_mode(files: Files, site: Site, spot: Spot, path: str) -> int:
+def _folder_mode(files: Files, site: Site, spot: FileLocation, path: str) -> int:
     on_node = files.node_folder(spot.place)
     if spot.volume is None or on_node:
         return SPECIAL_FOLDERS.get(on_node.rstrip("/") + spot.path, FOLDER)
@@ -103,11 +103,11 @@ def _is_mount(site: Site, path: str) -> bool:
     return any(mount.mount_path.rstrip("/") == path.rstrip("/") for mount in mounts)
 
 
-def _is_from_objects(site: Site, spot: Spot) -> bool:
+def _is_from_objects(site: Site, spot: FileLocation) -> bool:
     return spot.volume is not None and place_of(spot.volume, site.pod).scope == "object"
 
 
-def is_in_memory(site: Site, spot: Spot) -> bool:
+def is_in_memory(site: Site, spot: FileLocation) -> bool:
     """Return whether a volume is a tmpfs. The kubelet keeps the files of a ConfigMap on disk, and
     those of other objects in memory.
     """
@@ -115,7 +115,7 @@ def is_in_memory(site: Site, spot: Spot) -> bool:
     return spot.place.in_memory or (_is_from_objects(site, spot) and not is_config_map)
 
 
-def _is_token(spot: Spot) -> bool:
+def _is_token(spot: FileLocation) -> bool:
     source = spot.volume.document() if spot.volume is not None else {}
     parts = (source.get("projected") or {}).get("sources") or ()
     tokens = filter(None, (part.get("serviceAccountToken") for part in parts))
@@ -152,7 +152,7 @@ def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool
 
 def is_known(files: Files, site: Site, path: str) -> bool:
     """Return whether the container's user and the owner of a file are more than guesses."""
-    spot = spot_of(site, path.rstrip("/"))
+    spot = locate_container_path(site, path.rstrip("/"))
     if not files.is_detailed or not knows_user(site):
         return False
     if (spot.place, spot.path) in files.owners or _is_from_objects(site, spot):
@@ -166,11 +166,11 @@ def may_run(files: Files, site: Site, path: str) -> bool:
     """Return whether the mode of a file lets a container run it."""
     if is_known(files, site, path):
         return permits(files, site, path, RUN, is_folder=False)
-    is_object = _is_from_objects(site, spot_of(site, path))
+    is_object = _is_from_objects(site, locate_container_path(site, path))
     return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
 
 
-def _requested_mode(location: Spot) -> int:
+def _requested_mode(location: FileLocation) -> int:
     """Return the mode that a volume from API objects specifies for its files."""
     source = location.volume.document() if location.volume is not None else {}
     default = FILE
@@ -194,7 +194,7 @@ def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, in
     a container has written, the guess is the user of this container.
     """
     files = files or Files()
-    location = spot_of(site, path.rstrip("/"))
+    location = locate_container_path(site, path.rstrip("/"))
     fs_group = files.shared_group(site, location)
     if owner := files.owners.get((location.place, location.path)):
         is_changed = fs_group is not None and _is_inherited(files, site, location)

@@ -32,7 +32,7 @@ from k8sedu.kube.kubelet.volumes import (
     Site,
     check_mount,
     is_plain,
-    spot_of,
+    locate_container_path,
 )
 
 ROOT_OF = re.compile(r"/proc/(\d+)/root(/.*)")
@@ -176,7 +176,7 @@ class Inside(NamedTuple):
             return
         path = self.path(word)
         real_behavior = "a real container may be denied access"
-        if self.files.node_folder(spot_of(self.site, path).place):
+        if self.files.node_folder(locate_container_path(self.site, path).place):
             real_behavior = (
                 "on a real node, only root can write to a new hostPath, even with fsGroup"
             )
@@ -185,7 +185,7 @@ class Inside(NamedTuple):
     def may_have(self, word: str) -> bool:
         """Return whether a real container may have a file that is missing here."""
         path = self.path(word)
-        spot = spot_of(self.site, path)
+        spot = locate_container_path(self.site, path)
         image = self.site.container.image
         if spot.volume is None:
             return not is_plain(image) or f"{path}/".startswith(PARTLY_KNOWN)

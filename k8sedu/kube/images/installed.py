@@ -20,7 +20,7 @@ from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 
 CLIENTS = ("curl", "nc", "nslookup", "wget")
 """Programs that send requests, which `Inside.fetch` runs."""
-LASTING = {
+LONG_RUNNING_PROGRAMS = {
     "crond",
     "ftpd",
     "httpd",
@@ -50,7 +50,7 @@ SERVER_PROGRAMS = {
 }
 """Server in another image → its usual port. These servers also run until they are stopped.
 """
-BRIEF = {
+SHORT_LIVED_PROGRAMS = {
     "acpid", "add-shell", "addgroup", "adduser", "adjtimex", "alias", "apk", "apt", "apt-get", "ar",
     "arch", "arp", "arping", "ascii", "awk", "base32", "base64", "bc", "blkdiscard", "blkid",
     "blockdev", "brctl", "bunzip2", "busybox", "bzcat", "bzip2", "cal", "chgrp", "chmod", "chown",
@@ -87,7 +87,7 @@ RUNC = (
     " create failed: unable to start container process"
 )
 CREATE = f"{RUNC}: error during container init"
-ELSEWHERE = {
+OTHER_IMAGE_PROGRAMS = {
     "git",
     "mongosh",
     "mysqladmin",
@@ -127,7 +127,10 @@ def lacks(container: Container, program: str) -> bool:
         return True
     if any(mount.mount_path == program for mount in container.volume_mounts):
         return False
-    is_installed = any(name in group for group in (BUILTINS, TOOLS, LASTING, BRIEF, CLIENTS))
+    is_installed = any(
+        name in group
+        for group in (BUILTINS, TOOLS, LONG_RUNNING_PROGRAMS, SHORT_LIVED_PROGRAMS, CLIENTS)
+    )
     return image in SYSTEMS and not folder and not is_installed
 
 

@@ -17,7 +17,7 @@ from k8sedu.kube.apiserver.admission_plugins.pod_security import CAPABILITIES as
 from k8sedu.kube.images.file_modes import is_in_memory
 from k8sedu.kube.images.known_images.systems import security_of
 from k8sedu.kube.images.known_images.users import account_of
-from k8sedu.kube.kubelet.volumes import Site, spot_of
+from k8sedu.kube.kubelet.volumes import Site, locate_container_path
 
 DISK_KIB = 100 * 2**20
 MEMORY_KIB = 8 * 2**20
@@ -33,7 +33,7 @@ CAPABILITIES = (
 """The capabilities of Linux, in the order of their bits."""
 FILTERED = 2
 """The seccomp mode of a process that has a profile."""
-USUAL = BASELINE | {"NET_RAW"}
+DEFAULT_CAPABILITIES = BASELINE | {"NET_RAW"}
 """The capabilities of a container by default."""
 
 
@@ -62,7 +62,7 @@ def mounts(site: Site) -> Iterator[Mount]:
     yield Mount("overlay", "/", DISK_KIB, bool(security.get("readOnlyRootFilesystem")))
     yield Mount("tmpfs", "/dev", 64 * 2**10)
     for mount in site.container.volume_mounts:
-        spot = spot_of(site, mount.mount_path.rstrip("/"))
+        spot = locate_container_path(site, mount.mount_path.rstrip("/"))
         if is_in_memory(site, spot):
             yield Mount("tmpfs", mount.mount_path, _memory_kib(spot.volume), not spot.is_writable)
         else:
@@ -89,7 +89,7 @@ def capabilities(container: Container) -> int:
     # The container runtime accepts these names in any case, but not with the prefix CAP_.
     dropped = {name.upper() for name in changes.get("drop") or ()}
     added = {name.upper() for name in changes.get("add") or ()}
-    initial = set(CAPABILITIES) if "ALL" in added else USUAL
+    initial = set(CAPABILITIES) if "ALL" in added else DEFAULT_CAPABILITIES
     names = (added if "ALL" in dropped else added | initial) - dropped
     if security.get("privileged"):
         names = set(CAPABILITIES)

@@ -21,7 +21,7 @@ from typing import TypeAlias
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.api.quantity import Quantity, QuantityError
 from k8sedu.kube.api.times import TimeError, duration_ms
-from k8sedu.kube.images.installed import BRIEF, CLIENTS, LASTING
+from k8sedu.kube.images.installed import CLIENTS, LONG_RUNNING_PROGRAMS, SHORT_LIVED_PROGRAMS
 from k8sedu.kube.images.known_images.entrypoints import DEFAULT_SHELLS, command_line
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
 from k8sedu.kube.kubelet.registry import knows_image, short_name
@@ -39,7 +39,7 @@ HELLO = (
     "This message shows that your installation appears to be working correctly.",
     "",
 )
-FALLS_ILL_MS = 10_000
+UNHEALTHY_AFTER_MS = 10_000
 MOST_CPUS = 1_000
 
 
@@ -95,7 +95,7 @@ def _is_subcommand(container: Container) -> bool:
 
     if container.command or knows_image(container.image) or container.args[0] in TOOLS:
         return False
-    return container.args[0] in BRIEF or container.args[0] in LASTING
+    return container.args[0] in SHORT_LIVED_PROGRAMS or container.args[0] in LONG_RUNNING_PROGRAMS
 
 
 def _is_installed(name: str) -> bool:
@@ -103,7 +103,10 @@ def _is_installed(name: str) -> bool:
     from k8sedu.kube.images.shell.builtin_commands import BUILTINS
     from k8sedu.kube.images.shell.tools import TOOLS
 
-    return any(name in group for group in (BUILTINS, TOOLS, CLIENTS, BRIEF, LASTING))
+    return any(
+        name in group
+        for group in (BUILTINS, TOOLS, CLIENTS, SHORT_LIVED_PROGRAMS, LONG_RUNNING_PROGRAMS)
+    )
 
 
 def is_prompt(container: Container) -> bool:
@@ -142,7 +145,7 @@ def _simulate_agnhost(argv: Words) -> Behavior | None:
     """
     if argv[-1:] != ("liveness",):
         return None
-    timeline: tuple[tuple[int, Answer], ...] = ((0, True), (FALLS_ILL_MS, False))
+    timeline: tuple[tuple[int, Answer], ...] = ((0, True), (UNHEALTHY_AFTER_MS, False))
     return Behavior(
         answers=dict.fromkeys(("startup", "readiness", "liveness"), timeline),
         error_status=500,

@@ -56,7 +56,7 @@ PORTS = {"http": 80, "https": 443}
 PROGRAMS = {"curl": "curl/8.14.1", "wget": "Wget"}
 LAST_PORT = 65_535
 TRY_HELP = "curl: try 'curl --help' or 'curl --manual' for more information\n"
-WRITTEN = {
+WRITE_OUT_VARIABLES = {
     "content_type",
     "http_code",
     "response_code",
@@ -65,7 +65,7 @@ WRITTEN = {
     "url_effective",
 }
 """The variables of `--write-out` that have a value."""
-MOST_REDIRECTS = 10
+MAX_REDIRECTS = 10
 END_OF_PAGE = "\ud800"
 """Separates the page, which goes to the file after `-o`, from what `--write-out` prints. No page
 contains this character.
@@ -189,7 +189,7 @@ def _describe_url_error(program: str, url: str) -> Output:
 def call_notices(call: Call) -> tuple[str, ...]:
     """Return a notice about the values of supported options that have no effect."""
     variables = re.findall(r"%\{(\w+)\}", "".join(call.options.get("write-out", ())))
-    ignored = [f"%{{{name}}}" for name in variables if name not in WRITTEN]
+    ignored = [f"%{{{name}}}" for name in variables if name not in WRITE_OUT_VARIABLES]
     values = (
         value for name in ("data", "data-binary", "header") for value in call.options.get(name, ())
     )
@@ -199,9 +199,9 @@ def call_notices(call: Call) -> tuple[str, ...]:
     return (f'this simulation ignores {", ".join(ignored)} in "{call.program}"',)
 
 
-def wrong_authority(words: list[str], inside: Inside) -> Output | None:
+def find_cacert_error(argv: list[str], inside: Inside) -> Output | None:
     """Return the output of `curl` if the file after `--cacert` does not exist."""
-    call = read_call(words) if words[0] == "curl" else None
+    call = read_call(argv) if argv[0] == "curl" else None
     if call is None or call.scheme != "https" or "insecure" in call.options or not inside.is_served:
         return None
     for path in call.options.get("cacert", ()):
@@ -261,13 +261,13 @@ def _parse_arguments(program: str, arguments: list[str]) -> tuple[dict[str, list
     return options, [*operands, *sorted(ambiguous, key=lambda word: "://" not in word)]
 
 
-def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
+def format_client_output(call: Call, response: HttpResponse) -> tuple[str, str, int]:
     r"""Return what the program prints about a response, its errors, and its exit code.
 
     >>> call = read_call(["curl", "-sw", "%{http_code}\\n", "web"])
-    >>> printed(call, HttpResponse("hello\n", 404))
+    >>> format_client_output(call, HttpResponse("hello\n", 404))
     ('hello\n404\n', '', 0)
-    >>> printed(read_call(["wget", "-qO-", "web"]), HttpResponse("", 404))
+    >>> format_client_output(read_call(["wget", "-qO-", "web"]), HttpResponse("", 404))
     ('', 'wget: server returned error: HTTP/1.1 404 Not Found\n', 1)
     """
     options = call.options
@@ -301,10 +301,12 @@ def _format_wget_response(call: Call, response: HttpResponse, head: str) -> tupl
     return page, indented_head if shows_head else "", 0
 
 
-def with_progress(call: Call, output: Output, address: str) -> Output:
+def add_wget_progress(call: Call, output: Output, address: str) -> Output:
     r"""Add what BusyBox's `wget` reports about a connection, unless it is called with `-q`.
 
-    >>> output = with_progress(read_call(["wget", "-O-", "web"]), Output("hello\n"), "10.96.0.7")
+    >>> output = add_wget_progress(
+    ...     read_call(["wget", "-O-", "web"]), Output("hello\n"), "10.96.0.7"
+    ... )
     >>> output.preface, output.error.splitlines()[-1]
     ('Connecting to web (10.96.0.7:80)\nwriting to stdout\n', 'written to stdout')
     """

@@ -29,14 +29,14 @@ from k8sedu.kube.api.objects.meta import LAST_APPLIED, ApiObject
 from k8sedu.kube.api.patches import PATCHES
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
-from k8sedu.kube.kubectl.changing import each_found
-from k8sedu.kube.kubectl.deleting import deletion_message
-from k8sedu.kube.kubectl.files import Manifest, documents, with_hints
+from k8sedu.kube.kubectl.changing import for_each_target
+from k8sedu.kube.kubectl.deleting import describe_deleted_object
+from k8sedu.kube.kubectl.files import Manifest, add_field_hints, documents
 from k8sedu.kube.kubectl.names import report_change
-from k8sedu.kube.kubectl.printing import form_of
-from k8sedu.kube.kubectl.problems import during
+from k8sedu.kube.kubectl.printing import parse_output_format
+from k8sedu.kube.kubectl.problems import prefix_api_error
 from k8sedu.kube.kubectl.three_way import three_way
-from k8sedu.kube.rest.messages import escaped
+from k8sedu.kube.rest.messages import escape_like_go
 from k8sedu.text.json_input import loads
 
 MISSING = (
@@ -81,30 +81,30 @@ def apply(call: Call) -> Iterator[OutputItem]:
 
 
 def _apply_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
-    api_object, outcome = yield from applied(call, manifest)
+    api_object, outcome = yield from apply_manifest(call, manifest)
     yield from report_change(call, api_object, outcome)
 
 
-def applied(
-    call: Call, each: Manifest, *, keeps_last: bool = False
+def apply_manifest(
+    call: Call, manifest: Manifest, *, keeps_last: bool = False
 ) -> Generator[Note, None, tuple[ApiObject, str]]:
     """Apply one object. Yield the warnings; return the result, and the word for what happened. With
     `keeps_last`, the annotation with the last applied file stays as it is.
     """
     if call.has("server-side"):
-        return _apply_on_server(call, each), "serverside-applied"
-    if not each.name:
-        raise _missing_name_error(each)
-    desired = with_last_applied(each.document)
+        return _apply_on_server(call, manifest), "serverside-applied"
+    if not manifest.name:
+        raise _missing_name_error(manifest)
+    desired = annotate_last_applied(manifest.document)
     if keeps_last:
         del desired["metadata"]["annotations"][LAST_APPLIED]
     try:
-        stored = call.server.get(each.cls, each.name, namespace=each.namespace)
+        stored = call.server.get(manifest.cls, manifest.name, namespace=manifest.namespace)
     except NotFoundError:
-        return _create_from_manifest(call, each._replace(document=desired)), "created"
+        return _create_from_manifest(call, manifest._replace(document=desired)), "created"
     if LAST_APPLIED not in stored.metadata.annotations and not keeps_last:
-        yield Note(MISSING.format(each.cls.RESOURCE, each.name, LAST_APPLIED))
-    return _patch_three_way(call, each._replace(document=desired), stored)
+        yield Note(MISSING.format(manifest.cls.RESOURCE, manifest.name, LAST_APPLIED))
+    return _patch_three_way(call, manifest._replace(document=desired), stored)
 
 
 def each_document(
@@ -125,8 +125,8 @@ def each_document(
             yield from send(call, document._replace(document=call.with_cause(document.document)))
         except ApiError as error:
             for cause in error.details.get("causes", ()):
-                cause["message"] = with_hints(cause["message"], document)
-            error.message = with_hints(error.message, document)
+                cause["message"] = add_field_hints(cause["message"], document)
+            error.message = add_field_hints(error.message, document)
             yield error
         except CommandError as error:
             yield error
@@ -192,12 +192,14 @@ def _patch_three_way(call: Call, manifest: Manifest, stored: ApiObject) -> tuple
         return call.patch(stored, patch), "configured"
     except ApiError as error:
         context = REFUSED.format(compact(patch), _describe_target(manifest), manifest.source)
-        raise during(f'{context}: error when patching "{manifest.source}"', error) from None
+        raise prefix_api_error(
+            f'{context}: error when patching "{manifest.source}"', error
+        ) from None
 
 
 def view_last_applied(call: Call) -> Iterator[OutputItem]:
     """Show the file that was last applied to an object."""
-    output_format = form_of(call, frozenset(("json", "yaml")))[0] or "yaml"
+    output_format = parse_output_format(call, frozenset(("json", "yaml")))[0] or "yaml"
 
     def show(api_object: ApiObject) -> Iterator[OutputItem]:
         if LAST_APPLIED not in api_object.metadata.annotations:
@@ -210,7 +212,7 @@ def view_last_applied(call: Call) -> Iterator[OutputItem]:
         )
         yield from text.splitlines()
 
-    return each_found(call, call.words, show)
+    return for_each_target(call, call.words, show)
 
 
 def set_last_applied(call: Call) -> Iterator[OutputItem]:
@@ -263,7 +265,7 @@ def create(call: Call) -> Iterator[OutputItem]:
 
 def _create_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
     if call.has("save-config"):
-        manifest = manifest._replace(document=with_last_applied(manifest.document))
+        manifest = manifest._replace(document=annotate_last_applied(manifest.document))
     yield from report_change(call, _create_from_manifest(call, manifest), "created")
 
 
@@ -271,7 +273,7 @@ def _create_from_manifest(call: Call, manifest: Manifest) -> ApiObject:
     try:
         return create_object(call, manifest.document)
     except ApiError as error:
-        raise during(f'error when creating "{manifest.source}"', error) from None
+        raise prefix_api_error(f'error when creating "{manifest.source}"', error) from None
 
 
 def replace(call: Call) -> Iterator[OutputItem]:
@@ -297,11 +299,11 @@ def _replace_and_report(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
                 gracePeriodSeconds=0,
                 propagationPolicy="Background",
             )
-            yield deletion_message(call, old)
+            yield describe_deleted_object(call, old)
             new = create_object(call, manifest.document)
         yield from report_change(call, new, "replaced")
     except ApiError as error:
-        raise during(f'error when replacing "{manifest.source}"', error) from None
+        raise prefix_api_error(f'error when replacing "{manifest.source}"', error) from None
 
 
 def _ensure_resource_version(call: Call, manifest: Manifest) -> dict[str, Any]:
@@ -329,7 +331,7 @@ def create_object(call: Call, document: dict[str, Any]) -> ApiObject:
     return created
 
 
-def with_last_applied(document: dict[str, Any]) -> dict[str, Any]:
+def annotate_last_applied(document: dict[str, Any]) -> dict[str, Any]:
     """Return a document with the annotation that stores the content of the file."""
     metadata = document["metadata"]
     annotations = {
@@ -349,4 +351,6 @@ def compact(value: Any) -> str:
     >>> print(compact({"b": [1, "<a>"], "a": None}))
     {"a":null,"b":[1,"\u003ca\u003e"]}
     """
-    return escaped(json.dumps(value, sort_keys=True, separators=(",", ":"), ensure_ascii=False))
+    return escape_like_go(
+        json.dumps(value, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
+    )

@@ -17,13 +17,17 @@ from k8sedu.kube.apiserver.rbac import Access, Attributes, User
 from k8sedu.kube.apiserver.resources import Resource
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
 from k8sedu.kube.kubectl.describe.access import compact
-from k8sedu.kube.kubectl.discovering import preferred
+from k8sedu.kube.kubectl.discovering import list_preferred_resources
 from k8sedu.kube.kubectl.flags import span_ms
-from k8sedu.kube.kubectl.printing import WHOLE, form_of, printed
+from k8sedu.kube.kubectl.printing import (
+    COMMON_OUTPUT_FORMATS,
+    format_api_document,
+    parse_output_format,
+)
 from k8sedu.kube.kubectl.problems import FailedError
 from k8sedu.kube.kubectl.tables import table
 
-TWO = (
+CAN_I_USAGE = (
     "you must specify two arguments: verb resource or verb resource/resourceName.\n"
     "See 'kubectl auth can-i -h' for help and examples."
 )
@@ -70,7 +74,7 @@ def can_i(call: Call) -> Iterator[OutputItem]:
         yield from _list_permissions(call)
         return
     if len(call.words) != 2:
-        raise CommandError(TWO)
+        raise CommandError(CAN_I_USAGE)
     verb, resource = call.words
     notes, attributes = _parse_action(call, verb, resource)
     yield from map(Note, notes)
@@ -118,7 +122,7 @@ def _find_resource(word: str, group: str) -> Resource | None:
     """Return the resource with this name, in this group if one is given; None if there is none."""
     resources = [
         resource
-        for resource in preferred()
+        for resource in list_preferred_resources()
         if word.lower() in {resource.name, resource.singular, *resource.short}
     ]
     return next((resource for resource in resources if not group or resource.group == group), None)
@@ -148,7 +152,7 @@ def _list_permissions(call: Call) -> Iterator[OutputItem]:
 def who_am_i(call: Call) -> Iterator[OutputItem]:
     """Show your user name and groups as the server sees them."""
     user = user_of(call)
-    output_format, template = form_of(call, WHOLE)
+    output_format, template = parse_output_format(call, COMMON_OUTPUT_FORMATS)
     if output_format:
         info = {"username": user.name, "uid": user.uid, "groups": list(user.groups)}
         status = {"userInfo": {name: value for name, value in info.items() if value}}
@@ -158,7 +162,7 @@ def who_am_i(call: Call) -> Iterator[OutputItem]:
             "metadata": {},
             "status": status,
         }
-        yield from printed(document, output_format, template).splitlines()
+        yield from format_api_document(document, output_format, template).splitlines()
         return
     attributes = (
         ("Username", user.name),

@@ -21,11 +21,13 @@ from k8sedu.kube.kubectl.call import Call, OutputItem
 from k8sedu.kube.kubectl.names import report_change
 from k8sedu.kube.kubectl.targets import find_objects
 
-COUNT = "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0"
+INVALID_REPLICA_COUNT = (
+    "The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0"
+)
 NO_TARGET = "one or more resources must be specified as <resource> <name> or <resource>/<name>"
 
 
-def each_found(
+def for_each_target(
     call: Call, words: tuple[str, ...], change: Callable[[Any], Iterator[OutputItem]]
 ) -> Iterator[OutputItem]:
     """Change every named object; report an error, and continue with the next object."""
@@ -45,7 +47,7 @@ def scale(call: Call) -> Iterator[OutputItem]:
         raise CommandError('required flag(s) "replicas" not set')
     replicas = call.number("replicas")
     if replicas < 0:
-        raise CommandError(COUNT)
+        raise CommandError(INVALID_REPLICA_COUNT)
 
     def change(workload: Any) -> Iterator[OutputItem]:
         current = next(iter(find(f".{workload.REPLICAS}", workload.document())), 1)
@@ -62,7 +64,7 @@ def scale(call: Call) -> Iterator[OutputItem]:
         scaled = call.patch(workload, patch_at(path.split("."), replicas), "merge", "scale")
         yield from report_change(call, scaled, "scaled")
 
-    yield from each_found(call, call.words, change)
+    yield from for_each_target(call, call.words, change)
 
 
 # -- labels and annotations ------------------------------------------------------------------------
@@ -105,7 +107,7 @@ def _edit_metadata(call: Call, field: Literal["labels", "annotations"]) -> Itera
             _describe_outcome(current, changes, singular, is_overwriting=call.has("overwrite")),
         )
 
-    yield from each_found(call, names, change)
+    yield from for_each_target(call, names, change)
 
 
 def _is_change(word: str) -> bool:

@@ -21,9 +21,15 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.kubectl.call import Call, KubectlContext, Nodes, Note, OutputItem, PendingCommand
 from k8sedu.kube.kubectl.client import Client
 from k8sedu.kube.kubectl.flags import known_flags, parse, span_ms, split
-from k8sedu.kube.kubectl.problems import sentence
+from k8sedu.kube.kubectl.problems import format_kubectl_error
 from k8sedu.kube.kubectl.real_flags import is_real
-from k8sedu.kube.kubectl.verbs import EVERYWHERE, FIRST, VERBS, help_about, verb_of
+from k8sedu.kube.kubectl.verbs import (
+    GLOBAL_KUBECTL_FLAGS,
+    TOP_LEVEL_COMMANDS,
+    VERBS,
+    help_about,
+    verb_of,
+)
 from k8sedu.kube.kubelet.guesses import as_notice
 
 MANAGERS = {
@@ -104,7 +110,7 @@ class Kubectl:
             nodes.
     """
 
-    verbs = FIRST
+    verbs = TOP_LEVEL_COMMANDS
     """The first words of all commands."""
 
     def __init__(
@@ -138,7 +144,7 @@ class Kubectl:
         except OverCapacityError:
             raise
         except K8sEduError as error:
-            return Result((), sentence(error), 1)
+            return Result((), format_kubectl_error(error), 1)
         self.namespace = result.namespace or self.namespace
         return result
 
@@ -155,7 +161,7 @@ class Kubectl:
             assert verb.follow is not None, f"{line!r} waits, but no function continues it"
             new_result = _collect_result(verb.follow(call, pending), line, until_ms)
         except K8sEduError as error:
-            return Result((), sentence(error), 1)
+            return Result((), format_kubectl_error(error), 1)
         if new_result.waits and until_ms is not None and now_ms >= until_ms:
             return _fail_with_timeout(new_result)
         return new_result
@@ -163,7 +169,7 @@ class Kubectl:
     def _parse_call(self, line: str, now_ms: int) -> tuple[str, Call]:
         name, words = verb_of(words_of(line))
         verb = VERBS[name]
-        arguments, flags = parse(words, known_flags(EVERYWHERE + verb.flags), name)
+        arguments, flags = parse(words, known_flags(GLOBAL_KUBECTL_FLAGS + verb.flags), name)
         client = Client(Handler(self.server), User(), now_ms=now_ms)
         call = Call(
             server=client,
@@ -279,12 +285,12 @@ def _collect_result(output: Iterator[OutputItem], line: str, until_ms: int | Non
                 problems.append(item.text)
                 failed = failed or item.is_failure
             else:
-                problems.append(sentence(item))
+                problems.append(format_kubectl_error(item))
                 failed = True
     except OverCapacityError:
         raise
     except K8sEduError as error:
-        problems.append(sentence(error))
+        problems.append(format_kubectl_error(error))
         failed = True
     return Result(
         lines=tuple(lines),

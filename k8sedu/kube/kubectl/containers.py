@@ -22,12 +22,12 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.handling.requests import UnknownResourceError
 from k8sedu.kube.images.installed import lacks, not_found
 from k8sedu.kube.kubectl.call import Call, Nodes, Note, OutputItem
-from k8sedu.kube.kubectl.targets import one, targets
+from k8sedu.kube.kubectl.targets import get_named_object, targets
 from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
 from k8sedu.kube.kubelet.guesses import as_notice
 
-OVER = {"Succeeded", "Failed"}
-WAITS = {
+COMPLETED_PHASES = {"Succeeded", "Failed"}
+WAITING_MESSAGES = {
     "ErrImagePull": "image can't be pulled",
     "ImagePullBackOff": "trying and failing to pull image",
 }
@@ -55,7 +55,7 @@ def execute(call: Call) -> Iterator[OutputItem]:
         yield Note(as_notice("the real kubectl exec needs -- before the command, and would fail"))
     if not words:
         raise CommandError("you must specify at least one command for the container")
-    if pod.status.phase in OVER:
+    if pod.status.phase in COMPLETED_PHASES:
         raise CommandError(
             f"cannot exec into a container in a completed pod; current phase is {pod.status.phase}"
         )
@@ -92,7 +92,7 @@ def _run_in_container(
         yield Note(f"command terminated with exit code {output.code}", is_failure=True)
 
 
-SEE = "See 'kubectl logs -h' for help and examples"
+SEE_LOGS_HELP = "See 'kubectl logs -h' for help and examples"
 
 
 def logs(call: Call) -> Iterator[OutputItem]:
@@ -128,7 +128,7 @@ def _move_container_to_flag(call: Call) -> Call:
     if len(call.words) not in {1, 2}:
         usage = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'."
         raise CommandError(
-            f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE}"
+            f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE_LOGS_HELP}"
         )
     containers = (*call.words[1:], *call.flags.get("container", ())[-1:])
     if len(containers) > 1:
@@ -195,7 +195,7 @@ def log_of(
         reason = waiting.reason if waiting is not None else "ContainerCreating"
         raise BadRequestError(
             f'container "{name}" in pod "{pod.name}" is waiting to start:'
-            f" {WAITS.get(reason, reason)}"
+            f" {WAITING_MESSAGES.get(reason, reason)}"
         )
     assert status is not None
     previous_run = status.last_state.terminated
@@ -226,7 +226,7 @@ def _find_pods(call: Call, word: str) -> list[Pod]:
     if "/" not in word:
         return [call.server.get(Pod, word, namespace=call.namespace)]
     target = targets([word])[0]
-    api_object: ApiObject = one(call, target.cls, target.name)
+    api_object: ApiObject = get_named_object(call, target.cls, target.name)
     if isinstance(api_object, Pod):
         return [api_object]
     selector = _read_pod_selector(api_object)

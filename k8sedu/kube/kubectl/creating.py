@@ -22,7 +22,7 @@ from k8sedu.kube.apiserver.printing.pod_specs import spec_of
 from k8sedu.kube.kubectl.applying import create_object
 from k8sedu.kube.kubectl.authorizing import NoResourceError
 from k8sedu.kube.kubectl.call import Call, Command, Note, OutputItem
-from k8sedu.kube.kubectl.changing import each_found
+from k8sedu.kube.kubectl.changing import for_each_target
 from k8sedu.kube.kubectl.flags import pairs
 from k8sedu.kube.kubectl.generators import (
     GENERATORS,
@@ -30,15 +30,15 @@ from k8sedu.kube.kubectl.generators import (
     Document,
     after_dashes,
     container,
-    required,
+    require_flag,
 )
 from k8sedu.kube.kubectl.names import report_change
 from k8sedu.kube.kubectl.problems import FailedError
-from k8sedu.kube.kubectl.roles import odd_verbs
+from k8sedu.kube.kubectl.roles import warn_about_verbs
 from k8sedu.text.json_input import loads
 
 IMAGE = re.compile(r"[\w.-]+(:\d+)?(/[\w.-]+)*(:[\w][\w.-]*)?(@\w+:\w+)?")
-KINDED = {"service": tuple(SERVICES), "secret": ("docker-registry", "generic", "tls")}
+SUBTYPES_BY_KIND = {"service": tuple(SERVICES), "secret": ("docker-registry", "generic", "tls")}
 """Kinds for which `create` also requires a type."""
 SEE_RUN = "See 'kubectl run -h' for help and examples"
 NO_SELECTOR = "couldn't retrieve selectors via --selector flag or introspection"
@@ -72,11 +72,11 @@ def creating(kind: str) -> Command:
     def create(call: Call) -> Iterator[OutputItem]:
         """Create one object by its name."""
         words = _words_before_dashes(call)
-        types = KINDED.get(kind, ())
+        types = SUBTYPES_BY_KIND.get(kind, ())
         if types and (not words or words[0] not in types):
             raise CommandError(f"create {kind} needs a type, expected one of {', '.join(types)}")
         if kind == "deployment":
-            required(call, "image")
+            require_flag(call, "image")
         names = words[1:] if types else words
         if len(names) != 1:
             subcommand = f"{kind} {words[0]}" if types else kind
@@ -89,7 +89,7 @@ def creating(kind: str) -> Command:
         except NoResourceError as error:
             yield Note(str(error), is_failure=True)
             return
-        yield from map(Note, odd_verbs(call))
+        yield from map(Note, warn_about_verbs(call))
         try:
             yield from report_change(call, _create_named(call, document, words[-1]), "created")
         except ApiError as error:
@@ -113,11 +113,11 @@ def run(call: Call) -> Iterator[OutputItem]:
     words = _words_before_dashes(call)
     if "image" in call.flags and not call.text("image"):
         raise CommandError("--image is required")
-    required(call, "image")
+    require_flag(call, "image")
     if not words:
         raise CommandError("NAME is required for run\nSee 'kubectl run -h' for help and examples")
     name = words[0]
-    image = required(call, "image")
+    image = require_flag(call, "image")
     restart = call.text("restart", "Always")
     if IMAGE.fullmatch(image) is None:
         raise CommandError(f'Invalid image name "{image}": invalid reference format')
@@ -237,7 +237,7 @@ def expose(call: Call) -> Iterator[OutputItem]:
 
     # here --selector sets the Service's selector, and does not select objects
     other_flags = {name: values for name, values in call.flags.items() if name != "selector"}
-    return each_found(call._replace(flags=other_flags), call.words, expose_object)
+    return for_each_target(call._replace(flags=other_flags), call.words, expose_object)
 
 
 def _ports_of(api_object: Any) -> list[int]:
@@ -323,7 +323,7 @@ def autoscale(call: Call) -> Iterator[OutputItem]:
             raise (error if cpu else CommandError(NO_FALLBACK)) from None
         yield from report_change(call, autoscaler, "autoscaled")
 
-    yield from each_found(call, call.words, create_autoscaler)
+    yield from for_each_target(call, call.words, create_autoscaler)
 
 
 def _build_metric(name: str, value: str, unit: str) -> Document:

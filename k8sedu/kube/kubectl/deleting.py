@@ -29,7 +29,7 @@ CASCADES: dict[str, Propagation] = {
 }
 PERMANENT = {"default", "kube-public", "kube-system"}
 """Namespaces that cannot be deleted."""
-AT_ONCE = (
+IMMEDIATE_DELETION_WARNING = (
     "Warning: Immediate deletion does not wait for confirmation that the running resource has been"
     " terminated. The resource may continue to run on the cluster indefinitely."
 )
@@ -61,7 +61,7 @@ def delete(call: Call) -> Iterator[OutputItem]:
         raise CommandError("setting 'all' parameter but found a non empty selector.")
     grace_s = _parse_grace_period(call)
     if grace_s == 0 and call.has("force"):
-        yield Note(AT_ONCE)
+        yield Note(IMMEDIATE_DELETION_WARNING)
     remaining = []
     has_matches = False
     for item in find_objects(call, call.words, "error when deleting"):
@@ -75,7 +75,7 @@ def delete(call: Call) -> Iterator[OutputItem]:
         except ApiError as error:
             yield error
             continue
-        yield deletion_message(call, item, is_forced=grace_s == 0)
+        yield describe_deleted_object(call, item, is_forced=grace_s == 0)
         if is_terminating:
             remaining.append(WaitForDeletion.of(item))
     if not has_matches:
@@ -125,30 +125,34 @@ def _delete_object(
         propagationPolicy=cascade,
         gracePeriodSeconds=grace_s,
     )
-    return call.dry_run == "none" and still_exists(call, WaitForDeletion.of(api_object))
+    return call.dry_run == "none" and is_still_on_server(call, WaitForDeletion.of(api_object))
 
 
-def deletion_message(call: Call, each: ApiObject, *, is_forced: bool = False) -> str:
+def describe_deleted_object(call: Call, api_object: ApiObject, *, is_forced: bool = False) -> str:
     """Return the message about a deleted object."""
     if call.text("output") == "name":
-        return name_of(each)
-    from_namespace = f" from {each.namespace} namespace" if each.NAMESPACED else ""
+        return name_of(api_object)
+    from_namespace = f" from {api_object.namespace} namespace" if api_object.NAMESPACED else ""
     verb = "force deleted" if is_forced else "deleted"
-    return f'{singular(type(each))} "{each.name}" {verb}{from_namespace}{call.mark}'
+    return f'{singular(type(api_object))} "{api_object.name}" {verb}{from_namespace}{call.mark}'
 
 
-def still_exists(call: Call, each: WaitForDeletion) -> bool:
+def is_still_on_server(call: Call, target: WaitForDeletion) -> bool:
     """Return whether exactly this object is still on the server."""
     try:
-        stored: ApiObject = call.server.get(each.resource, each.name, namespace=each.namespace)
+        stored: ApiObject = call.server.get(
+            target.resource, target.name, namespace=target.namespace
+        )
     except NotFoundError:
         return False
-    return stored.metadata.uid == each.uid
+    return stored.metadata.uid == target.uid
 
 
 def wait_until_gone(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Keep waiting for the deleted objects."""
-    yield from _wait_for_deletions([item for item in pending.waits_for if still_exists(call, item)])
+    yield from _wait_for_deletions(
+        [item for item in pending.waits_for if is_still_on_server(call, item)]
+    )
 
 
 def _wait_for_deletions(remaining: Sequence[WaitForDeletion]) -> Iterator[OutputItem]:

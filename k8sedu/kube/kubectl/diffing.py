@@ -16,10 +16,10 @@ from difflib import unified_diff
 from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.kubectl.applying import applied, each_document
+from k8sedu.kube.kubectl.applying import apply_manifest, each_document
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
 from k8sedu.kube.kubectl.files import Document, Manifest
-from k8sedu.kube.kubectl.printing import document_of, printed, without_owners
+from k8sedu.kube.kubectl.printing import document_of, format_api_document, strip_managed_fields
 
 FILE = "/tmp/{}-1/{}"
 """The name that the real kubectl gives each version. Here it is only printed."""
@@ -36,7 +36,7 @@ def _diff_manifest(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
         old = _to_diff_document(
             call, call.server.get(manifest.cls, manifest.name, namespace=manifest.namespace)
         )
-    result, _ = yield from applied(call, manifest, keeps_last=True)
+    result, _ = yield from apply_manifest(call, manifest, keeps_last=True)
     new = _to_diff_document(call, result)
     if manifest.cls.BUILT_IN == "Secret":
         _mask_secret_data(old, new)
@@ -45,8 +45,8 @@ def _diff_manifest(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
     live = FILE.format("LIVE", name)
     merged = FILE.format("MERGED", name)
     time = to_text(call.now_ms).replace("T", " ").replace("Z", " +0000")
-    before = printed(old, "yaml").splitlines() if old else []
-    after = printed(new, "yaml").splitlines()
+    before = format_api_document(old, "yaml").splitlines() if old else []
+    after = format_api_document(new, "yaml").splitlines()
     if before != after:
         yield f"diff -u -N {live} {merged}"
         yield from unified_diff(before, after, live, merged, time, time, lineterm="")
@@ -54,7 +54,7 @@ def _diff_manifest(call: Call, manifest: Manifest) -> Iterator[OutputItem]:
 
 
 def _to_diff_document(call: Call, api_object: ApiObject) -> Document:
-    return without_owners(document_of(api_object, call.server.version_of(api_object)))
+    return strip_managed_fields(document_of(api_object, call.server.version_of(api_object)))
 
 
 def _mask_secret_data(old: Document, new: Document) -> None:

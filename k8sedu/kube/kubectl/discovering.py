@@ -29,7 +29,7 @@ def served(call: Call) -> tuple[Resource, ...]:
     return tuple(kinds) if isinstance(kinds, Catalog) else built_in()
 
 
-def preferred(resources: Iterable[Resource] = ()) -> list[Resource]:
+def list_preferred_resources(resources: Iterable[Resource] = ()) -> list[Resource]:
     """Return each resource in the version that the server prefers, by default the built-in
     ones.
     """
@@ -46,7 +46,11 @@ def api_resources(call: Call) -> Iterator[OutputItem]:
     output_format = call.text("output")
     if output_format not in FORMS:
         raise CommandError(f"--output {output_format} is not available")
-    resources = [resource for resource in preferred(served(call)) if _matches_flags(call, resource)]
+    resources = [
+        resource
+        for resource in list_preferred_resources(served(call))
+        if _matches_flags(call, resource)
+    ]
     if order := call.text("sort-by"):
         if order not in {"name", "kind"}:
             raise CommandError("--sort-by accepts only name or kind")

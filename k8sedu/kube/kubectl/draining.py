@@ -18,7 +18,7 @@ from k8sedu.kube.api.errors import NotFoundError, TooManyRequestsError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem, PendingCommand
-from k8sedu.kube.kubectl.deleting import WaitForDeletion, still_exists
+from k8sedu.kube.kubectl.deleting import WaitForDeletion, is_still_on_server
 from k8sedu.kube.kubectl.nodes import cordon, nodes_named
 from k8sedu.kube.kubectl.targets import find_objects
 
@@ -73,7 +73,7 @@ def drain(call: Call) -> Iterator[OutputItem]:
         yield from _drain_nodes(call, Draining(names))
 
 
-def go_on_draining(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
+def continue_draining(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Retry the evictions that were refused, and check which Pods are gone."""
     return _drain_nodes(call, Draining(*pending.waits_for))
 
@@ -210,7 +210,7 @@ def _advance_eviction(
             )
             return (eviction._replace(next_ms=call.now_ms + RETRY_MS),)
         eviction = eviction._replace(is_leaving=True)
-    if eviction.is_leaving and not still_exists(call, pod):
+    if eviction.is_leaving and not is_still_on_server(call, pod):
         yield f"pod/{pod.name} evicted"
         return ()
     return (eviction,)

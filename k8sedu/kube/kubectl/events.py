@@ -16,8 +16,14 @@ from k8sedu.kube.api.kinds import name_of
 from k8sedu.kube.api.objects.cluster import Event
 from k8sedu.kube.kubectl.authorizing import NoResourceError, resource_called
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
-from k8sedu.kube.kubectl.describe.text import seen
-from k8sedu.kube.kubectl.printing import WHOLE, document_of, form_of, printed, without_owners
+from k8sedu.kube.kubectl.describe.text import format_event_age
+from k8sedu.kube.kubectl.printing import (
+    COMMON_OUTPUT_FORMATS,
+    document_of,
+    format_api_document,
+    parse_output_format,
+    strip_managed_fields,
+)
 from k8sedu.kube.kubectl.tables import table
 
 TYPES = {"normal", "warning"}
@@ -36,7 +42,7 @@ def events(call: Call) -> Iterator[OutputItem]:
     listing = call.server.list(Event, namespace=call.namespace, field_selector=selector)
     matching = [event for event in listing.items if not types or event.type.lower() in types]
     matching.sort(key=lambda event: event.last_timestamp or event.event_time or "")
-    output_format, template = form_of(call, WHOLE)
+    output_format, template = parse_output_format(call, COMMON_OUTPUT_FORMATS)
     if output_format == "name":
         yield from map(name_of, matching)
     elif output_format:
@@ -46,7 +52,9 @@ def events(call: Call) -> Iterator[OutputItem]:
             "kind": "List",
             "metadata": {"resourceVersion": ""},
         }
-        yield from printed(without_owners(document), output_format, template).splitlines()
+        yield from format_api_document(
+            strip_managed_fields(document), output_format, template
+        ).splitlines()
     elif matching:
         yield from table(_build_rows(call, matching))
     else:
@@ -71,5 +79,11 @@ def _build_rows(call: Call, matching: Sequence[Event]) -> Iterator[Sequence[obje
         yield ["NAMESPACE", *titles] if shows_namespace else titles
     for event in matching:
         subject = f"{event.involved_object.kind}/{event.involved_object.name}"
-        cells = [seen(event, call.now_ms), event.type, event.reason, subject, event.message.strip()]
+        cells = [
+            format_event_age(event, call.now_ms),
+            event.type,
+            event.reason,
+            subject,
+            event.message.strip(),
+        ]
         yield [event.namespace, *cells] if shows_namespace else cells

@@ -12,11 +12,11 @@ import textwrap
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.errors import CommandError
-from k8sedu.kube.api.schema.table import MODELLED, Listed, fields, kinds
+from k8sedu.kube.api.schema.table import DEFAULT_RELEASE, Listed, fields, kinds
 from k8sedu.kube.kubectl.authorizing import NoResourceError, resource_called
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
 from k8sedu.kube.kubectl.discovering import served
-from k8sedu.kube.rest.explained import explained
+from k8sedu.kube.rest.explained import describe_api_field
 
 WIDTH = 80
 SIMPLE = {"": "string", "#": "integer", "?": "boolean"}
@@ -64,10 +64,10 @@ def explain(call: Call) -> Iterator[OutputItem]:
             yield Note(f'error: field "{name}" does not exist', is_failure=True)
             return
         type_name = subfields[name].holds
-        explanation = explained(owner, name)
+        explanation = describe_api_field(owner, name)
         if depth == len(path) - 1:
             yield from (f"FIELD: {name} <{type_of(name, type_name)}>", "", "")
-    yield from _format_description([explanation, explained(type_name.strip("[]{}"))])
+    yield from _format_description([explanation, describe_api_field(type_name.strip("[]{}"))])
     if subfields := _list_fields(type_name):
         yield "FIELDS:"
         yield from (
@@ -81,7 +81,11 @@ def explain(call: Call) -> Iterator[OutputItem]:
 def _list_fields(type_name: str) -> Mapping[str, Listed]:
     """Return the fields of a type, sorted by name."""
     subfields = fields(type_name.strip("[]{}"))
-    return {name: subfields[name] for name in sorted(subfields) if subfields[name].is_in(MODELLED)}
+    return {
+        name: subfields[name]
+        for name in sorted(subfields)
+        if subfields[name].is_in(DEFAULT_RELEASE)
+    }
 
 
 def type_of(name: str, holds: str) -> str:
@@ -135,7 +139,9 @@ def _format_field_title(owner: str, name: str, type_name: str) -> str:
 def _describe_fields(type_name: str, subfields: Mapping[str, Listed]) -> Iterator[str]:
     """List the fields, each with its description."""
     for name, field in subfields.items():
-        text = explained(type_name.strip("[]{}"), name) or explained(field.holds.strip("[]{}"))
+        text = describe_api_field(type_name.strip("[]{}"), name) or describe_api_field(
+            field.holds.strip("[]{}")
+        )
         yield from (
             f"  {_format_field_title(type_name, name, field.holds)}",
             *(_wrap_indented(text) if text else ["    <no description>"]),

@@ -21,7 +21,7 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.schema.served import why_not_served
 from k8sedu.kube.api.schema.unknown import unknown_fields
-from k8sedu.kube.apiserver.handling.go_errors import wrong_type
+from k8sedu.kube.apiserver.handling.go_errors import describe_wrong_type
 from k8sedu.kube.kubectl.call import Call
 
 Document = dict[str, Any]
@@ -112,16 +112,16 @@ def _check_metadata(source: str, metadata: Document) -> None:
             continue
         for name, value in values.items():
             if not isinstance(value, str | None):
-                message = wrong_type("Pod", "v1", f"metadata.{field}.{name}", value)
+                message = describe_wrong_type("Pod", "v1", f"metadata.{field}.{name}", value)
                 raise CommandError(f'unable to decode "{source}": {message.partition(": ")[2]}')
 
 
-def with_hints(message: str, sent: Manifest) -> str:
+def add_field_hints(message: str, sent_manifest: Manifest) -> str:
     """Return a message in which each unknown field has a suggestion and its line in the file."""
-    hints = {field.path: field.hint for field in unknown_fields(sent.document)}
+    hints = {field.path: field.hint for field in unknown_fields(sent_manifest.document)}
 
     def add_hint(match: re.Match[str]) -> str:
-        line = f" (line {sent.part.line(match[1])})" if sent.part else ""
+        line = f" (line {sent_manifest.part.line(match[1])})" if sent_manifest.part else ""
         return f"{match[0]}{hints.get(match[1], '')}{line}"
 
     return re.sub(r'unknown field "([^"]*)"', add_hint, message)

@@ -23,8 +23,10 @@ from k8sedu.kube.kubectl.real_flags import is_real
 from k8sedu.text.spelling import nearest
 
 BLANKS = "\u00a0\u2007\u202f\u3000\ufeff"
-SIGNS = str.maketrans({"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "＂": '"', "＇": "'"})
-SHELLS = {"|", "||", "&&", "&", ";", ">", ">>", "<", "2>&1"}
+STRAIGHT_QUOTES = str.maketrans(
+    {"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "＂": '"', "＇": "'"}
+)
+SHELL_OPERATORS = {"|", "||", "&&", "&", ";", ">", ">>", "<", "2>&1"}
 PROMPTS = {"$", "%", "❯", "➜"}
 DASHES = re.compile(r"^[—–―－−]{1,2}(?=\w)")
 WORD = re.compile(
@@ -127,14 +129,14 @@ def _split_words(line: str) -> tuple[str, ...]:
     words: list[str] = []
     # Curly quotes count as quotes only in a line that has no straight ones.
     if "'" not in line and '"' not in line:
-        line = line.translate(SIGNS)
+        line = line.translate(STRAIGHT_QUOTES)
     for match in WORD.finditer(line):
         if match["open"]:
             raise CommandError("the line ends inside a quotation, expected the closing quote")
         word = QUOTED.sub(_remove_quotes, match[0])
         if match[0].startswith("#"):  # a comment
             break
-        if match[0] in SHELLS:  # between quotes, such a sign is an ordinary argument
+        if match[0] in SHELL_OPERATORS:  # between quotes, such a sign is an ordinary argument
             raise CommandError(f"{word} needs a shell, expected a single kubectl command")
         words.append(DASHES.sub("--", word))
     return tuple(words[1:] if words and words[0] in PROMPTS else words)

@@ -21,7 +21,7 @@ from k8sedu.kube.kubectl.flags import pairs
 from k8sedu.kube.kubectl.ingresses import ingress
 from k8sedu.kube.kubectl.plain_data import config_map, secret
 from k8sedu.kube.kubectl.setting import NO_QUANTITY
-from k8sedu.kube.kubectl.targets import one, targets
+from k8sedu.kube.kubectl.targets import get_named_object, targets
 from k8sedu.kube.kubelet.registry import short_name
 
 Document = dict[str, Any]
@@ -52,7 +52,7 @@ def container(name: str, image: str, **more: Any) -> Document:
     return {"name": name, "image": image, "resources": {}, **_drop_empty(more)}
 
 
-def required(call: Call, flag: str) -> str:
+def require_flag(call: Call, flag: str) -> str:
     """Return the value of a required flag.
 
     Raises:
@@ -79,7 +79,7 @@ def named_after(image: str) -> str:
 
 def deployment(call: Call, name: str) -> Document:
     """Return a Deployment with one container per image."""
-    required(call, "image")
+    require_flag(call, "image")
     containers = [container(named_after(image), image) for image in call.texts("image")]
     if "port" in call.flags:
         containers[0]["ports"] = [{"containerPort": call.number("port")}]
@@ -106,7 +106,7 @@ def deployment(call: Call, name: str) -> Document:
 
 def _build_job_spec(call: Call, name: str, restart: str) -> Document:
     """Return the Pod template of a Job."""
-    containers = [container(name, required(call, "image"), command=after_dashes(call))]
+    containers = [container(name, require_flag(call, "image"), command=after_dashes(call))]
     return {
         "template": {"metadata": {}, "spec": {"containers": containers, "restartPolicy": restart}}
     }
@@ -126,7 +126,7 @@ def job(call: Call, name: str) -> Document:
     (target,) = targets([call.text("from")])
     if target.cls.KIND != "CronJob":
         raise CommandError(f"from must be an existing cronjob: {call.text('from')}")
-    source = one(call, target.cls, target.name)
+    source = get_named_object(call, target.cls, target.name)
     owner = {
         "apiVersion": "batch/v1",
         "kind": "CronJob",
@@ -157,7 +157,7 @@ def cron_job(call: Call, name: str) -> Document:
         "metadata": {"name": name},
         "spec": _build_job_spec(call, name, call.text("restart", "OnFailure")),
     }
-    spec = {"schedule": required(call, "schedule"), "jobTemplate": template}
+    spec = {"schedule": require_flag(call, "schedule"), "jobTemplate": template}
     return {"apiVersion": "batch/v1", "kind": "CronJob", "spec": spec, "status": {}}
 
 
@@ -169,7 +169,7 @@ def service(call: Call, name: str) -> Document:
     spec: Document = {"selector": {"app": name}, "type": kind}
     ports = [_parse_port(text) for text in call.texts("tcp")]
     if kind == "ExternalName":
-        spec["externalName"] = required(call, "external-name")
+        spec["externalName"] = require_flag(call, "external-name")
     elif call.text("clusterip"):
         spec["clusterIP"] = call.text("clusterip")
     elif not ports:
@@ -270,7 +270,7 @@ def priority_class(call: Call, _: str) -> Document:
 
 DATA = "from-literal= from-file= from-env-file= append-hash "
 RULES = "verb= resource= resource-name= "
-WHO = "user= group= serviceaccount= clusterrole= "
+BINDING_FLAGS = "user= group= serviceaccount= clusterrole= "
 GENERATORS: Mapping[str, Generator] = {
     "clusterrole": Generator(
         roles.cluster_role,
@@ -279,7 +279,7 @@ GENERATORS: Mapping[str, Generator] = {
         "failed to create clusterrole",
     ),
     "clusterrolebinding": Generator(
-        roles.cluster_role_binding, WHO, "", "failed to create clusterrolebinding"
+        roles.cluster_role_binding, BINDING_FLAGS, "", "failed to create clusterrolebinding"
     ),
     "configmap": Generator(config_map, DATA, "cm", "failed to create configmap"),
     "cronjob": Generator(cron_job, "image= schedule= restart=", "cj", "failed to create cronjob"),
@@ -307,7 +307,9 @@ GENERATORS: Mapping[str, Generator] = {
     ),
     "quota": Generator(quota, "hard= scopes=", "resourcequota", "failed to create quota"),
     "role": Generator(roles.role, RULES),
-    "rolebinding": Generator(roles.role_binding, WHO + "role=", "", "failed to create rolebinding"),
+    "rolebinding": Generator(
+        roles.role_binding, BINDING_FLAGS + "role=", "", "failed to create rolebinding"
+    ),
     "secret": Generator(
         secret,
         DATA + "type= cert= key= docker-server= docker-username= docker-password= docker-email=",

@@ -19,19 +19,25 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.printing.columns import columns_of
 from k8sedu.kube.apiserver.printing.jsonpath import UnfitError, find
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
-from k8sedu.kube.kubectl.printing import WHOLE, document_of, form_of, printed, without_owners
-from k8sedu.kube.kubectl.sorting import NoFieldError, in_order
+from k8sedu.kube.kubectl.printing import (
+    COMMON_OUTPUT_FORMATS,
+    document_of,
+    format_api_document,
+    parse_output_format,
+    strip_managed_fields,
+)
+from k8sedu.kube.kubectl.sorting import NoFieldError, sort_by_field
 from k8sedu.kube.kubectl.tables import table
 from k8sedu.kube.kubectl.targets import (
     Target,
     find_objects,
     is_ignored,
+    list_selected_objects,
     nothing_found,
-    selected,
     targets_of,
 )
 
-FORMS = WHOLE | {"custom-columns", "custom-columns-file", "wide"}
+FORMS = COMMON_OUTPUT_FORMATS | {"custom-columns", "custom-columns-file", "wide"}
 NO_TYPE = (
     'You must specify the type of resource to get. Use "kubectl api-resources" for a complete list'
     ' of supported resources.\n\nerror: Required resource not specified.\nUse "kubectl explain'
@@ -48,7 +54,7 @@ def get(call: Call) -> Iterator[OutputItem]:
     if call.text("raw"):
         yield from _get_raw_path(call)
         return
-    output_format, template = form_of(call, FORMS)
+    output_format, template = parse_output_format(call, FORMS)
     if output_format.startswith("custom-columns") and not template:
         raise CommandError("custom-columns format specified but no custom columns given")
     if call.has("show-labels") and output_format not in {"", "wide"}:
@@ -59,14 +65,14 @@ def get(call: Call) -> Iterator[OutputItem]:
     targets = targets_of(call, call.words) if "filename" not in call.flags else []
     is_list = bool(targets) and not targets[0].name
     items = (
-        [item for target in targets for item in selected(call, target.cls)]
+        [item for target in targets for item in list_selected_objects(call, target.cls)]
         if is_list
         else list(find_objects(call, call.words))
     )
     objects = [item for item in items if isinstance(item, ApiObject)]
     if call.text("sort-by"):
         try:
-            objects = in_order(objects, call.text("sort-by"))
+            objects = sort_by_field(objects, call.text("sort-by"))
         except NoFieldError:
             if output_format not in {"", "wide"}:
                 raise
@@ -93,19 +99,21 @@ def _get_raw_path(call: Call) -> Iterator[OutputItem]:
 def _print_objects(
     call: Call, objects: Sequence[ApiObject], targets: Sequence[Target], *, is_list: bool
 ) -> Iterator[OutputItem]:
-    output_format, template = form_of(call, FORMS)
+    output_format, template = parse_output_format(call, FORMS)
     if output_format == "name":
         yield from map(name_of, objects)
     elif output_format.startswith("custom-columns"):
         yield from _print_custom_columns(call, objects, template)
-    elif output_format in WHOLE:
+    elif output_format in COMMON_OUTPUT_FORMATS:
         document = _build_document(call, objects, is_list=is_list or len(targets) > 1)
         if document:
             hides_managers = output_format in {"yaml", "json", "kyaml"} and not call.has(
                 "show-managed-fields"
             )
-            yield from printed(
-                without_owners(document) if hides_managers else document, output_format, template
+            yield from format_api_document(
+                strip_managed_fields(document) if hides_managers else document,
+                output_format,
+                template,
             ).splitlines()
     elif objects:
         yield from _print_tables(

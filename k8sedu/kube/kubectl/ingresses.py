@@ -16,7 +16,7 @@ Document = dict[str, Any]
 RULE = re.compile(
     r"(?P<host>[^/=]*)(?P<path>/[^=]*)=(?P<service>[^:,=]+):(?P<port>[^,=]+)(?P<tls>,tls(=(?P<secret>[^,]*))?)?"
 )
-NOTHING = (
+NO_INGRESS_RULES = (
     "not enough information provided: every ingress has to either specify a default-backend (which"
     " catches all traffic) or a list of rules (which catch specific paths)"
 )
@@ -27,7 +27,7 @@ def ingress(call: Call, _: str) -> Document:
     default = call.text("default-backend")
     rules = call.flags.get("rule", ())
     if not default and not rules:
-        raise CommandError(NOTHING)
+        raise CommandError(NO_INGRESS_RULES)
     spec: Document = {"ingressClassName": call.text("class")} if call.text("class") else {}
     if default:
         service, colon, port = default.partition(":")

@@ -11,7 +11,13 @@ from collections.abc import Iterator
 from k8sedu.kube.api.kinds import name_of
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubectl.call import Call
-from k8sedu.kube.kubectl.printing import WHOLE, document_of, form_of, printed, without_owners
+from k8sedu.kube.kubectl.printing import (
+    COMMON_OUTPUT_FORMATS,
+    document_of,
+    format_api_document,
+    parse_output_format,
+    strip_managed_fields,
+)
 
 
 def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
@@ -21,13 +27,13 @@ def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
     Raises:
         CommandError: the output format is unknown.
     """
-    output_format, template = form_of(call, WHOLE)
+    output_format, template = parse_output_format(call, COMMON_OUTPUT_FORMATS)
     if not output_format:
         yield f"{name_of(found)} {what}{call.mark}"
     elif output_format == "name":
         yield name_of(found)
     else:
-        document = without_owners(document_of(found, call.server.version_of(found)))
+        document = strip_managed_fields(document_of(found, call.server.version_of(found)))
         if output_format == "json":
             # For known kinds, kubectl writes the fields in the order of their Go type.
             document = {
@@ -37,4 +43,4 @@ def report_change(call: Call, found: ApiObject, what: str) -> Iterator[str]:
             }
             yield from json.dumps(document, indent=4, ensure_ascii=False).splitlines()
         else:
-            yield from printed(document, output_format, template).splitlines()
+            yield from format_api_document(document, output_format, template).splitlines()

@@ -17,7 +17,7 @@ from k8sedu.kube.api.names import label_value_problem, qualified_name_problem
 from k8sedu.kube.api.objects.affinity import Taint
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.kubectl.call import Call, OutputItem
-from k8sedu.kube.kubectl.changing import each_found
+from k8sedu.kube.kubectl.changing import for_each_target
 from k8sedu.kube.kubectl.names import report_change
 from k8sedu.kube.kubectl.targets import kind_called
 
@@ -58,18 +58,20 @@ def taint(call: Call) -> Iterator[OutputItem]:
         raise CommandError(
             f"invalid resource type {names[0].lower()}, only node types are supported"
         )
-    refuse_others(names)
+    require_node_kind(names)
     if len(names) < 2 and "/" not in names[0] and not call.has("all") and not call.text("selector"):
         raise CommandError(
             "at least one resource name must be specified since 'all' parameter is not set"
         )
 
     def change(node: Node) -> Iterator[OutputItem]:
-        taints, message = tainted(node, added, removed, is_overwriting=call.has("overwrite"))
+        taints, message = update_node_taints(
+            node, added, removed, is_overwriting=call.has("overwrite")
+        )
         patch = {"spec": {"taints": [taint.document() for taint in taints] or None}}
         yield from report_change(call, call.patch(node, patch), message)
 
-    yield from each_found(call, tuple(names), change)
+    yield from for_each_target(call, tuple(names), change)
 
 
 def _is_taint(word: str) -> bool:
@@ -97,7 +99,7 @@ def read(text: str, *, is_new: bool = False) -> TaintArgument:
     return TaintArgument(key, value, effect)
 
 
-def tainted(
+def update_node_taints(
     node: Node,
     added: Sequence[TaintArgument],
     removed: Sequence[TaintArgument],
@@ -161,16 +163,16 @@ def _set_unschedulable(
                 call, call.patch(node, {"spec": {"unschedulable": unschedulable}}), outcome
             )
 
-    yield from each_found(call, nodes_named(call), change)
+    yield from for_each_target(call, nodes_named(call), change)
 
 
 def nodes_named(call: Call) -> tuple[str, ...]:
     """Return the arguments of a command that only accepts nodes, with the kind before each name."""
-    refuse_others(call.words)
+    require_node_kind(call.words)
     return tuple(word if "/" in word else f"nodes/{word}" for word in call.words) or ("nodes",)
 
 
-def refuse_others(words: Sequence[str]) -> None:
+def require_node_kind(words: Sequence[str]) -> None:
     """Raise an error for `deployment/web` if a node is expected.
 
     Raises:

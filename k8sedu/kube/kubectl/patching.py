@@ -14,7 +14,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import PATCHES
 from k8sedu.kube.api.yaml.form import YamlError, documents
 from k8sedu.kube.kubectl.call import Call, OutputItem
-from k8sedu.kube.kubectl.changing import each_found
+from k8sedu.kube.kubectl.changing import for_each_target
 from k8sedu.kube.kubectl.names import report_change
 from k8sedu.text.json_input import loads
 
@@ -48,7 +48,7 @@ def patch(call: Call) -> Iterator[OutputItem]:
         else:
             yield from report_change(call, patched, outcome)
 
-    yield from each_found(call, call.words, apply)
+    yield from for_each_target(call, call.words, apply)
 
 
 def _parse_patch(text: str) -> Any:

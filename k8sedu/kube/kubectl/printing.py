@@ -23,7 +23,7 @@ from k8sedu.kube.apiserver.printing.jsonpath import render, values
 from k8sedu.kube.kubectl.call import Call
 from k8sedu.kube.kubectl.go_template import fill
 
-WHOLE = frozenset(
+COMMON_OUTPUT_FORMATS = frozenset(
     (
         "go-template",
         "go-template-file",
@@ -50,7 +50,7 @@ TEMPLATES = {
 }
 
 
-def form_of(call: Call, known: frozenset[str]) -> tuple[str, str]:
+def parse_output_format(call: Call, supported: frozenset[str]) -> tuple[str, str]:
     """Return the requested format, and its template if it needs one.
 
     Raises:
@@ -60,8 +60,8 @@ def form_of(call: Call, known: frozenset[str]) -> tuple[str, str]:
     template = template or call.text("template")
     if template and not output_format:
         output_format = "go-template"
-    if output_format and output_format not in known:
-        choices = ",".join(sorted(known))
+    if output_format and output_format not in supported:
+        choices = ",".join(sorted(supported))
         raise CommandError(
             f'unable to match a printer suitable for the output format "{output_format}", allowed formats'
             f" are: {choices}"
@@ -75,24 +75,24 @@ def form_of(call: Call, known: frozenset[str]) -> tuple[str, str]:
     return TEMPLATES.get(output_format, output_format), template
 
 
-def printed(value: Mapping[str, Any], form: str, template: str = "") -> str:
+def format_api_document(value: Mapping[str, Any], output_format: str, template: str = "") -> str:
     r"""Return a document in a format.
 
     >>> pod = {"kind": "Pod", "metadata": {"name": "web"}}
     >>> (
-    ...     printed(pod, "yaml"),
-    ...     printed(pod, "jsonpath", "{.metadata.name}"),
-    ...     printed(pod, "go-template", "{{.kind}}"),
+    ...     format_api_document(pod, "yaml"),
+    ...     format_api_document(pod, "jsonpath", "{.metadata.name}"),
+    ...     format_api_document(pod, "go-template", "{{.kind}}"),
     ... )
     ('kind: Pod\nmetadata:\n  name: web\n', 'web', 'Pod')
     """
-    if form == "go-template":
+    if output_format == "go-template":
         return fill(template, value)
-    if form == "jsonpath":
+    if output_format == "jsonpath":
         return render(template, value)
-    if form == "jsonpath-as-json":
+    if output_format == "jsonpath-as-json":
         return _to_json(values(template, value)) + "\n"
-    return to_text(value) if form == "yaml" else _to_json(value) + "\n"
+    return to_text(value) if output_format == "yaml" else _to_json(value) + "\n"
 
 
 def _to_json(value: Any) -> str:
@@ -105,10 +105,10 @@ def document_of(found: ApiObject, version: str = "") -> dict[str, Any]:
     return document | {"apiVersion": version or found.API_VERSION}
 
 
-def without_owners(document: Mapping[str, Any]) -> dict[str, Any]:
+def strip_managed_fields(document: Mapping[str, Any]) -> dict[str, Any]:
     """Return a document without its managed fields, which are rarely useful."""
     if "items" in document and document.get("kind") == "List":
-        return {**document, "items": [without_owners(item) for item in document["items"]]}
+        return {**document, "items": [strip_managed_fields(item) for item in document["items"]]}
     metadata = {
         name: value
         for name, value in document.get("metadata", {}).items()

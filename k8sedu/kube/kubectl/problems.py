@@ -20,11 +20,11 @@ WITHOUT_COLON = ("failed to create secret", "failed to patch resources update to
 """The failures after which the real kubectl prints no colon."""
 
 
-def during(doing: str, error: ApiError) -> ApiError:
+def prefix_api_error(action: str, error: ApiError) -> ApiError:
     """Return the same error with a prefix that names the failed action: `error when creating
     "web.yaml"`.
     """
-    error.message = f"{doing}: {error.message}"
+    error.message = f"{action}: {error.message}"
     error.args = (error.message,)
     return error
 
@@ -37,14 +37,14 @@ class FailedError(K8sEduError, RuntimeError):
         super().__init__(f"{doing}{separator}{error.message}")
 
 
-def sentence(error: Exception) -> str:
+def format_kubectl_error(error: Exception) -> str:
     """Return an error as kubectl prints it.
 
     >>> from k8sedu.kube.api.objects import Deployment
     >>> from k8sedu.kube.api.errors import NotFoundError
-    >>> sentence(NotFoundError.of(Deployment, "web"))
+    >>> format_kubectl_error(NotFoundError.of(Deployment, "web"))
     'Error from server (NotFound): deployments.apps "web" not found'
-    >>> sentence(ValueError("at least one label update is required"))
+    >>> format_kubectl_error(ValueError("at least one label update is required"))
     'error: at least one label update is required'
     """
     if isinstance(error, ApiError) and error.reason == InvalidError.reason:

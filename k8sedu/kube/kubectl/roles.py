@@ -57,7 +57,7 @@ def _list_verbs(call: Call) -> list[str]:
     return ["*"] if "*" in verbs else verbs
 
 
-def odd_verbs(call: Call) -> list[str]:
+def warn_about_verbs(call: Call) -> list[str]:
     """Return the warnings about verbs that are not standard."""
     return [
         f"Warning: '{verb}' is not a standard resource verb"

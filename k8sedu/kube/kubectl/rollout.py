@@ -1,7 +1,7 @@
 """`kubectl rollout`: shows the progress of an update, and pauses, restarts or reverts it.
 
 `rollout status` waits until the last Pod of the new template is available, so a script can stop if
-an update fails. `undo` does not restore an old revision. It writes the old template into the
+an update fails. `build_rollback_patch` does not restore an old revision. It writes the old template into the
 Deployment, and the controller rolls that out as a new revision.
 
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/rollout, pkg/polymorphichelpers
@@ -26,15 +26,19 @@ from k8sedu.kube.api.objects.workloads import (
 )
 from k8sedu.kube.api.patches import strategic
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.controllers.deployments.revisions import CHANGE_CAUSE, revision_of, undo
+from k8sedu.kube.controllers.deployments.revisions import (
+    CHANGE_CAUSE,
+    build_rollback_patch,
+    revision_of,
+)
 from k8sedu.kube.controllers.runtime.template_hash import is_same_template
 from k8sedu.kube.kubectl.call import Call, OutputItem, PendingCommand
-from k8sedu.kube.kubectl.changing import each_found
-from k8sedu.kube.kubectl.describe.templates import template
+from k8sedu.kube.kubectl.changing import for_each_target
+from k8sedu.kube.kubectl.describe.templates import describe_pod_template
 from k8sedu.kube.kubectl.discovering import served
 from k8sedu.kube.kubectl.names import report_change
-from k8sedu.kube.kubectl.tables import aligned
-from k8sedu.kube.kubectl.targets import find_objects, owned, targets
+from k8sedu.kube.kubectl.tables import align_tabs
+from k8sedu.kube.kubectl.targets import find_objects, list_controlled_objects, targets
 
 RESTARTED = "kubectl.kubernetes.io/restartedAt"
 PAUSED = (
@@ -73,7 +77,7 @@ def status(call: Call) -> Iterator[OutputItem]:
     yield from _watch_rollouts(call, names, "")
 
 
-def go_on_watching(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
+def continue_rollout_status(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Show what has changed since the last call."""
     return _watch_rollouts(call, *pending.waits_for)
 
@@ -107,10 +111,10 @@ def _watch_rollouts(
             return
 
 
-def progress(found: Deployment) -> tuple[bool, str]:
+def check_deployment_rollout(deployment: Deployment) -> tuple[bool, str]:
     """Return whether the rollout of a Deployment is complete, and a message about it.
 
-    >>> progress(
+    >>> check_deployment_rollout(
     ...     Deployment.of(
     ...         {
     ...             "metadata": {"name": "web"},
@@ -125,9 +129,9 @@ def progress(found: Deployment) -> tuple[bool, str]:
     Raises:
         CommandError: it has exceeded its progress deadline.
     """
-    current = found.status
-    name = found.name
-    if found.metadata.generation > current.observed_generation:
+    current = deployment.status
+    name = deployment.name
+    if deployment.metadata.generation > current.observed_generation:
         return False, "Waiting for deployment spec update to be observed..."
     if any(
         condition.type == "Progressing" and condition.reason == "ProgressDeadlineExceeded"
@@ -135,7 +139,7 @@ def progress(found: Deployment) -> tuple[bool, str]:
     ):
         raise CommandError(f'deployment "{name}" exceeded its progress deadline')
     prefix = f'Waiting for deployment "{name}" rollout to finish:'
-    desired = found.spec.replicas
+    desired = deployment.spec.replicas
     updated = current.updated_replicas
     available = current.available_replicas
     if updated < desired:
@@ -196,7 +200,7 @@ def _check_stateful_set_rollout(stateful_set: StatefulSet) -> tuple[bool, str]:
 
 
 PROGRESS: dict[str, Callable[[Any], tuple[bool, str]]] = {
-    "Deployment": progress,
+    "Deployment": check_deployment_rollout,
     "DaemonSet": _check_daemon_set_rollout,
     "StatefulSet": _check_stateful_set_rollout,
 }
@@ -210,7 +214,7 @@ def revisions(call: Call, found: Any) -> dict[int, Revision]:
         CommandError: the kind has no history.
     """
     if isinstance(found, Deployment):
-        replica_sets = owned(call, ReplicaSet, found)
+        replica_sets = list_controlled_objects(call, ReplicaSet, found)
         return {
             revision_of(replica_set): Revision(
                 replica_set.metadata.annotations.get(CHANGE_CAUSE, "<none>"),
@@ -221,7 +225,7 @@ def revisions(call: Call, found: Any) -> dict[int, Revision]:
     if not isinstance(found, StatefulSet | DaemonSet):
         raise CommandError(f'no history viewer has been implemented for "{found.KIND}"')
     history = {}
-    for revision in owned(call, ControllerRevision, found):
+    for revision in list_controlled_objects(call, ControllerRevision, found):
         old_object: Any = type(found).of(strategic(found.document(), plain(revision.data)))
         history[revision.revision] = Revision(
             revision.metadata.annotations.get(CHANGE_CAUSE, "<none>"), old_object.spec.template
@@ -249,7 +253,7 @@ def show_history(call: Call) -> Iterator[OutputItem]:
                 old_template = old_template.evolve(
                     metadata=old_template.metadata.evolve(annotations=annotations)
                 )
-            yield from template(old_template)
+            yield from describe_pod_template(old_template)
             return
         yield name_of(workload)
         rows = [
@@ -257,15 +261,15 @@ def show_history(call: Call) -> Iterator[OutputItem]:
             *((str(number), revision.cause) for number, revision in history.items()),
         ]
         yield from (
-            aligned((f"{number}\t{cause}" for number, cause in rows), gap=2)
+            align_tabs((f"{number}\t{cause}" for number, cause in rows), gap=2)
             if history
             else ("No rollout history found.",)
         )
 
-    return each_found(_default_to_all(call), call.words, show)
+    return for_each_target(_default_to_all(call), call.words, show)
 
 
-def go_back(call: Call) -> Iterator[OutputItem]:
+def undo_rollout(call: Call) -> Iterator[OutputItem]:
     """Roll out an earlier template again."""
     requested = call.number("to-revision")
 
@@ -298,7 +302,12 @@ def go_back(call: Call) -> Iterator[OutputItem]:
             yield from report_change(
                 call,
                 call.patch(
-                    workload, undo(workload, owned(call, ReplicaSet, workload), revision=requested)
+                    workload,
+                    build_rollback_patch(
+                        workload,
+                        list_controlled_objects(call, ReplicaSet, workload),
+                        revision=requested,
+                    ),
                 ),
                 "rolled back",
             )
@@ -312,7 +321,7 @@ def go_back(call: Call) -> Iterator[OutputItem]:
                 "rolled back",
             )
 
-    return each_found(_default_to_all(call), call.words, change)
+    return for_each_target(_default_to_all(call), call.words, change)
 
 
 def pause(call: Call) -> Iterator[OutputItem]:
@@ -338,7 +347,7 @@ def _set_paused(call: Call, *, paused: bool) -> Iterator[OutputItem]:
             "paused" if paused else "resumed",
         )
 
-    return each_found(_default_to_all(call), call.words, change)
+    return for_each_target(_default_to_all(call), call.words, change)
 
 
 def restart(call: Call) -> Iterator[OutputItem]:
@@ -361,4 +370,4 @@ def restart(call: Call) -> Iterator[OutputItem]:
             call, call.patch(workload, {"spec": {"template": template}}), "restarted"
         )
 
-    return each_found(_default_to_all(call), call.words, change)
+    return for_each_target(_default_to_all(call), call.words, change)

@@ -22,10 +22,10 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Container, PodSpec
 from k8sedu.kube.api.patches import patch_at
 from k8sedu.kube.api.quantity import QuantityError, parse
-from k8sedu.kube.apiserver.handling.go_errors import invalid_quantity
+from k8sedu.kube.apiserver.handling.go_errors import describe_invalid_quantity
 from k8sedu.kube.apiserver.printing.pod_specs import path_of_spec, spec_of
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
-from k8sedu.kube.kubectl.changing import NO_TARGET, each_found
+from k8sedu.kube.kubectl.changing import NO_TARGET, for_each_target
 from k8sedu.kube.kubectl.flags import pairs
 from k8sedu.kube.kubectl.names import report_change
 from k8sedu.kube.kubectl.problems import FailedError
@@ -166,7 +166,7 @@ def _list_env(call: Call, names: tuple[str, ...]) -> Iterator[OutputItem]:
                 _format_variable(call, workload, variable.document()) for variable in container.env
             )
 
-    return each_found(call, names, show)
+    return for_each_target(call, names, show)
 
 
 def _format_variable(call: Call, workload: ApiObject, variable: Patch) -> str:
@@ -208,7 +208,7 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
             parse(amount)
         except QuantityError:
             raise CommandError(
-                invalid_quantity("Pod", "v1", "", amount).partition(": ")[2]
+                describe_invalid_quantity("Pod", "v1", "", amount).partition(": ")[2]
             ) from None
 
     def change(container: Container) -> Patch:
@@ -257,7 +257,7 @@ def set_selector(call: Call) -> Iterator[OutputItem]:
             call, call.patch(service, {"spec": {"selector": selector}}, "merge"), "selector updated"
         )
 
-    return each_found(call, names, patch)
+    return for_each_target(call, names, patch)
 
 
 def set_service_account(call: Call) -> Iterator[OutputItem]:
@@ -271,7 +271,7 @@ def set_service_account(call: Call) -> Iterator[OutputItem]:
         body = patch_at((*path_of_spec(workload.KIND), "serviceAccountName"), account)
         yield from report_change(call, call.patch(workload, body), "serviceaccount updated")
 
-    return each_found(call, tuple(names), patch)
+    return for_each_target(call, tuple(names), patch)
 
 
 def set_subject(call: Call) -> Iterator[OutputItem]:
@@ -290,7 +290,7 @@ def set_subject(call: Call) -> Iterator[OutputItem]:
             changed = call.patch(binding, {"subjects": [*current, *new]}, "merge")
             yield from report_change(call, changed, "subjects updated")
 
-    return each_found(call, call.words, patch)
+    return for_each_target(call, call.words, patch)
 
 
 def _is_selected(call: Call, container: Container) -> bool:
@@ -347,4 +347,4 @@ def _patch_containers(
             raise FailedError(failure, error) from None
         yield from report_change(call, changed, success)
 
-    yield from each_found(call, names, patch)
+    yield from for_each_target(call, names, patch)

@@ -24,12 +24,12 @@ class NoFieldError(CommandError):
     """None of the objects has the field."""
 
 
-def in_order(objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
+def sort_by_field(objects: Sequence[ObjectT], path: str) -> list[ObjectT]:
     """Return the objects sorted by a field; objects with equal values keep their order.
 
     >>> from k8sedu.kube.api.objects import ConfigMap
     >>> found = [ConfigMap.of({"metadata": {"name": name}}) for name in ("web-10", "web-2", "api")]
-    >>> [each.name for each in in_order(found, "{.metadata.name}")]
+    >>> [each.name for each in sort_by_field(found, "{.metadata.name}")]
     ['api', 'web-2', 'web-10']
 
     Raises:

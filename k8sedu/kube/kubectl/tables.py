@@ -15,14 +15,14 @@ def table(rows: Iterable[Sequence[object]]) -> Iterator[str]:
     >>> list(table([("NAME", "READY", "AGE"), ("web-1", "1/1", "5s")]))
     ['NAME    READY   AGE', 'web-1   1/1     5s']
     """
-    return aligned(("\t".join(map(str, row)) for row in rows), narrowest=6, gap=3)
+    return align_tabs(("\t".join(map(str, row)) for row in rows), narrowest=6, gap=3)
 
 
-def aligned(lines: Iterable[str], *, gap: int, narrowest: int = 0) -> Iterator[str]:
+def align_tabs(lines: Iterable[str], *, gap: int, narrowest: int = 0) -> Iterator[str]:
     r"""Align lines with tabs in columns. The text after the last tab has no column, and a line
     without a tab ends the columns above it.
 
-    >>> list(aligned(["Name:\tweb", "Namespace:\tshop", "IPs:", "  IP:\t10.0.0.1"], gap=2))
+    >>> list(align_tabs(["Name:\tweb", "Namespace:\tshop", "IPs:", "  IP:\t10.0.0.1"], gap=2))
     ['Name:       web', 'Namespace:  shop', 'IPs:', '  IP:  10.0.0.1']
     """
     rows = [line.split("\t") for text in lines for line in text.split("\n")]

@@ -22,13 +22,13 @@ from k8sedu.kube.api.errors import (
     ForbiddenError,
     NotFoundError,
 )
-from k8sedu.kube.api.kinds import SPOKEN, group
+from k8sedu.kube.api.kinds import KINDS_BY_ALIAS, group
 from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubectl.call import Call, Note
-from k8sedu.kube.kubectl.discovering import preferred, served
+from k8sedu.kube.kubectl.discovering import list_preferred_resources, served
 from k8sedu.kube.kubectl.files import documents
-from k8sedu.kube.kubectl.problems import during
+from k8sedu.kube.kubectl.problems import prefix_api_error
 
 if TYPE_CHECKING:
     from k8sedu.kube.apiserver.resources import Resource
@@ -42,7 +42,7 @@ MIXED = (
     " resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get"
     " resource resource/<resource_name>'"
 )
-NOBODY = (
+NO_RESOURCE_GIVEN = (
     "You must provide one or more resources by argument or filename.\nExample resource"
     " specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'\n   '<resource>"
     " <name>'\n   '<resource>'"
@@ -51,7 +51,7 @@ NOT_LOCAL = (
     "you must specify resources by --filename when --local is set.\nExample resource specifications"
     " include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'"
 )
-NOTHING = "resource(s) were provided, but no name was specified"
+NO_NAME_GIVEN = "resource(s) were provided, but no name was specified"
 
 
 class Target(NamedTuple):
@@ -79,11 +79,13 @@ def kind_called(word: str, resources: Iterable[Resource] = ()) -> type[ApiObject
     """
     name, _, qualifier = word.lower().partition(".")
     api_group = VERSION.sub("", qualifier)
-    built_in = SPOKEN.get(name)
+    built_in = KINDS_BY_ALIAS.get(name)
     if built_in is not None and group(built_in).startswith(api_group):
         return built_in
     custom = [resource for resource in resources if resource.cls.IS_CUSTOM]
-    kind = _find_kind(name, api_group, custom) or _find_kind(name, api_group, preferred(resources))
+    kind = _find_kind(name, api_group, custom) or _find_kind(
+        name, api_group, list_preferred_resources(resources)
+    )
     if kind is not None:
         return kind
     raise CommandError(f'the server doesn\'t have a resource type "{name}"')
@@ -176,18 +178,18 @@ def find_objects(
     named_targets = targets_of(call, words)
     selects = bool(call.text("selector") or call.text("field-selector") or call.has("all"))
     if not named_targets:
-        raise CommandError(NOBODY)
+        raise CommandError(NO_RESOURCE_GIVEN)
     if selects and named_targets[0].name:
         raise CommandError("name cannot be provided when a selector is specified")
     if not selects and not named_targets[0].name:
-        raise CommandError(NOTHING)
+        raise CommandError(NO_NAME_GIVEN)
     if selects:
         for target in named_targets:
-            yield from selected(call, target.cls)
+            yield from list_selected_objects(call, target.cls)
     else:
         for cls, name in named_targets:
             try:
-                yield one(call, cls, name)
+                yield get_named_object(call, cls, name)
             except ApiError as error:
                 yield error
 
@@ -200,12 +202,12 @@ def _find_objects_of_files(call: Call, action: str) -> Iterator[ApiObject | Exce
             yield call.server.kinds.read(document.document)
         else:
             try:
-                yield one(call, document.cls, document.name, document.namespace)
+                yield get_named_object(call, document.cls, document.name, document.namespace)
             except ApiError as error:
-                yield during(f'{action} "{document.source}"', error) if action else error
+                yield prefix_api_error(f'{action} "{document.source}"', error) if action else error
 
 
-def one(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any:
+def get_named_object(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any:
     """Return one object by its name.
 
     Raises:
@@ -223,7 +225,7 @@ def one(call: Call, cls: type[ApiObject], name: str, namespace: str = "") -> Any
         raise
 
 
-def owned(call: Call, cls: type[ObjectT], owner: ApiObject) -> list[ObjectT]:
+def list_controlled_objects(call: Call, cls: type[ObjectT], owner: ApiObject) -> list[ObjectT]:
     """Return the objects of a kind that another object controls."""
     candidates = call.server.list(cls, namespace=owner.namespace).items
     return [
@@ -247,7 +249,7 @@ def nothing_found(call: Call, cls: type[ApiObject]) -> Note:
     )
 
 
-def selected(call: Call, cls: type[ApiObject]) -> tuple[Any, ...]:
+def list_selected_objects(call: Call, cls: type[ApiObject]) -> tuple[Any, ...]:
     """Return all objects of a kind that the flags select.
 
     Raises:

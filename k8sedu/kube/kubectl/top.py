@@ -19,7 +19,7 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.rbac import Attributes
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
 from k8sedu.kube.kubectl.tables import table
-from k8sedu.kube.kubectl.targets import selected
+from k8sedu.kube.kubectl.targets import list_selected_objects
 from k8sedu.kube.kubelet.metrics_server import MetricsServer, Usage
 
 MEBIBYTE = 2**20
@@ -44,7 +44,11 @@ def pods(call: Call) -> Iterator[OutputItem]:
     name = next(iter(call.words), "")
     if name and (call.text("selector") or call.text("field-selector")):
         raise CommandError("only one of NAME or selector can be provided")
-    pods = [pod for pod in selected(call, Pod) if server.pod(pod.key) and name in {"", pod.name}]
+    pods = [
+        pod
+        for pod in list_selected_objects(call, Pod)
+        if server.pod(pod.key) and name in {"", pod.name}
+    ]
     if name and not pods:
         raise NotFoundError(f'podmetrics.metrics.k8s.io "{call.namespace}/{name}" not found')
     if not pods:
@@ -88,7 +92,7 @@ def _build_pod_lines(pod: Pod, usages: dict[str, Usage], call: Call) -> list[Lin
 
 def _explain_missing_metrics(call: Call) -> Iterator[OutputItem]:
     """Return the reason why there are no metrics: there are no Pods, or they have just started."""
-    if selected(call, Pod):
+    if list_selected_objects(call, Pod):
         raise CommandError("metrics not available yet")
     yield Note(
         f"No resources found in {call.namespace} namespace."

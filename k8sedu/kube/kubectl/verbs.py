@@ -55,7 +55,7 @@ class Verb(NamedTuple):
 
 
 CONTEXT = "k8sedu"
-EVERYWHERE = "namespace,n= output,o= as= as-group= "
+GLOBAL_KUBECTL_FLAGS = "namespace,n= output,o= as= as-group= "
 """Flags that every command accepts."""
 WITH_VALUE = frozenset({"-n", "--namespace", "--as", "--as-group"})
 """The flags of every command that take their value from the next word."""
@@ -156,7 +156,7 @@ VERBS: Mapping[str, Verb] = {
         + WAITING
         + "selector,l= pod-selector= ignore-daemonsets delete-emptydir-data force grace-period=# "
         "disable-eviction",
-        draining.go_on_draining,
+        draining.continue_draining,
     ),
     "events": Verb(events.events, "for= types= all-namespaces,A no-headers template="),
     "exec": Verb(containers.execute, "container,c= stdin,i tty,t quiet,q"),
@@ -186,9 +186,9 @@ VERBS: Mapping[str, Verb] = {
         rollout.resume, CHOOSING + "field-manager= template= show-managed-fields"
     ),
     "rollout status": Verb(
-        rollout.status, CHOOSING + WAITING + "watch,w revision=#", rollout.go_on_watching
+        rollout.status, CHOOSING + WAITING + "watch,w revision=#", rollout.continue_rollout_status
     ),
-    "rollout undo": Verb(rollout.go_back, CHOOSING + WRITING + "to-revision=#"),
+    "rollout undo": Verb(rollout.undo_rollout, CHOOSING + WRITING + "to-revision=#"),
     "run": Verb(
         creating.run,
         WRITING
@@ -213,7 +213,7 @@ VERBS: Mapping[str, Verb] = {
     "top node": Verb(top.nodes, "selector,l= sort-by= no-headers"),
     "top pod": Verb(top.pods, CHOOSING + "sort-by= no-headers containers sum"),
     "version": Verb(discovering.version, "client"),
-    "wait": Verb(waiting.wait, CHOOSING + WAITING + "for=", waiting.go_on_waiting, "30s"),
+    "wait": Verb(waiting.wait, CHOOSING + WAITING + "for=", waiting.continue_kubectl_wait, "30s"),
     "uncordon": Verb(nodes.uncordon, WRITING + "selector,l="),
     **{
         f"create {kind}": Verb(creating.creating(kind), WRITING + generator.flags)
@@ -226,7 +226,7 @@ VERBS: Mapping[str, Verb] = {
 SHORT = {generator.short: kind for kind, generator in GENERATORS.items() if generator.short}
 SHORT |= {"pods": "pod", "po": "pod", "nodes": "node", "no": "node"}
 """Short and alternative names for the second word."""
-ELSEWHERE = (
+UNSUPPORTED_COMMANDS = (
     "alpha",
     "apply edit-last-applied",
     "attach",
@@ -246,7 +246,7 @@ ELSEWHERE = (
     "proxy",
 )
 """Commands that only the real kubectl has."""
-FIRST = tuple(dict.fromkeys(name.partition(" ")[0] for name in VERBS))
+TOP_LEVEL_COMMANDS = tuple(dict.fromkeys(name.partition(" ")[0] for name in VERBS))
 """The first words of all commands."""
 
 
@@ -265,7 +265,9 @@ def help_about(words: list[str]) -> list[str] | None:
         return ["kubectl has these commands:", *(f"  {name}" for name in sorted(VERBS))]
     name = verb_of(command)[0]
     subcommands = [verb for verb in VERBS if verb.startswith(f"{name} ")]
-    flags = {flag.name: flag for flag in known_flags(EVERYWHERE + VERBS[name].flags).values()}
+    flags = {
+        flag.name: flag for flag in known_flags(GLOBAL_KUBECTL_FLAGS + VERBS[name].flags).values()
+    }
     flag_lines = [_format_flag_help(flag) for flag in flags.values()]
     subcommand_lines = (
         ["kubectl also has these commands:", *(f"  {verb}" for verb in subcommands)]
@@ -292,7 +294,11 @@ def _move_command_first(words: list[str]) -> list[str]:
     while start < end and words[start].startswith("-"):
         # The command is not known yet, so, as in kubectl, a bare flag is assumed to take a value.
         is_bare = re.fullmatch(r"-\w|--[^=]+", words[start]) is not None
-        is_last = start + 1 == end or words[start + 1].startswith("-") or words[start + 1] in FIRST
+        is_last = (
+            start + 1 == end
+            or words[start + 1].startswith("-")
+            or words[start + 1] in TOP_LEVEL_COMMANDS
+        )
         start += 2 if words[start] in WITH_VALUE or (is_bare and not is_last) else 1
     return [*words[start:end], *words[:start], *words[end:]] if start < end else []
 
@@ -312,24 +318,24 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     """
     words = _move_command_first(words)
     if not words:
-        raise CommandError(f"no command, expected one of {', '.join(FIRST)}")
+        raise CommandError(f"no command, expected one of {', '.join(TOP_LEVEL_COMMANDS)}")
     first = words[0]
     arguments = _move_command_first(words[1:])
     second = SHORT.get(arguments[0], arguments[0]) if arguments else ""
     if f"{first} {second}" in VERBS:
         return f"{first} {second}", arguments[1:]
-    if f"{first} {second}" in ELSEWHERE:
+    if f"{first} {second}" in UNSUPPORTED_COMMANDS:
         first = f"{first} {second}"
     if first in VERBS and (first != "create" or not second or words[1].startswith("-")):
         return first, words[1:]
     subcommands = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
     if not subcommands:
-        if first in ELSEWHERE:
-            alternatives = "patch, set, apply" if first == "edit" else ", ".join(FIRST)
+        if first in UNSUPPORTED_COMMANDS:
+            alternatives = "patch, set, apply" if first == "edit" else ", ".join(TOP_LEVEL_COMMANDS)
             raise CommandError(
                 f"kubectl {first} is not part of this model, expected one of {alternatives}"
             )
-        suggestion = nearest(first, FIRST)
+        suggestion = nearest(first, TOP_LEVEL_COMMANDS)
         raise CommandError(
             f'unknown command "{first}" for "kubectl"'
             + (f"\n\nDid you mean this?\n\t{suggestion}" if suggestion else "")

@@ -15,9 +15,9 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.errors import CommandError, NotFoundError
 from k8sedu.kube.api.kinds import name_of, singular
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.apiserver.printing.jsonpath import find, shown
+from k8sedu.kube.apiserver.printing.jsonpath import find, format_result
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem, PendingCommand
-from k8sedu.kube.kubectl.deleting import WaitForDeletion, still_exists
+from k8sedu.kube.kubectl.deleting import WaitForDeletion, is_still_on_server
 from k8sedu.kube.kubectl.discovering import served
 from k8sedu.kube.kubectl.flags import span_ms
 from k8sedu.kube.kubectl.targets import find_objects, targets
@@ -106,7 +106,7 @@ def wait(call: Call) -> Iterator[OutputItem]:
     )
 
 
-def go_on_waiting(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
+def continue_kubectl_wait(call: Call, pending: PendingCommand) -> Iterator[OutputItem]:
     """Check the condition again."""
     return _check_objects(call, read(call.text("for")), pending.waits_for)
 
@@ -138,7 +138,7 @@ def _name_if_met(call: Call, condition: WaitCondition, reference: WaitForDeletio
     """Return the object's name if it meets the condition."""
     cls = call.server.kinds.resource(reference.resource)
     if condition.kind == "delete":
-        return None if still_exists(call, reference) else f"{singular(cls)}/{reference.name}"
+        return None if is_still_on_server(call, reference) else f"{singular(cls)}/{reference.name}"
     try:
         api_object: Any = call.server.get(cls, reference.name, namespace=reference.namespace)
     except NotFoundError:
@@ -155,7 +155,7 @@ def _is_met(condition: WaitCondition, api_object: Any) -> bool:
         values = find(condition.name, api_object.document())
         if condition.value and values and isinstance(values[0], dict | list):
             raise CommandError(NESTED)
-        return bool(values) and (not condition.value or shown(values[0]) == condition.value)
+        return bool(values) and (not condition.value or format_result(values[0]) == condition.value)
     conditions = (api_object.document().get("status") or {}).get("conditions") or ()
     name = condition.name.lower()
     value = condition.value.lower()

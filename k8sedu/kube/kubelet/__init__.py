@@ -3,7 +3,7 @@
 No function reads a clock: each one takes the time as an argument and returns values. Read in this
 order:
 
-1. `behavior`, `words`, `observed`, `runtime`: short descriptions of what containers do, and what
+1. `behavior`, `behavior_language`, `observed`, `runtime`: short descriptions of what containers do, and what
    the container runtime reports about them
 2. `restarts`, `actions`: whether a container is restarted, and the next steps for a Pod
 3. `killing`, `syncing`, `image_manager`: how the kubelet carries out these steps, including waits
@@ -33,7 +33,7 @@ actions in the first twenty seconds:
 >>> from random import Random
 >>> from k8sedu.kube.kubelet.records import Call
 >>> from k8sedu.kube.kubelet.runtime import ContainerRuntime
->>> from k8sedu.kube.kubelet.words import read_scenario
+>>> from k8sedu.kube.kubelet.behavior_language import read_scenario
 >>> from k8sedu.kube.kubelet.worker import PodWorker
 >>> from k8sedu.kube.api.objects import Pod
 >>> pod = Pod.of(

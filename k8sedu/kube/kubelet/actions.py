@@ -18,7 +18,7 @@ from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
 from k8sedu.kube.kubelet.ephemeral import to_start
-from k8sedu.kube.kubelet.killing import Order, Why, grace_of
+from k8sedu.kube.kubelet.killing import FailedProbeKind, KillOrder, grace_of
 from k8sedu.kube.kubelet.messages import FAILED_PROBE
 from k8sedu.kube.kubelet.observed import ContainerRecord, Observed
 from k8sedu.kube.kubelet.resizing import RESIZED, needs_restart
@@ -36,7 +36,7 @@ class Actions(NamedTuple):
     """Whether to stop all containers of the Pod, and its sandbox."""
     sandbox: int | None = None
     """The attempt number of the sandbox to create."""
-    kill: tuple[Order, ...] = ()
+    kill: tuple[KillOrder, ...] = ()
     start: tuple[Container, ...] = ()
     """Containers to start, in this order; init containers come first."""
 
@@ -84,7 +84,7 @@ def _plan_in_sandbox(pod: Pod, observed: Observed, verdict: Verdict) -> Actions:
             start.append(container)
             if fault.text != RESIZED:
                 message += ", will be restarted"
-        kill.append(Order(record, container, grace_of(pod, container, fault.why), message))
+        kill.append(KillOrder(record, container, grace_of(pod, container, fault.why), message))
     if not healthy_count and not start:
         return Actions(ends_pod=True)
     return Actions(kill=tuple(kill), start=(*init_plan.start, *start))
@@ -122,7 +122,7 @@ class Fault(NamedTuple):
     """Why a running container has to be killed."""
 
     text: str
-    why: Why = ""
+    why: FailedProbeKind = ""
     """The kind of probe that has failed, or an empty string if the spec has changed."""
 
 
@@ -148,7 +148,7 @@ class InitContainerPlan(NamedTuple):
 
     is_done: bool = False
     ends_pod: bool = False
-    kill: tuple[Order, ...] = ()
+    kill: tuple[KillOrder, ...] = ()
     start: tuple[Container, ...] = ()
 
 
@@ -162,7 +162,7 @@ def _plan_init_containers(pod: Pod, observed: Observed, verdict: Verdict) -> Ini
     is_done = later_has_started = any(
         observed.find_active(container.name) for container in pod.spec.containers
     )
-    kill: list[Order] = []
+    kill: list[KillOrder] = []
     start: list[Container] = []
     for index, container in reversed(list(enumerate(containers))):
         record = observed.find_active(container.name)
@@ -214,6 +214,6 @@ def _plan_started_init_container(
     fault = _find_kill_reason(container, record, verdict)
     if fault is not None and (fault.why == "startup" or has_started):
         message = f"Init container {container.name} {fault.text}"
-        order = Order(record, container, grace_of(pod, container, fault.why), message)
+        order = KillOrder(record, container, grace_of(pod, container, fault.why), message)
         return InitContainerPlan(bool(has_started), kill=(order,), start=(container,))
     return InitContainerPlan(bool(has_started))

@@ -65,7 +65,7 @@ def insufficient_resource(
     return None
 
 
-def asked_by(pod: Pod) -> dict[str, int]:
+def resources_occupied_by(pod: Pod) -> dict[str, int]:
     """Return the resources that a Pod occupies on a node: its requests, and one of the node's Pod
     slots.
     """

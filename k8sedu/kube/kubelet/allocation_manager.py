@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.admission import (
     InsufficientResource,
-    asked_by,
     has_port_conflict,
     insufficient_resource,
+    resources_occupied_by,
 )
 from k8sedu.kube.kubelet.resizing import Refused
 from k8sedu.kube.kubelet.worker import PodWorker
@@ -35,7 +35,7 @@ class AllocationManager:
 
     def allocate(self, pod: Pod) -> None:
         """Add a Pod's requests to the sum."""
-        self._requested[pod.metadata.uid] = asked_by(pod)
+        self._requested[pod.metadata.uid] = resources_occupied_by(pod)
 
     def release(self, uid: str) -> None:
         """Remove a Pod's requests from the sum."""
@@ -45,7 +45,7 @@ class AllocationManager:
         """Return the first resource that is too scarce on the node for a new Pod, or None if the
         Pod fits.
         """
-        return self._find_shortage(pod.metadata.uid, asked_by(pod))
+        return self._find_shortage(pod.metadata.uid, resources_occupied_by(pod))
 
     def has_port_conflict(self, pod: Pod) -> bool:
         """Return whether a running Pod uses one of a new Pod's host ports."""
@@ -57,7 +57,7 @@ class AllocationManager:
         Pod cannot be resized.
         """
         uid = pod.metadata.uid
-        requested = asked_by(pod)
+        requested = resources_occupied_by(pod)
         if requested == self._requested[uid]:
             return None
         missing = self._find_shortage(uid, requested)

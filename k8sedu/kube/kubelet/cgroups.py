@@ -23,8 +23,8 @@ from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import ZERO, is_sidecar, qos_class
 
 PERIOD_US = 100_000
-LEAST_QUOTA_US = 1_000
-LEAST_SHARES = 2
+MIN_QUOTA_US = 1_000
+MIN_CPU_SHARES = 2
 NODE_CRITICAL = 2_000_001_000
 GUARANTEED = -997
 """The score adjustment of the containers that are killed last; the kubelet itself has -999."""
@@ -38,7 +38,7 @@ def cpu_shares(request_milli: int) -> int:
     >>> cpu_shares(0), cpu_shares(250), cpu_shares(2_000)
     (2, 256, 2048)
     """
-    return max(request_milli * 1024 // 1000, LEAST_SHARES)
+    return max(request_milli * 1024 // 1000, MIN_CPU_SHARES)
 
 
 def cpu_quota_us(limit_milli: int) -> int | None:
@@ -47,7 +47,7 @@ def cpu_quota_us(limit_milli: int) -> int | None:
     >>> cpu_quota_us(200), cpu_quota_us(2_500), cpu_quota_us(1), cpu_quota_us(0)
     (20000, 250000, 1000, None)
     """
-    return max(limit_milli * PERIOD_US // 1000, LEAST_QUOTA_US) if limit_milli else None
+    return max(limit_milli * PERIOD_US // 1000, MIN_QUOTA_US) if limit_milli else None
 
 
 class Burst(NamedTuple):
@@ -72,7 +72,7 @@ def run_burst(work_us: int, limit_milli: int, *, threads: int = 1) -> Burst:
     >>> run_burst(50_000, 1_000).took_us, run_burst(200_000, 1_000, threads=8)
     (50000, Burst(took_us=112500, periods=2, throttled=1))
     """
-    intervals = stretches(work_us, limit_milli, threads=threads)
+    intervals = list_run_intervals(work_us, limit_milli, threads=threads)
     demand_us = threads * PERIOD_US
     is_throttled = (cpu_quota_us(limit_milli) or demand_us) < demand_us
     return Burst(intervals[-1].end_us, len(intervals), len(intervals) - 1 if is_throttled else 0)
@@ -85,10 +85,10 @@ class Stretch(NamedTuple):
     end_us: int
 
 
-def stretches(work_us: int, limit_milli: int, *, threads: int = 1) -> list[Stretch]:
+def list_run_intervals(work_us: int, limit_milli: int, *, threads: int = 1) -> list[Stretch]:
     """Return the intervals in which the work runs. Between these intervals, the work is throttled.
 
-    >>> stretches(50_000, 200)
+    >>> list_run_intervals(50_000, 200)
     [Stretch(start_us=0, end_us=20000), Stretch(start_us=100000, end_us=120000),
     Stretch(start_us=200000, end_us=210000)]
     """

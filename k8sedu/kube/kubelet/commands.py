@@ -20,7 +20,7 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.installed import lacks, not_found
 from k8sedu.kube.images.known_images.files import log_files
 from k8sedu.kube.kubelet.behavior import Behavior, Hook, Run
-from k8sedu.kube.kubelet.configuration import MissingError, expanded
+from k8sedu.kube.kubelet.configuration import MissingError, expand_env_references
 from k8sedu.kube.kubelet.guesses import Guesses
 from k8sedu.kube.kubelet.registry import knows_files, knows_image, software
 from k8sedu.kube.kubelet.volumes import Files, ReadOnlyError, Site
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     # Most simulated containers run no command, so the shell loads on first use.
     from k8sedu.kube.images.shell.running import Script
 
-Look: TypeAlias = Callable[[Container, str], Inside]
+ContainerViewFactory: TypeAlias = Callable[[Container, str], Inside]
 """Returns what a command inside a container can see. The arguments are the container and its ID."""
 MESSAGE_FILE = "/dev/termination-log"
 MESSAGE_BYTES = 4096
@@ -39,14 +39,14 @@ EXEC = (
 )
 ADDED_LATER = {"HOME", "HOSTNAME", "PATH"}
 """The runtime adds these variables after the kubelet has replaced `$(NAME)` in a command."""
-MOST_LINES = 10_000
+MAX_SERVER_LOG_LINES = 10_000
 """The maximum number of lines about requests that a log keeps."""
-MOST_ROUNDS = 20_000
+MAX_CATCH_UP_ROUNDS = 20_000
 LAST_ROUNDS = 1_000
-"""A skipped loop catches up with at most `MOST_ROUNDS` rounds at once. If it is further behind,
+"""A skipped loop catches up with at most `MAX_CATCH_UP_ROUNDS` rounds at once. If it is further behind,
 only about the `LAST_ROUNDS` newest follow, and those in between are missing from its output.
 """
-LONG_MS = 3_600_000
+ENDLESS_HOOK_MS = 3_600_000
 """The assumed duration of a hook that never ends. The grace period ends earlier."""
 
 
@@ -93,7 +93,7 @@ class Commands:
     """
 
     def __init__(self, files: Files) -> None:
-        self.look: Look = lambda container, container_id: Inside(
+        self.look: ContainerViewFactory = lambda container, container_id: Inside(
             Site(Pod(), container, container_id), files, {"HOSTNAME": ""}
         )
         """Returns what a command can see. Until the Pod is known, this is a container without a
@@ -144,7 +144,7 @@ class Commands:
         if does.command:
             hidden = ADDED_LATER - {variable.name for variable in container.env}
             values = {name: text for name, text in environment.items() if name not in hidden}
-            words = [expanded(word, values) for word in does.command]
+            words = [expand_env_references(word, values) for word in does.command]
             from k8sedu.kube.images.shell.running import Script
 
             self.scripts[container_id] = Script(words, now_ms=now_ms, works_ms=does.works_ms)
@@ -199,8 +199,8 @@ class Commands:
         rounds = 0
         while (due_ms := self.next_ms) is not None and due_ms <= now_ms:
             rounds += 1
-            if rounds == MOST_ROUNDS:
-                last_rounds_ms = (due_ms - begin_ms) * LAST_ROUNDS // MOST_ROUNDS
+            if rounds == MAX_CATCH_UP_ROUNDS:
+                last_rounds_ms = (due_ms - begin_ms) * LAST_ROUNDS // MAX_CATCH_UP_ROUNDS
                 self._skip_to(now_ms - last_rounds_ms)
             due_ids = [key for key, script in self.scripts.items() if script.next_ms == due_ms]
             for container_id in due_ids:
@@ -320,7 +320,7 @@ class Commands:
             return
         log = self.server_logs.setdefault(container_id, [])
         log += [(now_ms, line) for line in lines]
-        del log[:-MOST_LINES]
+        del log[:-MAX_SERVER_LOG_LINES]
 
     def _append_to_file(self, container_id: str, path: str, text: str) -> None:
         from k8sedu.kube.images.shell.redirection import write
@@ -382,7 +382,10 @@ class Commands:
         for remark in script.unknown.remarks:
             self.guesses.repeat(self.containers[container_id].name, "program", remark)
         return (
-            Hook(LONG_MS if result.takes_ms is None else result.takes_ms, fails=result.code != 0),
+            Hook(
+                ENDLESS_HOOK_MS if result.takes_ms is None else result.takes_ms,
+                fails=result.code != 0,
+            ),
             result.killed,
         )
 

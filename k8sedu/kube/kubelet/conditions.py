@@ -19,7 +19,13 @@ from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.phase import FINISHED
 
-OWN = ("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled")
+KUBELET_CONDITION_TYPES = (
+    "PodReadyToStartContainers",
+    "Initialized",
+    "Ready",
+    "ContainersReady",
+    "PodScheduled",
+)
 """The conditions that the kubelet sets. It does not change any others."""
 REASONS = {"Succeeded": "PodCompleted", "Failed": "PodFailed"}
 
@@ -125,11 +131,11 @@ def _has_started(status: ContainerStatus) -> bool:
     )
 
 
-def since(
-    conditions: Iterable[Condition], before: Iterable[Condition], now: str
+def stamp_transition_times(
+    conditions: Iterable[Condition], previous: Iterable[Condition], now: str
 ) -> tuple[Condition, ...]:
     """Return the conditions, each with the time at which its status last changed."""
-    previous_by_type = {condition.type: condition for condition in before}
+    previous_by_type = {condition.type: condition for condition in previous}
     stamped = []
     for condition in conditions:
         old = previous_by_type.get(condition.type)

@@ -31,7 +31,7 @@ from k8sedu.kube.kubelet.messages import KEY_MISSING, MOUNT_FAILED, OBJECT_MISSI
 from k8sedu.kube.kubelet.records import ContainerEvent
 
 REFERENCE = re.compile(r"\$(\$|\(([^)]*)\))")
-Known: TypeAlias = Callable[[str, str, str], Mapping[str, str] | None]
+ObjectDataLookup: TypeAlias = Callable[[str, str, str], Mapping[str, str] | None]
 """Returns the data of a ConfigMap or Secret, the allocatable resources of a Node, the token of a
 service account, or the `hostPath` behind a claim, or None if the object does not exist. The
 arguments are the object's kind, namespace and name.
@@ -57,7 +57,7 @@ def _prefix_error_field(path: str) -> Iterator[None]:
         raise
 
 
-def anything(kind: str, namespace: str, name: str) -> Mapping[str, str]:  # noqa: ARG001 (as every `Known`)
+def lookup_empty_object(kind: str, namespace: str, name: str) -> Mapping[str, str]:  # noqa: ARG001 (as every `Known`)
     """Return an empty object for every name. A kubelet without an API server uses this."""
     return EMPTY
 
@@ -82,7 +82,7 @@ def texts(kind: str, document: Mapping[str, Any]) -> Mapping[str, str]:
 
 
 def variables(
-    pod: Pod, container: Container, known: Known, services: Mapping[str, str] = EMPTY
+    pod: Pod, container: Container, known: ObjectDataLookup, services: Mapping[str, str] = EMPTY
 ) -> dict[str, str]:
     """Return the environment variables that a manifest gives to a container. They can refer to each
     other, and to those of Services.
@@ -111,7 +111,7 @@ def variables(
                 values |= {source.get("prefix", "") + key: text for key, text in data.items()}
     for index, variable in enumerate(container.env):
         if variable.value_from is None:
-            values[variable.name] = expanded(variable.value, {**services, **values})
+            values[variable.name] = expand_env_references(variable.value, {**services, **values})
             continue
         with _prefix_error_field(f"env[{index}].valueFrom"):
             text = _resolve_value_from(pod, container, variable.value_from, known)
@@ -184,20 +184,23 @@ def service_variables(services: Iterable[Service]) -> dict[str, str]:
     return values
 
 
-def expanded(text: str, known: Mapping[str, str]) -> str:
+def expand_env_references(text: str, values: Mapping[str, str]) -> str:
     """Replace `$(NAME)` with the value of an earlier variable. `$$(NAME)` becomes a literal
     `$(NAME)`, and references to unknown variables are not replaced.
 
-    >>> expanded("$(A) $$(A) $(B)", {"A": "is $(B)", "B": "blue"}), expanded("$(C)", {})
+    >>> (
+    ...     expand_env_references("$(A) $$(A) $(B)", {"A": "is $(B)", "B": "blue"}),
+    ...     expand_env_references("$(C)", {}),
+    ... )
     ('is $(B) $(A) blue', '$(C)')
     """
     return REFERENCE.sub(
-        lambda match: "$" if match[1] == "$" else known.get(match[2], match[0]), text
+        lambda match: "$" if match[1] == "$" else values.get(match[2], match[0]), text
     )
 
 
 def _resolve_value_from(
-    pod: Pod, container: Container, source: Mapping[str, Any], lookup: Known
+    pod: Pod, container: Container, source: Mapping[str, Any], lookup: ObjectDataLookup
 ) -> str | None:
     for field, kind in (("configMapKeyRef", "ConfigMap"), ("secretKeyRef", "Secret")):
         if source.get(field):
@@ -211,7 +214,7 @@ def _resolve_value_from(
 
 
 def _read_object_data(
-    pod: Pod, kind: str, reference: Mapping[str, Any], lookup: Known
+    pod: Pod, kind: str, reference: Mapping[str, Any], lookup: ObjectDataLookup
 ) -> Mapping[str, str]:
     name = str(reference.get("name", reference.get("secretName", "")))
     data = lookup(kind, pod.namespace or "default", name)
@@ -222,10 +225,12 @@ def _read_object_data(
     return data or {}
 
 
-def _read_key(pod: Pod, kind: str, reference: Mapping[str, Any], lookup: Known) -> str | None:
+def _read_key(
+    pod: Pod, kind: str, reference: Mapping[str, Any], lookup: ObjectDataLookup
+) -> str | None:
     data = _read_object_data(pod, kind, reference, lookup)
     key = reference["key"]
-    if key not in data and not reference.get("optional") and lookup is not anything:
+    if key not in data and not reference.get("optional") and lookup is not lookup_empty_object:
         object_key = f"{pod.namespace or 'default'}/{reference['name']}"
         message = KEY_MISSING.format(key=key, kind=kind, object=object_key)
         raise MissingError(message, "key", Missing(kind, reference["name"], key))
@@ -273,7 +278,7 @@ def field_of(pod: Pod, path: str) -> str:
 
 
 def _read_resource_field(
-    pod: Pod, container: Container, source: Mapping[str, Any], lookup: Known
+    pod: Pod, container: Container, source: Mapping[str, Any], lookup: ObjectDataLookup
 ) -> str:
     """Return a request or a limit of a container in units of the divisor, rounded up. A container
     without a limit can use everything that its node has.
@@ -296,7 +301,7 @@ def _read_resource_field(
 # -- files -----------------------------------------------------------------------------------------
 
 
-def files(pod: Pod, volume: Volume, known: Known) -> Mapping[str, str] | None:
+def files(pod: Pod, volume: Volume, known: ObjectDataLookup) -> Mapping[str, str] | None:
     """Map the path of each file in a volume from API objects to its content. Return None for a
     volume whose files are written by containers.
 
@@ -305,7 +310,7 @@ def files(pod: Pod, volume: Volume, known: Known) -> Mapping[str, str] | None:
     >>> files(pod, Volume.of({"name": "v", "configMap": settings}), lambda *_: {"a": "1", "z": "2"})
     {'/b/c': '1'}
     >>> about = [{"path": "labels", "fieldRef": {"fieldPath": "metadata.labels"}}]
-    >>> files(pod, Volume.of({"name": "v", "downwardAPI": {"items": about}}), anything)
+    >>> files(pod, Volume.of({"name": "v", "downwardAPI": {"items": about}}), lookup_empty_object)
     {'/labels': 'app="shop"'}
 
     Raises:
@@ -323,7 +328,9 @@ def files(pod: Pod, volume: Volume, known: Known) -> Mapping[str, str] | None:
     return {path: text for file_set in file_sets for path, text in file_set.items()}
 
 
-def _project_source(pod: Pod, source: Mapping[str, Any], lookup: Known) -> dict[str, str] | None:
+def _project_source(
+    pod: Pod, source: Mapping[str, Any], lookup: ObjectDataLookup
+) -> dict[str, str] | None:
     for field, kind in (("configMap", "ConfigMap"), ("secret", "Secret")):
         if field in source:
             with _prefix_error_field(field):
@@ -351,13 +358,13 @@ def _project_source(pod: Pod, source: Mapping[str, Any], lookup: Known) -> dict[
 
 
 def _select_items(
-    data: Mapping[str, str], source: Mapping[str, Any], kind: str, lookup: Known
+    data: Mapping[str, str], source: Mapping[str, Any], kind: str, lookup: ObjectDataLookup
 ) -> dict[str, str]:
     items: Iterable[Mapping[str, str]] = source.get("items") or [
         {"key": key, "path": key} for key in data
     ]
     for index, key in enumerate(item["key"] for item in items):
-        if key not in data and not source.get("optional") and lookup is not anything:
+        if key not in data and not source.get("optional") and lookup is not lookup_empty_object:
             message = f"references non-existent secret key: {key}"
             if kind == "ConfigMap":
                 message = f"configmap references non-existent config key: {key}"
@@ -366,7 +373,7 @@ def _select_items(
     return {f"/{item['path']}": data[item["key"]] for item in items if item["key"] in data}
 
 
-def mount_problem(pod: Pod, known: Known) -> str:
+def mount_problem(pod: Pod, known: ObjectDataLookup) -> str:
     """Return why the volumes of a Pod cannot be mounted, or an empty string if they can.
 
     >>> pod = Pod.of({"spec": {"volumes": [{"name": "settings", "configMap": {"name": "shop"}}]}})
@@ -378,7 +385,7 @@ def mount_problem(pod: Pod, known: Known) -> str:
 
 
 def find_failed_mount(
-    pod: Pod, known: Known, skipped: Collection[str] = ()
+    pod: Pod, known: ObjectDataLookup, skipped: Collection[str] = ()
 ) -> ContainerEvent | None:
     """Return the event about the first volume that cannot be mounted."""
     for index, volume in enumerate(pod.spec.volumes):

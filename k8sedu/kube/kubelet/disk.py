@@ -24,15 +24,15 @@ from k8sedu.kube.kubelet.image_gc import ImageRecords
 from k8sedu.kube.kubelet.messages import CONTAINER_OVER_LIMIT, POD_OVER_LIMIT, VOLUME_OVER_LIMIT
 from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.volumes import Place, Site, spot_of
+from k8sedu.kube.kubelet.volumes import Place, Site, locate_container_path
 
 
-def written(
+def list_container_writes(
     pod: Pod, runtime: ContainerRuntime, record: ContainerRecord, now_ms: int
 ) -> Iterator[tuple[Place, int]]:
     """Return the places that a container has written to in this run, with the number of bytes.
 
-    >>> from k8sedu.kube.kubelet.words import read_scenario
+    >>> from k8sedu.kube.kubelet.behavior_language import read_scenario
     >>> runtime = ContainerRuntime(read_scenario("app: writes 1Ki/s to /data").behaviors)
     >>> spec = {
     ...     "volumes": [{"name": "v"}],
@@ -44,7 +44,7 @@ def written(
     >>> runtime.start(runtime.create(pod.spec.containers[0], restart_count=0), now_ms=0)
     >>> [
     ...     (place.scope, amount)
-    ...     for place, amount in written(pod, runtime, runtime.seen.running[0], 3_000)
+    ...     for place, amount in list_container_writes(pod, runtime, runtime.seen.running[0], 3_000)
     ... ]
     [('pod', 3072)]
     """
@@ -54,12 +54,15 @@ def written(
     spec = next(container for container in all_containers(pod) if container.name == record.name)
     running_ms = (record.finished_ms if record.state == "exited" else now_ms) - record.started_ms
     for file in writes:
-        yield spot_of(Site(pod, spec, record.id), file.path).place, amount_of(file, running_ms)
+        yield (
+            locate_container_path(Site(pod, spec, record.id), file.path).place,
+            count_written_bytes(file, running_ms),
+        )
 
 
-def amount_of(each: Written, running_ms: int) -> int:
+def count_written_bytes(write: Written, running_ms: int) -> int:
     """Return the number of bytes that a container has written after running for this long."""
-    return each.amount + each.per_s * running_ms // 1000
+    return write.amount + write.per_s * running_ms // 1000
 
 
 class PodDisk(NamedTuple):
@@ -136,7 +139,7 @@ class NodeDisk:
         record = runtime.seen.find(name)
         if record is None:
             return
-        for place, amount in written(pod, runtime, record, now_ms):
+        for place, amount in list_container_writes(pod, runtime, record, now_ms):
             self._leftover_bytes[place] = self._leftover_bytes.get(place, 0) + amount
 
     def drop(self, uid: str) -> None:
@@ -151,7 +154,7 @@ class NodeDisk:
         """Return a Pod's disk usage."""
         sizes = dict(self._leftover_bytes) if self._leftover_bytes else {}
         for record in runtime.seen.running:
-            for place, amount in written(pod, runtime, record, now_ms):
+            for place, amount in list_container_writes(pod, runtime, record, now_ms):
                 sizes[place] = sizes.get(place, 0) + amount
         names = {record.id: record.name for record in runtime.seen.containers}
         containers: dict[str, int] = {}
@@ -179,7 +182,7 @@ class NodeDisk:
             amount
             for pod, runtime in pods
             for record in runtime.seen.running
-            for place, amount in written(pod, runtime, record, now_ms)
+            for place, amount in list_container_writes(pod, runtime, record, now_ms)
             if place.scope == "node"
         )
         pod_bytes = sum(self.used_by(pod, runtime, now_ms).total for pod, runtime in pods)

@@ -30,7 +30,7 @@ evicted.
 """
 HARD_GRACE_S = 1
 
-Left = Mapping[str, Quantity]
+AvailableResources = Mapping[str, Quantity]
 """Eviction signal → the available amount."""
 
 
@@ -136,7 +136,9 @@ class EvictionManager:
         capacity: signal → the node's total amount, for thresholds that are percentages.
     """
 
-    def __init__(self, settings: EvictionSettings | None = None, *, capacity: Left = EMPTY) -> None:
+    def __init__(
+        self, settings: EvictionSettings | None = None, *, capacity: AvailableResources = EMPTY
+    ) -> None:
         self.settings = settings or EvictionSettings()
         self.capacity = capacity
         self.conditions: tuple[str, ...] = ()
@@ -148,11 +150,11 @@ class EvictionManager:
 
     def look(
         self,
-        left: Left,
+        left: AvailableResources,
         pods: Iterable[PodUsage],
         *,
         now_ms: int,
-        after_cleaning: Left | None = None,
+        after_cleaning: AvailableResources | None = None,
     ) -> Verdict:
         """Decide what to do, given the available resources.
 
@@ -190,7 +192,7 @@ class EvictionManager:
             return True
         return self.conditions == ("MemoryPressure",) and qos_class(pod.spec) != "BestEffort"
 
-    def _update_pressure(self, available: Left, now_ms: int) -> None:
+    def _update_pressure(self, available: AvailableResources, now_ms: int) -> None:
         """Determine which thresholds are met, how long they have been met, and which conditions the
         node reports.
         """
@@ -221,13 +223,17 @@ class EvictionManager:
             if now_ms - since_ms >= threshold.grace_ms
         ]
 
-    def _is_met(self, threshold: Threshold, amounts: Left, *, with_reclaim: bool = False) -> bool:
+    def _is_met(
+        self, threshold: Threshold, amounts: AvailableResources, *, with_reclaim: bool = False
+    ) -> bool:
         available = amounts.get(threshold.signal)
         return available is not None and threshold.is_met(
             available, self.capacity.get(threshold.signal), with_reclaim=with_reclaim
         )
 
-    def _build_eviction(self, usage: PodUsage, threshold: Threshold, available: Left) -> Eviction:
+    def _build_eviction(
+        self, usage: PodUsage, threshold: Threshold, available: AvailableResources
+    ) -> Eviction:
         return Eviction(
             usage.pod,
             self._grace_s(threshold, usage.pod),
@@ -239,7 +245,9 @@ class EvictionManager:
             return HARD_GRACE_S
         return min(pod.spec.termination_grace_period_seconds, self.settings.max_grace_s)
 
-    def _describe_eviction(self, threshold: Threshold, available: Left, evicted: PodUsage) -> str:
+    def _describe_eviction(
+        self, threshold: Threshold, available: AvailableResources, evicted: PodUsage
+    ) -> str:
         """Return the message for the Pod's status: the amount that was available, and the
         containers that use more than their request.
         """

@@ -19,7 +19,7 @@ from k8sedu.kube.kubelet.eviction import HARD_GRACE_S, Eviction, EvictionManager
 from k8sedu.kube.kubelet.image_gc import COLLECT_MS
 from k8sedu.kube.kubelet.memory import NodeMemory
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.usage import in_pages, usage, with_disk
+from k8sedu.kube.kubelet.usage import add_disk_usage, round_to_pages, usage
 from k8sedu.kube.kubelet.worker import PodWorker
 
 MONITORING_MS = 10_000
@@ -116,7 +116,7 @@ class EvictionMonitor:
             if runtime.seen.running:
                 used = usage(pod, runtime, now_ms)
                 if self.disk.capacity:
-                    used = with_disk(used, self.disk.used_by(pod, runtime, now_ms))
+                    used = add_disk_usage(used, self.disk.used_by(pod, runtime, now_ms))
                 yield used
 
     def _measure_available(self, now_ms: int, *, is_clean: bool) -> dict[str, Quantity]:
@@ -125,9 +125,9 @@ class EvictionMonitor:
         """
         available: dict[str, Quantity] = {}
         if self.memory.capacity:
-            available["memory.available"] = in_pages(-self.memory.node.excess(now_ms))
+            available["memory.available"] = round_to_pages(-self.memory.node.excess(now_ms))
         if self.disk.capacity:
-            disk = in_pages(self.disk.left(self.runtimes, now_ms, is_clean=is_clean))
+            disk = round_to_pages(self.disk.left(self.runtimes, now_ms, is_clean=is_clean))
             available |= {"nodefs.available": disk, "imagefs.available": disk}
         return available
 

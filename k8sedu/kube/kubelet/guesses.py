@@ -13,7 +13,7 @@ from typing import Literal, TypeAlias
 Topic: TypeAlias = Literal[
     "image", "manifest", "port", "probe", "program", "command", "file", "result"
 ]
-MOST_PER_TOPIC = 4
+MAX_GUESSES_PER_TOPIC = 4
 """The maximum number of guesses on one topic that a container reports. A kubelet drops a Pod's
 events after 25 in a row, so more guesses would hide real events.
 """
@@ -58,7 +58,7 @@ class Guesses:
         if not self.is_on:
             return
         sentences = self._reported.setdefault((container, topic), [])
-        if sentence not in sentences and len(sentences) < MOST_PER_TOPIC:
+        if sentence not in sentences and len(sentences) < MAX_GUESSES_PER_TOPIC:
             sentences.append(sentence)
             self.pending.append((container, sentence))
 

@@ -20,8 +20,8 @@ from typing import NamedTuple, Protocol
 COLLECT_MS = 300_000
 HIGH_PERCENT = 85
 LOW_PERCENT = 80
-LEAST_AGE_MS = 120_000
-USUAL_BYTES = 1_048_576
+MIN_IMAGE_AGE_MS = 120_000
+DEFAULT_IMAGE_BYTES = 1_048_576
 """The default size of an image."""
 
 
@@ -82,7 +82,7 @@ def collect(
     to_delete = []
     unused = (image for image in images if not image.is_used)
     for image in sorted(unused, key=lambda candidate: (candidate.used_ms, candidate.found_ms)):
-        if missing_bytes > 0 and now_ms - image.found_ms >= LEAST_AGE_MS:
+        if missing_bytes > 0 and now_ms - image.found_ms >= MIN_IMAGE_AGE_MS:
             to_delete.append(image)
             missing_bytes -= image.size_bytes
     return Collection(tuple(to_delete), max(missing_bytes, 0))
@@ -111,7 +111,7 @@ class ImageRecords:
         self.sizes |= {
             name: source.size_bytes
             for name, source in sources.items()
-            if source.size_bytes != USUAL_BYTES
+            if source.size_bytes != DEFAULT_IMAGE_BYTES
         }
 
     def look(self, used: Names[str], *, now_ms: int) -> None:
@@ -151,7 +151,7 @@ class ImageRecords:
         return self._delete_images(
             image
             for image in self._stored_images.values()
-            if not image.is_used and now_ms - image.found_ms >= LEAST_AGE_MS
+            if not image.is_used and now_ms - image.found_ms >= MIN_IMAGE_AGE_MS
         )
 
     def _delete_images(self, images: Iterable[StoredImage]) -> list[str]:

@@ -21,11 +21,11 @@ from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
-LEAST_GRACE_S = 2
-Why = Literal["", "liveness", "startup"]
+MIN_GRACE_S = 2
+FailedProbeKind = Literal["", "liveness", "startup"]
 
 
-def grace_of(pod: Pod, container: Container, why: Why = "") -> int:
+def grace_of(pod: Pod, container: Container, why: FailedProbeKind = "") -> int:
     """Return the grace period of a container in seconds: the one set by the deletion, otherwise
     that of the failed probe, otherwise that of the Pod.
 
@@ -49,7 +49,7 @@ def grace_of(pod: Pod, container: Container, why: Why = "") -> int:
     return pod.spec.termination_grace_period_seconds
 
 
-class Order(NamedTuple):
+class KillOrder(NamedTuple):
     """A container to stop, with its grace period in seconds and the message for its event."""
 
     record: ContainerRecord
@@ -62,7 +62,7 @@ class Order(NamedTuple):
 class Victim:
     """A container that is being stopped."""
 
-    order: Order
+    order: KillOrder
     grace_s: int
     stage: Literal["hook", "turn", "stop", "gone"] = "hook"
     """The container runs its preStop hook, waits for its turn, has received SIGTERM, or is gone."""
@@ -85,7 +85,7 @@ class Killing:
 
     def __init__(
         self,
-        orders: Iterable[Order],
+        orders: Iterable[KillOrder],
         *,
         waits_for: Mapping[str, Collection[str]] | None = None,
         now_ms: int,
@@ -164,7 +164,7 @@ class Killing:
             self._deduct_from_grace(victim, now_ms)
             victim.stage = "stop"
             victim.until_ms = None
-            grace_s = max(victim.grace_s, LEAST_GRACE_S)
+            grace_s = max(victim.grace_s, MIN_GRACE_S)
             actions.append(Call("StopContainer", victim.order.record.name, grace_s))
             runtime.stop(victim.order.record.id, grace_ms=1000 * grace_s, now_ms=now_ms)
             return True
@@ -207,13 +207,13 @@ class Killing:
         )
 
 
-def turns(pod: Pod) -> dict[str, set[str]]:
+def plan_termination_order(pod: Pod) -> dict[str, set[str]]:
     """Return for each container the ones that have to terminate before it. Sidecars wait for the
     main containers, and for the sidecars that were started after them.
 
     >>> sidecars = [{"name": name, "restartPolicy": "Always"} for name in ("proxy", "logs")]
     >>> pod = Pod.of({"spec": {"initContainers": sidecars, "containers": [{"name": "app"}]}})
-    >>> {name: sorted(before) for name, before in turns(pod).items()}
+    >>> {name: sorted(before) for name, before in plan_termination_order(pod).items()}
     {'logs': ['app'], 'proxy': ['app', 'logs']}
     """
     predecessors = {container.name for container in pod.spec.containers}

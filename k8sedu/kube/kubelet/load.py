@@ -18,7 +18,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-PATIENCE_MS = 10_000
+CLIENT_GIVE_UP_MS = 10_000
 """How long a client waits for a response before it gives up."""
 
 
@@ -52,7 +52,7 @@ def flow(before: Flow, *, comes_per_s: int, answers_per_s: int | None, ms: int) 
     if answers_per_s is None:
         return Flow(0, before.served + total, before.lost)
     served = min(total, answers_per_s * ms)
-    waiting = min(total - served, answers_per_s * PATIENCE_MS)
+    waiting = min(total - served, answers_per_s * CLIENT_GIVE_UP_MS)
     return Flow(waiting, before.served + served, before.lost + total - served - waiting)
 
 

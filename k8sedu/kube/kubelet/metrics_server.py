@@ -25,7 +25,7 @@ that option is one minute.
 """
 FRESH_MS = 10_000
 """For a container younger than this, one reading is enough, because its counter started at zero."""
-NOTHING = "no metrics returned from resource metrics API"
+NO_RESOURCE_METRICS = "no metrics returned from resource metrics API"
 
 
 class Reading(NamedTuple):
@@ -168,7 +168,7 @@ class MetricsServer(NoMetrics):
             if usages:
                 samples[key[len(prefix) :]] = _sum_usages(usages, is_cpu=is_cpu)
         if not samples:
-            raise MetricsError(NOTHING)
+            raise MetricsError(NO_RESOURCE_METRICS)
         return samples
 
 

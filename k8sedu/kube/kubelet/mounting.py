@@ -20,15 +20,15 @@ from k8sedu.kube.images.known_images.failed_starts import lacks_memory
 from k8sedu.kube.images.known_images.files import image_files
 from k8sedu.kube.kubelet.configuration import find_failed_mount
 from k8sedu.kube.kubelet.records import ContainerEvent
-from k8sedu.kube.kubelet.volumes import Files, Site, is_plain, place_of, spot_of
+from k8sedu.kube.kubelet.volumes import Files, Site, is_plain, locate_container_path, place_of
 
-FIRST_MS = 500
-MOST_MS = 122_000
-LOOK_MS = 300
+FIRST_MOUNT_RETRY_MS = 500
+MAX_MOUNT_RETRY_MS = 122_000
+DISK_POLL_MS = 300
 """The time between two checks for a disk."""
-PATIENCE_MS = 123_000
+MOUNT_TIMEOUT_MS = 123_000
 """The time after which the kubelet reports a timeout."""
-WAITS = (
+MOUNT_TIMEOUT_MESSAGE = (
     "Unable to attach or mount volumes: unmounted volumes=[{}], unattached volumes=[], failed to"
     " process volumes=[]: context deadline exceeded"
 )
@@ -81,10 +81,10 @@ def find_start_field(files: Files, site: Site) -> str:
 def _find_mount_conflict(files: Files, site: Site, mount_path: str) -> str:
     """Return an error if a volume from API objects does not fit what the image has at its path."""
     path = mount_path.rstrip("/")
-    volume = spot_of(site, path).volume
+    volume = locate_container_path(site, path).volume
     if volume is None or place_of(volume, site.pod).scope != "object":
         return ""
-    is_nested = spot_of(site, path.rpartition("/")[0]).volume is not None
+    is_nested = locate_container_path(site, path.rpartition("/")[0]).volume is not None
     if is_nested or not is_plain(site.container.image):
         return ""
     if path == "/etc":
@@ -102,7 +102,9 @@ def _find_mount_conflict(files: Files, site: Site, mount_path: str) -> str:
 def _find_program_problem(files: Files, site: Site) -> str:
     """Return an error if the command names a file of a ConfigMap or Secret that cannot be run."""
     program = next(iter(site.container.command), "")
-    volume = spot_of(site, program).volume if program and "$(" not in program else None
+    volume = (
+        locate_container_path(site, program).volume if program and "$(" not in program else None
+    )
     if volume is None or place_of(volume, site.pod).scope != "object":
         return ""
     if files.read(site, program) is None:
@@ -127,8 +129,8 @@ class Mounting:
         self.pod = pod
         self.files = files
         self.next_ms: int | None = now_ms
-        self.until_ms = now_ms + PATIENCE_MS
-        self.wait_ms = FIRST_MS
+        self.until_ms = now_ms + MOUNT_TIMEOUT_MS
+        self.wait_ms = FIRST_MOUNT_RETRY_MS
         self.is_done = False
 
     def step(self, now_ms: int) -> list[ContainerEvent]:
@@ -139,17 +141,17 @@ class Mounting:
         if not problem:
             return self._look_for_disks(now_ms)
         self.next_ms = now_ms + self.wait_ms
-        self.wait_ms = min(2 * self.wait_ms, MOST_MS)
+        self.wait_ms = min(2 * self.wait_ms, MAX_MOUNT_RETRY_MS)
         return [problem]
 
     def _look_for_disks(self, now_ms: int) -> list[ContainerEvent]:
         if self.files.has_disks(self.pod):
             self.cancel()
             return []
-        self.next_ms = now_ms + LOOK_MS
+        self.next_ms = now_ms + DISK_POLL_MS
         if now_ms < self.until_ms:
             return []
-        self.until_ms = now_ms + PATIENCE_MS
+        self.until_ms = now_ms + MOUNT_TIMEOUT_MS
         names = [
             volume.name
             for volume in self.pod.spec.volumes
@@ -160,7 +162,7 @@ class Mounting:
                 type="Warning",
                 reason="FailedMount",
                 container="",
-                message=WAITS.format(" ".join(names)),
+                message=MOUNT_TIMEOUT_MESSAGE.format(" ".join(names)),
                 field="spec.volumes",
             )
         ]

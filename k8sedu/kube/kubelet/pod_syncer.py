@@ -13,9 +13,13 @@ from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.prober_manager import ProberManager
 from k8sedu.kube.kubelet.probing import Asked, Prober
 from k8sedu.kube.kubelet.records import ContainerEvent
-from k8sedu.kube.kubelet.resizing import IN_PROGRESS, resize, with_actual_resources
+from k8sedu.kube.kubelet.resizing import IN_PROGRESS, add_actual_resources, resize
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.status import final, with_readiness, with_startup
+from k8sedu.kube.kubelet.status import (
+    apply_readiness_result,
+    apply_startup_result,
+    finalize_pod_status,
+)
 from k8sedu.kube.kubelet.status_generator import StatusGenerator
 from k8sedu.kube.kubelet.status_manager import StatusManager
 
@@ -70,14 +74,14 @@ class PodSyncer:
             is_terminal=is_terminal,
         )
         if self.containers.runtime.has_network:  # a small cluster keeps its statuses short
-            status = with_actual_resources(status, seen)
+            status = add_actual_resources(status, seen)
         self._store_status(status, now_ms, force=pod.metadata.deletion_timestamp is not None)
         return events
 
     def finish(self, pod: Pod, seen: Observed, now_ms: int) -> list[ContainerEvent]:
         """Generate the last status of a Pod."""
         events = self.observe(pod, seen, now_ms, is_terminal=True)
-        self._store_status(final(pod, self.statuses.status), now_ms, force=True)
+        self._store_status(finalize_pod_status(pod, self.statuses.status), now_ms, force=True)
         return events
 
     def _store_status(self, status: PodStatus, now_ms: int, *, force: bool = False) -> None:
@@ -99,10 +103,12 @@ class PodSyncer:
         status = self.statuses.status
         container = prober.container_id
         if prober.kind == "readiness":
-            status = with_readiness(pod, status, container, ready=bool(prober.result))
+            status = apply_readiness_result(pod, status, container, ready=bool(prober.result))
             self._store_status(status, now_ms)
         elif prober.kind == "startup":
-            self._store_status(with_startup(status, container, started=bool(prober.result)), now_ms)
+            self._store_status(
+                apply_startup_result(status, container, started=bool(prober.result)), now_ms
+            )
 
     def resize(self, pod: Pod, seen: Observed) -> ContainerEvent | None:
         """Resize running containers to the desired resources. Return one event when this begins,

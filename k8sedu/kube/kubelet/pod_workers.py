@@ -26,7 +26,8 @@ from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.admission import failed_predicate, unsupported_setting
 from k8sedu.kube.kubelet.allocation_manager import AllocationManager
 from k8sedu.kube.kubelet.behavior import Behavior
-from k8sedu.kube.kubelet.configuration import anything
+from k8sedu.kube.kubelet.behavior_language import Scenario
+from k8sedu.kube.kubelet.configuration import lookup_empty_object
 from k8sedu.kube.kubelet.disk import NodeDisk
 from k8sedu.kube.kubelet.eviction import EvictionManager
 from k8sedu.kube.kubelet.eviction_monitor import EvictionMonitor
@@ -37,27 +38,26 @@ from k8sedu.kube.kubelet.phase import FINISHED
 from k8sedu.kube.kubelet.pleg import LIST_MS
 from k8sedu.kube.kubelet.port_server import is_reachable, page_status, respond
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
-from k8sedu.kube.kubelet.resizing import resize_event, with_resources_of
+from k8sedu.kube.kubelet.resizing import resize_event, undo_resize
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.server import Fetch, execute, inside
+from k8sedu.kube.kubelet.server import Fetch, execute, view_inside_container
 from k8sedu.kube.kubelet.thresholds import EvictionSettings
 from k8sedu.kube.kubelet.volumes import Files
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.work_queue import WorkQueue
-from k8sedu.kube.kubelet.worker import RESYNC_MS, Done, PodWorker
+from k8sedu.kube.kubelet.worker import RESYNC_MS, KubeletAction, PodWorker
 
 
-class Happening(NamedTuple):
+class PodWorkerAction(NamedTuple):
     """The kubelet's actions for one Pod."""
 
     uid: str
-    done: Done
+    done: KubeletAction
 
 
 class PodWorkers:
     """Manages all Pods of a node.
 
-    >>> from k8sedu.kube.kubelet.words import read_scenario
+    >>> from k8sedu.kube.kubelet.behavior_language import read_scenario
     >>> workers = PodWorkers(read_scenario("app: leaks 50Mi/s"), Random(1), memory="2Gi")
     >>> pod = Pod.of(
     ...     {
@@ -104,7 +104,7 @@ class PodWorkers:
     ) -> None:
         self.scenario = scenario
         self.random = random
-        self.files = files or Files(anything)
+        self.files = files or Files(lookup_empty_object)
         self.fetch: Fetch | None = None
         """Sends the requests of `curl`; None if the node runs without a cluster."""
         self.workers: dict[str, PodWorker] = {}
@@ -151,7 +151,7 @@ class PodWorkers:
 
     def update(
         self, pod: Pod, *, now_ms: int, pod_ip: str = "", node: Node | None = None
-    ) -> list[Happening]:
+    ) -> list[PodWorkerAction]:
         """Accept a new or changed Pod from the API server. If the kubelet rejects a new Pod, return
         the rejection.
 
@@ -168,7 +168,7 @@ class PodWorkers:
             if pod.status.phase in FINISHED:
                 return []
             if rejection := self._check_admission(pod, node):
-                return [Happening(uid, action) for action in rejection]
+                return [PodWorkerAction(uid, action) for action in rejection]
         self.adopt(pod, self.new_runtime(uid), now_ms=now_ms, pod_ip=pod_ip)
         return []
 
@@ -188,19 +188,19 @@ class PodWorkers:
         reason = failed_predicate(pod, node, is_port_taken=self.allocation.has_port_conflict(pod))
         return refusal(reason, FAILED_PREDICATES[reason]) if reason else None
 
-    def _update_running_pod(self, pod: Pod, now_ms: int) -> list[Happening]:
+    def _update_running_pod(self, pod: Pod, now_ms: int) -> list[PodWorkerAction]:
         """Update a running Pod. If the Pod requests more than the node has left, the Pod is not
         resized, and its status shows this.
         """
         uid = pod.metadata.uid
         worker = self.workers[uid]
-        actions: list[Happening] = []
+        actions: list[PodWorkerAction] = []
         refused = self.allocation.resize(pod)
         if refused is not None:
             if worker.hold_size(refused.condition):
                 event = resize_event(pod, refused.reason.lower(), error=refused.message)
-                actions.append(Happening(uid, event))
-            pod = with_resources_of(pod, worker.pod)
+                actions.append(PodWorkerAction(uid, event))
+            pod = undo_resize(pod, worker.pod)
         worker.update(pod)
         self._schedule_worker(uid, now_ms)
         return actions
@@ -227,7 +227,9 @@ class PodWorkers:
         self.workers[uid] = worker
         runtime.changed = self._note_change
         self._note_change()
-        runtime.commands.look = lambda container, _: inside(worker, container.name, self.fetch)
+        runtime.commands.look = lambda container, _: view_inside_container(
+            worker, container.name, self.fetch
+        )
         runtime.listens = lambda port: is_reachable(worker, port, now_ms=0)
         runtime.page_status = partial(page_status, worker)
         if pod.metadata.deletion_timestamp is not None:
@@ -318,9 +320,9 @@ class PodWorkers:
         due = (self._queue.next_ms, self.eviction.next_ms, self.memory.next_ms)
         return min((time_ms for time_ms in due if time_ms is not None), default=None)
 
-    def step(self, now_ms: int) -> list[Happening]:
+    def step(self, now_ms: int) -> list[PodWorkerAction]:
         """Do everything that is due. Return the actions in order."""
-        actions: list[Happening] = []
+        actions: list[PodWorkerAction] = []
         if self.memory.next_ms is not None and self.memory.next_ms <= now_ms:
             killed_uid = self.memory.kill(now_ms)
             if killed_uid is not None:
@@ -329,7 +331,9 @@ class PodWorkers:
             actions += self._evict_pods(now_ms)
         while (uid := self._queue.take(now_ms)) is not None:
             try:
-                actions += [Happening(uid, action) for action in self.workers[uid].step(now_ms)]
+                actions += [
+                    PodWorkerAction(uid, action) for action in self.workers[uid].step(now_ms)
+                ]
                 self._schedule_worker(uid, now_ms)
             except Exception as error:
                 if self.failed is None:
@@ -344,12 +348,12 @@ class PodWorkers:
             self._plan_resources(now_ms)
         return actions
 
-    def _evict_pods(self, now_ms: int) -> list[Happening]:
+    def _evict_pods(self, now_ms: int) -> list[PodWorkerAction]:
         """Evict Pods if the node runs short of resources or if they exceed their limits."""
         actions = []
         for pod, grace_s, message in self.eviction.synchronize(now_ms):
             uid = pod.metadata.uid
-            actions.append(Happening(uid, self.workers[uid].evict(message, grace_s=grace_s)))
+            actions.append(PodWorkerAction(uid, self.workers[uid].evict(message, grace_s=grace_s)))
             self._schedule_worker(uid, now_ms)
         self._plan_resources(now_ms)
         return actions

@@ -18,14 +18,14 @@ from k8sedu.kube.kubelet.behavior import ANY_PORT
 from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.program_settings import undeclared_ports
 from k8sedu.kube.kubelet.runtime import End
-from k8sedu.kube.kubelet.server import Fetch, inside
+from k8sedu.kube.kubelet.server import Fetch, view_inside_container
 from k8sedu.kube.kubelet.worker import PodWorker
 
 if TYPE_CHECKING:
     # The servers need the shell, so they load with the first request.
     from k8sedu.kube.images.image_servers.servers import Server, Words
 
-MOST_REDIRECTS = 10
+MAX_PROBE_REDIRECTS = 10
 """A kubelet follows this many redirects of a probe, as long as they stay on the same host."""
 
 
@@ -46,7 +46,7 @@ def listener(worker: PodWorker, port: int, fetch: Fetch | None, *, now_ms: int) 
     runtime = worker.runtime
     unknown: list[Listener] = []
     for record in reversed(runtime.seen.running):
-        view = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
+        view = view_inside_container(worker, record.name, fetch)._replace(now_ms=now_ms)
         known_server = server_of(view)
         if known_server is not None:
             server, words = known_server
@@ -185,7 +185,7 @@ def page_status(worker: PodWorker, port: int, page: HttpGet, now_ms: int) -> int
     headers = {header["name"].lower(): header.get("value", "") for header in page.http_headers}
     request = HttpRequest(page.path, headers=headers)
     origin = f"http://{target.inside.address}:{port}".removesuffix(":80")
-    for _ in range(MOST_REDIRECTS):
+    for _ in range(MAX_PROBE_REDIRECTS):
         response = target.server.respond(target.inside, target.words, request, port)
         location = dict(response.headers).get("Location", "").removeprefix(origin)
         if not location.startswith("/") or "$" in location:  # nginx's variables stay unexpanded
@@ -197,7 +197,7 @@ def page_status(worker: PodWorker, port: int, page: HttpGet, now_ms: int) -> int
     return response.status
 
 
-def converse(
+def respond_to_text(
     worker: PodWorker,
     port: int,
     text: str,
@@ -243,7 +243,7 @@ def _answer_datagram(
     from k8sedu.kube.images.image_servers.servers import server_of
 
     for record in worker.runtime.seen.running:
-        view = inside(worker, record.name, fetch)._replace(now_ms=now_ms)
+        view = view_inside_container(worker, record.name, fetch)._replace(now_ms=now_ms)
         _, command = server_of(view) or (None, ())
         if command[:2] == ("/agnhost", "netexec"):
             return netexec.datagram(view, text, client)

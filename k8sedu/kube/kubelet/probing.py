@@ -32,7 +32,7 @@ from k8sedu.kube.api.objects.pod import (
 from k8sedu.kube.images.known_images.http import FIRST_ERROR
 from k8sedu.kube.images.known_images.protocols import LOOPBACK, protocol_error
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
-from k8sedu.kube.kubelet.configuration import MissingError, expanded
+from k8sedu.kube.kubelet.configuration import MissingError, expand_env_references
 from k8sedu.kube.kubelet.exec_probes import NOT_EVALUATED
 from k8sedu.kube.kubelet.restarts import restarts_after
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
@@ -313,7 +313,7 @@ class Prober:
         self.error = ""
         # Only values that are written in the manifest replace `$(NAME)` here.
         values = {variable.name: variable.value or "" for variable in self.container.env}
-        command = tuple(expanded(word, values) for word in command)
+        command = tuple(expand_env_references(word, values) for word in command)
         try:
             output = runtime.check(self.container_id, self.kind, command, now_ms=now_ms)
         except MissingError as error:

@@ -12,11 +12,11 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container, Probe
 from k8sedu.kube.kubelet.behavior import Behavior
-from k8sedu.kube.kubelet.image_gc import USUAL_BYTES
+from k8sedu.kube.kubelet.image_gc import DEFAULT_IMAGE_BYTES
 
 MISSING = "manifest unknown"
 _MISSING = re.compile(r"nosuch|doesnotexist|non-?existent|:broken$|:404$|:1\.161$")
-GREETINGS = {
+STARTUP_LOG_LINES = {
     "nginx": (
         "/docker-entrypoint.sh: Configuration complete; ready for start up",
         "[notice] 1#1: start worker processes",
@@ -82,7 +82,7 @@ class ImageSource(NamedTuple):
     failures: int = 0
     """The number of pulls that fail before the first success, or -1 if all fail."""
     message: str = "manifest unknown"
-    size_bytes: int = USUAL_BYTES
+    size_bytes: int = DEFAULT_IMAGE_BYTES
 
 
 def size_of(image: str) -> int:
@@ -187,13 +187,13 @@ def request_us(image: str) -> int:
 def lacks_page(container: Container, probe: Probe) -> bool:
     """Return whether a probe requests a page that a known server does not have."""
     return (
-        short_name(container.image) in GREETINGS
+        short_name(container.image) in STARTUP_LOG_LINES
         and probe.http_get is not None
         and probe.http_get.path not in PAGES
     )
 
 
-def greeting(container: Container) -> Behavior | None:
+def known_server_behavior(container: Container) -> Behavior | None:
     """Return the behavior of a known server, with the first lines of its log and the probes that
     fail because it lacks their page. Return None for other images.
 
@@ -202,10 +202,10 @@ def greeting(container: Container) -> Behavior | None:
     ...     "image": "nginx:1.27",
     ...     "readinessProbe": {"httpGet": {"path": "/healthz", "port": 80}},
     ... }
-    >>> greeting(Container.of(asked)).answer("readiness", 0)
+    >>> known_server_behavior(Container.of(asked)).answer("readiness", 0)
     False
     """
-    lines = GREETINGS.get(short_name(container.image))
+    lines = STARTUP_LOG_LINES.get(short_name(container.image))
     if lines is None:
         return None
     probes = {

@@ -117,7 +117,7 @@ def resize(
     return None
 
 
-def with_size(status: PodStatus, resizing: Condition | None) -> PodStatus:
+def set_resize_condition(status: PodStatus, resizing: Condition | None) -> PodStatus:
     """Return the status with the condition that shows the progress of a resize, if there is one."""
     others = tuple(condition for condition in status.conditions if condition.type not in TYPES)
     if resizing is None:
@@ -125,7 +125,7 @@ def with_size(status: PodStatus, resizing: Condition | None) -> PodStatus:
     return status.evolve(conditions=(resizing, *others))
 
 
-def with_resources_of(pod: Pod, old: Pod) -> Pod:
+def undo_resize(pod: Pod, old: Pod) -> Pod:
     """Undo a refused resize. Other changes, such as a new image, still apply."""
     spec = pod.spec.evolve(
         resources=old.spec.resources,
@@ -142,11 +142,11 @@ def _restore_resources(
     return tuple(container.evolve(resources=old.resources) for container, old in pairs)
 
 
-def with_actual_resources(status: PodStatus, seen: Observed) -> PodStatus:
+def add_actual_resources(status: PodStatus, observed: Observed) -> PodStatus:
     """Add the resources with which the containers run. They show whether a resize has happened."""
 
     def add_resources(container: ContainerStatus) -> ContainerStatus:
-        record = seen.find(container.name)
+        record = observed.find(container.name)
         if record is None or not record.resources.requests:
             return container
         resources = _keep_limits_and_requests(plain(record.resources))

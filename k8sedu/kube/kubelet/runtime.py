@@ -23,7 +23,7 @@ from k8sedu.kube.images.inside import Output
 from k8sedu.kube.images.programs import behavior_of
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Hook, ProbeKind, Run
 from k8sedu.kube.kubelet.commands import Commands
-from k8sedu.kube.kubelet.configuration import anything
+from k8sedu.kube.kubelet.configuration import lookup_empty_object
 from k8sedu.kube.kubelet.exec_probes import can_run
 from k8sedu.kube.kubelet.observed import ContainerRecord, Observed, Sandbox
 from k8sedu.kube.kubelet.registry import ImageSource, digest_of
@@ -32,7 +32,7 @@ from k8sedu.kube.kubelet.volumes import Files
 HookKind: TypeAlias = Literal["postStart", "preStop"]
 START_ERROR = 128
 KILLED = 137
-UNSEEN = 255
+UNKNOWN_EXIT_CODE = 255
 LAST_BYTES = 2048
 """The maximum number of bytes of a log that are used as a termination message."""
 DEFAULT = Behavior()
@@ -83,7 +83,7 @@ class ContainerRuntime:
         self.images = dict(images or {})
         self.uid = uid
         self.sandbox_failures = sandbox_failures
-        self.files = files or Files(anything)
+        self.files = files or Files(lookup_empty_object)
         self.present: set[str] = set() if present is None else present
         self.commands = Commands(self.files)
         """The running commands of the containers, as far as this simulation supports them."""
@@ -149,7 +149,11 @@ class ContainerRuntime:
         for record in self.seen.running:
             self.commands.stop(record.id)
             self._set_record(
-                record.id, state="exited", finished_ms=now_ms, exit_code=UNSEEN, reason="Unknown"
+                record.id,
+                state="exited",
+                finished_ms=now_ms,
+                exit_code=UNKNOWN_EXIT_CODE,
+                reason="Unknown",
             )
         self._ends.clear()
         self.stop_sandboxes()

@@ -24,13 +24,13 @@ from k8sedu.kube.images.known_images.systems import working_folder
 from k8sedu.kube.kubelet.ephemeral import all_containers, target_of
 from k8sedu.kube.kubelet.registry import is_placeholder, knows_image, short_name
 from k8sedu.kube.kubelet.runtime import End
-from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
+from k8sedu.kube.kubelet.volumes import Site, expand_sub_paths
 from k8sedu.kube.kubelet.worker import PodWorker
 
 FIRST_PID = 7
 STEP = 7
 UNKNOWN = 'this simulation does not know the programs, files and users of the image "{}"'
-MOST_NOTICES = 6
+MAX_EXEC_NOTICES = 6
 OWN_EXIT = ("exec", "exit")
 """The words before the exit code with which an attached client leaves the container's shell."""
 Fetch: TypeAlias = Callable[[Pod, list[str], str], Output]
@@ -71,7 +71,7 @@ def program(container: Container) -> str:
     return process_title(container) or short_name(container.image) or container.name
 
 
-def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Inside:
+def view_inside_container(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Inside:
     """Return what a command can see inside a container. The container may just have terminated,
     since the kubelet learns of that only later.
     """
@@ -83,7 +83,7 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
     }
     visible_processes = processes(worker.pod, {name: specs[name] for name in records}, container)
     environment = worker.runtime.environments.get(container, {"HOSTNAME": worker.pod.name})
-    spec = with_sub_paths(specs[container], environment)
+    spec = expand_sub_paths(specs[container], environment)
     own_record = records.get(container) or worker.runtime.seen.find(container)
     site = Site(worker.pod, spec, own_record.id if own_record is not None else "")
     fetch_from_pod = partial(fetch, _copy_pod_with_address(worker)) if fetch is not None else None
@@ -131,7 +131,7 @@ def execute(
     from k8sedu.kube.images.shell.running import run
 
     worker.runtime.commands.catch_up(now_ms)
-    view = inside(worker, container, fetch)._replace(now_ms=now_ms)
+    view = view_inside_container(worker, container, fetch)._replace(now_ms=now_ms)
     if words[:1] != ["exec"]:
         view = view._replace(pid=view.unused_pid)
     result = _run_with_notices(view, words) if view.is_served else run(view, words)
@@ -154,4 +154,4 @@ def _run_with_notices(view: Inside, words: list[str]) -> Output:
     notices = [] if knows_image(image) or is_placeholder(image) else [UNKNOWN.format(image)]
     result = run(view._replace(tell=notices.append), words)
     unique_notices = tuple(dict.fromkeys([*notices, *result.notices]))
-    return result._replace(notices=unique_notices[:MOST_NOTICES])
+    return result._replace(notices=unique_notices[:MAX_EXEC_NOTICES])

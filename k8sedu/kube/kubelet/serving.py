@@ -14,7 +14,7 @@ from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
 
-class Lasting(NamedTuple):
+class CachedServingResult(NamedTuple):
     """A result that stays the same until the state of the containers changes."""
 
     seen: Observed
@@ -39,7 +39,7 @@ class PodServer:
 
     def __init__(self, runtime: ContainerRuntime) -> None:
         self.runtime = runtime
-        self._last: dict[int, Lasting] = {}
+        self._last: dict[int, CachedServingResult] = {}
 
     def serves(self, port: int, *, now_ms: int) -> bool:
         """Return whether every running container responds on this port; 0 stands for any port."""
@@ -63,5 +63,5 @@ class PodServer:
             runtime.next_answer_ms(record.id, "readiness", port=port, now_ms=now_ms) is None
             for record in running
         ):
-            self._last[port] = Lasting(observed, behaviors, port, serves)
+            self._last[port] = CachedServingResult(observed, behaviors, port, serves)
         return serves

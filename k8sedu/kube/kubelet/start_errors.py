@@ -13,7 +13,7 @@ from k8sedu.kube.api.culprits import blame_largest
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import pod_limits
 from k8sedu.kube.images.installed import CREATE, RUNC, not_found
-from k8sedu.kube.images.known_images.failed_starts import FEWEST_BYTES
+from k8sedu.kube.images.known_images.failed_starts import MIN_MEMORY_LIMIT_BYTES
 from k8sedu.kube.images.known_images.files import image_files
 from k8sedu.kube.kubelet.messages import MOUNT_FAILED
 from k8sedu.kube.kubelet.non_root import is_official
@@ -55,7 +55,7 @@ def sandbox_problem(pod: Pod) -> ContainerEvent | None:
             f' user group "{context["runAsGroup"]}" is specified without user',
             "spec.securityContext.runAsGroup",
         )
-    if 0 < limit_bytes <= FEWEST_BYTES:
+    if 0 < limit_bytes <= MIN_MEMORY_LIMIT_BYTES:
         return _build_sandbox_failure(
             f"{RUNC}: container init was OOM-killed (memory limit too low?)",
             blame_largest(pod, "limits", "memory").field,

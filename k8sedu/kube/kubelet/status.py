@@ -26,12 +26,12 @@ from k8sedu.kube.api.objects.pod import (
 from k8sedu.kube.api.pod_resources import is_sidecar, qos_class
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.kubelet.conditions import (
-    OWN,
+    KUBELET_CONDITION_TYPES,
     REASONS,
     conditions_of,
     containers_ready,
     pod_ready,
-    since,
+    stamp_transition_times,
 )
 from k8sedu.kube.kubelet.container_status import (
     Failure,
@@ -47,7 +47,7 @@ from k8sedu.kube.kubelet.resizing import TYPES
 DISRUPTED = "DisruptionTarget"
 """The condition of a Pod that was stopped by a disruption, such as an eviction."""
 
-Opinion: TypeAlias = Callable[[ContainerStatus], tuple[bool, bool]]
+ContainerHealthLookup: TypeAlias = Callable[[ContainerStatus], tuple[bool, bool]]
 """Returns the results of a container's probes: whether it has started, and whether it is ready."""
 
 
@@ -57,7 +57,7 @@ def status_of(
     old: PodStatus,
     *,
     failures: Mapping[str, Failure],
-    health: Opinion,
+    health: ContainerHealthLookup,
     is_terminal: bool = False,
     verdict: Failure | None = None,
 ) -> PodStatus:
@@ -100,7 +100,9 @@ def status_of(
     if verdict is not None:
         extra_fields = {"reason": verdict.reason, "message": verdict.message}
     foreign_conditions = tuple(
-        condition for condition in pod.status.conditions if condition.type not in OWN
+        condition
+        for condition in pod.status.conditions
+        if condition.type not in KUBELET_CONDITION_TYPES
     )
     # A Pod that exceeds its own limit is at fault, so it gets no DisruptionTarget condition.
     if verdict is not None and verdict.reason == "Evicted" and not is_over_limit(verdict.message):
@@ -144,7 +146,7 @@ def _has_started_main_container(pod: Pod, observed: Observed) -> bool:
 
 
 def _apply_probe_results(
-    status: ContainerStatus, init: Container | None, health: Opinion
+    status: ContainerStatus, init: Container | None, health: ContainerHealthLookup
 ) -> ContainerStatus:
     started, ready = health(status)
     if init is not None and not is_sidecar(init):
@@ -152,34 +154,39 @@ def _apply_probe_results(
     return status.evolve(started=started, ready=ready)
 
 
-def stamped(status: PodStatus, old: PodStatus, now_ms: int) -> PodStatus:
+def stamp_status_times(status: PodStatus, old: PodStatus, now_ms: int) -> PodStatus:
     """Add the times when the conditions changed and when the kubelet first saw the Pod."""
     now = to_text(now_ms)
     updated = status.evolve(
-        conditions=since(status.conditions, old.conditions, now), start_time=old.start_time or now
+        conditions=stamp_transition_times(status.conditions, old.conditions, now),
+        start_time=old.start_time or now,
     )
     return (
         updated if updated.init_container_statuses else updated.without("init_container_statuses")
     )
 
 
-def reported(pod: Pod, own: PodStatus, *, may_run: bool) -> PodStatus:
+def merge_pod_status(pod: Pod, local: PodStatus, *, may_run: bool) -> PodStatus:
     """Return the status for the API server. It is the kubelet's own status, but it does not show
     the Pod as finished while a container may still run.
 
     Args:
         pod: the Pod, as stored in the API server.
-        own: the kubelet's own status.
+        local: the kubelet's own status.
         may_run: whether one of the containers may still run.
     """
     stored = pod.status
     # Other components set DisruptionTarget, too. The kubelet's own counts once the Pod has stopped.
-    shared = {DISRUPTED} if own.phase in FINISHED and not may_run else set()
-    types = {*OWN, *TYPES, *shared.intersection(condition.type for condition in own.conditions)}
-    conditions = tuple(condition for condition in own.conditions if condition.type in types)
+    shared = {DISRUPTED} if local.phase in FINISHED and not may_run else set()
+    types = {
+        *KUBELET_CONDITION_TYPES,
+        *TYPES,
+        *shared.intersection(condition.type for condition in local.conditions),
+    }
+    conditions = tuple(condition for condition in local.conditions if condition.type in types)
     foreign = tuple(condition for condition in stored.conditions if condition.type not in types)
-    status = own.evolve(conditions=foreign + conditions)
-    if own.phase in FINISHED and stored.phase not in FINISHED and may_run:
+    status = local.evolve(conditions=foreign + conditions)
+    if local.phase in FINISHED and stored.phase not in FINISHED and may_run:
         status = status.without("phase", "reason", "message").evolve(
             phase=stored.phase, reason=stored.reason, message=stored.message
         )
@@ -196,7 +203,7 @@ def _mark_unready(condition: Condition, phase: str) -> Condition:
     return condition.evolve(status="False", reason=REASONS[phase])
 
 
-def final(pod: Pod, status: PodStatus) -> PodStatus:
+def finalize_pod_status(pod: Pod, status: PodStatus) -> PodStatus:
     """Return the last status of a Pod. Containers that are not known to have succeeded count as
     failed.
     """
@@ -244,7 +251,7 @@ def _was_initialized(pod: Pod) -> bool:
     )
 
 
-def with_addresses(status: PodStatus, pod_ip: str, host_ip: str) -> PodStatus:
+def add_status_addresses(status: PodStatus, pod_ip: str, host_ip: str) -> PodStatus:
     """Add the known addresses to the status."""
     addresses: dict[str, Any] = {}
     if host_ip:
@@ -254,12 +261,14 @@ def with_addresses(status: PodStatus, pod_ip: str, host_ip: str) -> PodStatus:
     return status.evolve(**addresses) if addresses else status
 
 
-def with_startup(status: PodStatus, container_id: str, *, started: bool) -> PodStatus:
+def apply_startup_result(status: PodStatus, container_id: str, *, started: bool) -> PodStatus:
     """Update the status at once with the result of a startup probe."""
     return _update_container_status(status, container_id, started=started)
 
 
-def with_readiness(pod: Pod, status: PodStatus, container_id: str, *, ready: bool) -> PodStatus:
+def apply_readiness_result(
+    pod: Pod, status: PodStatus, container_id: str, *, ready: bool
+) -> PodStatus:
     """Update the status of the container and its Pod at once with the result of a readiness
     probe.
     """

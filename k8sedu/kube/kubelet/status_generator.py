@@ -14,8 +14,8 @@ from k8sedu.kube.kubelet.active_deadline import EXCEEDED, deadline_ms
 from k8sedu.kube.kubelet.container_status import Failure
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.records import ContainerEvent
-from k8sedu.kube.kubelet.resizing import with_size
-from k8sedu.kube.kubelet.status import Opinion, status_of, with_addresses
+from k8sedu.kube.kubelet.resizing import set_resize_condition
+from k8sedu.kube.kubelet.status import ContainerHealthLookup, add_status_addresses, status_of
 
 
 class StatusGenerator:
@@ -49,7 +49,7 @@ class StatusGenerator:
         seen: Observed,
         last: PodStatus,
         *,
-        health: Opinion,
+        health: ContainerHealthLookup,
         now_ms: int,
         is_terminal: bool = False,
     ) -> tuple[PodStatus, list[ContainerEvent]]:
@@ -80,5 +80,5 @@ class StatusGenerator:
             verdict=verdict,
         )
         has_address = bool(seen.sandboxes) or pod.spec.host_network
-        status = with_addresses(status, self.pod_ip if has_address else "", self.host_ip)
-        return with_size(status, self.resizing), events
+        status = add_status_addresses(status, self.pod_ip if has_address else "", self.host_ip)
+        return set_resize_condition(status, self.resizing), events

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.kubelet.phase import FINISHED
-from k8sedu.kube.kubelet.status import reported, stamped
+from k8sedu.kube.kubelet.status import merge_pod_status, stamp_status_times
 
 RECONCILE_MS = 10_000
 
@@ -42,7 +42,7 @@ class StatusManager:
 
     def set(self, status: PodStatus, *, now_ms: int, force: bool = False) -> bool:
         """Set a new status. Return False if nothing has changed."""
-        status = stamped(status, self.status, now_ms)
+        status = stamp_status_times(status, self.status, now_ms)
         if not force and status == self.status:
             return False
         self.status = status
@@ -72,4 +72,4 @@ class StatusManager:
         """
         self.is_reported = True
         self.may_differ = self.status.phase in FINISHED and not is_finished
-        return reported(pod, self.status, may_run=may_run)
+        return merge_pod_status(pod, self.status, may_run=may_run)

@@ -29,7 +29,7 @@ from k8sedu.kube.kubelet.configuration import MissingError, service_variables, v
 from k8sedu.kube.kubelet.container_status import Failure
 from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.image_manager import ImageManager
-from k8sedu.kube.kubelet.killing import Killing, Order, grace_of, turns
+from k8sedu.kube.kubelet.killing import Killing, KillOrder, grace_of, plan_termination_order
 from k8sedu.kube.kubelet.messages import START_FAILED
 from k8sedu.kube.kubelet.mounting import find_start_field, runtime_problem
 from k8sedu.kube.kubelet.non_root import root_problem
@@ -37,7 +37,7 @@ from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.start_errors import path_problem, sandbox_problem
-from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
+from k8sedu.kube.kubelet.volumes import Site, expand_sub_paths
 
 
 @dataclass
@@ -85,7 +85,7 @@ class Sync:
         self.images = images
         self.outcome = Outcome()
         self.kills = [kill_pod(pod, seen, now_ms=now_ms)] if actions.ends_pod else []
-        self.orders = in_any_order(actions.kill, random)
+        self.orders = shuffle_kill_orders(actions.kill, random)
         self.starts = list(actions.start)
         self.is_begun = self.has_sandbox = False
         self.pulling: Container | None = None
@@ -249,7 +249,7 @@ class Sync:
             environment = self.runtime.environments[container.name] = self._build_environment(
                 container
             )
-            mounted = with_sub_paths(container, environment)
+            mounted = expand_sub_paths(container, environment)
         except MissingError as error:
             failure = Failure("CreateContainerConfigError", str(error))
             self._fail_start(container, failure, performed, error.field, error.missing)
@@ -320,7 +320,7 @@ class Sync:
         )
         record = self.runtime.seen.find(container.name)
         assert record is not None
-        order = Order(record, container, grace_of(self.pod, container), "FailedPostStartHook")
+        order = KillOrder(record, container, grace_of(self.pod, container), "FailedPostStartHook")
         self.kills.append(Killing([order], now_ms=now_ms))
         self._finish_start(container, Failure("PostStartHookError", "PostStartHook failed"))
 
@@ -364,7 +364,7 @@ class Sync:
             self.starts.clear()
 
 
-def in_any_order(orders: Iterable[Order], random: Random) -> list[Order]:
+def shuffle_kill_orders(orders: Iterable[KillOrder], random: Random) -> list[KillOrder]:
     """Shuffle the containers. A single container does not use a random number."""
     remaining = list(orders)
     shuffled = []
@@ -378,12 +378,12 @@ def kill_pod(pod: Pod, seen: Observed, *, grace_s: int | None = None, now_ms: in
     specs = {container.name: container for container in all_containers(pod)}
     running = [(record, specs[record.name]) for record in seen.running if record.name in specs]
     kill_orders = [
-        Order(record, spec, grace_of(pod, spec) if grace_s is None else grace_s)
+        KillOrder(record, spec, grace_of(pod, spec) if grace_s is None else grace_s)
         for record, spec in running
     ]
     return Killing(
         sorted(kill_orders, key=lambda order: order.record.name),
-        waits_for=turns(pod),
+        waits_for=plan_termination_order(pod),
         now_ms=now_ms,
     )
 

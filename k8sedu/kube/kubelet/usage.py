@@ -43,7 +43,7 @@ def _no_extra_use(_uid: str, _record: ContainerRecord) -> int:
 def usage(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodUsage:
     """Return the usage of a Pod and of each running container.
 
-    >>> from k8sedu.kube.kubelet.words import read_scenario
+    >>> from k8sedu.kube.kubelet.behavior_language import read_scenario
     >>> runtime = ContainerRuntime(
     ...     read_scenario("app: uses 100Mi, leaks 1Mi/s, uses 300m cpu").behaviors
     ... )
@@ -57,16 +57,19 @@ def usage(pod: Pod, runtime: ContainerRuntime, now_ms: int) -> PodUsage:
     {'memory': '128Mi', 'cpu': '200m'}
     """
     containers = {
-        name: {"memory": in_pages(amount), "cpu": Quantity.of_nano(runtime.cpu_milli(name) * MILLI)}
+        name: {
+            "memory": round_to_pages(amount),
+            "cpu": Quantity.of_nano(runtime.cpu_milli(name) * MILLI),
+        }
         for name, amount in runtime.memory_bytes(now_ms).items()
     }
     return PodUsage(pod, total(containers.values()), containers)
 
 
-def with_disk(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
+def add_disk_usage(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
     """Add the disk usage of the Pod."""
-    total = in_pages(disk.total)
-    by_container = {name: in_pages(amount) for name, amount in disk.containers.items()}
+    total = round_to_pages(disk.total)
+    by_container = {name: round_to_pages(amount) for name, amount in disk.containers.items()}
     containers = {
         name: {**used, "ephemeral-storage": by_container.get(name, ZERO)}
         for name, used in pod_usage.containers.items()
@@ -76,10 +79,10 @@ def with_disk(pod_usage: PodUsage, disk: PodDisk) -> PodUsage:
     )
 
 
-def in_pages(amount: int) -> Quantity:
+def round_to_pages(amount: int) -> Quantity:
     """Round down to whole pages of 4 KiB, in which memory is allocated.
 
-    >>> in_pages(10_000)
+    >>> round_to_pages(10_000)
     Quantity('8Ki')
     """
     return Quantity.of_nano(amount // PAGE * PAGE * NANO, "BinarySI")
@@ -94,7 +97,7 @@ def summary(
 ) -> dict[str, Any]:
     """Return the response of the summary API, `/stats/summary` on the kubelet's port 10250.
 
-    >>> from k8sedu.kube.kubelet.words import read_scenario
+    >>> from k8sedu.kube.kubelet.behavior_language import read_scenario
     >>> runtime = ContainerRuntime(read_scenario("app: uses 100Mi, uses 300m cpu").behaviors)
     >>> pod = Pod.of({"metadata": {"name": "web"}, "spec": {"containers": [{"name": "app"}]}})
     >>> runtime.run_sandbox(0)
@@ -141,7 +144,7 @@ def _measure_container(
         "usageNanoCores": milli * MILLI,
         "usageCoreNanoSeconds": (milli * running_ms + extra_us(runtime.uid, record)) * 1_000,
     }
-    memory = in_pages(runtime.behavior(record.name).memory_at(running_ms)).value
+    memory = round_to_pages(runtime.behavior(record.name).memory_at(running_ms)).value
     return {
         "cpu": {"time": to_text(now_ms), **cpu},
         "memory": {"time": to_text(now_ms), "workingSetBytes": memory},
@@ -177,7 +180,7 @@ def metrics(
     r"""Return the metrics that cAdvisor exposes to Prometheus for the containers of a node
     (`/metrics/cadvisor` on the kubelet's port 10250).
 
-    >>> from k8sedu.kube.kubelet.words import read_scenario
+    >>> from k8sedu.kube.kubelet.behavior_language import read_scenario
     >>> runtime = ContainerRuntime(read_scenario("app: uses 300m cpu").behaviors)
     >>> pod = Pod.of(
     ...     {

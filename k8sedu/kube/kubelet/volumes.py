@@ -35,7 +35,7 @@ from k8sedu.kube.images.known_images.files import host_files, image_files
 from k8sedu.kube.images.known_images.systems import security_of, system_of, user_of
 from k8sedu.kube.images.known_images.users import account_of
 from k8sedu.kube.kubelet import configuration
-from k8sedu.kube.kubelet.configuration import Known, MissingError
+from k8sedu.kube.kubelet.configuration import MissingError, ObjectDataLookup
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 
@@ -97,7 +97,7 @@ class Site(NamedTuple):
     container_id: str
 
 
-class Spot(NamedTuple):
+class FileLocation(NamedTuple):
     """The location that a path refers to."""
 
     place: Place
@@ -154,7 +154,9 @@ class Files:
     """
 
     def __init__(
-        self, known: Known | None = None, has_disks: Callable[[Pod], bool] = lambda _: True
+        self,
+        known: ObjectDataLookup | None = None,
+        has_disks: Callable[[Pod], bool] = lambda _: True,
     ) -> None:
         self.has_disks = has_disks
         self.services: Callable[[Pod], Iterable[Service]] = lambda _: ()
@@ -172,7 +174,7 @@ class Files:
         self.times: dict[tuple[Place, str], int] = {}
         """Place and path of a file → the time when it was last written."""
         self._objects: dict[tuple[str, str, str], Mapping[str, str]] = {}
-        self.known: Known = known or (lambda *key: self._objects.get(key))
+        self.known: ObjectDataLookup = known or (lambda *key: self._objects.get(key))
 
     @property
     def is_detailed(self) -> bool:
@@ -186,7 +188,7 @@ class Files:
             ReadOnlyError: the volume is mounted read-only, or is filled from an object of the API
                 server.
         """
-        location = spot_of(site, path)
+        location = locate_container_path(site, path)
         files = self._open_for_writing(site, path)
         if self.now_ms is not None:
             self.times[location.place, location.path] = self.now_ms()
@@ -204,7 +206,7 @@ class Files:
         namespace, _, name = place.owner.partition("/")
         return (self.known("NodeFolder", namespace, name) or {}).get("path", "")
 
-    def shared_group(self, site: Site, spot: Spot) -> int | None:
+    def shared_group(self, site: Site, spot: FileLocation) -> int | None:
         """Return the Pod's `fsGroup`, if it applies to a file. It never applies to a `hostPath`."""
         group = (site.pod.spec.security_context or {}).get("fsGroup")
         if group is None or spot.volume is None or self.node_folder(spot.place):
@@ -220,12 +222,12 @@ class Files:
         as a `hostPath`, as the kubelet does.
         """
         for mount in site.container.volume_mounts:
-            place, _, volume, _ = spot_of(site, mount.mount_path)
+            place, _, volume, _ = locate_container_path(site, mount.mount_path)
             kind = (volume.host_path or {}).get("type") if volume is not None else None
             if kind == "FileOrCreate":
                 self._files.setdefault(place, dict(host_files(place.volume))).setdefault("", "")
             if mount.sub_path and self.read(site, mount.mount_path) is None:
-                location = spot_of(site, f"{mount.mount_path.rstrip('/')}/")
+                location = locate_container_path(site, f"{mount.mount_path.rstrip('/')}/")
                 if location.place.scope != "object":
                     self._files.setdefault(location.place, {}).setdefault(location.path, "")
 
@@ -236,7 +238,7 @@ class Files:
             ReadOnlyError: see `write`.
         """
         files = self._open_for_writing(site, path)
-        place, inner_path, *_ = spot_of(site, path)
+        place, inner_path, *_ = locate_container_path(site, path)
         files.pop(inner_path, None)
         for table in (self.modes, self.owners):
             table.pop((place, inner_path.rstrip("/")), None)
@@ -256,12 +258,12 @@ class Files:
 
     def read(self, site: Site, path: str) -> str | None:
         """Return the content of a file as a container sees it; None if it does not exist."""
-        location = spot_of(site, path)
+        location = locate_container_path(site, path)
         return self._load_files(site, location).get(location.path)
 
     def under(self, site: Site, path: str) -> list[str]:
         """Return the names in a folder as a container sees them."""
-        location = spot_of(site, path)
+        location = locate_container_path(site, path)
         prefix = f"{location.path.rstrip('/')}/"
         names = {
             path[len(prefix) :].partition("/")[0]
@@ -275,7 +277,7 @@ class Files:
         }
         return sorted(filter(None, names | mounted))
 
-    def _load_files(self, site: Site, location: Spot) -> Mapping[str, str]:
+    def _load_files(self, site: Site, location: FileLocation) -> Mapping[str, str]:
         is_copy = location.volume is not None and location.place.scope == "container"
         if (is_copy and location.place not in self._files) or location.place.scope == "object":
             assert location.volume is not None, "only volumes are filled from objects"
@@ -287,7 +289,7 @@ class Files:
         return self._initial_files(site, location) if files is None else files
 
     @staticmethod
-    def _initial_files(site: Site, location: Spot) -> Mapping[str, str]:
+    def _initial_files(site: Site, location: FileLocation) -> Mapping[str, str]:
         """Return the files that a place contains at the start: the image's files outside of
         volumes, the node's files in a `hostPath` volume, and no files in any other volume.
         """
@@ -381,13 +383,13 @@ def knows_user(site: Site) -> bool:
     return is_given or is_plain(site.container.image)
 
 
-def check_mount(site: Site, path: str) -> Spot:
+def check_mount(site: Site, path: str) -> FileLocation:
     """Return the location of a file that a container wants to change.
 
     Raises:
         ReadOnlyError: its file system is mounted read-only.
     """
-    location = spot_of(site, path)
+    location = locate_container_path(site, path)
     name = site.container.name
     is_separate_mount = path.startswith(MADE_BY_RUNTIME) or path == "/etc/hosts"
     is_root_filesystem = location.place.scope == "container" and not is_separate_mount
@@ -400,7 +402,7 @@ def check_mount(site: Site, path: str) -> Spot:
     return location
 
 
-def spot_of(site: Site, path: str) -> Spot:
+def locate_container_path(site: Site, path: str) -> FileLocation:
     """Return the location that a path refers to, which is in the innermost mount that contains the
     path. A `subPath` of a ConfigMap or Secret is a copy for one container, made when it starts.
 
@@ -410,7 +412,7 @@ def spot_of(site: Site, path: str) -> Spot:
     ...     "containers": [{"volumeMounts": mounts}],
     ... }
     >>> pod = Pod.of({"metadata": {"uid": "1"}, "spec": spec})
-    >>> spot_of(Site(pod, pod.spec.containers[0], "c"), "/data/x")[::3]
+    >>> locate_container_path(Site(pod, pod.spec.containers[0], "c"), "/data/x")[::3]
     (Place(scope='pod', owner='1', volume='v', in_memory=False), False)
     """
     mounts = [
@@ -421,9 +423,12 @@ def spot_of(site: Site, path: str) -> Spot:
     if not mounts:
         # Except in BusyBox, /var/run is a link to /run.
         is_linked = path.startswith("/run/") and system_of(site.container.image) != "busybox"
-        if is_linked and (location := spot_of(site, f"/var{path}")).volume is not None:
+        if (
+            is_linked
+            and (location := locate_container_path(site, f"/var{path}")).volume is not None
+        ):
             return location
-        return Spot(Place("container", site.container_id), path)
+        return FileLocation(Place("container", site.container_id), path)
     mount = max(mounts, key=lambda candidate: len(candidate.mount_path.rstrip("/")))
     volume = next(
         (volume for volume in site.pod.spec.volumes if volume.name == mount.name),
@@ -434,21 +439,21 @@ def spot_of(site: Site, path: str) -> Spot:
     is_read_only = mount.read_only or (claim is not None and claim.document().get("readOnly"))
     inner_path = _path_in_volume(mount, path)
     if place.scope != "object":
-        return Spot(place, inner_path, volume, is_writable=not is_read_only)
+        return FileLocation(place, inner_path, volume, is_writable=not is_read_only)
     if mount.sub_path:
         place = Place("container", site.container_id, mount.name)
     version = VERSION.match(inner_path)
-    return Spot(
+    return FileLocation(
         place, inner_path[version.end() :] if version else inner_path, volume, is_writable=False
     )
 
 
-def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Container:
+def expand_sub_paths(container: Container, environment: Mapping[str, str]) -> Container:
     """Return a container whose mounts have the folders that `subPathExpr` names with variables.
 
     >>> mount = {"name": "logs", "mountPath": "/logs", "subPathExpr": "$(POD)"}
     >>> web = Container.of({"volumeMounts": [mount]})
-    >>> with_sub_paths(web, {"POD": "web-1"}).volume_mounts[0].sub_path
+    >>> expand_sub_paths(web, {"POD": "web-1"}).volume_mounts[0].sub_path
     'web-1'
 
     Raises:
@@ -462,7 +467,9 @@ def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Cont
         names = {name for _, name in configuration.REFERENCE.findall(mount.sub_path_expr) if name}
         if missing := sorted(name for name in names if not environment.get(name)):
             raise MissingError(f"missing value for {', '.join(missing)}", field)
-        path = configuration.expanded(mount.sub_path_expr, environment) or mount.sub_path
+        path = (
+            configuration.expand_env_references(mount.sub_path_expr, environment) or mount.sub_path
+        )
         if path.startswith("/") or ".." in path.split("/"):
             violation = "be an absolute path" if path.startswith("/") else "contain '..'"
             raise configuration.MissingError(f"subPath must not {violation}", field)

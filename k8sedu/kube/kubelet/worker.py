@@ -41,7 +41,7 @@ from k8sedu.kube.kubelet.status_generator import StatusGenerator
 from k8sedu.kube.kubelet.status_manager import StatusManager
 from k8sedu.kube.kubelet.syncing import Sync, kill_pod
 
-Done: TypeAlias = Call | ContainerEvent | Asked | Reported | Released
+KubeletAction: TypeAlias = Call | ContainerEvent | Asked | Reported | Released
 
 RESYNC_MS = 60_000
 RETRY_MS = 10_000
@@ -118,7 +118,7 @@ class PodWorker:
         self.job: Sync | Killing | Mounting | None = None
         self._settled_inputs: tuple[object, ...] = ()
         """The inputs of the last sync, if there was nothing to do."""
-        self._actions: list[Done] = []
+        self._actions: list[KubeletAction] = []
 
     @property
     def stage(self) -> Stage:
@@ -245,7 +245,7 @@ class PodWorker:
         """Return the active deadline of a running Pod."""
         return deadline_ms(self.pod, self.status) if self.stage == "syncing" else None
 
-    def step(self, now_ms: int) -> list[Done]:
+    def step(self, now_ms: int) -> list[KubeletAction]:
         """Do everything that is due. Return the actions in order."""
         self.now_ms = now_ms
         ended = self.runtime.advance(now_ms)

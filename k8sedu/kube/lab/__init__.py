@@ -1,8 +1,8 @@
 """The live laboratory of a cluster: type commands, break components, and see how the others react.
 
 - `plan`: the commands so far, the length of the run, and the resulting runs
-- `orders`: the menus for Pods, nodes and components, and the command for each click
-- `copies`: the session as a scenario and as Python
+- `menu_commands`: the menus for Pods, nodes and components, and the command for each click
+- `session_export`: the session as a scenario and as Python
 - `laboratory`: the film, the command line and the controls; `lab` opens it
 - `close_ups`: the pictures that the lab can show instead of the whole cluster
 - `reconciliation`: a single controller; `replicas_lab` opens it

@@ -8,7 +8,7 @@ from dataclasses import replace
 from operator import attrgetter
 
 from k8sedu.errors import choices
-from k8sedu.kube.api.kinds import SPOKEN
+from k8sedu.kube.api.kinds import KINDS_BY_ALIAS
 from k8sedu.kube.apiserver.object_history import SubjectError, Version
 from k8sedu.kube.lab.following import PARTS, gather_facts
 from k8sedu.kube.lab.plan import Plan, Runs
@@ -57,7 +57,7 @@ def draw_close_up(
 def _to_object_key(only: str) -> str:
     """Return NAMESPACE/NAME for a name with or without its kind and namespace."""
     kind, _, after_slash = only.partition("/")
-    name = after_slash if after_slash and kind.lower() in SPOKEN else only
+    name = after_slash if after_slash and kind.lower() in KINDS_BY_ALIAS else only
     return name if "/" in name else f"default/{name}"
 
 

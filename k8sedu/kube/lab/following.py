@@ -32,8 +32,8 @@ from k8sedu.kube.views.one_pod.scheduling import scheduling_film
 from k8sedu.kube.views.one_pod.terms import terms_film
 from k8sedu.kube.views.one_pod.trees import trees_film
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.excerpts import with_steps
-from k8sedu.stage.signatures import AnimationView, animation, whole_animation, with_period
+from k8sedu.stage.animation.excerpts import select_film_steps
+from k8sedu.stage.signatures import AnimationView, add_period_options, animation, whole_animation
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -145,9 +145,9 @@ def _draw_scheduling(observer: SchedulingObserver, subject: Subject) -> Document
     return scheduling_film(observer.attempts_for(pod), subject.pod, is_node_lost=is_lost)
 
 
-TREES = Part(EtcdObserver, with_period(_draw_trees))
+TREES = Part(EtcdObserver, add_period_options(_draw_trees))
 TERMS = Part(EtcdObserver, _draw_terms)
-SCHEDULING = Part(SchedulingObserver, with_period(_draw_scheduling))
+SCHEDULING = Part(SchedulingObserver, add_period_options(_draw_scheduling))
 ROUTING = Part(ServiceObserver, draw_routing, kind="Service")
 tree_animation = _make_animation_view(TREES)
 term_animation = _make_animation_view(TERMS)
@@ -186,7 +186,7 @@ def follow_film(
         }
         if routing := films.get("routing"):  # most of its steps only count connections
             key_frames = [number for number, frame in enumerate(routing.frames) if frame.is_key]
-            films["routing"] = with_steps(routing, key_frames)
+            films["routing"] = select_film_steps(routing, key_frames)
         return films
 
     film = journey_film(facts, list(observers))

@@ -21,24 +21,32 @@ from k8sedu.host.progress import doing
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.apiserver.object_history import SubjectError
 from k8sedu.kube.kubectl import Result
-from k8sedu.kube.lab.copies import program, scenario_of, scenario_text
-from k8sedu.kube.lab.orders import MENUS, OPEN, OUTAGES, VIEWS, WHY, order, pod_of
+from k8sedu.kube.lab.menu_commands import (
+    MENUS,
+    OPEN,
+    OUTAGES,
+    VIEWS,
+    WHY,
+    command_for_click,
+    pod_of,
+)
 from k8sedu.kube.lab.pictures import (
     Drawing,
     drawing_of,
+    find_scalable_workload,
     known_commands,
     manifest_of,
     replicas_of,
-    scalable,
 )
 from k8sedu.kube.lab.plan import SECOND_US, Plan, Runs, check_wait
+from k8sedu.kube.lab.session_export import program, scenario_of, scenario_text
 from k8sedu.kube.sim import ClusterError, Settings
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.run import STARTING
 from k8sedu.kube.views.cluster.film import Shows
 from k8sedu.kube.views.cluster.pods import explain
 from k8sedu.kube.views.scaling_run import ScalingError
-from k8sedu.language import LANGUAGES, Words, say, speaking
+from k8sedu.language import LANGUAGES, Words, say, using_language
 from k8sedu.limits import LAB_NODES
 from k8sedu.loading.suggestions import expected, keywords
 from k8sedu.sim.faults import Fault, read_faults
@@ -47,18 +55,18 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.moments import end_of
 from k8sedu.trace.view_options import takes
 
-GO_ON_US = 10 * SECOND_US
+RUN_AFTER_ACTION_US = 10 * SECOND_US
 """The simulated time for which a run continues after an action."""
 OPENING_S = 10
 """How many seconds the film plays when the laboratory opens."""
 CATCHING_UP_S = 2
 """How many seconds the film takes to catch up with a command that was typed while it played."""
-MOST = 12
+MAX_SLIDER_PODS = 12
 """The maximum number of Pods on the slider."""
 SWITCH = "switch_view"
 """The id of the button that leads back. The player offers it beside every task."""
@@ -146,7 +154,7 @@ class Laboratory(Explorer):
         """Return the plan of the opening run, and the time at which the film begins."""
         plan = self._plan_first_apply(manifest)
         for line in prepared:
-            plan = plan.then(_parse_line(line, plan.end_us), run_us=GO_ON_US)
+            plan = plan.then(_parse_line(line, plan.end_us), run_us=RUN_AFTER_ACTION_US)
         return plan, plan.end_us if prepared else 0
 
     def _plan_replay(self, run: Trace) -> tuple[Plan, int]:
@@ -226,7 +234,7 @@ class Laboratory(Explorer):
         from k8sedu.kube.lab.close_ups import draw_close_up
         from k8sedu.kube.views.cluster.lecture import cluster_lecture
 
-        start_us = max(start_us, self._since_us - GO_ON_US // 2)
+        start_us = max(start_us, self._since_us - RUN_AFTER_ACTION_US // 2)
         if self._picture != Picture():
             with suppress(SubjectError, ScalingError):  # as on screen, the cluster is shown instead
                 plan = self.history.done
@@ -260,7 +268,7 @@ class Laboratory(Explorer):
             return self._build_film(now_us)
         if event.control in {"on", "quiet"}:
             self.history.change(
-                plan._replace(end_us=plan.end_us + GO_ON_US)
+                plan._replace(end_us=plan.end_us + RUN_AFTER_ACTION_US)
                 if event.control == "on"
                 else self._runs.quiet(plan)
             )
@@ -286,7 +294,7 @@ class Laboratory(Explorer):
         than the consequences of other actions.
         """
         line = _parse_line(text, now_us)
-        new_plan = plan.then(line, run_us=GO_ON_US)
+        new_plan = plan.then(line, run_us=RUN_AFTER_ACTION_US)
         self.history.change(self._runs.noticed(new_plan, line.arguments.target))
         self.printed = Result((line.format(SYSTEM),))
         return self._play_new_line(plan, now_us)
@@ -295,15 +303,15 @@ class Laboratory(Explorer):
         """Return the film that plays a new line, with a notice if it has replaced later lines."""
         replaced_count = len(old_plan.lines) + 1 - len(self.history.done.lines)
         film = self._build_film(now_us, plays=True)
-        return replace(film, notice=dropped(replaced_count) or film.notice)
+        return replace(film, notice=describe_replaced_actions(replaced_count) or film.notice)
 
     def _event_to_command(self, event: Event, frame: Frozen) -> str:
         """Return the command that has the same effect as an action."""
         if event.action:
-            return order(event.action, event.shape or "", frame)
+            return command_for_click(event.action, event.shape or "", frame)
         if event.control == "command":
             return str(event.value)
-        return f"scale {scalable(frame)} --replicas={round(float(event.value or 0))}"
+        return f"scale {find_scalable_workload(frame)} --replicas={round(float(event.value or 0))}"
 
     def _run_line(
         self, plan: Plan, text: str, now_us: int, *, is_playing: bool = False
@@ -321,7 +329,7 @@ class Laboratory(Explorer):
             if line.kind == "command":
                 answer = self._runs.at(plan, query_us).ask(line.arguments.text)
             if answer is None:  # the line changes the cluster
-                self.history.change(plan.then(line, run_us=GO_ON_US))
+                self.history.change(plan.then(line, run_us=RUN_AFTER_ACTION_US))
         except K8sEduError as error:
             answer = Result(problem=str(error), exit=1)
             query_us = plan.end_us
@@ -357,7 +365,7 @@ class Laboratory(Explorer):
         creations = self.trace.where("create", object=f"Pod/{key}")
         texts = []
         for language in LANGUAGES if creations else ():
-            with speaking(language):
+            with using_language(language):
                 texts.append(explain(self.trace, creations[-1]))
         self._explanation = Words(*texts) if texts else Words("", "")
         return self._build_film()
@@ -415,7 +423,7 @@ class Laboratory(Explorer):
         key = (plan, self._picture)
         if self._close_up is None or self._close_up.key != key:
             # The picture opens with the effect of the prepared lines, but without the lines.
-            since_us = self._since_us - GO_ON_US // 2
+            since_us = self._since_us - RUN_AFTER_ACTION_US // 2
             film = draw_close_up(self._runs, plan, *self._picture, since_us)
             self._close_up = _CachedCloseUp(key, replace(film, lecture=None, lasts_s=CLOSE_UP_S))
         return self._close_up.film
@@ -450,14 +458,14 @@ class Laboratory(Explorer):
         yield Button("on", Words("run 10 s", "运行 10 秒"))
         yield Button("quiet", Words("until it settles", "直到没有变化"))
         yield UNDO
-        workload = scalable(frame)
+        workload = find_scalable_workload(frame)
         if workload:
             replicas = replicas_of(frame, workload)
             yield Slider(
                 id="replicas",
                 label=Words("desired Pods", "期望的 Pod 数"),
                 low=0,
-                high=max(MOST, replicas),
+                high=max(MAX_SLIDER_PODS, replicas),
                 step=1,
                 value=replicas,
             )

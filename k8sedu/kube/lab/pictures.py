@@ -10,24 +10,24 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.host.files import read_text
-from k8sedu.kube.lab.orders import Menus, filled_disks
+from k8sedu.kube.lab.menu_commands import Menus, filled_disks
 from k8sedu.kube.sim import ClusterError
 from k8sedu.kube.views.cluster.beats import Beat
-from k8sedu.kube.views.cluster.closed import pod_beats
+from k8sedu.kube.views.cluster.closed import select_pod_beats
 from k8sedu.kube.views.cluster.film import Shows, beat_at, film_from
 from k8sedu.kube.views.cluster.layout import Layout, layout_of
-from k8sedu.kube.views.cluster.names import pictured
+from k8sedu.kube.views.cluster.names import find_in_frame
 from k8sedu.kube.views.cluster.storyboard import Storyboard, storyboard
 from k8sedu.kube.views.ordinals import Plan, disk_beats, film_of_beats, plan_of
 from k8sedu.kube.views.ordinals_lecture import ordinals_lecture
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.trace import Frozen, Trace
 
 SCENARIOS = Path(__file__).parents[1] / "scenarios"
-WEB = (
+DEPLOYMENT_COMMANDS = (
     "describe deployment web",
     "scale deployment/web --replicas=10",
     "set image deployment/web web=web:2",
@@ -39,7 +39,7 @@ WEB = (
     "drain node-1 --ignore-daemonsets --force",
     "join node-4",
 )
-DISKS = (
+STATEFUL_SET_COMMANDS = (
     "exec {0}-0 -- sh -c 'echo hello > /data/page'",
     "exec {0}-0 -- cat /data/page",
     "delete pod {0}-0",
@@ -50,7 +50,7 @@ DISKS = (
     "set image statefulset/{0} {0}={0}:2",
     "scale statefulset/{0} --replicas=2",
 )
-DAEMONS = (
+DAEMON_SET_COMMANDS = (
     "join node-4",
     "label node node-1 disk=ssd",
     "taint node node-1 gpu=yes:NoExecute",
@@ -59,10 +59,10 @@ DAEMONS = (
     "crash node-2",
     "delete node node-2",
 )
-WORK = ("get jobs", "get pods", "crash node-2", "start node-2", "delete pod --all")
+JOB_COMMANDS = ("get jobs", "get pods", "crash node-2", "start node-2", "delete pod --all")
 SELECTIONS: dict[str, Callable[[tuple[Beat, ...]], Sequence[Beat]]] = {
     "all": tuple,
-    "pods": pod_beats,
+    "pods": select_pod_beats,
     "disks": disk_beats,
 }
 """What a film shows → the function that selects its beats."""
@@ -126,7 +126,7 @@ def drawing_of(
         )
     # the last kept beat is drawn again, because its frame shows the messages of the next one
     start = max(board.kept - 1, first)
-    film = continued(before.film, _draw_film_from(board, layout, start), kept=start - first)
+    film = splice_films(before.film, _draw_film_from(board, layout, start), kept=start - first)
     return Drawing(film, subject, board, layout, first)
 
 
@@ -169,7 +169,11 @@ def _draw_film_from(board: Storyboard, layout: Layout | Plan, start: int) -> Doc
     def make_interactive(number: int, scene: Scene) -> Scene:
         step = beats[number].last
         scene = menus.add_to(scene, trace[step].expect_frame(), filled=filled_disks(trace, step))
-        return replace(scene, caption=what_now(trace)) if number == len(beats) - 1 else scene
+        return (
+            replace(scene, caption=write_closing_caption(trace))
+            if number == len(beats) - 1
+            else scene
+        )
 
     return film.with_scenes(make_interactive)
 
@@ -183,7 +187,7 @@ def document_of(
     return replace(drawing.film, language=language), frames
 
 
-def what_now(trace: Trace) -> Words:
+def write_closing_caption(trace: Trace) -> Words:
     """Return the caption of the last picture: ready and desired Pods, and what the reader can
     do.
     """
@@ -231,7 +235,7 @@ def _is_about_disks(trace: Trace) -> bool:
     return bool(frame.get("stateful")) and not frame.get("deployments")
 
 
-def scalable(frame: Frozen) -> str:
+def find_scalable_workload(frame: Frozen) -> str:
     """Return the object that the slider scales, which is the first Deployment or StatefulSet."""
     for kind, group in (("deployment", "deployments"), ("statefulset", "stateful")):
         for key in frame.get(group, ()):
@@ -244,17 +248,17 @@ def replicas_of(frame: Frozen, which: str) -> int:
     """Return the desired number of Pods of the object that the slider scales."""
     kind, _, name = which.partition("/")
     api_kind = {"deployment": "Deployment", "statefulset": "StatefulSet"}[kind]
-    replicas: int = pictured(frame, api_kind, f"default/{name}").replicas
+    replicas: int = find_in_frame(frame, api_kind, f"default/{name}").replicas
     return replicas
 
 
 def known_commands(frame: Frozen) -> tuple[str, ...]:
     """Return commands that the input field suggests."""
-    kind, _, name = scalable(frame).partition("/")
+    kind, _, name = find_scalable_workload(frame).partition("/")
     if kind == "statefulset":
-        return tuple(line.replace("{0}", name) for line in DISKS)
+        return tuple(line.replace("{0}", name) for line in STATEFUL_SET_COMMANDS)
     if kind:
-        return tuple(line.replace("web", name) for line in WEB)
+        return tuple(line.replace("web", name) for line in DEPLOYMENT_COMMANDS)
     if frame.get("daemons"):
-        return DAEMONS
-    return WORK if frame.get("jobs") else WEB
+        return DAEMON_SET_COMMANDS
+    return JOB_COMMANDS if frame.get("jobs") else DEPLOYMENT_COMMANDS

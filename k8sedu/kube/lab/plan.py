@@ -26,17 +26,17 @@ CALM_US = 65 * SECOND_US
 """A run is over if nothing has happened for this long."""
 TROUBLED_US = 610 * SECOND_US
 """The same limit while something is not ready. A rollout fails only after ten minutes."""
-MOST_US = 1_800 * SECOND_US
+MAX_SETTLE_US = 1_800 * SECOND_US
 """The longest wait for a cluster to settle."""
-LOOK_US = 5 * SECOND_US
+POLL_INTERVAL_US = 5 * SECOND_US
 """The interval at which the run is checked for changes."""
-MOST_STEPS = 3_000
+MAX_SETTLE_STEPS = 3_000
 """The number of steps after which a laboratory stops waiting for a cluster that never settles, such
 as one that runs a Job with a million completions.
 """
 CHECKPOINT_US = 30 * SECOND_US
 """The simulated time without a line after which a run takes another checkpoint."""
-KEPT = 16
+MAX_CACHED_RUNS = 16
 """The number of cached runs. Thanks to this cache, undo is immediate."""
 
 
@@ -95,7 +95,7 @@ class Runs:
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None
         self._checkpoints = Checkpoints(ACCESSES)
-        self._cached_runs: deque[tuple[Plan, Trace]] = deque(maxlen=KEPT)
+        self._cached_runs: deque[tuple[Plan, Trace]] = deque(maxlen=MAX_CACHED_RUNS)
         self._observers: list[Callable[..., Observer]] = []
 
     def observe(
@@ -179,7 +179,7 @@ class Runs:
             and cluster.now_us < deadline_us
             and _read_node_status(cluster, node) == old_status
         ):
-            cluster.go_on(until_us=cluster.now_us + LOOK_US)
+            cluster.go_on(until_us=cluster.now_us + POLL_INTERVAL_US)
         return plan._replace(end_us=max(plan.end_us, cluster.now_us + SECOND_US))
 
     def quiet(self, plan: Plan) -> Plan:
@@ -187,15 +187,17 @@ class Runs:
         cluster = self.at(plan, plan.end_us)
         extended_plan = plan
         trace = self.run(plan)
-        max_steps = len(trace) + MOST_STEPS
+        max_steps = len(trace) + MAX_SETTLE_STEPS
         while (
             not cluster.is_over
             and len(trace) < max_steps
             and cluster.now_us
-            < min(extended_plan.end_us + _choose_idle_timeout_us(trace), plan.end_us + MOST_US)
+            < min(
+                extended_plan.end_us + _choose_idle_timeout_us(trace), plan.end_us + MAX_SETTLE_US
+            )
         ):
             before_us = cluster.last_us
-            cluster.go_on(until_us=cluster.now_us + LOOK_US)
+            cluster.go_on(until_us=cluster.now_us + POLL_INTERVAL_US)
             if cluster.last_us != before_us:
                 extended_plan = plan._replace(end_us=cluster.now_us)
                 trace = cluster.trace()
@@ -207,7 +209,7 @@ class Runs:
         fail, this is faster than `quiet`: the cluster does not run another minute, so the next line
         does not need a new cluster.
         """
-        extended_plan = plan._replace(end_us=plan.end_us + LOOK_US)
+        extended_plan = plan._replace(end_us=plan.end_us + POLL_INTERVAL_US)
         frame = self.run(extended_plan)[-1].frame or Frozen(pods=Frozen(), deployments=Frozen())
         desired = sum(deployment.replicas for deployment in frame.deployments.values())
         ready = [pod for pod in frame.pods.values() if pod.ready and pod.phase == "Running"]

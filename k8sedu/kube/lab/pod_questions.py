@@ -17,23 +17,23 @@ from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.objects.pod import Container, PodStatus
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.nodes.node_health import silenced
+from k8sedu.kube.controllers.nodes.node_health import mark_conditions_unknown
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.programs import behavior_of
 from k8sedu.kube.kubectl import Kubectl, Result
 from k8sedu.kube.kubectl.command import words_of
 from k8sedu.kube.kubelet.behavior import Behavior
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.commands import Commands
 from k8sedu.kube.kubelet.configuration import variables
 from k8sedu.kube.kubelet.metrics_server import MetricsServer
 from k8sedu.kube.kubelet.sim.manifest import read_pods
 from k8sedu.kube.kubelet.volumes import Site
-from k8sedu.kube.kubelet.words import read_scenario
 from k8sedu.kube.sim.nodes import node_document
 from k8sedu.trace import Step, Trace
 
-QUESTIONS = ("get", "describe", "logs")
+READ_ONLY_VERBS = ("get", "describe", "logs")
 
 
 def is_question(text: str) -> bool:
@@ -43,7 +43,7 @@ def is_question(text: str) -> bool:
     (True, False)
     """
     words = words_of(text)
-    return bool(words) and words[0].lower() in QUESTIONS
+    return bool(words) and words[0].lower() in READ_ONLY_VERBS
 
 
 def as_line(text: str) -> str:
@@ -71,11 +71,11 @@ def as_line(text: str) -> str:
 
 def ask(trace: Trace, text: str, time_us: int) -> Result:
     """Return the output of a command at a point in time."""
-    state = Told(trace, time_us)
+    state = ReportedState(trace, time_us)
     return Kubectl(state.server, nodes=state).run(text, now_ms=time_us // 1_000)
 
 
-class Told:
+class ReportedState:
     """The objects in the API server at a given time, as the kubelet of one node has reported
     them.
     """
@@ -106,7 +106,9 @@ class Told:
         elif step.kind == "delete":
             self.server.delete(Pod, step.detail.pod, now_ms=now_ms)
         elif step.kind == "not ready":
-            self.server.update_status(silenced(self.server.get(Node, "node-1"), now_ms=now_ms))
+            self.server.update_status(
+                mark_conditions_unknown(self.server.get(Node, "node-1"), now_ms=now_ms)
+            )
         elif step.kind == "disconnect":
             self.unheard = []
         elif step.kind == "reconnect":

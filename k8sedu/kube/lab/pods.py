@@ -27,20 +27,20 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Action, Button, Control, Document, Prompt, TextBox
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, told
-from k8sedu.stage.widgets.history import UNDO, History, dropped, fork
+from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions, fork
 from k8sedu.trace import Frozen, Trace
 
 SECOND_US = 1_000_000
 BEGIN_US = 10 * SECOND_US
 """The simulated time for which Pods run before the laboratory opens."""
-GO_ON_US = 45 * SECOND_US
+RUN_AFTER_ACTION_US = 45 * SECOND_US
 """The simulated time for which Pods run after each action."""
 FILL_US = 110 * SECOND_US
 """The time that a container without a limit needs to fill the node's memory and get its Pod
 evicted.
 """
-SILENT_US = 300 * SECOND_US
+RUN_DISCONNECTED_US = 300 * SECOND_US
 """The time for which the run continues after the node is disconnected, which is long enough for its
 Pods to be evicted.
 """
@@ -94,8 +94,8 @@ class Plan(NamedTuple):
 
     def then(self, line: Fault) -> Plan:
         """Return the plan with a new line, which replaces everything after its time."""
-        longer_waits_us = {"fill": FILL_US, "disconnect": GO_ON_US + 15 * SECOND_US}
-        after_us = longer_waits_us.get(line.kind, GO_ON_US)
+        longer_waits_us = {"fill": FILL_US, "disconnect": RUN_AFTER_ACTION_US + 15 * SECOND_US}
+        after_us = longer_waits_us.get(line.kind, RUN_AFTER_ACTION_US)
         return self._replace(lines=fork(self.lines, line.at_us, line), end_us=line.at_us + after_us)
 
 
@@ -141,7 +141,7 @@ class PodLaboratory(Explorer):
         plan = self.history.done
         return Scenario(SYSTEM, Frozen(plan.arguments), plan.lines)
 
-    @told
+    @records_call
     def type(self, line: str) -> None:
         """Run a line at the end of the run: "kill app", "fill app", "break app liveness", "mend
         app", "delete web"; or a command that only reads, such as "logs web", which sets `printed`.
@@ -181,10 +181,12 @@ class PodLaboratory(Explorer):
                     manifest,
                     _filter_behavior(plan.behavior, manifest),
                     plan.memory,
-                    end_us=GO_ON_US,
+                    end_us=RUN_AFTER_ACTION_US,
                 )
             )
-            return replace(self._build_film(0, plays=True), notice=dropped(len(plan.lines)))
+            return replace(
+                self._build_film(0, plays=True), notice=describe_replaced_actions(len(plan.lines))
+            )
         text = (
             _click_to_command(event.action, event.shape or "") if event.action else str(event.value)
         )
@@ -213,7 +215,9 @@ class PodLaboratory(Explorer):
             self._input_text = text
             return self._build_film()
         self.printed = _find_exec_output(self.trace, line) or line.format(SYSTEM)
-        return replace(self._build_film(now_us, plays=True), notice=dropped(replaced_count))
+        return replace(
+            self._build_film(now_us, plays=True), notice=describe_replaced_actions(replaced_count)
+        )
 
     # -- the film ----------------------------------------------------------------------------------
 
@@ -245,7 +249,7 @@ class PodLaboratory(Explorer):
         )
 
     def _choose_run_length_us(self) -> int:
-        return SILENT_US if _is_cut(self.trace[-1].frame) else GO_ON_US
+        return RUN_DISCONNECTED_US if _is_cut(self.trace[-1].frame) else RUN_AFTER_ACTION_US
 
     def _build_controls(self) -> Iterator[Control]:
         plan = self.history.done

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from k8sedu.kube.sim.reconciliation import MOST, Moment, tell
+from k8sedu.kube.sim.reconciliation import MAX_REPLICAS, Moment, tell
 from k8sedu.kube.views.replicas import replicas_film
 from k8sedu.language import Words
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
 from k8sedu.stage.animation.document import Document, Slider
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace, freeze
 
 STORY: tuple[int | str, ...] = (3, "oldest")
@@ -76,7 +76,7 @@ class ReplicasLaboratory(Explorer):
             "replicas",
             Words("desired Pods", "期望的 Pod 数"),
             low=0,
-            high=MOST,
+            high=MAX_REPLICAS,
             step=1,
             value=desired,
         )
@@ -97,7 +97,7 @@ class ReplicasLaboratory(Explorer):
         if action is None:
             return None
         kept_count = self._find_action_index(event.step) + 1
-        notice = dropped(len(self.orders) - kept_count)
+        notice = describe_replaced_actions(len(self.orders) - kept_count)
         self.history.change((*self.orders[:kept_count], action))
         film = self._build_film(start=len(self.moments) - len(self.history.run[-1]))
         return replace(film, plays=True, notice=notice)

@@ -37,9 +37,9 @@ from k8sedu.text.shell_words import variable_lines
 
 SHOWN_S = 90
 """The length of the live film, in simulated seconds."""
-AGAIN_S = 0.7
+REFRESH_INTERVAL_S = 0.7
 """The minimum time between two updates of the film, in seconds."""
-DONE = ("command", "fault")
+USER_ACTION_KINDS = ("command", "fault")
 """The kinds of steps that are user actions."""
 CONFIG = """\
 apiVersion: v1
@@ -117,7 +117,7 @@ def config_of(served: ServedCluster) -> str:
     )
 
 
-def newest(served: ServedCluster, *, seen: int = 0) -> Document:
+def draw_recent_film(served: ServedCluster, *, seen: int = 0) -> Document:
     """Return the film of the last 90 simulated seconds.
 
     For a new viewer, the film opens at the end. If there is a new user action, it opens at the last
@@ -133,7 +133,9 @@ def newest(served: ServedCluster, *, seen: int = 0) -> Document:
     last_s = trace.duration_us / 1e6
     start_s = last_s
     if first_unseen:
-        action_times_s = [step.time_us / 1e6 for step in trace[first_unseen:] if step.kind in DONE]
+        action_times_s = [
+            step.time_us / 1e6 for step in trace[first_unseen:] if step.kind in USER_ACTION_KINDS
+        ]
         start_s = action_times_s[-1] if action_times_s else 0
     document = film(trace, since_s=max(0.0, last_s - SHOWN_S), start_s=start_s)
     return replace(document, plays=bool(first_unseen))
@@ -148,7 +150,7 @@ class Followed(Player):
         """Show the current state of the cluster, and watch for changes."""
         self.served = served
         self._shown_step_count = served.steps
-        super().__init__(newest(served))
+        super().__init__(draw_recent_film(served))
         self._has_changed = threading.Event()
         served.told = self._has_changed.set
         threading.Thread(
@@ -156,13 +158,13 @@ class Followed(Player):
         ).start()
 
     def _refresh_until_stopped(self) -> None:
-        """Update the film after changes, at most once per `AGAIN_S`."""
-        while not self.served.is_over.wait(AGAIN_S):
+        """Update the film after changes, at most once per `REFRESH_INTERVAL_S`."""
+        while not self.served.is_over.wait(REFRESH_INTERVAL_S):
             if self._has_changed.is_set():
                 self._has_changed.clear()
                 previous_count = self._shown_step_count
                 self._shown_step_count = self.served.steps
-                self.show(newest(self.served, seen=previous_count))
+                self.show(draw_recent_film(self.served, seen=previous_count))
 
 
 def follow(served: ServedCluster) -> Followed:
@@ -202,7 +204,7 @@ def _serve_film_json(served: ServedCluster, request: Request) -> Answer:
     if client_version == version:
         return Answer(204)
     film_data: Any = encode(
-        newest(served, seen=int(client_version) if client_version.isdecimal() else 0)
+        draw_recent_film(served, seen=int(client_version) if client_version.isdecimal() else 0)
     )
     return Answer(
         200,

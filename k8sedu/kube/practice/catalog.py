@@ -14,7 +14,7 @@ from typing import cast
 
 from k8sedu.kube.practice import tasks
 from k8sedu.kube.practice.rules import GROUND_RULES
-from k8sedu.kube.practice.task import GROUPS, LEVELS, Make, Task, TaskError
+from k8sedu.kube.practice.task import GROUPS, LEVELS, Task, TaskError, TaskFactory
 
 
 @cache
@@ -31,7 +31,7 @@ def names() -> tuple[str, ...]:
     return tuple(sorted(task_names, key=sort_key))
 
 
-def find(name: str) -> Make:
+def find(name: str) -> TaskFactory:
     """Return the function that creates a task with random values. Built-in tasks have the ground
     rules.
 
@@ -61,7 +61,7 @@ def _add_ground_rules(task: Task) -> Task:
     return replace(task, rules=task.rules or GROUND_RULES)
 
 
-def _load_task_file(path: Path) -> Make:
+def _load_task_file(path: Path) -> TaskFactory:
     if not path.is_file():
         raise TaskError(f"there is no file {path.name!r}")
     try:
@@ -70,7 +70,7 @@ def _load_task_file(path: Path) -> Make:
         raise TaskError(f"{path.name} cannot be run: {type(error).__name__}: {error}") from error
     if not callable(make_task):
         raise TaskError(f"{path.name} does not define a function task(random) -> Task")
-    return cast(Make, make_task)
+    return cast(TaskFactory, make_task)
 
 
 def summary_of(name: str) -> Task:

@@ -14,10 +14,10 @@ from k8sedu.kube.kubelet.configuration import MissingError, texts, variables
 from k8sedu.kube.practice.attempt import State, object_name
 
 
-def shows(item: Mapping[str, Any], value: str) -> bool:
+def exposes_value(item: Mapping[str, Any], value: str) -> bool:
     """Return whether an object contains a value, in plain text or in Base64.
 
-    >>> shows({"kind": "Secret", "data": {"a": "MTIz"}}, "123")
+    >>> exposes_value({"kind": "Secret", "data": {"a": "MTIz"}}, "123")
     True
     """
     encoded = item.get("data" if item.get("kind") == "Secret" else "binaryData") or {}

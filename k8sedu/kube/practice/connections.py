@@ -18,7 +18,7 @@ from k8sedu.language import Words
 BUSYBOX = "busybox:1.37"
 FIRST_S = 15
 """When the first connection is opened, so that new Pods have time to start."""
-APART_S = 3
+CONNECTION_INTERVAL_S = 3
 
 
 class Connection(NamedTuple):
@@ -78,14 +78,14 @@ def new_pod(name: str, *options: str) -> str:
 def lines_for(connections: Sequence[Connection]) -> str:
     """Return the lines that open the connections. They must be the last ones of `afterwards`."""
     return "".join(
-        f"at {FIRST_S + APART_S * number}s {connection.command}\n"
+        f"at {FIRST_S + CONNECTION_INTERVAL_S * number}s {connection.command}\n"
         for number, connection in enumerate(connections)
     )
 
 
 def seconds_for(connections: Sequence[Connection]) -> int:
     """Return how long the lines of the connections take."""
-    return FIRST_S + APART_S * len(connections)
+    return FIRST_S + CONNECTION_INTERVAL_S * len(connections)
 
 
 def checks_for(connections: Sequence[Connection]) -> tuple[Check, ...]:

@@ -255,7 +255,7 @@ HEADER_CHANGES = {
         "The headers that are removed.", _string_schema("The name of a header.")
     ),
 }
-NEW_PLACE = {
+NEW_LOCATION_FIELDS = {
     "hostname": _string_schema("The new host.", DOMAIN),
     "path": _union_schema(
         "The new path.",
@@ -291,9 +291,11 @@ FILTER = _union_schema(
         statusCode=_integer_schema(
             "The status.", 301, 308, enum=[301, 302, 303, 307, 308], default=302
         ),
-        **NEW_PLACE,
+        **NEW_LOCATION_FIELDS,
     ),
-    URLRewrite=_object_schema("Changes the host or the path that the backend sees.", **NEW_PLACE),
+    URLRewrite=_object_schema(
+        "Changes the host or the path that the backend sees.", **NEW_LOCATION_FIELDS
+    ),
     ExtensionRef=_unchecked_schema("A filter of a particular controller."),
     CORS=_unchecked_schema("Allows requests from the pages of other origins."),
 )

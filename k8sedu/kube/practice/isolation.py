@@ -12,7 +12,7 @@ from k8sedu.kube.api.matching.network_policy import Direction
 from k8sedu.kube.apiserver.services.resolver import assumed_server
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.task import Check
-from k8sedu.kube.practice.traffic import App, Peer, Port, Traffic, ends
+from k8sedu.kube.practice.traffic import App, Peer, Port, Traffic, order_client_and_server
 from k8sedu.kube.sim.curl import POD_NETWORK
 from k8sedu.language import Words
 
@@ -52,7 +52,7 @@ def is_closed(
         other_peers = traffic.pods_of(peers) if isinstance(peers, App) else peers(traffic)
         app_parties = [peer.party for peer in traffic.running(app)]
         for app_pod, other_peer in product(traffic.pods_of(app), other_peers):
-            client, server = ends(direction, app_pod, other_peer)
+            client, server = order_client_and_server(direction, app_pod, other_peer)
             ports = [port for port in traffic.open_ports(client, server) if port not in but]
             if ports and other_peer.party not in app_parties:
                 en = f"The policies let {client.who.en} reach {server.who.en} on port {ports[0]}."
@@ -132,7 +132,7 @@ def _find_restriction(
     traffic: Traffic, direction: Direction, pod: Peer, peer: Peer
 ) -> Words | None:
     """Return how the policies that select a Pod block its connections with a peer, or None."""
-    client, server = ends(direction, pod, peer)
+    client, server = order_client_and_server(direction, pod, peer)
     containers = pod.party.pod.spec.containers if pod.party.pod and direction == "Ingress" else ()
     declared_ports = [
         Port(port.container_port, port.protocol)

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.practice.attempt import NO_FOLDER, SECOND_US, Attempt, Folder, State
-from k8sedu.kube.practice.task import Check, Make, Script, Session, Task, TaskError
+from k8sedu.kube.practice.task import Check, Script, Session, Task, TaskError, TaskFactory
 from k8sedu.kube.rest.metrics_api import registration
 from k8sedu.kube.sim import LiveCluster, Settings
 from k8sedu.kube.sim.lines import SYSTEM
@@ -71,12 +71,12 @@ class Verdict(NamedTuple):
         return tuple(check.name.en for check, problem in self.problems if problem is not None)
 
 
-def draw(make: Make, seed: int) -> Task:
+def draw(make: TaskFactory, seed: int) -> Task:
     """Return the task for a seed."""
     return make(Random(seed))
 
 
-def prepared(
+def prepare_task_cluster(
     task: Task, *, seed: int, clock_ms: int | None = None, certificate: str = ""
 ) -> LiveCluster:
     """Return the cluster of a task at the moment when the student takes over. If there are external
@@ -128,7 +128,7 @@ def judge(
         certificate: the certificate of the cluster's authority.
         folder: the student's folder, if the task needs real programs.
     """
-    live = prepared(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
+    live = prepare_task_cluster(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
     begin = State(live)
     student_lines = tuple(lines)
     now_us = max([now_us, live.now_us, *(line.at_us for line in student_lines)])
@@ -178,7 +178,7 @@ def session_of(
     task: Task, session: Session, *, seed: int, clock_ms: int | None = None
 ) -> tuple[Fault, ...]:
     """Return the lines of a good or a wrong session, with times since the cluster started. A served
-    cluster has other generated names, so its session needs its `clock_ms`, as in `prepared`.
+    cluster has other generated names, so its session needs its `clock_ms`, as in `prepare_task_cluster`.
 
     Raises:
         TaskError: the session is a script, which only `rehearsal.work_of` can run.
@@ -186,7 +186,7 @@ def session_of(
     if isinstance(session, Script):
         raise TaskError("got a script for real programs, expected kubectl commands with times")
     if not isinstance(session, str):
-        session = session(State(prepared(task, seed=seed, clock_ms=clock_ms)))
+        session = session(State(prepare_task_cluster(task, seed=seed, clock_ms=clock_ms)))
     return lines_of(session, since_us=task.begin_s * SECOND_US)
 
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.laboratory import Laboratory
-from k8sedu.kube.lab.orders import OUTAGES
+from k8sedu.kube.lab.menu_commands import OUTAGES
 from k8sedu.kube.lab.plan import Plan, check_wait
 from k8sedu.kube.practice.attempt import SECOND_US
 from k8sedu.kube.practice.catalog import find
@@ -25,7 +25,7 @@ from k8sedu.kube.practice.judge import (
 from k8sedu.kube.practice.sheet import solution_files, solution_text, story_html, story_text
 from k8sedu.kube.practice.task import NeedsTerminalError, Task
 from k8sedu.kube.sim.faults import FAULTS
-from k8sedu.language import LANGUAGES, Words, language, speaking
+from k8sedu.language import LANGUAGES, Words, language, using_language
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.widgets.explore import Event, opens
@@ -148,7 +148,7 @@ class PracticeLaboratory(Laboratory):
 
     def _ipython_display_(self) -> None:
         """Show the story above the cluster."""
-        with speaking(self.language or language()):
+        with using_language(self.language or language()):
             show_html(story_html(self.task), story_text(self.task).strip())
         super()._ipython_display_()
 
@@ -169,7 +169,7 @@ def _load_notebook_task(name: str, seed: int, code: str | None = None) -> Task:
         f" terminal: run {command}",
         f"题目 {name} 需要真正的 {programs.zh}，只能在终端里做：请运行 {command}",
     )
-    with speaking(code or language()):
+    with using_language(code or language()):
         raise NeedsTerminalError(refusal.in_())
 
 
@@ -177,7 +177,7 @@ def _render_in_both_languages(render: Callable[[], str]) -> Words:
     """Call a function once in each language, and return both texts."""
     texts = []
     for code in LANGUAGES:
-        with speaking(code):
+        with using_language(code):
             texts.append(render())
     return Words(*texts)
 

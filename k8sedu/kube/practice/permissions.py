@@ -19,8 +19,8 @@ from k8sedu.kube.apiserver.rbac import (
     Attributes,
     Document,
     User,
-    covers,
-    is_meant,
+    matches_subject,
+    rule_allows,
     user_called,
 )
 from k8sedu.kube.practice.attempt import State, object_name
@@ -72,7 +72,7 @@ class Permission(NamedTuple):
         }
         path = other.resource if other.group == NO_GROUP else ""
         request = Attributes(other.verb, other.group, other.resource, name=other.name, path=path)
-        return self.namespace in {"", other.namespace} and covers(rule, request)
+        return self.namespace in {"", other.namespace} and rule_allows(rule, request)
 
 
 def permissions(state: State, user: str) -> tuple[Permission, ...]:
@@ -87,7 +87,7 @@ def _collect_permissions(state: State, user: User) -> tuple[Permission, ...]:
         permission
         for binding in bindings(state)
         for subject in binding.get("subjects") or ()
-        if is_meant(subject, user, binding["metadata"].get("namespace", ""))
+        if matches_subject(subject, user, binding["metadata"].get("namespace", ""))
         for permission in granted_by(state, binding)
     )
     return tuple(dict.fromkeys(grants))

@@ -16,7 +16,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from k8sedu.host.files import write_whole
-from k8sedu.host.installing import PROGRAMS, for_packages, for_program
+from k8sedu.host.installing import PROGRAMS, install_hint_for_packages, install_hint_for_program
 from k8sedu.kube.practice.attempt import Output
 from k8sedu.kube.practice.task import Inspection, Task, TaskError
 from k8sedu.language import Words
@@ -43,7 +43,7 @@ OVERRIDES = (
 )
 """The variables that override the kubeconfig, or that name a real etcd."""
 TIMEOUT_S = 60
-MOST_FOLDER_BYTES = 64 * 2**20
+MAX_FOLDER_BYTES = 64 * 2**20
 """How much of a student's folder is read."""
 
 
@@ -58,9 +58,9 @@ def missing_programs(task: Task) -> list[str]:
 def how_to_get(program: str) -> Words:
     """Return a sentence that says how to install a missing program on this machine."""
     if program == GRPC:
-        advice = for_packages(GRPC)
+        advice = install_hint_for_packages(GRPC)
     elif program in PROGRAMS:
-        advice = for_program(program)
+        advice = install_hint_for_program(program)
     else:
         return Words(f"{program} is not on the PATH.", f"PATH 中找不到 {program}。")
     return Words(f"To get {program}: {advice}", f"安装 {program} 的方法：{advice}")
@@ -81,7 +81,7 @@ def require_programs(task: Task) -> None:
         raise TaskError(refusal.in_())
 
 
-def without_client_settings(environment: Mapping[str, str]) -> dict[str, str]:
+def strip_client_settings(environment: Mapping[str, str]) -> dict[str, str]:
     """Return an environment without the variables that send helm or etcdctl to a real cluster."""
     return {name: text for name, text in environment.items() if name not in OVERRIDES}
 
@@ -92,7 +92,7 @@ def run_program(command: str, *, folder: Path, home: Path) -> Output:
     """
     program, *arguments = shlex.split(command)
     environment = {
-        **without_client_settings(os.environ),
+        **strip_client_settings(os.environ),
         "KUBECONFIG": str(home / "kubeconfig"),
         "KUBECACHEDIR": str(home / "cache"),
         "KUBERC": "off",
@@ -149,7 +149,7 @@ def read_folder(folder: Path) -> dict[str, bytes]:
             if path.is_file():
                 sizes[path] = path.stat().st_size
     files: dict[str, bytes] = {}
-    remaining_bytes = MOST_FOLDER_BYTES
+    remaining_bytes = MAX_FOLDER_BYTES
     for path in sorted(sizes, key=sizes.__getitem__):
         remaining_bytes -= sizes[path]
         if remaining_bytes < 0:

@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.manifests import deployment, readiness, service
-from k8sedu.kube.practice.rendered import drift, objects_in, wrong_setting
+from k8sedu.kube.practice.rendered import describe_wrong_setting, drift, objects_in
 from k8sedu.kube.practice.task import Check
 from k8sedu.language import Words
 
@@ -136,7 +136,7 @@ def release_has(
                 f"The release {release} uses a different chart: {changed} differs.",
                 f"release {release} 用的不是给定的 chart：{changed} 不一样。",
             )
-        mismatch = wrong_setting(dict(_flatten_values(revision.values)), values)
+        mismatch = describe_wrong_setting(dict(_flatten_values(revision.values)), values)
         if mismatch is None:
             return None
         return Words(

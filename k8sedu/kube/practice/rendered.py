@@ -109,16 +109,16 @@ def _resolve_environment(
     return environment
 
 
-def wrong_setting(found: Mapping[str, str], wanted: Mapping[str, str]) -> Words | None:
+def describe_wrong_setting(actual: Mapping[str, str], expected: Mapping[str, str]) -> Words | None:
     """Return the first setting that does not have its wanted value, as the end of a sentence."""
-    for name, value in wanted.items():
-        if name not in found:
+    for name, value in expected.items():
+        if name not in actual:
             return Words(
                 f"no value for {name}, expected {value}.", f"没有设置 {name}，应为 {value}。"
             )
-        if found[name] != value:
+        if actual[name] != value:
             return Words(
-                f"{name} {found[name]}, expected {value}.",
-                f"{name} 是 {found[name]}，应为 {value}。",
+                f"{name} {actual[name]}, expected {value}.",
+                f"{name} 是 {actual[name]}，应为 {value}。",
             )
     return None

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.kube.practice.attempt import NO_FOLDER, Folder
-from k8sedu.kube.practice.judge import Verdict, judge, lines_of, prepared
+from k8sedu.kube.practice.judge import Verdict, judge, lines_of, prepare_task_cluster
 from k8sedu.kube.practice.programs import read_folder, run_inspection, write_folder
 from k8sedu.kube.practice.task import ENDPOINT, Task
 from k8sedu.kube.rest.certificates import Authority
@@ -82,7 +82,7 @@ class ServedTask(ServedCluster):
             clock_ms -= clock_ms % SCHEDULE_MS
         authority = Authority(new_key())
         certificate = Credentials(authority, clock_ms=clock_ms).certificate
-        live = prepared(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
+        live = prepare_task_cluster(task, seed=seed, clock_ms=clock_ms, certificate=certificate)
         self._etcd = ExitStack()
         self._endpoint = ENDPOINT
         store = self._serve_etcd() if "etcdctl" in task.programs else None

@@ -10,7 +10,7 @@ from k8sedu.kube.practice.task import ENDPOINT, GROUPS, LEVELS, Script, Task
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.language import Words, language
 from k8sedu.sim.grammar import split_time
-from k8sedu.stage.widgets.sentence import with_code
+from k8sedu.stage.widgets.sentence import format_inline_code
 
 WIDTH = 88
 SMALL = "font-size: 13px; font-weight: normal"
@@ -22,7 +22,7 @@ ABOUT_ENDPOINT = Words(
 )
 
 
-def about(task: Task) -> Words:
+def format_task_subtitle(task: Task) -> Words:
     """Return a task's group and level, and the time that it takes."""
     group = GROUPS[task.group]
     level = LEVELS[task.level]
@@ -44,7 +44,7 @@ def story_text(task: Task) -> str:
     story = _wrap_paragraph(task.story.in_())
     goal = _wrap_paragraph(f"→ {task.goal.in_()}")
     rules = f"\n{_wrap_paragraph(rules_of(task).in_())}\n" if task.rules else ""
-    return f"\n{task.title.in_()}\n{about(task).in_()}\n\n{story}\n\n{goal}\n{rules}"
+    return f"\n{task.title.in_()}\n{format_task_subtitle(task).in_()}\n\n{story}\n\n{goal}\n{rules}"
 
 
 def story_html(task: Task) -> str:
@@ -54,7 +54,9 @@ def story_html(task: Task) -> str:
     rules = f'<p style="{SMALL}">{html_of(rules_of(task))}</p>' if task.rules else ""
     story = f"<p>{html_of(task.story)}</p>"
     goal = f"<p><b>{html_of(task.goal)}</b></p>"
-    subtitle = f'<span style="{SMALL}; display: inline-block">{html_of(about(task))}</span>'
+    subtitle = (
+        f'<span style="{SMALL}; display: inline-block">{html_of(format_task_subtitle(task))}</span>'
+    )
     heading = f'<h3 style="margin: 4px 0">{html_of(task.title)}&emsp;{subtitle}</h3>'
     columns = f'<div style="{COLUMN}">{story}</div><div style="{COLUMN}">{goal}</div>'
     body = f'<div style="{COLUMNS}">{columns}</div>'
@@ -63,7 +65,7 @@ def story_html(task: Task) -> str:
 
 def html_of(text: Words) -> str:
     """Return a sentence as HTML, with its commands in a fixed-width font."""
-    return with_code(text.in_())
+    return format_inline_code(text.in_())
 
 
 def solution_files(task: Task, *, seed: int) -> dict[str, str]:

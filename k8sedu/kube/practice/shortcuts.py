@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.practice.attempt import SECOND_US, Attempt, State
 from k8sedu.kube.practice.catalog import find
-from k8sedu.kube.practice.judge import conclude, draw, prepared
+from k8sedu.kube.practice.judge import conclude, draw, prepare_task_cluster
 from k8sedu.kube.practice.manifests import manifest, patch, patch_pods
 from k8sedu.kube.practice.rehearsal import set_up, work_of
 from k8sedu.kube.practice.rules import applications
@@ -75,18 +75,24 @@ def passing_shortcuts(task: str | Task, *, seed: int = 0, after_mistakes: bool =
     seeded_task = set_up(draw(find(task), seed) if isinstance(task, str) else task, seed=seed)
     untouched = _Trial(seeded_task, "", seed=seed)
     passing = untouched.passing(
-        *harmful(untouched.now), *forceful(untouched.now), *lazy(seeded_task)
+        *list_harmful_shortcuts(untouched.now),
+        *list_forceful_shortcuts(untouched.now),
+        *list_lazy_shortcuts(seeded_task),
     )
     solved = _Trial(seeded_task, seeded_task.solution, seed=seed)
-    passing += [f"the solution, then {name}" for name in solved.passing(*harmful(solved.now))]
+    passing += [
+        f"the solution, then {name}" for name in solved.passing(*list_harmful_shortcuts(solved.now))
+    ]
     for number, mistake in enumerate(seeded_task.mistakes if after_mistakes else (), 1):
         mistaken = _Trial(seeded_task, mistake.session, seed=seed)
-        names = mistaken.passing(*harmful(mistaken.now), *forceful(mistaken.now))
+        names = mistaken.passing(
+            *list_harmful_shortcuts(mistaken.now), *list_forceful_shortcuts(mistaken.now)
+        )
         passing += [f"mistake {number}, then {name}" for name in names]
     return passing
 
 
-def harmful(state: State) -> Iterator[Shortcut]:
+def list_harmful_shortcuts(state: State) -> Iterator[Shortcut]:
     """Yield the shortcuts that no good answer contains."""
     for name in applications(state):
         yield Shortcut(f"delete {name}", (f"delete {_format_target(state, name)} --wait=false",))
@@ -118,7 +124,7 @@ def harmful(state: State) -> Iterator[Shortcut]:
                 yield Shortcut(f"pin {name} to {node}", (pin,))
 
 
-def forceful(state: State) -> Iterator[Shortcut]:
+def list_forceful_shortcuts(state: State) -> Iterator[Shortcut]:
     """Yield the shortcuts that use force on whatever is stuck. A good answer may contain them."""
     ready = {key for key, pod in state.frame.pods.items() if pod.ready}
     stuck = [key.partition("/") for key in state.frame.pods if key not in ready]
@@ -143,7 +149,7 @@ def forceful(state: State) -> Iterator[Shortcut]:
             yield Shortcut(f"finalize {name}", (request,))
 
 
-def lazy(task: Task) -> Iterator[Shortcut]:
+def list_lazy_shortcuts(task: Task) -> Iterator[Shortcut]:
     """Yield the shortcuts that a student can try without inspecting the cluster."""
     for name in task.files:
         yield Shortcut(f"apply {name}", (f"apply -f {name}",))
@@ -179,7 +185,7 @@ class _Trial:
 
     def _replay_session(self) -> LiveCluster:
         work = self._work
-        live = prepared(
+        live = prepare_task_cluster(
             self._task, seed=work.seed, clock_ms=work.clock_ms, certificate=work.certificate
         )
         self._begin = State(live)

@@ -192,5 +192,5 @@ class Task:
         return {**self.hidden_files, **self.files}
 
 
-Make: TypeAlias = Callable[[Random], Task]
+TaskFactory: TypeAlias = Callable[[Random], Task]
 """The function `task` of a task's file."""

@@ -38,7 +38,7 @@ FIRST_NAMED_PORT = 61000
 INTERNET = IPv4Address("203.0.113.10")
 NO_HOSTS = tuple(map(IPv4Network, ("0.0.0.0/8", "127.0.0.0/8", "10.96.0.0/12")))
 """Networks that policies never see. The last one has the Services, whose addresses are replaced."""
-MOST_LABEL_SETS = 256
+MAX_LABEL_SETS = 256
 """Selectors with more than eight unrelated keys could make the search take hours."""
 
 
@@ -245,9 +245,9 @@ class Traffic:
         )
 
 
-def ends(direction: Direction, own: Peer, other: Peer) -> tuple[Peer, Peer]:
-    """Return the client and the server of a connection that has this direction for `own`."""
-    return (other, own) if direction == "Ingress" else (own, other)
+def order_client_and_server(direction: Direction, pod: Peer, peer: Peer) -> tuple[Peer, Peer]:
+    """Return the client and the server of a connection that has this direction for `pod`."""
+    return (peer, pod) if direction == "Ingress" else (pod, peer)
 
 
 def label_classes(
@@ -287,7 +287,7 @@ def label_classes(
                 for group in groups
             )
             classes.setdefault(matching, extended)
-        examples = sorted(classes.values(), key=len)[:MOST_LABEL_SETS]
+        examples = sorted(classes.values(), key=len)[:MAX_LABEL_SETS]
     return examples
 
 

@@ -10,7 +10,7 @@ Read in this order:
 5. `node`: `route(packet, node, mode)` follows a packet through a node; `routes`: only the result
 6. `cluster`, `addressing`: nodes, Pods and Services from manifests, and the client and target of a
    request
-7. `reach`, `seen`, `listening`: the result that the client sees, which depends on more than a
+7. `reach`, `client_result`, `listening`: the result that the client sees, which depends on more than a
    node's rules
 8. `faults`, `sim`, `frames`: Pods fail and are replaced, and each node syncs at its own time;
    `service_states`: a Service in a whole cluster

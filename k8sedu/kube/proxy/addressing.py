@@ -18,11 +18,21 @@ from typing import NamedTuple, cast
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.apiserver.services.dns import ZONE, Dns, search, service_of
-from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, PodDns, in_hosts_file, pod_dns
+from k8sedu.kube.apiserver.services.pod_dns import (
+    CLUSTER_DNS,
+    PodDns,
+    look_up_in_hosts_file,
+    pod_dns,
+)
 from k8sedu.kube.apiserver.services.resolver import POD_NAME, records_of
 from k8sedu.kube.controllers.services.pod_endpoints import ENDED, ips_of
 from k8sedu.kube.proxy.cluster import ProxyCluster
-from k8sedu.kube.proxy.external_names import EVERYWHERE, ExternalName, external_name, followed
+from k8sedu.kube.proxy.external_names import (
+    BUILT_IN_SERVICES,
+    ExternalName,
+    find_external_name,
+    follow_aliases,
+)
 from k8sedu.kube.proxy.packet import Packet, Protocol
 from k8sedu.text.spelling import nearest
 
@@ -45,7 +55,7 @@ SCHEMES: Mapping[str, tuple[str, int]] = {
     "nats": ("TCP", 4222),
 }
 """Scheme of a URL → protocol and default port."""
-MOST_NAMES = 8
+MAX_LISTED_SERVICES = 8
 """Maximum number of Services that the error for an unknown name lists."""
 LOOPBACK = "127.0.0.1"
 WORLD = "203.0.113.9"
@@ -197,14 +207,14 @@ def target_of(
     name = typed_host.lower()  # names are not case-sensitive
     if resolver is not None and url == text:  # `svc/web` is not a DNS name
         name = _apply_search_domains(name, resolver, cluster, namespace)
-    resolved_name = followed(name, cluster.services, namespace=namespace)
+    resolved_name = follow_aliases(name, cluster.services, namespace=namespace)
     host, aliases = resolved_name
     service = service_of(host, cluster.services, namespace=namespace)
     ip = None if aliases else _address_of(host, cluster, namespace)
     if service is None and ip is None:
         default_protocol, default_port = SCHEMES.get(protocol, ("TCP", 0))
         number = int(port) if port.isdigit() else default_port
-        external = external_name(resolved_name, number, cluster.services, namespace=namespace)
+        external = find_external_name(resolved_name, number, cluster.services, namespace=namespace)
         if external is None:
             raise NoSuchNameError(_describe_unknown_name(typed_host, host, cluster, namespace))
         raise ExternalNameError(external._replace(port=number, protocol=default_protocol))
@@ -240,7 +250,7 @@ def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
     if pod is None or host is None:
         return text
     group = 1 if host[1] else 2
-    address = in_hosts_file(pod, host[group])
+    address = look_up_in_hosts_file(pod, host[group])
     return f"{text[: host.start(group)]}{address}{text[host.end(group) :]}" if address else text
 
 
@@ -257,7 +267,7 @@ def _apply_search_domains(
     dns = Dns([*cluster.services.values(), *cluster.slices])
     services = {
         f"{service}.{service_namespace}.svc.{ZONE}."
-        for service_namespace, service in (*cluster.services, *EVERYWHERE)
+        for service_namespace, service in (*cluster.services, *BUILT_IN_SERVICES)
     }
 
     def find_existing(names: Iterable[str]) -> str:
@@ -298,9 +308,13 @@ def _describe_unknown_name(
     }
     closest = by_short_name.get(nearest(host.partition(".")[0], by_short_name), "")
     suggestions = [closest, *(name for name in names if name != closest)] if closest else names
-    overflow = f" and {len(suggestions) - MOST_NAMES} more" if len(suggestions) > MOST_NAMES else ""
+    overflow = (
+        f" and {len(suggestions) - MAX_LISTED_SERVICES} more"
+        if len(suggestions) > MAX_LISTED_SERVICES
+        else ""
+    )
     query = f"{typed_host!r} (looked up from namespace {namespace})"
-    listing = choices(suggestions[:MOST_NAMES], nothing="the cluster has no Services")
+    listing = choices(suggestions[:MAX_LISTED_SERVICES], nothing="the cluster has no Services")
     return f"no such name: the cluster's DNS has no record for {query}{listing}{overflow}"
 
 

@@ -265,7 +265,7 @@ def _has_serving_backend(backends: Backends, name: ServicePortName) -> bool:
     return any(backend.is_serving for backend in backends.get(name, ()))
 
 
-def all_of(objects: Iterable[ApiObject], settings: ProxySettings) -> ChangeTracker:
+def track_objects(objects: Iterable[ApiObject], settings: ProxySettings) -> ChangeTracker:
     """Return a new tracker that contains these objects."""
     tracker = ChangeTracker(settings)
     tracker.put(*objects)

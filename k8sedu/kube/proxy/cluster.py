@@ -34,9 +34,17 @@ from k8sedu.kube.api.objects.workloads import (
 from k8sedu.kube.api.replicas import check_replicas
 from k8sedu.kube.apiserver.services.addresses import ServiceAddresses
 from k8sedu.kube.controllers.runtime.ownership import Dependents
-from k8sedu.kube.controllers.services.endpointslice import Draft, labels_of, new_slice, wanted_of
-from k8sedu.kube.controllers.services.endpointslice_mirroring import is_mirrored, mirrored
-from k8sedu.kube.controllers.services.pod_endpoints import ENDED, families_of, in_order, ips_of
+from k8sedu.kube.controllers.services.endpointslice import Draft, draft_slices, labels_of, new_slice
+from k8sedu.kube.controllers.services.endpointslice_mirroring import (
+    draft_mirrored_slices,
+    is_mirrored,
+)
+from k8sedu.kube.controllers.services.pod_endpoints import (
+    ENDED,
+    families_of,
+    ips_of,
+    sort_pods_by_name,
+)
 from k8sedu.kube.controllers.services.selected_pods import makes_endpoints
 from k8sedu.kube.proxy.backends import SERVICE_NAME
 from k8sedu.kube.proxy.node import ModeName, ProxyNode
@@ -152,9 +160,9 @@ class ProxyCluster:
                 continue
             for family in families_of(service):
                 drafts = (
-                    mirrored(manual_endpoints, family)
+                    draft_mirrored_slices(manual_endpoints, family)
                     if manual_endpoints is not None
-                    else wanted_of(service, pods, family, self.nodes)
+                    else draft_slices(service, pods, family, self.nodes)
                 )
                 yield from (
                     _build_slice(service, draft, index)
@@ -163,7 +171,7 @@ class ProxyCluster:
 
     def _select_pods(self, service: Service) -> list[Pod]:
         selector = selectors.of_labels(service.spec.selector)
-        return in_order(
+        return sort_pods_by_name(
             pod
             for pod in self.pods.values()
             if pod.namespace == service.namespace and selector.matches(pod.labels)

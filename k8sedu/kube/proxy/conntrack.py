@@ -190,7 +190,7 @@ class Conntrack:
                 heappush(self._deadlines, (connection.expires_ms, flow))
         return removed_count
 
-    def clean(self, told: Iterable[str]) -> int:
+    def clean(self, lines: Iterable[str]) -> int:
         """Remove the connections that kube-proxy lists after a sync, in the format of
         `stale_connections`. Return how many were removed.
 
@@ -202,7 +202,7 @@ class Conntrack:
         ... )
         (0, 1)
         """
-        filters = [_ConnectionFilter.parse(line) for line in told]
+        filters = [_ConnectionFilter.parse(line) for line in lines]
         if not filters:
             return 0
         stale = [

@@ -24,7 +24,7 @@ from k8sedu.language import Words
 
 Name = tuple[str, str]
 """Namespace and name of a Service."""
-EVERYWHERE: Mapping[Name, tuple[int, Words]] = {
+BUILT_IN_SERVICES: Mapping[Name, tuple[int, Words]] = {
     ("default", "kubernetes"): (1, Words("the API server", " API 服务器")),
     ("kube-system", "kube-dns"): (10, Words("the DNS server", " DNS 服务器")),
 }
@@ -53,7 +53,7 @@ class Followed(NamedTuple):
     """The resolved Services of type ExternalName, in order."""
 
 
-def followed(host: str, services: Mapping[Name, Service], *, namespace: str) -> Followed:
+def follow_aliases(host: str, services: Mapping[Name, Service], *, namespace: str) -> Followed:
     """Resolve a name through all Services of type ExternalName. If the aliases form a loop, the
     name is returned unresolved.
 
@@ -61,7 +61,7 @@ def followed(host: str, services: Mapping[Name, Service], *, namespace: str) -> 
     ...     {"name": "db", "namespace": "shop"},
     ...     {"type": "ExternalName", "externalName": "db.example.com"},
     ... )
-    >>> followed(
+    >>> follow_aliases(
     ...     "db", {("shop", "db"): Service.of({"metadata": meta, "spec": spec})}, namespace="shop"
     ... )
     Followed(host='db.example.com.', aliases=('shop/db',))
@@ -78,35 +78,35 @@ def followed(host: str, services: Mapping[Name, Service], *, namespace: str) -> 
     return Followed(host, aliases)
 
 
-def external_name(
-    found: Followed, port: int, services: Mapping[Name, Service], *, namespace: str
+def find_external_name(
+    resolved_name: Followed, port: int, services: Mapping[Name, Service], *, namespace: str
 ) -> ExternalName | None:
     """Return the target of a name that is not in the manifests; None if the name does not exist
     anywhere.
     """
-    name = found.host.rstrip(".")
-    if found.aliases:
+    name = resolved_name.host.rstrip(".")
+    if resolved_name.aliases:
         # An alias cannot point to an IP address, or to a name that the cluster does not have.
         if _looks_like_ip(name) or name.endswith(f".{ZONE}"):
             return None
-        alias = found.aliases[0]
+        alias = resolved_name.aliases[0]
         return ExternalName(name, _explain_alias(alias, name, port), alias)
-    for key, (_, server) in EVERYWHERE.items():
+    for key, (_, server) in BUILT_IN_SERVICES.items():
         service_namespace, service_name = key
         full_name = f"{service_name}.{service_namespace}.svc.{ZONE}"
-        if full_name in search(found.host, namespace=namespace):
+        if full_name in search(resolved_name.host, namespace=namespace):
             return ExternalName(full_name, _explain_built_in_service(key, server))
     if is_forwarded(name, {known_namespace for known_namespace, _ in services}):
         return ExternalName(name, _explain_forwarded_query(name))
     return None
 
 
-def at_usual_address(ip: str, service_cidr: str) -> Words | None:
+def explain_built_in_address(ip: str, service_cidr: str) -> Words | None:
     """Explain that an address usually belongs to a Service that every cluster has, but that the
     manifests do not contain. Return None for any other address.
     """
     first_ip = int(ip_network(service_cidr).network_address)
-    for key, (offset, server) in EVERYWHERE.items():
+    for key, (offset, server) in BUILT_IN_SERVICES.items():
         if int(ip_address(ip)) == first_ip + offset:
             return _explain_built_in_service(key, server)
     return None

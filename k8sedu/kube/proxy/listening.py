@@ -22,7 +22,7 @@ from k8sedu.kube.proxy.cluster import Machine, ProxyCluster
 from k8sedu.language import Words
 
 
-class Door(NamedTuple):
+class HostPortListener(NamedTuple):
     """A Pod that can be reached at a port of its node."""
 
     pod: Pod
@@ -38,7 +38,7 @@ def containers_of(pod: Pod) -> tuple[Container, ...]:
     return (*pod.spec.containers, *sidecars)
 
 
-def declared(pod: Pod, protocol: str = "") -> tuple[int, ...]:
+def list_declared_ports(pod: Pod, protocol: str = "") -> tuple[int, ...]:
     """Return the ports that a Pod's containers declare or use in probes. If a protocol is given,
     return only its ports.
     """
@@ -76,13 +76,15 @@ def is_listening(pod: Pod, port: int, protocol: str = "TCP") -> bool | None:
     ... )
     (True, False, False, None)
     """
-    if port in declared(pod, protocol):
+    if port in list_declared_ports(pod, protocol):
         return True
     containers = containers_of(pod)
     return False if containers and all(container.ports for container in containers) else None
 
 
-def at_node(machine: Machine, port: int, protocol: str, cluster: ProxyCluster) -> Door | None:
+def find_host_port_listener(
+    machine: Machine, port: int, protocol: str, cluster: ProxyCluster
+) -> HostPortListener | None:
     """Return the Pod that listens on a port of a node: one on the host network, or one with a
     `hostPort`.
     """
@@ -95,15 +97,15 @@ def at_node(machine: Machine, port: int, protocol: str, cluster: ProxyCluster) -
                     port_spec.container_port if pod.spec.host_network else port_spec.host_port
                 )
                 if host_port == port and port_spec.protocol == protocol:
-                    return Door(pod, port_spec.container_port)
+                    return HostPortListener(pod, port_spec.container_port)
     return None
 
 
-ONLY = {"is ready": "is not ready", "is running": "is not running"}
+NEGATED_POD_STATES = {"is ready": "is not ready", "is running": "is not running"}
 """What none of several Pods is → the same statement about a single Pod."""
 
 
-def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
+def explain_missing_endpoints(service: Service, cluster: ProxyCluster) -> Words:
     """Return why a Service has no ready endpoint; empty if the manifests do not show the reason."""
     labels = ",".join(f"{key}={value}" for key, value in service.spec.selector.items())
     if not labels:
@@ -128,7 +130,7 @@ def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
         english = (
             f"none of its {len(pods)} Pods {state.en}"
             if len(pods) > 1
-            else f"its only Pod, {pods[0].name}, {ONLY[state.en]}"
+            else f"its only Pod, {pods[0].name}, {NEGATED_POD_STATES[state.en]}"
         )
         return Words(english, f"它的 {len(pods)} 个 Pod {'都' if len(pods) > 1 else ''}{state.zh}")
     missing = [

@@ -28,7 +28,12 @@ from k8sedu.kube.proxy.packet import (
     socket_text,
     strip_kernel_fields,
 )
-from k8sedu.kube.proxy.reasons import answer_lost, delivered, unanswered, unserved
+from k8sedu.kube.proxy.reasons import (
+    answer_lost,
+    explain_bypassing_reply,
+    explain_delivery,
+    explain_unserved_packet,
+)
 from k8sedu.kube.proxy.rule_texts import KNOWN_CONNECTION
 from k8sedu.kube.proxy.settings import ProxySettings, family_of
 from k8sedu.language import Words
@@ -40,7 +45,7 @@ _FIRST_NAT_PORT = 1024
 """Masquerading chooses among the unprivileged source ports."""
 
 
-class Ended(NamedTuple):
+class HookResult(NamedTuple):
     """The result of sending a packet through a hook."""
 
     packet: Packet
@@ -77,7 +82,7 @@ class NetfilterPath:
 
     # -- implemented by each mode ------------------------------------------------------------------
 
-    def ask(self, hook: Hook, packet: Packet) -> Ended:
+    def ask(self, hook: Hook, packet: Packet) -> HookResult:
         """Apply the mode's rules at a hook."""
         raise NotImplementedError
 
@@ -89,7 +94,7 @@ class NetfilterPath:
         """Return the Service port that the packet was sent to, if the steps show it."""
         raise NotImplementedError
 
-    def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
+    def refused(self, packet: Packet, service: str, ended: HookResult) -> Words:
         """Return why the packet did not arrive."""
         raise NotImplementedError
 
@@ -97,7 +102,7 @@ class NetfilterPath:
 
     def walk(self, packet: Packet) -> Walk:
         """Follow the packet to its destination, and its reply back to the sender."""
-        packet = normal(packet)
+        packet = normalize_packet(packet)
         connection = self.conntrack.find(packet, now_ms=self.now_ms)
         result = self.go(packet, connection)
         request_steps = tuple(self.steps)
@@ -153,12 +158,12 @@ class NetfilterPath:
                 )
             reply = strip_kernel_fields(result.packet)
         reason = (
-            delivered(walk.service_port or "the address", endpoint, request, arrived_packet)
+            explain_delivery(walk.service_port or "the address", endpoint, request, arrived_packet)
             if is_served
-            else unserved(request)
+            else explain_unserved_packet(request)
         )
         if reply != request.answer():
-            reason = unanswered(request, reply)
+            reason = explain_bypassing_reply(request, reply)
         return walk._replace(
             outcome=outcome, back=reply_steps, answer=reply, endpoint=endpoint, reason=reason
         )
@@ -177,7 +182,7 @@ class NetfilterPath:
 
     # -- one direction -----------------------------------------------------------------------------
 
-    def go(self, packet: Packet, known: Connection | None) -> Ended:
+    def go(self, packet: Packet, known: Connection | None) -> HookResult:
         """Follow the packet from the sender to the receiver."""
         self.sent = (
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
@@ -199,7 +204,7 @@ class NetfilterPath:
             result = self.hook("INPUT", result.packet._replace(in_interface="lo", out_interface=""))
         return result
 
-    def _run_postrouting(self, result: Ended) -> Ended:
+    def _run_postrouting(self, result: HookResult) -> HookResult:
         """Run the last hook, POSTROUTING, for a packet that leaves through an interface; this
         includes loopback.
         """
@@ -209,7 +214,7 @@ class NetfilterPath:
             self.hook("POSTROUTING", self.routed(result.packet)), "POSTROUTING"
         )
 
-    def hook(self, hook: Hook, packet: Packet) -> Ended:
+    def hook(self, hook: Hook, packet: Packet) -> HookResult:
         """Run one hook: conntrack if it applies here, then the mode's rules."""
         if hook in {"PREROUTING", "OUTPUT"}:
             packet = self.redirected(packet, hook)
@@ -257,7 +262,7 @@ class NetfilterPath:
         self._record_conntrack_step(hook, after, verdict)
         return after
 
-    def _rewrite_known_source(self, result: Ended, hook: Hook) -> Ended:
+    def _rewrite_known_source(self, result: HookResult, hook: Hook) -> HookResult:
         """If the connection is known, rewrite the source as was done for its first packet."""
         if self.sent is None or result.verdict:
             return result
@@ -301,10 +306,10 @@ class NetfilterPath:
             outgoing = outgoing._replace(
                 source_port=self.rng.randrange(_FIRST_NAT_PORT, _PORT_COUNT)
             )
-        return freed(outgoing, self.is_free)
+        return choose_free_source_port(outgoing, self.is_free)
 
 
-def normal(packet: Packet) -> Packet:
+def normalize_packet(packet: Packet) -> Packet:
     """Return the packet with normalized addresses, so that rules can be compared with them."""
     source = _normalize_address(packet.source)
     destination = _normalize_address(packet.destination)
@@ -312,7 +317,7 @@ def normal(packet: Packet) -> Packet:
     return packet if is_normal else packet._replace(source=source, destination=destination)
 
 
-def freed(packet: Packet, is_free: Callable[[Packet], bool]) -> Packet:
+def choose_free_source_port(packet: Packet, is_free: Callable[[Packet], bool]) -> Packet:
     """Return the packet with the next source port that makes its replies distinguishable."""
     range_size = _PORT_COUNT - _FIRST_NAT_PORT
     for _ in range(range_size):

@@ -153,7 +153,7 @@ class Reason(str):
         return reason
 
 
-PASSED_BY = Verdict()
+NO_VERDICT = Verdict()
 """The empty verdict of a rule that does not match."""
 NO_REASON = Reason()
 """The empty reason of a step that needs no explanation."""

@@ -23,7 +23,7 @@ from k8sedu.kube.proxy.settings import IpFamily, ProxySettings, family_of
 HINTS = ("service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode")
 """Annotations for topology-aware routing. If both are set, the older annotation applies.
 """
-NOT_OURS = ("service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless")
+OTHER_PROXY_LABELS = ("service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless")
 """Labels of Services that another proxy handles."""
 
 
@@ -123,7 +123,7 @@ def service_ports(service: Service, settings: ProxySettings) -> dict[ServicePort
     if (
         spec.cluster_ip in {"", "None"}
         or spec.type == "ExternalName"
-        or any(label in service.labels for label in NOT_OURS)
+        or any(label in service.labels for label in OTHER_PROXY_LABELS)
     ):
         return {}
     cluster_ip = cluster_ip_of(service, settings.ip_family)

@@ -24,23 +24,23 @@ from k8sedu.kube.apiserver.services.resolver import (
     resolver_of,
 )
 from k8sedu.kube.proxy.addressing import Client, Target
+from k8sedu.kube.proxy.client_result import RequestContext, Seen
+from k8sedu.kube.proxy.client_result_reasons import (
+    describe_blocked_egress,
+    dns_is_assumed,
+    explain_blocked_dns,
+    explain_dns_without_egress,
+    explain_external_localhost,
+    explain_internal_address,
+    explain_internal_name,
+    explain_pod_localhost,
+    explain_policy_denial,
+    other_dns,
+    unknown_address,
+)
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.external_names import ExternalName
 from k8sedu.kube.proxy.listening import is_listening
-from k8sedu.kube.proxy.seen import Asked, Seen
-from k8sedu.kube.proxy.seen_reasons import (
-    asks_itself,
-    denied,
-    dns_is_assumed,
-    dns_is_guarded,
-    no_dns,
-    no_name_outside,
-    no_route_inside,
-    no_way_out,
-    other_dns,
-    own_machine,
-    unknown_address,
-)
 from k8sedu.language import Words
 
 NODE_LOCAL_DNS = "169.254.20.10"
@@ -54,7 +54,7 @@ def is_outside(client: Client, cluster: ProxyCluster) -> bool:
     return not cluster.is_inside(client.ip)
 
 
-def only_namespace(text: str, cluster: ProxyCluster) -> str:
+def guess_service_namespace(text: str, cluster: ProxyCluster) -> str:
     """If only one Service has this name, return its namespace, otherwise `default`. A client
     outside the cluster has no namespace of its own, so this namespace is used for its lookups.
     """
@@ -64,24 +64,24 @@ def only_namespace(text: str, cluster: ProxyCluster) -> str:
     return namespaces[0] if len(namespaces) == 1 else "default"
 
 
-def led_away(asked: Asked, found: ExternalName) -> Seen:
+def observe_external_target(request: RequestContext, external: ExternalName) -> Seen:
     """Return what the client sees if the manifests do not describe the target."""
-    is_cluster_name = bool(found.alias) or found.name.endswith(f".{ZONE}")
-    if is_cluster_name and is_outside(asked.client, asked.cluster):
-        kind = "ExternalName" if found.alias else "ClusterIP"
+    is_cluster_name = bool(external.alias) or external.name.endswith(f".{ZONE}")
+    if is_cluster_name and is_outside(request.client, request.cluster):
+        kind = "ExternalName" if external.alias else "ClusterIP"
         return Seen(
             "no such name",
             "unresolved",
-            no_name_outside(found.alias or found.name, kind, Words("", "")),
+            explain_internal_name(external.alias or external.name, kind, Words("", "")),
         )
     return (
-        _check_dns_access(asked, is_cluster_name=is_cluster_name)
-        or _check_internet_egress(asked, found)
-        or Seen("alias" if found.alias else "not known", "unserved", found.reason)
+        _check_dns_access(request, is_cluster_name=is_cluster_name)
+        or _check_internet_egress(request, external)
+        or Seen("alias" if external.alias else "not known", "unserved", external.reason)
     )
 
 
-def _check_internet_egress(request: Asked, external: ExternalName) -> Seen | None:
+def _check_internet_egress(request: RequestContext, external: ExternalName) -> Seen | None:
     """Return what a client sees if an egress policy keeps it from a host on the internet."""
     pod = request.cluster.pod_at(request.client.ip)
     namespaces = {namespace for namespace, _ in request.cluster.services}
@@ -94,21 +94,23 @@ def _check_internet_egress(request: Asked, external: ExternalName) -> Seen | Non
     if decision.is_allowed:
         return None
     explanation = _explain_blocked_egress(request, external.name, decision)
-    return Seen("timed out", "dropped", denied(decision.names, explanation))
+    return Seen("timed out", "dropped", explain_policy_denial(decision.names, explanation))
 
 
-def _enforced_policies(request: Asked) -> NetworkPolicies:
+def _enforced_policies(request: RequestContext) -> NetworkPolicies:
     return request.policies if request.are_enforced else NetworkPolicies()
 
 
-def _explain_blocked_egress(request: Asked, server: str, decision: Decision) -> Words:
+def _explain_blocked_egress(request: RequestContext, server: str, decision: Decision) -> Words:
     has_rules = any(policy.spec.egress for policy in decision.against)
-    return no_way_out(
+    return describe_blocked_egress(
         request.client.name, server, has_rules=has_rules, is_about_port=decision.is_about_port
     )
 
 
-def entering(client: Client, target: Target, cluster: ProxyCluster) -> tuple[Client, Target]:
+def enter_target_node(
+    client: Client, target: Target, cluster: ProxyCluster
+) -> tuple[Client, Target]:
     """Return the client and the target as a node sees them if the request is for the node's own
     address. The rules of that node apply, not those of the client's node.
 
@@ -125,23 +127,23 @@ def entering(client: Client, target: Target, cluster: ProxyCluster) -> tuple[Cli
     return client.at(machine.name, sender=sender), target
 
 
-def held_up(asked: Asked) -> Seen | None:
+def find_early_outcome(request: RequestContext) -> Seen | None:
     """Return why a request does not reach a node's rules, or None if the request reaches them."""
-    target = asked.target
-    cluster = asked.cluster
-    if ip_address(target.ip).is_loopback and cluster.machine_at(asked.client.ip) is None:
-        return _observe_loopback(asked)
+    target = request.target
+    cluster = request.cluster
+    if ip_address(target.ip).is_loopback and cluster.machine_at(request.client.ip) is None:
+        return _observe_loopback(request)
     is_named = target.name.endswith(f".svc.{ZONE}")
-    if not is_outside(asked.client, cluster):
+    if not is_outside(request.client, cluster):
         is_pod_name = cluster.pod_at(target.ip) is not None and target.name != target.ip
-        return _check_dns_access(asked, is_cluster_name=True) if is_named or is_pod_name else None
+        return _check_dns_access(request, is_cluster_name=True) if is_named or is_pod_name else None
     service = cluster.service_at(target.ip)
     if service is not None and is_named:
         kind = service.spec.type or "ClusterIP"
         return Seen(
             "no such name",
             "unresolved",
-            no_name_outside(service.key, kind, _suggest_external_access(service, cluster)),
+            explain_internal_name(service.key, kind, _suggest_external_access(service, cluster)),
         )
     if cluster.is_for_services(target.ip):
         address_kind = (
@@ -149,24 +151,24 @@ def held_up(asked: Asked) -> Seen | None:
             if service
             else Words("a cluster IP", "集群 IP")
         )
-        return Seen("timed out", "lost", no_route_inside(target.ip, address_kind))
+        return Seen("timed out", "lost", explain_internal_address(target.ip, address_kind))
     if cluster.machine_at(target.ip) is None and cluster.is_inside(target.ip):
         return Seen(
             "timed out",
             "lost",
-            no_route_inside(target.ip, Words("the address of a Pod", " Pod 的地址")),
+            explain_internal_address(target.ip, Words("the address of a Pod", " Pod 的地址")),
         )
     return None
 
 
-def _observe_loopback(request: Asked) -> Seen:
+def _observe_loopback(request: RequestContext) -> Seen:
     """Return the result for a loopback address that does not belong to a node."""
     pod = request.cluster.pod_at(request.client.ip)
     port = f"{request.target.port}/{request.target.protocol}"
     if pod is None:
-        return Seen("not known", "unserved", own_machine(request.client.name))
+        return Seen("not known", "unserved", explain_external_localhost(request.client.name))
     is_open = is_listening(pod, request.target.port, request.target.protocol)
-    reason = asks_itself(pod.key, port, is_open=is_open)
+    reason = explain_pod_localhost(pod.key, port, is_open=is_open)
     if is_open is None:
         return Seen("not known", "unserved", reason)
     if is_open:
@@ -201,7 +203,7 @@ def _suggest_external_access(service: Service, cluster: ProxyCluster) -> Words:
     )
 
 
-def _check_dns_access(request: Asked, *, is_cluster_name: bool) -> Seen | None:
+def _check_dns_access(request: RequestContext, *, is_cluster_name: bool) -> Seen | None:
     """Return the error that a Pod gets if it reaches no DNS server that knows the name."""
     cluster = request.cluster
     client = cluster.pod_at(request.client.ip)
@@ -224,17 +226,17 @@ def _check_dns_access(request: Asked, *, is_cluster_name: bool) -> Seen | None:
     return Seen("no such name", "unresolved", reason)
 
 
-def _explain_dns_failure(request: Asked, decision: Decision, *, is_assumed: bool) -> Words:
+def _explain_dns_failure(request: RequestContext, decision: Decision, *, is_assumed: bool) -> Words:
     """Explain why a client's queries fail."""
     name = request.target.name
     if decision.is_allowed:
         return other_dns(request.client.name, name)
     has_rules = any(policy.spec.egress for policy in decision.against)
     if decision.direction == "Egress" and not has_rules:
-        return no_dns(
+        return explain_dns_without_egress(
             decision.names, _explain_blocked_egress(request, "the DNS server", decision), name
         )
-    reason = dns_is_guarded(decision.names, request.client.name, name)
+    reason = explain_blocked_dns(decision.names, request.client.name, name)
     return dns_is_assumed(reason) if is_assumed else reason
 
 

@@ -23,22 +23,22 @@ class NoEndpoints(Words):
     """
 
 
-def delivered(service: str, endpoint: str, packet: Packet, arrived: Packet) -> Words:
+def explain_delivery(service: str, endpoint: str, packet: Packet, arrived_packet: Packet) -> Words:
     """Explain which endpoint responds, and which source address it sees."""
-    if arrived.source == packet.source:
+    if arrived_packet.source == packet.source:
         return Words(
             f"{endpoint} answers for {service}, and sees the client {packet.source}",
             f"{endpoint} 代表 {service} 应答，看到的客户端是 {packet.source}",
         )
     return Words(
-        f"{endpoint} answers for {service}; it sees the sender {arrived.source} instead of the"
+        f"{endpoint} answers for {service}; it sees the sender {arrived_packet.source} instead of the"
         f" client {packet.source}",
-        f"{endpoint} 代表 {service} 应答；它看到的来源是 {arrived.source}，而不是客户端"
+        f"{endpoint} 代表 {service} 应答；它看到的来源是 {arrived_packet.source}，而不是客户端"
         f" {packet.source}",
     )
 
 
-def unserved(packet: Packet) -> Words:
+def explain_unserved_packet(packet: Packet) -> Words:
     """Explain that the packet is not for a Service."""
     destination = socket_text(packet.destination, packet.destination_port)
     return Words(
@@ -47,7 +47,7 @@ def unserved(packet: Packet) -> Words:
     )
 
 
-def rejected(service: str, step: Step) -> Words:
+def explain_rejected_packet(service: str, step: Step) -> Words:
     """Explain why a packet was rejected: the client gets an error immediately."""
     if has_comment(step.rule, NO_ENDPOINTS):
         return NoEndpoints(
@@ -62,7 +62,7 @@ def rejected(service: str, step: Step) -> Words:
     )
 
 
-def dropped(service: str, step: Step) -> Words:
+def explain_dropped_packet(service: str, step: Step) -> Words:
     """Explain why a packet was dropped: the client times out."""
     if has_comment(step.rule, NO_LOCAL_ENDPOINTS):
         return Words(
@@ -89,7 +89,7 @@ def dropped(service: str, step: Step) -> Words:
     )
 
 
-def unanswered(packet: Packet, answer: Packet) -> Words:
+def explain_bypassing_reply(packet: Packet, answer: Packet) -> Words:
     """Explain that the reply comes from the wrong address, so the client discards it."""
     destination = socket_text(packet.destination, packet.destination_port)
     reply_source = socket_text(answer.source, answer.source_port)

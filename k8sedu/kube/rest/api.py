@@ -25,7 +25,7 @@ from typing import Any
 
 from k8sedu.kube.api.errors import ApiError, BadRequestError, NotFoundError
 from k8sedu.kube.api.objects.pod import Pod
-from k8sedu.kube.apiserver.deletion import is_gone
+from k8sedu.kube.apiserver.deletion import is_ready_for_removal
 from k8sedu.kube.apiserver.handler import SESSIONS, Handler, number_in
 from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.requests import (
@@ -37,20 +37,20 @@ from k8sedu.kube.apiserver.handling.requests import (
 from k8sedu.kube.apiserver.listing import Listing
 from k8sedu.kube.apiserver.rbac import Attributes, User
 from k8sedu.kube.apiserver.resources import Catalog
-from k8sedu.kube.apiserver.scale import scale_of
+from k8sedu.kube.apiserver.scale import build_scale
 from k8sedu.kube.kubectl.call import Nodes
 from k8sedu.kube.rest import discovery, metrics_api, openapi
 from k8sedu.kube.rest.attached_runs import run_warnings
-from k8sedu.kube.rest.authentication import impersonated, sender_of, user_of
+from k8sedu.kube.rest.authentication import list_impersonation_permissions, sender_of, user_of
 from k8sedu.kube.rest.credentials import Credentials
 from k8sedu.kube.rest.default_class import class_warnings
 from k8sedu.kube.rest.forms import (
     EventWriter,
-    in_form,
-    list_in_form,
-    scale_in_form,
-    whole,
-    whole_list,
+    format_object,
+    format_object_list,
+    format_scale,
+    to_full_document,
+    to_full_list,
 )
 from k8sedu.kube.rest.health import CHECKS, health
 from k8sedu.kube.rest.left_out import (
@@ -59,21 +59,21 @@ from k8sedu.kube.rest.left_out import (
     path_warnings,
     result_warnings,
 )
-from k8sedu.kube.rest.logs import FollowedLog, guesses_of, line_of, lines_of, runs
+from k8sedu.kube.rest.logs import FollowedLog, guesses_of, is_container_running, line_of, lines_of
 from k8sedu.kube.rest.messages import (
-    PEOPLE,
+    INTERACTIVE_USER_AGENTS,
     PREFIX,
     Answer,
     Request,
     Stream,
     Upgrade,
+    encode_json_body,
     refusal,
-    written,
 )
-from k8sedu.kube.rest.mounted_data import before_change, update_warnings
+from k8sedu.kube.rest.mounted_data import fetch_object_before_change, update_warnings
 from k8sedu.kube.rest.parsing import document_of, duplicates_in, json_of, program_of
-from k8sedu.kube.rest.routes import NoPageError, place_of, verb_of, wanted_by
-from k8sedu.kube.rest.sessions import SHORT
+from k8sedu.kube.rest.routes import NoPageError, find_required_permission, place_of, verb_of
+from k8sedu.kube.rest.sessions import KEYWORD_BY_CONTENT_TYPE
 
 Document = dict[str, Any]
 TEXT = "text/plain; charset=utf-8"
@@ -147,7 +147,9 @@ class RestApi(Handler):
             return answer
         status, document, warnings = answer
         pretty = pretty or request.path == "/version"
-        return Answer(status, written(document, pretty=pretty), headers=_as_headers(warnings))
+        return Answer(
+            status, encode_json_body(document, pretty=pretty), headers=_as_headers(warnings)
+        )
 
     def _refresh_catalog(self) -> None:
         """Serve the custom resources that are currently defined, and the resources of registered
@@ -188,7 +190,7 @@ class RestApi(Handler):
                 raise NoMetricsError
             usage = metrics_api.answer(request, place, self.server, self.nodes.metrics)
             return 200, usage, (metrics_api.MADE_UP,)
-        old_object = before_change(api_request, self.server)
+        old_object = fetch_object_before_change(api_request, self.server)
         parse = partial(self.with_body, request)
         try:
             reply = self.handle(api_request, now_ms=now_ms, parse=parse)
@@ -218,7 +220,7 @@ class RestApi(Handler):
         """Return the user for whom a request is sent. If this is not the sender, check that the
         sender may impersonate the user.
         """
-        for permission in impersonated(request):
+        for permission in list_impersonation_permissions(request):
             self.access.check(sender_of(request), permission)
         return user_of(request)
 
@@ -228,7 +230,9 @@ class RestApi(Handler):
         Raises:
             ForbiddenError: no role allows it.
         """
-        self.access.check(self._resolve_user(request), wanted_by(request, self.catalog))
+        self.access.check(
+            self._resolve_user(request), find_required_permission(request, self.catalog)
+        )
 
     # -- the server itself -------------------------------------------------------------------------
 
@@ -248,23 +252,26 @@ class RestApi(Handler):
         }:
             return Answer(200, health(path, is_verbose="verbose" in request.query).encode(), TEXT)
         if path in {"api", "apis"} and "apidiscovery" in request.header("accept"):
-            document = discovery.aggregated(self.catalog, core=path == "api")
+            document = discovery.build_aggregated_discovery(self.catalog, core=path == "api")
             return Answer(
                 200,
-                written(document, pretty=request.header("user-agent").startswith(PEOPLE)),
+                encode_json_body(
+                    document,
+                    pretty=request.header("user-agent").startswith(INTERACTIVE_USER_AGENTS),
+                ),
                 discovery.AGGREGATED,
             )
         if path == "openapi/v2" and "protobuf" in request.header("accept"):
             content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf"
             generated_for, encoded = self._openapi_cache
             if generated_for != self._definition_versions:
-                encoded = openapi.as_protobuf(openapi.everything(self.catalog))
+                encoded = openapi.as_protobuf(openapi.build_openapi_v2(self.catalog))
                 self._openapi_cache = self._definition_versions, encoded
             return Answer(200, encoded, content_type)
         if path == "openapi/v3":
             # The prefix is a token, so only a client that has sent it gets it back.
             index = openapi.index(self.catalog, request.header(PREFIX))
-            return Answer(200, written(index) + b"\n")
+            return Answer(200, encode_json_body(index) + b"\n")
         page = self._find_document(path, segments)
         if page is None:
             is_version = segments[0] == "api" or (segments[0] == "apis" and len(segments) > 2)
@@ -285,11 +292,11 @@ class RestApi(Handler):
             case "apis":
                 return discovery.groups(self.catalog)
             case "openapi/v2":
-                return openapi.everything(self.catalog)
+                return openapi.build_openapi_v2(self.catalog)
         if self.credentials is not None and path in self.credentials.pages:
             return self.credentials.pages[path]
         if path.startswith("openapi/v3/"):
-            return openapi.described(self.catalog, "/".join(segments[3:]))
+            return openapi.build_openapi_v3(self.catalog, "/".join(segments[3:]))
         if segments[0] == "apis" and len(segments) == 2:
             return discovery.group(self.catalog, segments[1])
         return (
@@ -300,12 +307,12 @@ class RestApi(Handler):
 
     # -- resources ---------------------------------------------------------------------------------
 
-    def with_body(self, request: Request, asked: ApiRequest) -> ApiRequest:
+    def with_body(self, request: Request, api_request: ApiRequest) -> ApiRequest:
         """Return a request for the handler with the body of the HTTP request."""
-        place = asked.place
+        place = api_request.place
         _check_method(request.method, place)
         if request.method == "GET" or place.subresource in SESSIONS:
-            return asked
+            return api_request
         patch_type = ""
         if request.method == "PATCH":
             patch_type, body = self._parse_patch(request, place)
@@ -314,7 +321,7 @@ class RestApi(Handler):
             is_object = is_object and place.resource.verbs != ("create",)
             body = document_of(request, place.resource.kind if is_object else "")
         prefix = "json patch " if patch_type == "json" else ""
-        return asked._replace(
+        return api_request._replace(
             body=body,
             patch_type=patch_type,
             program=program_of(request.header("user-agent")),
@@ -323,7 +330,9 @@ class RestApi(Handler):
 
     def _parse_patch(self, request: Request, place: Place) -> tuple[str, Any]:
         """Return the type and the content of a patch."""
-        patch_type = SHORT.get(request.header("content-type").partition(";")[0].strip())
+        patch_type = KEYWORD_BY_CONTENT_TYPE.get(
+            request.header("content-type").partition(";")[0].strip()
+        )
         if patch_type is None:
             raise UnsupportedMediaTypeError
         if patch_type == "apply":
@@ -342,27 +351,27 @@ class RestApi(Handler):
         if isinstance(result, dict):
             return result
         if place.subresource == "scale":
-            return scale_in_form(request, scale_of(result, resource.replicas), now_ms)
+            return format_scale(request, build_scale(result, resource.replicas), now_ms)
         if request.method == "DELETE":
             return self._format_deletion(place, result)
         if not isinstance(result, Listing):
-            return in_form(request, resource, result, now_ms)
+            return format_object(request, resource, result, now_ms)
         metadata: Document = {"resourceVersion": result.resource_version}
         if result.continue_:
             metadata["continue"] = result.continue_
         if result.remaining_item_count:
             metadata["remainingItemCount"] = result.remaining_item_count
-        return list_in_form(request, resource, result.items, metadata, now_ms)
+        return format_object_list(request, resource, result.items, metadata, now_ms)
 
     def _format_deletion(self, place: Place, deleted: Any) -> Document:
         """Return the response to a delete: the objects, or only a Status if the object is gone."""
         if not place.name:
             metadata = {"resourceVersion": self.server.resource_version}
-            return whole_list(place.resource, deleted, metadata)
+            return to_full_list(place.resource, deleted, metadata)
         if place.resource.is_returned or (
-            deleted.metadata.deletion_timestamp and not is_gone(deleted)
+            deleted.metadata.deletion_timestamp and not is_ready_for_removal(deleted)
         ):
-            return whole(place.resource, deleted)
+            return to_full_document(place.resource, deleted)
         details = {
             "name": place.name,
             "group": place.resource.group,
@@ -391,9 +400,9 @@ class RestApi(Handler):
         def read() -> tuple[list[str], bool]:
             try:
                 stored_pod = self.server.get(Pod, pod.name, namespace=pod.namespace)
-                return list(lines_of(stored_pod, name, format_options, nodes)), runs(
-                    stored_pod, name
-                )
+                return list(
+                    lines_of(stored_pod, name, format_options, nodes)
+                ), is_container_running(stored_pod, name)
             except ApiError:  # the Pod was deleted
                 return [], False
 

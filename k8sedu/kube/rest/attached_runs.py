@@ -20,12 +20,12 @@ MAY_TIME_OUT = (
 )
 
 
-def run_warnings(asked: ApiRequest, result: object) -> tuple[str, ...]:
+def run_warnings(request: ApiRequest, result: object) -> tuple[str, ...]:
     """Return the warning for a new Pod to which `kubectl run` may be unable to attach."""
-    if asked.verb != "create" or not isinstance(result, Pod):
+    if request.verb != "create" or not isinstance(result, Pod):
         return ()
     container = result.spec.containers[0]
-    is_from_run = asked.options.get("fieldManager") == "kubectl-run"
+    is_from_run = request.options.get("fieldManager") == "kubectl-run"
     # `kubectl run` sets `stdinOnce` only if it attaches.
     is_attached = is_from_run and container.document().get("stdinOnce")
     has_command = (container.command or container.args) and not is_prompt(container)

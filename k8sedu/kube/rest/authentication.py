@@ -67,11 +67,11 @@ def user_of(request: Request) -> User:
     return user_called(name, groups)._replace(uid=request.header("impersonate-uid"), extra=extra)
 
 
-def impersonated(request: Request) -> Iterator[Attributes]:
+def list_impersonation_permissions(request: Request) -> Iterator[Attributes]:
     """Yield the permissions that the sender needs for `--as`: one for each part of the identity.
 
     >>> headers = {"Impersonate-User": "ann", "Impersonate-Group": "dev"}
-    >>> permissions = impersonated(Request.of("GET", "/", headers))
+    >>> permissions = list_impersonation_permissions(Request.of("GET", "/", headers))
     >>> [(permission.resource, permission.name) for permission in permissions]
     [('users', 'ann'), ('groups', 'dev')]
     """

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric import ec
 
-ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
+CURVE_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 """The secret of a key is a positive number below this one."""
 USES = {"server auth": "1.3.6.1.5.5.7.3.1", "client auth": "1.3.6.1.5.5.7.3.2"}
 """A usage in a CertificateSigningRequest → the identifier of its extended key usage."""
@@ -110,12 +110,12 @@ class Key(NamedTuple):
         try:
             from cryptography.hazmat.primitives.asymmetric import ec
         except ImportError:
-            from k8sedu.host.installing import for_packages
+            from k8sedu.host.installing import install_hint_for_packages
 
             raise CertificateError(
-                f'certificates need the package "cryptography": {for_packages("cryptography")}'
+                f'certificates need the package "cryptography": {install_hint_for_packages("cryptography")}'
             ) from None
-        if not 0 < self.secret < ORDER:
+        if not 0 < self.secret < CURVE_ORDER:
             raise CertificateError(
                 "got a damaged private key, expected a key on the curve P-256; restore the file"
                 " authority.key, or delete it to get a new certificate authority"

@@ -22,14 +22,14 @@ DEFAULTED = (
 
 
 def class_warnings(
-    asked: ApiRequest, result: Any, server: ApiServer, parse: Callable[[ApiRequest], ApiRequest]
+    request: ApiRequest, result: Any, server: ApiServer, parse: Callable[[ApiRequest], ApiRequest]
 ) -> Iterator[str]:
     """Yield a warning if the default class keeps a new claim from an available volume. `parse` adds
     the body to a request.
     """
-    if asked.verb != "create" or not isinstance(result, PersistentVolumeClaim):
+    if request.verb != "create" or not isinstance(result, PersistentVolumeClaim):
         return
-    is_named = bool(parse(asked).body["spec"].get("storageClassName"))
+    is_named = bool(parse(request).body["spec"].get("storageClassName"))
     if is_named or result.spec.storage_class_name != "standard":
         return
     for volume in server.storage.all(PersistentVolume):

@@ -124,19 +124,19 @@ def _describe_aliases(resource: Resource) -> dict[str, list[str]]:
     return {key: names for key, names in aliases.items() if names}
 
 
-def storage_hash(found: Resource) -> str:
+def storage_hash(resource: Resource) -> str:
     """Return a hash of the storage version of a resource: eight bytes.
 
     >>> from k8sedu.kube.api.objects import Deployment
     >>> storage_hash(Resource("apps/v1", "deployments", "Deployment", cls=Deployment))
     '8aSe+NMegvE='
     """
-    group, _, version = found.cls.API_VERSION.rpartition("/")
-    digest = sha256(f"{group}/{version}/{found.cls.KIND}".encode()).digest()
+    group, _, version = resource.cls.API_VERSION.rpartition("/")
+    digest = sha256(f"{group}/{version}/{resource.cls.KIND}".encode()).digest()
     return base64.b64encode(digest[:8]).decode()
 
 
-def aggregated(catalog: Catalog, *, core: bool) -> dict[str, Any]:
+def build_aggregated_discovery(catalog: Catalog, *, core: bool) -> dict[str, Any]:
     """Return the aggregated response: either the core API, or all other groups."""
     items = []
     for name, by_version in _index_by_group(catalog).items():

@@ -470,13 +470,13 @@ def _load_defaults() -> Mapping[str, Mapping[str, Any]]:
     }
 
 
-def explained(type_name: str, field: str = "") -> str:
+def describe_api_field(type_name: str, field: str = "") -> str:
     """Return the description of a type or of one of its fields; "" if there is none.
 
     >>> (
-    ...     explained("DeploymentSpec", "replicas"),
-    ...     explained("Pod", "kind"),
-    ...     explained("PodSpec", "workloadRef"),
+    ...     describe_api_field("DeploymentSpec", "replicas"),
+    ...     describe_api_field("Pod", "kind"),
+    ...     describe_api_field("PodSpec", "workloadRef"),
     ... )
     ('Desired number of Pods; 1 by default.', 'The kind of the object, such as Pod.', '')
     """

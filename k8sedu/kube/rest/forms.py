@@ -13,12 +13,12 @@ from typing import Any
 
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.apiserver.field_management.component_fields import with_components
+from k8sedu.kube.apiserver.field_management.component_fields import add_component_managers
 from k8sedu.kube.apiserver.printing.tables import PARTIAL, SCALE_COLUMNS, table
 from k8sedu.kube.apiserver.resources import Resource
 from k8sedu.kube.apiserver.watching import WatchEvent
-from k8sedu.kube.rest.messages import Request, written
-from k8sedu.kube.validation.custom_resources import completed
+from k8sedu.kube.rest.messages import Request, encode_json_body
+from k8sedu.kube.validation.custom_resources import apply_schema_defaults
 
 Document = dict[str, Any]
 FORMS = frozenset(("Table", "PartialObjectMetadata", "PartialObjectMetadataList"))
@@ -39,35 +39,37 @@ def form_of(request: Request) -> str:
     return ""
 
 
-def in_form(request: Request, resource: Resource, found: ApiObject, now_ms: int) -> Document:
+def format_object(
+    request: Request, resource: Resource, api_object: ApiObject, now_ms: int
+) -> Document:
     """Return an object in the form that the client requests."""
     form = form_of(request)
     if form == "Table":
-        version = found.metadata.resource_version
+        version = api_object.metadata.resource_version
         metadata = {"resourceVersion": version} if version else {}
-        return _build_table(request, resource, [found], metadata, now_ms)
-    return _to_partial_metadata(found) if form else whole(resource, found)
+        return _build_table(request, resource, [api_object], metadata, now_ms)
+    return _to_partial_metadata(api_object) if form else to_full_document(resource, api_object)
 
 
-def list_in_form(
+def format_object_list(
     request: Request,
     resource: Resource,
-    found: Iterable[ApiObject],
+    objects: Iterable[ApiObject],
     metadata: Document,
     now_ms: int,
 ) -> Document:
     """Return a list with this metadata in the form that the client requests."""
     form = form_of(request)
     if form == "Table":
-        return _build_table(request, resource, found, metadata, now_ms)
+        return _build_table(request, resource, objects, metadata, now_ms)
     if form:
-        items = [_to_partial_metadata(item) for item in found]
+        items = [_to_partial_metadata(item) for item in objects]
         kind = "PartialObjectMetadataList"
         return {**PARTIAL, "kind": kind, "metadata": metadata, "items": items}
-    return whole_list(resource, found, metadata)
+    return to_full_list(resource, objects, metadata)
 
 
-def scale_in_form(request: Request, scale: Document, now_ms: int) -> Document:
+def format_scale(request: Request, scale: Document, now_ms: int) -> Document:
     """Return the subresource `scale` as it is, or as a table."""
     if form_of(request) != "Table":
         return scale
@@ -75,12 +77,12 @@ def scale_in_form(request: Request, scale: Document, now_ms: int) -> Document:
     return {"kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": {}, **rows}
 
 
-def whole(resource: Resource, found: ApiObject) -> Document:
+def to_full_document(resource: Resource, api_object: ApiObject) -> Document:
     """Return an object in the version of a resource. A custom resource gets the current defaults,
     even if they were added to the definition after the resource was stored.
     """
-    document = with_components(found, resource.version, resource.kind)
-    document = completed(document, resource.schema) if resource.schema else document
+    document = add_component_managers(api_object, resource.version, resource.kind)
+    document = apply_schema_defaults(document, resource.schema) if resource.schema else document
     if resource.cls.IS_CUSTOM:
         ordered: Document = _sort_keys(document)
         return ordered
@@ -96,11 +98,11 @@ def _sort_keys(value: Any) -> Any:
     return [_sort_keys(item) for item in value] if isinstance(value, list) else value
 
 
-def whole_list(resource: Resource, found: Iterable[ApiObject], metadata: Document) -> Document:
+def to_full_list(resource: Resource, objects: Iterable[ApiObject], metadata: Document) -> Document:
     """Return a list of whole objects. Only the list names their kind, except for custom
     resources.
     """
-    items = [whole(resource, item) for item in found]
+    items = [to_full_document(resource, item) for item in objects]
     kind = f"{resource.kind}List"
     if resource.cls.IS_CUSTOM:
         metadata = {"continue": "", **metadata}
@@ -120,7 +122,8 @@ def _build_table(
     include = request.query.get("includeObject", "Metadata")
     if resource.cls.IS_CUSTOM and resource.columns:  # a column may show a default, even of `status`
         objects = [
-            type(item).of(completed(item.document(), resource.schema or {})) for item in objects
+            type(item).of(apply_schema_defaults(item.document(), resource.schema or {}))
+            for item in objects
         ]
     rows = table(
         objects, resource.cls.BUILT_IN, now_ms=now_ms, include=include, own=resource.columns
@@ -151,21 +154,21 @@ class EventWriter:
         item = event.object
         resource = self.resource
         if event.type == "ERROR":
-            return _encode_event(event.type, written(item))
+            return _encode_event(event.type, encode_json_body(item))
         if event.type == "BOOKMARK" and self.form != "Table":
             bookmark = {
                 "kind": resource.kind,
                 "apiVersion": resource.version,
                 "metadata": item.document()["metadata"],
             }
-            return _encode_event(event.type, written(bookmark))
+            return _encode_event(event.type, encode_json_body(bookmark))
         if not self.form and not resource.schema:
             return _encode_cached_event(item, event.type, resource.version, resource.kind)
-        document = in_form(self.request, resource, item, now_ms)
+        document = format_object(self.request, resource, item, now_ms)
         if not self._is_first and document["kind"] == "Table":
             document["columnDefinitions"] = None
         self._is_first = False
-        return _encode_event(event.type, written(document))
+        return _encode_event(event.type, encode_json_body(document))
 
 
 @memoized
@@ -173,9 +176,9 @@ def _encode_cached_event(api_object: ApiObject, event: str, version: str, kind: 
     """Return the line for an event with a whole object. It is cached, since all watch clients
     receive the same line.
     """
-    document = with_components(api_object, version, kind)
+    document = add_component_managers(api_object, version, kind)
     type_meta = {name: document.pop(name) for name in ("kind", "apiVersion")}
-    return _encode_event(event, written(type_meta | document))
+    return _encode_event(event, encode_json_body(type_meta | document))
 
 
 def _encode_event(event: str, text: bytes) -> bytes:

@@ -128,13 +128,17 @@ def absence_warnings(place: Place) -> list[str]:
     return _find_warnings_by_name(place.resource.name, place.namespace, place.name)
 
 
-def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[str]:
+def result_warnings(request: ApiRequest, result: Any, access: Access) -> Iterator[str]:
     """Yield the warnings for an incomplete list, and for a new binding whose role is left out."""
-    place = asked.place
+    place = request.place
     if isinstance(result, Listing):
-        yield from _warn_about_unlisted(asked, result)
-    if isinstance(result, Listing) and not result.items and not asked.options.get("fieldSelector"):
-        selector = str(selectors.parse(asked.options.get("labelSelector", "")))
+        yield from _warn_about_unlisted(request, result)
+    if (
+        isinstance(result, Listing)
+        and not result.items
+        and not request.options.get("fieldSelector")
+    ):
+        selector = str(selectors.parse(request.options.get("labelSelector", "")))
         yield from (
             group.warning
             for group in LEFT_OUT
@@ -142,7 +146,7 @@ def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[
             and place.namespace in {"", group.namespace}
             and re.fullmatch(group.labels, selector)
         )
-    if asked.verb == "create" and place.resource.group == RBAC:
+    if request.verb == "create" and place.resource.group == RBAC:
         role = result.document().get("roleRef")
         if role and access.role(role, place.namespace) is None:
             namespace = place.namespace if role["kind"] == "Role" else ""

@@ -96,7 +96,7 @@ def _select_container(pod: Pod, name: str) -> Container:
     return container
 
 
-def runs(pod: Pod, name: str) -> bool:
+def is_container_running(pod: Pod, name: str) -> bool:
     """Return whether a container is running and may write more lines."""
     container_name = _select_container(pod, name).name
     statuses = (

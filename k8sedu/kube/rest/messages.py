@@ -19,7 +19,7 @@ PREFIX = "x-forwarded-prefix"
 """The header with the first part of the client's path, if the HTTP server has removed it."""
 
 
-PEOPLE = ("curl", "Wget", "Mozilla")
+INTERACTIVE_USER_AGENTS = ("curl", "Wget", "Mozilla")
 """Programs whose output people read directly."""
 
 
@@ -59,7 +59,7 @@ class Request(NamedTuple):
     @property
     def is_for_people(self) -> bool:
         """Whether a person reads the response directly. The JSON is then indented."""
-        return self.header("user-agent").startswith(PEOPLE) or (
+        return self.header("user-agent").startswith(INTERACTIVE_USER_AGENTS) or (
             self.has_flag("pretty") and "pretty" in self.query
         )
 
@@ -107,7 +107,7 @@ class Upgrade(NamedTuple):
     place: Any
 
 
-def written(document: Any, *, pretty: bool = False) -> bytes:
+def encode_json_body(document: Any, *, pretty: bool = False) -> bytes:
     """Return a document as JSON, indented if `pretty` is set."""
     text = json.dumps(
         document,
@@ -115,17 +115,17 @@ def written(document: Any, *, pretty: bool = False) -> bytes:
         indent=2 if pretty else None,
         separators=None if pretty else (",", ":"),
     )
-    return escaped(text).encode()
+    return escape_like_go(text).encode()
 
 
 ESCAPES = {"&": "\\u0026", "<": "\\u003c", ">": "\\u003e"}
 """Characters that Go escapes in JSON, so that it can be embedded in HTML."""
 
 
-def escaped(text: str) -> str:
+def escape_like_go(text: str) -> str:
     r"""Return JSON with Go's escapes.
 
-    >>> print(escaped('{"a":"<b>"}'))
+    >>> print(escape_like_go('{"a":"<b>"}'))
     {"a":"\u003cb\u003e"}
     """
     for character, code in ESCAPES.items():
@@ -144,4 +144,6 @@ def refusal(error: ApiError, *, pretty: bool = False) -> Answer:
         if "retryAfterSeconds" in error.details
         else ()
     )
-    return Answer(code, written({**status, "code": code}, pretty=pretty), headers=retry_headers)
+    return Answer(
+        code, encode_json_body({**status, "code": code}, pretty=pretty), headers=retry_headers
+    )

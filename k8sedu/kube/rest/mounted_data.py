@@ -24,10 +24,10 @@ AT_ONCE = (
 )
 
 
-def before_change(asked: ApiRequest, server: ApiServer) -> ApiObject | None:
+def fetch_object_before_change(request: ApiRequest, server: ApiServer) -> ApiObject | None:
     """Return the ConfigMap or Secret that a request is about to change, if any."""
-    resource, namespace, name, _ = asked.place
-    is_change = asked.verb in {"patch", "update"} and not asked.options.get("dryRun")
+    resource, namespace, name, _ = request.place
+    is_change = request.verb in {"patch", "update"} and not request.options.get("dryRun")
     if not is_change or resource.cls.BUILT_IN not in SOURCES:
         return None
     return server.storage.get(resource.cls, namespace, name)

@@ -5,7 +5,7 @@ generated from two lists: the fields of each type in `kube/api/schema/api.txt`, 
 
 Source: kubernetes, api/openapi-spec; OpenAPI 3.0 and 2.0; the numbers of the fields in protobuf:
 gnostic, openapiv2/OpenAPIv2.proto.
-Left out: the descriptions of the real document; `explained` has shorter ones.
+Left out: the descriptions of the real document; `describe_api_field` has shorter ones.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from typing import Any
 from k8sedu.etcd.wire.protobuf import encode_bytes
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.patches import UNIONS, merge_key
-from k8sedu.kube.api.schema.table import MODELLED, fields, kinds
+from k8sedu.kube.api.schema.table import DEFAULT_RELEASE, fields, kinds
 from k8sedu.kube.apiserver.resources import Catalog, Resource
-from k8sedu.kube.rest.explained import explained
+from k8sedu.kube.rest.explained import describe_api_field
 from k8sedu.kube.rest.protobuf import messages
 
 Document = dict[str, Any]
@@ -94,7 +94,7 @@ def _index_packages() -> Mapping[str, str]:
     """Return type → the API version of the package that contains it."""
     packages = {name: version for version, name in messages()}
     for (version, _), kind_entry in kinds().items():
-        if kind_entry.is_in(MODELLED):
+        if kind_entry.is_in(DEFAULT_RELEASE):
             packages.setdefault(kind_entry.holds, _to_package_name(version))
     return packages
 
@@ -118,23 +118,23 @@ def schema_name(type_name: str) -> str:
     return f"{root_package}.{version.replace('/', '.')}.{bare_name}"
 
 
-def schema(type_name: str, place: str) -> Document:
+def schema(type_name: str, ref_prefix: str) -> Document:
     """Return the schema of a type, whose references begin with the given prefix."""
     modeled_fields = {
-        name: field for name, field in fields(type_name).items() if field.is_in(MODELLED)
+        name: field for name, field in fields(type_name).items() if field.is_in(DEFAULT_RELEASE)
     }
     type_schema: Document = {"type": "object"}
-    if text := explained(type_name):
+    if text := describe_api_field(type_name):
         type_schema["description"] = text
     if required := [name for name in REQUIRED.get(type_name, "").split() if name in modeled_fields]:
         type_schema["required"] = required
     if modeled_fields:
         field_schemas = {
-            name: _build_field_schema(name, field.holds, type_name, place)
+            name: _build_field_schema(name, field.holds, type_name, ref_prefix)
             for name, field in sorted(modeled_fields.items())
         }
         type_schema["properties"] = {
-            name: _add_description(field, explained(type_name, name), place)
+            name: _add_description(field, describe_api_field(type_name, name), ref_prefix)
             for name, field in field_schemas.items()
         }
     return type_schema
@@ -197,7 +197,7 @@ def _iter_reachable_types(types: Iterable[str]) -> Iterator[str]:
             pending += [
                 field.holds.strip("[]{}")
                 for field in fields(type_name).values()
-                if field.is_in(MODELLED)
+                if field.is_in(DEFAULT_RELEASE)
             ]
     yield from sorted(seen)
 
@@ -231,7 +231,7 @@ def index(catalog: Catalog, prefix: str = "") -> Document:
     return {"paths": paths}
 
 
-def described(catalog: Catalog, version: str) -> Document | None:
+def build_openapi_v3(catalog: Catalog, version: str) -> Document | None:
     """Return the OpenAPI 3 description of a version."""
     resources_of_version = [resource for resource in catalog if resource.version == version]
     if not resources_of_version:
@@ -279,7 +279,7 @@ def _build_custom_schema(resource: Resource, ref_prefix: str) -> Document:
     common_fields = {
         name: _add_description(
             _build_field_schema(name, type_spec, "", ref_prefix),
-            explained("TypeMeta", name),
+            describe_api_field("TypeMeta", name),
             ref_prefix,
         )
         for name, type_spec in (("apiVersion", ""), ("kind", ""), ("metadata", "ObjectMeta"))
@@ -358,7 +358,7 @@ def _iter_paths(resource: Resource) -> Iterator[tuple[str, Document]]:
 # -- OpenAPI 2, for clients before 1.27 ------------------------------------------------------------
 
 
-def everything(catalog: Catalog) -> Document:
+def build_openapi_v2(catalog: Catalog) -> Document:
     """Return the OpenAPI 2 document with all kinds."""
     resource_list = list(catalog)
     types = [(resource, _type_of(resource)) for resource in resource_list]

@@ -21,11 +21,15 @@ from k8sedu.kube.apiserver.handling.decoding import (
 from k8sedu.kube.apiserver.handling.go_errors import invalid_json
 from k8sedu.kube.rest import protobuf
 from k8sedu.kube.rest.messages import Request
-from k8sedu.text.json_input import loads, too_deep
+from k8sedu.text.json_input import describe_nesting_limit, loads
 
-READ = ("application/json", "application/yaml", "application/vnd.kubernetes.protobuf")
+ACCEPTED_MEDIA_TYPES = (
+    "application/json",
+    "application/yaml",
+    "application/vnd.kubernetes.protobuf",
+)
 """The media types in which a client may send an object."""
-MOST_SHOWN = 30
+MAX_QUOTED_BYTES = 30
 """Maximum number of bytes of an unreadable body that an error message quotes."""
 NO_OBJECT = (
     "json: cannot unmarshal {} into Go value of type struct {{ APIVersion string"
@@ -44,7 +48,7 @@ def document_of(request: Request, kind: str = "") -> Any:
     if not request.body and not kind:
         return {}
     if media_type and not any(word in media_type for word in ("json", "yaml", "protobuf")):
-        raise UnsupportedMediaTypeError(*READ)
+        raise UnsupportedMediaTypeError(*ACCEPTED_MEDIA_TYPES)
     if media_type == "application/vnd.kubernetes.protobuf" or request.body.startswith(
         protobuf.MAGIC
     ):
@@ -68,7 +72,7 @@ def _decode_protobuf(body: bytes) -> Document:
     try:
         document = protobuf.read(body)
     except RecursionError:
-        raise BadRequestError(too_deep()) from None
+        raise BadRequestError(describe_nesting_limit()) from None
     return within_depth(document)
 
 
@@ -87,8 +91,8 @@ def _build_decoding_error(error: Exception, body: bytes, kind: str) -> BadReques
             if isinstance(error, ApiError)
             else f"the object provided is unrecognized: {error}"
         )
-    start = body[:MOST_SHOWN]
-    ellipsis = " ..." if len(body) > MOST_SHOWN else ""
+    start = body[:MAX_QUOTED_BYTES]
+    ellipsis = " ..." if len(body) > MAX_QUOTED_BYTES else ""
     start_text = start.decode(errors="replace") if body.startswith(b"{") else start.hex()
     excerpt = start_text + ellipsis if body else "<empty>"
     return BadRequestError(

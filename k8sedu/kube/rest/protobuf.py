@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.etcd.wire.protobuf import BYTES, UINT64, ProtobufError, fields
 from k8sedu.kube.api.errors import BadRequestError
-from k8sedu.kube.api.schema.go_types import by_word, type_of
+from k8sedu.kube.api.schema.go_types import index_struct_fields, type_of
 from k8sedu.kube.api.times import to_text
 from k8sedu.text.json_input import loads
 
@@ -105,7 +105,7 @@ def _decode_message(message: str, data: bytes) -> dict[str, Any]:
     fields_by_number = _parse_fields(message)
     message_values: dict[str, Any] = {}
     package, _, name = message.rpartition(".")
-    go_fields = by_word(type_of(package, name))
+    go_fields = index_struct_fields(type_of(package, name))
     for number, wire, item, _ in fields(data):
         field = fields_by_number.get(number)
         if field is None:

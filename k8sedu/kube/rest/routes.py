@@ -87,7 +87,7 @@ def attributes_of(request: Request, place: Place) -> Attributes:
     return ApiRequest(verb_of(request, place), place).attributes
 
 
-def wanted_by(request: Request, catalog: Catalog) -> Attributes:
+def find_required_permission(request: Request, catalog: Catalog) -> Attributes:
     """Return the attributes of any request, even if its path names no resource."""
     if request.path.startswith(("/api/", "/apis/")):
         return attributes_of(request, place_of(request.path, catalog))

@@ -25,9 +25,9 @@ from k8sedu.kube.rest.parsing import document_of, duplicates_in
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Frozen
 
-SHORT = {**PATCH_TYPES, APPLY: "apply"}
+KEYWORD_BY_CONTENT_TYPE = {**PATCH_TYPES, APPLY: "apply"}
 """Content type → its keyword in a line."""
-LONG = {word: kind for kind, word in SHORT.items()}
+CONTENT_TYPE_BY_KEYWORD = {word: kind for kind, word in KEYWORD_BY_CONTENT_TYPE.items()}
 
 
 def line_of(request: Request, *, at_us: int) -> Fault:
@@ -44,7 +44,7 @@ def line_of(request: Request, *, at_us: int) -> Fault:
     if "yaml" not in request.header("content-type") and duplicates_in(request):
         # Duplicate fields may decide the response, so a replay needs them, too.
         body = re.sub(r"[\r\n]", " ", request.body.decode(errors="replace")).strip()
-    kind = SHORT.get(request.header("content-type").partition(";")[0].strip(), "")
+    kind = KEYWORD_BY_CONTENT_TYPE.get(request.header("content-type").partition(";")[0].strip(), "")
     program = program_of(request)
     if impersonated_user := request.header("impersonate-user"):
         program += f"@{impersonated_user}"
@@ -71,7 +71,7 @@ def request_of(line: Fault) -> Request:
     program, _, impersonated_user = arguments.program.partition("@")
     headers = {
         "user-agent": program,
-        "content-type": LONG.get(arguments.type, arguments.type or JSON),
+        "content-type": CONTENT_TYPE_BY_KEYWORD.get(arguments.type, arguments.type or JSON),
     }
     if impersonated_user:
         headers["impersonate-user"] = impersonated_user

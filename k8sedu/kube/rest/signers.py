@@ -23,7 +23,7 @@ SIGNERS = {
 KEY_USAGES = ("digital signature", "key encipherment")
 
 
-def check_request(signer: str, wanted: SigningRequest, usages: Sequence[str]) -> None:
+def check_request(signer: str, request: SigningRequest, usages: Sequence[str]) -> None:
     """Check the subject and the usages of a request.
 
     Raises:
@@ -31,7 +31,7 @@ def check_request(signer: str, wanted: SigningRequest, usages: Sequence[str]) ->
     """
     allowed = {*SIGNERS[signer], *KEY_USAGES}
     if signer != CLIENT:
-        _check_node_subject(wanted)
+        _check_node_subject(request)
         if {*usages, "key encipherment"} != allowed:
             raise CertificateError(f"usages did not match [{' '.join(sorted(allowed))}]")
         return

@@ -29,9 +29,9 @@ OUT = 1
 ERR = 2
 STATUS = 3
 """The channels of `exec`: output, errors and exit status."""
-MORE = "> "
+CONTINUATION_PROMPT = "> "
 """The prompt after a line that is not complete."""
-MOVES = re.compile(r"cd\s+([\w./-]*[\w./])\s*")
+CD_PATTERN = re.compile(r"cd\s+([\w./-]*[\w./])\s*")
 """Matches a `cd` command whose path contains no variables."""
 ENTER = "\r\n"
 BACKSPACE = "\x7f\b"
@@ -233,7 +233,7 @@ class Terminal:
 
     def _keep_shell_state(self, text: str) -> None:
         """Keep what a line has changed in the shell, or say that it is lost."""
-        persistent = lasting(text, fails=bool(self._exit_code))
+        persistent = list_persistent_commands(text, fails=bool(self._exit_code))
         for command in persistent:
             self._setup_script += f"{command}\n"
             self._follow_cd(command)
@@ -264,7 +264,7 @@ class Terminal:
 
     def _follow_cd(self, line: str) -> None:
         """Follow `cd`, so that the prompt shows the new folder."""
-        if match := MOVES.fullmatch(line):
+        if match := CD_PATTERN.fullmatch(line):
             target = match[1]
             self._folder = normpath(
                 target if target.startswith("/") else f"{self._folder}/{target}"
@@ -273,7 +273,7 @@ class Terminal:
     def _show_prompt(self) -> None:
         if self.is_keyboard:
             main_prompt = prompt_of_client(self.words) or self.prompt(self._folder)
-            self._write_text(MORE if self._incomplete_lines else main_prompt)
+            self._write_text(CONTINUATION_PROMPT if self._incomplete_lines else main_prompt)
 
     def _end_session(self) -> bool:
         self.write(STATUS, status_of(self._exit_code if self.has_code else 0))
@@ -334,15 +334,22 @@ def reads_input(words: list[str]) -> bool:
     return READERS.search(text.partition("|")[0]) is not None
 
 
-def lasting(line: str, *, fails: bool = False) -> list[str]:
+def list_persistent_commands(line: str, *, fails: bool = False) -> list[str]:
     """Return the commands in a line that affect the following lines. If the line fails, its last
     command has no effect.
 
-    >>> lasting("cd /data && ls"), lasting('TOKEN=$(cat ${FOLDER}/token); echo "$TOKEN"')
+    >>> (
+    ...     list_persistent_commands("cd /data && ls"),
+    ...     list_persistent_commands('TOKEN=$(cat ${FOLDER}/token); echo "$TOKEN"'),
+    ... )
     (['cd /data'], ['TOKEN=$(cat ${FOLDER}/token)'])
-    >>> lasting("cd /nowhere", fails=True), lasting("A=1 env | sort"), lasting("(cd /data; ls)")
+    >>> (
+    ...     list_persistent_commands("cd /nowhere", fails=True),
+    ...     list_persistent_commands("A=1 env | sort"),
+    ...     list_persistent_commands("(cd /data; ls)"),
+    ... )
     ([], [], [])
-    >>> lasting("> /data/log")
+    >>> list_persistent_commands("> /data/log")
     []
     """
     try:

@@ -33,10 +33,10 @@ class Notice(NamedTuple):
     note: str
 
 
-def counted(reasons: Iterable[str]) -> list[str]:
+def tally_reasons(reasons: Iterable[str]) -> list[str]:
     """Return each reason with its count, sorted as strings.
 
-    >>> counted(["Insufficient cpu"] * 12 + ["Too many pods"] * 100)
+    >>> tally_reasons(["Insufficient cpu"] * 12 + ["Too many pods"] * 100)
     ['100 Too many pods', '12 Insufficient cpu']
     """
     counts: dict[str, int] = {}
@@ -69,11 +69,13 @@ def fit_error(
         release: from 1.25 to 1.29 a second full stop follows the message of preemption (kubernetes
             issue 123301).
     """
-    parts = counted(reason for node_reasons in reasons.values() for reason in node_reasons)
-    return told(nodes, parts, pre_filter=pre_filter, post_filter=post_filter, release=release)
+    parts = tally_reasons(reason for node_reasons in reasons.values() for reason in node_reasons)
+    return format_fit_error(
+        nodes, parts, pre_filter=pre_filter, post_filter=post_filter, release=release
+    )
 
 
-def told(
+def format_fit_error(
     nodes: int,
     parts: Iterable[str],
     *,
@@ -92,10 +94,10 @@ def told(
     return f"{text} {post_filter}{period}" if post_filter else text
 
 
-def cut(note: str) -> str:
+def truncate_note(note: str) -> str:
     """Shorten a note to the limit of an event: 1,024 bytes, ending with " ..." if text is missing.
 
-    >>> len(cut("x" * 2_000)), cut("x" * 2_000)[-5:], cut("short")
+    >>> len(truncate_note("x" * 2_000)), truncate_note("x" * 2_000)[-5:], truncate_note("short")
     (1024, 'x ...', 'short')
     """
     encoded = note.encode()
@@ -106,13 +108,13 @@ def cut(note: str) -> str:
 
 def failed_scheduling(message: str) -> Notice:
     """Return the event of a Pod that fits on no node, or whose scheduling failed."""
-    return Notice("Warning", "FailedScheduling", "Scheduling", cut(message))
+    return Notice("Warning", "FailedScheduling", "Scheduling", truncate_note(message))
 
 
-def scheduled(pod: Pod, node: str) -> Notice:
+def scheduled_event(pod: Pod, node: str) -> Notice:
     """Return the event of a Pod that was bound.
 
-    >>> scheduled(Pod.of({"metadata": {"name": "web", "namespace": "shop"}}), "n1").note
+    >>> scheduled_event(Pod.of({"metadata": {"name": "web", "namespace": "shop"}}), "n1").note
     'Successfully assigned shop/web to n1'
     """
     return Notice(
@@ -123,7 +125,7 @@ def scheduled(pod: Pod, node: str) -> Notice:
     )
 
 
-def preempted(preemptor: Pod, node: str) -> Notice:
+def preempted_event(preemptor: Pod, node: str) -> Notice:
     """Return the event of a victim. Since 1.26 it names the preempting Pod by its UID."""
     return Notice(
         "Normal",

@@ -9,7 +9,7 @@ Read in this order:
    of a controller's loop
 4. `controller_manager`; `scheduler`, `scheduler_client`, `scheduler_loop`, `evictor`,
    `volume_binder`; `proxies`, `routing`;
-   `clients`, `people`: the programs and users; `traffic`, `metrics_server`: load from outside, and
+   `clients`, `kubectl_user`: the programs and users; `traffic`, `metrics_server`: load from outside, and
    the measurement of its CPU usage - `nodes`, `kubelet`, `kubelets`: the machines; `node_status`,
    `pod_reporter`: the reports that their kubelets send; `pod_addresses`, `disks`, `static_pods`:
    the resources of their Pods
@@ -38,8 +38,8 @@ if TYPE_CHECKING:
     from k8sedu.kube.sim.autoscaling import autoscale as autoscale
     from k8sedu.kube.sim.cluster import Cluster as Cluster
     from k8sedu.kube.sim.errors import ClusterError as ClusterError
+    from k8sedu.kube.sim.kubectl_user import KubectlUser as KubectlUser
     from k8sedu.kube.sim.live import LiveCluster as LiveCluster
-    from k8sedu.kube.sim.people import KubectlUser as KubectlUser
     from k8sedu.kube.sim.run import run_scenario as run_scenario
     from k8sedu.kube.sim.run import simulate as simulate
     from k8sedu.kube.sim.search import find_violation as find_violation

@@ -28,16 +28,16 @@ from k8sedu.kube.api.objects import (
 )
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.controllers.autoscaling.behavior import Memory, rescaled
-from k8sedu.kube.controllers.autoscaling.decision import Decision, decide, tolerance_of
+from k8sedu.kube.controllers.autoscaling.behavior import Memory, record_scale_event
+from k8sedu.kube.controllers.autoscaling.decision import Decision, decide_replicas, tolerance_of
 from k8sedu.kube.controllers.autoscaling.metrics import MetricsQuery, recommended_replicas
 from k8sedu.kube.controllers.autoscaling.replicas import Workload
 from k8sedu.kube.kubelet.metrics_server import MetricsServer, PodReadings, Reading
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.load import Backends, Load, Queue, read_load
 from k8sedu.kube.sim.metrics_server import READ_MS
-from k8sedu.kube.sim.recording import decision_of
-from k8sedu.kube.sim.traffic import TELL_MS, TICK_MS, told
+from k8sedu.kube.sim.recording import describe_scaling_decision
+from k8sedu.kube.sim.traffic import REPORT_INTERVAL_MS, TICK_MS, describe_traffic
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of
 from k8sedu.limits import DURATION, REPLICAS
@@ -59,7 +59,7 @@ RULE = ("cpu", "min_replicas", "max_replicas", "up_window_s", "down_window_s")
 
 
 TIMES = ("duration_s", "start_s", "metric_resolution_s", "sync_period_s")
-OLDER = {
+OLDER_PARAMETER_NAMES = {
     "least": "min_replicas",
     "most": "max_replicas",
     "look_s": "sync_period_s",
@@ -124,9 +124,9 @@ def autoscaler(
     }
 
 
-@Reader(ClusterError, **dict.fromkeys((*RULE, *OLDER, *TIMES), number(-math.inf))).serves(
-    more=dict.fromkeys((*RULE, *OLDER))
-)
+@Reader(
+    ClusterError, **dict.fromkeys((*RULE, *OLDER_PARAMETER_NAMES, *TIMES), number(-math.inf))
+).serves(more=dict.fromkeys((*RULE, *OLDER_PARAMETER_NAMES)))
 def autoscale(
     load: str = LOAD,
     hpa: str | Mapping[str, Any] | None = None,
@@ -161,7 +161,7 @@ def autoscale(
         LoadError, ManifestError, ClusterError: the load, the manifest or a number is not valid.
         LimitError: the autoscaler asks for too many replicas.
     """
-    rule = {OLDER.get(name, name): value for name, value in rule.items()}
+    rule = {OLDER_PARAMETER_NAMES.get(name, name): value for name, value in rule.items()}
     delays = Delays(
         start_s,
         rule.pop("metric_resolution_s", metric_resolution_s),
@@ -291,8 +291,8 @@ class Run:
             self.queue = self.queue.after(
                 self.load, backends, now_ms=now_ms - TICK_MS, step_ms=TICK_MS
             )
-            if now_ms % TELL_MS == 0:
-                detail = told(SERVICE, self.load.per_s(now_ms), self.queue, backends)
+            if now_ms % REPORT_INTERVAL_MS == 0:
+                detail = describe_traffic(SERVICE, self.load.per_s(now_ms), self.queue, backends)
                 self._record_step("traffic", "clients", now_ms, detail)
         if self._starting:
             self.serve(now_ms)
@@ -322,7 +322,7 @@ class Run:
             pods, replicas, counted=replicas, now_ms=now_ms, tolerance=tolerance_of(behavior, 0.1)
         )
         query = MetricsQuery(self.metrics, "default", "app=web", workload)
-        decision = decide(
+        decision = decide_replicas(
             self.hpa,
             replicas,
             lambda: recommended_replicas(self.hpa.spec.metrics, query),
@@ -334,7 +334,7 @@ class Run:
         # a huge max_replicas only means "no maximum" until the load reaches it
         REPLICAS.check(f"the number of Pods that the load needs at {now_ms // 1_000} s", desired)
         if desired != replicas:
-            self.memory = rescaled(
+            self.memory = record_scale_event(
                 self.memory, behavior, before=replicas, after=desired, now_ms=now_ms
             )
             self.resize(desired, now_ms)
@@ -347,7 +347,10 @@ class Run:
             current_metrics=decision.recommendation.status,
         )
         self.hpa = self.hpa.evolve(status=status)
-        detail = {"object": "HorizontalPodAutoscaler/default/web", **decision_of(self.hpa)}
+        detail = {
+            "object": "HorizontalPodAutoscaler/default/web",
+            **describe_scaling_decision(self.hpa),
+        }
         self._record_step("status", "horizontal-pod-autoscaler", now_ms, detail)
 
     def _record_step(self, kind: str, actor: str, now_ms: int, detail: Mapping[str, Any]) -> None:

@@ -19,24 +19,24 @@ from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.kube.api.objects import Deployment, EndpointSlice, Event, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.apiserver.bodies import same_object
+from k8sedu.kube.apiserver.bodies import check_same_object
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.apiserver.storage import ObjectT, Storage, with_version
-from k8sedu.kube.apiserver.strategy import new_uid, with_status_of
+from k8sedu.kube.apiserver.storage import ObjectT, Storage, set_resource_version
+from k8sedu.kube.apiserver.strategy import new_uid, prepare_for_status_update
 from k8sedu.kube.controllers.registry import Controller
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.services.endpoints import EndpointsController
 from k8sedu.kube.controllers.services.endpointslice import EndpointSliceController
 from k8sedu.kube.sim.cluster import Cluster
-from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
-from k8sedu.kube.sim.controller_manager import Make
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb
+from k8sedu.kube.sim.controller_manager import ControllerFactory
+from k8sedu.kube.sim.kubectl_user import NAME
 from k8sedu.kube.sim.live import LiveCluster
-from k8sedu.kube.sim.people import NAME
 from k8sedu.kube.sim.proxies import Proxy
 from k8sedu.kube.sim.recording import SILENT, Recording
 from k8sedu.trace import Frozen, freeze
 
-KEPT = (Deployment, Pod, Service)
+RECORDED_KINDS = (Deployment, Pod, Service)
 IDLE = (
     "garbage-collector-controller",
     "pod-garbage-collector-controller",
@@ -44,7 +44,7 @@ IDLE = (
 )
 """Controllers that do not affect a rollout, as long as all nodes work and no owner is deleted.
 """
-KINDS_KEPT = ("command", "answer")
+ALWAYS_RECORDED_STEPS = ("command", "answer")
 """The steps that are always recorded."""
 DROPPED = Event()
 
@@ -66,7 +66,7 @@ class BriefRecording(Recording):
 
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
         """Record the write if it has changed an object that frames show."""
-        if isinstance(found, KEPT):
+        if isinstance(found, RECORDED_KINDS):
             if is_gone:
                 self.pictures.drop(found)
             else:
@@ -82,16 +82,16 @@ class BriefRecording(Recording):
 
     def step_of(self, found: ApiObject) -> int:  # noqa: ARG002 (an override)
         """Return -1, because most causes are not recorded."""
-        return NOTHING
+        return UNKNOWN_CAUSE
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:
         """Count a step. Record only commands, their output, and steps that have changed the
         frame.
         """
         if not self.has_begun:
             return
         self._steps_taken += 1
-        if self._has_changed or kind in KINDS_KEPT:
+        if self._has_changed or kind in ALWAYS_RECORDED_STEPS:
             self._has_changed = False
             details: Frozen = freeze({**detail, "because": because})
             self.recorder.record(self.cluster.now_us, kind, actor, details, self.frame())
@@ -163,7 +163,7 @@ class Trusted(WithoutEvents):
     def update_status(self, found: Any) -> Any:
         """Like `ApiServer.update_status`."""
         return self._write(
-            "status", lambda server: _store_unvalidated(server, found, with_status_of)
+            "status", lambda server: _store_unvalidated(server, found, prepare_for_status_update)
         )
 
 
@@ -179,7 +179,7 @@ def _store_unvalidated(
     cls = type(api_object)
     meta = api_object.metadata
     old = server.get(cls, meta.name, namespace=meta.namespace)
-    same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
+    check_same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
     new = merge(api_object, old)
     return old if new == old else server.storage.replace(old, new)
 
@@ -201,7 +201,7 @@ class UnwrittenStorage(Storage):
 
     def read(self, cls: type[ObjectT], kv: KeyValue) -> ObjectT:  # noqa: ARG002 (an override)
         """Return the object whose index is the value of this key."""
-        return cast(ObjectT, with_version(self._objects[int(kv.value)], kv.mod_revision))
+        return cast(ObjectT, set_resource_version(self._objects[int(kv.value)], kv.mod_revision))
 
     def check(self) -> None:
         """Assert that the store is valid. It has no JSON that could differ from the objects."""
@@ -228,7 +228,7 @@ class BriefCluster(Cluster):
         connection_class = Connection if name == NAME else Trusted
         return connection_class(self, name, node=node)
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return controller name → function that creates it."""
 
         def make_endpoints_controller(server: ApiServer, _: EventRecorder) -> Controller:
@@ -257,7 +257,7 @@ class RolloutCluster(BriefCluster):
     EndpointSlices are not kept up to date, and their updates do not count as steps.
     """
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return controller name → function that creates it."""
         makers = {name: make for name, make in super().controllers().items() if name not in IDLE}
         if not self.settings.requests_per_s:

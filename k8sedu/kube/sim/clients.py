@@ -21,7 +21,7 @@ from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 
 SYSTEM = "kube-system"
-CALM = 50
+ANSWERS_UNTIL_RECOVERED = 50
 """The number of consecutive answered requests after which a series of losses is over."""
 
 
@@ -151,7 +151,9 @@ class Clients:
         """
         self.answered[service] = self.answered.get(service, 0) + 1
         self._answers_since_loss[service] = self._answers_since_loss.get(service, 0) + 1
-        has_recovered = service in self._losing and self._answers_since_loss[service] == CALM
+        has_recovered = (
+            service in self._losing and self._answers_since_loss[service] == ANSWERS_UNTIL_RECOVERED
+        )
         if self.answered[service] == 1 or has_recovered:
             self._losing.pop(service, None)
             self.cluster.recording.note(

@@ -22,21 +22,21 @@ from simpy.core import StopSimulation
 
 from k8sedu.etcd.disk.snapshot import SnapshotPolicy
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.errors import AlreadyExistsError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.api.reader import PROVISIONER, STANDARD
 from k8sedu.kube.apiserver.capacity import Capacity, CapacityCheck
-from k8sedu.kube.apiserver.default_roles import first_roles, system_roles
+from k8sedu.kube.apiserver.default_roles import system_roles, user_facing_roles
 from k8sedu.kube.apiserver.policies import Policies
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.services.addresses import ServiceAddresses
 from k8sedu.kube.apiserver.storage import ETCD_RELEASE, Storage
 from k8sedu.kube.controllers.custom import controller as custom_controller
-from k8sedu.kube.controllers.pod_gc import MOST_FINISHED
+from k8sedu.kube.controllers.pod_gc import MAX_FINISHED_PODS
 from k8sedu.kube.controllers.registry import (
     CONTROLLERS,
     DEFAULT_OBJECT_CONTROLLERS,
@@ -44,13 +44,13 @@ from k8sedu.kube.controllers.registry import (
     Descriptor,
 )
 from k8sedu.kube.controllers.runtime.events import EventRecorder
-from k8sedu.kube.kubelet.words import Scenario
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.sim.assumed_provisioners import ASSUMED_PROVISIONERS, AssumedProvisioners
 from k8sedu.kube.sim.clients import Clients
 from k8sedu.kube.sim.component import Component, ErrorHandler, Listener
 from k8sedu.kube.sim.component_statuses import component_statuses
 from k8sedu.kube.sim.connection import Connection, UnavailableError
-from k8sedu.kube.sim.controller_manager import ControllerManager, Make
+from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
 from k8sedu.kube.sim.curl import Curl
 from k8sedu.kube.sim.custom.process import CustomController
 from k8sedu.kube.sim.etcd import Etcd, EtcdClient
@@ -83,11 +83,11 @@ AVAILABILITY = Descriptor("api_services.AvailabilityController")
 TOKENS = Descriptor("service_accounts.TokensController")
 MIRRORING = Descriptor("services.endpointslice_mirroring.EndpointSliceMirroringController")
 """Controllers that run only in served clusters."""
-LEAST_TTL_S = 3
+MIN_JOB_TTL_S = 3
 """The shortest TTL of a finished Job in a served cluster. Helm 4 fails if it learns at the same
 moment that a hook has finished and that it is gone, and here a deletion takes almost no time.
 """
-SERVED = SnapshotPolicy(snapshot_count=500, catch_up_entries=100)
+SERVED_SNAPSHOT_POLICY = SnapshotPolicy(snapshot_count=500, catch_up_entries=100)
 """How often the etcd of a small served cluster truncates its log, and how many entries remain. The
 cluster may run for days, and each entry contains whole objects.
 """
@@ -143,7 +143,7 @@ class Cluster:
     includes metrics-server.
     """
 
-    @collector_asleep()
+    @pause_gc()
     def __init__(
         self,
         settings: Settings,
@@ -222,7 +222,7 @@ class Cluster:
     def _new_etcd(self) -> Etcd:
         if self.clock_ms is None:
             return Etcd(self, self.settings.etcd_members)
-        etcd = Etcd(self, self.settings.etcd_members, policy=SERVED)
+        etcd = Etcd(self, self.settings.etcd_members, policy=SERVED_SNAPSHOT_POLICY)
         etcd.space_snapshots(len(self._saved_objects))
         return etcd
 
@@ -242,7 +242,7 @@ class Cluster:
         if self.settings.system_objects:
             connection.create(API_SERVICE, now_ms=0)
             roles = self.kind("ClusterRole")
-            for role in first_roles():
+            for role in user_facing_roles():
                 connection.create(roles.of(role), now_ms=0)
 
     def furnish(self) -> None:
@@ -286,15 +286,15 @@ class Cluster:
     def settle(self) -> None:
         """Run the cluster until all components have started."""
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return controller name → function that creates it."""
         omitted = () if self.settings.system_objects else DEFAULT_OBJECT_CONTROLLERS
-        makers: dict[str, Make] = {
+        makers: dict[str, ControllerFactory] = {
             name: descriptor.make for name, descriptor in CONTROLLERS.items() if name not in omitted
         }
         makers["horizontal-pod-autoscaler"] = self._create_autoscaler
         if self.capacity is not None:
-            limit = min(self.capacity.finished_pods, MOST_FINISHED)
+            limit = min(self.capacity.finished_pods, MAX_FINISHED_PODS)
             makers[POD_COLLECTOR] = partial(CONTROLLERS[POD_COLLECTOR].make, most_finished=limit)
         if self.clock_ms is not None:
             makers |= self._served_controllers(self.clock_ms)
@@ -302,11 +302,11 @@ class Cluster:
             makers[name] = partial(CONTROLLERS[name].make, more_kinds=self._extra_kinds)
         return makers
 
-    def _served_controllers(self, clock_ms: int) -> dict[str, Make]:
+    def _served_controllers(self, clock_ms: int) -> dict[str, ControllerFactory]:
         """Return the controllers that only a served cluster has, or that differ there."""
         options: dict[str, dict[str, Any]] = {
             "cronjob-controller": {"clock_ms": clock_ms},
-            "ttl-after-finished-controller": {"least_ttl_s": LEAST_TTL_S},
+            "ttl-after-finished-controller": {"least_ttl_s": MIN_JOB_TTL_S},
         }
         if self.settings.system_objects:
             options["root-ca-certificate-publisher-controller"] = {"certificate": self.certificate}
@@ -314,7 +314,7 @@ class Cluster:
             "kind": self.kind("APIService"),
             "report": self.metrics.follow_api_service,
         }
-        makers: dict[str, Make] = {
+        makers: dict[str, ControllerFactory] = {
             name: partial(CONTROLLERS[name].make, **arguments)
             for name, arguments in options.items()
         }
@@ -388,7 +388,7 @@ class Cluster:
             self.supervisor.note(error, part, about)
         return self.supervisor is not None
 
-    @collector_asleep()
+    @pause_gc()
     def run(self, *, until_ms: int) -> None:
         """Run the simulation up to a time."""
         if until_ms * 1_000 > self.now_us:

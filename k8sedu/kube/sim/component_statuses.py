@@ -12,7 +12,7 @@ from random import Random
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.server import ApiServer
 
-PAGES = {"scheduler": "10259/healthz", "controller-manager": "10257/healthz"}
+HEALTH_ENDPOINTS = {"scheduler": "10259/healthz", "controller-manager": "10257/healthz"}
 """Component → the port and path of its health check. The health check of etcd members is
 different.
 """
@@ -34,7 +34,7 @@ def component_statuses(works: Mapping[str, bool]) -> ApiServer:
     kind = Catalog().of_kind("v1", "ComponentStatus")
     assert kind is not None, "the API has it"
     for name, is_healthy in works.items():
-        endpoint = PAGES.get(name, "2379/health")
+        endpoint = HEALTH_ENDPOINTS.get(name, "2379/health")
         dial_error = f"dial tcp 127.0.0.1:{endpoint.partition('/')[0]}: connect: connection refused"
         condition = {
             "type": "Healthy",

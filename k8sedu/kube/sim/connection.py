@@ -36,19 +36,19 @@ from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.apiserver.watching import Watch
 from k8sedu.kube.controllers.runtime.informers import Change
 from k8sedu.kube.sim.observer import Observer
-from k8sedu.kube.sim.places import LateEvents, Moment, Past, Places
+from k8sedu.kube.sim.places import LateEvents, Moment, Places, StaleServer
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Verb: TypeAlias = Literal["create", "update", "status", "delete", "bind", "evict"]
 VERBS: Mapping[str, Verb] = {"create": "create", "delete": "delete"}
 """The verb of a request → its verb in a run, if that is not `update`."""
-NOTHING = -1
+UNKNOWN_CAUSE = -1
 """The value for an unknown cause."""
 
 
-def named(found: ApiObject) -> str:
+def format_object_name(api_object: ApiObject) -> str:
     """Return the name that steps use for an object: `Pod/default/web-x`."""
-    return f"{found.KIND or found.kind}/{found.key}"
+    return f"{api_object.KIND or api_object.kind}/{api_object.key}"
 
 
 class UnavailableError(ApiError):
@@ -85,7 +85,7 @@ class Journal(Protocol):
         """
         ...
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:
         """Record a step."""
 
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
@@ -160,7 +160,7 @@ class Connection:
         self.name = name
         self.node = node
         self._server_name = ""
-        self.because = NOTHING
+        self.because = UNKNOWN_CAUSE
         """The step that caused the current action of this component."""
         self.wants_latest = False
         """Whether reads are linearizable, which requires an etcd leader with a majority. This is
@@ -232,7 +232,7 @@ class Connection:
             options |= {"resource_version": revision, "resource_version_match": "Exact"}
         return self._server_for_reading(kind).list(kind, **options)
 
-    def _find_stale_server(self) -> Past | None:
+    def _find_stale_server(self) -> StaleServer | None:
         """Return the outdated API server from which the component lists its objects, or None if it
         lists current ones.
         """

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from k8sedu.kube.kubelet.port_server import listener
 from k8sedu.kube.kubelet.registry import is_placeholder
-from k8sedu.kube.kubelet.server import inside
+from k8sedu.kube.kubelet.server import view_inside_container
 from k8sedu.kube.kubelet.worker import PodWorker
 
 
@@ -74,7 +74,7 @@ def _list_unknown_images(worker: PodWorker) -> list[str]:
         for record in runtime.seen.running
         if runtime.commands.may_listen(record.id)
         and not runtime.behavior(record.name).port
-        and server_of(inside(worker, record.name)) is None
+        and server_of(view_inside_container(worker, record.name)) is None
     ]
 
 

@@ -17,6 +17,7 @@ from k8sedu.kube.images.known_images.first_lines import first_lines
 from k8sedu.kube.images.known_images.tags import image_problem, name_problem
 from k8sedu.kube.images.programs import behavior_of, is_prompt
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
 from k8sedu.kube.kubelet.exec_probes import probe_guesses
 from k8sedu.kube.kubelet.non_root import root_problem
@@ -24,16 +25,15 @@ from k8sedu.kube.kubelet.registry import (
     MISSING,
     SYSTEMS,
     ImageSource,
-    greeting,
     is_missing,
     is_server,
+    known_server_behavior,
     short_name,
     size_of,
 )
 from k8sedu.kube.kubelet.resizing import TYPES
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.start_errors import entrypoint_error, path_problem, sandbox_problem
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.sim.unknown_images import first_guess, is_task
 
@@ -113,7 +113,7 @@ def _behavior_and_guess(
     """Return the behavior of a container, and the guess behind it or an empty string."""
     from_manifest = _manifest_behavior(pod, container, settings)
     from_scenario = _scenario_behavior(container, scenario)
-    behavior = usual(
+    behavior = apply_default_behavior(
         from_scenario or from_manifest,
         _plan_finite_runs(pod, container, from_manifest, settings),
         settings.stop_ms,
@@ -195,7 +195,7 @@ def _manifest_behavior(pod: Pod, container: Container, settings: Settings) -> Be
     is_debugger = container in debuggers(pod) and not container.command
     behavior = None if is_debugger else behavior_of(container)
     if not settings.has_detailed_nodes:
-        return behavior if is_debugger else behavior or greeting(container)
+        return behavior if is_debugger else behavior or known_server_behavior(container)
     if behavior is not None and _waits_for_input(container, behavior):
         return behavior._replace(command=("sleep", "infinity"))
     if error := entrypoint_error(container):
@@ -229,17 +229,19 @@ def _build_hanging_behavior(container: Container, lines: tuple[str, ...]) -> Beh
     return Behavior(answers=answers, prints=tuple((0, line) for line in lines))
 
 
-def usual(said: Behavior | None, ends: tuple[Run, ...], stop_ms: int) -> Behavior:
+def apply_default_behavior(
+    specified: Behavior | None, finite_runs: tuple[Run, ...], stop_ms: int
+) -> Behavior:
     """Return the behavior of a container from the scenario. By default, the containers of a Job
     finish by themselves, and every container takes a while to stop.
     """
-    behavior = said or Behavior()
+    behavior = specified or Behavior()
     runs = behavior.runs
     works_ms = behavior.works_ms
-    if ends and behavior.command:  # the container finishes when its command does
-        works_ms = ends[0].ends_after_ms
-    elif ends and runs == (Run(),):
-        runs = ends
+    if finite_runs and behavior.command:  # the container finishes when its command does
+        works_ms = finite_runs[0].ends_after_ms
+    elif finite_runs and runs == (Run(),):
+        runs = finite_runs
     return behavior._replace(
         runs=runs,
         works_ms=works_ms,
@@ -247,7 +249,7 @@ def usual(said: Behavior | None, ends: tuple[Run, ...], stop_ms: int) -> Behavio
     )
 
 
-def with_probes(pod: Pod, scenario: Scenario) -> Pod:
+def add_scenario_probes(pod: Pod, scenario: Scenario) -> Pod:
     """Add a readiness probe to containers whose readiness the scenario describes, even if the
     manifest has none.
     """
@@ -267,7 +269,7 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
     return pod.evolve(spec=pod.spec.evolve(containers=containers))
 
 
-def with_others(status: PodStatus, stored: PodStatus) -> PodStatus:
+def merge_foreign_conditions(status: PodStatus, stored: PodStatus) -> PodStatus:
     """Return a kubelet's status together with the conditions that other components have written in
     the meantime.
     """
@@ -278,7 +280,7 @@ def with_others(status: PodStatus, stored: PodStatus) -> PodStatus:
     return status.evolve(conditions=(*status.conditions, *other_conditions))
 
 
-def part_of(pod: Pod, container: str) -> str:
+def container_field_path(pod: Pod, container: str) -> str:
     """Return a container's name in the format that events use.
 
     >>> pod = Pod.of(
@@ -289,7 +291,7 @@ def part_of(pod: Pod, container: str) -> str:
     ...         }
     ...     }
     ... )
-    >>> part_of(pod, "wait"), part_of(pod, "tools")
+    >>> container_field_path(pod, "wait"), container_field_path(pod, "tools")
     ('spec.initContainers{wait}', 'spec.ephemeralContainers{tools}')
     """
     if not container:

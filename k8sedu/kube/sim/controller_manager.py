@@ -26,7 +26,7 @@ from k8sedu.kube.sim.worker import BURST, Worker, WorkerContext, frame_of
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 
-Make = Callable[[ApiServer, EventRecorder], Controller]
+ControllerFactory = Callable[[ApiServer, EventRecorder], Controller]
 
 
 def _awaited_kinds(name: str) -> tuple[type[ApiObject], ...]:
@@ -54,7 +54,7 @@ class ManagerContext(WorkerContext, Protocol):
         """The rules of `kube.sim.rules` that are switched off."""
         ...
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return controller name → function that creates it."""
         ...
 
@@ -81,7 +81,7 @@ class ControllerManager:
                 )
             self.begin(name, make)
 
-    def begin(self, name: str, make: Make) -> None:
+    def begin(self, name: str, make: ControllerFactory) -> None:
         """Start a controller if the objects that it waits for exist."""
         if not self.works or name in self.workers:  # a notification for an earlier process
             return

@@ -31,13 +31,13 @@ from k8sedu.kube.images.inside import Output
 from k8sedu.kube.images.known_images.files import NGINX_PAGE, PAGE
 from k8sedu.kube.images.known_images.http import NO_REPLY, HttpRequest, HttpResponse, is_loopback
 from k8sedu.kube.images.web_clients import (
-    MOST_REDIRECTS,
+    MAX_REDIRECTS,
     Call,
+    add_wget_progress,
     call_notices,
-    printed,
+    format_client_output,
     read_call,
     usage_error,
-    with_progress,
     written_out,
 )
 from k8sedu.kube.kubelet.behavior import ANY_PORT
@@ -65,10 +65,10 @@ from k8sedu.kube.sim.routing import (
 from k8sedu.kube.sim.traffic import Traffic, TrafficContext, main_container
 from k8sedu.sim.seeds import stream
 
-PATIENCE_MS = 5_000
+CONNECT_TIMEOUT_MS = 5_000
 POD_NETWORK = "10.244.0.0/16"
 """The addresses of the Pods on the first 255 nodes."""
-INSIDE = tuple(
+CLUSTER_NETWORKS = tuple(
     map(
         IPv4Network,
         ("10.244.0.0/14", "10.96.0.0/12", "192.168.10.0/24", "127.0.0.0/8", "0.0.0.0/8"),
@@ -90,7 +90,7 @@ ONLY_NAME = 'this simulation ignores the options and the server in "nslookup"'
 API_IP = "10.96.0.1"
 OUTSIDE_IP = "192.168.0.1"
 """The address of clients outside the cluster."""
-MOST_PROXIES = 8
+MAX_PROXY_DEPTH = 8
 """Ends the loop of a proxy that sends requests to itself."""
 CLIENT_PORT = 40_000
 """The port from which clients send requests; the simulation does not count them."""
@@ -107,7 +107,7 @@ class CurlContext(TrafficContext, Protocol):
         ...
 
 
-class Reached(NamedTuple):
+class ConnectionResult(NamedTuple):
     """The result of a connection attempt: the Pod and port, or the problem."""
 
     pod: Pod | None = None
@@ -136,9 +136,9 @@ class Curl:
         self._proxy_depth = 0
         """The number of requests that are waiting for a proxy."""
 
-    def fetch(self, source: Pod, words: list[str], given: str = "") -> Output:
+    def fetch(self, source: Pod, words: list[str], stdin: str = "") -> Output:
         """Return the output of one of these programs in a Pod. The first word is the program's
-        name, and `given` is its input.
+        name, and `stdin` is its input.
         """
         if words[0] == "nslookup":
             operands = [word for word in words[1:] if not word.startswith("-")]
@@ -147,11 +147,11 @@ class Curl:
         if words[0] == "dig":
             return self._names.dig(source, *words[1:3])
         if words[0] == "nc":
-            return self._run_netcat(source, words[1:], given)
+            return self._run_netcat(source, words[1:], stdin)
         call = read_call(words)
         if (error := usage_error(words)) or call is None:
             return error or Output(code=1)
-        if self._proxy_depth >= MOST_PROXIES:
+        if self._proxy_depth >= MAX_PROXY_DEPTH:
             return self._format_error(call, REFUSED, "")
         self._proxy_depth += 1
         try:
@@ -162,7 +162,7 @@ class Curl:
     def _follow_redirects(self, source: Pod, words: list[str], call: Call) -> Output:
         """Send a request, and follow the redirects if the client does so."""
         output = self._send_request(source, call)
-        for _ in range(MOST_REDIRECTS):
+        for _ in range(MAX_REDIRECTS):
             if not isinstance(output, str):
                 return output
             next_call = read_call(words, redirected_to=output)
@@ -191,7 +191,7 @@ class Curl:
             return output
         return output._replace(notices=output.notices + notices)
 
-    def _report_call(self, address: str, port: int, result: Reached) -> None:
+    def _report_call(self, address: str, port: int, result: ConnectionResult) -> None:
         """Show the observers a request to a Service."""
         observers = self.cluster.recording.observers
         decision = result.decision
@@ -204,7 +204,7 @@ class Curl:
                 for observer in observers:
                     observer.on_call(service, decision)
 
-    def notices(self, reached: Reached, *, is_tls: bool = False) -> tuple[str, ...]:
+    def notices(self, reached: ConnectionResult, *, is_tls: bool = False) -> tuple[str, ...]:
         """Return the guesses about the Pod that has accepted or refused a connection."""
         if reached.is_unrouted and self.cluster.settings.has_detailed_nodes:
             return (UNROUTED,)
@@ -218,13 +218,13 @@ class Curl:
     def _worker_of(self, pod: Pod) -> PodWorker:
         return self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid]
 
-    def _lacks_tls(self, result: Reached) -> bool:
+    def _lacks_tls(self, result: ConnectionResult) -> bool:
         if result.pod is None or not self.cluster.settings.has_detailed_nodes:
             return False
         return lacks_tls(self._worker_of(result.pod), result.port, now_ms=self.cluster.now_ms)
 
     def _read_response(
-        self, source: Pod, call: Call, address: str, result: Reached
+        self, source: Pod, call: Call, address: str, result: ConnectionResult
     ) -> Output | str:
         """Return the output for a connection attempt, or the URL to which the server redirects."""
         if result.pod is None:
@@ -240,19 +240,21 @@ class Curl:
         location = dict(response.headers).get("Location", "")
         if location and ("location" in call.options or call.program == "wget"):
             return urljoin(f"{call.scheme}://{call.request.host}{call.request.target}", location)
-        text, error, code = printed(call, response)
+        text, error, code = format_client_output(call, response)
         output = Output(text, error, code, takes_ms=self._response_time_ms(result.pod))
         return self._add_progress(call, output, address)
 
     def _respond_without_pod(
-        self, source: Pod, call: Call, address: str, result: Reached
+        self, source: Pod, call: Call, address: str, result: ConnectionResult
     ) -> Output:
         """Return the output for a request that fails, or that a server other than a Pod answers."""
         if result.problem:
             output = self._format_error(call, result.problem, address)
         elif result.is_outside:
             output = Output(
-                *printed(call, HttpResponse(f"{call.host} answers (outside of the cluster)\n"))
+                *format_client_output(
+                    call, HttpResponse(f"{call.host} answers (outside of the cluster)\n")
+                )
             )
         else:
             return self._call_api_server(source, call)
@@ -272,11 +274,11 @@ class Curl:
         """Add the progress display of a request, which small clusters leave out."""
         if not self.cluster.settings.has_detailed_nodes:
             return output
-        return with_progress(call, output, address)
+        return add_wget_progress(call, output, address)
 
     def _format_error(self, call: Call, problem: str, address: str) -> Output:
         output = PROBLEMS[call.program, problem]
-        timeout_ms = PATIENCE_MS if call.patience_ms is None else call.patience_ms
+        timeout_ms = CONNECT_TIMEOUT_MS if call.patience_ms is None else call.patience_ms
         output = output._replace(
             error=output.error.format(call.host, call.port, address, timeout_ms, call.request.host),
             takes_ms=timeout_ms if problem == SILENT else 0,
@@ -300,15 +302,17 @@ class Curl:
             return self._format_error(call, UNTRUSTED, "")
         if call.scheme == "http":
             refusal = HttpResponse("Client sent an HTTP request to an HTTPS server.\n", 400)
-            return Output(*printed(call, refusal))
+            return Output(*format_client_output(call, refusal))
         if self.api is None:
-            return Output(*printed(call, HttpResponse()), notices=(NO_API,))
-        text, error, code = printed(call, self.api(source, call.request))
+            return Output(*format_client_output(call, HttpResponse()), notices=(NO_API,))
+        text, error, code = format_client_output(call, self.api(source, call.request))
         return Output(text, error, code)
 
     # -- the route to a Pod ------------------------------------------------------------------------
 
-    def reach(self, source: Pod | None, address: str, port: int, protocol: str = "TCP") -> Reached:
+    def reach(
+        self, source: Pod | None, address: str, port: int, protocol: str = "TCP"
+    ) -> ConnectionResult:
         """Return the Pod that receives a connection, or the reason why none does. If the result has
         neither a Pod nor a problem, the API server or a host outside receives the connection.
         `source` is None for a client outside the cluster.
@@ -322,9 +326,13 @@ class Curl:
         client = Party(OUTSIDE_IP) if source is None else Party.of(source)
         seen_as = self._masquerading_node(result.decision, server)
         verdict = self._list_policies().ask(client, server, result.port, protocol, seen_as=seen_as)
-        return result if verdict.is_allowed else Reached(problem=SILENT, decision=result.decision)
+        return (
+            result
+            if verdict.is_allowed
+            else ConnectionResult(problem=SILENT, decision=result.decision)
+        )
 
-    def reach_node_port(self, port: int) -> Reached:
+    def reach_node_port(self, port: int) -> ConnectionResult:
         """Connect from outside as a load balancer does, which skips the nodes that fail its health
         check.
         """
@@ -333,13 +341,13 @@ class Curl:
                 result = self.reach(None, node_ip(kubelet.number), port)
                 if result.decision is None or result.decision.failure != "no local endpoints":
                     return result
-        return Reached(problem=SILENT)
+        return ConnectionResult(problem=SILENT)
 
-    def reach_endpoint(self, cluster_ip: str, port: int) -> Reached:
+    def reach_endpoint(self, cluster_ip: str, port: int) -> ConnectionResult:
         """Connect to any endpoint of a Service as the API server does, which bypasses the rules."""
         endpoints = self.cluster.traffic.endpoints((cluster_ip, port, "TCP"))
         if not endpoints:
-            return Reached(problem=REFUSED)
+            return ConnectionResult(problem=REFUSED)
         endpoint = self._rng.choice(endpoints)
         return self.reach(None, endpoint.ip, endpoint.port)
 
@@ -360,7 +368,7 @@ class Curl:
 
     def _reach_host(
         self, source: Pod, host: str, address: str, port: int, protocol: str = "TCP"
-    ) -> Reached:
+    ) -> ConnectionResult:
         """Connect from a Pod. Only `localhost` leads to a server at the loopback address."""
         kubelet = self.cluster.kubelets.on.get(source.spec.node_name)
         is_local = is_loopback(host) and self.cluster.settings.has_detailed_nodes
@@ -369,7 +377,7 @@ class Curl:
             and kubelet is not None
             and kubelet.listens_privately(source.metadata.uid, port)
         ):
-            return Reached(source, port)
+            return ConnectionResult(source, port)
         result = self.reach(source, address, port, protocol)
         if address != source.status.pod_ip:
             for observer in self.cluster.recording.observers:
@@ -378,7 +386,7 @@ class Curl:
 
     def _route_to_server(
         self, source: Pod | None, address: str, port: int, protocol: str
-    ) -> tuple[Party | None, Reached]:
+    ) -> tuple[Party | None, ConnectionResult]:
         """Return the server as NetworkPolicies see it, and the result if they allow the connection.
         There is no server if the connection ends before they apply.
         """
@@ -387,7 +395,7 @@ class Curl:
         client_node = NO_NODE if source is None else source.spec.node_name
         rules_node = nodes.get(address) or client_node or entry_node(kubelets)
         if rules_node not in kubelets.on or (source is not None and client_node not in kubelets.on):
-            return None, Reached(problem=SILENT)
+            return None, ConnectionResult(problem=SILENT)
         decision = route_connection(
             self.cluster.proxies.proxy(rules_node),
             (address, port, protocol),
@@ -396,7 +404,7 @@ class Curl:
             rng=self._rng,
         )
         if (address, port) == (API_IP, 443) and kubelets.is_reachable(rules_node):
-            return API_SERVER, Reached(port=API_PORT)
+            return API_SERVER, ConnectionResult(port=API_PORT)
         if decision.endpoint is not None:
             endpoint = decision.endpoint
             server, result = self._deliver_to(source, endpoint.ip, endpoint.port, decision.failure)
@@ -404,12 +412,14 @@ class Curl:
             server, result = self._route_directly(source, address, port, node=rules_node)
         else:
             server = None
-            result = Reached(problem=REFUSED if decision.failure == "no endpoints" else SILENT)
+            result = ConnectionResult(
+                problem=REFUSED if decision.failure == "no endpoints" else SILENT
+            )
         return server, result._replace(decision=decision)
 
     def _route_directly(
         self, source: Pod | None, ip: str, port: int, *, node: str
-    ) -> tuple[Party | None, Reached]:
+    ) -> tuple[Party | None, ConnectionResult]:
         """Follow a connection that no Service on this node applies to."""
         kubelets = self.cluster.kubelets
         if ip == node_ip(kubelets.on[node].number):
@@ -423,18 +433,18 @@ class Curl:
 
     def _deliver_to(
         self, source: Pod | None, ip: str, port: int, failure: Failure
-    ) -> tuple[Party | None, Reached]:
+    ) -> tuple[Party | None, ConnectionResult]:
         """Return the owner of a connection's final address, and what the client sees."""
         if failure not in {"", "no pod", "port closed"}:
-            return None, Reached(problem=SILENT)
+            return None, ConnectionResult(problem=SILENT)
         pod = self.cluster.kubelets.pod_at(ip)
         if pod is None:
             if source is not None and _is_outside(ip):
-                return Party(ip), Reached(port=port, is_outside=True)
-            return None, Reached(problem=REFUSED, is_unrouted=True)
+                return Party(ip), ConnectionResult(port=port, is_outside=True)
+            return None, ConnectionResult(problem=REFUSED, is_unrouted=True)
         if failure:
-            return Party.of(pod), Reached(port=port, problem=REFUSED, refused_by=pod)
-        return Party.of(pod), Reached(pod, port)
+            return Party.of(pod), ConnectionResult(port=port, problem=REFUSED, refused_by=pod)
+        return Party.of(pod), ConnectionResult(pod, port)
 
     def _find_host_port_endpoint(self, node: str, port: int) -> str:
         """Return the endpoint of the Pod that publishes a port of its node with `hostPort`."""
@@ -447,7 +457,7 @@ class Curl:
                         return f"{pod.status.pod_ip}:{mapping.container_port}"
         return ""
 
-    def _reach_host_network_pod(self, node: str, port: int, source: Pod | None) -> Reached:
+    def _reach_host_network_pod(self, node: str, port: int, source: Pod | None) -> ConnectionResult:
         """Return the Pod that listens on a port in the network of its node. If several Pods may
         listen on it, because their programs are unknown, return the client's own Pod.
         """
@@ -456,8 +466,8 @@ class Curl:
         pods = sorted(kubelet.running, key=lambda pod: pod.metadata.uid != client_uid)
         for pod in pods:
             if pod.spec.host_network and kubelet.listens(pod.metadata.uid, port):
-                return Reached(pod, port)
-        return Reached(problem=REFUSED)
+                return ConnectionResult(pod, port)
+        return ConnectionResult(problem=REFUSED)
 
     def _list_policies(self) -> NetworkPolicies:
         connection = self.cluster.connect("curl")
@@ -557,7 +567,7 @@ class Curl:
 def _parse_netcat_timeout_ms(words: list[str]) -> int:
     """Return how long `nc` waits for a connection."""
     match = re.search(r"(?:^| )-[a-z]*w ?(\d{1,6})\b", " ".join(words))
-    return int(match[1]) * 1000 if match else PATIENCE_MS
+    return int(match[1]) * 1000 if match else CONNECT_TIMEOUT_MS
 
 
 def _is_outside(ip: str) -> bool:
@@ -566,4 +576,4 @@ def _is_outside(ip: str) -> bool:
         address = IPv4Address(ip)
     except AddressValueError:
         return False
-    return not any(address in network for network in INSIDE)
+    return not any(address in network for network in CLUSTER_NETWORKS)

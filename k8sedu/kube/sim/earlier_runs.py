@@ -15,7 +15,7 @@ from k8sedu.kube.api.objects.pod import ContainerStatus
 from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
-from k8sedu.kube.kubelet.runtime import UNSEEN, ContainerRuntime
+from k8sedu.kube.kubelet.runtime import UNKNOWN_EXIT_CODE, ContainerRuntime
 
 
 def has_earlier_runs(pod: Pod) -> bool:
@@ -57,7 +57,7 @@ def _mark_exited(record: ContainerRecord, status: ContainerStatus, now_ms: int) 
     if status.state.running is not None:
         started_at = status.state.running.started_at
         finished_at = None
-        code = UNSEEN
+        code = UNKNOWN_EXIT_CODE
         reason = "Unknown"
     elif (termination := status.state.terminated or status.last_state.terminated) is not None:
         started_at = termination.started_at
@@ -67,7 +67,7 @@ def _mark_exited(record: ContainerRecord, status: ContainerStatus, now_ms: int) 
     else:
         started_at = None
         finished_at = None
-        code = UNSEEN
+        code = UNKNOWN_EXIT_CODE
         reason = "Unknown"
     return record._replace(
         state="exited",

@@ -32,7 +32,7 @@ from typing import TYPE_CHECKING, Any, cast
 from k8sedu.errors import choices
 from k8sedu.kube.api.names import subdomain_problem
 from k8sedu.kube.sim.errors import ClusterError
-from k8sedu.kube.sim.places import Moment, Past
+from k8sedu.kube.sim.places import Moment, StaleServer
 from k8sedu.kube.sim.start_stop import catch_up_after_recovery, set_running
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
@@ -427,7 +427,7 @@ def delay_notifications(cluster: Cluster, *, target: str, about: str, delay_us: 
 def delay_lists(cluster: Cluster, *, target: str, delay_us: int) -> None:
     """Whenever a component starts, fill its caches from an API server with outdated data."""
     process = _find_process(cluster, target)
-    cluster.places[target].behind = Past(delay_us, first=cluster.recording.written)
+    cluster.places[target].behind = StaleServer(delay_us, first=cluster.recording.written)
     cluster.recording.fault(target, f"delay lists to {target} by {format_time(delay_us)}")
 
     def sync_periodically() -> None:
@@ -516,7 +516,7 @@ def _find_process(cluster: Cluster, target: str) -> Component:
 
 # -- all of them -----------------------------------------------------------------------------------
 
-PLACED = (
+DEFERRED_FAULTS = (
     restart_after_write,
     fail_request,
     lose_response,

@@ -18,7 +18,7 @@ from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 
 IDLE_OPERATORS = "k8sedu-idle-operators"
-MOST_OBJECTS = 10
+MAX_REPORTED_OBJECTS = 10
 """The maximum number of objects of one kind that get an event."""
 
 
@@ -51,7 +51,7 @@ class IdleOperators:
         if pod is None or not in_use:
             return
         for resource in handled_by(pod, in_use, self.access):
-            for api_object in waiting[resource.cls][:MOST_OBJECTS]:
+            for api_object in waiting[resource.cls][:MAX_REPORTED_OBJECTS]:
                 self.events.write(
                     api_object, "Simplified", IDLE.format(key, api_object.KIND), now_ms=now_ms
                 )

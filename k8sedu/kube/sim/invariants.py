@@ -18,7 +18,7 @@ from typing import NamedTuple
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
-GOING = ("Terminating", "Completed", "Error", "Failed", "Succeeded")
+INACTIVE_PHASES = ("Terminating", "Completed", "Error", "Failed", "Succeeded")
 """The phases in which a Pod does not count for its ReplicaSet. They are used for frames that do not
 record whether a Pod counts.
 """
@@ -48,7 +48,7 @@ def _count_active_pods(frame: Frozen) -> Counter[str]:
         [
             pod["owner"]
             for pod in frame.pods.values()
-            if (pod["counts"] if "counts" in pod else pod["phase"] not in GOING)
+            if (pod["counts"] if "counts" in pod else pod["phase"] not in INACTIVE_PHASES)
         ]
     )
 

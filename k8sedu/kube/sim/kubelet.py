@@ -18,18 +18,18 @@ from k8sedu.kube.api.reader import AMOUNTS, DISK
 from k8sedu.kube.controllers.runtime.ownership import FINISHED
 from k8sedu.kube.images.inside import Output
 from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
-from k8sedu.kube.kubelet.admission import asked_by
+from k8sedu.kube.kubelet.admission import resources_occupied_by
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.ephemeral import images_of
-from k8sedu.kube.kubelet.pod_workers import Happening, PodWorkers
-from k8sedu.kube.kubelet.port_server import converse, is_open, is_private
+from k8sedu.kube.kubelet.pod_workers import PodWorkerAction, PodWorkers
+from k8sedu.kube.kubelet.port_server import is_open, is_private, respond_to_text
 from k8sedu.kube.kubelet.records import ContainerEvent, Released, Reported
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.server import Fetch
 from k8sedu.kube.kubelet.static_pods import is_mirror
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import RESYNC_MS, RETRY_MS, PodWorker
 from k8sedu.kube.sim.component import ComponentContext
-from k8sedu.kube.sim.container_behavior import set_behaviors, with_probes
+from k8sedu.kube.sim.container_behavior import add_scenario_probes, set_behaviors
 from k8sedu.kube.sim.disks import Disks
 from k8sedu.kube.sim.earlier_runs import has_earlier_runs, resume
 from k8sedu.kube.sim.node_status import NodeStatusReporter
@@ -187,7 +187,7 @@ class Kubelet:
         if node is not None:
             self._refresh_allocatable(pod, node)
         ip = self._allocate_address(pod) if is_new else ""
-        probed_pod = with_probes(pod, self.cluster.scenario)
+        probed_pod = add_scenario_probes(pod, self.cluster.scenario)
         now_ms = self.cluster.now_ms
         actions = []
         if is_new and has_earlier_runs(pod):
@@ -223,7 +223,9 @@ class Kubelet:
         was registered, such as a device.
         """
         allocatable = self.workers.allocation.allocatable
-        if allocatable is not None and any(name not in allocatable for name in asked_by(pod)):
+        if allocatable is not None and any(
+            name not in allocatable for name in resources_occupied_by(pod)
+        ):
             self.workers.allocation.allocatable = whole(node.status.allocatable)
 
     def forget(self, pod: Pod) -> None:
@@ -303,7 +305,7 @@ class Kubelet:
         self, uid: str, port: int, text: str, *, client: str, is_udp: bool = False
     ) -> str | None:
         """Return a Pod's response to plain text on a port, or None if it does not respond."""
-        response = converse(
+        response = respond_to_text(
             self.workers.workers[uid],
             port,
             text,
@@ -347,7 +349,7 @@ class Kubelet:
         self._report_actions(actions)
         self._drop_removed()
 
-    def _report_actions(self, actions: Iterable[Happening]) -> None:
+    def _report_actions(self, actions: Iterable[PodWorkerAction]) -> None:
         """Report the workers' actions to the API server."""
         for uid, action in actions:
             if isinstance(action, Reported):

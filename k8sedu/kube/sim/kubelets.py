@@ -21,8 +21,13 @@ from k8sedu.kube.kubelet.server import Fetch
 from k8sedu.kube.sim.disks import Disks
 from k8sedu.kube.sim.kubelet import Kubelet, KubeletContext
 from k8sedu.kube.sim.node_status import LEASES
-from k8sedu.kube.sim.nodes import node_document, own_document, pod_network, whole_document
-from k8sedu.kube.sim.settings import MOST_NODES
+from k8sedu.kube.sim.nodes import (
+    complete_user_node,
+    detailed_node_document,
+    node_document,
+    pod_network,
+)
+from k8sedu.kube.sim.settings import MAX_NODES
 from k8sedu.kube.sim.worker import RETRY_US
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
@@ -64,7 +69,7 @@ class Kubelets:
         """Start every kubelet, which registers its node."""
         manifest_nodes = self.cluster.own_nodes
         for number, node in enumerate(manifest_nodes, start=1):
-            self.join(node.name, number, own_document(node, number))
+            self.join(node.name, number, complete_user_node(node, number))
         for number in range(len(manifest_nodes) + 1, self.cluster.settings.nodes + 1):
             self.join(self.node_name(number), number)
         self.cluster.listen(
@@ -82,7 +87,7 @@ class Kubelets:
         Pods are still there. A node without a lease never had a kubelet.
         """
         number_by_cidr = {
-            f"{pod_network(number)}.0/24": number for number in range(1, MOST_NODES + 1)
+            f"{pod_network(number)}.0/24": number for number in range(1, MAX_NODES + 1)
         }
         for key, value in objects.items():
             name = key.rpartition(b"/")[2].decode()
@@ -100,7 +105,9 @@ class Kubelets:
         kubelet = Kubelet(self.cluster, name, number, disks=self.disks, fetch=self.fetch)
         self.on[name] = kubelet
         self._by_network[pod_network(number)] = name
-        describe = whole_document if self.cluster.settings.has_detailed_nodes else node_document
+        describe = (
+            detailed_node_document if self.cluster.settings.has_detailed_nodes else node_document
+        )
         node = kubelet.register(document or describe(name, number))
         self._start_heartbeats(kubelet, stream(self.cluster.seed, name))
         return node

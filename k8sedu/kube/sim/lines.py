@@ -28,9 +28,9 @@ from collections.abc import Callable
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubectl.command import words_of
-from k8sedu.kube.kubectl.verbs import ELSEWHERE, FIRST, help_about, verb_of
+from k8sedu.kube.kubectl.verbs import TOP_LEVEL_COMMANDS, UNSUPPORTED_COMMANDS, help_about, verb_of
+from k8sedu.kube.kubelet.behavior_language import BehaviorError, read_scenario
 from k8sedu.kube.kubelet.static_pods import read_copy
-from k8sedu.kube.kubelet.words import BehaviorError, read_scenario
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.sim.load import LoadError, read_load
 from k8sedu.limits import check_digits
@@ -141,9 +141,13 @@ def _parse_command(text: str) -> Frozen:
     verb = text.lower().removeprefix("kubectl ").split()[0]
     if verb in {"scp", "ssh"}:
         read_copy(text)
-    if verb not in (*FIRST, *ELSEWHERE) and not _is_command(text):
-        lines = (*FAULTS.list_lines(), *PHRASES, *(f"{name} …" for name in (*FIRST, "image")))
-        match = nearest(verb, (*FIRST, *FAULTS.names, "image"))
+    if verb not in (*TOP_LEVEL_COMMANDS, *UNSUPPORTED_COMMANDS) and not _is_command(text):
+        lines = (
+            *FAULTS.list_lines(),
+            *PHRASES,
+            *(f"{name} …" for name in (*TOP_LEVEL_COMMANDS, "image")),
+        )
+        match = nearest(verb, (*TOP_LEVEL_COMMANDS, *FAULTS.names, "image"))
         hint = f"did you mean {match!r}?" if match else f"expected {suggest_lines(verb, lines)}"
         raise FaultError(f"got {text.strip()!r}; {hint}")
     return Frozen(text=text.strip())

@@ -18,7 +18,7 @@ from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.etcdserver.entry import Proposal
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.store.keyindex import Generation
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.fields import Value
 from k8sedu.kube.api.objects import Pod
@@ -34,11 +34,11 @@ from k8sedu.kube.kubelet.static_pods import read_copy
 from k8sedu.kube.rest.messages import Answer, Request, Stream, Upgrade
 from k8sedu.kube.rest.sessions import line_of
 from k8sedu.kube.sim.cluster import Cluster
-from k8sedu.kube.sim.connection import NOTHING, Connection, UnavailableError, Verb
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, UnavailableError, Verb
 from k8sedu.kube.sim.containers import Containers
+from k8sedu.kube.sim.kubectl_user import NAME, KubectlUser
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.observer import Observer
-from k8sedu.kube.sim.people import NAME, KubectlUser
 from k8sedu.kube.sim.recording import BrokenPromiseError
 from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.settings import Settings
@@ -157,7 +157,7 @@ class LiveCluster:
         self.is_over = False
         """Whether an invariant was violated, which ends the run."""
         self._recorder = Recorder(SYSTEM, seed=seed, parameters={}, frames=frames)
-        with collector_asleep():
+        with pause_gc():
             self.cluster = self.CLUSTER(
                 settings,
                 self._recorder,
@@ -210,7 +210,7 @@ class LiveCluster:
         self._end_us = until_us
         if self.is_over:
             return
-        with collector_asleep():
+        with pause_gc():
             try:
                 for line in new_lines:
                     self._run_until(line.at_us)
@@ -223,7 +223,7 @@ class LiveCluster:
         """Simulate up to `until_us`, but pause earlier as soon as `has_time` returns false. The run
         pauses only between two points in time, so that an action still comes first at its time.
         """
-        with collector_asleep():
+        with pause_gc():
             while self.now_us < until_us and not self.is_over and has_time():
                 self.go_on(until_us=min(until_us, self._next_event_us() + 1))
 
@@ -274,13 +274,13 @@ class LiveCluster:
             self.lines += (line_of(request, at_us=self.now_us),)
         except ApiError:  # an invalid body changes nothing, and the server returns the right error
             return self.people.read(request)
-        with collector_asleep():
+        with pause_gc():
             return self.people.send(request)
 
     def type(self, text: str) -> Result:
         """Run a kubectl command now, as a line of the run. Return its first output."""
         self.lines += (Fault("command", self.now_us, Frozen(text=text)),)
-        with collector_asleep():
+        with pause_gc():
             result: Result = self.people.type(text)
         return result
 
@@ -337,7 +337,7 @@ class LiveCluster:
                 time_us=self.now_us,
                 kind="end",
                 actor="",
-                detail=Frozen(because=NOTHING),
+                detail=Frozen(because=UNKNOWN_CAUSE),
                 frame=frame,
             )
             steps = (*steps, end_step)

@@ -30,7 +30,7 @@ from k8sedu.kube.kubelet.load import Flow, flow
 MILLION = 1_000_000
 REQUEST_US = 10_000
 """The default CPU time of a request."""
-FULL = 50
+MIN_SPARE_CAPACITY = 50
 """The minimum spare capacity, in thousandths, in the formula for the waiting time. Above 95 %
 utilization, the actual queue adds the rest.
 """
@@ -220,7 +220,9 @@ class Queue(NamedTuple):
             // (MILLION * backends.working)
         )
         service_us = load.request_us * 1_000 // backends.cpu_milli
-        spare_capacity = max(FULL, 1_000 - (arrival_rate - dead_rate) * 1_000 // capacity)
+        spare_capacity = max(
+            MIN_SPARE_CAPACITY, 1_000 - (arrival_rate - dead_rate) * 1_000 // capacity
+        )
         # In an M/M/1 queue, the response time is the service time divided by the spare capacity.
         response_us = service_us * 1_000 // spare_capacity
         backlog_us = requests.waiting * 1_000 // capacity

@@ -27,7 +27,9 @@ from k8sedu.trace import Frozen
 API_SERVICE_NAME = "v1beta1.metrics.k8s.io"
 READ_MS = 10_000
 """The interval at which a kubelet reads its counters."""
-AWAY = "unable to fetch metrics from resource metrics API: the server {} (get pods.metrics.k8s.io)"
+UNAVAILABLE_MESSAGE = (
+    "unable to fetch metrics from resource metrics API: the server {} (get pods.metrics.k8s.io)"
+)
 SYSTEM_MILLI = 35
 SYSTEM_MIB = 480
 """The CPU and memory usage of a node's own programs: the operating system, the kubelet and the
@@ -50,7 +52,7 @@ IDLE_MIB = {
 OTHER_MIB = 3
 """The memory that the program of any other image uses. A shell needs less than 1 MiB."""
 STOPPED = "is currently unable to handle the request"
-NEVER = "could not find the requested resource"
+NOT_INSTALLED = "could not find the requested resource"
 
 
 class MetricsContext(ComponentContext, Protocol):
@@ -152,7 +154,9 @@ class Metrics(NoMetrics):
         running.
         """
         if not self.works:
-            raise MetricsError(AWAY.format(STOPPED if self.is_installed else NEVER))
+            raise MetricsError(
+                UNAVAILABLE_MESSAGE.format(STOPPED if self.is_installed else NOT_INSTALLED)
+            )
         return self.server.resource(name, **query)
 
     def frame(self) -> Frozen:

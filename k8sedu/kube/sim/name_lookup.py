@@ -11,7 +11,7 @@ from random import Random
 
 from k8sedu.kube.api.objects import EndpointSlice, Namespace, Pod, Service
 from k8sedu.kube.apiserver.services.dns import Dns, Record
-from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, in_hosts_file, pod_dns
+from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, look_up_in_hosts_file, pod_dns
 from k8sedu.kube.apiserver.services.resolver import (
     INTERNET_IP,
     Resolver,
@@ -25,7 +25,7 @@ from k8sedu.kube.sim.clients import ClientContext
 ASSUMED = (
     "k8sedu: {0} is outside of the cluster and only modeled; its address is assumed to be {1}\n"
 )
-MOST_ALIASES = 8
+MAX_CNAME_DEPTH = 8
 ADDRESSES = {"A", "AAAA"}
 DNS_SERVER = (
     f"Server:    {CLUSTER_DNS}\nAddress 1: {CLUSTER_DNS} kube-dns.kube-system.svc.cluster.local\n"
@@ -47,7 +47,7 @@ class NameLookup:
         none, return an empty string.
         """
         if self.cluster.settings.has_detailed_nodes:
-            host = in_hosts_file(source, host) or host
+            host = look_up_in_hosts_file(source, host) or host
         if is_loopback(host) or host == "0.0.0.0":
             return source.status.pod_ip
         if re.fullmatch(r"[\d.]+", host):
@@ -99,7 +99,7 @@ class NameLookup:
             )
         if records and not self._has_namespace(records[0].name):
             return ()
-        for _ in range(MOST_ALIASES):  # the server also resolves the target of an ExternalName
+        for _ in range(MAX_CNAME_DEPTH):  # the server also resolves the target of an ExternalName
             if records and records[-1].type == "CNAME" and kind != "CNAME":
                 records += dns.ask(f"{records[-1].value.rstrip('.')}.", type=kind).records
         return records

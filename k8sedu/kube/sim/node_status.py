@@ -16,8 +16,8 @@ from k8sedu.kube.api.objects import Lease, Node
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.sim.component import ComponentContext
-from k8sedu.kube.sim.connection import NOTHING, Connection
-from k8sedu.kube.sim.nodes import EVENTS, as_it_is, with_disks
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection
+from k8sedu.kube.sim.nodes import EVENTS, refresh_node_status, set_volumes_in_use
 
 LEASES = "kube-node-lease"
 LEASE_S = 40
@@ -80,9 +80,11 @@ class NodeStatusReporter:
         try:
             self._renew_lease(now_ms)
             node = self.connection.get(Node, self.name)
-            current = with_disks(as_it_is(node, conditions, now_ms=now_ms), volumes)
+            current = set_volumes_in_use(
+                refresh_node_status(node, conditions, now_ms=now_ms), volumes
+            )
             if current is not node:
-                self.connection.because = self.cluster.recording.fault_of(self.name, NOTHING)
+                self.connection.because = self.cluster.recording.fault_of(self.name, UNKNOWN_CAUSE)
                 self.connection.update_status(current)
         except ApiError:
             return

@@ -23,7 +23,7 @@ SOFTWARE = {
     "kubeletVersion": "v1.35.6",
 }
 """The `nodeInfo` of each node, as in `kubectl get nodes -o wide`."""
-FINE = {
+HEALTHY_CONDITIONS = {
     "MemoryPressure": (
         "False",
         "KubeletHasSufficientMemory",
@@ -34,7 +34,7 @@ FINE = {
     "Ready": ("True", "KubeletReady", "kubelet is posting ready status"),
 }
 """Condition → its status, reason and message while the node is healthy."""
-PRESSED = {
+PRESSURE_CONDITIONS = {
     "MemoryPressure": (
         "True",
         "KubeletHasInsufficientMemory",
@@ -71,7 +71,9 @@ def node_document(name: str, number: int) -> dict[str, Any]:
         "allocatable": AMOUNTS,
         "addresses": [{"type": "InternalIP", "address": node_ip(number)}],
         "nodeInfo": SOFTWARE,
-        "conditions": [_build_condition(kind, state, timestamp) for kind, state in FINE.items()],
+        "conditions": [
+            _build_condition(kind, state, timestamp) for kind, state in HEALTHY_CONDITIONS.items()
+        ],
     }
     return {**plain_node(name), "status": status}
 
@@ -88,16 +90,16 @@ def _build_condition(kind: str, state: tuple[str, str, str], timestamp: str) -> 
     }
 
 
-def with_hostname(node: Node) -> Node:
+def add_hostname_label(node: Node) -> Node:
     """Return a Node with the hostname label that its kubelet sets, unless it has one already."""
     labels = dict(node.labels)
     labels.setdefault("kubernetes.io/hostname", node.name)
     return node.evolve(metadata=node.metadata.evolve(labels=labels))
 
 
-def own_document(node: Node, number: int) -> dict[str, Any]:
+def complete_user_node(node: Node, number: int) -> dict[str, Any]:
     """Return a user's Node with the address and the conditions that its kubelet has in a run."""
-    document = with_hostname(node).document()
+    document = add_hostname_label(node).document()
     default_status = node_document(node.name, number)["status"]
     status = {**default_status, **document["status"], "addresses": default_status["addresses"]}
     status["capacity"] = node.status.capacity or node.status.allocatable
@@ -105,7 +107,7 @@ def own_document(node: Node, number: int) -> dict[str, Any]:
     return {**document, "status": status}
 
 
-def whole_document(name: str, number: int) -> dict[str, Any]:
+def detailed_node_document(name: str, number: int) -> dict[str, Any]:
     """Return the Node with all fields of a real kubelet, for clients that display these fields."""
     document = node_document(name, number)
     network = f"{pod_network(number)}.0/24"
@@ -167,7 +169,7 @@ def proxy_settings(name: str, number: int) -> ProxySettings:
     )
 
 
-def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
+def refresh_node_status(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     """Return the node with the status that its kubelet reports. If it has not changed, return the
     same value.
 
@@ -176,12 +178,12 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     makes it allocatable.
 
     >>> node = Node.of(node_document("node-1", 1))
-    >>> as_it_is(node, (), now_ms=9_000) is node
+    >>> refresh_node_status(node, (), now_ms=9_000) is node
     True
     >>> found = node.evolve(status=node.status.evolve(capacity={"example.com/dongle": 4}))
-    >>> as_it_is(found, (), now_ms=9_000).status.allocatable["example.com/dongle"]
+    >>> refresh_node_status(found, (), now_ms=9_000).status.allocatable["example.com/dongle"]
     4
-    >>> pressed = as_it_is(node, ("MemoryPressure",), now_ms=9_000).status.conditions
+    >>> pressed = refresh_node_status(node, ("MemoryPressure",), now_ms=9_000).status.conditions
     >>> [(each.type, each.status, each.last_transition_time) for each in pressed][:2]
     [('MemoryPressure', 'True', '2026-01-01T00:00:09Z'), ('DiskPressure', 'False',
     '2026-01-01T00:00:00Z')]
@@ -189,8 +191,8 @@ def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:
     now = times.to_text(now_ms)
     stored_conditions = {condition.type: condition for condition in node.status.conditions}
     kubelet_conditions = []
-    for kind, healthy_state in FINE.items():
-        state = PRESSED[kind] if kind in pressures else healthy_state
+    for kind, healthy_state in HEALTHY_CONDITIONS.items():
+        state = PRESSURE_CONDITIONS[kind] if kind in pressures else healthy_state
         new_status, reason, _ = state
         old = stored_conditions.pop(kind, None)
         if old is not None and (old.status, old.reason) == (new_status, reason):
@@ -214,7 +216,7 @@ def is_node_ready(node: Node) -> str:
     )
 
 
-def with_disks(node: Node, volumes: tuple[str, ...]) -> Node:
+def set_volumes_in_use(node: Node, volumes: tuple[str, ...]) -> Node:
     """Return the node with its attached and mounted volumes. If they have not changed, return the
     same value.
     """

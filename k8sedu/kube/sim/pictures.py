@@ -26,7 +26,7 @@ from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.controllers.daemonsets.pods import node_of
 from k8sedu.kube.controllers.deployments.replicaset import is_active
-from k8sedu.kube.controllers.deployments.rolling import bounds_for, wanted_by
+from k8sedu.kube.controllers.deployments.rolling import bounds_for, desired_replicas_of
 from k8sedu.kube.controllers.jobs.cronjob import SCHEDULED
 from k8sedu.kube.controllers.jobs.plan import COMPLETE, FAILED
 from k8sedu.kube.controllers.runtime.ownership import HASH_LABEL
@@ -134,7 +134,7 @@ def _summarize_replica_set(replica_set: ReplicaSet, _: int) -> Frozen:
 
 
 def _summarize_deployment(deployment: Deployment, _: int) -> Frozen:
-    replicas = wanted_by(deployment)
+    replicas = desired_replicas_of(deployment)
     bounds = bounds_for(deployment)
     status = deployment.status
     progress = next(
@@ -257,7 +257,7 @@ def _add_traffic(service: Frozen, ready: tuple[str, ...], requests: tuple[int, i
     return service.evolve(endpoints=ready, answered=answered, lost=lost)
 
 
-MOST_FIELDS = 4
+MAX_CUSTOM_FIELDS = 4
 """The maximum number of fields in the picture of a custom resource."""
 SOON_MS = 0
 LATE_MS = 10**9
@@ -285,7 +285,9 @@ def _summarize_custom_resource(resource: ApiObject) -> Frozen:
             item for section in sections if isinstance(section, dict) for item in section.items()
         ]
         fields = {name: str(value) for name, value in items if not isinstance(value, dict | list)}
-    first_fields = tuple((name, value) for name, value in fields.items() if value)[:MOST_FIELDS]
+    first_fields = tuple((name, value) for name, value in fields.items() if value)[
+        :MAX_CUSTOM_FIELDS
+    ]
     return Frozen(fields=first_fields, is_leaving=bool(resource.metadata.deletion_timestamp))
 
 

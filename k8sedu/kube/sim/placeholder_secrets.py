@@ -17,7 +17,7 @@ from typing import Any
 
 from k8sedu.kube.api.objects.cluster import Secret
 from k8sedu.kube.api.objects.pod import Container, Pod
-from k8sedu.kube.apiserver.rbac import Access, Attributes, covers, user_of_pod
+from k8sedu.kube.apiserver.rbac import Access, Attributes, rule_allows, user_of_pod
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -88,7 +88,7 @@ class PlaceholderSecrets:
     def _list_created_secrets(self, pod: Pod, container: Container) -> list[str]:
         """Return the Secrets that a program names, if it may create Secrets."""
         rules = list(self.access.rules(user_of_pod(pod), pod.namespace))
-        if not any(covers(rule, Attributes("create", "", "secrets")) for rule in rules):
+        if not any(rule_allows(rule, Attributes("create", "", "secrets")) for rule in rules):
             return []
         names = [value for name, value in settings_of(container) if "secret" in name.lower()]
         for rule in rules:

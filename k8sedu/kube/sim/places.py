@@ -40,7 +40,7 @@ class Places:
         """Kind of place → how often the component has passed it."""
         self.late_us: dict[str, int] = {}
         """Kind of object → the additional delay of the component's notifications."""
-        self.behind: Past | None = None
+        self.behind: StaleServer | None = None
         """The outdated API server from which the component lists its objects, or None if it lists
         current ones.
         """
@@ -79,11 +79,11 @@ class Events(Protocol):
         """Close the watch."""
 
 
-class Past:
+class StaleServer:
     """An API server with outdated data: it lists old versions of objects, and sends newer events
     later.
 
-    >>> past = Past(delay_us=3_000_000)
+    >>> past = StaleServer(delay_us=3_000_000)
     >>> past.revisions += [(1_000_000, 5), (2_000_000, 6)]
     >>> past.revision(4_500_000), past.revision(9_000_000), past.revision(0)
     (5, 6, 1)

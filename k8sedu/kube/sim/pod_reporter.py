@@ -19,7 +19,7 @@ from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.kubelet.records import ContainerEvent
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.connection import Connection
-from k8sedu.kube.sim.container_behavior import part_of, with_others
+from k8sedu.kube.sim.container_behavior import container_field_path, merge_foreign_conditions
 from k8sedu.kube.sim.worker import RETRY_US
 
 
@@ -59,7 +59,7 @@ class PodReporter:
             event.reason,
             event.message,
             type=event.type,
-            part=part_of(pod, event.container),
+            part=container_field_path(pod, event.container),
             now_ms=self.cluster.now_ms,
         )
 
@@ -77,7 +77,10 @@ class PodReporter:
         self.connection.because = self.cluster.recording.step_of(pod)
         try:
             self.connection.change_status(
-                pod, lambda stored: stored.evolve(status=with_others(status, stored.status))
+                pod,
+                lambda stored: stored.evolve(
+                    status=merge_foreign_conditions(status, stored.status)
+                ),
             )
         except ApiError:
             self.cluster.later(RETRY_US, lambda: self._flush_status(uid))

@@ -24,7 +24,7 @@ from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.proxy.changes import ChangeTracker
 from k8sedu.kube.proxy.routes import Destination, Routes
 from k8sedu.kube.sim.component import ComponentContext
-from k8sedu.kube.sim.connection import NOTHING, Journal
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Journal
 from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import proxy_settings
 from k8sedu.kube.sim.worker import RETRY_US
@@ -67,7 +67,7 @@ class Proxy:
         self.works = True
         self.tracker = ChangeTracker(proxy_settings(name, number))
         self.routes = Routes()
-        self.because = NOTHING
+        self.because = UNKNOWN_CAUSE
         self.syncs = 0
         self._period_us = cluster.settings.proxy_sync_ms * 1_000
         self._allowance_us = BURST * self._period_us

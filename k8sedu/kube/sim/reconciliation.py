@@ -21,7 +21,7 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.deployments.replicaset import ReplicaSetController, is_active
 
 NODES = ("n1", "n2")
-MOST = 6
+MAX_REPLICAS = 6
 NAME = "web"
 RUNNING = {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
 
@@ -32,7 +32,7 @@ class ReconciliationError(K8sEduError, ValueError):
     """Raised if the desired number of Pods or the name of a Pod is not valid."""
 
 
-class Copy(NamedTuple):
+class ReplicaState(NamedTuple):
     """The state of one Pod at one step."""
 
     name: str
@@ -50,7 +50,7 @@ class Moment(NamedTuple):
     wanted: int
     before: int
     """The number of Pods that counted before this step."""
-    pods: tuple[Copy, ...]
+    pods: tuple[ReplicaState, ...]
 
     @property
     def there(self) -> int:
@@ -90,10 +90,12 @@ class Reconciliation:
         self._previous_count = 0
 
     @property
-    def pods(self) -> tuple[Copy, ...]:
+    def pods(self) -> tuple[ReplicaState, ...]:
         """The current Pods, the oldest first."""
         pod_list = sorted(self.server.list(Pod).items, key=self._create_revision_of)
-        return tuple(Copy(pod.name, pod.spec.node_name, _classify_pod(pod)) for pod in pod_list)
+        return tuple(
+            ReplicaState(pod.name, pod.spec.node_name, _classify_pod(pod)) for pod in pod_list
+        )
 
     def _create_revision_of(self, pod: Pod) -> int:
         kv = self.server.storage.store.get(f"/registry/pods/{pod.namespace}/{pod.name}")
@@ -105,8 +107,8 @@ class Reconciliation:
         Raises:
             ReconciliationError: the number is negative, or too large for the picture.
         """
-        if not 0 <= wanted <= MOST:
-            raise ReconciliationError(f"{wanted} Pods were requested, expected 0 to {MOST}")
+        if not 0 <= wanted <= MAX_REPLICAS:
+            raise ReconciliationError(f"{wanted} Pods were requested, expected 0 to {MAX_REPLICAS}")
         self.server.patch(ReplicaSet, NAME, {"spec": {"replicas": wanted}})
         return [self._record_moment("ask"), *self._run_until_settled()]
 
@@ -163,7 +165,7 @@ class Reconciliation:
         pod_nodes = [pod.node for pod in self.pods if pod.state != "ending"]
         return min(NODES, key=pod_nodes.count)
 
-    def _run_kubelet(self, pod: Copy) -> None:
+    def _run_kubelet(self, pod: ReplicaState) -> None:
         if pod.state == "ending":
             self.server.delete(Pod, pod.name, grace_period_s=0, now_ms=0)
         else:

@@ -66,7 +66,7 @@ from k8sedu.kube.apiserver.object_history import Version
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.sim.clients import ClientContext, Clients
 from k8sedu.kube.sim.component import Component
-from k8sedu.kube.sim.connection import NOTHING, Connection, Verb, named
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb, format_object_name
 from k8sedu.kube.sim.etcd import Etcd
 from k8sedu.kube.sim.invariants import Violation, broken_by
 from k8sedu.kube.sim.observer import Observer
@@ -102,7 +102,7 @@ class BrokenPromiseError(K8sEduError):
         super().__init__(f"{violation.name}: {violation.message}")
 
 
-MOST_VERSIONS = 5_000
+MAX_REMEMBERED_VERSIONS = 5_000
 """The number of object versions whose steps a served cluster remembers."""
 SILENT = (Endpoints, Event, Lease)
 """Kinds whose writes are not steps, because there are too many of them. Frames or tables show these
@@ -110,12 +110,12 @@ objects, and Endpoints only repeat the EndpointSlices.
 """
 
 
-def decision_of(found: HorizontalPodAutoscaler) -> dict[str, Any]:
+def describe_scaling_decision(hpa: HorizontalPodAutoscaler) -> dict[str, Any]:
     """Return the decision of an autoscaler: the desired replicas, the utilization and target of its
     first metric with one, the bounds, and the reasons.
     """
-    status = found.status
-    spec = found.spec
+    status = hpa.status
+    spec = hpa.spec
     percentages = (metric.source.current.average_utilization for metric in status.current_metrics)
     targets = (metric.source.target.average_utilization for metric in spec.metrics)
     utilization = next((percent for percent in percentages if percent is not None), None)
@@ -212,14 +212,14 @@ class Recording:
         self, connection: Connection, verb: Verb, api_object: ApiObject, *, is_gone: bool
     ) -> None:
         because = connection.because
-        if because == NOTHING:
+        if because == UNKNOWN_CAUSE:
             because = self._find_causing_fault(api_object)
         version = api_object.metadata.resource_version
-        detail: dict[str, Any] = {"object": named(api_object), "revision": version}
+        detail: dict[str, Any] = {"object": format_object_name(api_object), "revision": version}
         if is_gone:
             detail["gone"] = True
         if verb == "status" and isinstance(api_object, HorizontalPodAutoscaler):
-            detail |= decision_of(api_object)
+            detail |= describe_scaling_decision(api_object)
         self.note(verb, connection.name, because=because, **detail)
         self._steps[version] = len(self.recorder) - 1
 
@@ -244,7 +244,7 @@ class Recording:
             self.note("synced", f"kube-proxy/{proxy.name}", because=proxy.because)
             proxy.because = len(self.recorder) - 1
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:
         """Record a step, with a frame of the cluster after it."""
         if self.has_begun:
             frame = self.frame() if self.recorder.frames else None
@@ -289,13 +289,13 @@ class Recording:
 
     def step_of(self, found: ApiObject) -> int:
         """Return the step that wrote this version of an object, or -1."""
-        return self._steps.get(found.metadata.resource_version, NOTHING)
+        return self._steps.get(found.metadata.resource_version, UNKNOWN_CAUSE)
 
     def forget_old_versions(self) -> None:
-        """Forget which steps wrote the oldest object versions, so that no more than `MOST_VERSIONS`
+        """Forget which steps wrote the oldest object versions, so that no more than `MAX_REMEMBERED_VERSIONS`
         are remembered.
         """
-        excess = max(0, len(self._steps) - MOST_VERSIONS)
+        excess = max(0, len(self._steps) - MAX_REMEMBERED_VERSIONS)
         for version in list(self._steps)[:excess]:
             del self._steps[version]
 
@@ -314,7 +314,7 @@ class Recording:
         else:
             spec = getattr(api_object, "spec", None)
             name = getattr(spec, "node_name", "")
-        return self._faults.get(name, NOTHING)
+        return self._faults.get(name, UNKNOWN_CAUSE)
 
     # -- frames ------------------------------------------------------------------------------------
 

@@ -20,10 +20,10 @@ class RuleError(K8sEduError, ValueError):
     """Raised if a rule does not exist."""
 
 
-def checked(names: Iterable[str]) -> tuple[str, ...]:
+def validate_rule_names(names: Iterable[str]) -> tuple[str, ...]:
     """Return the names of rules without duplicates, in the order of `RULES`.
 
-    >>> checked(["expectations"])
+    >>> validate_rule_names(["expectations"])
     ('expectations',)
 
     Raises:

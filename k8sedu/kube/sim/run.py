@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, cast
 
 from k8sedu.host.progress import doing
-from k8sedu.kube.api.reader import USUAL_NODES, warn
+from k8sedu.kube.api.reader import DEFAULT_NODE_COUNT, warn
 from k8sedu.kube.api.sources import Objects
 from k8sedu.kube.apiserver.capacity import Capacity, StrictCapacity
 from k8sedu.kube.controllers.custom.controller import Controller
@@ -19,7 +19,7 @@ from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.files import locate_manifests, manifests_of
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster, capacity_of
-from k8sedu.kube.sim.rules import checked
+from k8sedu.kube.sim.rules import validate_rule_names
 from k8sedu.kube.sim.scripts import is_script, read_named_files
 from k8sedu.kube.sim.settings import READER, Settings
 from k8sedu.kube.sim.settling import LIMIT_MS, QUIET_MS, Settling
@@ -33,8 +33,8 @@ from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
 from k8sedu.workload.sim.reruns import Call
 
-USUAL_MS = 60_000
-REST_MS = 30_000
+DEFAULT_DURATION_MS = 60_000
+END_MARGIN_MS = 30_000
 """How long a run continues by default after its last line."""
 STARTING = Words("Starting the cluster", "正在启动集群")
 
@@ -123,7 +123,7 @@ def simulate(
     if objects and has_files:
         files = prepare(manifests, nodes=nodes, is_checked=check).files | files
     if node_count := len(read_own_nodes(files)):
-        if nodes not in {node_count, USUAL_NODES}:
+        if nodes not in {node_count, DEFAULT_NODE_COUNT}:
             warn(
                 f"nodes={nodes} is ignored, because the manifests have {plural(node_count, 'Node')}"
             )
@@ -144,7 +144,7 @@ def simulate(
         Settings(nodes=nodes, duration_ms=duration_ms, **settings).checked(),
         lines,
         files=read_named_files(script, files),
-        without=checked(without),
+        without=validate_rule_names(without),
         controllers=tuple(controllers) if isinstance(controllers, Iterable) else controllers,
         replica_quota=replica_quota,
     )
@@ -162,7 +162,7 @@ def create_call(settings: Settings, lines: tuple[Fault, ...], **inputs: Any) -> 
         faults=lines,
         duration_us=settings.duration_ms * 1_000,
         read_script=read_script,
-        margin_ms=REST_MS,
+        margin_ms=END_MARGIN_MS,
     )
 
 
@@ -251,11 +251,11 @@ def _default_duration_ms(lines: tuple[Fault, ...]) -> int:
     """Return the duration of a run that does not state one."""
     last = max(lines, key=attrgetter("end_us"), default=None)
     if last is None:
-        return USUAL_MS
-    needed_ms = last.end_us // 1_000 + REST_MS
+        return DEFAULT_DURATION_MS
+    needed_ms = last.end_us // 1_000 + END_MARGIN_MS
     if needed_ms > DURATION.most:
         raise DURATION.error(f"{last.format(SYSTEM)[:80]!r} needs a run of {shown(needed_ms)} ms")
-    return max(USUAL_MS, needed_ms)
+    return max(DEFAULT_DURATION_MS, needed_ms)
 
 
 def _choose_capacity(settings: Settings, replica_quota: int | None) -> Capacity:

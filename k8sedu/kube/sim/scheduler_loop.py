@@ -41,7 +41,7 @@ from k8sedu.kube.sim.settings import SchedulerSettings
 from k8sedu.sim.seeds import stream
 
 SECOND_US = 1_000_000
-ASK_AGAIN_US = 100_000
+PERMIT_POLL_US = 100_000
 """The interval at which a Permit plugin is called again for a waiting Pod."""
 PREEMPTION = "DefaultPreemption"
 
@@ -307,7 +307,7 @@ class SchedulerLoop:
                     (f'pod "{pod.name}" rejected due to timeout after waiting',),
                     status.plugin,
                 )
-            yield self.env.timeout(ASK_AGAIN_US)
+            yield self.env.timeout(PERMIT_POLL_US)
             new_status = self.framework.run("permit", decision.cycle, decision.node)
             status = new_status if new_status.code is not Code.WAIT else status
         return status
@@ -509,5 +509,5 @@ def _create_tie_break(settings: SchedulerSettings, seed: int) -> TieBreak:
     if not strategy:
         strategy = "heap" if minor(settings.release) >= minor("1.35") else "random"
     if strategy == "random":
-        return ties.at_random(stream(seed, "ties"))
+        return ties.make_random_tie_break(stream(seed, "ties"))
     return ties.first if strategy == "first" else ties.heap_order

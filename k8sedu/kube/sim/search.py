@@ -21,13 +21,13 @@ from random import Random
 
 from k8sedu.host.progress import counting
 from k8sedu.kube.api.examples import DEPLOYMENT
-from k8sedu.kube.sim.custom.search.entry import Given, find_mistake
+from k8sedu.kube.sim.custom.search.entry import ControllerSource, find_mistake
 from k8sedu.kube.sim.custom.search.own_promises import Predicate
 from k8sedu.kube.sim.run import simulate
 from k8sedu.language import Words
 from k8sedu.limits import REPETITIONS, check_numbers
 from k8sedu.sim.seeds import stream
-from k8sedu.sim.shrinking import without_pieces
+from k8sedu.sim.shrinking import shrink_by_chunks
 from k8sedu.trace import Trace
 
 COMMANDS = (
@@ -58,10 +58,10 @@ SEARCHING = Words("Searching", "正在搜索")
 RUNS = Words("runs", "次运行")
 
 
-def invented(rng: Random) -> tuple[str, ...]:
+def generate_random_script(rng: Random) -> tuple[str, ...]:
     """Return the random lines of one try.
 
-    >>> invented(Random(1))[0]
+    >>> generate_random_script(Random(1))[0]
     'at 18651ms stop kube-controller-manager until 21240ms'
     """
     lines = []
@@ -80,7 +80,7 @@ def invented(rng: Random) -> tuple[str, ...]:
 
 def find_violation(
     *,
-    controller: Given | None = None,
+    controller: ControllerSource | None = None,
     definition: str | Path = "",
     watches: Sequence[str] | None = None,
     promises: Predicate | Iterable[Predicate] = (),
@@ -134,7 +134,7 @@ def _search_random_runs(
 ) -> Trace | None:
     for number in range(tries):
         rng = stream(seed, "search", str(number))
-        lines = invented(rng)
+        lines = generate_random_script(rng)
         watch_ms = rng.choice((5, 60, 300))
 
         def run_script(
@@ -171,5 +171,5 @@ def _shrink_run(
         runs.append(shorter)
         return subset
 
-    without_pieces(tuple(lines), attempt)
+    shrink_by_chunks(tuple(lines), attempt)
     return runs[-1]

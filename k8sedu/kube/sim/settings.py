@@ -11,25 +11,27 @@ from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.limits import DURATION, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
-from k8sedu.sim.settings import Reader, choice, positive, switch, whole
+from k8sedu.sim.settings import Reader, choice, positive, switch, whole_number_rule
 
-MOST_NODES = NODES.most
-MOST_SERVERS = 5
+MAX_NODES = NODES.most
+MAX_API_SERVERS = 5
 ETCD_SIZES = (0, 1, 3, 5)
 READER = Reader(
     ClusterError,
-    **dict.fromkeys(("request_ms", "watch_ms", "start_ms", "stop_ms"), whole(0, HOUR_MS)),
-    **dict.fromkeys(("job_ms", "proxy_sync_ms"), whole(0, HOUR_MS)),
-    **dict.fromkeys(("heartbeat_ms", "list_ms"), whole(1, HOUR_MS)),
+    **dict.fromkeys(
+        ("request_ms", "watch_ms", "start_ms", "stop_ms"), whole_number_rule(0, HOUR_MS)
+    ),
+    **dict.fromkeys(("job_ms", "proxy_sync_ms"), whole_number_rule(0, HOUR_MS)),
+    **dict.fromkeys(("heartbeat_ms", "list_ms"), whole_number_rule(1, HOUR_MS)),
     **dict.fromkeys(("system_objects", "detailed_nodes", "check", "settle"), switch),
-    nodes=whole(1, NODES.most),
-    apiservers=whole(1, MOST_SERVERS),
+    nodes=whole_number_rule(1, NODES.most),
+    apiservers=whole_number_rule(1, MAX_API_SERVERS),
     etcd_members=choice(ETCD_SIZES),
-    duration_ms=whole(1, DURATION.most),
+    duration_ms=whole_number_rule(1, DURATION.most),
     duration_s=positive,
-    requests_per_s=whole(0, 1_000),
-    metrics_ms=whole(1_000, HOUR_MS),
-    replica_quota=whole(1),
+    requests_per_s=whole_number_rule(0, 1_000),
+    metrics_ms=whole_number_rule(1_000, HOUR_MS),
+    replica_quota=whole_number_rule(1),
 )
 
 

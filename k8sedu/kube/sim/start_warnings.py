@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from k8sedu.kube.api.objects.meta import ApiObject, OwnerReference
 from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.guesses import as_sentence
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.sim.container_behavior import start_guesses
 from k8sedu.kube.sim.settings import Settings
 

@@ -8,7 +8,7 @@ from typing import Protocol
 
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError, NotFoundError
 from k8sedu.kube.api.objects import Node, Pod
-from k8sedu.kube.apiserver.deletion import Deletion, marked
+from k8sedu.kube.apiserver.deletion import Deletion, mark_for_deletion
 from k8sedu.kube.kubelet.static_pods import HASH, mirror_of, static_pod
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.connection import Connection
@@ -62,7 +62,9 @@ class StaticPods:
 
     def _stop_pod(self, pod: Pod) -> None:
         """Stop a static Pod. After its grace period, the kubelet removes the mirror Pod."""
-        self.kubelet.run(marked(pod, Deletion(), now_ms=self.kubelet.cluster.now_ms) or pod)
+        self.kubelet.run(
+            mark_for_deletion(pod, Deletion(), now_ms=self.kubelet.cluster.now_ms) or pod
+        )
 
     def _create_mirror(self, uid: str) -> None:
         """Create the mirror Pod, and retry every second until the API server has stored it."""

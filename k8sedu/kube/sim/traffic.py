@@ -26,7 +26,7 @@ from k8sedu.kube.sim.load import MILLION, Backends, Load, Queue
 from k8sedu.kube.sim.routing import NO_NODE, delivery_failure, entry_node
 
 TICK_MS = 1_000
-TELL_MS = 5_000
+REPORT_INTERVAL_MS = 5_000
 ONE_THREAD = 1_000
 """The maximum CPU of a Pod without a limit, in thousandths, because its program has one thread."""
 
@@ -113,8 +113,8 @@ class Traffic:
             for pod, container in serving:
                 key = pod.metadata.uid, container.id
                 self._used_us[key] = self._used_us.get(key, 0) + queue.cpu_us - old_queue.cpu_us
-            if self._ticks * TICK_MS % TELL_MS == 0:
-                detail = told(service, load.per_s(now_ms - began_ms), queue, backends)
+            if self._ticks * TICK_MS % REPORT_INTERVAL_MS == 0:
+                detail = describe_traffic(service, load.per_s(now_ms - began_ms), queue, backends)
                 self.cluster.recording.note("traffic", self.name, **detail)
         self.cluster.later(TICK_MS * 1_000, self._tick)
 
@@ -154,7 +154,7 @@ def _cpu_of(spec: PodSpec) -> int:
     return limit.milli_value if limit else ONE_THREAD
 
 
-def told(service: str, per_s: int, queue: Queue, backends: Backends) -> dict[str, Any]:
+def describe_traffic(service: str, per_s: int, queue: Queue, backends: Backends) -> dict[str, Any]:
     """Return the details of a `traffic` step. The numbers of requests are integers, and count all
     requests so far.
     """

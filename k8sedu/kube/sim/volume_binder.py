@@ -16,7 +16,7 @@ from typing import Any, Protocol
 
 import simpy
 
-from k8sedu.kube.api.matching.volume_claims import SELECTED_NODE, is_bound, promised
+from k8sedu.kube.api.matching.volume_claims import SELECTED_NODE, is_bound, reserve_volume
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim
@@ -28,7 +28,7 @@ from k8sedu.kube.sim.connection import Connection
 Reserved = Iterable[tuple[PersistentVolumeClaim, PersistentVolume | None]]
 """Claims, each with its reserved volume, or None if a new one must be provisioned."""
 PLUGIN = "VolumeBinding"
-LOOK_US = 1_000_000
+POLL_INTERVAL_US = 1_000_000
 TIMEOUT_US = 600 * 1_000_000
 
 
@@ -57,7 +57,7 @@ def bind_pod_volumes(
     update_bindings(scheduler.connection, reserved, node)
     deadline_us = scheduler.now_us + TIMEOUT_US
     while unbound:
-        yield scheduler.env.timeout(LOOK_US)
+        yield scheduler.env.timeout(POLL_INTERVAL_US)
         if not scheduler.works or not scheduler.is_waiting(pod):
             return _report_failure(scheduler, pod, "pod does not exist any more")
         claims = {key: scheduler.informers[PersistentVolumeClaim].cache.get(key) for key in unbound}
@@ -79,7 +79,7 @@ def update_bindings(connection: Connection, reserved: Reserved, node: str) -> No
             patch = {"metadata": {"annotations": {SELECTED_NODE: node}}}
             connection.patch(PersistentVolumeClaim, claim.name, patch, namespace=claim.namespace)
         else:
-            claim_ref = promised(volume, claim).document()["spec"]["claimRef"]
+            claim_ref = reserve_volume(volume, claim).document()["spec"]["claimRef"]
             connection.patch(
                 PersistentVolume, volume.name, {"spec": {"claimRef": claim_ref}}, namespace=""
             )

@@ -15,7 +15,7 @@ from k8sedu.kube.api.errors import ApiError, InternalError
 from k8sedu.kube.controllers.runtime.informers import Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.sim.component import ComponentContext, Listener
-from k8sedu.kube.sim.connection import NOTHING, Connection
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection
 from k8sedu.sim.seeds import stream
 
 THINK_US = 500
@@ -106,7 +106,7 @@ class Worker:
         self._causes[key] = self.connection.because
 
     def _sync_with_cause(self, key: str, now_ms: int) -> Iterator[str]:
-        self.connection.because = self._causes.pop(key, NOTHING)
+        self.connection.because = self._causes.pop(key, UNKNOWN_CAUSE)
         try:
             yield from self._sync(key, now_ms)
         except ApiError:
@@ -136,7 +136,7 @@ class Worker:
             return
         self._planned_us = None
         requests_before = self.connection.requests
-        self.connection.because = NOTHING
+        self.connection.because = UNKNOWN_CAUSE
         actions = self.loop.work(now_ms=self.cluster.now_ms)
         request_count = self.connection.requests - requests_before
         # The time grows as if the requests were sent in parallel batches of 1, 2, 4 and so on.

@@ -28,7 +28,7 @@ KEYS = {
 """Type of a Secret → its required keys. If these are a user name and a password, only one of the
 two is required.
 """
-MOST_BYTES = 1_048_576
+MAX_CONFIG_BYTES = 1_048_576
 """The limit for all values of a ConfigMap or a Secret together."""
 KEY = re.compile(r"[-._a-zA-Z0-9]+")
 _INVALID_KEY_MESSAGE = (
@@ -66,9 +66,9 @@ def _decoded_bytes(values: Iterable[str]) -> int:
 
 
 def _size_problems(field: str, size_bytes: int) -> Problems:
-    if size_bytes > MOST_BYTES:
+    if size_bytes > MAX_CONFIG_BYTES:
         yield Problem(
-            field, f"Too long: may not be more than {MOST_BYTES} bytes", "FieldValueTooLong"
+            field, f"Too long: may not be more than {MAX_CONFIG_BYTES} bytes", "FieldValueTooLong"
         )
 
 
@@ -98,13 +98,13 @@ def _json_problems(encoded: str, field: str) -> Problems:
         yield invalid(field, "<secret contents redacted>", "must be valid JSON")
 
 
-def fixed_problems(found: ApiObject, old: ApiObject) -> Problems:
+def config_update_problems(updated: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes. The type of a Secret can never change, and data cannot change if
     `immutable` is set.
     """
-    new = cast(Any, found)
+    new = cast(Any, updated)
     before = cast(Any, old)
-    if isinstance(found, Secret) and new.type != before.type:
+    if isinstance(updated, Secret) and new.type != before.type:
         yield invalid("type", new.type, "field is immutable")
     if not before.immutable:
         return
@@ -112,5 +112,5 @@ def fixed_problems(found: ApiObject, old: ApiObject) -> Problems:
         yield forbidden("immutable", FIXED)
     if new.data != before.data:
         yield forbidden("data", FIXED)
-    if isinstance(found, ConfigMap) and new.binary_data != before.binary_data:
+    if isinstance(updated, ConfigMap) and new.binary_data != before.binary_data:
         yield forbidden("binaryData", FIXED)

@@ -32,7 +32,7 @@ FURTHEST_DAYS = 5 * 366
 """Number of days that are searched for the next due time. A schedule that is not due within five
 years is never due.
 """
-SPOKEN = {
+CRON_DESCRIPTORS = {
     "@yearly": "0 0 1 1 *",
     "@annually": "0 0 1 1 *",
     "@monthly": "0 0 1 * *",
@@ -147,9 +147,9 @@ def parse(text: str) -> Schedule:
         return parse(text[prefix.end() :].strip())._replace(zone=prefix[1])
     if text.startswith("@every "):
         return Schedule(every_ms=_parse_duration_ms(text.removeprefix("@every ")))
-    if text.startswith("@") and text not in SPOKEN:
+    if text.startswith("@") and text not in CRON_DESCRIPTORS:
         raise ScheduleError(f"unrecognized descriptor: {text}")
-    parts = SPOKEN.get(text, text).split()
+    parts = CRON_DESCRIPTORS.get(text, text).split()
     if len(parts) != len(FIELDS):
         raise ScheduleError(f"expected exactly 5 fields, found {len(parts)}: [{' '.join(parts)}]")
     minutes, hours, days, months, weekdays = (

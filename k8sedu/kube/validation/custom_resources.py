@@ -34,10 +34,10 @@ TYPES: Mapping[str, tuple[type, ...]] = {
 DEFINITION = "CustomResourceDefinition"
 CLEANUP = "customresourcecleanup.apiextensions.k8s.io"
 """The finalizer that keeps a definition until its last object is gone."""
-KNOWN = frozenset(("apiVersion", "kind", "metadata"))
+IMPLICIT_FIELDS = frozenset(("apiVersion", "kind", "metadata"))
 
 
-def established(definition: Document, *, now_ms: int) -> Document:
+def mark_established(definition: Document, *, now_ms: int) -> Document:
     """Return a CustomResourceDefinition with the status that the server sets once it serves the
     kind.
     """
@@ -69,7 +69,7 @@ def established(definition: Document, *, now_ms: int) -> Document:
     }
 
 
-def redefined(definition: Document) -> Document:
+def refresh_definition_status(definition: Document) -> Document:
     """Return a changed CustomResourceDefinition with its new status. Objects may still be stored in
     an earlier version, so that version stays listed.
     """
@@ -99,10 +99,14 @@ def schema_of(spec: Mapping[str, Any], version: str) -> Document:
     return schema
 
 
-def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, list[str]]:
+def prune_unknown_fields(
+    value: Any, schema: Mapping[str, Any], path: str = ""
+) -> tuple[Any, list[str]]:
     """Return a value without the fields that are not in the schema, and the paths of those fields.
 
-    >>> pruned({"a": 1, "b": 2}, {"type": "object", "properties": {"a": {"type": "integer"}}})
+    >>> prune_unknown_fields(
+    ...     {"a": 1, "b": 2}, {"type": "object", "properties": {"a": {"type": "integer"}}}
+    ... )
     ({'a': 1}, ['b'])
 
     A field with `x-kubernetes-embedded-resource` contains a whole object, whose metadata has the
@@ -110,7 +114,7 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
     """
     if isinstance(value, list):
         pruned_items = [
-            pruned(item, schema.get("items") or {}, f"{path}[{field_path}]")
+            prune_unknown_fields(item, schema.get("items") or {}, f"{path}[{field_path}]")
             for field_path, item in enumerate(value)
         ]
         items = [item for item, _ in pruned_items]
@@ -129,23 +133,27 @@ def pruned(value: Any, schema: Mapping[str, Any], path: str = "") -> tuple[Any, 
             }
             removed_paths += [f"{index}.{key}" for key in item if key not in known_fields[name]]
         elif name in schema["properties"] and (path or name != "metadata"):
-            known_fields[name], removed_below = pruned(item, schema["properties"][name], index)
+            known_fields[name], removed_below = prune_unknown_fields(
+                item, schema["properties"][name], index
+            )
             removed_paths += removed_below
-        elif keeps_all or (is_object and name in KNOWN):
+        elif keeps_all or (is_object and name in IMPLICIT_FIELDS):
             known_fields[name] = item
         else:
             removed_paths.append(index)
     return known_fields, removed_paths
 
 
-def completed(value: Any, schema: Mapping[str, Any]) -> Any:
+def apply_schema_defaults(value: Any, schema: Mapping[str, Any]) -> Any:
     """Return a value after filling in the defaults from its schema.
 
-    >>> completed({"a": {}}, {"properties": {"a": {"properties": {"n": {"default": 3}}}}})
+    >>> apply_schema_defaults(
+    ...     {"a": {}}, {"properties": {"a": {"properties": {"n": {"default": 3}}}}}
+    ... )
     {'a': {'n': 3}}
     """
     if isinstance(value, list):
-        return [completed(item, schema.get("items") or {}) for item in value]
+        return [apply_schema_defaults(item, schema.get("items") or {}) for item in value]
     if not isinstance(value, dict):
         return value
     properties = schema.get("properties") or {}
@@ -163,7 +171,7 @@ def completed(value: Any, schema: Mapping[str, Any]) -> Any:
         if "default" in field_schema and name not in value
     }
     return {
-        name: completed(item, _find_child_schema(schema, name))
+        name: apply_schema_defaults(item, _find_child_schema(schema, name))
         for name, item in (value | defaults).items()
     }
 
@@ -201,7 +209,9 @@ def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[
                     f"{path}.{name}" if path else name, "Required value", "FieldValueRequired"
                 )
         for name in schema.get("properties") or value:
-            is_checked = path or name not in KNOWN - {"metadata"}  # a schema may limit the name
+            is_checked = path or name not in IMPLICIT_FIELDS - {
+                "metadata"
+            }  # a schema may limit the name
             if name in value and is_checked and (child_schema := _find_child_schema(schema, name)):
                 yield from problems(value[name], child_schema, f"{path}.{name}" if path else name)
     elif isinstance(value, list):

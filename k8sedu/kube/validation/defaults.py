@@ -51,10 +51,10 @@ from k8sedu.kube.api.objects.workloads import (
     StatefulSetSpec,
     UpdateStrategy,
 )
-from k8sedu.kube.validation.custom_resources import completed, pruned
+from k8sedu.kube.validation.custom_resources import apply_schema_defaults, prune_unknown_fields
 from k8sedu.kube.validation.pod_defaults import (
+    ensure_mapping,
     fill_constants,
-    part_of,
     pod_defaults,
     set_missing,
     template_defaults,
@@ -89,8 +89,8 @@ def with_defaults(found: ObjectT) -> ObjectT:
     ('Always', '1', 'Always')
     """
     if found.SCHEMA:
-        known_fields, _ = pruned(found.document(), found.SCHEMA)
-        found = type(found).of(completed(known_fields, found.SCHEMA))
+        known_fields, _ = prune_unknown_fields(found.document(), found.SCHEMA)
+        found = type(found).of(apply_schema_defaults(known_fields, found.SCHEMA))
     elif found.BUILT_IN in SPEC_DEFAULTS and isinstance(cast(Any, found).spec, Value):
         found = found.evolve(spec=_complete_spec(cast(Any, found).spec, type(found)))
     elif found.BUILT_IN in DEFAULTS:
@@ -115,11 +115,11 @@ def fill_in(document: Document, cls: type[ApiObject]) -> None:
     if cls.BUILT_IN in DEFAULTS:
         DEFAULTS[cls.BUILT_IN](document)
     if cls.NAMESPACED and cls.KIND:
-        set_missing(part_of(document, "metadata"), namespace="default")
+        set_missing(ensure_mapping(document, "metadata"), namespace="default")
 
 
 def _set_service_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     requested_policy = spec.get("internalTrafficPolicy")
     fill_constants(spec, ServiceSpec)
     if spec["type"] == "ExternalName" and not requested_policy:
@@ -137,44 +137,44 @@ def _set_service_defaults(document: Document) -> None:
 
 
 def _set_replica_set_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, ReplicaSetSpec)
     template_defaults(spec)
 
 
 def _set_replication_controller_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, ReplicationControllerSpec)
     template_defaults(spec)
     labels = (spec["template"].get("metadata") or {}).get("labels")
     if labels and not spec.get("selector"):
         spec["selector"] = dict(labels)
-    if labels and not part_of(document, "metadata").get("labels"):
+    if labels and not ensure_mapping(document, "metadata").get("labels"):
         document["metadata"]["labels"] = dict(labels)
 
 
 def _set_deployment_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, DeploymentSpec)
     template_defaults(spec)
-    _set_strategy_defaults(part_of(spec, "strategy"), RollingUpdateDeployment)
+    _set_strategy_defaults(ensure_mapping(spec, "strategy"), RollingUpdateDeployment)
 
 
 def _set_strategy_defaults(strategy: Document, rolling: type[RollingUpdate]) -> None:
     fill_constants(strategy, UpdateStrategy)
     if strategy["type"] == "RollingUpdate":
-        fill_constants(part_of(strategy, "rollingUpdate"), rolling)
+        fill_constants(ensure_mapping(strategy, "rollingUpdate"), rolling)
 
 
 def _set_stateful_set_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, StatefulSetSpec)
     template_defaults(spec)
     set_missing(spec, serviceName="")
     spec.setdefault(
         "persistentVolumeClaimRetentionPolicy", {"whenDeleted": "Retain", "whenScaled": "Retain"}
     )
-    strategy = part_of(spec, "updateStrategy")
+    strategy = ensure_mapping(spec, "updateStrategy")
     if not strategy.get("type") or strategy.get("rollingUpdate"):
         _set_strategy_defaults(strategy, RollingUpdateStatefulSet)
     for claim in spec.get("volumeClaimTemplates", []):
@@ -183,14 +183,14 @@ def _set_stateful_set_defaults(document: Document) -> None:
 
 
 def _set_daemon_set_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     template_defaults(spec)
     fill_constants(spec, DaemonSetSpec)
-    _set_strategy_defaults(part_of(spec, "updateStrategy"), RollingUpdateDaemonSet)
+    _set_strategy_defaults(ensure_mapping(spec, "updateStrategy"), RollingUpdateDaemonSet)
 
 
 def _set_job_defaults(document: Document) -> None:
-    _set_job_spec_defaults(part_of(document, "spec"))
+    _set_job_spec_defaults(ensure_mapping(document, "spec"))
 
 
 def _set_job_spec_defaults(spec: Document) -> None:
@@ -207,24 +207,24 @@ def _set_job_spec_defaults(spec: Document) -> None:
 
 
 def _set_cron_job_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, CronJobSpec)
-    template = part_of(spec, "jobTemplate")
-    part_of(template, "metadata")
-    template_defaults(part_of(template, "spec"))
+    template = ensure_mapping(spec, "jobTemplate")
+    ensure_mapping(template, "metadata")
+    template_defaults(ensure_mapping(template, "spec"))
 
 
 def _set_claim_defaults(document: Document) -> None:
-    fill_constants(part_of(document, "spec"), PersistentVolumeClaimSpec)
-    set_missing(part_of(document, "status"), **FIRST_STATUS["PersistentVolumeClaim"])
+    fill_constants(ensure_mapping(document, "spec"), PersistentVolumeClaimSpec)
+    set_missing(ensure_mapping(document, "status"), **FIRST_STATUS["PersistentVolumeClaim"])
 
 
 def _set_volume_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, PersistentVolumeSpec)
     if isinstance(spec.get("hostPath"), Mapping):
         spec["hostPath"] = {"type": "", **spec["hostPath"]}
-    set_missing(part_of(document, "status"), **FIRST_STATUS["PersistentVolume"])
+    set_missing(ensure_mapping(document, "status"), **FIRST_STATUS["PersistentVolume"])
 
 
 def _set_storage_class_defaults(document: Document) -> None:
@@ -235,7 +235,7 @@ def _set_limit_range_defaults(document: Document) -> None:
     """Derive missing values for containers: the default limit from the maximum, the default request
     from the default limit or the minimum.
     """
-    for item in part_of(document, "spec").get("limits", []):
+    for item in ensure_mapping(document, "spec").get("limits", []):
         if item.get("type") == "Container":
             default = {**(item.get("max") or {}), **(item.get("default") or {})}
             request = {**(item.get("min") or {}), **default, **(item.get("defaultRequest") or {})}
@@ -263,19 +263,19 @@ SCALING_RULES: dict[str, Document] = {
 
 
 def _set_autoscaler_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     fill_constants(spec, HorizontalPodAutoscalerSpec)
     if not spec.get("metrics"):
         target = {"type": "Utilization", "averageUtilization": 80}
         spec["metrics"] = [{"type": "Resource", "resource": {"name": "cpu", "target": target}}]
     if spec.get("behavior") is not None:
         for direction, rules in SCALING_RULES.items():
-            set_missing(part_of(spec["behavior"], direction), **deepcopy(rules))
+            set_missing(ensure_mapping(spec["behavior"], direction), **deepcopy(rules))
 
 
 def _set_network_policy_defaults(document: Document) -> None:
     """Set the policy types: always Ingress, and Egress only if the policy has egress rules."""
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     spec.setdefault("podSelector", {})
     if not spec.get("policyTypes"):
         spec["policyTypes"] = ["Ingress", "Egress"] if spec.get("egress") else ["Ingress"]
@@ -315,13 +315,13 @@ def _set_priority_class_defaults(document: Document) -> None:
 
 
 def _set_namespace_defaults(document: Document) -> None:
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     if not spec.get("finalizers"):
         spec["finalizers"] = ["kubernetes"]
-    set_missing(part_of(document, "status"), **FIRST_STATUS["Namespace"])
+    set_missing(ensure_mapping(document, "status"), **FIRST_STATUS["Namespace"])
     name = (document.get("metadata") or {}).get("name")
     if name:
-        labels = part_of(part_of(document, "metadata"), "labels")
+        labels = ensure_mapping(ensure_mapping(document, "metadata"), "labels")
         labels["kubernetes.io/metadata.name"] = name
 
 
@@ -333,7 +333,7 @@ def _set_node_defaults(document: Document) -> None:
 
 def _set_role_binding_defaults(document: Document) -> None:
     """Set the API groups of the role, and of users and groups."""
-    set_missing(part_of(document, "roleRef"), apiGroup=RBAC)
+    set_missing(ensure_mapping(document, "roleRef"), apiGroup=RBAC)
     for subject in document.get("subjects") or ():
         if subject.get("kind") in {"User", "Group"}:
             set_missing(subject, apiGroup=RBAC)

@@ -19,8 +19,8 @@ from typing import Any
 from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.names import service_problem, subdomain_problem
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.validation.custom_resources import KNOWN, TYPES, problems
-from k8sedu.kube.validation.patterns import PatternError, compiled
+from k8sedu.kube.validation.custom_resources import IMPLICIT_FIELDS, TYPES, problems
+from k8sedu.kube.validation.patterns import PatternError, compile_go_pattern
 
 Document = Mapping[str, Any]
 SIMPLE_PATH = "must be a simple json path starting with ."
@@ -287,7 +287,7 @@ def _validate_schema_node(schema: Document, field: str, parent: str) -> Iterator
             for problem in problems(schema["default"], schema)
         )
     for name, property_schema in sorted((schema.get("properties") or {}).items()):
-        if parent or name not in KNOWN:
+        if parent or name not in IMPLICIT_FIELDS:
             yield from _validate_schema_node(
                 property_schema, f"{field}.properties[{name}]", "object fields"
             )
@@ -325,7 +325,7 @@ def _reject_unsupported_features(schema: Document, field: str) -> Iterator[Probl
             )
     if pattern := schema.get("pattern"):
         try:
-            compiled(pattern)
+            compile_go_pattern(pattern)
         except PatternError as error:
             message = f"must be a valid regular expression, but isn't: {error}"
             yield invalid(f"{field}.pattern", pattern, message)

@@ -20,9 +20,9 @@ from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint, Endpoints, EndpointSlice
 
 Problems = Iterator[Problem]
-MOST_ENDPOINTS = 1000
-MOST_ADDRESSES = 100
-MOST_PORTS = 20_000
+MAX_SLICE_ENDPOINTS = 1000
+MAX_ENDPOINT_ADDRESSES = 100
+MAX_SLICE_PORTS = 20_000
 CIDR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"
 MULTICAST = ip_network("224.0.0.0/24"), ip_network("ff02::/16")
 
@@ -69,8 +69,8 @@ def slice_problems(found: ApiObject) -> Problems:
     if not endpoint_slice.address_type:
         yield required("addressType")
     for name, count, limit in (
-        ("endpoints", len(endpoint_slice.endpoints), MOST_ENDPOINTS),
-        ("ports", len(endpoint_slice.ports), MOST_PORTS),
+        ("endpoints", len(endpoint_slice.endpoints), MAX_SLICE_ENDPOINTS),
+        ("ports", len(endpoint_slice.ports), MAX_SLICE_PORTS),
     ):
         if count > limit:
             yield _too_many(name, count, limit)
@@ -91,8 +91,8 @@ def slice_update_problems(found: ApiObject, old: ApiObject) -> Problems:
 def _endpoint_problems(endpoint: Endpoint, family: str, field: str) -> Problems:
     if not endpoint.addresses:
         yield required(field, "must contain at least 1 address")
-    if len(endpoint.addresses) > MOST_ADDRESSES:
-        yield _too_many(field, len(endpoint.addresses), MOST_ADDRESSES)
+    if len(endpoint.addresses) > MAX_ENDPOINT_ADDRESSES:
+        yield _too_many(field, len(endpoint.addresses), MAX_ENDPOINT_ADDRESSES)
     for index, address in enumerate(endpoint.addresses):
         if family in {"IPv4", "IPv6"}:
             yield from ip_problems(address, f"{field}[{index}]", family=family)

@@ -20,12 +20,18 @@ from k8sedu.kube.validation.pod_rules import not_negative, pod_template_problems
 from k8sedu.kube.validation.template_rules import selected_problems
 
 Problems = Iterator[Problem]
-ENDING = ("OnFailure", "Never")
+JOB_RESTART_POLICIES = ("OnFailure", "Never")
 """The allowed restart policies of a Job's Pods."""
-FIXED = ("completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy")
+IMMUTABLE_JOB_FIELDS = (
+    "completionMode",
+    "podFailurePolicy",
+    "backoffLimitPerIndex",
+    "managedBy",
+    "successPolicy",
+)
 
 
-LONGEST = 52
+MAX_CRON_JOB_NAME_LENGTH = 52
 """Maximum length of a CronJob's name. It is short, because the name of each Job consists of this
 name and a timestamp.
 """
@@ -37,7 +43,7 @@ def job_problems(found: ApiObject) -> Problems:
     yield from _validate_not_negative(spec, "spec")
     yield from _validate_selector(cast(Job, found))
     yield from _validate_indexed_fields(spec, "spec")
-    yield from pod_template_problems(spec.template, restart=ENDING)
+    yield from pod_template_problems(spec.template, restart=JOB_RESTART_POLICIES)
     yield from _validate_failure_policy(spec, "spec")
 
 
@@ -97,7 +103,7 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
         )
     new_fields = shallow(new)
     old_fields = shallow(before)
-    for name in FIXED:
+    for name in IMMUTABLE_JOB_FIELDS:
         if new_fields.get(name) != old_fields.get(name):
             yield invalid(f"spec.{name}", new.document().get(name), IMMUTABLE)
 
@@ -134,7 +140,9 @@ def cron_job_problems(found: ApiObject) -> Problems:
     yield from _validate_not_negative(spec.job_template.spec, "spec.jobTemplate.spec")
     yield from _validate_indexed_fields(spec.job_template.spec, "spec.jobTemplate.spec")
     yield from pod_template_problems(
-        spec.job_template.spec.template, restart=ENDING, field="spec.jobTemplate.spec.template"
+        spec.job_template.spec.template,
+        restart=JOB_RESTART_POLICIES,
+        field="spec.jobTemplate.spec.template",
     )
     yield from _validate_failure_policy(spec.job_template.spec, "spec.jobTemplate.spec")
     if (selector := spec.job_template.spec.selector) is not None:
@@ -144,8 +152,12 @@ def cron_job_problems(found: ApiObject) -> Problems:
         yield unsupported(
             "spec.jobTemplate.spec.manualSelector", met=True, allowed=("nil", "false")
         )
-    if len(found.name) > LONGEST:
-        yield invalid("metadata.name", found.name, f"must be no more than {LONGEST} characters")
+    if len(found.name) > MAX_CRON_JOB_NAME_LENGTH:
+        yield invalid(
+            "metadata.name",
+            found.name,
+            f"must be no more than {MAX_CRON_JOB_NAME_LENGTH} characters",
+        )
 
 
 def _validate_time_zone(name: str) -> Problems:

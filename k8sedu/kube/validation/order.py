@@ -4,7 +4,7 @@ The real server checks the fields in a fixed order, which is neither that of the
 alphabet. The rules in this folder are grouped by topic instead, and their errors are sorted here.
 
 >>> problems = [Problem("spec.strategy", ""), Problem("spec.replicas", "")]
->>> [problem.field for problem in in_order(problems, "Deployment")]
+>>> [problem.field for problem in sort_problems(problems, "Deployment")]
 ['spec.replicas', 'spec.strategy']
 
 Source: responses of kube-apiserver 1.34 to manifests with many mistakes.
@@ -64,7 +64,7 @@ of its own entry after `>` if it has one. Other fields follow these.
 PART = re.compile(r"(\w+)(?:\[(\d+)\])?")
 
 
-def in_order(problems: Iterable[Problem], kind: str) -> list[Problem]:
+def sort_problems(problems: Iterable[Problem], kind: str) -> list[Problem]:
     """Sort the errors in an object of a built-in kind."""
     return sorted(problems, key=lambda problem: _rank_path(problem.field, f"metadata spec>{kind}"))
 

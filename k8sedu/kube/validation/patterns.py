@@ -17,9 +17,9 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 
-DIFFERS = re.compile(r"\\[^dDwWs\W]|\(\?[^:]|\[:|\[\[|\{,|--|&&|\|\||~~")
+RE2_ONLY_SYNTAX = re.compile(r"\\[^dDwWs\W]|\(\?[^:]|\[:|\[\[|\{,|--|&&|\|\||~~")
 """Syntax that Python lacks, or may read differently."""
-IN_GO = {
+GO_ERROR_MESSAGES = {
     "missing ]": "missing closing ]",
     "missing )": "missing closing )",
     "no argument for repetition operator": "missing argument to repetition operator",
@@ -36,11 +36,11 @@ class PatternError(K8sEduError, ValueError):
 
 
 @lru_cache(maxsize=512)
-def compiled(pattern: str) -> Any:
+def compile_go_pattern(pattern: str) -> Any:
     """Return a pattern with `search` and `finditer`, or None if only RE2 could read it and RE2 is
     not installed.
 
-    >>> compiled("^(?i)(stop|go)$").search("STOP")[0]
+    >>> compile_go_pattern("^(?i)(stop|go)$").search("STOP")[0]
     'STOP'
 
     Raises:
@@ -58,12 +58,14 @@ def compiled(pattern: str) -> Any:
         reason, _, part = error.args[0].decode(errors="replace").partition(": ")
         if reason.startswith("pattern too large"):  # Go allows larger patterns
             return None
-        raise PatternError(f"error parsing regexp: {IN_GO.get(reason, reason)}: `{part}`") from None
+        raise PatternError(
+            f"error parsing regexp: {GO_ERROR_MESSAGES.get(reason, reason)}: `{part}`"
+        ) from None
 
 
 def _compile_with_re(pattern: str) -> re.Pattern[str] | None:
     try:
-        return None if DIFFERS.search(pattern) else re.compile(pattern, re.ASCII)
+        return None if RE2_ONLY_SYNTAX.search(pattern) else re.compile(pattern, re.ASCII)
     except (re.error, OverflowError):
         return None
 
@@ -75,7 +77,7 @@ def rejects(pattern: str, text: str) -> bool:
     (False, True)
     """
     try:
-        expression = compiled(pattern)
+        expression = compile_go_pattern(pattern)
     except PatternError:  # the error belongs to the definition, not to the object
         return False
     # JSON allows half of a surrogate pair, which RE2 cannot take.

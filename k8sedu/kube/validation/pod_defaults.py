@@ -17,7 +17,7 @@ from k8sedu.kube.api.pod_resources import container_requests, is_pod_level
 Document = dict[str, Any]
 
 
-def part_of(document: Document, name: str) -> Document:
+def ensure_mapping(document: Document, name: str) -> Document:
     """Return the mapping with this name in a document. If it is missing, create it."""
     if not isinstance(document.get(name), Mapping):
         document[name] = {}
@@ -39,7 +39,7 @@ def fill_constants(document: Document, cls: type[Value]) -> None:
 
 def pod_defaults(document: Document) -> None:
     """Fill in the defaults of a Pod."""
-    spec = part_of(document, "spec")
+    spec = ensure_mapping(document, "spec")
     _set_pod_spec_defaults(spec)
     for container in [*spec.get("containers", []), *spec.get("initContainers", [])]:
         _derive_requests_from_limits(container)
@@ -49,9 +49,9 @@ def pod_defaults(document: Document) -> None:
 
 def template_defaults(spec: Document) -> None:
     """Fill in the defaults of the Pod template in the spec of a workload."""
-    template = part_of(spec, "template")
-    part_of(template, "metadata")
-    _set_pod_spec_defaults(part_of(template, "spec"))
+    template = ensure_mapping(spec, "template")
+    ensure_mapping(template, "metadata")
+    _set_pod_spec_defaults(ensure_mapping(template, "spec"))
 
 
 def _set_pod_spec_defaults(spec: Document) -> None:

@@ -22,7 +22,7 @@ from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, requi
 from k8sedu.kube.api.fields import shallow
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects import ApiObject, Container, Pod, PodSpec, PodTemplateSpec
-from k8sedu.kube.api.schema.go_json import difference
+from k8sedu.kube.api.schema.go_json import diff_specs
 from k8sedu.kube.validation.affinity_rules import affinity_problems, selector_problems
 from k8sedu.kube.validation.probe_rules import health_problems
 from k8sedu.kube.validation.resource_rules import container_problems
@@ -309,7 +309,7 @@ def pod_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             return
     if (comparable := _reset_mutable_fields(new, before)) != before:
         yield forbidden(
-            "spec", f"{POD_UPDATE}\n{difference(before.document(), comparable.document())}\n"
+            "spec", f"{POD_UPDATE}\n{diff_specs(before.document(), comparable.document())}\n"
         )
     new_tolerations = {toleration.without("toleration_seconds") for toleration in new.tolerations}
     if any(old.without("toleration_seconds") not in new_tolerations for old in before.tolerations):

@@ -27,7 +27,7 @@ NUMBERS = (
     "failureThreshold",
 )
 KINDS = ("livenessProbe", "readinessProbe", "startupProbe")
-ENDS = "may not be set for init containers without restartPolicy=Always"
+NOT_FOR_INIT_CONTAINERS = "may not be set for init containers without restartPolicy=Always"
 
 
 def health_problems(container: Container, field: str, *, is_init: bool = False) -> Problems:
@@ -44,9 +44,9 @@ def health_problems(container: Container, field: str, *, is_init: bool = False) 
     }
     if is_init and not is_sidecar(container):
         if container.lifecycle:
-            yield forbidden(f"{field}.lifecycle", ENDS)
+            yield forbidden(f"{field}.lifecycle", NOT_FOR_INIT_CONTAINERS)
         for part in probes:
-            yield forbidden(f"{field}.{part}", ENDS)
+            yield forbidden(f"{field}.{part}", NOT_FOR_INIT_CONTAINERS)
         return
     for hook, handler in (container.lifecycle or {}).items():
         if hook in {"postStart", "preStop"}:

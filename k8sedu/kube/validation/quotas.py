@@ -42,7 +42,14 @@ OF_PODS = {
     *(f"{part}.{name}" for part in ("requests", "limits") for name in COMPUTE),
 }
 OF_CLAIMS = {"persistentvolumeclaims", "count/persistentvolumeclaims", "requests.storage"}
-MUST_BE_SAID = ("cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory")
+MANDATORY_RESOURCES = (
+    "cpu",
+    "limits.cpu",
+    "limits.memory",
+    "memory",
+    "requests.cpu",
+    "requests.memory",
+)
 """The resources that every container must specify if a quota limits them."""
 CLASS_SUFFIX = ".storageclass.storage.k8s.io/"
 
@@ -112,19 +119,19 @@ def _measure_service_usage(service: Service) -> Amounts:
     }
 
 
-def limited(found: ApiObject, hard: Iterable[str]) -> tuple[str, ...]:
+def select_limited_resources(api_object: ApiObject, hard: Iterable[str]) -> tuple[str, ...]:
     """Return the resources of a quota that apply to objects of this kind, whether or not this
     object uses them.
     """
-    if isinstance(found, Pod):
+    if isinstance(api_object, Pod):
         return tuple(
             name
             for name in hard
             if name in OF_PODS or name.startswith(HUGE_PAGES_OF_QUOTA) or _is_device(name)
         )
-    if isinstance(found, PersistentVolumeClaim):
+    if isinstance(api_object, PersistentVolumeClaim):
         return tuple(name for name in hard if name in OF_CLAIMS or CLASS_SUFFIX in name)
-    usage = usage_of(found)
+    usage = usage_of(api_object)
     return tuple(name for name in hard if name in usage)
 
 
@@ -135,7 +142,7 @@ def _is_device(name: str) -> bool:
 # -- scopes ----------------------------------------------------------------------------------------
 
 
-def counts(quota: ResourceQuota, found: ApiObject) -> bool:
+def quota_applies_to(quota: ResourceQuota, api_object: ApiObject) -> bool:
     """Return whether a quota applies to this object. All of its scopes must match; scopes only
     match Pods.
     """
@@ -145,10 +152,12 @@ def counts(quota: ResourceQuota, found: ApiObject) -> bool:
         for name in spec.scopes
     ]
     scopes += spec.scope_selector.match_expressions if spec.scope_selector else ()
-    return all(isinstance(found, Pod) and in_scope(found, scope) for scope in scopes)
+    return all(
+        isinstance(api_object, Pod) and matches_quota_scope(api_object, scope) for scope in scopes
+    )
 
 
-def in_scope(pod: Pod, scope: ScopedResourceSelectorRequirement) -> bool:
+def matches_quota_scope(pod: Pod, scope: ScopedResourceSelectorRequirement) -> bool:
     """Return whether a scope matches the Pod."""
     name = scope.scope_name
     if name == "PriorityClass":
@@ -182,11 +191,11 @@ def _list_affinity_terms(spec: PodSpec) -> Iterator[PodAffinityTerm]:
             )
 
 
-def unsaid(pod: Pod, hard: Iterable[str]) -> dict[str, list[str]]:
+def find_unspecified_resources(pod: Pod, hard: Iterable[str]) -> dict[str, list[str]]:
     """Return the resources that a quota limits but that some containers do not specify, as resource
     → names of these containers, both sorted.
     """
-    mandatory = sorted(set(hard) & set(MUST_BE_SAID))
+    mandatory = sorted(set(hard) & set(MANDATORY_RESOURCES))
     if not mandatory or pod.spec.resources is not None:
         return {}
     containers = [*pod.spec.containers, *pod.spec.init_containers]
@@ -203,10 +212,10 @@ def unsaid(pod: Pod, hard: Iterable[str]) -> dict[str, list[str]]:
     return {name: lacking for name, lacking in missing.items() if lacking}
 
 
-def total(found: Iterable[ApiObject], names: Iterable[str]) -> Amounts:
+def sum_quota_usage(objects: Iterable[ApiObject], names: Iterable[str]) -> Amounts:
     """Return the total usage of these resources by the objects; 0 if they use none."""
     totals = dict.fromkeys(names, ZERO)
-    for item in found:
+    for item in objects:
         for name, amount in usage_of(item).items():
             if name in totals:
                 totals[name] += amount

@@ -41,9 +41,11 @@ def service_problems(found: ApiObject) -> Problems:
             yield invalid(f"spec.ports[{index}].name", port.name, problem)
     if spec.cluster_ip not in {"", "None"}:
         yield from ip_problems(spec.cluster_ip, "spec.clusterIPs[0]")
-    yield from distinct([port.name for port in spec.ports if port.name], "spec.ports[{}].name")
+    yield from duplicate_problems(
+        [port.name for port in spec.ports if port.name], "spec.ports[{}].name"
+    )
     # A port without a node port gets its index instead, so that it is not a duplicate.
-    yield from distinct(
+    yield from duplicate_problems(
         [f"{port.protocol}:{port.node_port or index}" for index, port in enumerate(spec.ports)],
         "spec.ports[{}].nodePort",
     )
@@ -115,10 +117,10 @@ def service_update_problems(found: ApiObject, old: ApiObject) -> Problems:
         yield invalid("spec.clusterIPs[0]", [new.cluster_ip], "may not change once set")
 
 
-def distinct(found: Sequence[str], field: str) -> Problems:
+def duplicate_problems(values: Sequence[str], field: str) -> Problems:
     """Yield an error for each duplicate in a list."""
-    for index, name in enumerate(found):
-        if name in found[:index]:
+    for index, name in enumerate(values):
+        if name in values[:index]:
             yield duplicate(field.format(index), name)
 
 

@@ -13,12 +13,12 @@ from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import IMMUTABLE, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects import ApiObject, PersistentVolume, PersistentVolumeClaim, StorageClass
 from k8sedu.kube.api.objects.storage import PersistentVolumeClaimSpec, PersistentVolumeSpec
-from k8sedu.kube.api.schema.go_json import difference
+from k8sedu.kube.api.schema.go_json import diff_specs
 from k8sedu.kube.validation.affinity_rules import node_terms_problems, selector_problems
 from k8sedu.kube.validation.pod_rules import Problems
 from k8sedu.kube.validation.volume_rules import source_problems
 
-ABOUT = frozenset(
+NON_SOURCE_FIELDS = frozenset(
     (
         "accessModes",
         "capacity",
@@ -78,7 +78,7 @@ def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     if before.spec.storage_class_name is None:
         mutable.append("storage_class_name")
     if new.spec.without(*mutable) != before.spec.without(*mutable):
-        changes = difference(
+        changes = diff_specs(
             before.spec.document(), new.spec.document(), "v1.PersistentVolumeClaimSpec"
         )
         yield forbidden("spec", f"{CLAIM_UPDATE}\n{changes}\n")
@@ -129,7 +129,9 @@ def _validate_source_and_affinity(spec: PersistentVolumeSpec) -> Problems:
         yield required(field, "must specify required node constraints")
     else:
         yield from node_terms_problems(spec.node_affinity.required.node_selector_terms, field)
-    sources = {name: value for name, value in spec.document().items() if name not in ABOUT}
+    sources = {
+        name: value for name, value in spec.document().items() if name not in NON_SOURCE_FIELDS
+    }
     if not sources:
         yield required("spec", "must specify a volume type")
     yield from source_problems(sources, "spec")
@@ -140,9 +142,9 @@ def _validate_source_and_affinity(spec: PersistentVolumeSpec) -> Problems:
 def volume_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield the forbidden changes to a volume: its source, mode and nodes are fixed."""
     new, before = (cast(PersistentVolume, volume).spec.document() for volume in (found, old))
-    names = {name for name in (*new, *before) if name not in ABOUT}
+    names = {name for name in (*new, *before) if name not in NON_SOURCE_FIELDS}
     if any(new.get(name) != before.get(name) for name in names):
-        changes = difference(before, new, "v1.PersistentVolumeSource")
+        changes = diff_specs(before, new, "v1.PersistentVolumeSource")
         field = "spec.persistentvolumesource"
         yield forbidden(field, f"{field} is immutable after creation\n{changes}\n")
     for name in ("volumeMode", "nodeAffinity"):

@@ -17,7 +17,7 @@ from typing import cast
 
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required, unsupported
-from k8sedu.kube.api.fields import quoted
+from k8sedu.kube.api.fields import to_go_fields
 from k8sedu.kube.api.objects import (
     ApiObject,
     ConfigMap,
@@ -55,7 +55,11 @@ from k8sedu.kube.validation import custom_resources
 from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.autoscaling_rules import autoscaler_problems
 from k8sedu.kube.validation.certificate_rules import request_problems
-from k8sedu.kube.validation.config_rules import config_problems, fixed_problems, secret_problems
+from k8sedu.kube.validation.config_rules import (
+    config_problems,
+    config_update_problems,
+    secret_problems,
+)
 from k8sedu.kube.validation.definitions import definition_problems, definition_update_problems
 from k8sedu.kube.validation.endpoint_rules import (
     endpoints_problems,
@@ -75,7 +79,7 @@ from k8sedu.kube.validation.network_rules import (
     ingress_problems,
     policy_problems,
 )
-from k8sedu.kube.validation.order import FIELDS, in_order
+from k8sedu.kube.validation.order import FIELDS, sort_problems
 from k8sedu.kube.validation.pod_rules import (
     Problems,
     annotations_problems,
@@ -95,7 +99,11 @@ from k8sedu.kube.validation.role_rules import (
     binding_update_problems,
     role_problems,
 )
-from k8sedu.kube.validation.service_rules import distinct, service_problems, service_update_problems
+from k8sedu.kube.validation.service_rules import (
+    duplicate_problems,
+    service_problems,
+    service_update_problems,
+)
 from k8sedu.kube.validation.storage_rules import (
     claim_problems,
     claim_spec_problems,
@@ -129,7 +137,7 @@ def problems_of(found: ApiObject) -> list[Problem]:
     has_schema = found.SCHEMA and not found.HAS_OTHER_SCHEMAS
     schema_errors = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
     problems = [*_validate_metadata(found), *schema_errors, *(check(found) if check else ())]
-    return in_order(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
+    return sort_problems(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
 def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
@@ -411,7 +419,9 @@ def _validate_job_update(updated: ApiObject, old: ApiObject) -> Problems:
 def _validate_disruption_budget(budget: ApiObject) -> Problems:
     spec = cast(PodDisruptionBudget, budget).spec
     if spec.min_available is not None and spec.max_unavailable is not None:
-        yield invalid("spec", quoted(spec), "minAvailable and maxUnavailable cannot be both set")
+        yield invalid(
+            "spec", to_go_fields(spec), "minAvailable and maxUnavailable cannot be both set"
+        )
     for field, value in (
         ("spec.minAvailable", spec.min_available),
         ("spec.maxUnavailable", spec.max_unavailable),
@@ -446,7 +456,9 @@ def _validate_priority_class_update(updated: ApiObject, old: ApiObject) -> Probl
 
 def _validate_node(node: ApiObject) -> Problems:
     taints = cast(Node, node).spec.taints
-    yield from distinct([f"{taint.key}:{taint.effect}" for taint in taints], "spec.taints[{}]")
+    yield from duplicate_problems(
+        [f"{taint.key}:{taint.effect}" for taint in taints], "spec.taints[{}]"
+    )
     for index, taint in enumerate(taints):
         if problem := names.qualified_name_problem(taint.key):
             yield invalid(f"metadata.taints[{index}].key", taint.key, problem)
@@ -468,7 +480,7 @@ def _validate_namespace(namespace: ApiObject) -> Problems:
 
 def _validate_limit_range(limit_range: ApiObject) -> Problems:
     limits = cast(LimitRange, limit_range).spec.limits
-    yield from distinct([item.type for item in limits], "spec.limits[{}].type")
+    yield from duplicate_problems([item.type for item in limits], "spec.limits[{}].type")
     for index, item in enumerate(limits):
         yield from limit_problems(item, f"spec.limits[{index}]")
 
@@ -556,8 +568,8 @@ UPDATES: dict[type[ApiObject], Callable[[ApiObject, ApiObject], Problems]] = {
     StorageClass: class_update_problems,
     Service: service_update_problems,
     EndpointSlice: slice_update_problems,
-    ConfigMap: fixed_problems,
-    Secret: fixed_problems,
+    ConfigMap: config_update_problems,
+    Secret: config_update_problems,
 }
 """Kind → the checks of an update."""
 

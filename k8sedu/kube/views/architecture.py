@@ -40,7 +40,7 @@ from k8sedu.stage.widgets.player import player_of
 WIDTH = 590.0
 HEIGHT = 430.0
 CARD_HEIGHT = 288.0
-LETTERS = 13.0
+FONT_SIZE = 13.0
 STEP_US = 1_000_000
 NODES = ("n1", "n2")
 
@@ -206,18 +206,18 @@ def _draw_backgrounds() -> Iterator[Shape]:
     yield from named_box(
         Rect("plane", 84, 0, 506, 214, r=10, fill="card", stroke="line"),
         TextRow("name", plane, 16, left=12, fill="muted"),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
     for node, x in NODE_X.items():
         outline = Rect(f"ground/{node}", x, 248, 244, 182, r=10, fill="card", stroke="line")
         title = TextRow("name", Words(f"node {node}", f"节点 {node}"), 14, right=12, fill="muted")
-        yield from named_box(outline, title, size=LETTERS)
+        yield from named_box(outline, title, size=FONT_SIZE)
 
 
 def _draw_kubectl(chapter: Chapter) -> Iterator[Shape]:
     ink = "ink" if "kubectl>api" in chapter.hops else "muted"
     yield Icon("kubectl", 30, 164, "person", size=26, fill=ink)
-    yield Label("kubectl/name", 30, 191, "kubectl", size=LETTERS, fill=ink)
+    yield Label("kubectl/name", 30, 191, "kubectl", size=FONT_SIZE, fill=ink)
 
 
 def _draw_component(part: str, chapter: Chapter) -> Iterator[Shape]:
@@ -241,7 +241,7 @@ def _draw_component(part: str, chapter: Chapter) -> Iterator[Shape]:
     )
     name = TextRow("name", box.name, 14 if box.h < 40 else 17, left=10, weight=600)
     description = (TextRow("what", box.what, 35, left=10, fill="muted"),) if box.what.en else ()
-    return named_box(rect, name, *description, size=LETTERS)
+    return named_box(rect, name, *description, size=FONT_SIZE)
 
 
 def _label_for_screen_reader(part: str, box: Part) -> Words:
@@ -330,7 +330,7 @@ def _draw_objects(chapter: Chapter) -> Iterator[Shape]:
     y = BOXES["api"].y + 34
     box = BOXES["api"]
     note = Words("checks requests, notifies watchers", "检查请求，通知变化")
-    yield muted_right("objects/what", box.x + box.w - 12, box.y + 17, note, size=LETTERS, layer=2)
+    yield muted_right("objects/what", box.x + box.w - 12, box.y + 17, note, size=FONT_SIZE, layer=2)
     for name in ALL:
         if name in chapter.objects and name in CHIPS:
             x, w = CHIPS[name]
@@ -347,7 +347,7 @@ def _draw_objects(chapter: Chapter) -> Iterator[Shape]:
 def _draw_chip(shape_id: str, bounds: Box, text: str, look: looks.Look) -> Iterator[Shape]:
     fill, stroke, ink = look.paint()
     box = Rect(shape_id, *bounds, r=5, fill=fill, stroke=stroke, dashed=look.dashed, layer=2)
-    return named_box(box, TextRow("text", text, fill=ink), size=LETTERS)
+    return named_box(box, TextRow("text", text, fill=ink), size=FONT_SIZE)
 
 
 def _draw_containers(chapter: Chapter) -> Iterator[Shape]:
@@ -365,7 +365,7 @@ def _draw_containers(chapter: Chapter) -> Iterator[Shape]:
                 x + 109,
                 400,
                 Words("nothing runs yet", "这里还没有容器"),
-                size=LETTERS,
+                size=FONT_SIZE,
                 fill="muted",
                 layer=1,
             )
@@ -437,9 +437,9 @@ def _draw_card(stages: frozenset[int]) -> Iterator[Shape]:
         STAGES,
         current=stages,
         row_height=26,
-        size=LETTERS,
+        size=FONT_SIZE,
     )
     for y, kind in ((242, "request"), (266, "event")):
         look = looks.MESSAGE_LOOKS[kind]
         yield Line(f"key/{y}", 18, y, 52, y, stroke="ink", width=2, dashed=look.dashed, arrow=True)
-        yield muted_text(f"key/{y}/what", 62, y, look.words, size=LETTERS)
+        yield muted_text(f"key/{y}/what", 62, y, look.words, size=FONT_SIZE)

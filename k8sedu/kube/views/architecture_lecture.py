@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from k8sedu.kube.views.architecture_script import Chapter
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.animation.lecture import Place, beginning, lecture, part, picture
+from k8sedu.stage.animation.lecture import Place, lecture, part, picture, shorten_to_bold_part
 from k8sedu.stage.scenes.shapes import Group, Label, Line, Rect, Shape
 
 STEP_US = 1_000_000
@@ -34,7 +34,7 @@ def architecture_lecture(chapters: Sequence[Chapter], title: str | Words) -> Doc
     """Return the chapters of the architecture for a slide."""
     frames = []
     for number, chapter in enumerate(chapters):
-        caption = beginning(chapter.said) if number else OPENING
+        caption = shorten_to_bold_part(chapter.said) if number else OPENING
         scene = picture(tuple(_draw_chapter(chapter)), caption)
         frames.append(Frame(number * STEP_US, chapter.kind, chapter.actor, scene))
     return lecture(title, frames)

@@ -49,7 +49,7 @@ SET = "ReplicaSet"
 SLICE = "EndpointSlice"
 ALL = (DEPLOYMENT, SET, "pods", SLICE)
 
-WHOLE = {
+ALL_HOPS = {
     "kubectl>api": 1,
     "api>etcd": 2,
     "etcd>api": 0,
@@ -83,7 +83,7 @@ OVERVIEW = Chapter(
 EVERYTHING = Chapter(
     "whole",
     "",
-    WHOLE,
+    ALL_HOPS,
     ALL,
     "running",
     Words(

@@ -14,11 +14,11 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.beats import Beat
+from k8sedu.kube.views.cluster.custom_controllers import CHANGES, describe_cache_read
 from k8sedu.kube.views.cluster.failures import fault_mark
-from k8sedu.kube.views.cluster.names import label_long_names, object_of, typed
-from k8sedu.kube.views.cluster.own import CHANGES, what_was_read
+from k8sedu.kube.views.cluster.names import format_as_typed, label_long_names, object_of
 from k8sedu.kube.views.looks import FAILED, pod_state
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 from k8sedu.stage.animation.story import Role
 from k8sedu.stage.scenes.text_metrics import fit, strong_parts
 from k8sedu.trace import Frozen, Step, Trace
@@ -67,10 +67,10 @@ def frame_at(trace: Trace, start_us: int) -> Frozen:
     return (trace.at(start_us - 1) if start_us else trace[0]).frame or Frozen()
 
 
-def moments(trace: Trace, told: Sequence[Beat], start_us: int) -> list[Moment]:
+def group_into_moments(trace: Trace, all_beats: Sequence[Beat], start_us: int) -> list[Moment]:
     """Return the moments from a time onward."""
     groups: list[list[Beat]] = []
-    for beat in told:
+    for beat in all_beats:
         if trace[beat.last].time_us >= start_us and beat.kind not in {"start", "end"}:
             if groups and _belongs_to_moment(trace, groups[-1], beat):
                 groups[-1].append(beat)
@@ -109,14 +109,14 @@ def states_of(frame: Frozen) -> dict[str, str]:
     }
 
 
-def answering(frame: Frozen) -> list[str]:
+def list_serving_pods(frame: Frozen) -> list[str]:
     """Return the Pods that answer requests."""
     states = states_of(frame)
     endpoints = {key for service in frame.get("services", {}).values() for key in service.endpoints}
     return [key for key, state in states.items() if state == "Ready" and key in endpoints]
 
 
-def requests(frame: Frozen) -> tuple[int, int]:
+def count_request_outcomes(frame: Frozen) -> tuple[int, int]:
     """Return the numbers of answered and lost requests."""
     services = frame.get("services", Frozen()).values()
     return sum(service.answered for service in services), sum(service.lost for service in services)
@@ -137,7 +137,7 @@ def describe_losses(count: int) -> Words:
     """Say how many requests were lost."""
     if not count:
         return Words("No requests were lost.", "没有丢失请求。")
-    were = inflected(count, "request was", "requests were")
+    were = inflect(count, "request was", "requests were")
     return Words(f"{count:,} {were} lost.", f"丢失了 {count:,} 个请求。")
 
 
@@ -197,7 +197,7 @@ def _describe_serving(count: int) -> str:
 
 def opening(frame: Frozen) -> Words:
     """Return the sentence of the first picture."""
-    count = len(answering(frame))
+    count = len(list_serving_pods(frame))
     nodes = len(frame.get("nodes", ()))
     if count:
         subject = plural(count, "Pod serves", "Pods serve")
@@ -209,16 +209,16 @@ def opening(frame: Frozen) -> Words:
             f"**{subject}** on {plural(nodes, 'node')}.", f"**{nodes} 个节点上有 {pods} 个 Pod。**"
         )
     return Words(
-        f"**{plural(nodes, 'node')}** {inflected(nodes, 'has', 'have')} no Pods yet.",
+        f"**{plural(nodes, 'node')}** {inflect(nodes, 'has', 'have')} no Pods yet.",
         f"**{nodes} 个节点**还没有 Pod。",
     )
 
 
-Said = tuple[Words, Sequence[str]]
+CaptionWithSubjects = tuple[Words, Sequence[str]]
 """A sentence, and the nodes or Pods that it is about."""
 
 
-def _describe_violation(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_violation(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     if "violation" not in moment.kinds:
         return None
     detail = next((step.detail for step in moment.steps if step.kind == "violation"), Frozen())
@@ -231,10 +231,10 @@ def _describe_violation(_: Trace, moment: Moment, __: Names) -> Said | None:
     ), ()
 
 
-def _describe_command(trace: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_command(trace: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     if "command" not in moment.kinds:
         return None
-    line = typed(moment.steps[0].detail.text)
+    line = format_as_typed(moment.steps[0].detail.text)
     if " exec " in line and (output := _find_output_line(trace, moment.steps[0])):
         with_output = f"**{line}** → {output}"
         if len(with_output) <= 66:
@@ -243,7 +243,7 @@ def _describe_command(trace: Trace, moment: Moment, __: Names) -> Said | None:
     return Words(text, text), ()
 
 
-def _quote_line(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _quote_line(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     if "line" not in moment.kinds:
         return None
     line = fit(str(moment.steps[0].detail.text), 300)
@@ -272,13 +272,13 @@ def is_whole_plane(moment: Moment) -> bool:
     return verbs in ({"stop"}, {"start"}) and is_complete and is_control_plane
 
 
-def _describe_fault(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_fault(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     if "fault" not in moment.kinds:
         return None
     faults = [step for step in moment.steps if step.kind == "fault"]
     is_node = any(step.actor in moment.after.nodes for step in faults)
     if is_whole_plane(moment):
-        lost_count = requests(moment.after)[1]
+        lost_count = count_request_outcomes(moment.after)[1]
         if faults[0].detail.text.startswith("stop"):
             return Words(
                 "**The control plane stops,** with all controllers.",
@@ -299,7 +299,7 @@ def _describe_fault(_: Trace, moment: Moment, __: Names) -> Said | None:
     return Words(f"**{en}.**", f"**{zh}。**"), [faults[0].actor]
 
 
-def _describe_lost_node(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_lost_node(trace: Trace, moment: Moment, _: Names) -> CaptionWithSubjects | None:
     """Return the sentence for a node that has not reported for too long."""
     old = moment.before.get("nodes", Frozen())
     for name, node in moment.after.get("nodes", Frozen()).items():
@@ -326,10 +326,10 @@ def _seconds_since_fault(trace: Trace, moment: Moment, node: str) -> int | None:
     return round((moment.time_us - faults[-1].time_us) / 1e6) if faults else None
 
 
-def _describe_lost_requests(_: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_lost_requests(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     if not moment.kinds & {"lost", "traffic lost"}:
         return None
-    if answering(moment.after):
+    if list_serving_pods(moment.after):
         return Words(
             "**Requests are lost:** the Service lists unresponsive Pods.",
             "**有请求丢失：**Service 里还有不响应的 Pod。",
@@ -337,7 +337,7 @@ def _describe_lost_requests(_: Trace, moment: Moment, __: Names) -> Said | None:
     return Words("**Requests are lost:** no Pod is ready.", "**请求丢失：**没有就绪的 Pod。"), ()
 
 
-def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> CaptionWithSubjects | None:
     """Return the sentence for a Service that answers all requests from outside again."""
     if not moment.kinds & {"answered", "traffic answered"}:
         return None
@@ -356,7 +356,9 @@ def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> Said | None:
     return None
 
 
-def _describe_finished_rollout(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_finished_rollout(
+    _: Trace, moment: Moment, names: Names
+) -> CaptionWithSubjects | None:
     if "rollout complete" not in moment.kinds:
         return None
     ready = [key for key, state in states_of(moment.after).items() if state == "Ready"]
@@ -369,22 +371,22 @@ def _describe_finished_rollout(_: Trace, moment: Moment, names: Names) -> Said |
         pods_are = plural(count, "Pod is", "Pods are")
         return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
     name = versions.pop()
-    answered_count, lost_count = requests(moment.after)
+    answered_count, lost_count = count_request_outcomes(moment.after)
     if not answered_count + lost_count:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
-    pods_run = inflected(len(ready), "The Pod runs", f"All {plural(len(ready), 'Pod')} run")
+    pods_run = inflect(len(ready), "The Pod runs", f"All {plural(len(ready), 'Pod')} run")
     losses = describe_losses(lost_count)
     en = f"**{pods_run} {name}.** {losses.en}"
     zh = f"**{len(ready)} 个 Pod 都运行 {name}。**{losses.zh}"
     return Words(en, zh), ()
 
 
-def _describe_crash(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_crash(_: Trace, moment: Moment, names: Names) -> CaptionWithSubjects | None:
     failing = moment.became(*FAILED)
     if not failing:
         return None
     name = names.pod(moment.after.pods[failing[0]])
-    count = len(answering(moment.after))
+    count = len(list_serving_pods(moment.after))
     state = states_of(moment.after)[failing[0]]
     if state in FAILURES:
         failure = FAILURES[state]
@@ -400,7 +402,7 @@ def _describe_crash(_: Trace, moment: Moment, names: Names) -> Said | None:
     ), failing
 
 
-def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> CaptionWithSubjects | None:
     """Return the sentence for Pods of a lost node that are deleted and replaced."""
     states = states_of(moment.after)
     old = states_of(moment.before)
@@ -414,35 +416,35 @@ def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> Said | 
     if not dead or not new_pods:
         return None
     pods = names.some(moment.after, new_pods)
-    verb = inflected(len(new_pods), "replaces", "replace")
+    verb = inflect(len(new_pods), "replaces", "replace")
     seconds = _seconds_since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
     en = f"**{pods.en} {verb}** the lost ones after {seconds / 60:.0f} min."
     zh = f"**{pods.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。"
     return Words(en, zh), new_pods
 
 
-def _describe_pod_changes(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_pod_changes(_: Trace, moment: Moment, names: Names) -> CaptionWithSubjects | None:
     """Return the sentence for Pods that start, become ready or stop."""
     after = moment.after
     ready = moment.became("Ready")
     stopping = moment.became("Terminating")
     old = states_of(moment.before)
     starting = [key for key in moment.became(*STARTING) if old.get(key, "Pending") == "Pending"]
-    count = len(answering(after))
+    count = len(list_serving_pods(after))
     serving = Words(f" {_describe_serving(count)}", f"{count} 个 Pod 应答。")
     if ready and stopping:
         return _describe_rollout_step(after, names, ready, stopping), ready
     if starting:
         keys = starting
-        verb = Words(inflected(len(keys), "starts", "start"), "启动")
+        verb = Words(inflect(len(keys), "starts", "start"), "启动")
         shows_count = count > 0
     elif ready:
         keys = ready
-        verb = Words(inflected(len(keys), "is ready", "are ready"), "就绪")
+        verb = Words(inflect(len(keys), "is ready", "are ready"), "就绪")
         shows_count = count > 1
     elif stopping:
         keys = stopping
-        verb = Words(inflected(len(keys), "stops", "stop"), "停止")
+        verb = Words(inflect(len(keys), "stops", "stop"), "停止")
         shows_count = bool(after.get("services"))
     else:
         return None
@@ -459,17 +461,19 @@ def _describe_rollout_step(
     """Say that new Pods are ready, so that old ones can stop."""
     version = names.pod(frame.pods[ready[0]])
     old_pods = names.some(frame, stopping)
-    new_keys = [key for key in answering(frame) if names.pod(frame.pods[key]) == version] or ready
+    new_keys = [
+        key for key in list_serving_pods(frame) if names.pod(frame.pods[key]) == version
+    ] or ready
     new_pods = names.some(frame, new_keys)
     state = Words("serving", "应答") if frame.get("services") else Words("ready", "就绪")
-    verb = inflected(len(new_keys), "is", "are")
+    verb = inflect(len(new_keys), "is", "are")
     old_lowercase = old_pods.en[0].lower() + old_pods.en[1:]
     en = f"**{new_pods.en} {verb} {state.en},** so {old_lowercase} can stop."
     zh = f"**{new_pods.zh} {state.zh}，**所以 {old_pods.zh} 可以停止。"
     return Words(en, zh)
 
 
-def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> Said | None:
+def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> CaptionWithSubjects | None:
     """Return the sentence for a custom controller that creates or deletes Pods, with what its
     function saw.
     """
@@ -482,7 +486,7 @@ def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> Said | 
     verb = next((verb for verb in ("create", "delete") if changes[verb]), "")
     if listing is None or not verb:
         return None
-    observed = what_was_read(*listing)
+    observed = describe_cache_read(*listing)
     is_stale = any(cause >= 0 and trace[cause].kind in CHANGES for _, cause in call.detail.newer)
     suffix = Words(" Its cache is old.", "它的缓存是旧的。") if is_stale else Words("", "")
     verb_zh = {"create": "创建", "delete": "删除"}[verb]
@@ -491,19 +495,19 @@ def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> Said | 
     return Words(en, zh), ()
 
 
-def _describe_pending_pods(_: Trace, moment: Moment, names: Names) -> Said | None:
+def _describe_pending_pods(_: Trace, moment: Moment, names: Names) -> CaptionWithSubjects | None:
     old = states_of(moment.before)
     waiting = [key for key in moment.became("Pending") if key not in old]
     if not waiting:
         return None
     pods = names.some(moment.after, waiting)
     return Words(
-        f"**{pods.en} {inflected(len(waiting), 'has', 'have')} no node.**",
+        f"**{pods.en} {inflect(len(waiting), 'has', 'have')} no node.**",
         f"**{pods.zh} 还没有节点。**",
     ), waiting
 
 
-def _describe_load_change(trace: Trace, moment: Moment, __: Names) -> Said | None:
+def _describe_load_change(trace: Trace, moment: Moment, __: Names) -> CaptionWithSubjects | None:
     """Return the sentence for a load change in a run without faults."""
     report = next((step for step in moment.steps if step.kind == "traffic"), None)
     if report is None or trace.where("fault"):
@@ -515,7 +519,7 @@ def _describe_load_change(trace: Trace, moment: Moment, __: Names) -> Said | Non
     ), ()
 
 
-def node_news(trace: Trace, moment: Moment) -> Said | None:
+def node_news(trace: Trace, moment: Moment) -> CaptionWithSubjects | None:
     """Return the sentence for a command, a fault or a lost node."""
     names = Names(())
     describers = (_describe_command, _describe_fault, _describe_lost_node)
@@ -523,7 +527,7 @@ def node_news(trace: Trace, moment: Moment) -> Said | None:
     return next(filter(None, sentences), None)
 
 
-SENTENCES: dict[str, tuple[Role, Callable[[Trace, Moment, Names], Said | None]]] = {
+SENTENCES: dict[str, tuple[Role, Callable[[Trace, Moment, Names], CaptionWithSubjects | None]]] = {
     "violation": ("outcome", _describe_violation),
     "command": ("line", _describe_command),
     "line": ("line", _quote_line),

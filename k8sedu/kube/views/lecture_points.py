@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from k8sedu.kube.sim.faults import PLACED, fault_of
+from k8sedu.kube.sim.faults import DEFERRED_FAULTS, fault_of
 from k8sedu.kube.views.cluster.names import before_and_after, label_object, object_of, problem_of
 from k8sedu.kube.views.lecture_moments import (
     FAILURES,
@@ -16,18 +16,18 @@ from k8sedu.kube.views.lecture_moments import (
     SENTENCES,
     Moment,
     Names,
-    answering,
+    count_request_outcomes,
     describe_losses,
     frame_at,
     is_whole_plane,
-    requests,
+    list_serving_pods,
     states_of,
 )
 from k8sedu.kube.views.looks import FAILED
-from k8sedu.language import Words, inflected, say
+from k8sedu.language import Words, inflect, say
 from k8sedu.sim.grammar import parse_time
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.lecture import MOST_STEPS
+from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Step, Trace
@@ -73,7 +73,7 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
     """Yield a moment for each line that leaves no step: one about an image or a load, or a fault
     whose place is never reached.
     """
-    triggered_kinds = tuple(kind.name for kind in PLACED)
+    triggered_kinds = tuple(kind.name for kind in DEFERRED_FAULTS)
     for match in filter(None, map(_LINE.fullmatch, trace.parameters.get("lines", ()))):
         text = match["text"]
         step = Step(
@@ -159,7 +159,7 @@ def choose_news(news: Sequence[News]) -> list[News]:
             points[number] = (
                 point._replace(role="outcome") if is_result else point._replace(topic="")
             )
-    story = choose_steps(points, aim=MOST_STEPS - 1)
+    story = choose_steps(points, aim=MAX_LECTURE_STEPS - 1)
     return [news[point.place]._replace(caption=point.full_caption) for point in story]
 
 
@@ -170,16 +170,16 @@ def find_ending(trace: Trace, news: Sequence[News], frame: Frozen, names: Names)
         is_result = news[-1].role in {"outcome", "detail"} and news[-1].topic != "rejected"
         if news[-1].topic in CONCLUSIONS or (is_result and obstacle is None):
             return []
-    answered, lost = requests(frame)
+    answered, lost = count_request_outcomes(frame)
     count = list(states_of(frame).values()).count("Ready")
     state = Words("ready", "已就绪")
     reason = Words("", "")
     if answered + lost:
-        count = len(answering(frame))
+        count = len(list_serving_pods(frame))
         state = Words("serving", "应答")
         reason = describe_losses(lost)
     reason = obstacle or reason
-    pods = f"{count or 'no'} {inflected(count, 'Pod is', 'Pods are')}"
+    pods = f"{count or 'no'} {inflect(count, 'Pod is', 'Pods are')}"
     caption = Words(
         f"**In the end, {pods} {state.en}.** {reason.en}".strip(),
         f"**最终 {count} 个 Pod {state.zh}。**{reason.zh}",

@@ -75,7 +75,7 @@ POD_LOOKS = {
 lost with its node, and `Ready` for a running Pod whose probes succeed.
 """
 
-LIKE = {
+STATUS_ALIASES = {
     "PodInitializing": "ContainerCreating",
     "NotReady": "Running",
     "Succeeded": "Completed",
@@ -111,7 +111,7 @@ def pod_state(pod: Frozen, node: Frozen | None = None) -> str:
     if _INITIALIZES.fullmatch(status):
         return "ContainerCreating"
     base_status = status.removeprefix("Init:")
-    return LIKE.get(base_status, base_status if base_status in POD_LOOKS else "Error")
+    return STATUS_ALIASES.get(base_status, base_status if base_status in POD_LOOKS else "Error")
 
 
 CONTAINER_LOOKS = {

@@ -37,7 +37,7 @@ COLUMNS = (
     ("PersistentVolumeClaim", "ConfigMap", "Secret"),
 )
 """The kinds in each column, from left to right."""
-PLACES = {kind: place for place, kinds in enumerate(COLUMNS) for kind in kinds}
+COLUMN_OF_KIND = {kind: place for place, kinds in enumerate(COLUMNS) for kind in kinds}
 SHORT = {"HorizontalPodAutoscaler": "Autoscaler", "PersistentVolumeClaim": "VolumeClaim"}
 STEP = 1.5
 """The distance between columns."""
@@ -85,7 +85,9 @@ def object_map(
             "got a run without frames, expected a run from kube.simulate with frames=True"
         )
     graph = object_graph(trace, step.index)
-    graph.remove_nodes_from([name for name in graph if name.partition("/")[0] not in PLACES])
+    graph.remove_nodes_from(
+        [name for name in graph if name.partition("/")[0] not in COLUMN_OF_KIND]
+    )
     graph.remove_nodes_from(list(nx.isolates(graph)))
     if not graph:
         raise RunError(
@@ -124,7 +126,7 @@ def _lay_out_objects(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, 
     for island in sorted(islands, key=lambda names: min(map(order.index, names))):
         columns: dict[int, list[str]] = defaultdict(list)
         for name in sorted(island, key=_rank_in_column):
-            columns[PLACES[_parse_kind(name)]].append(name)
+            columns[COLUMN_OF_KIND[_parse_kind(name)]].append(name)
         rows = max(map(len, columns.values()))
         role = next((layout.colour_of(name) for name in layout.colours if name in island), "ink")
         for column, names in columns.items():
@@ -138,7 +140,7 @@ def _lay_out_objects(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, 
 
 def _rank_in_column(name: str) -> tuple[int, str]:
     kind = _parse_kind(name)
-    return COLUMNS[PLACES[kind]].index(kind), name
+    return COLUMNS[COLUMN_OF_KIND[kind]].index(kind), name
 
 
 def _parse_kind(name: str) -> str:

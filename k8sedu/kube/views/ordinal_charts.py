@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from matplotlib.axes import Axes
 
-from k8sedu.kube.views.cluster.charts import drawn_part, write_key
+from k8sedu.kube.views.cluster.charts import choose_time_range, draw_color_legend
 from k8sedu.kube.views.cluster.names import label_objects
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import pod_bar
@@ -67,7 +67,7 @@ def ordinal_timeline(
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
     plan = plan_of(trace, name)
-    window = drawn_part(trace, start_s, end_s)
+    window = choose_time_range(trace, start_s, end_s)
     shades = {
         node: colour(f"text:{VERSION_COLORS[index]}", theme)
         for index, node in enumerate(plan.nodes)
@@ -103,7 +103,7 @@ def ordinal_timeline(
                 **{**bar_style, "height": bar_style["height"] * 0.66},
             )
         for lane, ordinal in enumerate(plan.ordinals):
-            for stay in stays(trace, plan, ordinal):
+            for stay in list_attachment_periods(trace, plan, ordinal):
                 shade = shades.get(stay.node, colour("grey", theme))
                 ax.barh(
                     lane + _DISK_OFFSET,
@@ -113,7 +113,7 @@ def ordinal_timeline(
                     color=shade,
                     linewidth=0,
                 )
-        write_key(ax, list(shades.items()))
+        draw_color_legend(ax, list(shades.items()))
     ax.set_yticks(range(len(keys)), list(label_objects(tuple(keys), 84).values()))
     ax.set_ylim(len(keys) - 0.4, -0.6)
     charts.time_axis(
@@ -123,7 +123,7 @@ def ordinal_timeline(
     return ax
 
 
-def stays(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
+def list_attachment_periods(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
     """Yield the periods in which the disk of an ordinal was attached to a node; O(steps)."""
     node = ""
     since_us = 0

@@ -15,10 +15,10 @@ from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError, choices
-from k8sedu.kube.views.cluster.beats import Beat, beats, said
+from k8sedu.kube.views.cluster.beats import Beat, beats, describe_beat
 from k8sedu.kube.views.cluster.failures import fault_mark
-from k8sedu.kube.views.cluster.names import label_object, label_objects, typed
-from k8sedu.kube.views.cluster.storyboard import shown_times
+from k8sedu.kube.views.cluster.names import format_as_typed, label_object, label_objects
+from k8sedu.kube.views.cluster.storyboard import compute_beat_times
 from k8sedu.kube.views.lecture_points import pause_at_slides
 from k8sedu.kube.views.looks import NODE_LOOKS, POD_LOOKS, node_state, pod_state
 from k8sedu.kube.views.ordinals_lecture import label_rows, ordinals_lecture
@@ -43,14 +43,14 @@ WIDTH = 904.0
 TOP = 44.0
 ROW = 92.0
 LEFT = 150.0
-MOST_ROWS = 5
-MOST_NODES = 4
-LETTERS = 15.0
-LARGE = 19.0
-POD = 36.0
-DISK = 28.0
-TOLD = ("command", "fault", "start", "end", "node state")
-ABOUT = ("Pod", "StatefulSet", "PersistentVolumeClaim", "VolumeAttachment", "Node")
+MAX_ROWS = 5
+MAX_NODES = 4
+FONT_SIZE = 15.0
+LARGE_FONT_SIZE = 19.0
+POD_HEIGHT = 36.0
+DISK_HEIGHT = 28.0
+SHOWN_BEAT_KINDS = ("command", "fault", "start", "end", "node state")
+SHOWN_OBJECT_KINDS = ("Pod", "StatefulSet", "PersistentVolumeClaim", "VolumeAttachment", "Node")
 LEGEND = (
     *(
         Legend(POD_LOOKS[name].words, icon=POD_LOOKS[name].icon, role="muted")
@@ -124,7 +124,7 @@ def ordinals_film(
     all_beats = ordinals_beats(trace)
     visible_beats = [beat for beat in all_beats if trace[beat.last].time_us / 1e6 >= start_s]
     document = replace(
-        film_of_beats(trace, plan, visible_beats, tuple(shown_times(trace, visible_beats))),
+        film_of_beats(trace, plan, visible_beats, tuple(compute_beat_times(trace, visible_beats))),
         language=language,
         theme=theme,
         lecture=ordinals_lecture(trace, all_beats, plan, TITLE, start_s=start_s),
@@ -140,12 +140,14 @@ def film_of_beats(trace: Trace, plan: Plan, told: Sequence[Beat], times: Sequenc
     frames = list[Frame]()
     marks = list[Mark]()
     for beat, time_us in zip(told, times, strict=True):
-        scene = ordinals_scene(trace[beat.last].frame or Frozen(), plan, said(trace, beat))
+        scene = ordinals_scene(trace[beat.last].frame or Frozen(), plan, describe_beat(trace, beat))
         frames.append(Frame(time_us, beat.kind, beat.step.actor, scene, reached=beat.last + 1))
         if beat.kind in {"command", "fault"}:
             is_command = beat.kind == "command"
             icon_and_text = (
-                ("person", typed(beat.step.detail.text)) if is_command else fault_mark(beat.step)
+                ("person", format_as_typed(beat.step.detail.text))
+                if is_command
+                else fault_mark(beat.step)
             )
             marks.append(Mark(time_us, *icon_and_text))
     return Document(
@@ -169,7 +171,8 @@ def disk_beats(told: Sequence[Beat]) -> list[Beat]:
     return [
         beat
         for beat in told
-        if beat.kind in TOLD or any(f" {kind}" in f" {beat.kind}" for kind in ABOUT)
+        if beat.kind in SHOWN_BEAT_KINDS
+        or any(f" {kind}" in f" {beat.kind}" for kind in SHOWN_OBJECT_KINDS)
     ]
 
 
@@ -205,7 +208,7 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
     used_first = sorted(
         frames[-1].nodes, key=lambda node: (node not in used_nodes, len(node), node)
     )
-    nodes = used_first[:MOST_NODES]
+    nodes = used_first[:MAX_NODES]
     versions = tuple(
         dict.fromkeys(stateful_set.images[0] for stateful_set in sets if stateful_set.images)
     )
@@ -214,7 +217,7 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
     claims = f"{namespace}/{templates[0]}-{set_name}" if templates else ""
     return Plan(
         key,
-        ordinals=tuple(ordinals[:MOST_ROWS]),
+        ordinals=tuple(ordinals[:MAX_ROWS]),
         nodes=tuple(sorted(nodes, key=lambda node: (len(node), node))),
         versions=versions,
         claims=claims,
@@ -266,7 +269,7 @@ def _draw_node_columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
     width = plan.column - 8
     nowhere = Words("no node", "没有节点")
     position = (plan.x("") + 6, 20)
-    yield muted_text("nowhere", *position, nowhere, size=LETTERS)
+    yield muted_text("nowhere", *position, nowhere, size=FONT_SIZE)
     for name in plan.nodes:
         node = frame.nodes.get(name)
         x = plan.x(name)
@@ -277,12 +280,12 @@ def _draw_node_columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:
         if look is not NODE_LOOKS["Ready"]:
             position = x + width - 14, 20
             yield Icon(f"{shape_id}/icon", *position, look.icon, size=14, fill=look.role, layer=1)
-            state_width = max(text_width(text, LETTERS) for text in look.words)
-            if state_width < width - 40 - text_width(label, LETTERS):
+            state_width = max(text_width(text, FONT_SIZE) for text in look.words)
+            if state_width < width - 40 - text_width(label, FONT_SIZE):
                 rows.append(TextRow("state", look.words, 20, right=26))
         stroke = "grey" if look.dashed else "line"
         column = Rect(shape_id, x, 0, width, height, r=10, fill="card", stroke=stroke)
-        yield from named_box(replace(column, dashed=look.dashed), *rows, size=LETTERS)
+        yield from named_box(replace(column, dashed=look.dashed), *rows, size=FONT_SIZE)
 
 
 def _draw_row(frame: Frozen, plan: Plan, owner: Frozen | None, ordinal: int) -> Iterator[Shape]:
@@ -296,7 +299,13 @@ def _draw_row(frame: Frozen, plan: Plan, owner: Frozen | None, ordinal: int) -> 
     pod_label = label_object(name)
     labels = label_rows(plan)
     yield bold_text(
-        f"name/{ordinal}", 0, y + 26, labels[name], size=LARGE, fill=ink, label=labels.tooltip(name)
+        f"name/{ordinal}",
+        0,
+        y + 26,
+        labels[name],
+        size=LARGE_FONT_SIZE,
+        fill=ink,
+        label=labels.tooltip(name),
     )
     if owner is not None and owner.service:
         yield muted_text(
@@ -310,7 +319,7 @@ def _draw_row(frame: Frozen, plan: Plan, owner: Frozen | None, ordinal: int) -> 
         yield _draw_pod(frame, plan, name, pod, y + 8)
     else:
         note = Words("not created yet", "还不存在") if is_wanted else Words("not needed", "不需要")
-        yield muted_text(f"none/{ordinal}", plan.x("") + 6, y + 26, note, size=LETTERS)
+        yield muted_text(f"none/{ordinal}", plan.x("") + 6, y + 26, note, size=FONT_SIZE)
     yield from _draw_disk(frame, plan, ordinal, pod)
 
 
@@ -322,14 +331,14 @@ def _draw_pod(frame: Frozen, plan: Plan, name: str, pod: Frozen, y: float) -> Sh
     text = POD_LOOKS[state].words
     if pod.images:
         text = Words(f"{pod.images[0]} {text.en}", f"{pod.images[0]} {text.zh}")
-    box = Box(plan.x(pod.node) + 6, y, plan.column - 20, POD)
+    box = Box(plan.x(pod.node) + 6, y, plan.column - 20, POD_HEIGHT)
     return pod_box(
         f"pod/{name}#{pod.created_us}",
         box,
-        fit(text, name_room(box, LETTERS), LETTERS),
+        fit(text, name_room(box, FONT_SIZE), FONT_SIZE),
         state,
         owner=plan.colour(pod),
-        size=LETTERS,
+        size=FONT_SIZE,
         layer=3,
         label=label_object(name),
     )
@@ -362,15 +371,15 @@ def _draw_disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> I
             f"mount/{ordinal}", x + w / 2, y - 10, x + w / 2, y, stroke=role, width=3, layer=2
         )
     shape_id = f"disk/{ordinal}"
-    middle = y + DISK / 2
-    text = label_objects(tuple(map(plan.claim, plan.ordinals)), (w - 40) * 13 / LETTERS)[key]
+    middle = y + DISK_HEIGHT / 2
+    text = label_objects(tuple(map(plan.claim, plan.ordinals)), (w - 40) * 13 / FONT_SIZE)[key]
     yield Rect(
         shape_id,
         x,
         y,
         w,
-        DISK,
-        r=DISK / 2,
+        DISK_HEIGHT,
+        r=DISK_HEIGHT / 2,
         fill=f"tint:{role}",
         stroke=role,
         width=2,
@@ -381,4 +390,4 @@ def _draw_disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> I
     yield Icon(
         f"{shape_id}/icon", x + 17, middle, "alert" if is_on_old_node else "disk", size=14, layer=4
     )
-    yield body_text(f"{shape_id}/name", x + 30, middle, text, size=LETTERS, layer=4)
+    yield body_text(f"{shape_id}/name", x + 30, middle, text, size=FONT_SIZE, layer=4)

@@ -16,11 +16,11 @@ from k8sedu.kube.views.lecture_moments import (
     GONE,
     OUTSIDE,
     STARTING,
+    CaptionWithSubjects,
     Moment,
     Names,
-    Said,
     frame_at,
-    moments,
+    group_into_moments,
     node_news,
 )
 from k8sedu.kube.views.lecture_points import (
@@ -45,7 +45,7 @@ LEFT = 40.0
 RIGHT = 1240.0
 TOP = 8.0
 BOTTOM = 552.0
-NAMES = 180.0
+NAME_COLUMN_WIDTH = 180.0
 HEAD = 44.0
 GAP = 18.0
 CLOCK = 18.0, 30.0
@@ -103,7 +103,7 @@ def ordinals_lecture(
     """
     start_us = round(start_s * 1e6)
     first = frame_at(trace, start_us)
-    news = list(_find_news(trace, moments(trace, told, start_us), rows, first))
+    news = list(_find_news(trace, group_into_moments(trace, told, start_us), rows, first))
     last = trace[-1].expect_frame()
     # The output of a last command, such as the content of a disk, is the answer of the run.
     if not news or news[-1].topic != "exec":
@@ -188,7 +188,9 @@ def _describe_opening(frame: Frozen, rows: Rows) -> Words:
     )
 
 
-def _describe_change(moment: Moment, rows: Rows, ever_ready: set[str]) -> Said | None:
+def _describe_change(
+    moment: Moment, rows: Rows, ever_ready: set[str]
+) -> CaptionWithSubjects | None:
     """Return what happens to a Pod or a disk, with the name that it is about."""
     old = {row.name: row for row in _read_rows(moment.before, rows)}
     current = list(_read_rows(moment.after, rows))
@@ -210,7 +212,7 @@ def _describe_change(moment: Moment, rows: Rows, ever_ready: set[str]) -> Said |
     return _describe_stopping_pod(moment, rows)
 
 
-def _describe_ready_pod(row: Row, starting: Sequence[Row], *, is_back: bool) -> Said:
+def _describe_ready_pod(row: Row, starting: Sequence[Row], *, is_back: bool) -> CaptionWithSubjects:
     name = row.name
     if is_back:
         has_disk = row.disk is not None
@@ -226,7 +228,7 @@ def _describe_ready_pod(row: Row, starting: Sequence[Row], *, is_back: bool) -> 
     return Words(f"**{name} is ready.**", f"**{name} 就绪。**"), [name]
 
 
-def _describe_starting_pod(row: Row) -> Said:
+def _describe_starting_pod(row: Row) -> CaptionWithSubjects:
     if row.disk and row.disk != row.node:
         en = f"**{row.name} starts on {row.node},** but its disk is on {row.disk}."
         zh = f"**{row.name} 在 {row.node} 上启动，**磁盘还在 {row.disk}。"
@@ -236,7 +238,7 @@ def _describe_starting_pod(row: Row) -> Said:
     return Words(en, zh), [row.name]
 
 
-def _describe_stopping_pod(moment: Moment, rows: Rows) -> Said | None:
+def _describe_stopping_pod(moment: Moment, rows: Rows) -> CaptionWithSubjects | None:
     """Return the sentence for a Pod that stops. On a lost node, no kubelet can confirm that its
     containers have stopped.
     """
@@ -268,7 +270,7 @@ def _draw_slide(
 ) -> Iterator[Shape]:
     labels = label_rows(rows)
     font_size = 36 if labels.width < 56 else SMALLEST
-    left = LEFT + NAMES
+    left = LEFT + NAME_COLUMN_WIDTH
     w = (RIGHT - left - GAP * (len(rows.nodes) - 1)) / len(rows.nodes)
     node_x = {name: left + number * (w + GAP) for number, name in enumerate(rows.nodes)}
     for name, x in node_x.items():

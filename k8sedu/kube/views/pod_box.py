@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.views.looks import POD_LOOKS, Look
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Text
@@ -14,7 +14,7 @@ from k8sedu.stage.scenes.text_metrics import fit, widest
 
 TALL = 38.0
 """The minimum height of a box with a second line."""
-WIDE = 1.17
+WIDTH_TOLERANCE = 1.17
 """The factor by which a word may exceed the available width, since estimated widths are slightly
 too large.
 """
@@ -98,10 +98,10 @@ def pod_box(
     if is_narrow and isinstance(name, str):
         shapes = (outline, *_fill_narrow_box(own, box, name, look, size=size, ink=ink))
     elif is_tall:
-        caption = fit(look.words if note is None else note, WIDE * (box.w - 10), size)
+        caption = fit(look.words if note is None else note, WIDTH_TOLERANCE * (box.w - 10), size)
         second_line = body_text(f"{own}/state", 5, box.h / 2 + 9, caption, size=size, fill=ink)
         shapes = (*shapes, second_line)
-    en, zh = both(label)
+    en, zh = as_bilingual(label)
     description = Words(f"{en}: {look.words.en}", f"{zh}：{look.words.zh}")
     return Group(
         own, box.x, box.y, shapes, layer=layer, label=description, details=details, menu=menu

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.kube.views.cluster.names import pictured
+from k8sedu.kube.views.cluster.names import find_in_frame
 from k8sedu.kube.views.looks import pod_state
 from k8sedu.language import plural
 from k8sedu.trace import Frozen, Step, Trace
@@ -109,14 +109,14 @@ def counts(trace: Trace, deployment: str) -> list[Count]:
     key = deployment_key(trace, deployment)
     pod_counts = []
     for step in changes(trace):
-        limits = pictured(step.frame, "Deployment", key)
+        limits = find_in_frame(step.frame, "Deployment", key)
         frame = step.frame or Frozen()
         if not limits:
             continue
         ready = Counter[str]()
         others = Counter[str]()
         for pod in frame.pods.values():
-            replica_set = pictured(frame, "ReplicaSet", pod.owner.partition("/")[2])
+            replica_set = find_in_frame(frame, "ReplicaSet", pod.owner.partition("/")[2])
             # Check the phase, not the state: a terminating Pod on a lost node has the state Gone.
             if replica_set.get("owner") != f"Deployment/{key}" or pod.phase == "Terminating":
                 continue

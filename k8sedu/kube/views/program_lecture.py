@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.beats import Beat, beats
 from k8sedu.kube.views.cluster.names import object_of
-from k8sedu.kube.views.lecture_moments import answering, states_of
+from k8sedu.kube.views.lecture_moments import list_serving_pods, states_of
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame
@@ -41,7 +41,7 @@ PROGRAMS = {
     "kube-scheduler": Words("scheduler", "调度器"),
 }
 """Program → its name. The order does not reveal which program acts first."""
-MOST_PODS = 4
+MAX_PODS = 4
 """The maximum number of Pods that are drawn in the API server."""
 OBJECTS = ("Deployment", "ReplicaSet")
 
@@ -60,7 +60,7 @@ def is_first_command(trace: Trace) -> bool:
     commands = trace.where("command")
     pods = (trace[-1].frame or Frozen()).get("pods", ())
     has_only_initial_command = len(commands) == 1 and not commands[0].time_us
-    if not 0 < len(pods) <= MOST_PODS or not has_only_initial_command:
+    if not 0 < len(pods) <= MAX_PODS or not has_only_initial_command:
         return False
     if trace.where("fault") or trace.where("traffic"):
         return False
@@ -104,7 +104,7 @@ def _list_acts(trace: Trace, all_beats: Sequence[Beat]) -> Iterator[Act]:
         )
         yield Act(actor, text, trace[beat.last].frame or Frozen(), trace[beat.last].time_us)
     last = trace[-1].frame or Frozen()
-    count = len(answering(last))
+    count = len(list_serving_pods(last))
     if count:
         end = Words(
             f"**{plural(count, 'Pod is', 'Pods are')} serving.** No component called another.",

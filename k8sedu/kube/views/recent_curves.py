@@ -24,7 +24,7 @@ RECENT_US = 120_000_000
 LEFT = 70.0
 RIGHT_MARGIN = 100.0
 FLOOR = 300.0
-MOST_LANES = 5
+MAX_LANES = 5
 
 
 class Lane(NamedTuple):
@@ -70,7 +70,7 @@ def memory_film(samples: Sequence[Frozen], names: Sequence[str], *, start_us: in
                 used_mib = used >> 20
                 curves[name].setdefault(pod, {})[sample.time_us] = used_mib
                 peaks[name] = max(peaks[name], used_mib)
-    largest = sorted(sorted(names, key=lambda name: -peaks[name])[:MOST_LANES])
+    largest = sorted(sorted(names, key=lambda name: -peaks[name])[:MAX_LANES])
     short = {name: name.removeprefix("default/") for name in largest}
     labels = label_names(short.values(), 190, 15, weight=600)
     top = max(peaks.values())
@@ -86,10 +86,8 @@ def memory_film(samples: Sequence[Frozen], names: Sequence[str], *, start_us: in
         for name in largest
     ]
     title = Words("Memory per Pod", "每个 Pod 的内存")
-    if len(names) > MOST_LANES:
-        title = say(
-            "Memory: the {n} largest workloads", "内存：最大的 {n} 个工作负载", n=MOST_LANES
-        )
+    if len(names) > MAX_LANES:
+        title = say("Memory: the {n} largest workloads", "内存：最大的 {n} 个工作负载", n=MAX_LANES)
     caption = Words(
         "**Each curve is one Pod.** The number is the current usage of the largest replica.",
         "**每条曲线是一个 Pod。** 数字是各副本当前用量的最大值。",

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from k8sedu.kube.sim.reconciliation import NODES, Copy, Moment
+from k8sedu.kube.sim.reconciliation import NODES, Moment, ReplicaState
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.kube.views.pod_box import pod_box
 from k8sedu.kube.views.replicas_lecture import replicas_lecture
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 from k8sedu.stage.animation.document import Action, Document, Frame, Legend
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.scenes.box import Box
@@ -130,7 +130,7 @@ def _draw_node_bands() -> Iterator[Shape]:
         )
 
 
-def _draw_pods(pods: Iterable[Copy]) -> Iterator[Shape]:
+def _draw_pods(pods: Iterable[ReplicaState]) -> Iterator[Shape]:
     """Draw each Pod in the next free place of its node."""
     next_slot = dict.fromkeys(BANDS, 0)
     for pod in pods:
@@ -158,7 +158,7 @@ def caption(moment: Moment) -> Words:
     before = moment.before
     count = len(moment.names)
     names = ", ".join(moment.names)
-    pods = inflected(count, "Pod")
+    pods = inflect(count, "Pod")
     captions = {
         "ask": Words(
             f"**You ask for {desired}.** The API server stores this number. Nothing else happens"

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from k8sedu.kube.sim.reconciliation import NODES, Copy, Moment
+from k8sedu.kube.sim.reconciliation import NODES, Moment, ReplicaState
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import SMALLEST, lecture, picture
@@ -92,7 +92,7 @@ def _describe_activity(moment: Moment) -> Words:
     return Words("compares", "比较")
 
 
-def _draw_pods(pods: Sequence[Copy]) -> Iterator[Shape]:
+def _draw_pods(pods: Sequence[ReplicaState]) -> Iterator[Shape]:
     """Draw the Pods in a band for each node, and one for those without a node."""
     bands = {"": Words("no node", "没有节点"), **{node: Words(node, node) for node in NODES}}
     for number, (node, title) in enumerate(bands.items()):
@@ -122,7 +122,7 @@ def _draw_pods(pods: Sequence[Copy]) -> Iterator[Shape]:
             yield _draw_pod(pod, x, y, height)
 
 
-def _draw_pod(pod: Copy, x: float, y: float, height: float) -> Group:
+def _draw_pod(pod: ReplicaState, x: float, y: float, height: float) -> Group:
     is_ready = pod.state == "running"
     shape_id = f"pod/{pod.name}"
     box = -66.0, -height / 2, 132.0, height

@@ -12,7 +12,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.scaling_run import Moment, ScalingRun, duration_text, scaling_run
-from k8sedu.language import Words, in_language, inflected
+from k8sedu.language import Words, inflect, localize
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.scenes.theme import Theme, colour
@@ -36,7 +36,7 @@ LANES = (
     Lane(Words("requests", "请求"), "green", lambda moment: moment.per_s, "{:,}/s".format),
 )
 """The curves from bottom to top."""
-ROOM = 0.8
+CURVE_HEIGHT = 0.8
 """The fraction of a lane's height that its curve uses."""
 
 
@@ -69,7 +69,7 @@ def scaling_timeline(
     heading = title or _describe_totals(run)
     ax = charts.axes(
         ax,
-        title=in_language(heading, language),
+        title=localize(heading, language),
         size=(8.6, 4.4),
         theme=theme,
     )
@@ -99,7 +99,7 @@ def _draw_lane(
     top = max([*values, *desired_counts, 1])
     shade = colour(lane.role, theme)
     ink = colour("ink", theme)
-    heights = [row + ROOM * value / top for value in values]
+    heights = [row + CURVE_HEIGHT * value / top for value in values]
     ax.fill_between(
         times,
         row,
@@ -111,7 +111,7 @@ def _draw_lane(
     )
     if is_pods:
         ax.step(times, heights, where="post", color=shade)
-        desired_heights = [row + ROOM * moment.wanted / top for moment in run.moments]
+        desired_heights = [row + CURVE_HEIGHT * moment.wanted / top for moment in run.moments]
         ax.step(
             times, desired_heights, where="post", color=ink, linewidth=1.1, linestyle=(0, (4, 3))
         )
@@ -129,7 +129,7 @@ def _draw_lane(
     )
     ax.text(
         -0.01,
-        row + ROOM,
+        row + CURVE_HEIGHT,
         lane.shown(top),
         transform=ax.get_yaxis_transform(),
         color=ink,
@@ -169,7 +169,7 @@ def _mark_queues(
         is_late = start_us > trace.duration_us / 2
         ax.text(
             end_us if is_late else start_us,
-            (1 + ROOM) / 2,
+            (1 + CURVE_HEIGHT) / 2,
             label.in_(language),
             color=colour("text:orange", theme),
             ha="right" if is_late else "left",
@@ -208,7 +208,7 @@ def _describe_totals(run: ScalingRun) -> Words:
     """Return the totals, with which you can compare two autoscalers."""
     cost = f"{run.pod_minutes:,.0f}"
     slowest = duration_text(run.slowest_us)
-    requests = inflected(run.lost, "request")
+    requests = inflect(run.lost, "request")
     return Words(
         f"{cost} Pod-minutes, max latency {slowest}, {run.lost:,} {requests} lost",
         f"{cost} Pod·分钟，最慢 {slowest}，丢失 {run.lost:,} 个请求",

@@ -31,7 +31,7 @@ WIDTH = 904.0
 HEIGHT = 430.0
 LEFT = 112.0
 RIGHT = 772.0
-LETTERS = 15.0
+FONT_SIZE = 15.0
 LANES = {"load": (16.0, 84.0), "pods": (122.0, 84.0), "latency": (228.0, 66.0)}
 """Curve → its upper edge and its height."""
 CURVES: dict[str, tuple[str, Words, Callable[[Moment], int], Callable[[int], str]]] = {
@@ -46,9 +46,9 @@ CURVES: dict[str, tuple[str, Words, Callable[[Moment], int], Callable[[int], str
 }
 """Curve → its color, its name, the function that returns its value, and its number format."""
 FLOOR = 304.0
-SLOTS = 336.0
-SLOT = 64.0
-MOST_SLOTS = 20
+SLOT_TOP = 336.0
+SLOT_HEIGHT = 64.0
+MAX_SLOTS = 20
 ICONS = {
     "up": "plus",
     "down": "minus",
@@ -163,7 +163,7 @@ def _draw_curves(run: ScalingRun) -> Iterator[Shape]:
         yield Path(f"{name}/area", area, fill=f"tint:{role}", layer=1)
         yield Path(f"{name}/line", path_through(line), stroke=role, width=2.5, layer=1)
         yield Line(f"{name}/floor", LEFT, y + height, RIGHT, y + height, layer=3)
-        yield bold_right(f"{name}/name", LEFT - 10, y + height / 2, label, size=LETTERS)
+        yield bold_right(f"{name}/name", LEFT - 10, y + height / 2, label, size=FONT_SIZE)
         yield muted_right(f"{name}/top", LEFT - 10, y + 4, format_value(top), size=13)
         if name == "load":
             yield Path(
@@ -238,16 +238,18 @@ def _draw_pod_slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     """Draw a slot for each possible Pod. A solid slot is a Pod that responds, a dashed one is a
     requested Pod, and the level shows the CPU usage.
     """
-    count = min(run.most, MOST_SLOTS)
+    count = min(run.most, MAX_SLOTS)
     utilization = beat.utilization or 0
     target = beat.target or 100
     width = (RIGHT - LEFT) / count
     role = "vermillion" if utilization > 1.1 * target else "blue"
-    level = (SLOT - 4) * min(1.0, utilization / max(200, target))
-    yield bold_right("cpu/name", LEFT - 10, SLOTS + SLOT / 2 - 9, Words("CPU", "CPU"), size=LETTERS)
+    level = (SLOT_HEIGHT - 4) * min(1.0, utilization / max(200, target))
+    yield bold_right(
+        "cpu/name", LEFT - 10, SLOT_TOP + SLOT_HEIGHT / 2 - 9, Words("CPU", "CPU"), size=FONT_SIZE
+    )
     label = Words(f"target {target} %", f"目标 {target}%")
-    yield muted_right("cpu/target", LEFT - 10, SLOTS + SLOT / 2 + 12, label, size=13)
-    yield bold_text("cpu/now", RIGHT + 14, SLOTS + SLOT / 2, f"{utilization} %", size=24)
+    yield muted_right("cpu/target", LEFT - 10, SLOT_TOP + SLOT_HEIGHT / 2 + 12, label, size=13)
+    yield bold_text("cpu/now", RIGHT + 14, SLOT_TOP + SLOT_HEIGHT / 2, f"{utilization} %", size=24)
     for index in range(count):
         x = LEFT + width * index + 3
         is_serving = index < beat.moment.pods
@@ -256,9 +258,9 @@ def _draw_pod_slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         yield Rect(
             f"slot/{index}",
             x,
-            SLOTS,
+            SLOT_TOP,
             width - 6,
-            SLOT,
+            SLOT_HEIGHT,
             r=5,
             fill="paper",
             dashed=not is_serving,
@@ -268,7 +270,7 @@ def _draw_pod_slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         yield Rect(
             f"level/{index}",
             x + 2,
-            SLOTS + SLOT - 2 - fill_height,
+            SLOT_TOP + SLOT_HEIGHT - 2 - fill_height,
             width - 10,
             fill_height,
             r=3,

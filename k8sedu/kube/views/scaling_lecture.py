@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from k8sedu.kube.views.scaling_run import Moment, ScalingRun, duration_text
-from k8sedu.kube.views.scaling_words import Beat, asked_pods
-from k8sedu.language import Words, inflected, plural
+from k8sedu.kube.views.scaling_words import Beat, count_needed_pods
+from k8sedu.language import Words, inflect, plural
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import SMALLEST, halo_box, lecture, picture
 from k8sedu.stage.animation.story import Point, Role, choose_steps
@@ -21,16 +21,16 @@ from k8sedu.stage.layout.text_styles import body_text, bold_text
 from k8sedu.stage.scenes.shapes import Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width
 
-NAMES = 40.0
+LABEL_X = 40.0
 LEFT = 320.0
 RIGHT = 1240.0
 TOP = 24.0
 FLOOR = 262.0
 """The lower edge of the load curve."""
-PODS = 346.0
-BOX = 196.0
-MOST_BOXES = 20
-WITH_WORD = 100.0
+POD_TOP = 346.0
+POD_HEIGHT = 196.0
+MAX_BOXES = 20
+MIN_LABELED_WIDTH = 100.0
 """The minimum width of a box that contains a word, which must be readable even on a phone."""
 ROLES: dict[str, Role] = {"start": "opening", "held": "detail", "most": "detail", "end": "ending"}
 """Kind of beat → its role in the story. Scaling and lost requests are outcomes."""
@@ -118,17 +118,17 @@ def _draw_current_state(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     yield Rect("future", x, TOP - 8, RIGHT + 8 - x, FLOOR - TOP + 8, fill="paper", layer=2)
     yield Line("now", x, TOP - 8, x, FLOOR, stroke="ink", width=4, layer=4)
     rate = Words(f"{beat.moment.per_s:,}/s", f"{beat.moment.per_s:,}/秒")
-    yield body_text("load/name", NAMES, 42, Words("requests", "请求"), size=30)
+    yield body_text("load/name", LABEL_X, 42, Words("requests", "请求"), size=30)
     size = next((size for size in (60, 48, 38) if text_width(rate.en, size) < 250), SMALLEST)
-    yield body_text("load/now", NAMES, 100, rate, size=size, weight=700)
+    yield body_text("load/now", LABEL_X, 100, rate, size=size, weight=700)
     lost = run.lost_until(run.duration_us if is_over else beat.time_us)
     if lost:
         text = Words(f"{lost:,} lost", f"丢失 {lost:,}")
-        yield Icon("lost/sign", NAMES + 14, 176, "cross", size=30, fill="bad")
+        yield Icon("lost/sign", LABEL_X + 14, 176, "cross", size=30, fill="bad")
         size = 34 if text_width(text.en, 34) < 200 else SMALLEST
-        yield body_text("lost/count", NAMES + 40, 176, text, size=size, weight=700)
+        yield body_text("lost/count", LABEL_X + 40, 176, text, size=size, weight=700)
         if beat.kind in {"lost", "end"}:
-            yield halo_box("halo", (NAMES, 152, 250, 50), "bad")
+            yield halo_box("halo", (LABEL_X, 152, 250, 50), "bad")
     yield from _draw_pods(run, beat)
 
 
@@ -144,13 +144,13 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     utilization = beat.utilization
     target = beat.target
     count = Words(plural(serving, "Pod"), f"{serving} 个 Pod")
-    yield body_text("pods/count", NAMES, PODS + 32, count, size=46, weight=700)
+    yield body_text("pods/count", LABEL_X, POD_TOP + 32, count, size=46, weight=700)
     if utilization is not None:
-        yield bold_text("cpu", NAMES, PODS + 94, f"CPU {utilization} %", size=34)
+        yield bold_text("cpu", LABEL_X, POD_TOP + 94, f"CPU {utilization} %", size=34)
     if target is not None:
         text = Words(f"target {target} %", f"目标 {target} %")
-        yield body_text("cpu/target", NAMES, PODS + 140, text, size=28)
-    slots = min(run.most, MOST_BOXES)
+        yield body_text("cpu/target", LABEL_X, POD_TOP + 140, text, size=28)
+    slots = min(run.most, MAX_BOXES)
     pitch = min(140.0, (RIGHT - LEFT) / slots)
     is_busy = utilization is not None and target is not None and utilization > 1.1 * target
     scale = max(200, target or 0)
@@ -165,9 +165,9 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         yield Rect(
             f"pod/{index}",
             x,
-            PODS,
+            POD_TOP,
             w,
-            BOX,
+            POD_HEIGHT,
             r=10,
             fill="paper" if is_new or is_leaving else f"tint:{role}",
             stroke="muted" if is_leaving else role,
@@ -176,14 +176,16 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         )
         if is_new or is_leaving:
             word = Words("new", "新") if is_new else Words("stops", "停止")
-            if w >= WITH_WORD:
-                yield Label(f"pod/{index}/word", x + w / 2, PODS + BOX / 2, word, size=SMALLEST)
+            if w >= MIN_LABELED_WIDTH:
+                yield Label(
+                    f"pod/{index}/word", x + w / 2, POD_TOP + POD_HEIGHT / 2, word, size=SMALLEST
+                )
         else:
-            fill_height = round((BOX - 8) * min(1.0, (utilization or 0) / scale), 1)
+            fill_height = round((POD_HEIGHT - 8) * min(1.0, (utilization or 0) / scale), 1)
             yield Rect(
                 f"pod/{index}/cpu",
                 x + 4,
-                PODS + BOX - 4 - fill_height,
+                POD_TOP + POD_HEIGHT - 4 - fill_height,
                 w - 8,
                 fill_height,
                 r=7,
@@ -192,10 +194,10 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     if beat.kind in {"up", "down"}:
         first, last = sorted((min(serving, slots), min(replicas, slots)))
         if first < last:
-            box = LEFT + pitch * first, PODS, pitch * (last - first) - 10, BOX
+            box = LEFT + pitch * first, POD_TOP, pitch * (last - first) - 10, POD_HEIGHT
             yield halo_box("halo", box, "orange")
     if target is not None:
-        y = round(PODS + BOX - 4 - (BOX - 8) * target / scale, 1)
+        y = round(POD_TOP + POD_HEIGHT - 4 - (POD_HEIGHT - 8) * target / scale, 1)
         end = LEFT + pitch * min(max(serving, replicas), slots) - 10
         yield Line("target", LEFT - 12, y, end, y, stroke="ink", width=3, dashed=True, layer=3)
 
@@ -213,7 +215,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if beat.kind == "start":
         pods_serve = plural(pods, "Pod serves", "Pods serve")
         return Words(
-            f"**{pods_serve}** {rate:,} {inflected(rate, 'request')} a second.",
+            f"**{pods_serve}** {rate:,} {inflect(rate, 'request')} a second.",
             f"**{pods} 个 Pod** 每秒应答 {rate:,} 个请求。",
         )
     if beat.kind == "lost":
@@ -227,7 +229,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
             f"**自动扩缩器要 {replicas} 个 Pod。**",
         )
     before = beat.decision.before
-    needed_pods = asked_pods(beat.decision)
+    needed_pods = count_needed_pods(beat.decision)
     if beat.kind == "held":
         enough = max(needed_pods, int(detail["least"]))
         return Words(
@@ -264,7 +266,7 @@ def _describe_losses(moment: Moment) -> Words:
     if not moment.pods:
         return Words("**Requests are lost:** no Pod responds.", "**请求丢失：**没有 Pod 响应。")
     if dead := moment.dead:
-        verb = inflected(dead, "does", "do")
+        verb = inflect(dead, "does", "do")
         return Words(
             f"**Requests are lost:** {plural(dead, 'Pod')} {verb} not respond.",
             f"**请求丢失：**{dead} 个 Pod 不响应。",
@@ -284,7 +286,7 @@ def _describe_scale_down(run: ScalingRun, beat: Beat) -> Words:
         (
             decision.step.time_us
             for decision in run.decisions
-            if decision.step.time_us < beat.time_us and asked_pods(decision) > beat.wanted
+            if decision.step.time_us < beat.time_us and count_needed_pods(decision) > beat.wanted
         ),
         default=run.moments[0].time_us,
     )
@@ -304,5 +306,5 @@ def _describe_ending(run: ScalingRun) -> Words:
             f"**No requests were lost.** The slowest took {worst}.",
             f"**没有丢失请求。**最慢的用时 {worst}。",
         )
-    requests_were = inflected(run.lost, "request was", "requests were")
+    requests_were = inflect(run.lost, "request was", "requests were")
     return Words(f"**{run.lost:,} {requests_were} lost.**", f"**丢失了 {run.lost:,} 个请求。**")

@@ -9,13 +9,13 @@ from math import ceil
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.failures import fault_mark
-from k8sedu.kube.views.cluster.names import label_object, pods, typed
-from k8sedu.kube.views.cluster.traffic import silent
+from k8sedu.kube.views.cluster.names import format_as_typed, label_object, pods
+from k8sedu.kube.views.cluster.traffic import describe_unresponsive_pods
 from k8sedu.kube.views.scaling_run import Decision, Moment, ScalingRun, duration_text
-from k8sedu.language import Words, inflected, plural, say
+from k8sedu.language import Words, inflect, plural, say
 from k8sedu.stage.scenes.text_metrics import fit
 
-FALL = 2
+MIN_SURPLUS_PODS = 2
 """If at least this many Pods are no longer needed, a caption explains why the autoscaler keeps
 them.
 """
@@ -80,20 +80,20 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
     return tuple(beat_list)
 
 
-Told = tuple[int, str, Words]
+TimedCaption = tuple[int, str, Words]
 """The time, the kind and the caption of a beat."""
 
 
-def _describe_lines(run: ScalingRun) -> Iterator[Told]:
+def _describe_lines(run: ScalingRun) -> Iterator[TimedCaption]:
     for step in run.lines:
         if step.kind == "fault":
             yield step.time_us, "fault", say("**{t}.**", "**{t}。**", t=fault_mark(step)[1])
         else:
-            line = fit(typed(step.detail.text), 400)
+            line = fit(format_as_typed(step.detail.text), 400)
             yield step.time_us, "command", say("**{t}**", "**{t}**", t=line)
 
 
-def _describe_decisions(run: ScalingRun) -> Iterator[Told]:
+def _describe_decisions(run: ScalingRun) -> Iterator[TimedCaption]:
     explained = set[str]()
     for decision in run.decisions:
         detail = decision.step.detail
@@ -109,7 +109,7 @@ def _describe_decisions(run: ScalingRun) -> Iterator[Told]:
         elif (
             "ScaleDownStabilized" in detail.reasons
             and "held" not in explained
-            and max(asked_pods(decision), detail.least) <= decision.before - FALL
+            and max(count_needed_pods(decision), detail.least) <= decision.before - MIN_SURPLUS_PODS
         ):
             explained.add("held")
             yield time_us, "held", _describe_stabilization(decision)
@@ -118,19 +118,19 @@ def _describe_decisions(run: ScalingRun) -> Iterator[Told]:
             yield time_us, "most", _describe_maximum(decision)
 
 
-def asked_pods(each: Decision) -> int:
+def count_needed_pods(decision: Decision) -> int:
     """Return the number of Pods that the measured utilization requires, without limits."""
-    detail = each.step.detail
+    detail = decision.step.detail
     return (
-        ceil(each.before * detail.utilization / detail.target)
+        ceil(decision.before * detail.utilization / detail.target)
         if detail.utilization is not None and detail.target
-        else each.before
+        else decision.before
     )
 
 
 def _describe_start(run: ScalingRun) -> Words:
     first = run.moments[0]
-    verb = inflected(first.pods, "serves", "serve")
+    verb = inflect(first.pods, "serves", "serve")
     requests = plural(first.per_s, "request")
     return Words(
         f"**{pods(first.pods)} {verb} {requests} a second.** The pale line is the future load, which"
@@ -151,7 +151,7 @@ def _describe_scaling(decision: Decision) -> Words:
         )
     usage = detail.utilization
     target = detail.target
-    needed_pods = asked_pods(decision)
+    needed_pods = count_needed_pods(decision)
     formula = f"{before} × {usage} / {target} = {before * usage / target:.1f}"
     if replicas < before:
         return Words(
@@ -188,7 +188,7 @@ def _explain_limit(decision: Decision) -> Words:
 
 
 def _describe_stabilization(decision: Decision) -> Words:
-    needed_pods = max(asked_pods(decision), int(decision.step.detail.least))
+    needed_pods = max(count_needed_pods(decision), int(decision.step.detail.least))
     before = decision.before
     return Words(
         f"**{plural(needed_pods, 'Pod')} would be enough now, but {before} stay.** The highest"
@@ -206,12 +206,14 @@ def _describe_maximum(decision: Decision) -> Words:
     )
 
 
-def _describe_losses(run: ScalingRun) -> Iterator[Told]:
+def _describe_losses(run: ScalingRun) -> Iterator[TimedCaption]:
     """Yield a caption for the first loss of each series."""
     is_losing = False
     for moment in run.moments:
         if moment.lost and not is_losing:
-            unresponsive = silent(label_object(run.service), moment.pods, moment.dead)
+            unresponsive = describe_unresponsive_pods(
+                label_object(run.service), moment.pods, moment.dead
+            )
             yield moment.time_us, "lost", unresponsive or _describe_overload(moment)
         is_losing = bool(moment.lost)
 
@@ -228,7 +230,7 @@ def _describe_ending(run: ScalingRun) -> Words:
     lost = run.lost
     cost = f"{run.pod_minutes:,.0f}"
     worst = duration_text(run.slowest_us)
-    requests_were = inflected(lost, "request was", "requests were")
+    requests_were = inflect(lost, "request was", "requests were")
     return Words(
         f"**{lost:,} {requests_were} lost, the slowest took {worst}, and it cost {cost}"
         " Pod-minutes.** Fewer Pods cost less, but clients wait longer.",

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from matplotlib.axes import Axes
 from matplotlib.path import Path
 
-from k8sedu.kube.views.cluster.charts import Part, drawn_part, write_key
+from k8sedu.kube.views.cluster.charts import ChartTimeRange, choose_time_range, draw_color_legend
 from k8sedu.kube.views.cluster.layout import layout_of
 from k8sedu.kube.views.cluster.names import label_object, label_objects, label_pods
 from k8sedu.kube.views.incidents import incidents_of
@@ -65,7 +65,7 @@ def node_timeline(
         RunError: the run has no frames, or no such DaemonSet.
     """
     key = object_key(trace, "daemons", "DaemonSet", daemon_set)
-    window = drawn_part(trace, start_s, end_s)
+    window = choose_time_range(trace, start_s, end_s)
     daemon_spans = [span for span in spans(trace) if span.owner == f"DaemonSet/{key}" and span.node]
     images = _collect_images(trace, {span.key for span in daemon_spans})
     nodes = _find_registration_times(trace, window)
@@ -100,7 +100,9 @@ def node_timeline(
                     linewidth=2.4,
                     solid_capstyle="butt",
                 )
-        write_key(ax, [(image, colour(f"text:{role}", theme)) for image, role in roles.items()])
+        draw_color_legend(
+            ax, [(image, colour(f"text:{role}", theme)) for image, role in roles.items()]
+        )
     ax.set_yticks(range(len(nodes)), list(label_objects(tuple(nodes), 100).values()))
     ax.set_ylim(len(nodes) - 0.4, -0.5)
     charts.time_axis(
@@ -118,7 +120,7 @@ def _collect_images(trace: Trace, keys: Iterable[str]) -> dict[str, str]:
     return {key: ", ".join(pods[key].images) for key in pods if key in set(keys)}
 
 
-def _find_registration_times(trace: Trace, window: Part) -> dict[str, int]:
+def _find_registration_times(trace: Trace, window: ChartTimeRange) -> dict[str, int]:
     """Return node → the time of its registration."""
     registered_us: dict[str, int] = {}
     for step in changes(trace):
@@ -142,7 +144,7 @@ def _assign_rows(node_spans: list[Span]) -> Iterator[tuple[Span, int]]:
 
 
 def _find_unready_periods(
-    node_spans: list[Span], since_us: int, window: Part
+    node_spans: list[Span], since_us: int, window: ChartTimeRange
 ) -> Iterator[tuple[int, int]]:
     """Yield the periods in which no daemon Pod on a node was ready."""
     covered_until_us = max(since_us, window.start_us)
@@ -157,11 +159,11 @@ def _find_unready_periods(
 
 # -- Jobs ------------------------------------------------------------------------------------------
 
-OVER = FAILED | {"Completed"}
+FINAL_POD_STATES = FAILED | {"Completed"}
 """The final states of a Job's Pod."""
 
 
-class Try(NamedTuple):
+class JobAttempt(NamedTuple):
     """An attempt of a Job: one Pod, from its creation to its end."""
 
     key: str
@@ -173,7 +175,9 @@ class Try(NamedTuple):
         """The final state, such as `Completed`, or an empty string if the Pod did not finish by
         itself.
         """
-        return next((span.state for span in reversed(self.spans) if span.state in OVER), "")
+        return next(
+            (span.state for span in reversed(self.spans) if span.state in FINAL_POD_STATES), ""
+        )
 
     @property
     def end_us(self) -> int:
@@ -202,7 +206,7 @@ def job_timeline(
     `node_timeline`; by default, all Jobs of the run are drawn.
     """
     object_key(trace, "jobs", "Job", job)
-    window = drawn_part(trace, start_s, end_s)
+    window = choose_time_range(trace, start_s, end_s)
     attempts = [
         attempt
         for attempt in _list_attempts(trace, job)
@@ -235,21 +239,21 @@ def job_timeline(
     return ax
 
 
-def _list_attempts(trace: Trace, job: str) -> list[Try]:
+def _list_attempts(trace: Trace, job: str) -> list[JobAttempt]:
     job_key = job if "/" in job or not job else f"default/{job}"
     by_pod: dict[str, list[Span]] = {}
     for span in spans(trace):
         if span.owner.startswith("Job/") and job_key in {"", span.owner.removeprefix("Job/")}:
             by_pod.setdefault(span.key, []).append(span)
     return [
-        Try(key, pod_spans[0].owner.removeprefix("Job/"), tuple(pod_spans))
+        JobAttempt(key, pod_spans[0].owner.removeprefix("Job/"), tuple(pod_spans))
         for key, pod_spans in by_pod.items()
     ]
 
 
-def _draw_attempt(ax: Axes, lane: int, attempt: Try, shade: str, theme: Theme) -> None:
+def _draw_attempt(ax: Axes, lane: int, attempt: JobAttempt, shade: str, theme: Theme) -> None:
     for span in attempt.spans:
-        if span.state not in OVER:
+        if span.state not in FINAL_POD_STATES:
             ax.barh(
                 lane,
                 span.end_us - span.start_us,
@@ -267,7 +271,9 @@ def _draw_attempt(ax: Axes, lane: int, attempt: Try, shade: str, theme: Theme) -
         ax.plot(attempt.end_us, lane, marker=marker, **look, zorder=5, clip_on=False)
 
 
-def _draw_back_off(ax: Axes, lane: int, retry: Try, earlier: list[Try], theme: Theme) -> None:
+def _draw_back_off(
+    ax: Axes, lane: int, retry: JobAttempt, earlier: list[JobAttempt], theme: Theme
+) -> None:
     """Draw the time between a failure and the next attempt of the same Job."""
     start_us = retry.spans[0].start_us
     failure_times = [
@@ -289,7 +295,13 @@ def _draw_back_off(ax: Axes, lane: int, retry: Try, earlier: list[Try], theme: T
 
 
 def _label_results(
-    ax: Axes, trace: Trace, attempts: list[Try], window: Part, *, theme: Theme, language: str | None
+    ax: Axes,
+    trace: Trace,
+    attempts: list[JobAttempt],
+    window: ChartTimeRange,
+    *,
+    theme: Theme,
+    language: str | None,
 ) -> None:
     """Write the result of each Job next to its first Pod, and mark its scheduled time."""
     jobs = {key: job for step in trace for key, job in (step.frame or Frozen()).jobs.items()}

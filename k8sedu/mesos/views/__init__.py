@@ -34,9 +34,9 @@ from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.captions import caption as common
 from k8sedu.workload.views.film import schedule_film
-from k8sedu.workload.views.overlay import drawn_upon, expect_run_of
-from k8sedu.workload.views.palette import ROLES, roles
-from k8sedu.workload.views.scene import LETTERS, readable
+from k8sedu.workload.views.overlay import add_overlay, expect_run_of
+from k8sedu.workload.views.palette import ROLES, choose_job_colors
+from k8sedu.workload.views.scene import FONT_SIZE, format_resource_amount
 
 __all__ = ["caption", "drf_ledger", "film", "ledger_film", "ledger_scene", "play", "share_timeline"]
 
@@ -50,7 +50,7 @@ NAMES = 74
 """The width of the names to the left of the bars."""
 HEIGHT = 330.0
 ROWS = 8
-MOST_BARS = 8
+MAX_BARS = 8
 """The maximum number of users and resources on a slide."""
 LARGE = 34.0
 """The font size on a slide."""
@@ -82,14 +82,14 @@ def film(
     base_film = schedule_film(
         trace, title=title, language=language, theme=theme, say=caption, **more
     )
-    job_roles = roles(trace.parameters.jobs, "user")
+    job_roles = choose_job_colors(trace.parameters.jobs, "user")
     user_roles = {job.user: job_roles[name] for name, job in trace.parameters.jobs.items()}
-    labels = label_names(user_roles, 84, LETTERS)
+    labels = label_names(user_roles, 84, FONT_SIZE)
     offer_jump = Jump(
         Words("offer", "邀约"),
         tuple(n for n, frame in enumerate(base_film.frames) if frame.kind == "offer"),
     )
-    overlaid = drawn_upon(
+    overlaid = add_overlay(
         base_film,
         trace,
         lambda frame: (
@@ -113,7 +113,7 @@ def caption(step: Step) -> Words:
     detail = step.detail
     if step.kind in OFFERS:
         free = ", ".join(
-            f"{readable(name, amount)} {name}"
+            f"{format_resource_amount(name, amount)} {name}"
             for name, amount in detail.get("resources", {}).items()
         )
         share = f"{100 * detail.share:.0f} %" if "share" in detail else ""
@@ -233,7 +233,7 @@ def ledger_film(
         scene = ledger_scene(capacity, demands, steps[:number], is_last=number == len(steps))
         frames.append(Frame(number * STEP_US, kind, user, scene, reached=number))
     title = Words("Dominant resource fairness, task by task", "主导资源公平（DRF），逐个任务")
-    fits_on_slide = len(demands) + len(capacity) <= MOST_BARS
+    fits_on_slide = len(demands) + len(capacity) <= MAX_BARS
     slides = lecture(title, list(_draw_slides(capacity, demands, steps))) if fits_on_slide else None
     return Document(
         title=title,
@@ -303,8 +303,8 @@ def _draw_rows(
             f"head/{user}/need",
             x + 40,
             34,
-            fit(demand_text, COLUMN - 6, LETTERS),
-            size=LETTERS,
+            fit(demand_text, COLUMN - 6, FONT_SIZE),
+            size=FONT_SIZE,
             fill="muted",
         )
     yield Line("head/line", 8, 48, 60 + COLUMN * len(demands), 48)
@@ -350,7 +350,7 @@ def _draw_bars(
     left = 80.0 + COLUMN * len(demands)
     top = 24.0
     title = Words("dominant shares", "主导份额")
-    yield bold_text("shares", left, top, title, size=LETTERS)
+    yield bold_text("shares", left, top, title, size=FONT_SIZE)
     for user, share in shares.items():
         top += 34
         resource, _ = dominant(capacity, demands[user])
@@ -386,13 +386,13 @@ def _draw_share_bar(
     left, y = position
     bar_x = left + NAMES
     width = _measure_bar(left)
-    yield bold_text(f"share/{user}", left, y, label, label=user, size=LETTERS)
+    yield bold_text(f"share/{user}", left, y, label, label=user, size=FONT_SIZE)
     yield Rect(f"share/{user}/track", bar_x, y - 10, width, 20, r=4, fill="card", stroke="line")
     yield Rect(f"share/{user}/bar", bar_x, y - 10, width * float(share), 20, r=4, fill=role)
     text = _format_fraction(share)
-    yield body_text(f"share/{user}/text", bar_x + 6 + width, y, text, size=LETTERS)
-    text = fit(resource, width - 12, LETTERS)
-    yield body_text(f"share/{user}/of", bar_x + 6, y, text, size=LETTERS, halo="card", layer=1)
+    yield body_text(f"share/{user}/text", bar_x + 6 + width, y, text, size=FONT_SIZE)
+    text = fit(resource, width - 12, FONT_SIZE)
+    yield body_text(f"share/{user}/of", bar_x + 6, y, text, size=FONT_SIZE, halo="card", layer=1)
 
 
 def _draw_usage_bar(
@@ -403,18 +403,18 @@ def _draw_usage_bar(
     """
     bar_x = left + NAMES
     width = _measure_bar(left)
-    title = fit(name, NAMES - 6, LETTERS)
-    yield body_text(f"used/{name}", left, y, title, size=LETTERS)
+    title = fit(name, NAMES - 6, FONT_SIZE)
+    yield body_text(f"used/{name}", left, y, title, size=FONT_SIZE)
     yield Rect(f"used/{name}/track", bar_x, y - 10, width, 20, r=4, fill="card", stroke="line")
     x = bar_x
     for user, share, role in parts:
         yield Rect(f"used/{name}/{user}", x, y - 10, width * float(share), 20, r=0, fill=role)
         x += width * float(share)
-    yield body_text(f"used/{name}/text", bar_x + 6 + width, y, text, size=LETTERS)
+    yield body_text(f"used/{name}/text", bar_x + 6 + width, y, text, size=FONT_SIZE)
 
 
 def _label_users(demands: Mapping[str, Vector]) -> Labels:
-    return label_names(demands, NAMES - 4, LETTERS, weight=600)
+    return label_names(demands, NAMES - 4, FONT_SIZE, weight=600)
 
 
 def _measure_bar(left: float) -> float:

@@ -11,8 +11,8 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen
-from k8sedu.workload.views.overlay import FOOT
-from k8sedu.workload.views.scene import LETTERS, MACHINES, QUEUE_WIDTH, machine_boxes
+from k8sedu.workload.views.overlay import FOOTER_Y
+from k8sedu.workload.views.scene import FONT_SIZE, MAX_MACHINES, QUEUE_WIDTH, machine_boxes
 
 
 def draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
@@ -22,7 +22,7 @@ def draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) ->
     While an offer is open, more resources of the machine may become free and be offered to another
     framework. Then the second frame is drawn inside the first.
     """
-    boxes = machine_boxes(list(frame.machines)[:MACHINES])
+    boxes = machine_boxes(list(frame.machines)[:MAX_MACHINES])
     offer_counts = dict.fromkeys(boxes, 0)
     for offer in frame.more.offers.values():
         box = boxes.get(offer.agent)
@@ -45,9 +45,11 @@ def _draw_offer(id_: str, framework: str, box: Box, role: str, depth: int) -> It
     bounds = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
     yield Rect(id_, *bounds, r=6, stroke=role, width=2.5, dashed=True, layer=5)
     yield Rect(f"{id_}/tag", box.x + 8, y, box.w - 16, 18, r=9, fill=role, layer=6)
-    text = fit(f"→ {framework}", box.w - 24, LETTERS)
+    text = fit(f"→ {framework}", box.w - 24, FONT_SIZE)
     center = (box.middle, y + 9)
-    yield Label(f"{id_}/text", *center, text, size=LETTERS, fill=f"on:{role}", weight=600, layer=7)
+    yield Label(
+        f"{id_}/text", *center, text, size=FONT_SIZE, fill=f"on:{role}", weight=600, layer=7
+    )
 
 
 def draw_shares(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
@@ -55,21 +57,28 @@ def draw_shares(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) ->
     next offer.
     """
     yield bold_text(
-        "shares/title", 8, FOOT - 14, Words("dominant shares", "主导份额"), size=LETTERS
+        "shares/title", 8, FOOTER_Y - 14, Words("dominant shares", "主导份额"), size=FONT_SIZE
     )
     if not frame.more.leads:
-        yield Icon("shares/down", QUEUE_WIDTH - 4, FOOT - 14, "cross", size=14, fill="vermillion")
+        yield Icon(
+            "shares/down", QUEUE_WIDTH - 4, FOOTER_Y - 14, "cross", size=14, fill="vermillion"
+        )
     lowest = min((framework.share for framework in frame.more.frameworks.values()), default=0)
     for row, (name, framework) in enumerate(list(frame.more.frameworks.items())[:4]):
-        y = FOOT + 30 * row
+        y = FOOTER_Y + 30 * row
         role = user_roles.get(name, "grey")
         yield body_text(
-            f"shares/{name}/name", 8, y + 6, labels[name], size=LETTERS, label=labels.tooltip(name)
+            f"shares/{name}/name",
+            8,
+            y + 6,
+            labels[name],
+            size=FONT_SIZE,
+            label=labels.tooltip(name),
         )
         text = f"{100 * framework.share:.0f} %" + (" ←" if framework.share == lowest else "")
         weight = 600 if framework.share == lowest else 400
         yield body_right(
-            f"shares/{name}/value", QUEUE_WIDTH + 8, y + 6, text, size=LETTERS, weight=weight
+            f"shares/{name}/value", QUEUE_WIDTH + 8, y + 6, text, size=FONT_SIZE, weight=weight
         )
         yield Rect(
             f"shares/{name}/track",

@@ -13,10 +13,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
-from k8sedu.protocol.system import System, numbered
+from k8sedu.protocol.system import System, make_node_names
 from k8sedu.protocol.wording import Caption
 
 
@@ -89,11 +89,11 @@ def agreement(world: World) -> None:
     running = [name for name in world.nodes if name not in world.down]
     waiting = [name for name in running if not world.nodes[name].delivered]
     assert waiting in ([], running), say(
-        "the message never reaches {who}", "消息始终没有到达 {who}", who=joined(waiting)
+        "the message never reaches {who}", "消息始终没有到达 {who}", who=join_with_and(waiting)
     )
 
 
 def system(size: int = 3, process: Callable[[list[str]], Node] = Uniform) -> System:
     """Return the processes p1, p2, …, of which p1 posts a message."""
-    names = numbered("p", size)
+    names = make_node_names("p", size)
     return System({name: process(names) for name in names}, eventually=[agreement], reliable=True)

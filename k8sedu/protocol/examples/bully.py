@@ -12,10 +12,10 @@ its announcement as a heartbeat.
 
 from __future__ import annotations
 
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
-from k8sedu.protocol.system import System, numbered
+from k8sedu.protocol.system import System, make_node_names
 from k8sedu.protocol.wording import Caption
 
 
@@ -100,7 +100,7 @@ def highest_leads(world: World) -> None:
         "{top} is not the leader for {who}",
         "{who} 不认为 {top} 是领导者",
         top=running[-1],
-        who=joined(others),
+        who=join_with_and(others),
     )
 
 
@@ -108,12 +108,12 @@ def highest_leads(world: World) -> None:
 def one_leader(world: World) -> None:
     """At most one node leads at a time."""
     leaders = [name for name, node in world.nodes.items() if node.role == "leader"]
-    assert len(leaders) < 2, say("{who} both lead", "{who} 都是领导者", who=joined(leaders))
+    assert len(leaders) < 2, say("{who} both lead", "{who} 都是领导者", who=join_with_and(leaders))
 
 
 def system(size: int = 4, *, exclusive: bool = False) -> System:
     """Return the nodes n1, n2, …. With `exclusive`, also demand `one_leader`, which fails."""
-    names = numbered("n", size)
+    names = make_node_names("n", size)
     nodes = {
         name: Member(lower=names[:index], higher=names[index + 1 :])
         for index, name in enumerate(names)

@@ -25,7 +25,7 @@ EXAMPLES = (
     "counter",
 )
 """The modules in this folder that have a function `system`."""
-MOST = 9
+MAX_OPTION_NUMBER = 9
 """The greatest number in an option. An example with more nodes has no readable picture."""
 
 
@@ -84,7 +84,9 @@ def _check_choices(noun: str, chosen: Iterable[object], allowed: Iterable[str]) 
 
 
 def _check_option_value(name: str, value: object, default: object) -> None:
-    if type(default) is int and not (type(value) is int and 1 <= value <= MOST):
-        raise ExampleError(f"{name} is {value!r}, expected a whole number from 1 to {MOST}.")
+    if type(default) is int and not (type(value) is int and 1 <= value <= MAX_OPTION_NUMBER):
+        raise ExampleError(
+            f"{name} is {value!r}, expected a whole number from 1 to {MAX_OPTION_NUMBER}."
+        )
     if default is not None and type(value) is not type(default):
         raise ExampleError(f"{name} is {value!r}, expected a value such as {default!r}.")

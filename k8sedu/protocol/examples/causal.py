@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
 from k8sedu.protocol.system import System
@@ -117,7 +117,7 @@ def all_delivered(world: World) -> None:
     """Every process delivers every message."""
     waiting = [name for name, node in world.nodes.items() if len(node.delivered) < len(SENDERS)]
     assert not waiting, say(
-        "a message is still missing at {who}", "{who} 仍有消息没有交付", who=joined(waiting)
+        "a message is still missing at {who}", "{who} 仍有消息没有交付", who=join_with_and(waiting)
     )
 
 

@@ -10,7 +10,7 @@ Source: Lynch 1996, "Distributed Algorithms", section 6.2 (FloodSet).
 from __future__ import annotations
 
 from k8sedu.protocol.node import Node
-from k8sedu.protocol.system import System, check_count, numbered
+from k8sedu.protocol.system import System, check_count, make_node_names
 from k8sedu.protocol.wording import Caption
 
 ROUND_MS = 100
@@ -57,7 +57,7 @@ class Process(Node):
 def system(size: int = 4, rounds: int = 3) -> System:
     """Return the processes p1, p2, …, which propose the values 1, 2, …."""
     check_count("rounds", rounds, least=1)
-    names = numbered("p", size)
+    names = make_node_names("p", size)
     nodes = {
         name: Process([peer for peer in names if peer != name], value, rounds)
         for value, name in enumerate(names, start=1)

@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
-from k8sedu.protocol.system import System, numbered
+from k8sedu.protocol.system import System, make_node_names
 from k8sedu.protocol.wording import Caption
 
 Stamp = tuple[int, str]
@@ -94,18 +94,22 @@ class Process(Node):
 def exclusive(world: World) -> None:
     """At most one process is in the critical section."""
     inside = [name for name, node in world.nodes.items() if node.state == "inside"]
-    assert len(inside) < 2, say("{who} are both inside", "{who} 都在临界区内", who=joined(inside))
+    assert len(inside) < 2, say(
+        "{who} are both inside", "{who} 都在临界区内", who=join_with_and(inside)
+    )
 
 
 @in_chinese("每个进程都能轮到。")
 def all_enter(world: World) -> None:
     """Every process gets its turn."""
     waiting = [name for name, node in world.nodes.items() if node.state != "done"]
-    assert not waiting, say("no turn comes for {who}", "始终轮不到 {who}", who=joined(waiting))
+    assert not waiting, say(
+        "no turn comes for {who}", "始终轮不到 {who}", who=join_with_and(waiting)
+    )
 
 
 def system(size: int = 2, process: Callable[[list[str]], Node] = Process) -> System:
     """Return the processes p1, p2, …, each of which wants to enter once."""
-    names = numbered("p", size, least=2)
+    names = make_node_names("p", size, least=2)
     nodes = {name: process([peer for peer in names if peer != name]) for name in names}
     return System(nodes, always=[exclusive], eventually=[all_enter], reliable=True)

@@ -24,7 +24,7 @@ from collections.abc import Callable
 from typing import Any, TypeAlias
 
 from k8sedu import limits
-from k8sedu.language import say, separated
+from k8sedu.language import join_with_commas, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.notation import text_of
 from k8sedu.protocol.rules import World, in_chinese
@@ -231,7 +231,7 @@ def agreement(world: World) -> None:
     """At most one value is chosen."""
     servers = [node for node in world.nodes.values() if not isinstance(node, Client)]
     decisions = [(server.name, server.accepted[1][1]) for server in servers if server.decided]
-    assert len({value for _, value in decisions}) <= 1, separated(
+    assert len({value for _, value in decisions}) <= 1, join_with_commas(
         say("{name} has decided on {value}", "{name} 认定的是 {value}", name=name, value=value)
         for name, value in decisions
     )

@@ -13,7 +13,7 @@ from __future__ import annotations
 from k8sedu.language import say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
-from k8sedu.protocol.system import System, check_count, numbered
+from k8sedu.protocol.system import System, check_count, make_node_names
 from k8sedu.protocol.wording import Caption
 from k8sedu.trace.linearizability import Operation, is_linearizable
 
@@ -163,7 +163,7 @@ def system(
     check_count("read_quorum", read_quorum, least=1)
     check_count("write_quorum", write_quorum, least=1)
     check_count("reads", reads)
-    replicas = numbered("r", size)
+    replicas = make_node_names("r", size)
     nodes = {
         "writer": Writer(replicas, write_quorum),
         **{name: Replica() for name in replicas},

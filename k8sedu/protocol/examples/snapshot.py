@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
-from k8sedu.protocol.system import System, numbered
+from k8sedu.protocol.system import System, make_node_names
 from k8sedu.protocol.wording import Caption
 
 BALANCE = 100
@@ -103,7 +103,7 @@ def money_is_conserved(world: World) -> None:
     assert counted in (None, actual), say(
         "{who} count {counted} instead of {actual}",
         "{who} 数出了 {counted}，而不是 {actual}",
-        who=joined(list(world.nodes)),
+        who=join_with_and(list(world.nodes)),
         counted=counted,
         actual=actual,
     )
@@ -114,7 +114,7 @@ def system(size: int = 2, *, audited: bool = True, fifo: bool = False) -> System
     `audited`, p1 starts a snapshot. With `fifo`, each channel keeps its messages in order.
     """
     initiator = "p1" if audited else ""
-    names = numbered("p", size, least=2)
+    names = make_node_names("p", size, least=2)
     nodes = {
         name: Branch(names[index + 1 :] + names[:index], 10 * (index + 1), initiator)
         for index, name in enumerate(names)

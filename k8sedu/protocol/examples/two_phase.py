@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from k8sedu import limits
-from k8sedu.language import joined, say
+from k8sedu.language import join_with_and, say
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import World, in_chinese
 from k8sedu.protocol.system import System, check_count
@@ -130,7 +130,7 @@ class Participant(Node):
     )
 
 
-def in_state(world: World, *states: str) -> list[str]:
+def participants_in_state(world: World, *states: str) -> list[str]:
     """Return the participants that are in one of these states."""
     nodes = world.nodes.items()
     return [name for name, node in nodes if name != "coordinator" and node.state in states]
@@ -151,8 +151,14 @@ def consistent(world: World) -> None:
 @in_chinese("每个正在运行的参与者最终都会提交或中止。")
 def all_decide(world: World) -> None:
     """Every running participant commits or aborts."""
-    waiting = [name for name in in_state(world, "working", "prepared") if name not in world.down]
-    assert not waiting, say("no decision reaches {who}", "{who} 等不到决定", who=joined(waiting))
+    waiting = [
+        name
+        for name in participants_in_state(world, "working", "prepared")
+        if name not in world.down
+    ]
+    assert not waiting, say(
+        "no decision reaches {who}", "{who} 等不到决定", who=join_with_and(waiting)
+    )
 
 
 def system(

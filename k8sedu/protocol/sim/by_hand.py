@@ -28,7 +28,7 @@ from k8sedu.protocol.steps import Step
 from k8sedu.protocol.system import System
 from k8sedu.trace import Frozen, Trace
 
-ROUND = 50
+MAX_DELIVERIES_PER_MOVE = 50
 """`deliver all` stops after this many messages, because some protocols never fall silent."""
 _MESSAGE_VERBS = ("deliver", "drop", "delay", "duplicate")
 VERBS = (*_MESSAGE_VERBS, "timeout", "crash", "restart")
@@ -53,7 +53,7 @@ class Move(NamedTuple):
         return " ".join(self).strip()
 
 
-class Hand:
+class ManualRun:
     """A run that waits for moves. Each move is one step of its trace."""
 
     def __init__(self, system: System, moves: Iterable[Move] = (), title: str | Words = "") -> None:
@@ -90,7 +90,7 @@ class Hand:
 
     def _deliver_all(self) -> None:
         self.do("deliver")
-        for _ in range(ROUND - 1):
+        for _ in range(MAX_DELIVERIES_PER_MOVE - 1):
             if self.recording.violation is None and any(self._iter_undelayed_messages()):
                 self.do("deliver")
 

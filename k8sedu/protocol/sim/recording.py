@@ -13,10 +13,10 @@ from copy import deepcopy
 from types import CodeType
 from typing import Any
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.protocol.errors import BrokenError, Violation
 from k8sedu.protocol.events import Crash, Event, Message
-from k8sedu.protocol.notation import cut, flattened, plain, spread, text_of
+from k8sedu.protocol.notation import cut, flatten_variables, list_message_fields, plain, text_of
 from k8sedu.protocol.run import Run
 from k8sedu.protocol.steps import Step
 from k8sedu.protocol.system import System
@@ -24,7 +24,7 @@ from k8sedu.protocol.wording import choose_caption, format_value
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Frozen
 
-BLANK = Frozen(status="up", variables=Frozen(), texts=Frozen(), timers=(), calls=())
+BLANK_NODE = Frozen(status="up", variables=Frozen(), texts=Frozen(), timers=(), calls=())
 
 
 class Recording:
@@ -44,14 +44,19 @@ class Recording:
         self.run = Run(system, record=True)
         initial_nodes = {name: system.node(name) for name in system.names}
         self._classes = {name: type(node) for name, node in initial_nodes.items()}
-        defaults = {"is_timed": False, "is_lab": False, "source": "", "title": tuple(both(title))}
+        defaults = {
+            "is_timed": False,
+            "is_lab": False,
+            "source": "",
+            "title": tuple(as_bilingual(title)),
+        }
         nodes = {
             name: Frozen(kind=type(node).__name__, durable=tuple(node.durable))
             for name, node in initial_nodes.items()
         }
         parameters = defaults | settings | {"names": tuple(initial_nodes), "nodes": Frozen(nodes)}
         self.recorder = Recorder("protocol", seed=seed, parameters=parameters)
-        self.nodes = Frozen(dict.fromkeys(initial_nodes, BLANK))
+        self.nodes = Frozen(dict.fromkeys(initial_nodes, BLANK_NODE))
         self.extras: Callable[[], Mapping[str, Any]] = dict
         self.now_us = 0
         self.letters: dict[Message, Frozen] = {}
@@ -69,7 +74,7 @@ class Recording:
 
     # -- events ------------------------------------------------------------------------------------
 
-    def happen(self, event: Event | None, heard: Callable[[Step], None]) -> None:
+    def happen(self, event: Event | None, on_step: Callable[[Step], None]) -> None:
         """Play an event, or start all nodes for None. The callback gets the step of each handler
         before it is recorded, so that it can pass the messages on.
         """
@@ -83,7 +88,7 @@ class Recording:
             violation = error.violation
         steps = [*self.run.steps]
         self.run.steps.clear()
-        self.take(steps, heard)
+        self.take(steps, on_step)
         if violation is not None:
             self.report(violation)
 
@@ -98,10 +103,10 @@ class Recording:
         self._note_caption(Step("crash", name), old)
         self.record("crash", name)
 
-    def restart(self, name: str, heard: Callable[[Step], None]) -> None:
+    def restart(self, name: str, on_step: Callable[[Step], None]) -> None:
         """Restart a node that is down."""
         self.run.down = tuple(other for other in self.run.down if other != name)
-        self.happen(Crash(name), heard)
+        self.happen(Crash(name), on_step)
 
     def set_status(self, name: str, status: str) -> None:
         """Show a node as up, down or paused from the next step on."""
@@ -139,18 +144,18 @@ class Recording:
             **extra_details,
         )
 
-    def take(self, steps: list[Step], heard: Callable[[Step], None] = lambda _: None) -> None:
+    def take(self, steps: list[Step], on_step: Callable[[Step], None] = lambda _: None) -> None:
         """Record the steps of a run. The starts of all nodes are one step."""
         starts = [step for step in steps if step.kind == "start"]
         if starts:
-            self.record("start", "", **self._apply_effects(starts, heard))
+            self.record("start", "", **self._apply_effects(starts, on_step))
         for step in steps[len(starts) :]:
             if step.kind == "calm":
                 self._record_calm_phase(step)
             else:
                 kind, detail = self._describe_event(step)
                 old = self.nodes[step.node]
-                effects = self._apply_effects([step], heard)
+                effects = self._apply_effects([step], on_step)
                 if kind != "restart":  # its crash was a step of its own
                     self._note_caption(step, old)
                 self.record(kind, step.node, **detail, **effects, **clock_of(step))
@@ -232,7 +237,7 @@ class Recording:
         old = self.nodes[name]
         converted = {
             key: self._convert_variable(name, key, value)
-            for key, value in flattened(variables).items()
+            for key, value in flatten_variables(variables).items()
         }
         texts = Frozen({variable: text for variable, (text, _) in converted.items()})
         values = Frozen({variable: value for variable, (_, value) in converted.items()})
@@ -284,7 +289,7 @@ class Recording:
         self, message: Message, values: tuple[Any, ...]
     ) -> tuple[tuple[str, str], ...]:
         """Return the names and the texts of a message's values."""
-        fields = spread(message.kind, values[0]) if len(values) == 1 else ()
+        fields = list_message_fields(message.kind, values[0]) if len(values) == 1 else ()
         # A dict by node, such as a vector clock, is one value.
         if fields and not any(name in self._classes for name, _ in fields):
             return fields

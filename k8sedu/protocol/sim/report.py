@@ -14,17 +14,17 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from k8sedu.protocol.counterexample import Counterexample
-from k8sedu.protocol.errors import CodeError, shortened
+from k8sedu.protocol.errors import CodeError, truncate_text
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.sim.replayed import trace_of
-from k8sedu.protocol.transcript import Task, compressed, expanded, record
+from k8sedu.protocol.transcript import Task, compress_text, decompress_text, record
 from k8sedu.trace import Trace
 
-TRACE_LETTERS = 12_000
+MAX_TRACE_LENGTH = 12_000
 """The grader stores a value for the feedback only up to 20,000 characters."""
 STEPS_MAX = 200
 EVENTS_MAX = 30
-EVENT_LETTERS = 200
+MAX_EVENT_LENGTH = 200
 
 
 def report(task: Task, *classes: type[Node]) -> dict[str, Any]:
@@ -51,7 +51,7 @@ def trace_in(text: str) -> Trace:
     """
     with TemporaryDirectory() as folder:
         path = Path(folder, "run.jsonl")
-        path.write_bytes(expanded(text).encode())
+        path.write_bytes(decompress_text(text).encode())
         return Trace.load(path)
 
 
@@ -59,7 +59,7 @@ def _list_last_events(counterexample: Counterexample) -> list[str]:
     *lines, _ = repr(counterexample).splitlines()
     if len(lines) > EVENTS_MAX:
         lines = ["…", *lines[1 - EVENTS_MAX :]]
-    return [shortened(line, EVENT_LETTERS) for line in lines]
+    return [truncate_text(line, MAX_EVENT_LENGTH) for line in lines]
 
 
 def _encode_trace(trace: Trace, max_steps: int = STEPS_MAX) -> str:
@@ -69,7 +69,7 @@ def _encode_trace(trace: Trace, max_steps: int = STEPS_MAX) -> str:
     with TemporaryDirectory() as folder:
         path = Path(folder, "run.jsonl")
         trace.save(path)
-        text = compressed(path.read_bytes().decode())
-    if len(text) <= TRACE_LETTERS:
+        text = compress_text(path.read_bytes().decode())
+    if len(text) <= MAX_TRACE_LENGTH:
         return text
     return _encode_trace(trace, 2 * max_steps // 3) if max_steps > 1 else ""

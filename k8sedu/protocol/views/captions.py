@@ -11,14 +11,14 @@ from itertools import groupby
 
 from k8sedu.language import (
     Words,
-    both,
+    as_bilingual,
     duration,
-    inflected,
-    joined,
+    inflect,
+    join_with_and,
+    join_with_commas,
     plural,
     say,
     sentences,
-    separated,
 )
 from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut, text_of
@@ -26,27 +26,27 @@ from k8sedu.protocol.views.story import Row, find_flight_ends
 from k8sedu.protocol.views.variables import (
     answer_in,
     call_text,
-    changed,
     find_state,
     is_hidden,
+    list_changed_variables,
     new_state,
 )
 from k8sedu.sim.grammar import format_ms
 from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Frozen, Step, Trace
 
-VALUE = 44
+MAX_VALUE_LENGTH = 44
 """The maximum length of one value in a caption."""
-BRIEF = 18
+MAX_LABEL_VALUE_LENGTH = 18
 """The maximum length of one value in a label."""
 BRACKETS = {"(": ")", "[": "]", "{": "}"}
 _QUOTED = re.compile(r"'[^']*'|\"[^\"]*\"")
-MOST = 4
+SUMMARY_THRESHOLD = 4
 """From this number on, a caption counts messages or nodes instead of listing them."""
-MOST_CHANGES = 3
-NAMED = 48
+MAX_LISTED_CHANGES = 3
+MAX_MESSAGE_LENGTH = 48
 """A sent message that is longer than this appears without its values."""
-OLD = 6
+OLD_MESSAGE_STEPS = 6
 """The caption mentions the age of a message that was sent at least this many steps earlier."""
 SEMICOLON = Words("; ", "；")
 HEADLINES = {
@@ -129,9 +129,9 @@ def caption(trace: Trace, row: Row) -> Words:
     return sentences(head, *map(_escape_markup, parts))
 
 
-def with_advice(words: Words, advice: str | Words) -> Words:
+def append_advice(words: Words, advice: str | Words) -> Words:
     """Return a caption that ends with advice on the violation."""
-    plain = Words(*(text.replace("`", "") for text in both(advice)))
+    plain = Words(*(text.replace("`", "") for text in as_bilingual(advice)))
     return sentences(words, _escape_markup(plain))
 
 
@@ -161,12 +161,16 @@ def summarize_nodes(step: Step) -> Words:
             groups.setdefault(state, []).append(name)
     parts = []
     for state, names in sorted(groups.items(), key=lambda group: len(group[1])):
-        who = joined(names) if len(names) < MOST else say("{n} nodes", "{n} 个节点", n=len(names))
+        who = (
+            join_with_and(names)
+            if len(names) < SUMMARY_THRESHOLD
+            else say("{n} nodes", "{n} 个节点", n=len(names))
+        )
         parts.append(say("{who}: {x}", "{who}：{x}", who=who, x=STATUS.get(state, state)))
     if unmet := step.detail.get("unmet"):
         rule = Words(*(text.rstrip(".。") for text in unmet))
         parts.insert(0, say("Not met: “{rule}”", "尚未满足：“{rule}”", rule=rule))
-    return separated(parts, SEMICOLON)
+    return join_with_commas(parts, SEMICOLON)
 
 
 def _describe_handler(trace: Trace, row: Row) -> Words:
@@ -176,11 +180,11 @@ def _describe_handler(trace: Trace, row: Row) -> Words:
     # Almost every step sets a timer, which matters mostly when a run is stuck.
     if not clauses or trace[-1].detail.get("kind") == "progress":
         clauses += _describe_timer_changes(row)
-    if not (clauses or changed(row, step.actor) or step.detail.has_failed):
+    if not (clauses or list_changed_variables(row, step.actor) or step.detail.has_failed):
         clauses = [Words("changes nothing", "没有任何变化")]
     event = say("**{x}**", "**{x}**", x=_escape_markup(_describe_event(row)))
     if step.detail.get("arguments"):
-        values = _escape_markup(both(_format_arguments(step.detail, is_named=True)))
+        values = _escape_markup(as_bilingual(_format_arguments(step.detail, is_named=True)))
         event = say("{x} ({values})", "{x}（{values}）", x=event, values=values)
     return say("{x}.", "{x}。", x=_join_clauses(row, event, [*map(_escape_markup, clauses)]))
 
@@ -189,15 +193,15 @@ def _join_clauses(row: Row, event: Words, clauses: list[Words]) -> Words:
     chinese = "，".join(clause.zh for clause in (event, *clauses))
     english = [clause.en for clause in clauses]
     if clauses and row.step.kind == "timer":
-        return Words(f"{event.en}, so it {joined(english).en}", chinese)
-    return Words(joined([event.en, *english]).en, chinese)
+        return Words(f"{event.en}, so it {join_with_and(english).en}", chinese)
+    return Words(join_with_and([event.en, *english]).en, chinese)
 
 
 def _describe_event(row: Row) -> Words:
     step = row.step
     detail = step.detail
     if row.skipped:
-        steps_are = inflected(row.skipped, "step is", "steps are")
+        steps_are = inflect(row.skipped, "step is", "steps are")
         return Words(f"{row.skipped:,} {steps_are} not shown", f"省略 {row.skipped:,} 步")
     if row.times > 1:
         return say(
@@ -226,7 +230,7 @@ def _describe_event(row: Row) -> Words:
     return say(*HEADLINES[step.kind], n=step.actor, settings=", ".join(settings), **detail)
 
 
-def findings(row: Row) -> list[Words]:
+def list_banner_texts(row: Row) -> list[Words]:
     """Return the candidate texts for the banner of a row, the most informative first.
 
     The caption of a violation begins with the rule, so its banner says who broke it instead.
@@ -298,11 +302,11 @@ def _format_arguments(message: Frozen, *, is_named: bool) -> str:
         return ", ".join(_abbreviate_value(text) for _, text in message.arguments)
     # Of a long list, the number of items says more than its beginning.
     short = (
-        (name, _abbreviate_value(text) if len(text) > VALUE and text[0] == "[" else text)
+        (name, _abbreviate_value(text) if len(text) > MAX_VALUE_LENGTH and text[0] == "[" else text)
         for name, text in message.arguments
     )
     named = (f"{name}={text}" if name else text for name, text in short)
-    return ", ".join(cut(text, VALUE + 12) for text in named)
+    return ", ".join(cut(text, MAX_VALUE_LENGTH + 12) for text in named)
 
 
 def _abbreviate_value(text: str) -> str:
@@ -314,8 +318,8 @@ def _abbreviate_value(text: str) -> str:
     ... )
     ('[3×…]', '{…}')
     """
-    if len(text) <= BRIEF or text[0] not in BRACKETS:
-        return cut(text, BRIEF)
+    if len(text) <= MAX_LABEL_VALUE_LENGTH or text[0] not in BRACKETS:
+        return cut(text, MAX_LABEL_VALUE_LENGTH)
     if text[0] != "[":
         return f"{text[0]}…{BRACKETS[text[0]]}"
     depth = 0
@@ -349,7 +353,7 @@ def _list_details(trace: Trace, row: Row) -> Iterator[Words]:
         yield Words("This is a duplicate.", "这是一条重复的消息。")
     if step.kind == "deliver" and "clock_us" not in detail and not trace.parameters.is_timed:
         age = step.index - detail.sent_in
-        if age >= OLD:
+        if age >= OLD_MESSAGE_STEPS:
             yield say("It was sent {age} steps ago.", "这条消息是 {age} 步之前发出的。", age=age)
     if step.kind == "start" and detail.sent:
         yield say("In flight: {all}.", "在途消息：{all}。", all=_list_messages(detail.sent))
@@ -359,7 +363,7 @@ def _list_details(trace: Trace, row: Row) -> Iterator[Words]:
     if step.kind in ("calm", "violation"):
         yield from list_causes(trace, step)
     if printed := " / ".join(detail.get("printed", "").splitlines()):
-        yield say("Printed: {text}", "输出：{text}", text=cut(printed, 3 * VALUE))
+        yield say("Printed: {text}", "输出：{text}", text=cut(printed, 3 * MAX_VALUE_LENGTH))
 
 
 def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
@@ -371,7 +375,7 @@ def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
         yield say("The deciding step: {x}.", "关键的一步：{x}。", x=mistakes[-1])
     if down := step.detail.get("down"):
         verb = "stays" if len(down) == 1 else "stay"
-        yield say("{all} {verb} down.", "{all} 保持宕机。", all=joined(down), verb=verb)
+        yield say("{all} {verb} down.", "{all} 保持宕机。", all=join_with_and(down), verb=verb)
     _, losses = find_flight_ends(trace)
     sent = (message for earlier in past for message in earlier.detail.get("sent", ()))
     if lost := [message for message in sent if message.message in losses]:
@@ -379,11 +383,11 @@ def list_causes(trace: Trace, step: Step) -> Iterator[Words]:
 
 
 def _list_messages(messages: Sequence[Frozen]) -> Words:
-    if len(messages) >= MOST:
-        kinds = joined(dict.fromkeys(message.message_kind for message in messages))
+    if len(messages) >= SUMMARY_THRESHOLD:
+        kinds = join_with_and(dict.fromkeys(message.message_kind for message in messages))
         return say("{n} messages ({kinds})", "{n} 条（{kinds}）", n=len(messages), kinds=kinds)
     template = Words("{message_kind} from {sender} to {to}", "{sender} 发给 {to} 的 {message_kind}")
-    return separated([say(*template, **message) for message in messages], SEMICOLON)
+    return join_with_commas([say(*template, **message) for message in messages], SEMICOLON)
 
 
 def _describe_durable_variables(trace: Trace, name: str) -> Words:
@@ -391,16 +395,20 @@ def _describe_durable_variables(trace: Trace, name: str) -> Words:
     if not durable:
         return Words("None of its variables is durable.", "它没有持久化任何变量。")
     return say(
-        "Only {names} survived the crash.", "崩溃后只有 {names} 保留下来。", names=joined(durable)
+        "Only {names} survived the crash.",
+        "崩溃后只有 {names} 保留下来。",
+        names=join_with_and(durable),
     )
 
 
 def _list_changes(row: Row) -> Iterator[Words]:
     node = row.step.expect_frame().nodes[row.step.actor]
-    visible = [name for name in changed(row, row.step.actor) if not is_hidden(node, name)]
-    for variable in visible[:MOST_CHANGES]:
+    visible = [
+        name for name in list_changed_variables(row, row.step.actor) if not is_hidden(node, name)
+    ]
+    for variable in visible[:MAX_LISTED_CHANGES]:
         yield from _describe_change(row, variable)
-    if unlisted := visible[MOST_CHANGES:]:
+    if unlisted := visible[MAX_LISTED_CHANGES:]:
         yield say("updates {names}", "更新 {names}", names=", ".join(unlisted))
 
 
@@ -437,7 +445,7 @@ def _describe_change(row: Row, variable: str) -> Iterator[Words]:
 def _describe_value(name: str, old_text: str, new_text: str) -> Words:
     # The card shows a long or nested value better than a sentence does.
     is_nested = sum(map(new_text.count, BRACKETS)) > 1
-    if old_text == new_text or len(new_text) > VALUE or is_nested:
+    if old_text == new_text or len(new_text) > MAX_VALUE_LENGTH or is_nested:
         return say("updates {name}", "更新 {name}", name=name)
     return say("sets {name} to {now}", "把 {name} 设为 {now}", name=name, now=new_text)
 
@@ -446,8 +454,8 @@ def _describe_list_change(name: str, old: tuple[object, ...], new: tuple[object,
     pairs = enumerate(zip(old, new, strict=False))
     differences = (index for index, (old_item, new_item) in pairs if old_item != new_item)
     prefix_length = next(differences, min(len(old), len(new)))
-    removed = cut(", ".join(item_texts(old[prefix_length:])), 2 * VALUE)
-    added = cut(", ".join(item_texts(new[prefix_length:])), 2 * VALUE)
+    removed = cut(", ".join(item_texts(old[prefix_length:])), 2 * MAX_VALUE_LENGTH)
+    added = cut(", ".join(item_texts(new[prefix_length:])), 2 * MAX_VALUE_LENGTH)
     if not removed:
         return say("appends {added} to {name}", "向 {name} 追加 {added}", name=name, added=added)
     if not added:
@@ -468,7 +476,7 @@ def item_texts(items: Sequence[object]) -> list[str]:
     ['(1, (c2, 1, x, 10))']
     """
     texts = [*map(text_of, items)]
-    if any(len(text) > VALUE for text in texts):
+    if any(len(text) > MAX_VALUE_LENGTH for text in texts):
         return [text_of(_strip_field_names(item)) for item in items]
     return texts
 
@@ -482,8 +490,8 @@ def _describe_sent_messages(step: Step) -> Iterator[Words]:
     for kind in dict.fromkeys(message.message_kind for message in sent):
         messages = [message for message in sent if message.message_kind == kind]
         text, *others = dict.fromkeys(message_text(message, is_named=True) for message in messages)
-        receivers = joined(dict.fromkeys(message.to for message in messages))
-        label = kind if others or len(text) > NAMED else text
+        receivers = join_with_and(dict.fromkeys(message.to for message in messages))
+        label = kind if others or len(text) > MAX_MESSAGE_LENGTH else text
         yield say("sends {x} to {to}", "向 {to} 发送 {x}", x=label, to=receivers)
 
 
@@ -507,7 +515,7 @@ def _describe_timer_changes(row: Row) -> Iterator[Words]:
             "{does} its {names} {noun}",
             "{does} {names} 计时器",
             does=action,
-            names=joined(timers),
+            names=join_with_and(timers),
             noun="timer" if len(timers) == 1 else "timers",
         )
 

@@ -13,7 +13,16 @@ from typing import NamedTuple
 from k8sedu.language import say
 from k8sedu.protocol.notation import text_of
 from k8sedu.protocol.views.captions import STATUS, item_texts
-from k8sedu.protocol.views.layout import CELL, HEAD, LINE, PAD, Card, Slot, entries_of, lines_of
+from k8sedu.protocol.views.layout import (
+    CELL,
+    HEADER_HEIGHT,
+    LINE_HEIGHT,
+    PAD,
+    Card,
+    Slot,
+    entries_of,
+    lines_of,
+)
 from k8sedu.protocol.views.variables import CALLS, NAMES, TIMERS, is_hidden, text_in
 from k8sedu.stage.layout.text_styles import body_text, muted_text
 from k8sedu.stage.scenes.shapes import Detail, Group, Icon, Label, Rect, Shape
@@ -22,7 +31,7 @@ from k8sedu.stage.scenes.theme import color_versions
 from k8sedu.trace import Frozen
 
 ICONS = {"down": "cross", "paused": "pause"}
-LISTED = 12
+MAX_LISTED_ENTRIES = 12
 """The maximum number of log entries in the details of a card."""
 
 
@@ -81,7 +90,9 @@ def name_shapes(card: Card) -> Iterator[Shape]:
     if card.has_heading:
         for slot in card.slots:
             if name := fit(NAMES.get(slot.variable, slot.variable), slot.w + PAD):
-                yield muted_text(f"name/{slot.variable}", card.box.x + slot.x, LINE / 2 + 1, name)
+                yield muted_text(
+                    f"name/{slot.variable}", card.box.x + slot.x, LINE_HEIGHT / 2 + 1, name
+                )
     if card.gutter:
         for slot in card.slots:
             if name := fit(NAMES.get(slot.variable, slot.variable), card.gutter):
@@ -92,10 +103,12 @@ def name_shapes(card: Card) -> Iterator[Shape]:
 def _draw_header(name: str, node: Frozen, card: Card, *, is_blamed: bool) -> Iterator[Shape]:
     text = card.labels[name]
     tooltip = card.labels.tooltip(name)
-    yield Label(f"node/{name}/name", PAD, HEAD / 2, text, anchor="start", weight=600, label=tooltip)
+    yield Label(
+        f"node/{name}/name", PAD, HEADER_HEIGHT / 2, text, anchor="start", weight=600, label=tooltip
+    )
     if icon := ICONS.get(node.status, "alert" if is_blamed else ""):
         x = PAD + text_width(text) * BOLD + 9
-        yield Icon(f"node/{name}/status", x, HEAD / 2, icon, size=13, fill="bad")
+        yield Icon(f"node/{name}/status", x, HEADER_HEIGHT / 2, icon, size=13, fill="bad")
 
 
 def _draw_highlight(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
@@ -105,7 +118,12 @@ def _draw_highlight(slot_id: str, node: Frozen, slot: Slot, accents: Accents) ->
         # `call` is negative: it counts from the latest request, and may have scrolled out of view.
         lines = [lines[accents.call]] if -accents.call <= len(lines) else []
     if lines and (accent := accents.of(slot.variable)):
-        bounds = slot.x - 3, slot.y + (lines[0] - 0.5) * LINE, slot.w + 6, len(lines) * LINE
+        bounds = (
+            slot.x - 3,
+            slot.y + (lines[0] - 0.5) * LINE_HEIGHT,
+            slot.w + 6,
+            len(lines) * LINE_HEIGHT,
+        )
         fill = "tint:bad" if accent == "bad" else "wash:orange"
         yield Rect(f"{slot_id}/mark", *bounds, r=3, fill=fill, stroke=accent, width=1)
 
@@ -128,10 +146,10 @@ def _draw_variable(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> 
             colors = color_versions(node.get("colored_values", ()))
             first_word = line.split(" ")[0]
             if color := colors.get(first_word):
-                bounds = x - 2, slot.y + index * LINE - 7, text_width(line) + 4, 14
+                bounds = x - 2, slot.y + index * LINE_HEIGHT - 7, text_width(line) + 4, 14
                 yield Rect(f"{slot_id}/{index}/color", *bounds, r=3, fill=f"tint:{color}")
                 fill = "ink"
-            yield body_text(f"{slot_id}/{index}", x, slot.y + index * LINE, line, fill=fill)
+            yield body_text(f"{slot_id}/{index}", x, slot.y + index * LINE_HEIGHT, line, fill=fill)
 
 
 def _draw_log(
@@ -155,7 +173,7 @@ def _draw_log(
             f"{slot_id}/{index}/term", cell_width / 2 - 0.5, 0, str(term) if term < 100 else "+"
         )
         x = left + position % columns * cell_width
-        y = slot.y + position // columns * LINE
+        y = slot.y + position // columns * LINE_HEIGHT
         yield Group(
             f"{slot_id}/entry/{index}",
             x,
@@ -169,12 +187,12 @@ def _list_log_entries(node: Frozen, variable: str) -> list[Detail]:
     """Return a row for each of the last entries of a log, and nothing for any other variable."""
     entries = entries_of(node, variable) or []
     log = node.variables.get(variable, ())
-    indexes = [index for index, _ in entries[-LISTED:]]
+    indexes = [index for index, _ in entries[-MAX_LISTED_ENTRIES:]]
     texts = item_texts([log[index] for index in indexes])
     rows: list[Detail] = [
         (f"{variable}[{index}]", text) for index, text in zip(indexes, texts, strict=True)
     ]
-    return [(variable, "…"), *rows] if len(entries) > LISTED else rows
+    return [(variable, "…"), *rows] if len(entries) > MAX_LISTED_ENTRIES else rows
 
 
 def _list_details(node: Frozen) -> tuple[Detail, ...]:

@@ -14,7 +14,7 @@ from itertools import accumulate, groupby
 
 from k8sedu.language import Words, say
 from k8sedu.protocol.faults import FAULTS
-from k8sedu.protocol.views.captions import findings, headline, message_label, message_text
+from k8sedu.protocol.views.captions import headline, list_banner_texts, message_label, message_text
 from k8sedu.protocol.views.layout import Layout
 from k8sedu.protocol.views.story import MESSAGES, Row, clock_us, find_flight_ends
 from k8sedu.protocol.views.variables import answer_in, culprit, new_state
@@ -23,7 +23,7 @@ from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
 from k8sedu.trace import Frozen, Trace
 
-ROW = 22.0
+MIN_ROW_HEIGHT = 22.0
 """The minimum height of a row."""
 MARK_COLORS = {"outcome": "grey", "mistake": "bad"}
 SIGNS = {
@@ -168,7 +168,7 @@ class Diagram:
         is_bad = row.step.kind in ("violation", "partition") and not row.skipped
         fill = "tint:bad" if is_bad else "wash:blue"
         yield Rect(f"{row_id}/band", left, y - 9, width, 18, r=4, fill=fill, layer=1)
-        text = _first_that_fits(findings(row), (width - 12) / BOLD)
+        text = _first_that_fits(list_banner_texts(row), (width - 12) / BOLD)
         yield Label(f"{row_id}/text", left + width / 2, y, text, weight=600, layer=2)
 
     def _draw_message(

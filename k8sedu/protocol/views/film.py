@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words, both, plural, say
+from k8sedu.language import Words, as_bilingual, plural, say
 from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut
-from k8sedu.protocol.views.captions import caption, headline, rule_of, with_advice
+from k8sedu.protocol.views.captions import append_advice, caption, headline, rule_of
 from k8sedu.protocol.views.cards import Accents, card_shape, name_shapes
-from k8sedu.protocol.views.diagram import ROW, Diagram, list_undelivered
+from k8sedu.protocol.views.diagram import MIN_ROW_HEIGHT, Diagram, list_undelivered
 from k8sedu.protocol.views.layout import Family, families_of, layout_of
 from k8sedu.protocol.views.points import find_points, is_milestone
 from k8sedu.protocol.views.story import Row, apply_formats, clock_us, rows_of
@@ -20,8 +20,8 @@ from k8sedu.protocol.views.tray import tray_height, tray_shapes
 from k8sedu.protocol.views.variables import (
     CALLS,
     answer_in,
-    changed,
     culprit,
+    list_changed_variables,
     new_state,
     violation_of,
 )
@@ -36,11 +36,11 @@ from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
-TALLEST = {"page": 540.0, "phone": 570.0, "slide": SLIDE.height}
+MAX_HEIGHTS = {"page": 540.0, "phone": 570.0, "slide": SLIDE.height}
 """A picture grows to this height before its rows scroll."""
-FEWEST_ROWS = 6
+MIN_ROWS = 6
 LAB_ROWS = 9
-TITLE_RULE = 48
+MAX_TITLE_RULE_LENGTH = 48
 """The maximum length of a rule in the title."""
 MARKS = {
     **{step: kind.icon for step, kind in FAULTS.by_step().items() if kind.icon},
@@ -101,11 +101,11 @@ def film(
     if not steps:
         raise FilmError(f"the run has no steps between {start_ms} and {end_ms or 'its last'} ms.")
     rows = rows_of(trace, steps, every_step=every_step, keeps=is_milestone)
-    builder = Reel(
+    builder = FilmBuilder(
         trace, rows, families_of(trace, rows, variable_names), title or _choose_title(trace)
     )
-    if any(both(advice)) and rows[-1].step.kind == "violation":
-        builder.captions[-1] = with_advice(builder.captions[-1], advice)
+    if any(as_bilingual(advice)) and rows[-1].step.kind == "violation":
+        builder.captions[-1] = append_advice(builder.captions[-1], advice)
     page_frames = tuple(builder.frames(PAGE))
     phone_frames = LazyFrames(len(rows), lambda: builder.frames(PHONE))
     slides = None if trace.parameters.is_lab else builder.short()
@@ -128,7 +128,7 @@ def film(
 play = player_of(film, "play")
 
 
-class Reel:
+class FilmBuilder:
     """The rows of a run with their captions, from which each form of the film is drawn."""
 
     def __init__(
@@ -187,17 +187,17 @@ class Reel:
         layout = layout_of(self.trace, self.rows, self.families, form)
         tray_px = 0.0
         # Besides its rows, a diagram needs a margin of 4 px and 0.3 rows (see `Diagram.pitch`).
-        fitting_rows = int((TALLEST[form.name] - layout.bottom - 4) / ROW - 0.3)
-        row_count = max(fitting_rows, FEWEST_ROWS)
+        fitting_rows = int((MAX_HEIGHTS[form.name] - layout.bottom - 4) / MIN_ROW_HEIGHT - 0.3)
+        row_count = max(fitting_rows, MIN_ROWS)
         if self.trace.parameters.is_lab:
             tray_px = tray_height([row.step.expect_frame() for row in self.rows], form.width)
-            row_count = max(min(row_count - int(tray_px / ROW), LAB_ROWS), FEWEST_ROWS)
+            row_count = max(min(row_count - int(tray_px / MIN_ROW_HEIGHT), LAB_ROWS), MIN_ROWS)
         else:
             extra_lines = sum(map(len, list_undelivered(self.trace, self.rows, layout, row_count)))
-            row_count = min(row_count, max(len(self.rows) + extra_lines, FEWEST_ROWS))
-        bottom = layout.bottom + 4 + (row_count + 0.3) * ROW
+            row_count = min(row_count, max(len(self.rows) + extra_lines, MIN_ROWS))
+        bottom = layout.bottom + 4 + (row_count + 0.3) * MIN_ROW_HEIGHT
         if not tray_px:
-            stretched_bottom = layout.bottom + 4 + (row_count + 0.3) * 1.5 * ROW
+            stretched_bottom = layout.bottom + 4 + (row_count + 0.3) * 1.5 * MIN_ROW_HEIGHT
             bottom = max(
                 bottom, SLIDE.height if form is SLIDE else min(stretched_bottom, PAGE.height)
             )
@@ -228,7 +228,7 @@ class Reel:
         cause = culprit(self.rows, number)
         row = self.rows[number if cause < 0 else cause]
         is_acting = name == row.step.actor and not row.skipped
-        changed_variables = tuple(changed(row, name)) if is_acting else ()
+        changed_variables = tuple(list_changed_variables(row, name)) if is_acting else ()
         words = re.findall(r"[\w-]+", step.detail.detail[0]) if step.kind == "violation" else []
         is_culprit = is_acting and cause >= 0
         if name not in words and not is_culprit:
@@ -273,7 +273,7 @@ def _choose_title(trace: Trace) -> Words:
         return Words(f"A run of {plural(count, 'node')}", f"{count} 个节点的一次运行")
     if violation.detail.kind not in ("invariant", "progress"):
         return Words("A run in which the code fails", "一次代码出错的运行")
-    if len(rule_of(violation).en) <= TITLE_RULE:
+    if len(rule_of(violation).en) <= MAX_TITLE_RULE_LENGTH:
         return say("Violated: “{rule}”", "违反：“{rule}”", rule=rule_of(violation))
     if violation.detail.kind == "invariant":
         return Words("A run that violates an invariant", "一次违反不变式的运行")

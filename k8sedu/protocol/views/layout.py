@@ -22,40 +22,47 @@ from itertools import groupby
 from typing import NamedTuple
 
 from k8sedu.protocol.views.story import Row, clock_us
-from k8sedu.protocol.views.variables import CALLS, NAMES, important, in_order, terms_of, text_in
+from k8sedu.protocol.views.variables import (
+    CALLS,
+    NAMES,
+    list_card_variables,
+    rank_variables,
+    terms_of,
+    text_in,
+)
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, label_names
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width, widest, wrap
 from k8sedu.trace import Frozen, Trace
 
-LINE = 17.0
-HEAD = 24.0
+LINE_HEIGHT = 17.0
+HEADER_HEIGHT = 24.0
 """The height of a card's first line, which has the node's name."""
 PAD = 6.0
 GAP = 5.0
 CELL = 17.0
 """The width of a log entry."""
-CLOCK = 58.0
+CLOCK_WIDTH = 58.0
 """The room for the times to the left of the diagram."""
-WIDEST = 230.0
+MAX_CARD_WIDTH = 230.0
 """No card on a page is wider, and no variable on a phone."""
-MOST_LINES = {"page": 12, "slide": 5}
-WRAPPED = 3
+MAX_CARD_LINES = {"page": 12, "slide": 5}
+MAX_VARIABLE_LINES = 3
 """The maximum number of lines for one variable."""
 _MAX_NAME_WIDTH = 120
-STACK = 460.0
+MAX_STACK_HEIGHT = 460.0
 """On a phone, the cards get more lines until they are this high together."""
-LABELS = 290.0
-"""The usual room for the labels on a page. Crowded cards leave only `FEWEST_LABELS`."""
-FEWEST_LABELS = 150.0
-NARROW = 90.0
+LABELS_WIDTH = 290.0
+"""The usual room for the labels on a page. Crowded cards leave only `MIN_LABELS_WIDTH`."""
+MIN_LABELS_WIDTH = 150.0
+MIN_CARD_WIDTH = 90.0
 """Cards take room from the labels rather than become narrower than this."""
-STEM = 14.0
+LIFELINE_INSET = 14.0
 """The distance of a lifeline from the left edge of its card."""
 LANES = {"page": (400.0, 90.0), "slide": (340.0, 80.0), "phone": (140.0, 70.0)}
 """The preferred width of all named lifelines together, and the maximum that one of them needs."""
-TABLE = 7
+MIN_TABLE_NODES = 7
 """From this number of nodes on, crowded cards become the rows of a table."""
 _NUMBERED = re.compile(r"([^\W\d]+)(\d+)(: [-\w]+)?")
 
@@ -124,12 +131,12 @@ def families_of(trace: Trace, rows: Sequence[Row], variables: Sequence[str] | No
     for name in _select_nodes(trace, rows):
         classes.setdefault(trace.parameters.nodes[name].kind, []).append(name)
     all_names = trace.parameters.names
-    labels = label_names(all_names, min(NARROW, 400 / len(all_names)), weight=600)
+    labels = label_names(all_names, min(MIN_CARD_WIDTH, 400 / len(all_names)), weight=600)
     families = []
     for names in classes.values():
-        order = in_order(rows, names)
+        order = list_card_variables(rows, names)
         if variables is None:
-            ranked = important(trace, rows, names)
+            ranked = rank_variables(trace, rows, names)
         else:
             ranked = [variable for variable in (*variables, CALLS) if variable in order]
         states = dict.fromkeys(
@@ -156,33 +163,35 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
         max_count = min_count if trace.parameters.is_lab else 6
         line_counts = range(max_count, min_count - 1, -1)
         layouts = [_stack_cards(names, families, form, max_lines) for max_lines in line_counts]
-        return next((layout for layout in layouts if layout.bottom <= STACK), layouts[-1])
+        return next(
+            (layout for layout in layouts if layout.bottom <= MAX_STACK_HEIGHT), layouts[-1]
+        )
     has_clock = any(clock_us(trace, row.step) is not None for row in rows)
-    left = CLOCK if has_clock else 0
+    left = CLOCK_WIDTH if has_clock else 0
     families = [
-        family._replace(ranked=family.ranked[: MOST_LINES[form.name]]) for family in families
+        family._replace(ranked=family.ranked[: MAX_CARD_LINES[form.name]]) for family in families
     ]
     preferred_width = sum(_measure_cards(families, None).values()) + GAP * (len(names) + 1)
     largest = max(families, key=lambda family: len(family.names))
-    suits_table = len(names) >= TABLE and len(names) - len(largest.names) <= 3
+    suits_table = len(names) >= MIN_TABLE_NODES and len(names) - len(largest.names) <= 3
     if (
         suits_table
         and preferred_width > form.width
         and form.name == "page"
-        and len(names) < 2 * TABLE
+        and len(names) < 2 * MIN_TABLE_NODES
     ):
         return _add_named_lifelines(
             names, _place_as_table(largest, families, form.width), form, left
         )
     cards = _place_side_by_side(names, families, form, left)
-    lanes = {name: card.box.x + min(STEM, card.box.w / 2) for name, card in cards.items()}
+    lanes = {name: card.box.x + min(LIFELINE_INSET, card.box.w / 2) for name, card in cards.items()}
     return Layout(
         form,
         cards,
         lanes,
         left,
         bottom=_find_bottom_edge(cards),
-        column=max(lanes.values()) + 2 * STEM,
+        column=max(lanes.values()) + 2 * LIFELINE_INSET,
         titles={},
     )
 
@@ -288,8 +297,8 @@ def _lines_needed(node: Frozen, slot: Slot) -> int:
     entries = entries_of(node, slot.variable)
     if entries is not None:
         columns = max(int((slot.w - slot.indent) // CELL), 1)
-        return min(math.ceil(len(entries) / columns), WRAPPED)
-    max_lines = 2 * WRAPPED if slot.variable == CALLS else WRAPPED
+        return min(math.ceil(len(entries) / columns), MAX_VARIABLE_LINES)
+    max_lines = 2 * MAX_VARIABLE_LINES if slot.variable == CALLS else MAX_VARIABLE_LINES
     return len(lines_of(text_in(node, slot.variable), slot._replace(lines=max_lines)))
 
 
@@ -326,7 +335,7 @@ def _add_named_lifelines(
         cards,
         lanes,
         left,
-        bottom=_find_bottom_edge(cards) + HEAD + 1,
+        bottom=_find_bottom_edge(cards) + HEADER_HEIGHT + 1,
         column=x + PAD,
         titles=titles,
     )
@@ -338,8 +347,8 @@ def _add_named_lifelines(
 def _place_side_by_side(
     names: list[str], families: list[Family], form: Form, left: float
 ) -> dict[str, Card]:
-    max_lines = MOST_LINES[form.name]
-    available = form.width - LABELS - 3 * STEM - GAP * len(names)
+    max_lines = MAX_CARD_LINES[form.name]
+    available = form.width - LABELS_WIDTH - 3 * LIFELINE_INSET - GAP * len(names)
     largest = max(families, key=lambda family: len(family.names))
     preferred = _measure_cards(families, None)
     is_crowded = (
@@ -355,19 +364,19 @@ def _place_side_by_side(
     widths = _divide_width(names, families, crowded, available - gutter - x)
     slots: dict[str, tuple[Slot, ...]] = {}
     for family in families:
-        width = min(widths[family.names[0]], WIDEST) - 2 * PAD
+        width = min(widths[family.names[0]], MAX_CARD_WIDTH) - 2 * PAD
         slots |= dict.fromkeys(
             family.names,
             _place_slots_in_column(family, width, max_lines, is_named=family != crowded),
         )
     height = max(
-        column[-1].y + (column[-1].lines - 0.5) * LINE if column else HEAD
+        column[-1].y + (column[-1].lines - 0.5) * LINE_HEIGHT if column else HEADER_HEIGHT
         for column in slots.values()
     )
     cards = {}
     for name in names:
         card_gutter = gutter if crowded and name == crowded.names[0] else 0
-        width = min(widths[name], WIDEST)
+        width = min(widths[name], MAX_CARD_WIDTH)
         x += GAP + card_gutter
         cards[name] = Card(Box(x, 2, width, height + 4), slots[name], card_gutter)
         x += widths[name]
@@ -380,23 +389,23 @@ def _divide_width(
     """Return the width of each card. The last one needs no room, as it is above the labels."""
     preferred = _measure_cards(families, crowded)
     last_width = preferred.pop(names[-1])
-    min_width = max(NARROW, *map(_header_width, families))
+    min_width = max(MIN_CARD_WIDTH, *map(_header_width, families))
     min_total = sum(min(width, min_width) for width in preferred.values())
-    borrowed = min(max(min_total - available, 0), LABELS - FEWEST_LABELS)
-    available = min(available + borrowed, WIDEST * len(preferred))
+    borrowed = min(max(min_total - available, 0), LABELS_WIDTH - MIN_LABELS_WIDTH)
+    available = min(available + borrowed, MAX_CARD_WIDTH * len(preferred))
     widths = _share_fairly(preferred, available) if preferred else {}
     peer = next(family.names[0] for family in families if names[-1] in family.names)
-    return widths | {names[-1]: widths.get(peer, min(last_width, LABELS - borrowed))}
+    return widths | {names[-1]: widths.get(peer, min(last_width, LABELS_WIDTH - borrowed))}
 
 
 def _place_as_table(crowded: Family, families: list[Family], width: float) -> dict[str, Card]:
     """Return a row for each node of the crowded family, and one more row for all other nodes."""
     slots = _place_slots_in_row(crowded, _header_width(crowded), width - PAD)
     cards: dict[str, Card] = {}
-    y = LINE + 2
+    y = LINE_HEIGHT + 2
     for name in crowded.names:
-        cards[name] = Card(Box(2, y, width - 4, HEAD), slots, has_heading=not cards)
-        y += HEAD + 2
+        cards[name] = Card(Box(2, y, width - 4, HEADER_HEIGHT), slots, has_heading=not cards)
+        y += HEADER_HEIGHT + 2
     others = {name: family for family in families if family is not crowded for name in family.names}
     for index, (name, family) in enumerate(others.items()):
         card_width = (width - 4 + GAP) / len(others) - GAP
@@ -417,11 +426,11 @@ def _place_slots_in_row(family: Family, x: float, right: float) -> tuple[Slot, .
         min_total += max(name_width, min(value_width, 110)) + 2 * GAP
         if min_total > right - x:
             break
-        preferred[variable] = max(name_width, min(value_width, WIDEST)) + 2 * GAP
+        preferred[variable] = max(name_width, min(value_width, MAX_CARD_WIDTH)) + 2 * GAP
     shares = _share_fairly(preferred, right - x) if preferred else {}
     slots = []
     for variable in sorted(shares, key=family.order.index):
-        slots.append(Slot(variable, x, y=HEAD / 2, w=shares[variable] - 2 * GAP, indent=0))
+        slots.append(Slot(variable, x, y=HEADER_HEIGHT / 2, w=shares[variable] - 2 * GAP, indent=0))
         x += shares[variable]
     return tuple(slots)
 
@@ -440,7 +449,7 @@ def _measure_cards(families: list[Family], crowded: Family | None) -> dict[str, 
             + 2 * PAD
             for variable in family.ranked
         )
-        width = min(max([_header_width(family), *line_widths]), WIDEST)
+        width = min(max([_header_width(family), *line_widths]), MAX_CARD_WIDTH)
         preferred |= dict.fromkeys(family.names, width)
     return preferred
 
@@ -468,10 +477,10 @@ def _place_slots_in_column(
         spare_lines -= extra_lines
         slots[variable] = slot._replace(lines=1 + extra_lines)
     placed = []
-    y = HEAD + LINE / 2
+    y = HEADER_HEIGHT + LINE_HEIGHT / 2
     for variable in sorted(slots, key=family.order.index):
         placed.append(slots[variable]._replace(y=y))
-        y += slots[variable].lines * LINE
+        y += slots[variable].lines * LINE_HEIGHT
     return tuple(placed)
 
 
@@ -494,8 +503,8 @@ def _stack_cards(names: list[str], families: list[Family], form: Form, max_lines
 
 
 def _card_height(slots: Sequence[Slot]) -> float:
-    lowest = (slot.y + (slot.lines - 1) * LINE for slot in slots)
-    return max(lowest, default=HEAD / 2) + HEAD / 2
+    lowest = (slot.y + (slot.lines - 1) * LINE_HEIGHT for slot in slots)
+    return max(lowest, default=HEADER_HEIGHT / 2) + HEADER_HEIGHT / 2
 
 
 def _flow_slots(family: Family, left: float, right: float, max_lines: int) -> tuple[Slot, ...]:
@@ -504,11 +513,17 @@ def _flow_slots(family: Family, left: float, right: float, max_lines: int) -> tu
     slots: list[Slot] = []
     for variable in family.ranked:
         indent = min(_name_width(variable), _MAX_NAME_WIDTH)
-        width = min(indent + family.value_width(variable), WIDEST, right - left)
+        width = min(indent + family.value_width(variable), MAX_CARD_WIDTH, right - left)
         line = next((index for index, end in enumerate(line_ends) if end + width <= right), None)
         if line is None:
             continue
-        slot = Slot(variable, x=line_ends[line], y=HEAD / 2 + line * LINE, w=width, indent=indent)
+        slot = Slot(
+            variable,
+            x=line_ends[line],
+            y=HEADER_HEIGHT / 2 + line * LINE_HEIGHT,
+            w=width,
+            indent=indent,
+        )
         if variable == CALLS and not slots:
             slot = slot._replace(lines=max(min(family.lines_needed(slot), max_lines), 1))
         slots.append(slot)

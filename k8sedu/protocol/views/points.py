@@ -6,15 +6,21 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words, say
 from k8sedu.protocol.notation import cut
-from k8sedu.protocol.views.captions import bold, findings, headline, list_causes, summarize_nodes
+from k8sedu.protocol.views.captions import (
+    bold,
+    headline,
+    list_banner_texts,
+    list_causes,
+    summarize_nodes,
+)
 from k8sedu.protocol.views.story import ROUTINE, Row
-from k8sedu.protocol.views.variables import answer_in, changed, culprit, new_state
+from k8sedu.protocol.views.variables import answer_in, culprit, list_changed_variables, new_state
 from k8sedu.stage.animation.story import Point, Role
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.trace import Trace
 
 LEADERS = ("leader", "master", "primary")
-CAMPAIGN = ("", "follower", "candidate")
+MINOR_STATES = ("", "follower", "candidate")
 """Entering one of these states is a detail. Any other new state is an outcome."""
 SLIDE_CAPTION = 110
 """The maximum length of an English caption on a slide. Chinese characters are wider."""
@@ -51,10 +57,10 @@ def _find_role(rows: Sequence[Row], index: int) -> Role | None:
     state = new_state(row).lower()
     if state in LEADERS:
         return "leader"
-    if is_milestone(row) or state not in CAMPAIGN or index == culprit(rows, last):
+    if is_milestone(row) or state not in MINOR_STATES or index == culprit(rows, last):
         return "outcome"
     is_notable = row.step.kind == "message_lost" or row.wording or row.step.detail.get("sent")
-    if is_notable or (row.step.actor and changed(row, row.step.actor)):
+    if is_notable or (row.step.actor and list_changed_variables(row, row.step.actor)):
         return "detail"
     return None
 
@@ -63,7 +69,7 @@ def _describe_row(trace: Trace, row: Row, role: Role) -> Words:
     head = headline(row)
     reasons = []
     if row.step.kind in ("calm", "violation"):
-        reasons = [findings(row)[0], *list_causes(trace, row.step)]
+        reasons = [list_banner_texts(row)[0], *list_causes(trace, row.step)]
     elif role == "ending":
         reasons = [summarize_nodes(row.step)]
     reason = next((text for text in reasons if text != head and any(text)), None)

@@ -18,7 +18,7 @@ from k8sedu.trace import Frozen
 
 PITCH = 28.0
 HEAD = 24.0
-MOST_LINES = 8
+MAX_TRAY_LINES = 8
 DELIVER = Action("deliver", Words("deliver", "送达"))
 DROP = Action("drop", Words("drop", "丢弃"))
 DUPLICATE = Action("duplicate", Words("deliver a copy", "送达一份副本"))
@@ -29,7 +29,11 @@ MENUS = {
     "up": (Action("crash", Words("crash", "崩溃")),),
     "down": (Action("restart", Words("restart", "重启")),),
 }
-LOOKS = {"message": ("arrow", "blue"), "delayed": ("pause", "grey"), "timer": ("clock", "purple")}
+CHIP_STYLES = {
+    "message": ("arrow", "blue"),
+    "delayed": ("pause", "grey"),
+    "timer": ("clock", "purple"),
+}
 
 
 class Chip(NamedTuple):
@@ -44,7 +48,7 @@ class Chip(NamedTuple):
 def tray_height(frames: list[Frozen], width: float) -> float:
     """Return the room that the fullest tray of a film needs."""
     lines = (line + 1 for frame in frames for _, _, line, _ in _place_chips(frame, width))
-    return HEAD + min(max([2, *lines]), MOST_LINES) * PITCH
+    return HEAD + min(max([2, *lines]), MAX_TRAY_LINES) * PITCH
 
 
 def tray_shapes(frame: Frozen, width: float, top: float) -> Iterator[Shape]:
@@ -56,13 +60,13 @@ def tray_shapes(frame: Frozen, width: float, top: float) -> Iterator[Shape]:
         title = Words("No messages in flight, and no timers", "没有在途消息，也没有计时器")
     yield muted_text("tray/title", 4, top + 13, title)
     visible = [
-        (chip, x, line, chip_width) for chip, x, line, chip_width in placed if line < MOST_LINES
+        (chip, x, line, chip_width) for chip, x, line, chip_width in placed if line < MAX_TRAY_LINES
     ]
     if len(visible) < len(placed):
         overflow = say("{count} more", "还有 {count} 个", count=len(placed) - len(visible))
         yield muted_right("tray/more", width - 4, top + 13, overflow)
     for chip, x, line, chip_width in visible:
-        icon, role = LOOKS[chip.menu]
+        icon, role = CHIP_STYLES[chip.menu]
         box = Rect(
             f"{chip.id}/box", 0, 0, chip_width, 24, r=12, fill=f"wash:{role}", stroke=role, width=1
         )

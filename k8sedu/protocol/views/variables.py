@@ -36,7 +36,7 @@ def call_text(call: Frozen) -> str:
     return f"{call.request} → {call.answer}" if "answer" in call else f"{call.request} …"
 
 
-def changed(row: Row, name: str) -> list[str]:
+def list_changed_variables(row: Row, name: str) -> list[str]:
     """Return the variables of a node that a step has changed."""
     old = row.before.expect_frame().nodes[name]
     new = row.step.expect_frame().nodes[name]
@@ -63,7 +63,9 @@ def new_state(row: Row) -> str:
     if name not in nodes or nodes[name].status == "down":
         return ""
     states = (
-        variable for variable in changed(row, name) if _is_state(nodes[name], variable, nodes)
+        variable
+        for variable in list_changed_variables(row, name)
+        if _is_state(nodes[name], variable, nodes)
     )
     return text_in(nodes[name], next(states, ""))
 
@@ -119,7 +121,7 @@ def culprit(rows: Sequence[Row], now: int) -> int:
     return now - 1 if is_sudden else -1
 
 
-def important(trace: Trace, rows: Sequence[Row], names: Sequence[str]) -> list[str]:
+def rank_variables(trace: Trace, rows: Sequence[Row], names: Sequence[str]) -> list[str]:
     """Return the variables to show for nodes of one class, the most important first."""
     nodes = rows[0].step.expect_frame().nodes
     violation = violation_of(trace)
@@ -142,11 +144,12 @@ def important(trace: Trace, rows: Sequence[Row], names: Sequence[str]) -> list[s
         return not is_essential, variable not in read_by_rule, variable not in durable, -last_change
 
     return sorted(
-        (variable for variable in in_order(rows, names) if variable in relevant), key=rank
+        (variable for variable in list_card_variables(rows, names) if variable in relevant),
+        key=rank,
     )
 
 
-def in_order(rows: Sequence[Row], names: Sequence[str]) -> list[str]:
+def list_card_variables(rows: Sequence[Row], names: Sequence[str]) -> list[str]:
     """Return everything that the cards of these nodes can show, in the order of their code."""
     nodes = [row.step.expect_frame().nodes[name] for row in rows for name in names]
     variables = dict.fromkeys(variable for node in nodes for variable in node.texts)
@@ -161,7 +164,7 @@ def _iter_changes(rows: Sequence[Row], names: Sequence[str]) -> Iterator[tuple[s
     for row in rows:
         if row.step.actor in names:
             node = row.step.expect_frame().nodes[row.step.actor]
-            for variable in changed(row, row.step.actor):
+            for variable in list_changed_variables(row, row.step.actor):
                 if not is_hidden(node, variable):
                     yield variable, row.step.index
 

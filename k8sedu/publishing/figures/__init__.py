@@ -45,10 +45,10 @@ def figures() -> dict[str, Draw]:
     }
 
 
-def chosen(names: Iterable[str]) -> dict[str, Draw]:
+def select_figures(names: Iterable[str]) -> dict[str, Draw]:
     """Return the figures with these names, or all figures if there are no names.
 
-    >>> chosen(["no-such.svg"])
+    >>> select_figures(["no-such.svg"])
     Traceback (most recent call last):
         ...
     k8sedu.publishing.figures.FigureError: there is no figure 'no-such.svg', expected one of ...
@@ -64,7 +64,7 @@ def chosen(names: Iterable[str]) -> dict[str, Draw]:
     return {name: all_figures[name] for name in selected_names}
 
 
-def settle(path: Path, draw: Draw, *, check: bool = False) -> Outcome:
+def update_figure(path: Path, draw: Draw, *, check: bool = False) -> Outcome:
     """Draw a figure and write its file. With `check`, only compare the drawing with the file."""
     from matplotlib import style  # `k8sedu figures --help` must not wait for it
 
@@ -81,7 +81,7 @@ def settle(path: Path, draw: Draw, *, check: bool = False) -> Outcome:
     return "written"
 
 
-def titled(title: str, draw: Draw) -> Draw:
+def add_svg_title(title: str, draw: Draw) -> Draw:
     """Return the figure with a title element for screen readers and search engines."""
 
     def draw_with_title() -> str:

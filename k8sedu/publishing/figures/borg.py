@@ -10,7 +10,7 @@ from k8sedu import borg
 from k8sedu.borg.master.polling import Load, load, loads
 from k8sedu.borg.views import architecture_film, film, polling_chart, recovery_timeline
 from k8sedu.language import Words
-from k8sedu.publishing.figures import titled
+from k8sedu.publishing.figures import add_svg_title
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.svg import still
 from k8sedu.trace import Trace
@@ -24,7 +24,7 @@ def run() -> Trace:
 
 
 @cache
-def crowded() -> Trace:
+def simulate_crowded_cell() -> Trace:
     """Return a run in which production jobs arrive at four machines full of batch work."""
     machines = [
         Machine(f"m{number}", Resources.of(cpu="8", memory="32Gi", gpu="2"))
@@ -59,7 +59,7 @@ def preemption(language: str) -> str:
     """Draw a production task that replaces batch work: scores, reasons, and the outlines of the
     evicted tasks.
     """
-    document = film(crowded(), language=language)
+    document = film(simulate_crowded_cell(), language=language)
     frame = [frame for frame in document.frames if frame.kind == "preempt"][-1]
     return still(
         frame.scene,
@@ -70,7 +70,7 @@ def preemption(language: str) -> str:
 
 
 @cache
-def polled() -> tuple[Load, ...]:
+def measure_polling_loads() -> tuple[Load, ...]:
     """Return the load from polling the same thousand machines, without link shards and with
     different numbers of them.
     """
@@ -94,20 +94,20 @@ def failovers() -> str:
 
 
 FIGURES = {
-    "borg-architecture.svg": titled(
+    "borg-architecture.svg": add_svg_title(
         "Borg: five replicas with one log, link shards, borglets", partial(architecture, "en")
     ),
-    "borg-architecture-zh.svg": titled(
+    "borg-architecture-zh.svg": add_svg_title(
         "Borg 架构：共用一份日志的五个副本、链接分片、borglet", partial(architecture, "zh")
     ),
-    "borg-preemption.svg": titled(
+    "borg-preemption.svg": add_svg_title(
         "A production task preempts batch work", partial(preemption, "en")
     ),
-    "borg-preemption-zh.svg": titled("生产任务取代批处理任务", partial(preemption, "zh")),
-    "borg-polling.svg": titled(
+    "borg-preemption-zh.svg": add_svg_title("生产任务取代批处理任务", partial(preemption, "zh")),
+    "borg-polling.svg": add_svg_title(
         "The cost of a polling round for link shards and master",
-        lambda: charts.svg(polling_chart(polled(), language="en")),
+        lambda: charts.svg(polling_chart(measure_polling_loads(), language="en")),
     ),
-    "borg-recovery.svg": titled("The phases of a failover", failovers),
+    "borg-recovery.svg": add_svg_title("The phases of a failover", failovers),
 }
 """File name → the function that draws it."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.rendering.svg import still
 from k8sedu.stage.scenes.scene import Scene
@@ -137,7 +137,7 @@ def homework() -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "manual-parts.svg": titled("Script, run, view, animation, lab, lesson and deck", parts),
-    "manual-architecture.svg": titled("The architecture of k8sedu", architecture),
-    "manual-homework.svg": titled("The files and commands of one assignment", homework),
+    "manual-parts.svg": add_svg_title("Script, run, view, animation, lab, lesson and deck", parts),
+    "manual-architecture.svg": add_svg_title("The architecture of k8sedu", architecture),
+    "manual-homework.svg": add_svg_title("The files and commands of one assignment", homework),
 }

@@ -9,7 +9,7 @@ from functools import cache, partial
 from k8sedu import docker
 from k8sedu.docker import views
 from k8sedu.language import Words
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.svg import still
 from k8sedu.trace import Trace
@@ -22,13 +22,13 @@ def peers() -> Trace:
 
 
 @cache
-def crowd() -> Trace:
+def simulate_port_conflicts() -> Trace:
     """Return a run with port conflicts: forty users each want a container on its usual ports."""
     return docker.simulate(containers=40, insist=True, every_ms=100, seed=7)
 
 
 @cache
-def swap() -> Trace:
+def simulate_address_reuse() -> Trace:
     """Return a run in which containers stop, start, and crash with their host; each address is
     assigned to the first container that requests one.
     """
@@ -68,7 +68,7 @@ def port_mapping(language: str) -> str:
     return _draw_packet("hop", "PREROUTING", "outside", title, language)
 
 
-def neighbours(language: str) -> str:
+def draw_bridge_request(language: str) -> str:
     """Draw a request between two containers, which passes over the bridge but through none of the
     host's rules.
     """
@@ -81,7 +81,7 @@ def neighbours(language: str) -> str:
     )
 
 
-def way_out(language: str) -> str:
+def draw_outbound_request(language: str) -> str:
     """Draw a request from a container to the outside, which leaves the host with the host's address
     as its source.
     """
@@ -95,29 +95,31 @@ def way_out(language: str) -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "docker-port-mapping.svg": titled(
+    "docker-port-mapping.svg": add_svg_title(
         "The host forwards port 8051 to port 7051 of the second peer", partial(port_mapping, "en")
     ),
-    "docker-port-mapping-zh.svg": titled(
+    "docker-port-mapping-zh.svg": add_svg_title(
         "访问宿主机 8051 端口的数据包被引到第二个 peer 的 7051 端口", partial(port_mapping, "zh")
     ),
-    "docker-between-containers.svg": titled(
-        "Between containers: over the bridge, without any rule", partial(neighbours, "en")
+    "docker-between-containers.svg": add_svg_title(
+        "Between containers: over the bridge, without any rule", partial(draw_bridge_request, "en")
     ),
-    "docker-between-containers-zh.svg": titled(
-        "容器经由网桥直接访问相邻的容器，不经过任何规则", partial(neighbours, "zh")
+    "docker-between-containers-zh.svg": add_svg_title(
+        "容器经由网桥直接访问相邻的容器，不经过任何规则", partial(draw_bridge_request, "zh")
     ),
-    "docker-way-out.svg": titled(
-        "A packet leaves a container with its host's address", partial(way_out, "en")
+    "docker-way-out.svg": add_svg_title(
+        "A packet leaves a container with its host's address", partial(draw_outbound_request, "en")
     ),
-    "docker-way-out-zh.svg": titled("数据包以宿主机的地址离开容器", partial(way_out, "zh")),
-    "docker-growth.svg": titled(
+    "docker-way-out-zh.svg": add_svg_title(
+        "数据包以宿主机的地址离开容器", partial(draw_outbound_request, "zh")
+    ),
+    "docker-growth.svg": add_svg_title(
         "Table rows, rules and conflicts by number of containers on one host",
-        lambda: charts.svg(views.growth_chart(crowd(), language="en")),
+        lambda: charts.svg(views.growth_chart(simulate_port_conflicts(), language="en")),
     ),
-    "docker-addresses.svg": titled(
+    "docker-addresses.svg": add_svg_title(
         "Which container had which address, and when",
-        lambda: charts.svg(views.address_timeline(swap(), language="en")),
+        lambda: charts.svg(views.address_timeline(simulate_address_reuse(), language="en")),
     ),
 }
 """File name → figure. Matplotlib charts are only in English, because their text becomes outlines,

@@ -11,15 +11,15 @@ from k8sedu.etcd import views
 from k8sedu.etcd.api import WatchCreateRequest
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.lab import lease_plans
-from k8sedu.etcd.lab.leases import opened
+from k8sedu.etcd.lab.leases import simulate_lease_plan
 from k8sedu.etcd.lab.store import SCENES
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.views.api_scene import Call, Card, api_scene
-from k8sedu.etcd.views.member.ways import A_WRITE
+from k8sedu.etcd.views.member.routes import A_WRITE
 from k8sedu.etcd.views.requests.film import request_film
 from k8sedu.etcd.views.term_revision.scene import term_revision_scene
 from k8sedu.language import Words
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.svg import still
 from k8sedu.trace import Trace
@@ -112,7 +112,7 @@ TXN = (
 
 def lease(language: str) -> str:
     """Draw a lease that a new leader resets before it expires, beside one that is renewed."""
-    frame = views.lease_film(opened(lease_plans.SCENES["reset"][1])).frames[-1]
+    frame = views.lease_film(simulate_lease_plan(lease_plans.SCENES["reset"][1])).frames[-1]
     return still(frame.scene, frame.time_us, language=language)
 
 
@@ -340,56 +340,60 @@ def wal(language: str) -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "etcd-revision-and-key.svg": titled(
+    "etcd-revision-and-key.svg": add_svg_title(
         "A read at revision 5 finds value1 after value2 was put", partial(revision_and_key, "en")
     ),
-    "etcd-revision-and-key-zh.svg": titled(
+    "etcd-revision-and-key-zh.svg": add_svg_title(
         "写入 value2 之后，按修订版本 5 仍能读到 value1", partial(revision_and_key, "zh")
     ),
-    "etcd-two-trees.svg": titled(
+    "etcd-two-trees.svg": add_svg_title(
         "The key index and the store after a compaction", partial(trees, "en")
     ),
-    "etcd-two-trees-zh.svg": titled("压缩之后的键索引与存储", partial(trees, "zh")),
-    "etcd-term-and-revision.svg": titled(
+    "etcd-two-trees-zh.svg": add_svg_title("压缩之后的键索引与存储", partial(trees, "zh")),
+    "etcd-term-and-revision.svg": add_svg_title(
         "Terms and revisions of a real cluster whose leader was killed repeatedly",
         partial(term_and_revision, "en"),
     ),
-    "etcd-term-and-revision-zh.svg": titled(
+    "etcd-term-and-revision-zh.svg": add_svg_title(
         "反复杀掉领导者的真实集群：任期与修订版本", partial(term_and_revision, "zh")
     ),
-    "etcd-api.svg": titled("The calls of the etcd API, each with a response", partial(api, "en")),
-    "etcd-api-zh.svg": titled("etcd API 的各种请求及其答复", partial(api, "zh")),
-    "etcd-member.svg": titled(
+    "etcd-api.svg": add_svg_title(
+        "The calls of the etcd API, each with a response", partial(api, "en")
+    ),
+    "etcd-api-zh.svg": add_svg_title("etcd API 的各种请求及其答复", partial(api, "zh")),
+    "etcd-member.svg": add_svg_title(
         "The path of a write through a member: API, Raft, WAL, store", partial(member, "en")
     ),
-    "etcd-member-zh.svg": titled("一次写入经过成员的 API、Raft、WAL 与存储", partial(member, "zh")),
-    "etcd-wal.svg": titled(
+    "etcd-member-zh.svg": add_svg_title(
+        "一次写入经过成员的 API、Raft、WAL 与存储", partial(member, "zh")
+    ),
+    "etcd-wal.svg": add_svg_title(
         "A write-ahead log as records and bytes, with a torn tail", partial(wal, "en")
     ),
-    "etcd-wal-zh.svg": titled("预写日志的记录与字节，尾部残缺", partial(wal, "zh")),
-    "etcd-requests.svg": titled(
+    "etcd-wal-zh.svg": add_svg_title("预写日志的记录与字节，尾部残缺", partial(wal, "zh")),
+    "etcd-requests.svg": add_svg_title(
         "What two clients asked and heard, beside the committed values", draw_fencing
     ),
-    "etcd-watch.svg": titled(
+    "etcd-watch.svg": add_svg_title(
         "What two watchers received, and when",
         lambda: charts.svg(views.watch_lanes(cluster(), language="en")),
     ),
-    "etcd-lease.svg": titled(
+    "etcd-lease.svg": add_svg_title(
         "The remaining TTL of two leases: KeepAlives, the reset by a new leader, and an expiry",
         partial(lease, "en"),
     ),
-    "etcd-lease-zh.svg": titled(
+    "etcd-lease-zh.svg": add_svg_title(
         "两个租约的剩余 TTL：续约、新领导者的重置，以及过期", partial(lease, "zh")
     ),
-    "etcd-lease-timeline.svg": titled(
+    "etcd-lease-timeline.svg": add_svg_title(
         "Two leases, one of which expires",
         lambda: charts.svg(views.lease_timeline(leases(), language="en")),
     ),
-    "etcd-txn.svg": titled(
+    "etcd-txn.svg": add_svg_title(
         "A transaction as if, then, else, with the data that its comparisons saw",
         partial(transaction, "en"),
     ),
-    "etcd-txn-zh.svg": titled(
+    "etcd-txn-zh.svg": add_svg_title(
         "以 if、then、else 表示的事务，以及比较时看到的数据", partial(transaction, "zh")
     ),
 }

@@ -10,7 +10,7 @@ from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.views import cycle_film, preemption_film
 from k8sedu.kube.views.cluster.scene import cluster_scene
 from k8sedu.language import Words
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.rendering.svg import still
 
 
@@ -113,30 +113,32 @@ def journey(language: str) -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "kube-journey.svg": titled(
+    "kube-journey.svg": add_svg_title(
         "A Pod's journey: the scheduler binds it to a node", partial(journey, "en")
     ),
-    "kube-journey-zh.svg": titled("Pod 的旅程：调度器把它绑定到节点", partial(journey, "zh")),
-    "kube-architecture.svg": titled(
+    "kube-journey-zh.svg": add_svg_title(
+        "Pod 的旅程：调度器把它绑定到节点", partial(journey, "zh")
+    ),
+    "kube-architecture.svg": add_svg_title(
         "Kubernetes: all components talk to the API server, and only the API server talks to etcd",
         partial(architecture, "en"),
     ),
-    "kube-architecture-zh.svg": titled(
+    "kube-architecture-zh.svg": add_svg_title(
         "Kubernetes 架构：所有组件只和 API 服务器打交道，只有它访问 etcd",
         partial(architecture, "zh"),
     ),
-    "kube-cycle.svg": titled(
+    "kube-cycle.svg": add_svg_title(
         "A Pod's scheduling cycle: filters remove nodes, scores add up, one node is selected",
         partial(cycle, "en"),
     ),
-    "kube-cycle-zh.svg": titled(
+    "kube-cycle-zh.svg": add_svg_title(
         "一个 Pod 的调度：过滤淘汰节点，得分逐项累加，选中其一", partial(cycle, "zh")
     ),
-    "kube-preemption.svg": titled(
+    "kube-preemption.svg": add_svg_title(
         "Preemption: which Pods would be evicted on each node, and which node is selected",
         partial(preemption, "en"),
     ),
-    "kube-preemption-zh.svg": titled(
+    "kube-preemption-zh.svg": add_svg_title(
         "抢占：每个节点上要驱逐哪些 Pod，最终选中哪个节点", partial(preemption, "zh")
     ),
 }

@@ -7,8 +7,8 @@ from typing import Any
 
 from k8sedu import Say, Trace, Words, kube, raft
 from k8sedu.homework.judges.controllers import DEFINITION
-from k8sedu.publishing.figures import Draw, titled
-from k8sedu.stage.export.formats import FORMATS, exported
+from k8sedu.publishing.figures import Draw, add_svg_title
+from k8sedu.stage.export.formats import FORMATS, export_to_bytes
 from k8sedu.stage.export.options import Options
 from k8sedu.stage.plots import charts
 from k8sedu.stage.widgets.player import Player
@@ -63,7 +63,7 @@ def _play_split_vote() -> Player:
 
 def _export_animated_svg(player: Player, language: str) -> str:
     options = Options(language=language, theme="light", width=README_WIDTH)
-    return exported(player.film, FORMATS[".svg"], options).decode()
+    return export_to_bytes(player.film, FORMATS[".svg"], options).decode()
 
 
 def moving_election(language: str = "en") -> str:
@@ -160,20 +160,22 @@ def _draw_last_step(player: Player, kind: str = "") -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "manual-election.svg": titled("Raft: a split vote, then a new leader", moving_election),
-    "manual-walkthrough.svg": titled(
+    "manual-election.svg": add_svg_title("Raft: a split vote, then a new leader", moving_election),
+    "manual-walkthrough.svg": add_svg_title(
         "Raft: an election, sentence by sentence", partial(moving_walkthrough, "en")
     ),
-    "manual-walkthrough-zh.svg": titled(
+    "manual-walkthrough-zh.svg": add_svg_title(
         "Raft：逐句讲解一次选举", partial(moving_walkthrough, "zh")
     ),
-    "manual-explained.svg": titled("A walkthrough: n1 wins term 2", explained_takeover),
-    "manual-terms.svg": titled("Raft: the term of each server over time", takeover_terms),
-    "manual-slide.svg": titled("A split vote on a slide", slide),
-    "manual-takeover.svg": titled("Raft: n5 crashes, and n1 wins term 2", takeover),
-    "manual-partition.svg": titled("Raft: a server returns with a higher term", partition),
-    "manual-situation.svg": titled("Raft: five logs, and who can be elected", situation),
-    "manual-rollout.svg": titled("Kubernetes: a rolling update", rollout),
-    "manual-controller.svg": titled("Kubernetes: a controller replaces deleted Pods", controller),
-    "manual-practice.svg": titled("Kubernetes: a practice task", practice),
+    "manual-explained.svg": add_svg_title("A walkthrough: n1 wins term 2", explained_takeover),
+    "manual-terms.svg": add_svg_title("Raft: the term of each server over time", takeover_terms),
+    "manual-slide.svg": add_svg_title("A split vote on a slide", slide),
+    "manual-takeover.svg": add_svg_title("Raft: n5 crashes, and n1 wins term 2", takeover),
+    "manual-partition.svg": add_svg_title("Raft: a server returns with a higher term", partition),
+    "manual-situation.svg": add_svg_title("Raft: five logs, and who can be elected", situation),
+    "manual-rollout.svg": add_svg_title("Kubernetes: a rolling update", rollout),
+    "manual-controller.svg": add_svg_title(
+        "Kubernetes: a controller replaces deleted Pods", controller
+    ),
+    "manual-practice.svg": add_svg_title("Kubernetes: a practice task", practice),
 }

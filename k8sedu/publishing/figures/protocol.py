@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu import protocol
 from k8sedu.protocol.examples import lock
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 
 
 def stale_write() -> str:
@@ -14,5 +14,7 @@ def stale_write() -> str:
 
 
 FIGURES: dict[str, Draw] = {
-    "protocol-stale-write.svg": titled("A client writes after its lease has expired", stale_write),
+    "protocol-stale-write.svg": add_svg_title(
+        "A client writes after its lease has expired", stale_write
+    ),
 }

@@ -14,7 +14,7 @@ from matplotlib.figure import Figure
 
 from k8sedu import raft
 from k8sedu.language import Words
-from k8sedu.publishing.figures import titled
+from k8sedu.publishing.figures import add_svg_title
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.papers.figures import FIGURE_7, FIGURE_7_TERM
 from k8sedu.raft.sim.experiments import fig16
@@ -64,7 +64,7 @@ def election_strip(language: str) -> str:
     """Draw an election in four pictures."""
     title = Words("A leader fails, a new leader is elected", "旧领导者失联，新领导者当选")
     document = film(election(), title=title, start_ms=899, language=language)
-    return film_strip(document, telling_steps(document), columns=2, language=language)
+    return film_strip(document, find_key_steps(document), columns=2, language=language)
 
 
 def takeover_strip(language: str) -> str:
@@ -73,11 +73,11 @@ def takeover_strip(language: str) -> str:
         "When a leader crashes, the others elect a new one", "领导者崩溃后，其余服务器选出新领导者"
     )
     document = film(election(), title=title, start_ms=899, language=language)
-    crash, _, victory, _ = telling_steps(document)
+    crash, _, victory, _ = find_key_steps(document)
     return film_strip(document, [crash, victory], columns=2, language=language)
 
 
-def telling_steps(document: Document) -> list[int]:
+def find_key_steps(document: Document) -> list[int]:
     """Return four steps of the film: the crash, the first vote, the majority, and the new leader's
     first committed entry.
     """
@@ -131,43 +131,43 @@ def lanes() -> str:
 
 
 FIGURES = {
-    "raft-roles.svg": titled(
+    "raft-roles.svg": add_svg_title(
         "The roles of a Raft server and all transitions between them", partial(roles, "en")
     ),
-    "raft-roles-zh.svg": titled("Raft 服务器的角色及其转换", partial(roles, "zh")),
-    "raft-election.svg": titled(
+    "raft-roles-zh.svg": add_svg_title("Raft 服务器的角色及其转换", partial(roles, "zh")),
+    "raft-election.svg": add_svg_title(
         "Five servers elect a new leader after the old one crashed",
         partial(election_strip, "en"),
     ),
-    "raft-election-zh.svg": titled(
+    "raft-election-zh.svg": add_svg_title(
         "领导者崩溃后，五台服务器选出新领导者", partial(election_strip, "zh")
     ),
-    "raft-takeover.svg": titled(
+    "raft-takeover.svg": add_svg_title(
         "The leader of five servers crashes, and another server wins the election",
         partial(takeover_strip, "en"),
     ),
-    "raft-log-repair.svg": titled(
+    "raft-log-repair.svg": add_svg_title(
         "A new leader repairs every log (Figure 7)", partial(log_repair_of_figure_7, "en")
     ),
-    "raft-log-repair-zh.svg": titled(
+    "raft-log-repair-zh.svg": add_svg_title(
         "新领导者修复所有日志（图 7）", partial(log_repair_of_figure_7, "zh")
     ),
-    "raft-figure8.svg": titled(
+    "raft-figure8.svg": add_svg_title(
         "Stored on a majority is not yet committed (Figure 8)",
         lambda: figure_8(language="en").svg(),
     ),
-    "raft-figure8-zh.svg": titled(
+    "raft-figure8-zh.svg": add_svg_title(
         "存到多数，还不等于已提交（图 8）", lambda: figure_8(language="zh").svg()
     ),
-    "raft-fig16.svg": titled(
+    "raft-fig16.svg": add_svg_title(
         "Election times for nine ranges of timeouts, ours and the paper's (Figure 16)", figure_16
     ),
-    "raft-term-timeline.svg": titled(
+    "raft-term-timeline.svg": add_svg_title(
         "Roles and terms of five servers",
         lambda: charts.svg(term_timeline(busy_run(), language="en")),
     ),
-    "raft-message-lanes.svg": titled("Every message of one election", lanes),
-    "raft-commit-timeline.svg": titled(
+    "raft-message-lanes.svg": add_svg_title("Every message of one election", lanes),
+    "raft-commit-timeline.svg": add_svg_title(
         "The commit index of each server",
         lambda: charts.svg(commit_timeline(busy_run(), language="en")),
     ),

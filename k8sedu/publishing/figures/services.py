@@ -10,7 +10,7 @@ from random import Random
 from k8sedu.kube.api import manifest
 from k8sedu.kube.proxy import MODES, Packet, ProxyCluster, ProxyNode, Walk, route, views
 from k8sedu.language import Words
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.rendering.svg import still
 
 CLUSTER = """---
@@ -113,27 +113,29 @@ TITLES = {
     "request": Words("One request finds its Pod", "一个请求如何找到它的 Pod"),
 }
 FIGURES: dict[str, Draw] = {
-    "service-balancing.svg": titled(
+    "service-balancing.svg": add_svg_title(
         "Service load balancing: two entry points, and rules choose a Pod for both",
         partial(balancing, "en"),
     ),
-    "service-balancing-zh.svg": titled(
+    "service-balancing-zh.svg": add_svg_title(
         "Service 的负载均衡：两个入口，一个选择，kube-proxy 不转发数据包", partial(balancing, "zh")
     ),
-    "service-endpoint-pod.svg": titled(
+    "service-endpoint-pod.svg": add_svg_title(
         "Service, endpoints and Pods: which Pods are selected, and which receive requests",
         partial(relation, "en"),
     ),
-    "service-endpoint-pod-zh.svg": titled(
+    "service-endpoint-pod-zh.svg": add_svg_title(
         "Service、端点与 Pod：选择器选出 Pod，控制器记下地址", partial(relation, "zh")
     ),
-    "service-modes.svg": titled(
+    "service-modes.svg": add_svg_title(
         "The same packet in four modes of kube-proxy", partial(modes, "en")
     ),
-    "service-modes-zh.svg": titled("同一个数据包在 kube-proxy 的四种模式下", partial(modes, "zh")),
-    "service-request.svg": titled(
+    "service-modes-zh.svg": add_svg_title(
+        "同一个数据包在 kube-proxy 的四种模式下", partial(modes, "zh")
+    ),
+    "service-request.svg": add_svg_title(
         "One request finds its pod, rule by rule", partial(request, "en")
     ),
-    "service-request-zh.svg": titled("一个请求逐条规则找到它的 Pod", partial(request, "zh")),
+    "service-request-zh.svg": add_svg_title("一个请求逐条规则找到它的 Pod", partial(request, "zh")),
 }
 """File name → figure."""

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from k8sedu import borg, etcd, raft
 from k8sedu.etcd.lab.store import SCENES
 from k8sedu.kube import proxy
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.sim.network import Network
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.widgets.player import Player
@@ -64,10 +64,12 @@ def _draw_last_step(player: Player, is_wanted: Callable[[Frame], bool] = bool) -
 
 
 FIGURES: dict[str, Draw] = {
-    "six-election.svg": titled("Raft: a split vote, then a new leader", election),
-    "six-term-revision.svg": titled("etcd: term, revision and log index", term_and_revision),
-    "six-two-trees.svg": titled("etcd: one read walks two trees", two_trees),
-    "six-lease.svg": titled("etcd: a new leader resets every lease", lease),
-    "six-scheduling.svg": titled("Borg: feasibility checking, scoring and preemption", scheduling),
-    "six-service.svg": titled("Kubernetes: one address leads to the ready Pods", service),
+    "six-election.svg": add_svg_title("Raft: a split vote, then a new leader", election),
+    "six-term-revision.svg": add_svg_title("etcd: term, revision and log index", term_and_revision),
+    "six-two-trees.svg": add_svg_title("etcd: one read walks two trees", two_trees),
+    "six-lease.svg": add_svg_title("etcd: a new leader resets every lease", lease),
+    "six-scheduling.svg": add_svg_title(
+        "Borg: feasibility checking, scoring and preemption", scheduling
+    ),
+    "six-service.svg": add_svg_title("Kubernetes: one address leads to the ready Pods", service),
 }

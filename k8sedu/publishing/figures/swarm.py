@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache, partial
 
 from k8sedu import swarm
-from k8sedu.publishing.figures import Draw, titled
+from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.plots import charts
 from k8sedu.stage.rendering.svg import still
 from k8sedu.swarm import views
@@ -29,7 +29,7 @@ def bad_update() -> Trace:
 
 
 @cache
-def lonely() -> Trace:
+def simulate_lost_quorum() -> Trace:
     """Return a run in which two of three managers and a node fail, and one manager comes back."""
     faults = [
         "at 10000 crash manager-1",
@@ -40,7 +40,7 @@ def lonely() -> Trace:
     return swarm.simulate_services([WEB], faults=faults, duration_ms=100_000)
 
 
-def paused(language: str) -> str:
+def draw_paused_update(language: str) -> str:
     """Draw the service with half of its tasks updated."""
     film = views.update_film(bad_update())
     updates = bad_update().where("update_status")
@@ -67,53 +67,55 @@ def strategies(strategy: str, language: str) -> str:
 
 def leaderless(language: str) -> str:
     """Draw a cluster that has lost two of its managers: its tasks keep running."""
-    film = views.film(lonely())
+    film = views.film(simulate_lost_quorum())
     frame = next(frame for frame in film.frames if frame.kind == "machine_down")
     return still(frame.scene, title=film.title, language=language)
 
 
 FIGURES: dict[str, Draw] = {
-    "swarm-spread.svg": titled(
+    "swarm-spread.svg": add_svg_title(
         "Containers placed by classic Swarm's spread strategy", partial(strategies, "spread", "en")
     ),
-    "swarm-spread-zh.svg": titled(
+    "swarm-spread-zh.svg": add_svg_title(
         "经典 Swarm 的 spread 策略下的容器", partial(strategies, "spread", "zh")
     ),
-    "swarm-binpack.svg": titled(
+    "swarm-binpack.svg": add_svg_title(
         "The same containers placed by binpack", partial(strategies, "binpack", "en")
     ),
-    "swarm-binpack-zh.svg": titled(
+    "swarm-binpack-zh.svg": add_svg_title(
         "binpack 策略下的同样的容器", partial(strategies, "binpack", "zh")
     ),
-    "swarm-update.svg": titled(
-        "A rolling update that paused at the first failure", partial(paused, "en")
+    "swarm-update.svg": add_svg_title(
+        "A rolling update that paused at the first failure", partial(draw_paused_update, "en")
     ),
-    "swarm-update-zh.svg": titled("在第一次失败时暂停的滚动更新", partial(paused, "zh")),
-    "swarm-mesh.svg": titled(
+    "swarm-update-zh.svg": add_svg_title(
+        "在第一次失败时暂停的滚动更新", partial(draw_paused_update, "zh")
+    ),
+    "swarm-mesh.svg": add_svg_title(
         "A request enters the routing mesh at one node and is forwarded to another",
         partial(mesh, "en"),
     ),
-    "swarm-mesh-zh.svg": titled(
+    "swarm-mesh-zh.svg": add_svg_title(
         "请求从一个节点进入路由网格，再转到另一个节点", partial(mesh, "zh")
     ),
-    "swarm-managers.svg": titled(
+    "swarm-managers.svg": add_svg_title(
         "Two of three managers have failed, and every task on a working node keeps running",
         partial(leaderless, "en"),
     ),
-    "swarm-managers-zh.svg": titled(
+    "swarm-managers-zh.svg": add_svg_title(
         "三个管理节点中有两个失效，正常节点上的任务继续运行", partial(leaderless, "zh")
     ),
-    "swarm-versions.svg": titled(
+    "swarm-versions.svg": add_svg_title(
         "The running versions: update, pause, rollback",
         lambda: charts.svg(views.version_timeline(bad_update(), "web", language="en")),
     ),
-    "swarm-slots.svg": titled(
+    "swarm-slots.svg": add_svg_title(
         "The tasks of each slot",
         lambda: charts.svg(views.slot_timeline(bad_update(), "web", language="en")),
     ),
-    "swarm-reigns.svg": titled(
+    "swarm-reigns.svg": add_svg_title(
         "Which manager leads, and when none does",
-        lambda: charts.svg(views.manager_timeline(lonely(), language="en")),
+        lambda: charts.svg(views.manager_timeline(simulate_lost_quorum(), language="en")),
     ),
 }
 """File name → figure. Matplotlib charts are only in English, because their text becomes outlines,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from k8sedu import Say, raft
-from k8sedu.publishing.figures import Draw, titled
-from k8sedu.stage.export.formats import FORMATS, exported
+from k8sedu.publishing.figures import Draw, add_svg_title
+from k8sedu.stage.export.formats import FORMATS, export_to_bytes
 from k8sedu.stage.export.options import Options
 
 SENTENCES = (
@@ -22,9 +22,11 @@ def export_election() -> str:
     """Export the walkthrough as an animated SVG."""
     run = raft.simulate("at 0ms timeout n1; at 350ms crash n1", size=3)
     options = Options(language="en", theme="light", width=680)
-    return exported(run.walkthrough(SENTENCES).film, FORMATS[".svg"], options).decode()
+    return export_to_bytes(run.walkthrough(SENTENCES).film, FORMATS[".svg"], options).decode()
 
 
 FIGURES: dict[str, Draw] = {
-    "guide-walkthrough.svg": titled("Raft: an election, one sentence at a time", export_election)
+    "guide-walkthrough.svg": add_svg_title(
+        "Raft: an election, one sentence at a time", export_election
+    )
 }

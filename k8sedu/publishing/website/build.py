@@ -38,34 +38,34 @@ from k8sedu.host.files import write_whole
 from k8sedu.host.processes import pool
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.markup.prose import html_of
-from k8sedu.outputs.fingerprints import digest, tools
+from k8sedu.outputs.fingerprints import digest, digest_installation
 from k8sedu.publishing import generate
 from k8sedu.publishing.website import front, hosting, online
 from k8sedu.publishing.website.build_cache import Record, key_of
-from k8sedu.publishing.website.hosting import NOWHERE, Host
+from k8sedu.publishing.website.hosting import UNKNOWN_HOST, Host
 from k8sedu.publishing.website.outline import (
     Entry,
     build_redirects,
     entries,
     folder_of,
-    place,
-    selected,
+    language_folder,
+    select_entries,
 )
-from k8sedu.publishing.website.shared_files import apart
-from k8sedu.slides.build import Order, made
+from k8sedu.publishing.website.shared_files import extract_shared_files
+from k8sedu.slides.build import DeckOptions, render_notebook_deck
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.web.live import bundle
 from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.notebook import read
-from k8sedu.web.pages.page import Surroundings, linked, page_of, whole
+from k8sedu.web.pages.page import Surroundings, page_of, render_full_page, rewrite_notebook_links
 
 GLOSSARY_PAGE = "glossary.html"
-FORMER = "former addresses"
+REDIRECTS_RECORD = "former addresses"
 """The name under which the record of a site lists its redirects."""
 HOME = Words("Contents", "目录")
 SLIDES = Words("Slides", "幻灯片")
 PLANNED = Words("planned", "筹备中")
-OTHER = Words("中文", "English")
+OTHER_LANGUAGE = Words("中文", "English")
 SKIP = Words("Skip to content", "跳到正文")
 LESSON_LIST = Words("All lessons", "全部课程")
 CLASS = Words("For a class", "给一个班上课")
@@ -91,7 +91,7 @@ class Task(NamedTuple):
     """The file name of each notebook → its page, for rewriting links."""
     measured: bool
     """Whether a browser measures the slides."""
-    host: Host = NOWHERE
+    host: Host = UNKNOWN_HOST
 
     @property
     def name(self) -> str:
@@ -123,7 +123,7 @@ def build(
     python: str = "",
     address: str = "",
     compressed: bool = False,
-    told: Callable[[int, int], None] = lambda done, of: None,  # noqa: ARG005 (nobody listens)
+    on_progress: Callable[[int, int], None] = lambda done, of: None,  # noqa: ARG005 (nobody listens)
 ) -> list[str]:
     """Write the site, and return remarks for its authors.
 
@@ -138,7 +138,7 @@ def build(
             as animations.
         address: the address of the site on the web, for its sitemap and its preview picture.
         compressed: whether to write a compressed copy of each file, for servers that send it.
-        told: called with the number of finished notebooks and of all notebooks.
+        on_progress: called with the number of finished notebooks and of all notebooks.
     """
     course = entries() if course is None else course
     host = Host(address, has_preview=measured)
@@ -154,16 +154,16 @@ def build(
     remarks = {name: record.remarks(name, key) for name, key in keys.items()}
     changed = [task for task in tasks if remarks[task.name] is None]
     cached_count = len(tasks) - len(changed)
-    told(cached_count, len(tasks))
+    on_progress(cached_count, len(tasks))
     results = zip(changed, _run_tasks(changed, jobs), strict=True)
     for done, (task, result) in enumerate(results, start=cached_count + 1):
         record.add(task.name, keys[task.name], result.paths, result.remarks)
         remarks[task.name] = result.remarks
-        told(done, len(tasks))
+        on_progress(done, len(tasks))
     start_pages = _write_start_pages(folder, course, record, host, is_live=bool(python))
     shared = [python] if python in record.pages else []
     redirect_paths = _write_redirects(folder, course, record)
-    paths = record.tidy([*keys, *start_pages, *shared, FORMER])
+    paths = record.tidy([*keys, *start_pages, *shared, REDIRECTS_RECORD])
     if address:
         sitemap_paths = [path for path in paths if path not in redirect_paths]
         write_whole(folder / hosting.SITEMAP, hosting.sitemap(sitemap_paths, address))
@@ -178,10 +178,10 @@ def _write_redirects(folder: Path, course: Sequence[Entry], record: Record) -> l
     """Write the pages at the former addresses of lessons, and return their paths."""
     pages = build_redirects(course)
     key = key_of(Path(), list(pages))
-    if record.remarks(FORMER, key) is None:
+    if record.remarks(REDIRECTS_RECORD, key) is None:
         for path, page in pages.items():
             write_whole(folder / path, page)
-        record.add(FORMER, key, pages)
+        record.add(REDIRECTS_RECORD, key, pages)
     return list(pages)
 
 
@@ -194,9 +194,9 @@ def write_python(folder: Path, pyodide: Path | None = None) -> str:
         pyodide: a folder with Pyodide and NumPy, whose files may have changed since then.
     """
     record = Record(folder)
-    if pyodide or record.remarks(bundle.NAME, tools()) is None:
+    if pyodide or record.remarks(bundle.NAME, digest_installation()) is None:
         bundle.write_python(folder, pyodide)
-        record.add(bundle.NAME, tools(), [bundle.NAME, bundle.KUBE])
+        record.add(bundle.NAME, digest_installation(), [bundle.NAME, bundle.KUBE])
     return bundle.NAME
 
 
@@ -227,15 +227,15 @@ def _write_start_pages(
         names += pages
     if host.address and host.has_preview:
         names.append(hosting.PREVIEW)
-        if record.remarks(hosting.PREVIEW, tools()) is None:
+        if record.remarks(hosting.PREVIEW, digest_installation()) is None:
             write_whole(folder / hosting.PREVIEW, hosting.preview())
-            record.add(hosting.PREVIEW, tools(), [hosting.PREVIEW])
+            record.add(hosting.PREVIEW, digest_installation(), [hosting.PREVIEW])
     return names
 
 
 def publish(page: str, site: Path, path: str, *, about: str, host: Host) -> list[str]:
     """Write a page with its description to a site, and return the paths of its files."""
-    page, paths = apart(hosting.described(page, about, path, host), site, path)
+    page, paths = extract_shared_files(hosting.add_meta_tags(page, about, path, host), site, path)
     (site / path).parent.mkdir(parents=True, exist_ok=True)
     write_whole(site / path, page)
     return [path, *paths]
@@ -244,13 +244,13 @@ def publish(page: str, site: Path, path: str, *, about: str, host: Host) -> list
 def _run_tasks(tasks: Sequence[Task], jobs: int | None) -> Iterable[Written]:
     workers = min(jobs or os.cpu_count() or 1, max(1, len(tasks)))
     if workers == 1:
-        yield from map(carry_out, tasks)
+        yield from map(publish_notebook, tasks)
         return
     with pool(workers) as processes:
-        yield from processes.map(carry_out, tasks)
+        yield from processes.map(publish_notebook, tasks)
 
 
-def carry_out(task: Task) -> Written:
+def publish_notebook(task: Task) -> Written:
     """Run one notebook. Write its slides, and its page if it is a lesson."""
     if task.entry.own_source:
         lesson = source.read(task.entry.own_source)
@@ -268,7 +268,7 @@ def carry_out(task: Task) -> Written:
 
     deck_targets = {file: f"../{target}" for file, target in task.targets.items()}
     slides = f"{prefix}slides/{entry.name}.html"
-    order = Order(
+    order = DeckOptions(
         html=task.site / slides,
         language=task.language,
         measured=task.measured,
@@ -277,7 +277,7 @@ def carry_out(task: Task) -> Written:
     lecture = notebook
     if entry.own_source or source_of(read(task.notebook)):
         lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
-    deck, html = made(lecture, order)
+    deck, html = render_notebook_deck(lecture, order)
     paths = write_page(html, slides)
     remarks = list(deck.remarks)
     if not entry.is_lecture:
@@ -302,13 +302,13 @@ def _plan_tasks(
     tasks = []
     for entry in ready:
         file = Path(entry.file or "")
-        notebook = entry.own_source or home / file.parent / place(language) / file.name
+        notebook = entry.own_source or home / file.parent / language_folder(language) / file.name
         navigation = (
             Surroundings() if entry.is_lecture else surroundings(entry, lessons, language, targets)
         )
         if python:
             navigation = replace(
-                navigation, python=f"../{python}" if place(language) != "." else python
+                navigation, python=f"../{python}" if language_folder(language) != "." else python
             )
         tasks.append(
             Task(
@@ -340,7 +340,7 @@ def surroundings(
     """Return the links around a lesson: contents, slides, services that open its notebook, the
     other language, the previous and the next lesson. A site with the whole core path follows it.
     """
-    core = selected(["0", "core"])
+    core = select_entries(["0", "core"])
     if entry in core and all(lesson in lessons for lesson in core[1:]):
         lessons = [lesson for lesson in lessons if lesson in core or lesson.own_source]
     index = lessons.index(entry)
@@ -348,7 +348,7 @@ def surroundings(
     following = lessons[index + 1] if index + 1 < len(lessons) else None
     slides = _render_link(f"slides/{entry.name}.html", SLIDES.in_(language))
     file = Path(entry.file or "")
-    notebook = (file.parent / place(language) / file.name).as_posix()
+    notebook = (file.parent / language_folder(language) / file.name).as_posix()
     services = "".join(
         _render_link(link, name.in_(language))
         for name, link in online.links(notebook, online.repository())
@@ -376,7 +376,9 @@ def _render_top_bar(links: str, page: str, language: str) -> str:
     translation = f"../{page}" if language == "zh" else f"zh/{page}"
     code = "en" if language == "zh" else "zh-Hans"
     skip = f'<a class="skip" href="#text">{SKIP.in_(language)}</a>'
-    switch = f'<a class="away" lang="{code}" href="{translation}">{OTHER.in_(language)}</a>'
+    switch = (
+        f'<a class="away" lang="{code}" href="{translation}">{OTHER_LANGUAGE.in_(language)}</a>'
+    )
     return f'<nav class="top">{skip}{links}{switch}</nav><span id="text"></span>'
 
 
@@ -389,11 +391,13 @@ def contents(course: Sequence[Entry], language: str, *, is_live: bool = False) -
     pages = {entry.name for entry in course if entry.file and not entry.is_lecture}
     opening = front.opening(pages, language, is_live=is_live)
     lessons = f"<h2>{LESSON_LIST.in_(language)}</h2>{_render_paths(course, language)}"
-    reference_links = linked(reference_pages.links(language), _map_notebooks_to_pages(course))
+    reference_links = rewrite_notebook_links(
+        reference_pages.links(language), _map_notebooks_to_pages(course)
+    )
     references = f"<h2>{reference_pages.TITLE.in_(language)}</h2><p>{reference_links}</p>"
     teaching = _render_teaching_section(course, language)
     body = f'<main class="contents">{opening}{lessons}{references}{teaching}</main>'
-    return whole(
+    return render_full_page(
         _render_top_bar("<span>k8sedu</span>", "index.html", language) + body,
         title=f"k8sedu · {front.TITLE.in_(language)}",
         language=language,
@@ -443,7 +447,7 @@ def _render_reference_page(file: str, course: Sequence[Entry], language: str) ->
     targets = _map_notebooks_to_pages(course)
     body = f'<section class="prose">{html}</section>'
     return _render_text_page(
-        linked(body, targets), targets[file], reference_pages.title(file), language
+        rewrite_notebook_links(body, targets), targets[file], reference_pages.title(file), language
     )
 
 
@@ -452,7 +456,7 @@ def _render_text_page(html: str, name: str, title: Words, language: str) -> str:
     top = _render_top_bar(
         _render_link("index.html", f"k8sedu · {HOME.in_(language)}"), name, language
     )
-    return whole(
+    return render_full_page(
         f'{top}<main class="lesson">{html}</main>',
         title=f"k8sedu · {title.in_(language)}",
         language=language,

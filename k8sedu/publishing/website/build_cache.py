@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.host.files import read_record, write_whole
-from k8sedu.outputs.fingerprints import digest, tools
+from k8sedu.outputs.fingerprints import digest, digest_installation
 from k8sedu.publishing.website.shared_files import FOLDER
 
 RECORD = ".k8sedu-site.json"
@@ -29,7 +29,7 @@ SHARED = re.compile(rf"{FOLDER}/(?:[0-9a-f]{{16}}\.\w+(?:\.gz)?|\..+\.part)")
 
 def key_of(notebook: Path, *options: object) -> str:
     """Return the key of a page: it changes with the notebook, the options, and the tools."""
-    return sha256(f"{tools()} {digest(notebook)} {options!r}".encode()).hexdigest()
+    return sha256(f"{digest_installation()} {digest(notebook)} {options!r}".encode()).hexdigest()
 
 
 class Record:

@@ -23,7 +23,7 @@ from k8sedu.course.lesson_list import named
 from k8sedu.language import Words
 from k8sedu.stage.browser.embedding import page_part
 from k8sedu.stage.scenes.theme import PALETTE
-from k8sedu.web.pages.outputs import of_bundle
+from k8sedu.web.pages.outputs import render_mime_bundle
 
 TITLE = Words("See how Kubernetes works", "看见 Kubernetes 如何工作")
 LEAD = Words(
@@ -50,7 +50,7 @@ ACTIONS = (
 )
 """The actions, one for the end of each act. After the last act, there is a link to the lesson."""
 YOUR_TURN = Words("Now break it your way", "现在按你的想法弄坏它")
-CUT = Words("Partition the network, drop messages.", "制造网络分区，丢弃消息。")
+YOUR_TURN_HINT = Words("Partition the network, drop messages.", "制造网络分区，丢弃消息。")
 MAP = named("map").file.removesuffix(".ipynb")
 FIRST_LESSON = named("raft_election").file.removesuffix(".ipynb")
 
@@ -96,7 +96,7 @@ WAYS = (
     ),
 )
 
-CAN = (
+ACTIVITIES = (
     (
         Words("Break things", "随便弄坏"),
         Words(
@@ -133,7 +133,8 @@ def opening(pages: Container[str], language: str, *, is_live: bool) -> str:
     colors = ";".join(f"--{name}:{PALETTE[name]}" for name in ("blue", "orange"))
     ways = "".join(_render_starting_point(way, pages, language) for way in WAYS)
     items = (
-        f"<li><b>{name.in_(language)}</b> {escape(text.in_(language))}</li>" for name, text in CAN
+        f"<li><b>{name.in_(language)}</b> {escape(text.in_(language))}</li>"
+        for name, text in ACTIVITIES
     )
     activities = f'<ul class="can">{"".join(items)}</ul>' if is_live else ""
     header = f'<h1>{TITLE.in_(language)}</h1><p class="lead">{LEAD.in_(language)}</p>'
@@ -153,7 +154,7 @@ def _render_film(language: str) -> str:
     film, acts = recorded_acts()
     acts_json = escape(json.dumps([act._asdict() for act in acts]))
     html = page_part(replace(film, language=language), f' data-bare data-acts="{acts_json}"')
-    return of_bundle({"text/html": html}, {}).html
+    return render_mime_bundle({"text/html": html}, {}).html
 
 
 def _render_actions(pages: Container[str], language: str) -> str:
@@ -163,7 +164,7 @@ def _render_actions(pages: Container[str], language: str) -> str:
     ]
     if FIRST_LESSON in pages:
         link = f'<a class="button" href="{FIRST_LESSON}.html">{YOUR_TURN.in_(language)}</a>'
-        rows.append(f"{link} {CUT.in_(language)}")
+        rows.append(f"{link} {YOUR_TURN_HINT.in_(language)}")
     return "".join(
         f'<p class="action"{" hidden" if number else ""}>{row}</p>'
         for number, row in enumerate(rows)

@@ -42,24 +42,24 @@ class Host(NamedTuple):
     """Whether there is a preview picture, which only a browser can draw."""
 
 
-NOWHERE = Host()
+UNKNOWN_HOST = Host()
 
 
-def described(page: str, about: str, path: str, host: Host = NOWHERE) -> str:
+def add_meta_tags(page: str, description: str, path: str, host: Host = UNKNOWN_HOST) -> str:
     """Return a page with its description, and with its address and preview picture if the address
     of the site is known.
 
-    >>> described("<title>Raft</title>", "Who leads?", "raft.html")
+    >>> add_meta_tags("<title>Raft</title>", "Who leads?", "raft.html")
     '<title>Raft</title><meta name="description" content="Who leads?">'
     """
     head, end, tail = page.partition("</title>")
     title = head.rpartition("<title>")[2]
-    tags = f'<meta name="description" content="{escape(about)}">'
+    tags = f'<meta name="description" content="{escape(description)}">'
     if host.address:
         tags += (
             f'<link rel="canonical" href="{escape(address_of(path, host.address))}">'
             f'<meta property="og:title" content="{title}">'
-            f'<meta property="og:description" content="{escape(about)}">'
+            f'<meta property="og:description" content="{escape(description)}">'
         )
     if host.address and host.has_preview:
         tags += (

@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from k8sedu.course.lesson_list import moved, named
+from k8sedu.course.lesson_list import list_renumbered_files, named
 from k8sedu.course.lessons import home
 from k8sedu.host.files import write_whole
 from k8sedu.language import Words
@@ -79,7 +79,7 @@ def links(file: str, address: str) -> list[tuple[Words, str]]:
     if not address:
         return []
     folder, slash, name = file.rpartition("/")
-    path = f"notebooks/{quote(folder + slash + moved().get(name, name))}"
+    path = f"notebooks/{quote(folder + slash + list_renumbered_files().get(name, name))}"
     if not address.startswith(GITHUB):
         quoted_address = quote(address, safe="")
         return [(BINDER, f"https://mybinder.org/v2/git/{quoted_address}/HEAD?labpath={path}")]

@@ -54,14 +54,14 @@ def entries() -> list[Entry]:
     ]
 
 
-def selected(words: Iterable[str]) -> list[Entry]:
+def select_entries(words: Iterable[str]) -> list[Entry]:
     """Return a selection of the course, in the order of the course.
 
     Args:
         words: `core`, parts (`etcd`), lessons by number (`7`), range (`1-3`) or name (`lease`),
             lectures (`lecture_raft`), `all`, and your own lessons (`votes.md`), which come last.
 
-    >>> [entry.name for entry in selected(["lecture_raft", "lease", "1-2"])]
+    >>> [entry.name for entry in select_entries(["lecture_raft", "lease", "1-2"])]
     ['01_raft_election', '02_raft_log', '10_lease', 'lecture_raft']
 
     Raises:
@@ -142,9 +142,9 @@ def folder_of(language: str) -> str:
     >>> folder_of("zh"), folder_of("en")
     ('zh/', '')
     """
-    return "" if place(language) == "." else f"{place(language)}/"
+    return "" if language_folder(language) == "." else f"{language_folder(language)}/"
 
 
-def place(language: str) -> str:
+def language_folder(language: str) -> str:
     """Return the folder of a language: English in the top folder, Chinese in `zh`."""
     return "zh" if language == "zh" else "."

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container
 from html import escape
 
-from k8sedu.course.lesson_list import moved
+from k8sedu.course.lesson_list import list_renumbered_files
 from k8sedu.language import Words
 
 MOVED = Words("This lesson has moved to", "这一课已移至")
@@ -34,7 +34,7 @@ def pages(names: Container[str], language: str) -> dict[str, str]:
     ['34_write_raft.html', 'slides/34_write_raft.html']
     """
     redirects = {}
-    for former_file, file in moved().items():
+    for former_file, file in list_renumbered_files().items():
         former = former_file.removesuffix(".ipynb")
         name = file.removesuffix(".ipynb")
         if name in names:

@@ -24,11 +24,11 @@ from pathlib import Path
 from k8sedu.host.files import write_whole
 
 FOLDER = "shared"
-LEAST = 10_000
+MIN_PART_LENGTH = 10_000
 """Minimum length of a part that gets its own file, in characters. An additional request takes as
 long as loading a few kilobytes.
 """
-LEAST_PICTURE = 3_000
+MIN_PICTURE_LENGTH = 3_000
 """A page does not wait for its pictures, and base64 would make each a third larger."""
 
 PLAYER = re.compile(
@@ -67,7 +67,7 @@ START_MODULE = """document.currentScript.after(Object.assign(document.createElem
 """The script that adds any other module, such as the one for cards."""
 
 
-def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
+def extract_shared_files(page: str, site: Path, path: str) -> tuple[str, list[str]]:
     """Write the large parts of a page to files. Return the page with links to them, and their
     paths.
 
@@ -94,14 +94,14 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
         return f'<script defer src="{file}"{match["attributes"]}></script>'
 
     def link_module(match: re.Match[str]) -> str:
-        if len(match[1]) < LEAST:
+        if len(match[1]) < MIN_PART_LENGTH:
             return match[0]
         start = START_MODULE.format(json.dumps({"type": "module", "textContent": match[1]}))
         return f'<script defer src="{write_shared(start.encode(), "js")}"></script>'
 
     def link_part(match: re.Match[str], extension: str, link: str) -> str:
         is_chart = extension == "svg"
-        if len(match[1]) < (LEAST_PICTURE if is_chart else LEAST):
+        if len(match[1]) < (MIN_PICTURE_LENGTH if is_chart else MIN_PART_LENGTH):
             return match[0]
         content = _minify_chart(base64.b64decode(match[1])) if is_chart else match[1].encode()
         return link.format(write_shared(content, extension))

@@ -33,13 +33,13 @@ from k8sedu.host.http_server import BodyError, Handler, HttpServer, ListenError
 from k8sedu.language import Words, language, plural
 from k8sedu.web.pages.palette import variables
 
-MOST_VOTERS = 2_000
-MOST_CHOICES = 12
+MAX_VOTERS = 2_000
+MAX_CHOICES = 12
 BODY_BYTES = 1_000
-SILENCE_S = 20
+IDLE_TIMEOUT_S = 20
 COOKIE = "k8sedu-voter"
 LECTURER_COOKIE = "k8sedu-lecturer"
-EVERYWHERE = "0.0.0.0"
+ALL_INTERFACES = "0.0.0.0"
 WORDS = {
     "thanks": Words("Your vote: {}. You can change it.", "你选择了：{}。可以更改。"),
     "ask": Words("Choose one.", "请选择一项。"),
@@ -78,10 +78,10 @@ class Poll(NamedTuple):
         if not self.question.strip():
             raise VotingError("the question is empty")
         has_duplicates = len(set(self.choices)) != len(self.choices)
-        if has_duplicates or not 2 <= len(self.choices) <= MOST_CHOICES:
+        if has_duplicates or not 2 <= len(self.choices) <= MAX_CHOICES:
             raise VotingError(
                 f"got {plural(len(self.choices), 'choice')} ({len(set(self.choices))} distinct),"
-                f" expected 2 to {MOST_CHOICES} distinct choices"
+                f" expected 2 to {MAX_CHOICES} distinct choices"
             )
         return self
 
@@ -105,14 +105,16 @@ class Voting:
         self._signing_key = secrets.token_bytes(32)
         self._lock = threading.Lock()
         try:
-            self._server = HttpServer((host, port), type("Desk", (Desk,), {"voting": self}))
+            self._server = HttpServer(
+                (host, port), type("Desk", (VotingHandler,), {"voting": self})
+            )
         except ListenError as error:
             raise VotingError(str(error)) from None
         port = self._server.server_address[1]
         self.url = f"http://{host}:{port}"
-        self.phone_url = self.url.replace(f"//{EVERYWHERE}:", f"//{socket.gethostname()}:")
+        self.phone_url = self.url.replace(f"//{ALL_INTERFACES}:", f"//{socket.gethostname()}:")
         """The address that students type."""
-        local_url = self.url.replace(f"//{EVERYWHERE}:", "//127.0.0.1:")
+        local_url = self.url.replace(f"//{ALL_INTERFACES}:", "//127.0.0.1:")
         self.lecturer_url = f"{local_url}/result?key={self.key}"
         """The address of the projector's page with the button that shows the result."""
         self._thread = threading.Thread(target=self._server.serve_forever, daemon=True)
@@ -145,7 +147,7 @@ class Voting:
             and 0 <= choice < len(self.poll.choices)
         )
         with self._lock:
-            if not is_valid or (voter not in self.votes and len(self.votes) >= MOST_VOTERS):
+            if not is_valid or (voter not in self.votes and len(self.votes) >= MAX_VOTERS):
                 return False
             self.votes[voter] = int(str(choice))
         return True
@@ -189,11 +191,11 @@ class Voting:
         return text.replace("/* colours */", style).replace("/* data */ null", data)
 
 
-class Desk(Handler):
+class VotingHandler(Handler):
     """Handles the requests from the phones and the projector."""
 
     voting: Voting
-    timeout = SILENCE_S
+    timeout = IDLE_TIMEOUT_S
     most_bytes = BODY_BYTES
 
     def do_GET(self) -> None:  # noqa: N802 (the name that http.server calls)

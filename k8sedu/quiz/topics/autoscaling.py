@@ -13,8 +13,12 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.controllers.autoscaling.behavior import DesiredReplicas, Memory, allowed
-from k8sedu.kube.controllers.autoscaling.replicas import Proposal, Workload, by_utilization
+from k8sedu.kube.controllers.autoscaling.behavior import (
+    DesiredReplicas,
+    Memory,
+    apply_scaling_behavior,
+)
+from k8sedu.kube.controllers.autoscaling.replicas import Proposal, Workload, propose_by_utilization
 from k8sedu.kube.controllers.runtime.metrics import Sample
 from k8sedu.language import Words, sentences
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant
@@ -30,9 +34,9 @@ STEP_MINUTES = 2
 """The time between two labels in the right half of the figure."""
 EVENING_MINUTES = 10
 NOW_MS = 3_600_000
-FLOOR = 132
+BASELINE_Y = 132
 """The y of the foot of the bars."""
-TALLEST = 82
+MAX_BAR_HEIGHT = 82
 
 
 class Scaling(NamedTuple):
@@ -178,7 +182,7 @@ def _compute_proposal(facts: Scaling, usage: Sequence[int]) -> Proposal:
         Pod.of({"metadata": {"name": name}, "spec": spec, "status": status}) for name in samples
     )
     workload = Workload(pods, replicas=len(pods), counted=len(pods), now_ms=NOW_MS)
-    return by_utilization(workload, samples, facts.target, resource="cpu")
+    return propose_by_utilization(workload, samples, facts.target, resource="cpu")
 
 
 def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int]) -> int:
@@ -186,7 +190,7 @@ def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int
     memory = Memory()
     for sync, recommendation in enumerate(recommendations):
         desired = DesiredReplicas(replicas, recommendation, facts.least, facts.most)
-        result, memory = allowed(desired, None, memory, now_ms=sync * SYNC_MS)
+        result, memory = apply_scaling_behavior(desired, None, memory, now_ms=sync * SYNC_MS)
         replicas = result.replicas
     return replicas
 
@@ -422,23 +426,27 @@ def _draw_figure(facts: Scaling) -> Iterator[Shape]:
         yield from _draw_bar(
             name, x, millicores / max(facts.usage), f"{millicores}m", width=36, role="blue"
         )
-        yield Label(f"{name}/name", x, FLOOR + 14, f"Pod {number + 1}")
+        yield Label(f"{name}/name", x, BASELINE_Y + 14, f"Pod {number + 1}")
     width = 24 * facts.step_minutes
     for step, replicas in enumerate(facts.recommended):
         share = replicas / facts.recommended[0]
         x = 326 + width // 2 + width * step
         yield from _draw_bar(f"step/{step}", x, share, str(replicas), width=width, role="orange")
     for step in range(EVENING_MINUTES // STEP_MINUTES + 1):
-        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _format_clock(STEP_MINUTES * step))
-    yield Line("noon/axis", 6, FLOOR, 270, FLOOR, stroke="ink", width=1)
-    yield Line("evening/axis", 312, FLOOR, 580, FLOOR, stroke="ink", width=1)
+        yield Label(
+            f"time/{step}", 326 + 48 * step, BASELINE_Y + 14, _format_clock(STEP_MINUTES * step)
+        )
+    yield Line("noon/axis", 6, BASELINE_Y, 270, BASELINE_Y, stroke="ink", width=1)
+    yield Line("evening/axis", 312, BASELINE_Y, 580, BASELINE_Y, stroke="ink", width=1)
 
 
 def _draw_bar(
     name: str, x: float, share: float, text: str, *, width: float, role: str
 ) -> Iterator[Shape]:
-    top = FLOOR - TALLEST * share
-    yield Rect(name, x - width / 2, top, width, FLOOR - top, fill=f"tint:{role}", stroke="muted")
+    top = BASELINE_Y - MAX_BAR_HEIGHT * share
+    yield Rect(
+        name, x - width / 2, top, width, BASELINE_Y - top, fill=f"tint:{role}", stroke="muted"
+    )
     yield Label(f"{name}/value", x, top - 11, text)
 
 

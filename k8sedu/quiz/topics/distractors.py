@@ -7,7 +7,7 @@ from random import Random
 
 from k8sedu.language import Words
 from k8sedu.quiz.balance import add_distractors
-from k8sedu.quiz.model import Choice, Question, UnsuitableError, around, question
+from k8sedu.quiz.model import Choice, Question, UnsuitableError, question, sample_around_answer
 
 
 def count_question(
@@ -21,7 +21,7 @@ def count_question(
 ) -> Question:
     """Return a question whose choices are numbers. For `trap`, see `add_distractors`."""
     mistakes = list(wrong)
-    draft = question(kind, text, right=right, wrong=around(random, right, mistakes))
+    draft = question(kind, text, right=right, wrong=sample_around_answer(random, right, mistakes))
     return add_distractors(draft, mistakes, trap=trap)
 
 
@@ -66,13 +66,13 @@ def names_choice(names: Iterable[str], reason: Words) -> Choice:
     ordered = tuple(sorted(names))
     if len(ordered) == 1:
         return Choice(Words(f"only {ordered[0]}", f"只有 {ordered[0]}"), reason, ordered)
-    return Choice(listed(ordered), reason, ordered)
+    return Choice(join_names(ordered), reason, ordered)
 
 
-def listed(names: Iterable[str]) -> Words:
+def join_names(names: Iterable[str]) -> Words:
     """Return one or more names as part of a sentence.
 
-    >>> listed("abc"), listed("a").en
+    >>> join_names("abc"), join_names("a").en
     (Words(en='a, b and c', zh='a、b 和 c'), 'a')
     """
     *leading, last = names

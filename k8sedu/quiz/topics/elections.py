@@ -12,12 +12,19 @@ from collections.abc import Callable, Iterable
 from itertools import accumulate, combinations
 from random import Random
 
-from k8sedu.language import Words, joined, say, sentences
+from k8sedu.language import Words, join_with_and, say, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
 from k8sedu.quiz.topics.distractors import count_question
 from k8sedu.raft.drivers.group import Group
-from k8sedu.raft.situations.given import Given, Terms, holds, on_a_majority, recency, shared
+from k8sedu.raft.situations.given import (
+    GivenServer,
+    Terms,
+    common_log_prefix,
+    find_majority_log,
+    log_contains,
+    recency,
+)
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.raft.views.paper_figures.own_figure import situation_figure
 
@@ -104,14 +111,14 @@ def _generate_logs(random: Random, *, is_legacy: bool) -> list[Terms]:
 
 def _servers_choice(names: Iterable[str], reason: Words) -> Choice:
     ordered = tuple(sorted(names))
-    return Choice(joined(ordered) if ordered else Words("None", "没有"), reason, ordered)
+    return Choice(join_with_and(ordered) if ordered else Words("None", "没有"), reason, ordered)
 
 
-def _select_by_log(servers: Iterable[Given], test: Callable[[Terms], bool]) -> list[str]:
+def _select_by_log(servers: Iterable[GivenServer], test: Callable[[Terms], bool]) -> list[str]:
     return [server.name for server in servers if test(server.log)]
 
 
-def _sort_by_recency(exam: Situation) -> list[Given]:
+def _sort_by_recency(exam: Situation) -> list[GivenServer]:
     """Return the servers from the least to the most up-to-date log."""
     return sorted(exam.servers, key=lambda server: recency(server.log))
 
@@ -166,7 +173,7 @@ def _list_wrong_voting_rules(
     mistakes: list[tuple[Callable[[Terms], bool], Words]]
     mistakes = [
         (lambda log: log[-1] <= candidate[-1], by_term),
-        (lambda log: holds(candidate, log), by_prefix),
+        (lambda log: log_contains(candidate, log), by_prefix),
         (lambda _: True, unconditional),
         (lambda log: recency(log) > recency(candidate), inverted),
     ]
@@ -177,14 +184,14 @@ def _list_wrong_voting_rules(
 
 def _ask_electable(exam: Situation, random: Random) -> Question:
     ranked = _sort_by_recency(exam)
-    majority_log = on_a_majority(exam.servers)
+    majority_log = find_majority_log(exam.servers)
     longest = sorted(ranked, key=lambda server: len(server.log))[2:]
     weakest = exam.ballots[ranked[2].name]
     majority_suffices = say(
         "A candidate needs only a majority: {n} wins with the votes of {v}.",
         "候选人只需要多数派的选票：{n} 凭 {v} 的选票就能当选。",
         n=weakest.candidate,
-        v=joined(weakest.granted),
+        v=join_with_and(weakest.granted),
     )
     too_old = say(
         "Any server can become a candidate, but {a} and {b} get fewer than three votes, because"
@@ -213,7 +220,7 @@ def _ask_electable(exam: Situation, random: Random) -> Question:
     wrong = [
         _servers_choice([server.name for server in longest], by_length),
         _servers_choice(
-            _select_by_log(ranked, lambda log: holds(log, majority_log)),
+            _select_by_log(ranked, lambda log: log_contains(log, majority_log)),
             sentences(not_needed, majority_suffices),
         ),
         *rarer_mistakes,
@@ -225,7 +232,7 @@ def _ask_electable(exam: Situation, random: Random) -> Question:
 
 def _ask_survival(exam: Situation, random: Random) -> Question:
     last_safe = max(fate.index for fate in exam.fates if fate.status in ("committed", "safe"))
-    majority_log = on_a_majority(exam.servers)
+    majority_log = find_majority_log(exam.servers)
     trap = exam.fate(index=last_safe + 1, term=majority_log[last_safe])
     why = sentences(
         say(
@@ -271,7 +278,7 @@ def _ask_deleted_entries(exam: Situation, random: Random) -> Question:
     group.elect(leader.name)
     group.stabilize()
     length = len(follower.log)
-    matching = len(shared(follower.log, group.terms(follower.name)))
+    matching = len(common_log_prefix(follower.log, group.terms(follower.name)))
     why = say(
         "{l} becomes the leader. {f} agrees with it up to index {i}, and deletes everything after"
         " that.",

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.model import Choice, Question, Text, Topic, UnsuitableError, Variant
-from k8sedu.quiz.topics.distractors import listed, number_question
+from k8sedu.quiz.topics.distractors import join_names, number_question
 from k8sedu.quiz.topics.givens import figure_of, heading
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Line, Rect, Shape
@@ -165,7 +165,7 @@ def _describe_situation(timeline: Timeline) -> Words:
 def _describe_figure(timeline: Timeline) -> Words:
     c1 = timeline.isolated
     c2 = timeline.crashed
-    c1_times, c2_times = (listed(map(str, holder.renewals_s)) for holder in (c1, c2))
+    c1_times, c2_times = (join_names(map(str, holder.renewals_s)) for holder in (c1, c2))
     english = (
         f"c1 renews lease 1 at {c1_times.en} s, and is cut off from etcd from {c1.silent_s} to"
         f" {timeline.healed_s} s. c2 renews lease 2 at {c2_times.en} s, and crashes at {c2.silent_s}"
@@ -401,7 +401,7 @@ def _ask_final_revision(random: Random, timeline: Timeline, revision: int) -> Qu
 
 
 def _describe_other_leases(timeline: Timeline) -> Words:
-    keys = listed(map(str, timeline.other_keys))
+    keys = join_names(map(str, timeline.other_keys))
     return Words(
         f"Suppose that at revision {timeline.start}, five more leases (TTL {OTHER_TTL_S} s) already"
         f" exist, with {keys.en} keys. They are never renewed.",

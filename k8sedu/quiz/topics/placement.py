@@ -21,24 +21,26 @@ from k8sedu.kube.scheduler.preemption.victims import Candidate, priority_of
 from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
-from k8sedu.quiz.topics.distractors import listed, names_choice
+from k8sedu.quiz.topics.distractors import join_names, names_choice
 from k8sedu.quiz.topics.placement_cluster import (
     Host,
-    Running,
-    Site,
+    PlacementProblem,
+    RunningPod,
     cluster_of,
     cores,
     description,
     figure,
-    random_site,
+    generate_placement_problem,
 )
 
-FEWEST = Words("Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。")
+PRIORITY_OVER_COUNT = Words(
+    "Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。"
+)
 
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    site = random_site(random, is_legacy=is_legacy)
+    site = generate_placement_problem(random, is_legacy=is_legacy)
     cluster = cluster_of(site.hosts)
     decision = Framework(_build_profile(), cluster).schedule(
         builders.pod("web", cpu=str(site.web_cpu))
@@ -71,7 +73,7 @@ def _build_profile() -> Profile:
     return profile.with_args("NodeResourcesFit", {"scoringStrategy": strategy})
 
 
-def _describe_situation(site: Site) -> Words:
+def _describe_situation(site: PlacementProblem) -> Words:
     english = (
         "The figure shows four Kubernetes nodes with their allocatable cores. Two new Pods have no"
         f" tolerations: `web` requests {cores(site.web_cpu).en} and has priority 0, and `urgent`"
@@ -91,14 +93,14 @@ def _describe_situation(site: Site) -> Words:
     return Words(english, chinese)
 
 
-def _explain_taint(site: Site, pod: str) -> Words:
+def _explain_taint(site: PlacementProblem, pod: str) -> Words:
     name = site.tainted.name
     return Words(
         f"`{pod}` does not tolerate the taint of {name}.", f"`{pod}` 不能容忍 {name} 的污点。"
     )
 
 
-def _explain_requests(site: Site) -> Words:
+def _explain_requests(site: PlacementProblem) -> Words:
     idle = site.idle
     busy = site.busy
     english = (
@@ -112,7 +114,7 @@ def _explain_requests(site: Site) -> Words:
     return Words(english, chinese)
 
 
-def _ask_feasible_nodes(site: Site, decision: Decision) -> Question:
+def _ask_feasible_nodes(site: PlacementProblem, decision: Decision) -> Question:
     by_use = {host.name for host in site.hosts if host.cpu - host.used >= site.web_cpu}
     by_request = {host.name for host in site.hosts if host.free >= site.web_cpu}
     request_reason = _explain_requests(site)
@@ -136,8 +138,8 @@ def _node_question(kind: str, text: Words, answer: str, reasons: dict[str, Words
     return question(kind, text, right=choices.pop(answer), wrong=choices.values())
 
 
-def _ask_chosen_node(site: Site, decision: Decision) -> Question:
-    shares = listed(
+def _ask_chosen_node(site: PlacementProblem, decision: Decision) -> Question:
+    shares = join_names(
         f"{host.free - site.web_cpu}/{host.cpu} ({host.name})" for host in (site.busy, site.large)
     )
     scores = Words(
@@ -160,13 +162,13 @@ def _ask_chosen_node(site: Site, decision: Decision) -> Question:
 
 
 def _ask_nominated_node(
-    site: Site, preemption: Preemption, candidates: dict[str, Candidate]
+    site: PlacementProblem, preemption: Preemption, candidates: dict[str, Candidate]
 ) -> Question:
     highest = {
         name: max(map(priority_of, candidate.victims)) for name, candidate in candidates.items()
     }
     winner = preemption.nominated_node
-    overview = listed(f"{priority} ({name})" for name, priority in sorted(highest.items()))
+    overview = join_names(f"{priority} ({name})" for name, priority in sorted(highest.items()))
     rule = Words(
         "The scheduler compares the highest priority among each node's victims, and the lowest wins:"
         f" {overview.en}.",
@@ -178,7 +180,10 @@ def _ask_nominated_node(
         f"只驱逐 {worst} 上优先级最低的 Pod，腾出的核不够。",
     )
     taint_stays = Words("Evicting Pods does not remove a taint.", "驱逐 Pod 并不能去掉污点。")
-    reasons = {host.name: sentences(FEWEST, rule) for host in (site.busy, site.large, site.idle)}
+    reasons = {
+        host.name: sentences(PRIORITY_OVER_COUNT, rule)
+        for host in (site.busy, site.large, site.idle)
+    }
     reasons[site.tainted.name] = sentences(_explain_taint(site, "urgent"), taint_stays)
     reasons[worst] = sentences(too_small, rule)
     reasons[winner] = sentences(rule, _explain_taint(site, "urgent"))
@@ -189,15 +194,17 @@ def _ask_nominated_node(
     return _node_question("nominated", text, winner, reasons)
 
 
-def _quote_names(pods: Iterable[Running]) -> list[str]:
+def _quote_names(pods: Iterable[RunningPod]) -> list[str]:
     return [f"`{pod.name}`" for pod in pods]
 
 
-def _ask_victims(random: Random, site: Site, candidate: Candidate) -> Question:
+def _ask_victims(random: Random, site: PlacementProblem, candidate: Candidate) -> Question:
     host = site.idle
     evicted = {pod.name for pod in candidate.victims}
     by_priority = sorted(host.pods, key=lambda pod: pod.priority)
-    spared = listed(_quote_names(pod for pod in reversed(by_priority) if pod.name not in evicted))
+    spared = join_names(
+        _quote_names(pod for pod in reversed(by_priority) if pod.name not in evicted)
+    )
     rule = Words(
         "The scheduler removes all lower-priority Pods, then puts them back from the highest priority"
         f" down, keeping each one that leaves {plural(site.urgent_cpu, 'core')} for `urgent`. That"
@@ -222,8 +229,8 @@ def _ask_victims(random: Random, site: Site, candidate: Candidate) -> Question:
 
 
 def _wrong_victims(
-    host: Host, by_priority: list[Running], lacking: int
-) -> list[tuple[list[Running], Words]]:
+    host: Host, by_priority: list[RunningPod], lacking: int
+) -> list[tuple[list[RunningPod], Words]]:
     """Return the victims that misconceptions lead to, from Pods in ascending order of priority."""
     greedy_count = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in by_priority))
     freed = by_priority[0].cpu + by_priority[1].cpu
@@ -236,7 +243,7 @@ def _wrong_victims(
     return [
         (by_priority[:greedy_count], too_many),
         (by_priority, too_many),
-        ([max(by_priority, key=lambda pod: pod.cpu)], FEWEST),
+        ([max(by_priority, key=lambda pod: pod.cpu)], PRIORITY_OVER_COUNT),
         (by_priority[:2], too_few),
     ]
 

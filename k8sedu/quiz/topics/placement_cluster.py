@@ -26,19 +26,27 @@ from k8sedu.stage.scenes.shapes import Line, Shape
 
 TAINT = "gpu:NoSchedule"
 POD_NAMES = {"n1": "abcd", "n2": "efgh", "n3": "pqrs", "n4": "wxyz"}
-CROWDS = ((4, 2, 1), (5, 1, 1), (4, 1, 2), (3, 3, 1), (3, 3, 2), (4, 3, 1), (5, 2, 1))
+LEGACY_VICTIM_REQUESTS = (
+    (4, 2, 1),
+    (5, 1, 1),
+    (4, 1, 2),
+    (3, 3, 1),
+    (3, 3, 2),
+    (4, 3, 1),
+    (5, 2, 1),
+)
 """Requests of the idle node's three lowest Pods, from the highest priority down. Two of them free
 the 6 cores that `urgent` lacks there, but the two lowest do not.
 """
 PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
 SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
-"""The `CROWDS` of generator 2: the first Pod is evicted with the second, the third, or alone."""
+"""The `LEGACY_VICTIM_REQUESTS` of generator 2: the first Pod is evicted with the second, the third, or alone."""
 LEFT = 186
 CARD = 101
 ROW = 62
 
 
-class Running(NamedTuple):
+class RunningPod(NamedTuple):
     """A running Pod, with its request in cores."""
 
     name: str
@@ -52,7 +60,7 @@ class Host(NamedTuple):
     name: str
     cpu: int
     used: int
-    pods: tuple[Running, ...]
+    pods: tuple[RunningPod, ...]
     is_tainted: bool = False
 
     @property
@@ -61,7 +69,7 @@ class Host(NamedTuple):
         return self.cpu - sum(pod.cpu for pod in self.pods)
 
 
-class Site(NamedTuple):
+class PlacementProblem(NamedTuple):
     """The givens of a variant: the new Pods' requests, `urgent`'s priority, and the nodes."""
 
     web_cpu: int
@@ -78,7 +86,7 @@ class Site(NamedTuple):
         return sorted((self.idle, self.tainted, self.busy, self.large))
 
 
-def random_site(random: Random, *, is_legacy: bool = False) -> Site:
+def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> PlacementProblem:
     """Return a cluster with random names, requests and priorities."""
     web_cpu = random.randint(1, 3)
     top_priority = random.randrange(200, 700, 100)
@@ -103,7 +111,7 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         filler_cpu = cpu - free - sum(request for request, _ in pods)
         pods = [*pods, (filler_cpu, filler_priority)]
         random.shuffle(pods)
-        running = (Running(POD_NAMES[name][index], *pod) for index, pod in enumerate(pods))
+        running = (RunningPod(POD_NAMES[name][index], *pod) for index, pod in enumerate(pods))
         return Host(name, cpu, used, tuple(running))
 
     def make_victims(lacking: int, *, are_two: bool) -> list[tuple[int, int]]:
@@ -136,7 +144,7 @@ def random_site(random: Random, *, is_legacy: bool = False) -> Site:
         busy = make_host(2 * busy_cpu, random.randint(11, 20), web_cpu + 2, busy_pods, top_priority)
         used = 2 * large_cpu - random.randint(0, 16)
         large = make_host(2 * large_cpu, used, web_cpu + 3, large_pods, top_priority)
-    return Site(
+    return PlacementProblem(
         web_cpu=web_cpu,
         urgent_cpu=web_cpu + 5,
         priority=top_priority,
@@ -154,7 +162,7 @@ def _sample_victims(random: Random, *, is_legacy: bool) -> tuple[list[int], tupl
     1 and 3, and the node with a single victim the one at 4.
     """
     priorities = sorted(random.sample(range(10, 200, 10), 7))
-    requests = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
+    requests = random.choice(LEGACY_VICTIM_REQUESTS if is_legacy else PAIRS + SINGLES)
     if not is_legacy and requests in PAIRS and random.choice((True, False)):
         # The idle node trades priorities with the other node with two victims, and so wins.
         priorities = [priorities[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
@@ -185,12 +193,12 @@ def cores(count: int) -> Words:
     return Words(plural(count, "core"), f"{count} 核")
 
 
-def figure(site: Site) -> Scene:
+def figure(site: PlacementProblem) -> Scene:
     """Return a row for each node, with a box for each Pod."""
     return figure_of(_draw_figure(site), 26 + 4 * ROW)
 
 
-def _draw_figure(site: Site) -> Iterator[Shape]:
+def _draw_figure(site: PlacementProblem) -> Iterator[Shape]:
     yield body_text("nodes", 4, 12, Words("node", "节点"))
     title = Words("running Pods, with their CPU requests", "运行中的 Pod 及其 CPU 请求")
     yield body_text("pods", LEFT, 12, title)
@@ -212,7 +220,7 @@ def _draw_figure(site: Site) -> Iterator[Shape]:
             yield from box(f"pod/{pod.name}", LEFT + CARD * column, y + 10, CARD - 6, lines)
 
 
-def description(site: Site) -> Words:
+def description(site: PlacementProblem) -> Words:
     """Return everything that the figure shows, in words."""
     english = ["Each Pod is given with its request and priority."]
     chinese = ["括号内是 Pod 的请求和优先级。"]

@@ -18,7 +18,7 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
-from k8sedu.quiz.topics.distractors import count_question, listed, number_question, pair_choice
+from k8sedu.quiz.topics.distractors import count_question, join_names, number_question, pair_choice
 from k8sedu.quiz.topics.givens import box, figure_of, heading
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Label, Line, Shape
@@ -323,7 +323,7 @@ def _ask_compaction(random: Random, history: History, run: Run) -> Question:
     reads = product((history.recreated, history.repeated), range(cutoff, run.store.revision + 1))
     records = (run.store.get(key, revision=revision) for key, revision in reads)
     readable = sorted({record.mod_revision for record in records if record is not None})
-    numbers = listed(map(str, readable))
+    numbers = join_names(map(str, readable))
     rule = Words(
         f"Compaction keeps what reads at revision {cutoff} or later need: the puts at {numbers.en}.",
         f"压缩会保留读取修订版本 {cutoff} 及之后的状态所需的记录，即修订版本 {numbers.zh} 的 put。",

@@ -19,8 +19,8 @@ from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
 from k8sedu.quiz.topics.distractors import names_choice, number_question
 from k8sedu.quiz.topics.services_cluster import (
-    Member,
     Network,
+    QuizPod,
     cluster_of,
     description,
     figure,
@@ -140,7 +140,7 @@ def _ask_endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
 
 
 def _ask_addresses(
-    random: Random, network: Network, backend: Member, walk: Walk, *, is_legacy: bool
+    random: Random, network: Network, backend: QuizPod, walk: Walk, *, is_legacy: bool
 ) -> Question:
     service = network.service
     client = network.client
@@ -181,7 +181,7 @@ def _packet_choice(source: str, destination: str, reason: Words) -> Choice:
 
 
 def _ask_request_count(
-    random: Random, network: Network, backend: Member, kernel: Iptables
+    random: Random, network: Network, backend: QuizPod, kernel: Iptables
 ) -> Question:
     node = network.client.node
     port = network.service.node_port

@@ -24,7 +24,7 @@ TOP = 54
 CARD = 65
 
 
-class Member(NamedTuple):
+class QuizPod(NamedTuple):
     """A running Pod."""
 
     name: str
@@ -34,7 +34,7 @@ class Member(NamedTuple):
     is_ready: bool = True
 
 
-class Front(NamedTuple):
+class NodePortService(NamedTuple):
     """A NodePort Service."""
 
     name: str
@@ -54,15 +54,15 @@ class Network(NamedTuple):
         partial: the Pod that has only one of the selector's labels.
     """
 
-    service: Front
-    plain: tuple[Member, ...]
-    extra: Member
-    unready: Member
-    partial: Member
-    client: Member
+    service: NodePortService
+    plain: tuple[QuizPod, ...]
+    extra: QuizPod
+    unready: QuizPod
+    partial: QuizPod
+    client: QuizPod
 
     @property
-    def pods(self) -> list[Member]:
+    def pods(self) -> list[QuizPod]:
         """All Pods in the order of their names, then the client."""
         return [*sorted((*self.plain, self.extra, self.unready, self.partial)), self.client]
 
@@ -92,7 +92,7 @@ def random_network(random: Random) -> Network:
         f"10.244.{node[1]}.{host}" for node, host in zip([*nodes, client_node], hosts, strict=True)
     ]
     *plain, extra, unready, partial = (
-        Member(f"p{order.index(index) + 1}", node, addresses[index], service.selector)
+        QuizPod(f"p{order.index(index) + 1}", node, addresses[index], service.selector)
         for index, node in enumerate(nodes)
     )
     extra_labels = service.selector | {"v": str(random.randint(2, 9))}
@@ -103,21 +103,21 @@ def random_network(random: Random) -> Network:
         extra=extra._replace(labels=extra_labels),
         unready=unready._replace(is_ready=False),
         partial=partial._replace(labels=partial_labels),
-        client=Member("client", client_node, addresses[-1], {}),
+        client=QuizPod("client", client_node, addresses[-1], {}),
     )
 
 
-def _random_service(random: Random) -> Front:
+def _random_service(random: Random) -> NodePortService:
     name = random.choice(("api", "blog", "cart", "chat", "shop", "wiki"))
     selector = {"app": name, "env": "prod"}
     ip = f"10.96.0.{random.randint(20, 99)}"
     port = random.choice((80, 81, 88, 90))
     target_port = random.choice((3000, 5000, 8000, 8080, 9090))
     node_port = random.randint(30_000, 32_767)
-    return Front(name, selector, ip, port, target_port, node_port)
+    return NodePortService(name, selector, ip, port, target_port, node_port)
 
 
-def cluster_of(service: Front, pods: Iterable[Member]) -> ProxyCluster:
+def cluster_of(service: NodePortService, pods: Iterable[QuizPod]) -> ProxyCluster:
     """Return the model's cluster, which derives the EndpointSlices and each node's rules."""
     port = {"port": service.port, "targetPort": service.target_port, "nodePort": service.node_port}
     spec = {
@@ -140,7 +140,7 @@ def _build_node(name: str) -> Node:
     )
 
 
-def _build_pod(pod: Member) -> Pod:
+def _build_pod(pod: QuizPod) -> Pod:
     ready = {"type": "Ready", "status": str(pod.is_ready)}
     metadata = {"name": pod.name, "labels": pod.labels}
     spec = {"nodeName": pod.node, "containers": [{"name": "main"}]}
@@ -152,11 +152,11 @@ def _format_labels(labels: dict[str, str]) -> str:
     return ", ".join(f"{key}={value}" for key, value in labels.items())
 
 
-def _describe_readiness(pod: Member) -> Words:
+def _describe_readiness(pod: QuizPod) -> Words:
     return Words("Ready", "已就绪") if pod.is_ready else Words("not Ready", "未就绪")
 
 
-def _service_lines(service: Front) -> list[Words]:
+def _service_lines(service: NodePortService) -> list[Words]:
     selector = _format_labels(service.selector)
     ports = f"port {service.port}, targetPort {service.target_port}, nodePort {service.node_port}"
     title = Words(
@@ -201,7 +201,7 @@ def description(network: Network) -> Words:
     return Words(" ".join(english), "".join(chinese))
 
 
-def _describe_pod(pod: Member) -> Words:
+def _describe_pod(pod: QuizPod) -> Words:
     labels = _format_labels(pod.labels)
     state = _describe_readiness(pod)
     english = f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})"

@@ -18,7 +18,7 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.language import Words, say, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant, question
-from k8sedu.quiz.topics.distractors import listed, names_choice, number_question, pair_choice
+from k8sedu.quiz.topics.distractors import join_names, names_choice, number_question, pair_choice
 from k8sedu.quiz.topics.givens import figure_of
 from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 
@@ -207,7 +207,7 @@ def _describe_legacy_situation(sale: Sale) -> Words:
 def _describe_record(record: KeyValue) -> Words:
     key = record.key.decode()
     value = record.value.decode()
-    fields = listed(f"{field} {getattr(record, field)}" for field in FIELDS)
+    fields = join_names(f"{field} {getattr(record, field)}" for field in FIELDS)
     return Words(
         f"{key} has the value {value}, {fields.en}.", f"{key} 的值是 {value}，{fields.zh}。"
     )
@@ -238,7 +238,7 @@ def _explain_conflict(sale: Sale) -> Words:
     )
     if not sale.outdated:
         return overtaken
-    names = listed(txn.name for txn in sale.outdated)
+    names = join_names(txn.name for txn in sale.outdated)
     older = say("{n} expect an older revision and fail.", "{n} 比较旧修订版本，都会失败。", n=names)
     return sentences(overtaken, older)
 
@@ -254,8 +254,8 @@ def _ask_successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
     )
     both_reasons = sentences(_explain_conflict(sale), missing)
     text = Words(
-        f"Which of {listed(names).en} succeed, that is, run their `then` branch?",
-        f"{listed(names).zh} 中，哪些事务会成功，即执行 `then` 分支？",
+        f"Which of {join_names(names).en} succeed, that is, run their `then` branch?",
+        f"{join_names(names).zh} 中，哪些事务会成功，即执行 `then` 分支？",
     )
     wrong = [
         names_choice(succeeded | {second}, _explain_conflict(sale)),
@@ -316,7 +316,7 @@ def _ask_final_revision(
     losers = [txn for txn in sale.transactions if not responses[txn.name].succeeded]
     readers = [txn.name for txn in losers if txn.otherwise.startswith("get")]
     else_writers = [txn.name for txn in losers if txn.name not in readers]
-    writers = listed(name for name in responses if name not in readers)
+    writers = join_names(name for name in responses if name not in readers)
     write_rule = Words(
         f"{writers.en} write, and each creates one revision, however many keys it changes.",
         f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个修订版本。",

@@ -85,7 +85,7 @@ FLAVOURS = (
 )
 """Each schedule has one flavour, because a mixture of all faults finds fewer violations."""
 
-LATE = (
+LATE_MESSAGE_FLAVORS = (
     Flavour(
         "late votes",
         {"elect": 10, "submit": 5, "speak": 4, "beat": 2, "meddle": 4, "crash": 1, "restart": 1},

@@ -45,16 +45,16 @@ class Flight(NamedTuple):
     lost: bool
 
 
-def retell(
+def record_schedule(
     actions: str | Iterable[Action],
-    make: Callable[[], Group] = Group,
+    make_group: Callable[[], Group] = Group,
     *,
     seed: int = 0,
     verdict: Mapping[str, Any] = EMPTY,
 ) -> Trace:
     """Play a schedule in a new group, and record every step up to the first violation.
 
-    >>> trace = retell('''
+    >>> trace = record_schedule('''
     ...     timeout n1
     ...     deliver request_vote n1->n2
     ...     deliver request_vote_reply n2->n1
@@ -64,12 +64,12 @@ def retell(
 
     Args:
         actions: the schedule, as values or as lines of text.
-        make: creates the group.
+        make_group: creates the group.
         seed: stored in the trace, to repeat the search that found the schedule.
         verdict: further details for the step `violation`.
     """
     schedule = parse_schedule(actions) if isinstance(actions, str) else tuple(actions)
-    group = make()
+    group = make_group()
     recorder = _ScheduleRecorder(group)
     recorder.note("start", "", {})
     recorder.close()

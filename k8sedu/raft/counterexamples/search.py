@@ -29,8 +29,8 @@ from k8sedu.language import Words
 from k8sedu.limits import REPETITIONS, SERVERS, TRIALS, check_numbers
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
-from k8sedu.raft.counterexamples.adversary import FLAVOURS, LATE, Adversary, Flavour
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.adversary import FLAVOURS, LATE_MESSAGE_FLAVORS, Adversary, Flavour
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.counterexamples.shrink import Schedule, shrink
 from k8sedu.raft.drivers.group import CONFIG, Group
 from k8sedu.raft.drivers.host import Host
@@ -39,13 +39,13 @@ from k8sedu.raft.safety.invariants import INVARIANTS, PROMISES, known_names
 from k8sedu.trace import Frozen, Trace
 
 BATCH = 25
-FURTHER = 80
+MIN_FURTHER_SCHEDULES = 80
 """Minimum number of further schedules to try after the first violation, to find a shorter run. If
 the first violation took more schedules than this, that number is used.
 """
 FINDINGS_MAX = 6
 
-LOOK_FIRST = {
+FLAVORS_BY_RULE = {
     "vote_persistence": ("elections", "coups"),
     "term_persistence": ("elections", "coups"),
     "commit_only_own_term": ("coups",),
@@ -121,9 +121,11 @@ class Search(NamedTuple):
         """
         all_rules_on = not (self.rules.off or self.flavours)
         names = self.flavours or tuple(
-            name for rule in self.rules.off for name in LOOK_FIRST.get(rule, ())
+            name for rule in self.rules.off for name in FLAVORS_BY_RULE.get(rule, ())
         )
-        preferred_flavors = [flavor for flavor in (*FLAVOURS, *LATE) if flavor.name in names]
+        preferred_flavors = [
+            flavor for flavor in (*FLAVOURS, *LATE_MESSAGE_FLAVORS) if flavor.name in names
+        ]
         flavor = random.choice(preferred_flavors or FLAVOURS)
         steps = random.choice((40, 60, 120))
         config = CONFIG._replace(entries_per_append_max=random.choice((1, 64)))
@@ -218,7 +220,7 @@ def find_violation(
         return explain(search, number)
 
 
-def explain(search: Search, number: int, *, further: int = FURTHER) -> Trace:
+def explain(search: Search, number: int, *, further: int = MIN_FURTHER_SCHEDULES) -> Trace:
     """Shorten the violation in schedule `number`, and return it as a trace; if one of the next
     violations is shorter, return that. With `further=0`, only this one is shortened.
 
@@ -239,7 +241,7 @@ def explain(search: Search, number: int, *, further: int = FURTHER) -> Trace:
     verdict = Frozen(
         says=invariant.says, seed=search.seed, schedule=best.number, actions=len(best.schedule)
     )
-    return retell(best.schedule, best.plan.group, seed=search.seed, verdict=verdict)
+    return record_schedule(best.schedule, best.plan.group, seed=search.seed, verdict=verdict)
 
 
 def _generate_findings(search: Search, numbers: Iterable[int]) -> Iterator[Finding]:

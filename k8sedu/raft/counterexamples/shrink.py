@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
 
 from k8sedu.raft.drivers.schedule import Action
-from k8sedu.sim.shrinking import without_pairs, without_pieces
+from k8sedu.sim.shrinking import shrink_by_chunks, shrink_by_pairs
 
 Schedule = tuple[Action, ...]
 Attempt = Callable[[Sequence[Action]], "Schedule | None"]
@@ -39,7 +39,7 @@ def shrink(schedule: Sequence[Action], attempt: Attempt) -> Schedule:
     if best is None:
         raise ValueError("cannot shrink a schedule that violates no invariant.")
     while True:
-        shorter = without_pairs(without_pieces(best, attempt), attempt)
+        shorter = shrink_by_pairs(shrink_by_chunks(best, attempt), attempt)
         simpler = _simplify_schedule(shorter, attempt)
         if len(simpler) == len(best):
             return simpler

@@ -36,8 +36,14 @@ from k8sedu.raft.algorithm.node import Node, NotLeaderError
 from k8sedu.raft.algorithm.ready import Ready
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.drivers.client import Client, ClientSessions
-from k8sedu.raft.drivers.host import Answer, Host, disk_with, given_disks
-from k8sedu.raft.drivers.schedule import GROUP_ACTIONS, NODE_ACTIONS, Action, ActionError, pick
+from k8sedu.raft.drivers.host import Answer, Host, make_disk, make_disks_with_logs
+from k8sedu.raft.drivers.schedule import (
+    GROUP_ACTIONS,
+    NODE_ACTIONS,
+    Action,
+    ActionError,
+    parse_message_name,
+)
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.safety.invariants import Violation, known_names
 
@@ -47,7 +53,7 @@ LOST = "lost by the network"
 NO_DETAIL: Mapping[str, Any] = {}
 
 
-class Even(Random):
+class ConstantRandom(Random):
     """A generator without randomness: all timeouts are equal, and a schedule determines when they
     expire.
     """
@@ -57,7 +63,7 @@ class Even(Random):
         return 0.5
 
 
-EVEN = Even(0)
+CONSTANT_RANDOM = ConstantRandom(0)
 
 
 class GroupError(K8sEduError, ValueError):
@@ -105,11 +111,13 @@ class Group:
         initial_snapshot = Snapshot(
             0, 0, tuple(name for name in names if name not in learners), learners=tuple(learners)
         )
-        disks = {name: disk_with(initial_snapshot) for name in self.names}
+        disks = {name: make_disk(initial_snapshot) for name in self.names}
         if logs or terms:
-            disks = given_disks(initial_snapshot, self.names, logs or {}, terms or {}, rules=rules)
+            disks = make_disks_with_logs(
+                initial_snapshot, self.names, logs or {}, terms or {}, rules=rules
+            )
         self.hosts = {
-            name: make_host(name, disk, config=config, rules=rules, generator=EVEN)
+            name: make_host(name, disk, config=config, rules=rules, generator=CONSTANT_RANDOM)
             for name, disk in disks.items()
         }
         self.nodes = {name: host.node for name, host in self.hosts.items()}
@@ -261,7 +269,7 @@ class Group:
         """
         if text.isdecimal():
             return int(text) if int(text) in self.messages else None
-        kind, sender, receiver, position = pick(text)
+        kind, sender, receiver, position = parse_message_name(text)
         for number, message in self.messages.items():
             if message.kind == kind and message.receiver == receiver and message.sender == sender:
                 if position == 0:

@@ -27,7 +27,7 @@ from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.storage import Storage
 from k8sedu.raft.drivers.state_machine import Machine
 from k8sedu.raft.papers.figures import log_of_terms
-from k8sedu.raft.situations.given import Given, at_start, checked
+from k8sedu.raft.situations.given import GivenServer, check_and_fill_terms, choose_terms_and_votes
 
 
 class Answer(NamedTuple):
@@ -160,21 +160,21 @@ def _address_answer(request: str, answer: str) -> list[Answer]:
     return [Answer(client, int(serial), answer)] if space else []
 
 
-def disk_with(first: Snapshot, terms: Sequence[int] = (), *, term: int = 0) -> Storage:
+def make_disk(snapshot: Snapshot, terms: Sequence[int] = (), *, term: int = 0) -> Storage:
     """Create a disk with a log whose entries have these terms. `term` is the server's current term,
     if it is higher than the term of the last entry.
 
-    >>> disk_with(Snapshot(0, 0, ("n1",)), (1, 1, 4)).hard_state.term
+    >>> make_disk(Snapshot(0, 0, ("n1",)), (1, 1, 4)).hard_state.term
     4
     """
-    storage = Storage(first)
+    storage = Storage(snapshot)
     storage.entries = list(log_of_terms(terms))
     storage.hard_state = HardState(max(term, terms[-1] if terms else 0))
     return storage
 
 
-def given_disks(
-    first: Snapshot,
+def make_disks_with_logs(
+    snapshot: Snapshot,
     names: Sequence[str],
     logs: Mapping[str, Sequence[int]],
     terms: Mapping[str, int],
@@ -186,10 +186,10 @@ def given_disks(
     Raises:
         ImpossibleLogsError: no run of Raft leads to these logs.
     """
-    servers = [Given(name, tuple(logs.get(name, ())), terms.get(name)) for name in names]
-    outsiders = [name for name in names if name not in first.voters]
-    checked(servers, rules=rules, outsiders=outsiders)
-    disks = {server.name: disk_with(first, server.log) for server in servers}
-    for name, (term, vote) in at_start(servers, outsiders=outsiders).items():
+    servers = [GivenServer(name, tuple(logs.get(name, ())), terms.get(name)) for name in names]
+    outsiders = [name for name in names if name not in snapshot.voters]
+    check_and_fill_terms(servers, rules=rules, outsiders=outsiders)
+    disks = {server.name: make_disk(snapshot, server.log) for server in servers}
+    for name, (term, vote) in choose_terms_and_votes(servers, outsiders=outsiders).items():
         disks[name].hard_state = HardState(term, vote)
     return disks

@@ -115,11 +115,11 @@ def parse_schedule(text: str) -> tuple[Action, ...]:
     return tuple(actions)
 
 
-def pick(text: str) -> tuple[str, str, str, int]:
+def parse_message_name(text: str) -> tuple[str, str, str, int]:
     """Parse a message's name: kind, sender, receiver, and its position among the messages of that
     kind on that link, starting at 0.
 
-    >>> pick("append_entries n1->n2 #2")
+    >>> parse_message_name("append_entries n1->n2 #2")
     ('append_entries', 'n1', 'n2', 1)
 
     Raises:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from k8sedu.raft.faults.orders import current_leader, waits_for_disk
+from k8sedu.raft.faults.orders import current_leader, postpone_if_writing
 from k8sedu.sim.grammar import Part
 from k8sedu.sim.kinds import Kind, Kinds
 from k8sedu.sim.vocabulary import vocabulary_of
@@ -80,7 +80,7 @@ def remove(world: World, *, server: str) -> None:
 
 def _change_one_member(world: World, server: str, *, kind: str) -> None:
     leader = current_leader(world)
-    if waits_for_disk(leader, lambda: _change_one_member(world, server, kind=kind)):
+    if postpone_if_writing(leader, lambda: _change_one_member(world, server, kind=kind)):
         return
     line = f"{kind} {server}"
     if leader is None:

@@ -36,13 +36,13 @@ def current_leader(world: World) -> Server | None:
     return max(leaders, key=lambda server: server.node.term, default=None)
 
 
-def waits_for_disk(server: Server | None, order: Callable[[], object]) -> bool:
+def postpone_if_writing(server: Server | None, command: Callable[[], object]) -> bool:
     """If the server is writing to its disk, postpone a command until the write is complete, and
     return True.
     """
     if server is None or server.status != "up" or server.is_free:
         return False
-    server.postponed.append(order)
+    server.postponed.append(command)
     return True
 
 
@@ -58,7 +58,7 @@ def _record_refusal(world: World, server: Server | None, command: str, *, node: 
 def request(world: World, *, data: str, node: str | None = None) -> None:
     """Send a command to a server, by default the leader; no client waits for the answer."""
     server = world.servers[node] if node is not None else current_leader(world)
-    if waits_for_disk(server, lambda: request.do(world, data=data, node=node)):
+    if postpone_if_writing(server, lambda: request.do(world, data=data, node=node)):
         return
     if server is None or not server.is_free:
         _record_refusal(world, server, data, node=node or "")
@@ -83,7 +83,7 @@ def request(world: World, *, data: str, node: str | None = None) -> None:
 def transfer(world: World, *, to: str) -> None:
     """Ask the leader to transfer leadership to this node."""
     server = current_leader(world)
-    if waits_for_disk(server, lambda: transfer.do(world, to=to)):
+    if postpone_if_writing(server, lambda: transfer.do(world, to=to)):
         return
     if server is None or not server.is_free:
         _record_refusal(world, server, f"transfer to {to}")
@@ -103,12 +103,12 @@ def change(world: World, *, voters: tuple[str, ...], learners: tuple[str, ...] =
     """Change the members of the group to these voters and learners."""
     server = current_leader(world)
     retry = partial(change.do, world, voters=voters, learners=learners)
-    if waits_for_disk(server, retry):
+    if postpone_if_writing(server, retry):
         return
     if server is None or not server.is_free:
         _record_refusal(world, server, f"change {' '.join(voters)}")
         return
-    membership_change = change_to(
+    membership_change = plan_membership_change(
         server.node.membership.members, voters, learners, server.node.membership.voters
     )
     server.node.now_ticks = server.ticks_at(world.now_us)
@@ -119,7 +119,7 @@ def change(world: World, *, voters: tuple[str, ...], learners: tuple[str, ...] =
     world.carry_out(server, ready, "propose_change", {"change": str(membership_change)})
 
 
-def change_to(
+def plan_membership_change(
     members: tuple[str, ...],
     voters: tuple[str, ...],
     learners: tuple[str, ...],
@@ -127,7 +127,7 @@ def change_to(
 ) -> Change:
     """Return the operations that change the current members to the desired voters and learners.
 
-    >>> str(change_to(("n1", "n2", "n3"), ("n1", "n2", "n4"), (), ("n1", "n2", "n3")))
+    >>> str(plan_membership_change(("n1", "n2", "n3"), ("n1", "n2", "n4"), (), ("n1", "n2", "n3")))
     'add n4, remove n3'
     """
     operations = [("add", name) for name in voters if name not in old_voters]

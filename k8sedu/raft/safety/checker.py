@@ -13,7 +13,7 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 
 from k8sedu.raft.safety.frame_server import FrameServer, changed_servers
-from k8sedu.raft.safety.history import Change, History, Seen, Server
+from k8sedu.raft.safety.history import Change, History, ObservedState, Server
 from k8sedu.raft.safety.invariants import (
     COMMIT,
     INVARIANTS,
@@ -56,7 +56,7 @@ class Checker:
 
     def adopt(self, server: Server) -> None:
         """Start to follow a server from its current state, without checking its history."""
-        blank = Seen(
+        blank = ObservedState(
             role="follower",
             term=0,
             voted_for=None,
@@ -67,7 +67,7 @@ class Checker:
             membership=server.membership,
         )
         self.history.servers[server.id] = server
-        self.history.record(Change.between(blank, server), Seen.of(server))
+        self.history.record(Change.between(blank, server), ObservedState.of(server))
 
     def observe(self, server: Server) -> Violation | None:
         """Check the latest event at this server, and return the violated invariant, if any."""
@@ -75,12 +75,12 @@ class Checker:
         if before is None:
             self.adopt(server)
             return None
-        now = Seen.of(server)
+        now = ObservedState.of(server)
         if before == now and now.role != "candidate":
             return self._check_leader_progress(server, before) if now.role == "leader" else None
         return self._check_change(server, before, now)
 
-    def _check_leader_progress(self, server: Server, now: Seen) -> Violation | None:
+    def _check_leader_progress(self, server: Server, now: ObservedState) -> Violation | None:
         """Check a leader after an event that changed only its view of the followers."""
         if not self._invariants_by_flags[LEADING]:
             return None
@@ -104,7 +104,9 @@ class Checker:
         self.history.servers[server.id] = server
         return self.observe(server)
 
-    def _check_change(self, server: Server, before: Seen, now: Seen) -> Violation | None:
+    def _check_change(
+        self, server: Server, before: ObservedState, now: ObservedState
+    ) -> Violation | None:
         flags = _compute_change_flags(before, now)
         history = self.history
         if flags & ROLE or now.truncations != before.truncations:
@@ -121,7 +123,9 @@ class Checker:
         history.record(change, now)
         return None
 
-    def _record_violation(self, name: str, message: str, change: Change, now: Seen) -> Violation:
+    def _record_violation(
+        self, name: str, message: str, change: Change, now: ObservedState
+    ) -> Violation:
         """Record a violation that involves the acting server and those that its message names."""
         words = frozenset(re.findall(r"\w+", message))
         actor = change.server.id
@@ -180,7 +184,7 @@ def _can_violate(flags: int, invariant: Invariant) -> bool:
     return bool(invariant.watches & flags)
 
 
-def _compute_change_flags(before: Seen, now: Seen) -> int:
+def _compute_change_flags(before: ObservedState, now: ObservedState) -> int:
     role, term, voted_for, last_index, truncations, commit_index, last_applied, _ = now
     flags = 0
     if role == "leader":

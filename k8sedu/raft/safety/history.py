@@ -83,7 +83,7 @@ class Server(Protocol):
         """A leader's view of every member."""
 
 
-class Seen(NamedTuple):
+class ObservedState(NamedTuple):
     """The state of a server after its last event, with which the next state is compared."""
 
     role: str
@@ -96,7 +96,7 @@ class Seen(NamedTuple):
     membership: Membership
 
     @classmethod
-    def of(cls, server: Server) -> Seen:
+    def of(cls, server: Server) -> ObservedState:
         """Copy the current state of a server."""
         log = server.log
         fields = (
@@ -140,7 +140,7 @@ class Change(NamedTuple):
     """One event to check: the server's new state, its previous one, and the new part of its log."""
 
     server: Server
-    before: Seen
+    before: ObservedState
     new_entries: Sequence[Entry]
     """Entries that were added to the log; the whole log after a truncation or a restart.
     """
@@ -150,7 +150,7 @@ class Change(NamedTuple):
     """The new entries, each with the term of the entry before it."""
 
     @classmethod
-    def between(cls, before: Seen, server: Server) -> Change:
+    def between(cls, before: ObservedState, server: Server) -> Change:
         """Compare a server with its previous state."""
         log = server.log
         is_append_only = log.truncations == before.truncations
@@ -175,7 +175,7 @@ class Change(NamedTuple):
             entries = _slice_log(
                 log, before.last_index + 1 if is_append_only else 0, log.last_index
             )
-        links = with_previous(log, entries) if entries else ()
+        links = pair_with_previous_terms(log, entries) if entries else ()
         return new(cls, (server, before, entries, committed, applied, links))
 
     @property
@@ -215,9 +215,9 @@ class History:
         by the predicate that uses it: stored entries stay, so no new check is needed until a log is
         truncated, a server restarts, or a role or term changes.
         """
-        self.seen: dict[str, Seen] = {}
+        self.seen: dict[str, ObservedState] = {}
 
-    def record(self, change: Change, now: Seen) -> None:
+    def record(self, change: Change, now: ObservedState) -> None:
         """Add a change that has been checked. O(k) for k new entries."""
         server = change.server
         if change.took_office:
@@ -232,7 +232,7 @@ class History:
         for entry in change.newly_applied:
             self.applied.setdefault(entry.index, entry)
 
-    def record_state(self, name: str, before: Seen, now: Seen) -> None:
+    def record_state(self, name: str, before: ObservedState, now: ObservedState) -> None:
         """Add a server's new state and its vote. For an event without new log entries, this is
         enough.
         """
@@ -245,11 +245,11 @@ class History:
                 self.ballots[term, name] = (*earlier_votes, candidate)
 
 
-def with_previous(log: Log, entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
+def pair_with_previous_terms(log: Log, entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
     """Return pairs of an entry and the term of the previous one; `entries` is a contiguous part of
     the log.
 
-    >>> with_previous(Log([Entry(1, 1), Entry(3, 2)]), (Entry(3, 2),))
+    >>> pair_with_previous_terms(Log([Entry(1, 1), Entry(3, 2)]), (Entry(3, 2),))
     [(Entry(term=3, index=2, kind='normal', data=''), 1)]
     """
     pairs = []

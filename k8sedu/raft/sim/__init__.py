@@ -1,7 +1,7 @@
 """Raft in time: whole groups with networks, disks, clocks, clients and faults, recorded as traces.
 
 1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
-2. `server`, `clients`, `world`, `given` - the actors in a run; see also `k8sedu.raft.parameters`
+2. `server`, `clients`, `world`, `initial_state` - the actors in a run; see also `k8sedu.raft.parameters`
    and `k8sedu.raft.faults`
    (`pacing` finds the times of lines that have none, and `processes` turns users' code into lines)
 3. `experiments` - the measurements of the papers, repeated
@@ -24,12 +24,12 @@ from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.storage import Storage
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.flat_settings import SENDS_MESSAGES, Range, change_config, change_network
-from k8sedu.raft.parameters import READER, Clients, Parameters, check_steps, gather
+from k8sedu.raft.parameters import READER, Clients, Parameters, build_parameters, check_steps
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
-from k8sedu.raft.sim.driver import drive, judged_invariants
-from k8sedu.raft.sim.given import ExamServer, assign_roles, create_disks
+from k8sedu.raft.sim.driver import choose_invariants, drive
+from k8sedu.raft.sim.initial_state import ExamServer, assign_roles, create_disks
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.raft.sim.server import Server
@@ -147,7 +147,7 @@ def simulate(
     initial_logs = instance(Mapping)("logs", logs or {})
     duration_ms = read_duration_ms(duration, duration_ms)
     frozen_logs = tuple((name, tuple(terms)) for name, terms in initial_logs.items())
-    parameters = gather(
+    parameters = build_parameters(
         Parameters,
         "raft",
         size=size,
@@ -216,7 +216,7 @@ def _create_world(parameters: Parameters, recorder: Recorder, *, seed: int, chec
     checker = None
     if checks:
         nodes = [server.node for server in servers.values()]
-        checker = Checker(nodes, invariants=judged_invariants(parameters.faults))
+        checker = Checker(nodes, invariants=choose_invariants(parameters.faults))
     for name in (state.name for state in initial_states if state.is_down):
         servers[name].crash()
         if checker is not None:
@@ -286,7 +286,7 @@ RERUNS = Reruns(
     Parameters.thaw,
     partial(read_settings, kind=Parameters, system="raft"),
     _run_simulation,
-    Resumable(_run_simulation, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
+    Resumable(_run_simulation, ACCESSES, lambda parameters: choose_invariants(parameters.faults)),
     margin_ms=MARGIN_MS,
     read_script=PACING.read_script,
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.raft.safety.invariants import PROMISES
 from k8sedu.raft.sim.world import World
 from k8sedu.sim.agenda import AFTER_ALL
@@ -27,7 +27,7 @@ def drive(
         fork: if given, the run resumes from an earlier checkpoint, and takes one at the fork.
     """
     faults = parameters.faults
-    with collector_asleep():
+    with pause_gc():
         resumed_world = None
         from_us = 0
         if fork is not None:
@@ -55,7 +55,7 @@ def drive(
     return recorder.trace()
 
 
-def judged_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
+def choose_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
     """Return the invariants to check: all, or only Raft's guarantees if a disk confirms writes too
     early. Such a disk violates the lemmas immediately, and the run would end before its
     consequences are visible.

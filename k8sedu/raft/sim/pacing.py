@@ -22,7 +22,7 @@ from k8sedu.sim.grammar import has_time
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Step, Trace
 
-PATIENCE_TIMEOUTS = 5
+MAX_WAIT_TIMEOUTS = 5
 """After this many of the longest election timeouts, a line stops waiting and runs anyway."""
 
 
@@ -78,7 +78,7 @@ class Pacing(NamedTuple):
         check_steps(full_parameters, recorder.step_limit)
         world = self.create_world(full_parameters, recorder, seed=seed, checks=False)
         max_wait_us = (
-            PATIENCE_TIMEOUTS * full_parameters.config.election_ticks_max * full_parameters.tick_us
+            MAX_WAIT_TIMEOUTS * full_parameters.config.election_ticks_max * full_parameters.tick_us
         )
         with recorder.running(end_us):
             world.start()

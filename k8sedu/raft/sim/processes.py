@@ -17,7 +17,7 @@ from k8sedu.limits import LINES
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.raft.faults.orders import current_leader
 from k8sedu.raft.parameters import check_steps
-from k8sedu.raft.sim.driver import judged_invariants, schedule_faults
+from k8sedu.raft.sim.driver import choose_invariants, schedule_faults
 from k8sedu.raft.sim.pacing import Pacing
 from k8sedu.raft.sim.world import World
 from k8sedu.sim.agenda import AFTER_ALL
@@ -104,7 +104,7 @@ class Controls:
         self._requests = _pick_requests(faults_to_check)
         self._pacing.add_clients(world, self._parameters)
         self._faults += faults
-        if world.checker is not None and (invariants := judged_invariants(faults)):
+        if world.checker is not None and (invariants := choose_invariants(faults)):
             world.checker.restrict(invariants)
         schedule_faults(world, self._pacing.kinds, faults)
         return self._env.timeout(max((fault.at_us - world.now_us for fault in faults), default=0))

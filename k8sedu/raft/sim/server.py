@@ -20,7 +20,7 @@ from k8sedu.raft.algorithm.rules import Rules
 from k8sedu.raft.algorithm.state import NEVER_TICKS
 from k8sedu.raft.algorithm.storage import Storage
 from k8sedu.raft.drivers.host import Answer, Host
-from k8sedu.raft.frames import EMPTY, beliefs, node_frame
+from k8sedu.raft.frames import EMPTY, freeze_follower_progress, node_frame
 from k8sedu.trace import Frozen
 
 EXACT_PPM = 1_000_000
@@ -268,8 +268,10 @@ class Server(Host):
         fields["last_applied"] = node.last_applied
         fields["timer_total_us"] = node.timeout_ticks * self.tick_us
         if node.role == "leader":
-            fields["next_index"], fields["match_index"], fields["progress"] = beliefs(
-                node, fields["next_index"], fields["match_index"], fields["progress"]
+            fields["next_index"], fields["match_index"], fields["progress"] = (
+                freeze_follower_progress(
+                    node, fields["next_index"], fields["match_index"], fields["progress"]
+                )
             )
             fields["heartbeat_due_us"] = self.true_us(node.heartbeat_due_ticks)
         elif fields["timer_due_us"] is not None:

@@ -18,7 +18,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, groupby, pairwise
 from typing import NamedTuple
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.algorithm.rules import ALL_RULES, RULES, Rules
 from k8sedu.sim.scenario import SimulationError
@@ -40,7 +40,7 @@ class ImpossibleLogsError(SimulationError):
         return type(self), (self.reason,)
 
 
-class Given(NamedTuple):
+class GivenServer(NamedTuple):
     """One server as an exam sheet describes it. None means that the sheet does not say."""
 
     name: str
@@ -71,43 +71,43 @@ def recency(log: Sequence[int]) -> tuple[int, int]:
     return (log[-1] if log else 0), len(log)
 
 
-def holds(log: Terms, entry: Terms) -> bool:
+def log_contains(log: Terms, entry: Terms) -> bool:
     """Return whether a log contains an entry."""
     return log[: len(entry)] == entry
 
 
-def on_a_majority(servers: Sequence[Given]) -> Terms:
+def find_majority_log(servers: Sequence[GivenServer]) -> Terms:
     """Return the longest log that a majority has. Two majorities overlap, so there is only one."""
     quorum = majority(len(servers))
     logs = sorted(server.log for server in servers)
     # In sorted order, logs with a common prefix are adjacent. So the prefix that the first and the
     # last log of a window have in common is on every server in that window.
     windows = zip(logs, logs[quorum - 1 :], strict=False)
-    return max((shared(first, last) for first, last in windows), key=len)
+    return max((common_log_prefix(first, last) for first, last in windows), key=len)
 
 
-def shared(one: Terms, other: Terms) -> Terms:
+def common_log_prefix(log: Terms, other_log: Terms) -> Terms:
     """Return the entries with which both logs begin."""
-    for position, (term, other_term) in enumerate(zip(one, other, strict=False)):
+    for position, (term, other_term) in enumerate(zip(log, other_log, strict=False)):
         if term != other_term:
-            return one[:position]
-    return one[: len(other)]
+            return log[:position]
+    return log[: len(other_log)]
 
 
-class Reign(NamedTuple):
+class Leadership(NamedTuple):
     """What the logs show of the leader of one term."""
 
     before: Terms
     """Its log when it was elected."""
     after: Terms
     """The longest log that it has written."""
-    witness: Given
+    witness: GivenServer
     """A server that has this log."""
 
 
-def reigns(servers: Sequence[Given]) -> dict[int, Reign]:
+def find_leaderships(servers: Sequence[GivenServer]) -> dict[int, Leadership]:
     """Return the terms that are known to have had a leader, in ascending order."""
-    by_term: dict[int, Reign] = {}
+    by_term: dict[int, Leadership] = {}
     for server in sorted(servers, key=lambda server: not server.is_leader):
         for term, leadership in _read_leaderships(server):
             if term not in by_term or len(leadership.after) > len(by_term[term].after):
@@ -115,28 +115,28 @@ def reigns(servers: Sequence[Given]) -> dict[int, Reign]:
     return dict(sorted(by_term.items()))
 
 
-def _read_leaderships(server: Given) -> Iterator[tuple[int, Reign]]:
+def _read_leaderships(server: GivenServer) -> Iterator[tuple[int, Leadership]]:
     log = server.log
     start = 0
     for term, entries in groupby(log):
         end = start + len(list(entries))
-        yield term, Reign(log[:start], log[:end], server)
+        yield term, Leadership(log[:start], log[:end], server)
         start = end
     if server.is_leader and server.current_term not in log:
-        yield server.current_term, Reign(log, log, server)
+        yield server.current_term, Leadership(log, log, server)
 
 
 # -- current terms ---------------------------------------------------------------------------------
 
 
-def checked(
-    servers: Sequence[Given], *, rules: Rules = ALL_RULES, outsiders: Collection[str] = ()
-) -> tuple[Given, ...]:
+def check_and_fill_terms(
+    servers: Sequence[GivenServer], *, rules: Rules = ALL_RULES, outsiders: Collection[str] = ()
+) -> tuple[GivenServer, ...]:
     """Return the servers, with the lowest possible term for all whose term is not given.
 
     `outsiders` are the servers without a vote. Checks that rest on a rule that is off are skipped.
 
-    >>> checked([Given("a", (1, 3)), Given("b", (2, 3)), Given("c")])
+    >>> check_and_fill_terms([GivenServer("a", (1, 3)), GivenServer("b", (2, 3)), GivenServer("c")])
     Traceback (most recent call last):
     ImpossibleLogsError: these logs cannot exist: a and b both have an entry of
     term 3 at index 2 but differ at index 1, which violates Log Matching.
@@ -164,7 +164,7 @@ def checked(
     raise ImpossibleLogsError(reason)
 
 
-def _plausible_terms(servers: Sequence[Given]) -> range:
+def _plausible_terms(servers: Sequence[GivenServer]) -> range:
     """Return the terms to try: the highest one that is mentioned, one more for a leader that left
     no entry, and one more for the current leader after it.
     """
@@ -177,7 +177,7 @@ def _plausible_terms(servers: Sequence[Given]) -> range:
     return range(lowest, lowest + tries)
 
 
-def _fill_terms(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
+def _fill_terms(servers: Sequence[GivenServer], term: int) -> tuple[GivenServer, ...]:
     """Put the servers without a term into this one; a deposed leader stays in its own."""
     leaders = [server for server in servers if server.is_leader]
     newest = max(leaders, key=lambda server: server.current_term, default=None)
@@ -190,20 +190,22 @@ def _fill_terms(servers: Sequence[Given], term: int) -> tuple[Given, ...]:
     return tuple(with_terms)
 
 
-def at_start(
-    servers: Sequence[Given], *, outsiders: Collection[str] = ()
+def choose_terms_and_votes(
+    servers: Sequence[GivenServer], *, outsiders: Collection[str] = ()
 ) -> dict[str, tuple[int, str | None]]:
     """Return the term and the vote with which each server starts.
 
     A term that has had a leader must not get a second one. So a majority starts in the newest such
     term or later, and those who could still vote in that term have voted already.
 
-    >>> at_start([Given("a", (1, 2)), Given("b", (1,)), Given("c", (1, 1))])
+    >>> choose_terms_and_votes(
+    ...     [GivenServer("a", (1, 2)), GivenServer("b", (1,)), GivenServer("c", (1, 1))]
+    ... )
     {'a': (2, None), 'b': (2, 'a'), 'c': (1, None)}
     """
     terms = {server.name: server.current_term for server in servers}
     votes: dict[str, str] = {}
-    if leaderships := reigns(servers):
+    if leaderships := find_leaderships(servers):
         newest_term, leadership = leaderships.popitem()
         voters = [server for server in servers if server.name not in outsiders]
         missing_count = majority(len(voters)) - sum(
@@ -233,7 +235,7 @@ def at_start(
 # -- one log, and two logs -------------------------------------------------------------------------
 
 
-def _check_server(server: Given) -> Iterator[Words]:
+def _check_server(server: GivenServer) -> Iterator[Words]:
     """Yield the reasons why one server's state is impossible, whatever the others have."""
     name = server.name
     log = server.log
@@ -280,9 +282,9 @@ def _check_server(server: Given) -> Iterator[Words]:
         )
 
 
-def _find_conflicts(servers: Sequence[Given]) -> Iterator[Words]:
+def _find_conflicts(servers: Sequence[GivenServer]) -> Iterator[Words]:
     """Yield the contradictions between the servers' logs and roles."""
-    first_by_term: dict[int, Reign] = {}
+    first_by_term: dict[int, Leadership] = {}
     for server in servers:
         for term, leadership in _read_leaderships(server._replace(is_leader=False)):
             if first_by_term.setdefault(term, leadership).before != leadership.before:
@@ -292,7 +294,7 @@ def _find_conflicts(servers: Sequence[Given]) -> Iterator[Words]:
         yield from _check_leader(leader, servers)
 
 
-def _describe_mismatch(term: int, first: Reign, second: Reign) -> Words:
+def _describe_mismatch(term: int, first: Leadership, second: Leadership) -> Words:
     starts = len(first.before) + 1, len(second.before) + 1
     facts = {"a": first.witness.name, "b": second.witness.name, "t": term}
     if max(starts) <= min(len(first.after), len(second.after)):
@@ -302,7 +304,7 @@ def _describe_mismatch(term: int, first: Reign, second: Reign) -> Words:
             "{a} 和 {b} 在索引 {i} 处都有任期 {t} 的条目，在索引 {d} 处却不同，违反了日志匹配"
             "（Log Matching）。",
             i=max(starts),
-            d=len(shared(first.after, second.after)) + 1,
+            d=len(common_log_prefix(first.after, second.after)) + 1,
             **facts,
         )
     return say(
@@ -316,8 +318,8 @@ def _describe_mismatch(term: int, first: Reign, second: Reign) -> Words:
     )
 
 
-def _check_commands(servers: Sequence[Given]) -> Iterator[Words]:
-    first_holders: dict[tuple[int, int], Given] = {}
+def _check_commands(servers: Sequence[GivenServer]) -> Iterator[Words]:
+    first_holders: dict[tuple[int, int], GivenServer] = {}
     for server in servers:
         for index, (term, command) in enumerate(zip(server.log, server.commands, strict=False), 1):
             other = first_holders.setdefault((index, term), server) if command else server
@@ -336,7 +338,7 @@ def _check_commands(servers: Sequence[Given]) -> Iterator[Words]:
                 )
 
 
-def _check_leader(leader: Given, servers: Sequence[Given]) -> Iterator[Words]:
+def _check_leader(leader: GivenServer, servers: Sequence[GivenServer]) -> Iterator[Words]:
     term = leader.current_term
     for other in (server for server in servers if server is not leader):
         facts = {"l": leader.name, "n": other.name, "t": term}
@@ -359,8 +361,8 @@ def _check_leader(leader: Given, servers: Sequence[Given]) -> Iterator[Words]:
 # -- elections and commits of the past -------------------------------------------------------------
 
 
-def _check_history(voters: Sequence[Given]) -> Iterator[Words]:
-    leaderships = reigns(voters)
+def _check_history(voters: Sequence[GivenServer]) -> Iterator[Words]:
+    leaderships = find_leaderships(voters)
     for term in leaderships:
         yield from _check_election(term, leaderships, voters)
     for server in voters:
@@ -369,7 +371,7 @@ def _check_history(voters: Sequence[Given]) -> Iterator[Words]:
 
 
 def _check_election(
-    term: int, leaderships: dict[int, Reign], voters: Sequence[Given]
+    term: int, leaderships: dict[int, Leadership], voters: Sequence[GivenServer]
 ) -> Iterator[Words]:
     """Yield the reason why the leader of a term cannot have had a majority of the votes."""
     leadership = leaderships[term]
@@ -380,7 +382,7 @@ def _check_election(
     rival_entries = [
         entry
         for entry in _find_rival_branches(term, leaderships)
-        if not any(holds(server.log, entry) for server in non_supporters)
+        if not any(log_contains(server.log, entry) for server in non_supporters)
     ]
     if len(voters) - len(non_supporters) - len(rival_entries) >= quorum:
         return
@@ -398,7 +400,9 @@ def _check_election(
 
 
 def _explain_missing_votes(
-    in_older_term: Sequence[Given], ahead: Sequence[Given], rival_entries: Sequence[Terms]
+    in_older_term: Sequence[GivenServer],
+    ahead: Sequence[GivenServer],
+    rival_entries: Sequence[Terms],
 ) -> Words:
     causes = []
     if in_older_term:
@@ -427,7 +431,10 @@ def _explain_missing_votes(
 
 
 def _was_ahead(
-    server: Given, term: int, leaderships: dict[int, Reign], voters: Sequence[Given]
+    server: GivenServer,
+    term: int,
+    leaderships: dict[int, Leadership],
+    voters: Sequence[GivenServer],
 ) -> bool:
     """Return whether a server's log was already too up to date for the leader of this term."""
     # The log beats the leader's, although it ends before the leader's term.
@@ -439,12 +446,12 @@ def _was_ahead(
     # Any later leader that had these entries may have sent them after the vote.
     later_terms = range(term + 1, min(server.current_term, quorum_term) + 1)
     return not any(
-        later_term not in leaderships or holds(leaderships[later_term].before, server.log)
+        later_term not in leaderships or log_contains(leaderships[later_term].before, server.log)
         for later_term in later_terms
     )
 
 
-def _find_rival_branches(term: int, leaderships: dict[int, Reign]) -> list[Terms]:
+def _find_rival_branches(term: int, leaderships: dict[int, Leadership]) -> list[Terms]:
     """Return the last entries of older logs that were more up to date than a term's leader.
 
     No log can hold two of them, and each was on some server during the election, or it would not
@@ -457,20 +464,25 @@ def _find_rival_branches(term: int, leaderships: dict[int, Reign]) -> list[Terms
         if older_term < term and recency(leaderships[older_term].after) > leader_recency
     ]
     ends = list(dict.fromkeys(ends))
-    return [end for end in ends if not any(holds(other, end) for other in ends if other != end)]
+    return [
+        end for end in ends if not any(log_contains(other, end) for other in ends if other != end)
+    ]
 
 
 def _check_commit(
-    server: Given, entry: Terms, leaderships: dict[int, Reign], voters: Sequence[Given]
+    server: GivenServer,
+    entry: Terms,
+    leaderships: dict[int, Leadership],
+    voters: Sequence[GivenServer],
 ) -> Iterator[Words]:
     """Yield the reason why no leader can have committed this entry, or a later one."""
-    majority_log = on_a_majority(voters)
+    majority_log = find_majority_log(voters)
     facts = {"n": server.name, "i": len(entry), "t": entry[-1]}
-    if not holds(majority_log, entry):
+    if not log_contains(majority_log, entry):
         yield say(
             "{n} has commit index {i}, but entry {i} of term {t} is only on {h}, not on a majority.",
             "{n} 的提交索引是 {i}，但条目 {i}（任期 {t}）只在 {h} 上，没有存到多数派。",
-            h=_join_names([voter for voter in voters if holds(voter.log, entry)]),
+            h=_join_names([voter for voter in voters if log_contains(voter.log, entry)]),
             **facts,
         )
     elif all(
@@ -487,14 +499,16 @@ def _check_commit(
         )
 
 
-def _find_leader_term_without(entry: Terms, leaderships: dict[int, Reign]) -> int:
+def _find_leader_term_without(entry: Terms, leaderships: dict[int, Leadership]) -> int:
     """Return a later term whose leader was elected without the entry; 0 if there is none."""
     later_terms = (term for term in reversed(leaderships) if term > entry[-1])
-    return next((term for term in later_terms if not holds(leaderships[term].before, entry)), 0)
+    return next(
+        (term for term in later_terms if not log_contains(leaderships[term].before, entry)), 0
+    )
 
 
-def _join_names(servers: Sequence[Given]) -> Words:
-    return joined(server.name for server in servers)
+def _join_names(servers: Sequence[GivenServer]) -> Words:
+    return join_with_and(server.name for server in servers)
 
 
 def _describe_log_end(log: Terms) -> Words:

@@ -15,11 +15,18 @@ from functools import cache
 from itertools import product
 from typing import Literal, NamedTuple
 
-from k8sedu.language import Words, inflected, joined, say, sentences
+from k8sedu.language import Words, inflect, join_with_and, say, sentences
 from k8sedu.raft.algorithm.log import Log
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.papers.figures import log_of_terms
-from k8sedu.raft.situations.given import Given, Terms, holds, on_a_majority, recency, shared
+from k8sedu.raft.situations.given import (
+    GivenServer,
+    Terms,
+    common_log_prefix,
+    find_majority_log,
+    log_contains,
+    recency,
+)
 
 Status = Literal["committed", "safe", "open", "doomed"]
 
@@ -57,12 +64,12 @@ class Fate(NamedTuple):
 # -- elections -------------------------------------------------------------------------------------
 
 
-def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
+def predict_ballot(candidate: GivenServer, servers: Sequence[GivenServer]) -> Ballot:
     """Return the votes for a candidate. Current terms do not matter: a candidate can time out until
     its term is the highest.
 
-    >>> servers = [Given("a", (1, 3)), Given("b", (1, 2, 2)), Given("c", (1,))]
-    >>> ballot(servers[1], servers)[:4]
+    >>> servers = [GivenServer("a", (1, 3)), GivenServer("b", (1, 2, 2)), GivenServer("c", (1,))]
+    >>> predict_ballot(servers[1], servers)[:4]
     ('b', ('b', 'c'), ('a',), True)
     """
     term, index = recency(candidate.log)
@@ -92,7 +99,7 @@ def ballot(candidate: Given, servers: Sequence[Given]) -> Ballot:
     )
 
 
-def _describe_votes(candidate: Given, granted: Sequence[Given], size: int) -> Words:
+def _describe_votes(candidate: GivenServer, granted: Sequence[GivenServer], size: int) -> Words:
     others = _list_names([server for server in granted if server is not candidate])
     term, index = recency(candidate.log)
     log = say(
@@ -107,8 +114,8 @@ def _describe_votes(candidate: Given, granted: Sequence[Given], size: int) -> Wo
         k=len(granted),
         s=size,
         whose="that" if len(others) == 1 else "those",
-        n=joined(others),
-        logs=inflected(len(others), "log is", "logs are"),
+        n=join_with_and(others),
+        logs=inflect(len(others), "log is", "logs are"),
     )
     start = Words("It gets", "它能得到")
     if candidate.is_down:
@@ -124,7 +131,7 @@ def _describe_votes(candidate: Given, granted: Sequence[Given], size: int) -> Wo
     )
 
 
-def _describe_refusals(candidate: Given, refused: Sequence[Given]) -> Iterator[Words]:
+def _describe_refusals(candidate: GivenServer, refused: Sequence[GivenServer]) -> Iterator[Words]:
     term = recency(candidate.log)[0]
     higher = _list_names([server for server in refused if server.log[-1] > term])
     longer = _list_names([server for server in refused if server.log[-1] == term])
@@ -133,20 +140,22 @@ def _describe_refusals(candidate: Given, refused: Sequence[Given]) -> Iterator[W
         (longer, Words("same last term, longer log", "最后的任期相同，但日志更长")),
     ):
         if names:
-            verb = inflected(len(names), "refuses", "refuse")
-            yield say("{n} {v} ({why}).", "{n} 拒绝（{why}）。", n=joined(names), v=verb, why=why)
+            verb = inflect(len(names), "refuses", "refuse")
+            yield say(
+                "{n} {v} ({why}).", "{n} 拒绝（{why}）。", n=join_with_and(names), v=verb, why=why
+            )
 
 
-def _describe_win_after_restart(stopped_voters: Sequence[Given], votes: int) -> Words:
+def _describe_win_after_restart(stopped_voters: Sequence[GivenServer], votes: int) -> Words:
     return say(
         "With {n} running again, it would get {k} votes and win.",
         "如果 {n} 重启，它就能得到 {k} 票并当选。",
-        n=joined(_list_names(stopped_voters)),
+        n=join_with_and(_list_names(stopped_voters)),
         k=votes,
     )
 
 
-def _list_names(servers: Sequence[Given]) -> tuple[str, ...]:
+def _list_names(servers: Sequence[GivenServer]) -> tuple[str, ...]:
     return tuple(server.name for server in servers)
 
 
@@ -162,13 +171,13 @@ def _find_electable_logs(logs: Sequence[Terms]) -> list[Terms]:
 @cache
 def _repair_partially(log: Terms, leader_log: Terms) -> Terms:
     """Return the least up-to-date log that a follower can have while this leader repairs it."""
-    common_length = len(shared(log, leader_log))
+    common_length = len(common_log_prefix(log, leader_log))
     if common_length in (len(log), len(leader_log)):
         return log  # without a conflict, nothing is deleted
     return min(log, leader_log[: common_length + 1], key=recency)
 
 
-def _list_logs_before_election(server: Given, servers: Sequence[Given]) -> set[Terms]:
+def _list_logs_before_election(server: GivenServer, servers: Sequence[GivenServer]) -> set[Terms]:
     """Return the logs that a server can have before the next election, as far as they matter."""
     logs = {server.log}
     for leader in servers:
@@ -180,7 +189,7 @@ def _list_logs_before_election(server: Given, servers: Sequence[Given]) -> set[T
     return logs
 
 
-def _find_future_leader_logs(servers: Sequence[Given]) -> set[Terms]:
+def _find_future_leader_logs(servers: Sequence[GivenServer]) -> set[Terms]:
     """Return the logs with which a server can be elected, now or after unfinished repairs."""
     starts = product(*(_list_logs_before_election(server, servers) for server in servers))
     visited = {tuple(sorted(logs)) for logs in starts}
@@ -203,32 +212,35 @@ def _find_future_leader_logs(servers: Sequence[Given]) -> set[Terms]:
 # -- entries ---------------------------------------------------------------------------------------
 
 
-def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
+def predict_fates(servers: Sequence[GivenServer]) -> tuple[Fate, ...]:
     """Return the fate of every entry, ordered by term and index. The servers are `checked` ones.
 
     In Figure 8 (c), entry 2 of term 2 is on a majority, but it may be overwritten:
 
     >>> logs = {"s1": (1, 2, 4), "s2": (1, 2), "s3": (1, 2), "s4": (1,), "s5": (1, 3)}
-    >>> [fate[:2] + fate[3:4] for fate in fates([Given(*each, 4) for each in logs.items()])]
+    >>> [
+    ...     fate[:2] + fate[3:4]
+    ...     for fate in predict_fates([GivenServer(*each, 4) for each in logs.items()])
+    ... ]
     [(1, 1, 'safe'), (2, 2, 'open'), (2, 3, 'open'), (3, 4, 'open')]
     """
     leader_logs = sorted(_find_future_leader_logs(servers))
     # The common prefix of the first and the last log in sorted order is common to all of them.
-    safe = shared(leader_logs[0], leader_logs[-1])
+    safe = common_log_prefix(leader_logs[0], leader_logs[-1])
     committed_log, why_committed = _find_last_committed(servers)
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}
-    safe = max((entry for entry in entries if holds(safe, entry)), key=len, default=())
+    safe = max((entry for entry in entries if log_contains(safe, entry)), key=len, default=())
     entry_fates = []
     for entry in sorted(entries, key=recency):
         holders = _find_holders(entry, servers)
         status: Status
-        if holds(committed_log, entry):
+        if log_contains(committed_log, entry):
             status = "committed"
             reason = why_committed
-        elif holds(safe, entry):
+        elif log_contains(safe, entry):
             status = "safe"
             reason = _explain_safe(safe, servers)
-        elif any(holds(leader_log, entry) for leader_log in leader_logs):
+        elif any(log_contains(leader_log, entry) for leader_log in leader_logs):
             status = "open"
             reason = _explain_open(entry, servers)
         else:
@@ -240,20 +252,20 @@ def fates(servers: Sequence[Given]) -> tuple[Fate, ...]:
     return tuple(entry_fates)
 
 
-def _find_holders(entry: Terms, servers: Sequence[Given]) -> tuple[str, ...]:
-    return _list_names([server for server in servers if holds(server.log, entry)])
+def _find_holders(entry: Terms, servers: Sequence[GivenServer]) -> tuple[str, ...]:
+    return _list_names([server for server in servers if log_contains(server.log, entry)])
 
 
-def _find_last_committed(servers: Sequence[Given]) -> tuple[Terms, Words]:
+def _find_last_committed(servers: Sequence[GivenServer]) -> tuple[Terms, Words]:
     """Return the last entry that is known to be committed, and how it is known."""
     best_informed = max(servers, key=lambda server: server.commit_index or 0)
     committed_log = best_informed.log[: best_informed.commit_index or 0]
-    majority_log = on_a_majority(servers)
+    majority_log = find_majority_log(servers)
     # Only a server that is still in the entry's term certainly has it from that term's leader.
     witnesses = [
         server
         for server in servers
-        if holds(server.log, majority_log) and server.term == recency(majority_log)[0]
+        if log_contains(server.log, majority_log) and server.term == recency(majority_log)[0]
     ]
     if len(majority_log) > len(committed_log) and len(witnesses) >= majority(len(servers)):
         return majority_log, say(
@@ -262,7 +274,7 @@ def _find_last_committed(servers: Sequence[Given]) -> tuple[Terms, Words]:
             "任期 {t} 的领导者已把本任期的条目 {i} 复制到多数派（{n}），该条目及其之前的条目都已提交。",
             t=majority_log[-1],
             i=len(majority_log),
-            n=joined(_find_holders(majority_log, servers)),
+            n=join_with_and(_find_holders(majority_log, servers)),
         )
     return committed_log, say(
         "{n} has commit index {i}.",
@@ -272,30 +284,32 @@ def _find_last_committed(servers: Sequence[Given]) -> tuple[Terms, Words]:
     )
 
 
-def _explain_safe(entry: Terms, servers: Sequence[Given]) -> Words:
+def _explain_safe(entry: Terms, servers: Sequence[GivenServer]) -> Words:
     return say(
         "Entry {i} is on {n}, and no server without it can become leader. The logs do not show"
         " whether a leader has committed it yet.",
         "条目 {i} 保存在 {n} 上，没有它的服务器都无法当选。仅凭日志看不出领导者是否已经提交了它。",
         i=len(entry),
-        n=joined(_find_holders(entry, servers)),
+        n=join_with_and(_find_holders(entry, servers)),
     )
 
 
-def _explain_open(entry: Terms, servers: Sequence[Given]) -> Words:
+def _explain_open(entry: Terms, servers: Sequence[GivenServer]) -> Words:
     holders = _find_holders(entry, servers)
     winners = _find_electable_logs([server.log for server in servers])
     threats = [
-        server for server in servers if server.log in winners and not holds(server.log, entry)
+        server
+        for server in servers
+        if server.log in winners and not log_contains(server.log, entry)
     ]
-    electable_now = [server for server in threats if ballot(server, servers).can_win]
+    electable_now = [server for server in threats if predict_ballot(server, servers).can_win]
     where_stored = Words("Stored on {n}", "保存在 {n} 上")
     if len(holders) >= majority(len(servers)):
         where_stored = Words("Stored on a majority ({n})", "虽已存到多数派（{n}）")
     threat = say(
         "{n} can be elected without it{once}",
         "没有它的 {n} 可以{once}当选",
-        n=joined(_list_names(electable_now or threats)),
+        n=join_with_and(_list_names(electable_now or threats)),
         once=""
         if electable_now
         else Words(" once the crashed servers restart", "在宕机的服务器重启后"),
@@ -304,7 +318,7 @@ def _explain_open(entry: Terms, servers: Sequence[Given]) -> Words:
         "a server without it can be elected after a leader has crashed while repairing the logs",
         "如果领导者在修复日志的中途崩溃，没有它的服务器就可能当选",
     )
-    where_stored = say(*where_stored, n=joined(holders))
+    where_stored = say(*where_stored, n=join_with_and(holders))
     return say(
         "{a}, but {b}.", "{a}，但{b}。", a=where_stored, b=threat if threats else future_threat
     )
@@ -314,5 +328,5 @@ def _explain_doomed(holders: Sequence[str]) -> Words:
     return say(
         "Stored only on {n}, which cannot become leader with this entry.",
         "只保存在 {n} 上，而带着这个条目的服务器无法当选。",
-        n=joined(holders),
+        n=join_with_and(holders),
     )

@@ -20,7 +20,7 @@ from itertools import dropwhile
 from typing import Any, NamedTuple
 
 from k8sedu.limits import check_digits
-from k8sedu.raft.situations.given import Given, holds, on_a_majority
+from k8sedu.raft.situations.given import GivenServer, find_majority_log, log_contains
 from k8sedu.sim.scenario import SimulationError
 
 
@@ -79,7 +79,7 @@ _PUNCTUATION = str.maketrans("、。【】〔〕", ",.[][]")
 class Sheet(NamedTuple):
     """The servers of a text in their order, and its lines of faults."""
 
-    servers: tuple[Given, ...]
+    servers: tuple[GivenServer, ...]
     faults: tuple[str, ...]
 
 
@@ -96,7 +96,7 @@ def read(text: str) -> Sheet:
     faults = tuple(line for _, line in lines if re.match(r"at\s+\d\S*\s+[a-z]", line))
     lines = [(number, line) for number, line in lines if line not in faults]
     names = [_split_name(line)[0] for _, line in lines]
-    servers: dict[str, Given] = {}
+    servers: dict[str, GivenServer] = {}
     group_facts: dict[str, Any] = {}
     # Lines about the group come last, because they refer to the servers.
     for number, line in sorted(
@@ -112,7 +112,7 @@ def read(text: str) -> Sheet:
             raise SheetError(f"line {number} ({line[:60]!r}): {error}") from None
     if not servers:
         raise SheetError("got no server, expected one line for each, such as 'S1: 1 1 2'.")
-    return Sheet(with_group_facts(tuple(servers.values()), **group_facts), faults)
+    return Sheet(apply_group_facts(tuple(servers.values()), **group_facts), faults)
 
 
 def _split_statements(text: str) -> Iterator[tuple[int, str]]:
@@ -157,7 +157,7 @@ def _split_name(line: str) -> tuple[str, str]:
 
 
 def _extract_facts(text: str) -> tuple[dict[str, Any], str]:
-    """Return the facts in a text by their fields in `Given`, and the text without them."""
+    """Return the facts in a text by their fields in `GivenServer`, and the text without them."""
     facts: dict[str, Any] = {}
     for field, pattern in _FACT_PATTERNS.items():
         values = {int(match[1]) if pattern.groups else True for match in pattern.finditer(text)}
@@ -175,7 +175,7 @@ def _extract_facts(text: str) -> tuple[dict[str, Any], str]:
 # -- one server ------------------------------------------------------------------------------------
 
 
-def read_server(name: str, text: str) -> Given:
+def read_server(name: str, text: str) -> GivenServer:
     """Read the entries and facts that follow a server's name. A server called "leader" leads.
 
     Raises:
@@ -192,7 +192,7 @@ def read_server(name: str, text: str) -> Given:
     entries = list(_parse_entries(log_text))
     commands = tuple(command for _, command in entries)
     log = tuple(term for term, _ in entries)
-    return Given(name, log, commands=commands if any(commands) else (), **facts)
+    return GivenServer(name, log, commands=commands if any(commands) else (), **facts)
 
 
 def _parse_entries(text: str) -> Iterator[tuple[int, str]]:
@@ -217,16 +217,16 @@ def _parse_entries(text: str) -> Iterator[tuple[int, str]]:
             )
 
 
-def _add_server(servers: dict[str, Given], server: Given) -> None:
+def _add_server(servers: dict[str, GivenServer], server: GivenServer) -> None:
     if server.name in servers:
         raise SheetError(f"{server.name} appears twice, expected one line for each server.")
     servers[server.name] = server
 
 
-def written(server: Given) -> str:
+def format_server(server: GivenServer) -> str:
     """Return a server's log and facts as `read_server` reads them.
 
-    >>> written(Given("S1", (1, 2), term=3, is_down=True, commands=("x=1",)))
+    >>> format_server(GivenServer("S1", (1, 2), term=3, is_down=True, commands=("x=1",)))
     '1:x=1 2, term 3, crashed'
     """
     entries = (
@@ -274,7 +274,7 @@ def _split_into_names(text: str, names: Sequence[str]) -> list[str]:
     ]
 
 
-def _read_group(line: str, servers: dict[str, Given]) -> dict[str, Any]:
+def _read_group(line: str, servers: dict[str, GivenServer]) -> dict[str, Any]:
     """Give the named servers their roles; return the facts that are about all servers."""
     numbers: dict[str, Any] = {}
     for part in re.split(rf",\s*(?=(?:{_LEADER}|{_DOWN}){_IS}\w)", line, flags=re.IGNORECASE):
@@ -286,12 +286,12 @@ def _read_group(line: str, servers: dict[str, Given]) -> dict[str, Any]:
                 "expected a fact such as 'term 3', 'commit 2', 'leader: S1' or 'crashed: S2, S3'."
             )
         for name in names:
-            servers[name] = known(name, servers)._replace(**roles)
+            servers[name] = look_up_server(name, servers)._replace(**roles)
         numbers |= facts
     return numbers
 
 
-def known(name: str, servers: dict[str, Given]) -> Given:
+def look_up_server(name: str, servers: dict[str, GivenServer]) -> GivenServer:
     """Return the server with this name.
 
     Raises:
@@ -302,9 +302,9 @@ def known(name: str, servers: dict[str, Given]) -> Given:
     return servers[name]
 
 
-def with_group_facts(
-    servers: tuple[Given, ...], *, term: int | None = None, commit_index: int | None = None
-) -> tuple[Given, ...]:
+def apply_group_facts(
+    servers: tuple[GivenServer, ...], *, term: int | None = None, commit_index: int | None = None
+) -> tuple[GivenServer, ...]:
     """Apply a term to all servers without their own, and a commit index to the leader; without a
     leader, to the servers that have those entries.
     """
@@ -313,9 +313,11 @@ def with_group_facts(
     )
     if commit_index is None:
         return servers
-    entry = on_a_majority(servers)[:commit_index]
+    entry = find_majority_log(servers)[:commit_index]
     informed_servers = [
-        server for server in servers if holds(server.log, entry) and len(server.log) >= commit_index
+        server
+        for server in servers
+        if log_contains(server.log, entry) and len(server.log) >= commit_index
     ]
     leaders = sorted(
         (server for server in servers if server.is_leader), key=lambda server: server.current_term

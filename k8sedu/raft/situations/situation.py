@@ -14,12 +14,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import groupby
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.limits import SITUATION_ENTRIES, SITUATION_SERVERS, check_numbers
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.situations import outlook, sheet
-from k8sedu.raft.situations.given import Given, checked
+from k8sedu.raft.situations.given import GivenServer, check_and_fill_terms
 from k8sedu.raft.situations.outlook import STATUS_WORDS, Ballot, Fate
 from k8sedu.raft.situations.sheet import SheetError
 from k8sedu.sim.grammar import RESERVED
@@ -69,15 +69,15 @@ class Situation:
         parsed_servers, self.faults = _read_sheet(logs)
         by_name = {server.name: server for server in parsed_servers}
         for name in [crashed] if isinstance(crashed, str) else crashed:
-            by_name[name] = sheet.known(name, by_name)._replace(is_down=True)
+            by_name[name] = sheet.look_up_server(name, by_name)._replace(is_down=True)
         if leader is not None:
-            by_name[leader] = sheet.known(leader, by_name)._replace(is_leader=True)
+            by_name[leader] = sheet.look_up_server(leader, by_name)._replace(is_leader=True)
         _check_sizes(parsed_servers, term=term, commit_index=commit_index)
-        self.typed = sheet.with_group_facts(
+        self.typed = sheet.apply_group_facts(
             tuple(by_name.values()), term=term, commit_index=commit_index
         )
         """The servers with only the facts that were given."""
-        self.servers = _share_commands(checked(self.typed, rules=rules))
+        self.servers = _share_commands(check_and_fill_terms(self.typed, rules=rules))
         """The servers with their terms, and with the commands that other logs reveal."""
 
     @property
@@ -88,12 +88,14 @@ class Situation:
     @cached_property
     def ballots(self) -> dict[str, Ballot]:
         """For each server, who would vote for it and why."""
-        return {server.name: outlook.ballot(server, self.servers) for server in self.servers}
+        return {
+            server.name: outlook.predict_ballot(server, self.servers) for server in self.servers
+        }
 
     @cached_property
     def fates(self) -> tuple[Fate, ...]:
         """For each entry, whether it is committed, certain to survive, or may be overwritten."""
-        return outlook.fates(self.servers)
+        return outlook.predict_fates(self.servers)
 
     def fate(self, *, index: int, term: int) -> Fate:
         """Return the fate of one entry.
@@ -113,10 +115,12 @@ class Situation:
 
     def lines(self) -> tuple[tuple[str, str], ...]:
         """Return each server's name in a run, and its state as text, which is how runs store it."""
-        return tuple((name_in_run(server.name), sheet.written(server)) for server in self.typed)
+        return tuple(
+            (name_in_run(server.name), sheet.format_server(server)) for server in self.typed
+        )
 
     def __str__(self) -> str:
-        servers = (f"{server.name}: {sheet.written(server)}" for server in self.typed)
+        servers = (f"{server.name}: {sheet.format_server(server)}" for server in self.typed)
         return "\n".join((*servers, *self.faults))
 
     def __repr__(self) -> str:
@@ -154,7 +158,9 @@ class Situation:
         yield say(
             "Who can win the next election? {n} (a majority is {k} of {s}).",
             "谁能赢得下一次选举？{n}（多数派为 {s} 台中的 {k} 台）。",
-            n=joined(self.electable) if self.electable else Words("Nobody", "没有服务器能当选"),
+            n=join_with_and(self.electable)
+            if self.electable
+            else Words("Nobody", "没有服务器能当选"),
             k=majority(len(self.servers)),
             s=len(self.servers),
         )
@@ -236,7 +242,7 @@ def _read_sheet(logs: object) -> sheet.Sheet:
     return sheet.Sheet(tuple(servers), ())
 
 
-def _check_sizes(servers: Sequence[Given], **numbers: int | None) -> None:
+def _check_sizes(servers: Sequence[GivenServer], **numbers: int | None) -> None:
     SITUATION_SERVERS.check("the number of servers", len(servers))
     check_numbers(**numbers)
     for name, number in numbers.items():
@@ -252,7 +258,7 @@ def _check_sizes(servers: Sequence[Given], **numbers: int | None) -> None:
             )
 
 
-def _share_commands(servers: Sequence[Given]) -> tuple[Given, ...]:
+def _share_commands(servers: Sequence[GivenServer]) -> tuple[GivenServer, ...]:
     """Copy each command to the other servers that have the same entry."""
     commands = {
         (index, term): server.command(index)

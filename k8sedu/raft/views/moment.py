@@ -26,7 +26,7 @@ ROW_INDEX: Final = 1
 ROW_KIND: Final = 2
 ROW_DATA: Final = 3
 
-NOBODY = cast(
+UNKNOWN_SERVER = cast(
     "NodeFrame",
     Frozen(
         id="",
@@ -187,7 +187,7 @@ class Moment(NamedTuple):
 
     def server(self, name: str | None, *, before: bool = False) -> NodeFrame:
         """Return a server's state; NOBODY for unknown names."""
-        return (self.before if before else self.after)["nodes"].get(name or "", NOBODY)
+        return (self.before if before else self.after)["nodes"].get(name or "", UNKNOWN_SERVER)
 
     def get(self, name: str, default: Any = None) -> Any:
         """Return a value from the step's detail."""
@@ -219,7 +219,7 @@ class Moment(NamedTuple):
         )
 
 
-class Matters(NamedTuple):
+class RuleCaptions(NamedTuple):
     """The captions of a step that shows a missing rule: in the film, and on a slide."""
 
     caption: Words
@@ -230,23 +230,23 @@ Facts = dict[str, object]
 """Name of a placeholder in a caption → the value to insert."""
 
 
-def explained(
+def attach_captions(
     caption: Words, short: Words
-) -> Callable[[Callable[[Moment], Facts | None]], Callable[[Moment], Matters | None]]:
+) -> Callable[[Callable[[Moment], Facts | None]], Callable[[Moment], RuleCaptions | None]]:
     """Turn a function that returns the facts of a step into one that returns its captions. `{n}` is
     the server or client that acts.
     """
 
     def decorate(
         find_facts: Callable[[Moment], Facts | None],
-    ) -> Callable[[Moment], Matters | None]:
+    ) -> Callable[[Moment], RuleCaptions | None]:
         @wraps(find_facts)
-        def explain(moment: Moment) -> Matters | None:
+        def explain(moment: Moment) -> RuleCaptions | None:
             facts = find_facts(moment)
             if facts is None:
                 return None
             facts = {"n": moment.actor, **facts}
-            return Matters(say(*caption, **facts), say(*short, **facts))
+            return RuleCaptions(say(*caption, **facts), say(*short, **facts))
 
         return explain
 
@@ -281,29 +281,29 @@ _read_line_cached = lru_cache(maxsize=256)(read_line)
 """The caption and the details of a message read the same text several times."""
 
 
-def content(message: MessageFrame | None) -> Message:
+def parse_message_frame(message: MessageFrame | None) -> Message:
     """Parse the text of a message in a frame. If there is no message, return an empty one."""
     return _read_line_cached(message["text"]) if message else Message("heartbeat", "", "")
 
 
 def log_position(message: MessageFrame | None) -> tuple[int, int]:
     """Return the log position in a message: index and term."""
-    return content(message).index, content(message).log_term
+    return parse_message_frame(message).index, parse_message_frame(message).log_term
 
 
 def sent_entries(message: MessageFrame | None) -> list[tuple[int, int]]:
     """Return the index and term of each entry in a message."""
-    return [(entry.index, entry.term) for entry in content(message).entries]
+    return [(entry.index, entry.term) for entry in parse_message_frame(message).entries]
 
 
 def hint(message: MessageFrame | None) -> int:
     """Return the index from a rejection at which the logs may still agree."""
-    return content(message).reject_hint
+    return parse_message_frame(message).reject_hint
 
 
 def context(message: MessageFrame | None) -> str:
     """Return the context of a message."""
-    return content(message).context
+    return parse_message_frame(message).context
 
 
 # -- counting --------------------------------------------------------------------------------------
@@ -319,33 +319,33 @@ def is_voter(node: NodeFrame, name: str) -> bool:
     return name in node["voters"] or name in node["outgoing"]
 
 
-def ballot(node: NodeFrame, granted: frozenset[str], past: Past = NO_PAST) -> Words:
+def describe_vote_count(node: NodeFrame, granted: frozenset[str], past: Past = NO_PAST) -> Words:
     """Describe a candidate's votes: "2 of 5 votes, needs 3"."""
     if not node["outgoing"]:
         size = len(node["voters"])
         return say(
             "{got} of {size} votes, needs {need}",
             "{size} 票中的 {got} 票，需要 {need} 票",
-            got=count(granted, node["voters"]),
+            got=count_voters_among(granted, node["voters"]),
             size=size,
             need=past.quorum(size),
         )
     return say(
         "{a} of {b} new and {c} of {d} old voters",
         "新成员 {b} 票中的 {a} 票、旧成员 {d} 票中的 {c} 票",
-        a=count(granted, node["voters"]),
+        a=count_voters_among(granted, node["voters"]),
         b=len(node["voters"]),
-        c=count(granted, node["outgoing"]),
+        c=count_voters_among(granted, node["outgoing"]),
         d=len(node["outgoing"]),
     )
 
 
-def count(names: frozenset[str], voters: tuple[str, ...]) -> int:
+def count_voters_among(names: frozenset[str], voters: tuple[str, ...]) -> int:
     """Return how many of the voters are among the names."""
     return sum(1 for voter in voters if voter in names)
 
 
-def granted(node: NodeFrame) -> frozenset[str]:
+def granting_voters(node: NodeFrame) -> frozenset[str]:
     """Return the servers that voted for a candidate."""
     return frozenset(name for name, is_granted in node["votes"].items() if is_granted)
 
@@ -374,7 +374,8 @@ def reaches_quorum(frame: GroupFrame, name: str, past: Past = NO_PAST) -> bool:
     """Return whether a server can exchange messages with enough voters."""
     names = reachable(frame, name)
     return all(
-        count(names, voters) >= past.quorum(len(voters)) for voters in quorums(frame["nodes"][name])
+        count_voters_among(names, voters) >= past.quorum(len(voters))
+        for voters in quorums(frame["nodes"][name])
     )
 
 
@@ -390,7 +391,7 @@ def configuration(frame: GroupFrame) -> NodeFrame:
             node["term"],
             node["commit_index"],
         ),
-        default=NOBODY,
+        default=UNKNOWN_SERVER,
     )
 
 

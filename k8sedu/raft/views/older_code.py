@@ -14,10 +14,10 @@ from k8sedu.raft.views.election.points import DETAILS, OUTCOMES, find_points
 from k8sedu.raft.views.election.scene import Setting
 from k8sedu.raft.views.election.windows import Beat
 from k8sedu.raft.views.moment import NO_PAST, Past
-from k8sedu.stage.animation.story import MOST_ALIKE
+from k8sedu.stage.animation.story import MAX_DETAILS_PER_TOPIC
 from k8sedu.stage.layout.labels import label_names
 
-MOST_OF = dict.fromkeys(sorted(DETAILS), MOST_ALIKE)
+MOST_OF = dict.fromkeys(sorted(DETAILS), MAX_DETAILS_PER_TOPIC)
 RANKS = dict.fromkeys(MOST_OF, 1) | dict.fromkeys(
     (*FAULTS.by_step(), *sorted(OUTCOMES), "become_leader"), 0
 )

@@ -101,7 +101,7 @@ def request_table(trace: Trace) -> pd.DataFrame:
     rows = []
     for row, request_step, reply in requests(trace):
         if reply is not None:
-            row.update(ending(request_step, reply, "ok"), result=reply.detail["answer"])
+            row.update(outcome_columns(request_step, reply, "ok"), result=reply.detail["answer"])
         elif "index" in request_step.detail:
             row.update(_find_commit_outcome(trace, request_step))
         rows.append(row)
@@ -147,7 +147,7 @@ def pending_row(sent: Step) -> Row:
     }
 
 
-def ending(sent: Step, last: Step, outcome: str) -> Row:
+def outcome_columns(sent: Step, last: Step, outcome: str) -> Row:
     """Return the columns of a request that ends with a step."""
     return {"outcome": outcome, "latency_ms": (last.time_us - sent.time_us) / 1000}
 
@@ -161,5 +161,5 @@ def _find_commit_outcome(trace: Trace, request_step: Step) -> Row:
             committed_entry = entry_at(frame_of(step)["nodes"][step.actor], index)
             if requested_entry != committed_entry:
                 return {"outcome": "lost"}
-            return ending(request_step, step, "ok")
+            return outcome_columns(request_step, step, "ok")
     return {}

@@ -42,7 +42,7 @@ COLUMNS = {
 SHOWN_ELSEWHERE = ("message", "sender", "term")
 """Values that `detail` leaves out, because they have their own columns."""
 
-UNSAID = {"pre": False}
+OMITTED_DEFAULTS = {"pre": False}
 """Flags that `detail` shows only if they are set."""
 
 COMMITTED = "✓"
@@ -110,7 +110,7 @@ def _list_other_details(step: Step) -> Iterator[tuple[str, Any]]:
     for key, value in step.detail.items():
         is_violation_text = step.kind == "violation" and key == "message"
         has_own_column = key in SHOWN_ELSEWHERE and not is_violation_text
-        if not has_own_column and (key, value) not in UNSAID.items():
+        if not has_own_column and (key, value) not in OMITTED_DEFAULTS.items():
             yield key, value
 
 

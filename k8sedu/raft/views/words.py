@@ -71,9 +71,9 @@ def command(data: str) -> str:
     return _SESSION.sub("", data, count=1) if _SESSION.match(data) else data
 
 
-LONGEST = 50
+MAX_COMMAND_LENGTH = 50
 """Maximum number of characters in a command on a slide that no log has."""
-WIDEST = 84.0
+MAX_LABEL_WIDTH = 84.0
 """The room for the label of a server or a value: enough for Amsterdam, or for balance=100."""
 _SLIDE_ROW_WIDTH = 680
 _MAX_SERVERS_PER_ROW = 9
@@ -82,10 +82,13 @@ _VALUE_GAP = 24
 _MIN_VALUE_WIDTH = 51
 
 
-def word(data: object) -> str:
+def format_entry_command(data: object) -> str:
     """Return the command of an entry. That of etcd is a request as JSON.
 
-    >>> word("c1:3 x=4"), word('{"id":"n1.1.3","put":{"key":"a","value":"1"}}')
+    >>> (
+    ...     format_entry_command("c1:3 x=4"),
+    ...     format_entry_command('{"id":"n1.1.3","put":{"key":"a","value":"1"}}'),
+    ... )
     ('x=4', 'a=1')
     """
     data = str(data)
@@ -104,7 +107,7 @@ def _column_width(server_count: int) -> float:
 @lru_cache(maxsize=64)
 def label_servers(names: tuple[str, ...]) -> Labels:
     """Return the labels of all servers of a run. Up to nine of them share a row on a slide."""
-    return label_names(names, min(WIDEST / BOLD, _column_width(len(names)) - _NAME_GAP))
+    return label_names(names, min(MAX_LABEL_WIDTH / BOLD, _column_width(len(names)) - _NAME_GAP))
 
 
 def label_values(entries: Iterable[str], servers: int) -> Labels:
@@ -113,11 +116,11 @@ def label_values(entries: Iterable[str], servers: int) -> Labels:
     >>> list(label_values(["dinner=tea", "dinner=soup"], 3).values())
     ['soup', 'tea']
     """
-    commands = [word(data) for data in dict.fromkeys(entries) if data]
+    commands = [format_entry_command(data) for data in dict.fromkeys(entries) if data]
     parts = [text.partition("=") for text in commands]
     keys = {key for key, _, _ in parts}
     values = [value for _, _, value in parts]
-    room = min(WIDEST, _column_width(servers) - _VALUE_GAP)
+    room = min(MAX_LABEL_WIDTH, _column_width(servers) - _VALUE_GAP)
     if len(keys) == 1 and all(value[:1].isalpha() for value in values):
         # With room for the values only, the labels drop the key.
         room = min(room, max(_MIN_VALUE_WIDTH, *map(text_width, values)))
@@ -141,7 +144,9 @@ def label_commands(commands: Iterable[str], room: float) -> Labels:
 
 def list_long_names(servers: Iterable[str], values: Iterable[str]) -> frozenset[str]:
     """Return the names that a sentence may shorten if it has too little room."""
-    return frozenset((*servers, *(value for value in values if text_width(value) > WIDEST)))
+    return frozenset(
+        (*servers, *(value for value in values if text_width(value) > MAX_LABEL_WIDTH))
+    )
 
 
 def term_role(term: int) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from k8sedu.language import Words, say, separated
+from k8sedu.language import Words, join_with_commas, say
 from k8sedu.protocol.events import Deliver
 from k8sedu.protocol.rules import Call, World
 from k8sedu.protocol.run import Run
@@ -82,7 +82,7 @@ def _format_operations(operations: list[Operation]) -> Words:
         + ("" if operation.answered is None else f" → {operation.answer or 0}")
         for operation in operations
     ]
-    return separated(texts) if texts else Words("none", "无")
+    return join_with_commas(texts) if texts else Words("none", "无")
 
 
 def _format_request(operation: Operation) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from k8sedu.language import Words, say
 from k8sedu.protocol.counterexample import Counterexample
-from k8sedu.protocol.guard import guarded
+from k8sedu.protocol.guard import run_guarded
 from k8sedu.protocol.run import replay
 from k8sedu.raft.whole.rules import states
 
@@ -155,12 +155,14 @@ _APPLIED_TWICE = Words(
 )
 
 
-def reason_for(found: Counterexample) -> Words:
+def reason_for(counterexample: Counterexample) -> Words:
     """Return the reason of the broken rule, or a narrower one if the run shows the cause."""
-    name = found.violation.name
+    name = counterexample.violation.name
     if name not in ("one_leader_stays", "linearizable"):
         return REASONS.get(name, Words("", ""))
-    run = guarded(lambda guard: replay(found.system, found.events, guard=guard))
+    run = run_guarded(
+        lambda guard: replay(counterexample.system, counterexample.events, guard=guard)
+    )
     if name == "linearizable":
         verbs = {call.request[1] for call in run.history if call.returned is not None}
         return REASONS[name] if "?" in verbs else _APPLIED_TWICE

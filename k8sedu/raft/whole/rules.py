@@ -16,7 +16,7 @@ from functools import lru_cache
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.protocol.events import Deliver, Event
 from k8sedu.protocol.rules import World, in_chinese
 from k8sedu.protocol.run import Run
@@ -341,7 +341,7 @@ def commits_are_safe(world: World) -> None:
                 "{name} 缺少已提交的条目 {index}，却能得到 {voters} 的投票",
                 name=name,
                 index=_count_common_entries(state.log, committed) + 1,
-                voters=joined(voters),
+                voters=join_with_and(voters),
             )
 
 

@@ -16,7 +16,7 @@ from math import ceil
 from k8sedu import limits
 from k8sedu.language import Words, say, sentences
 from k8sedu.protocol.counterexample import Counterexample, Result
-from k8sedu.protocol.guard import guarded
+from k8sedu.protocol.guard import run_guarded
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.random_search import find_violation
 from k8sedu.protocol.run import replay
@@ -144,7 +144,7 @@ def check_server(
     check_count("steps", budget, least=1)
     limits.SEARCH_STEPS.check("steps", budget)
     # A missing variable is reported at once, even if only the last stage reads it.
-    guarded(lambda guard: replay(group(server, stage), (), guard=guard))
+    run_guarded(lambda guard: replay(group(server, stage), (), guard=guard))
     names = list(STAGES)
     earlier_stages = names[: names.index(stage)] if stage in names else []
     unchecked: tuple[Words, ...] = ()
@@ -166,7 +166,7 @@ def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
     has_matches = False
     is_on_script = True
     for size, script in SCRIPTS:
-        director = guarded(partial(Director, script, group(server, verdict.stage, size=size)))
+        director = run_guarded(partial(Director, script, group(server, verdict.stage, size=size)))
         run = director.run
         if run.violation is not None:
             counterexample = Counterexample(
@@ -228,7 +228,9 @@ def _has_needless_timer_restart(counterexample: Counterexample) -> bool:
     """Return whether a server that does not lead restarts a timer because of a message that changes
     nothing, and that comes neither from a leader nor from the candidate that has its vote.
     """
-    run = guarded(lambda guard: replay(counterexample.system, counterexample.events, guard=guard))
+    run = run_guarded(
+        lambda guard: replay(counterexample.system, counterexample.events, guard=guard)
+    )
     events_before_calm = counterexample.events[:-1]
     beginning = replace(
         counterexample, events=(*events_before_calm, *run.calm_events[:CALM_EVENTS])

@@ -21,8 +21,8 @@ from typing import Any, NamedTuple
 
 from k8sedu.language import Words, plural
 from k8sedu.loading.suggestions import suggests_keywords
-from k8sedu.raft.counterexamples.schedule_trace import retell
-from k8sedu.raft.counterexamples.search import FURTHER, Search, SearchError, explain
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
+from k8sedu.raft.counterexamples.search import MIN_FURTHER_SCHEDULES, Search, SearchError, explain
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.drivers.schedule import Action, parse_schedule
 from k8sedu.raft.safety.invariants import PROMISES, known_names
@@ -37,7 +37,7 @@ from k8sedu.trace import Trace
 SCHEDULES = 300
 FLAVOURS = ("elections", "coups", "clients", "late votes", "late entries")
 
-USUAL = """
+NORMAL_SCHEDULE = """
 timeout n1
 deliver request_vote n1->n2
 deliver request_vote_reply n2->n1
@@ -196,7 +196,7 @@ def play(
     schedules: int,
     seed: int,
     flavours: tuple[str, ...] = FLAVOURS,
-    further: int = FURTHER,
+    further: int = MIN_FURTHER_SCHEDULES,
 ) -> Examination:
     """Play random runs with these functions until one violates a guarantee; then look at `further`
     runs for a shorter one.
@@ -216,7 +216,7 @@ def play(
 def _play_normal_run(functions: Functions) -> Examination | None:
     """Play the normal run; return an examination only if something goes wrong in it."""
     review = Review()
-    trace = retell(USUAL, partial(_build_group, functions, review))
+    trace = record_schedule(NORMAL_SCHEDULE, partial(_build_group, functions, review))
     mistakes = trace.where("mistake")
     if not mistakes:
         return None
@@ -234,7 +234,7 @@ def _find_decisive_mistake(functions: Functions, counterexample: Trace, number: 
     actions = parse_schedule("\n".join(counterexample.parameters.schedule))
     make_group = partial(_rebuild_group, functions, counterexample)
     review = Review()
-    mistakes = retell(actions, partial(make_group, review)).where("mistake")
+    mistakes = record_schedule(actions, partial(make_group, review)).where("mistake")
     decisive = next(
         (
             index
@@ -243,13 +243,13 @@ def _find_decisive_mistake(functions: Functions, counterexample: Trace, number: 
         ),
         None,
     )
-    explanation = SEVERAL
+    explanation = SEVERAL_MISTAKES
     if decisive is not None:
         explanation = Words(mistakes[decisive].detail.en, mistakes[decisive].detail.zh)
     verdict = {
         name: counterexample[-1].detail[name] for name in ("says", "seed", "schedule", "actions")
     }
-    trace = retell(
+    trace = record_schedule(
         actions,
         partial(make_group, Review()),
         seed=counterexample.seed,
@@ -279,7 +279,7 @@ def _is_fixed_by_correction(
     return group.violation is None
 
 
-SEVERAL = Words(
+SEVERAL_MISTAKES = Words(
     "**Several wrong decisions combine to break this run:** fixing one of them is not enough.",
     "**这次运行里有几处判断一起出了错，**只改其中一处还不够。",
 )

@@ -17,17 +17,17 @@ from typing import Any
 import pandas as pd
 
 from k8sedu.course.lessons import _Current
-from k8sedu.course.steps.forms import with_values
+from k8sedu.course.steps.forms import substitute_values
 from k8sedu.course.steps.markup import parts
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.markup.needed import assigned_names
 from k8sedu.slides.lessons.pictures import draw_lab, show_film, show_player, write_table
 from k8sedu.slides.lessons.results import show_result, show_run
 from k8sedu.stage.animation.document import Choice, Prompt, Slider
-from k8sedu.stage.widgets.explore import TOLD, Explorer
+from k8sedu.stage.widgets.explore import RECORDED_CALL, Explorer
 from k8sedu.stage.widgets.player import Player
 
 
@@ -113,16 +113,18 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
         prompt = next(
             (control for control in lab.film.controls if isinstance(control, Prompt)), None
         )
-        if prompt is not None and (event.action == TOLD or event.control == prompt.id):
-            commands = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
-            terminal.append(("; ".join(map(str, commands)), in_language(prompt.printed, None)))
+        if prompt is not None and (event.action == RECORDED_CALL or event.control == prompt.id):
+            commands = (
+                json.loads(str(event.value))[0] if event.action == RECORDED_CALL else [event.value]
+            )
+            terminal.append(("; ".join(map(str, commands)), localize(prompt.printed, None)))
         elif prompt is not None and lab.run_digest == digest:  # a menu item that only explains
-            terminal.append(("", in_language(prompt.printed, None)))
+            terminal.append(("", localize(prompt.printed, None)))
         for control in lab.film.controls:
             if isinstance(control, Choice | Slider) and control.id == event.control:
                 options = dict(control.options) if isinstance(control, Choice) else {}
-                value = in_language(options.get(str(event.value), str(event.value)), None)
-                terminal.append((f"{in_language(control.label, None)}: {value}", ""))
+                value = localize(options.get(str(event.value), str(event.value)), None)
+                terminal.append((f"{localize(control.label, None)}: {value}", ""))
 
     lab.listeners.append(record_command)
     _solve_silently(task)
@@ -140,7 +142,9 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
 
 def _write_values(values: Mapping[str, object]) -> dict[str, str]:
     """Return the values of a run as a text shows them."""
-    return {name: unescape(with_values("{it}", {"it": value})) for name, value in values.items()}
+    return {
+        name: unescape(substitute_values("{it}", {"it": value})) for name, value in values.items()
+    }
 
 
 def _publish_part(kind: str, step: str, text: str, **fields: object) -> None:

@@ -28,14 +28,14 @@ from k8sedu.slides.lessons.choices import wrap, write_choices
 from k8sedu.slides.lessons.parts import Output, Part, read_parts, write_listing
 from k8sedu.slides.structure import HANDOUT_ONLY
 
-LINE = 105
+LETTERS_PER_LINE = 105
 """How many letters fit on a line above a picture."""
 HEADING_LINE = 70
 SHORT_LISTING = 6
 """Longer code stands beside the words of its slide."""
 COLUMN = 45
-MOST_LINES = 17
-LIST_ROOM = 6 * LINE - 50
+MAX_LISTING_LINES = 17
+LIST_ROOM = 6 * LETTERS_PER_LINE - 50
 """How many letters a list and the words above it may have."""
 RUN_IT = re.compile(
     r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?"
@@ -189,7 +189,7 @@ class _Outline:
         sentences = cues.splitlines() or prose.key_sentences(remaining_text)
         if not (sentences or lists):
             sentences = prose.opening_sentences(
-                remaining_text, LINE * (2 if picture or exhibits else 3)
+                remaining_text, LETTERS_PER_LINE * (2 if picture or exhibits else 3)
             )
         self._add_sentences(part, sentences, exhibits, picture)
 
@@ -200,7 +200,7 @@ class _Outline:
         announcement = prose.find_last_sentence(introduction)
         if announcement not in "".join(sentences):
             sentences.append(announcement)
-        above = prose.take_last(sentences, 0 if exhibits else 2 * LINE)
+        above = prose.take_last(sentences, 0 if exhibits else 2 * LETTERS_PER_LINE)
         self._add_sentences(part, sentences[: len(sentences) - len(above)], exhibits, None)
         # A list without an introduction is a summary, which is already as short as it can be.
         if introduction:
@@ -217,7 +217,9 @@ class _Outline:
         """Spread sentences over slides: first above the exhibits, and then above the picture."""
         is_picture_shown = False
         while sentences or exhibits:
-            batch = prose.take_first(sentences, LINE * (3 if picture or exhibits else 5) - 30)
+            batch = prose.take_first(
+                sentences, LETTERS_PER_LINE * (3 if picture or exhibits else 5) - 30
+            )
             sentences = sentences[len(batch) :]
             text = "\n\n".join(batch)
             if exhibits:
@@ -237,10 +239,10 @@ class _Outline:
         markup = read_marks(part.text)
         heading, facts = _split_prompt(part)
         _, exhibits = prose.split_blocks(markup.body)
-        shows_code = bool(part.code) and part.code.count("\n") < MOST_LINES
+        shows_code = bool(part.code) and part.code.count("\n") < MAX_LISTING_LINES
         situation = self._take_situation(part, shows_code=shows_code)
         has_picture = situation is not None and situation.kind == "picture"
-        width = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
+        width = LETTERS_PER_LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
         context, exhibit = self._take_facts(
             width, can_show_exhibit=not (situation or exhibits or part.code)
         )
@@ -292,7 +294,7 @@ class _Outline:
         sentences = prose.spoken_sentences(body)
         paragraphs = [prose.join(prose.spoken_sentences(paragraph)) for paragraph in paragraphs]
         # Drop the paragraphs up to the last bold term, unless the slide has room for everything.
-        fits = can_show_exhibit and prose.width_of("".join(paragraphs)) <= width - LINE
+        fits = can_show_exhibit and prose.width_of("".join(paragraphs)) <= width - LETTERS_PER_LINE
         min_paragraphs = 1 if can_show_exhibit else 0
         while not fits and len(paragraphs) > min_paragraphs and "**" in "".join(paragraphs):
             paragraphs.pop(0)
@@ -332,7 +334,7 @@ class _Outline:
         line_count = 2 if results else 4
         if prose.width_of(heading) > HEADING_LINE:
             line_count -= 1
-        width = LINE * line_count
+        width = LETTERS_PER_LINE * line_count
         text = prose.summarize(opening, width)
         if exhibits or (markup.answer and not results):
             text = prose.join(
@@ -349,7 +351,9 @@ class _Outline:
         self._add_notes(part)
         for paragraph in (passage for passage in later_paragraphs if "**" in passage):
             still = results[-1].still if results else None
-            self._add_slide(part, self.heading, prose.summarize(paragraph, 2 * LINE), still)
+            self._add_slide(
+                part, self.heading, prose.summarize(paragraph, 2 * LETTERS_PER_LINE), still
+            )
 
     def _choose_answer_heading(self, part: Part, paragraphs: Sequence[str]) -> str:
         """Prefer the answer's bold finding. An answer without text repeats its question."""
@@ -364,7 +368,9 @@ class _Outline:
         success_text = markup.text("done")
         self.notes += [markup.text("solution"), success_text]
         lists = (items for _, items in prose.split_at_lists(success_text))
-        finding = "\n\n".join([prose.summarize(success_text, 2 * LINE - 15), *lists]).strip()
+        finding = "\n\n".join(
+            [prose.summarize(success_text, 2 * LETTERS_PER_LINE - 15), *lists]
+        ).strip()
         heading, _ = _split_prompt(part)
         listings = [write_listing(dedent(match["code"])) for match in CODE.finditer(part.code)]
         commands = dict.fromkeys(command for command, _ in part.terminal if command)
@@ -386,13 +392,13 @@ class _Outline:
     ) -> None:
         """Add code and its output to the slide of their task if they fit, or else to new slides."""
         combined = f"{code}\n\n{output}".strip()
-        if part.code and self.lines + combined.count("\n") <= MOST_LINES - 4:
+        if part.code and self.lines + combined.count("\n") <= MAX_LISTING_LINES - 4:
             solved = wrap("cue finding", f"{combined}\n\n{finding}")
             self._add_cell(part.cell, solved, "fragment", "answer")
             self._add_notes(part)
             return
         listings = _split_listing(combined)
-        if code and output and combined.count("\n") > MOST_LINES:
+        if code and output and combined.count("\n") > MAX_LISTING_LINES:
             listings = [*_split_listing(code), output]
         for listing in listings[:-1]:
             self._add_slide(part, heading, "", exhibit=listing)
@@ -426,18 +432,18 @@ class _Outline:
         if fits_in_column and (text or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit, *tags)
             self._add_cell(part.cell, wrap("cue", prose.close_colons(text)), "column", *tags)
-            self.lines = 4 * prose.width_of(text) // LINE
+            self.lines = 4 * prose.width_of(text) // LETTERS_PER_LINE
         else:
             self._add_cell(part.cell, wrap("cue", text), *tags)
             self._add_cell(part.cell, exhibit, *tags)
-            self.lines = len(lines) + 2 * prose.width_of(title + text) // LINE
+            self.lines = len(lines) + 2 * prose.width_of(title + text) // LETTERS_PER_LINE
         if figure is not None and figure.output is not None:
             if tags:
                 self.answer_pictures.add(figure.cell)
             if part.kind == "text" and figure.cell in self.answer_pictures:
                 tags = ("answer",)  # a later text shows it again
             self._add_output(figure.cell, figure.output, tags)
-            self.lines = MOST_LINES
+            self.lines = MAX_LISTING_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)
 
@@ -462,7 +468,7 @@ def _takes_picture(part: Part) -> bool:
 
 
 def _is_headline(sentence: str) -> bool:
-    return sentence.startswith("**") and prose.width_of(sentence) <= LINE
+    return sentence.startswith("**") and prose.width_of(sentence) <= LETTERS_PER_LINE
 
 
 def _split_prompt(part: Part) -> tuple[str, list[str]]:
@@ -486,7 +492,7 @@ def _split_listing(listing: str) -> list[str]:
     if listing.count("```") != 2:
         return [listing]
     fence, *lines, _ = listing.splitlines()
-    size = ceil(len(lines) / ceil(len(lines) / MOST_LINES))
+    size = ceil(len(lines) / ceil(len(lines) / MAX_LISTING_LINES))
     return [
         "\n".join([fence, *lines[start : start + size], "```"])
         for start in range(0, len(lines), size)
@@ -495,7 +501,7 @@ def _split_listing(listing: str) -> list[str]:
 
 def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
     """Return commands with their outputs. A long output keeps its end, where the events are."""
-    max_lines = max(MOST_LINES // len(terminal) - 4, 2)
+    max_lines = max(MAX_LISTING_LINES // len(terminal) - 4, 2)
     lines = []
     for command, output in terminal:
         printed = output.splitlines()

@@ -10,11 +10,11 @@ from html import unescape
 from typing import Any, TypeAlias
 
 from k8sedu.course.source import Section, Source
-from k8sedu.course.steps.forms import with_values
+from k8sedu.course.steps.forms import substitute_values
 from k8sedu.course.steps.instructions import cells_to_edit
 from k8sedu.markup import formulas
 from k8sedu.markup.notebook import HIDDEN_INPUT, HIDDEN_OUTPUT, LEFT_OUT, Cell, Notebook
-from k8sedu.web.pages.outputs import CARD, FOLD, unfinished
+from k8sedu.web.pages.outputs import CARD, FOLD, render_draft_outputs
 
 Output: TypeAlias = Mapping[str, Any]
 ONE_TEXT = re.compile(r"""\w+ \+?= (("{3}|'{3}|")(?:(?!\2).)*\2)""", re.DOTALL)
@@ -125,10 +125,10 @@ def only_poses_text(step: Section) -> bool:
 
 def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
     # In a formula, only double braces stand for a value.
-    escaped = formulas.replaced(
+    escaped = formulas.replace_formulas(
         markdown.replace("&", "&amp;"), lambda tex, _, **__: re.sub(r"(?<!\{)\{", "&#123;", tex)
     )
-    return unescape(with_values(escaped, values))
+    return unescape(substitute_values(escaped, values))
 
 
 def _add_missing_answers(parts: Sequence[Part]) -> Iterator[Part]:
@@ -163,6 +163,8 @@ def _read_outputs(base_part: Part, outputs: Sequence[Output]) -> Iterator[Part]:
         if fields := output.get("metadata", {}).get("part"):
             yield replace(base_part, **fields)
         elif not any(mark in html for mark in (CARD, FOLD, 'class="k8sedu-details"')):
-            for result in unfinished(Cell(base_part.cell, "code", "", outputs=(output,)), "light"):
+            for result in render_draft_outputs(
+                Cell(base_part.cell, "code", "", outputs=(output,)), "light"
+            ):
                 kind = "picture" if result.kind in {"film", "picture", "chart"} else "printout"
                 yield replace(base_part, kind=kind, output=output)

@@ -9,12 +9,12 @@ import pandas as pd
 
 from k8sedu.course.glossary import terms
 from k8sedu.course.steps.predictions import display
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.animation.excerpts import find_slide, with_steps
+from k8sedu.stage.animation.excerpts import find_slide, select_film_steps
 from k8sedu.stage.animation.lecture import WIDTH, lecture
 from k8sedu.stage.browser.embedding import page_part
-from k8sedu.stage.rendering.dark_theme import on_both_papers
+from k8sedu.stage.rendering.dark_theme import combine_themes_in_html
 from k8sedu.stage.rendering.svg import bare_still
 from k8sedu.stage.scenes.forms import SLIDE
 from k8sedu.stage.widgets.explore import Explorer
@@ -57,7 +57,7 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
     last = slides.frames[-1]
     metadata = {"still": _draw_still(last, film), "is_lab": is_lab, "steps": len(slides.frames)}
     if film.is_walkthrough:
-        metadata |= {"is_walkthrough": True, "title": in_language(film.title, None)}
+        metadata |= {"is_walkthrough": True, "title": localize(film.title, None)}
     elif last.scene.width in (SLIDE.width, WIDTH):
         # The player fills a slide only with a `lecture`, and the film around it is never seen.
         slides = Document(title=slides.title, frames=(last,), lecture=slides)
@@ -71,7 +71,7 @@ def _drop_repeats(film: Document) -> Document:
     frames = (frame._replace(scene=replace(frame.scene, description=())) for frame in film.frames)
     stills = [_draw_still(frame, film) for frame in frames]
     changed_steps = [n for n, still in enumerate(stills) if not n or still != stills[n - 1]]
-    return film if len(changed_steps) == len(stills) else with_steps(film, changed_steps)
+    return film if len(changed_steps) == len(stills) else select_film_steps(film, changed_steps)
 
 
 def write_table(table: pd.DataFrame) -> str:
@@ -88,9 +88,9 @@ def write_table(table: pd.DataFrame) -> str:
 
 
 def _draw_still(frame: Frame, film: Document) -> str:
-    label = in_language(frame.scene.caption or film.title, None).replace("**", "")
+    label = localize(frame.scene.caption or film.title, None).replace("**", "")
     draw = partial(bare_still, frame.scene, frame.time_us, label=label)
-    return on_both_papers(draw(theme="light"), draw(theme="dark"))
+    return combine_themes_in_html(draw(theme="light"), draw(theme="dark"))
 
 
 def _end_at_answer(film: Document) -> Document:
@@ -99,7 +99,7 @@ def _end_at_answer(film: Document) -> Document:
         return film
     last = find_slide(film.lecture, film.frames[film.start].time_us)
     # An animation that opens near its beginning is meant to play on.
-    return with_steps(film.lecture, range(last + 1)) if last > 1 else film
+    return select_film_steps(film.lecture, range(last + 1)) if last > 1 else film
 
 
 def _find_edited_slides(player: Player) -> Document | None:

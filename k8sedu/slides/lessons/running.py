@@ -9,13 +9,13 @@ from typing import Any, TypeAlias
 
 from k8sedu.course import lesson_cells, source
 from k8sedu.course.steps.markup import parts
-from k8sedu.markup.notebook import Cell, Notebook, of_json
+from k8sedu.markup.notebook import Cell, Notebook, notebook_from_json
 from k8sedu.slides.lessons.outline import lecture_of
 from k8sedu.slides.lessons.parts import only_poses_text
-from k8sedu.web.pages.execution import execute, unheard
+from k8sedu.web.pages.execution import execute, ignore_progress
 from k8sedu.web.pages.notebook import read
 
-ENTER = (
+LECTURER_SETUP_CODE = (
     "from k8sedu.slides.lessons.lecturer import Lecturer as _Lecturer\n"
     "_lecturer = _Lecturer(get_ipython())"
 )
@@ -30,7 +30,7 @@ def run_for_deck(
     path: Path,
     *,
     language: str | None = None,
-    told: Callable[[int, int], None] = unheard,
+    on_progress: Callable[[int, int], None] = ignore_progress,
     runs: Runs | None = None,
 ) -> Notebook:
     """Return the cells of a deck with their outputs: a lesson as a lecture, and any other notebook
@@ -53,7 +53,7 @@ def run_for_deck(
         if inputs == last_inputs:
             return _attach_outputs(notebook, executed_cells)
         # The file may be saved again at any time, so only the run knows which code it has seen.
-        notebook = execute(path, language=language, is_deck=True, told=told)
+        notebook = execute(path, language=language, is_deck=True, on_progress=on_progress)
         executed_cells = [cell for cell in notebook.cells if _has_code(cell)]
         runs[path] = (
             [(cell.source, cell.tags & RUN_TAGS) for cell in executed_cells],
@@ -64,12 +64,12 @@ def run_for_deck(
     steps = (section for section in lesson.sections if section.kind == "step")
     inputs += [(step.code, _text_in_run(lesson, step, language)) for step in steps]
     if inputs != last_inputs:
-        cells = [_code_cell("k8sedu-lecturer", ENTER)]
+        cells = [_code_cell("k8sedu-lecturer", LECTURER_SETUP_CODE)]
         for number, cell in enumerate(code):
             cells.append(_code_cell(cell.id, cell.source) | {"metadata": cell.metadata})
             cells.append(_code_cell(f"{cell.id[:40]}-solution-{number}", "_lecturer.report()"))
         executed_cells = execute(
-            notebook.path, language=language, is_deck=True, told=told, cells=cells
+            notebook.path, language=language, is_deck=True, on_progress=on_progress, cells=cells
         ).cells
         runs[path] = inputs, executed_cells
     # After the cell that creates the lecturer, the lesson's cells alternate with their reports.
@@ -94,14 +94,14 @@ def _attach_outputs(notebook: Notebook, executed_cells: Sequence[Cell]) -> Noteb
         replace(cell, outputs=next(outputs) if _has_code(cell) else (), has_run=True)
         for cell in notebook.cells
     )
-    return lesson_cells.for_showing(replace(notebook, cells=tuple(cells)))
+    return lesson_cells.prepare_for_publishing(replace(notebook, cells=tuple(cells)))
 
 
 def _notebook_of(lesson: source.Source, language: str) -> Notebook:
     cells = lesson_cells.cells(lesson, language)
     # A translated notebook is in a subfolder, but this one runs beside its source.
     cells[1]["source"] = cells[1]["source"].replace('source="../', 'source="')
-    return of_json({"nbformat": 4, "cells": cells}, lesson.path)
+    return notebook_from_json({"nbformat": 4, "cells": cells}, lesson.path)
 
 
 def _code_cell(name: str, code: str) -> dict[str, Any]:

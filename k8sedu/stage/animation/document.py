@@ -18,11 +18,11 @@ from itertools import pairwise
 from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words, plural
 from k8sedu.limits import LONG_RUN
 from k8sedu.stage.animation.frame_memory import register_release
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.stage.scenes.forms import Staging
 from k8sedu.stage.scenes.parts import NO_PARTS, Parts
 from k8sedu.stage.scenes.scene import Scene
@@ -381,8 +381,8 @@ class FramesOnDemand(CheckedFrames):
 
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:
-        with collector_asleep():
-            frames = with_progress(map(self._draw_cached, range(len(self))), len(self))
+        with pause_gc():
+            frames = collect_frames(map(self._draw_cached, range(len(self))), len(self))
         _check_frames(frames)
         if not self.is_long:  # a long film may have to release its frames
             # A lab would otherwise keep all its earlier runs alive.

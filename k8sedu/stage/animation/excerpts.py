@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 from k8sedu.stage.animation.document import (
     Document,
     DocumentError,
@@ -71,19 +71,21 @@ def cut_film(
     )
 
 
-def with_steps(film: Document, kept: Sequence[int]) -> Document:
+def select_film_steps(film: Document, steps: Sequence[int]) -> Document:
     """Return only these frames. A `range` plays as before; other frames are shown one by one."""
-    if kept == range(len(film.frames)):
+    if steps == range(len(film.frames)):
         return film
-    is_span = isinstance(kept, range)
+    is_span = isinstance(steps, range)
 
     def pick(frames: Sequence[Frame]) -> tuple[Frame, ...]:
-        return tuple(frames[n] if is_span else frames[n]._replace(is_key=True) for n in kept)
+        return tuple(frames[n] if is_span else frames[n]._replace(is_key=True) for n in steps)
 
     frames = pick(film.frames)
-    excerpt = _cut_scrubber(film, kept, start_us=frames[0].time_us, end_us=frames[-1].time_us)
-    phone = LazyFrames(len(kept), partial(pick, film.phone)) if film.phone else None
-    slides = with_steps(film.lecture, kept) if film.lecture and film.is_walkthrough else None
+    excerpt = _cut_scrubber(film, steps, start_us=frames[0].time_us, end_us=frames[-1].time_us)
+    phone = LazyFrames(len(steps), partial(pick, film.phone)) if film.phone else None
+    slides = (
+        select_film_steps(film.lecture, steps) if film.lecture and film.is_walkthrough else None
+    )
     return replace(
         excerpt,
         frames=frames,
@@ -96,7 +98,7 @@ def with_steps(film: Document, kept: Sequence[int]) -> Document:
     )
 
 
-def with_captions(film: Document, captions: Mapping[int, str | Words]) -> Document:
+def replace_captions(film: Document, captions: Mapping[int, str | Words]) -> Document:
     """Return the animation with other captions for some frames, at which it then pauses."""
 
     def rewrite(frames: Sequence[Frame]) -> tuple[Frame, ...]:
@@ -114,7 +116,9 @@ def with_captions(film: Document, captions: Mapping[int, str | Words]) -> Docume
         return tuple(result)
 
     phone = rewrite(film.phone) if film.phone else None
-    slides = with_captions(film.lecture, captions) if film.lecture and film.is_walkthrough else None
+    slides = (
+        replace_captions(film.lecture, captions) if film.lecture and film.is_walkthrough else None
+    )
     return replace(film, frames=rewrite(film.frames), phone=phone, lecture=slides)
 
 
@@ -145,12 +149,12 @@ def _cut_lecture(lecture: Document | None, *, start_us: int, end_us: int) -> Doc
     return cut_film(lecture, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
 
-def with_title(film: Document, title: str | Words) -> Document:
+def retitle_film(film: Document, title: str | Words) -> Document:
     """Return the animation with this title above every step."""
     return _change_titles(film, lambda _: title)
 
 
-def with_label(film: Document, label: str) -> Document:
+def label_film(film: Document, label: str) -> Document:
     """Return the animation with a label before each of its headlines."""
     return _change_titles(film, lambda title: add_label(label, title))
 
@@ -158,7 +162,7 @@ def with_label(film: Document, label: str) -> Document:
 def add_label(label: str, text: str | Words) -> Words:
     """Return a text with the label of its run."""
     # With a colon, the label False would read as a verdict on the text.
-    return Words(f"[{label}] {in_language(text, 'en')}", f"[{label}] {in_language(text, 'zh')}")
+    return Words(f"[{label}] {localize(text, 'en')}", f"[{label}] {localize(text, 'zh')}")
 
 
 def _change_titles(film: Document, change: Callable[[str | Words], str | Words]) -> Document:

@@ -15,7 +15,7 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Any
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.animation.document import Document, Frame, LazyFrames
 from k8sedu.stage.layout.text_styles import bold_text
 from k8sedu.stage.scenes.scene import Scene
@@ -27,7 +27,7 @@ HEIGHT = 560.0
 SMALLEST = 24.0
 NAME = 34.0
 """Font sizes: the smallest one, and that of a part's name."""
-MOST_STEPS = 10
+MAX_LECTURE_STEPS = 10
 """Approximate maximum number of steps of a film in a lecture, where each step needs a click."""
 
 Place = tuple[float, float]
@@ -58,15 +58,17 @@ def defer_lecture(title: str | Words, length: int, draw: Callable[[], Sequence[F
     return Document(title=title, frames=frames, pace="step", spotlight=False)
 
 
-def beginning(words: Words) -> Words:
+def shorten_to_bold_part(caption: Words) -> Words:
     """Return the bold first words of a long caption as a short one.
 
-    >>> beginning(Words("**Entry 1 is appended:** 24 bytes.", "**追加条目 1：** 24 字节。")).en
+    >>> shorten_to_bold_part(
+    ...     Words("**Entry 1 is appended:** 24 bytes.", "**追加条目 1：** 24 字节。")
+    ... ).en
     '**Entry 1 is appended.**'
-    >>> beginning(Words("Nothing here is bold.", "这里没有粗体。")).en
+    >>> shorten_to_bold_part(Words("Nothing here is bold.", "这里没有粗体。")).en
     '**Nothing here is bold.**'
     """
-    return Words(_extract_bold_part(words.en, "."), _extract_bold_part(words.zh, "。"))
+    return Words(_extract_bold_part(caption.en, "."), _extract_bold_part(caption.zh, "。"))
 
 
 def _extract_bold_part(caption: str, period: str) -> str:
@@ -77,7 +79,7 @@ def _extract_bold_part(caption: str, period: str) -> str:
     return f"**{sentence}**"
 
 
-def arriving(before: Scene, after: Scene, starts: dict[str, Place]) -> Scene:
+def draw_arrival_scene(before: Scene, after: Scene, starts: dict[str, Place]) -> Scene:
     """Return the picture between two steps: new parts already exist, but are still at their
     starting positions. The player then moves them to their places, and changes the caption only
     after that.
@@ -109,7 +111,7 @@ def halo_box(name: str, box: tuple[float, float, float, float], role: str) -> Re
     return Rect(name, x - 12, y - 12, w + 24, h + 24, r=20, fill=f"tint:{role}", layer=-1)
 
 
-def value(
+def draw_value_box(
     name: str, at: Place, w: float, text: str | Words, *, role: str, is_settled: bool
 ) -> Group:
     """Draw a value as a word in a box that is centered at `at`. The box has a full color if the
@@ -162,7 +164,7 @@ def tally(
     """
     x, y = at
     count, size = share
-    label = both(text)
+    label = as_bilingual(text)
     dot_pitch = 34
     text_gap = 16
     width = dot_pitch * size + text_gap + max(text_width(label.en, 32), text_width(label.zh, 32))

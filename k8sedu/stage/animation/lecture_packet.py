@@ -28,7 +28,7 @@ RULES_W = 500.0
 PROGRAM_X = 1120.0
 PROGRAM_W = 240.0
 PROGRAM_H = 112.0
-MOST_ROWS = 4
+MAX_RULE_ROWS = 4
 HEAD = 38.0
 """The length of an arrowhead."""
 TOP = 84.0
@@ -105,15 +105,15 @@ def machine(text: str | Words, *, right: float = RULES_X + RULES_W + 25) -> Iter
     yield body_text("machine/name", RULES_X, 44, fit(text, right - left - 50, 28), size=28)
 
 
-def rules(shown: Sequence[Rule | None], *, has_halo: bool = True) -> Iterator[Shape]:
+def draw_rule_rows(rows: Sequence[Rule | None], *, has_halo: bool = True) -> Iterator[Shape]:
     """Draw the rules from top to bottom, with the matching rule larger than the others. For None,
     the row stays empty.
     """
-    for number, rule in enumerate(shown):
+    for number, rule in enumerate(rows):
         if rule is None:
             continue
-        y = row_y(number, len(shown))
-        height = min(148.0, (HEIGHT - 20 - TOP) / len(shown) - 14)
+        y = row_y(number, len(rows))
+        height = min(148.0, (HEIGHT - 20 - TOP) / len(rows) - 14)
         if rule.state == "fits":
             if has_halo:
                 yield halo_box("halo", (RULES_X, y - height / 2, RULES_W, height), "orange")
@@ -202,34 +202,34 @@ def _draw_unmatched_rule(rule: Rule, y: float) -> Iterator[Shape]:
         )
 
 
-def program(shown: Program, y: float, high: float = PROGRAM_H) -> Iterator[Shape]:
+def draw_backend_box(backend: Program, y: float, height: float = PROGRAM_H) -> Iterator[Shape]:
     """Draw a program that can answer. Its box is filled when the packet has reached it."""
-    shape_id = f"program/{shown.name}"
-    ink = "on:blue" if shown.is_lit else "ink"
-    stroke = "bad" if shown.is_dead else "blue"
+    shape_id = f"program/{backend.name}"
+    ink = "on:blue" if backend.is_lit else "ink"
+    stroke = "bad" if backend.is_dead else "blue"
     yield Rect(
         shape_id,
         PROGRAM_X - PROGRAM_W / 2,
-        y - high / 2,
+        y - height / 2,
         PROGRAM_W,
-        high,
+        height,
         r=14,
-        fill="blue" if shown.is_lit else "paper",
+        fill="blue" if backend.is_lit else "paper",
         stroke=stroke,
         width=3,
-        dashed=shown.is_dead,
+        dashed=backend.is_dead,
         layer=1,
     )
-    name_y = y - _SHIFT_PER_LINE * len(shown.lines)
-    name = fit(shown.name, PROGRAM_W - 20, 34)
+    name_y = y - _SHIFT_PER_LINE * len(backend.lines)
+    name = fit(backend.name, PROGRAM_W - 20, 34)
     yield Label(f"{shape_id}/name", PROGRAM_X, name_y, name, size=34, weight=700, fill=ink, layer=2)
-    for number, line in enumerate(shown.lines):
+    for number, line in enumerate(backend.lines):
         line_y = name_y + _LINE_PITCH * (number + 1)
         text = fit(line, PROGRAM_W - 16, 26)
         yield Label(f"{shape_id}/{number}", PROGRAM_X, line_y, text, size=26, fill=ink, layer=2)
 
 
-def way(name: str, start: Place, end: Place, *, role: str = "orange") -> Group:
+def draw_path_segment(name: str, start: Place, end: Place, *, role: str = "orange") -> Group:
     """Draw one section of the packet's path."""
     # The line ends inside the head, so that it does not blunt the tip.
     share = 1 - min(0.7 * HEAD / math.dist(start, end), 1)

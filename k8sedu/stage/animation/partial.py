@@ -20,7 +20,7 @@ SAMPLE = 30
 """The viewport of a long film is measured from its key steps and this many others."""
 
 
-def with_parts(film: Document, visible: frozenset[str], before: Document | None = None) -> Document:
+def mask_film(film: Document, visible: frozenset[str], before: Document | None = None) -> Document:
     """Return an animation with only these parts, a result of `Parts.choose`.
 
     A lab passes the result for its film `before`, so that the frames of the past stay the same.
@@ -37,7 +37,7 @@ def with_parts(film: Document, visible: frozenset[str], before: Document | None 
     if film.phone:
         phone = mask(film.phone, before.phone if before else None)
     if film.lecture:
-        lecture = with_parts(replace(film.lecture, parts=film.parts), visible)
+        lecture = mask_film(replace(film.lecture, parts=film.parts), visible)
     if film.close_ups:
         close_ups = cache(partial(_mask_close_ups, film.close_ups, visible))
     return replace(film, frames=page, phone=phone, lecture=lecture, close_ups=close_ups)
@@ -48,7 +48,7 @@ def _mask_close_ups(
 ) -> Mapping[str, Document]:
     """A close-up's title and caption would say what those of the animation withhold."""
     hidden = {TITLE, CAPTION} - visible
-    return {name: with_parts(film, film.parts.choose(hide=hidden)) for name, film in draw().items()}
+    return {name: mask_film(film, film.parts.choose(hide=hidden)) for name, film in draw().items()}
 
 
 def crop_to_parts(scene: Scene, parts: Parts, visible: frozenset[str]) -> Scene:

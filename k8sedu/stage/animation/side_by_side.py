@@ -16,7 +16,7 @@ from functools import cached_property
 from math import ceil
 from typing import NamedTuple
 
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Mark
 from k8sedu.stage.animation.excerpts import add_label
 from k8sedu.stage.animation.frame_memory import register_release
@@ -31,7 +31,7 @@ from k8sedu.stage.scenes.shapes import Group, Line, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, wrap
 
 GAP = PAGE.width - 2 * PHONE.width
-MOST_COLUMNS = 4
+MAX_COLUMNS = 4
 LABEL_SIZE = 16
 LABEL_Y = 11
 RULE_Y = 23
@@ -63,7 +63,7 @@ def side_by_side(
     page = _Grid(films, instants, columns=_count_columns(len(films)) if is_narrow else 1)
     phone = _Grid(films, instants, columns=1)
     frames = FramesOnDemand(times_us, page.draw_frame)
-    title = title or separated(labels, Words(" vs. ", " 对比 "))
+    title = title or join_with_commas(labels, Words(" vs. ", " 对比 "))
     slides = _find_slides(documents, frames)
     short_version = lecture(title, slides) if slides else None
     phone_frames = FramesOnDemand(times_us, phone.draw_frame) if is_narrow else None
@@ -90,7 +90,7 @@ def side_by_side(
 
 def _count_columns(cells: int) -> int:
     """Screens are wide, so a second row shrinks the letters more than a fourth column."""
-    rows = ceil(cells / MOST_COLUMNS)
+    rows = ceil(cells / MAX_COLUMNS)
     return ceil(cells / rows)
 
 
@@ -111,7 +111,9 @@ def _adapt_to_slide(scene: Scene) -> Scene:
     """Center a tall picture on paper as wide as a slide. Its caption, which speaks of several runs,
     keeps only their bold sentences, or it would take the picture's room.
     """
-    caption = Words(*(AFTER_HEADLINE.sub(" ", text).strip() for text in both(scene.caption)))
+    caption = Words(
+        *(AFTER_HEADLINE.sub(" ", text).strip() for text in as_bilingual(scene.caption))
+    )
     width = max(scene.width, scene.height * SLIDE.width / SLIDE.height)
     viewport = Box(0, 0, scene.width, scene.height)
     return replace(scene, viewport=viewport, width=width, caption=caption)
@@ -160,10 +162,10 @@ class _Grid:
         height = max(scene.height for scene in scenes)
         return width + GAP, HEAD + height + GAP
 
-    def draw_frame(self, place: int) -> Frame:
+    def draw_frame(self, index: int) -> Frame:
         """Draw one step of the comparison."""
         register_release(self._moved.clear)
-        time_us, steps, moving = self._instants[place]
+        time_us, steps, moving = self._instants[index]
         shapes = (shape for cell in enumerate(steps) for shape in self._draw_cell(*cell, time_us))
         new_frames = {
             self._labels[number]: self._frames[number][steps[number]] for number in moving
@@ -204,7 +206,7 @@ class _Grid:
         # A film whose first step is still to come has nothing true to show.
         scene = self._frames[number][step].scene if step >= 0 else Scene(shapes=())
         head = _draw_head(
-            cell_id, self._labels[number], both(scene.title or film.title), width - GAP
+            cell_id, self._labels[number], as_bilingual(scene.title or film.title), width - GAP
         )
         yield Group(cell_id, x, y, tuple(head))
         # The timers and messages of a shorter run must stop at its end.
@@ -249,7 +251,7 @@ def _prefix_ids(shape: Shape, prefix: str) -> Shape:
 
 def _complete_caption(scene: Scene) -> Words:
     """A caption without a bold beginning gives only the reason for what its title says."""
-    caption = both(scene.caption)
+    caption = as_bilingual(scene.caption)
     if "**" in caption.en or not scene.title:
         return caption
     return say("**{title}.** {why}", "**{title}。**{why}", title=scene.title, why=caption)
@@ -266,4 +268,4 @@ def _join_captions(new_frames: Mapping[str, Frame], labels: Sequence[str]) -> st
         if len(runs) == len(labels):
             return caption
         sentences.append(add_label(", ".join(runs), caption))
-    return separated(sentences, both(" "))
+    return join_with_commas(sentences, as_bilingual(" "))

@@ -1,7 +1,7 @@
 """Continue a film after a fork: keep its frames before the fork, and draw only the rest.
 
 The past of a run does not change when the reader acts. So a lab draws the film of the rest, and
-`continued` joins the two. The player finds out with `shared` which frames it has already sent. An
+`splice_films` joins the two. The player finds out with `count_shared_frames` which frames it has already sent. An
 action then costs the same, however long the reader has played.
 """
 
@@ -49,7 +49,7 @@ class Spliced(CheckedFrames):
             yield from islice(piece.frames, piece.length)
 
 
-def continued(before: Document, rest: Document, *, kept: int) -> Document:
+def splice_films(before: Document, rest: Document, *, kept: int) -> Document:
     """Return the first `kept` frames of a film, followed by the film of the rest of the run.
 
     Title, menus, controls and the film for slides are those of `rest`. Its `start`, `until` and
@@ -59,8 +59,8 @@ def continued(before: Document, rest: Document, *, kept: int) -> Document:
     >>> def film(*times):
     ...     return Document(title="", frames=[Frame(t, "", "", Scene(shapes=())) for t in times])
     >>> first = film(0, 10, 20)
-    >>> second = continued(first, film(15, 30), kept=first.steps_before(15))
-    >>> [frame.time_us for frame in second.frames], shared(first.frames, second.frames)
+    >>> second = splice_films(first, film(15, 30), kept=first.steps_before(15))
+    >>> [frame.time_us for frame in second.frames], count_shared_frames(first.frames, second.frames)
     ([0, 10, 15, 30], 2)
     """
     if not kept:
@@ -111,10 +111,10 @@ def beginning_of(film: Document, time_us: int) -> Document:
     )
 
 
-def shared(one: Sequence[Frame], other: Sequence[Frame]) -> int:
-    """Return how many first frames two films share because of `continued`. No frame is read."""
+def count_shared_frames(frames: Sequence[Frame], other_frames: Sequence[Frame]) -> int:
+    """Return how many first frames two films share because of `splice_films`. No frame is read."""
     count = 0
-    for first, second in zip(pieces_of(one), pieces_of(other), strict=False):
+    for first, second in zip(pieces_of(frames), pieces_of(other_frames), strict=False):
         if first.frames is not second.frames:
             break
         count += min(first.length, second.length)

@@ -16,14 +16,14 @@ from itertools import pairwise
 from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.language import Words, plural, say
-from k8sedu.stage.animation.lecture import MOST_STEPS, beginning
+from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS, shorten_to_bold_part
 
 Role: TypeAlias = Literal["opening", "line", "leader", "outcome", "detail", "ending"]
 
 FEWEST_REPEATS = 3
 LONGEST_CYCLE = 4
 """How many topics can take turns in one repetition, as a crash, an election and a restart do."""
-MOST_ALIKE = 2
+MAX_DETAILS_PER_TOPIC = 2
 """More details of one topic would show nothing new."""
 
 
@@ -51,13 +51,13 @@ class Point(NamedTuple):
         return say(
             "{head} ({steps} skipped)",
             "{head}（略过 {count} 个类似步骤）",
-            head=beginning(self.caption),
+            head=shorten_to_bold_part(self.caption),
             steps=plural(self.skipped, "similar step"),
             count=self.skipped,
         )
 
 
-def choose_steps(points: Sequence[Point], *, aim: int = MOST_STEPS) -> list[Point]:
+def choose_steps(points: Sequence[Point], *, aim: int = MAX_LECTURE_STEPS) -> list[Point]:
     """Return the points to show, in order. There are more than `aim` if the rule needs them.
 
     >>> puts = [Point(n, "line", Words(f"**put {n}**", f"**put {n}**"), "put") for n in range(30)]
@@ -149,4 +149,4 @@ def _interleave_topics(points: Sequence[Point], numbers: Sequence[int]) -> list[
         topic = _make_topic_key(points[number])
         turns.append((topic_counts[topic], number))
         topic_counts[topic] += 1
-    return [number for turn, number in sorted(turns) if turn < MOST_ALIKE]
+    return [number for turn, number in sorted(turns) if turn < MAX_DETAILS_PER_TOPIC]

@@ -17,7 +17,7 @@ from dataclasses import replace
 from html import escape
 from typing import Any
 
-from k8sedu.language import in_language, language, language_tag, plural
+from k8sedu.language import language, language_tag, localize, plural
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.stage.browser.source import frame_script, page_script
@@ -106,7 +106,7 @@ def script_element() -> str:
 
 def summary_of(document: Document) -> str:
     """Return the title and the number of steps."""
-    title = in_language(document.title, document.language)
+    title = localize(document.title, document.language)
     return f"Player({title!r}, {plural(len(document.frames), 'step')})"
 
 

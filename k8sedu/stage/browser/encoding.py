@@ -21,10 +21,10 @@ from itertools import compress, count, filterfalse
 from operator import attrgetter, is_not, not_
 from typing import Any, NamedTuple, TypeAlias
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words, language
 from k8sedu.stage.animation.document import Control, Document, Frame
-from k8sedu.stage.animation.frame_progress import ENCODING, with_progress
+from k8sedu.stage.animation.frame_progress import ENCODING, collect_frames
 from k8sedu.stage.animation.pacing import poster, stops
 from k8sedu.stage.browser.state_rows import encode_rows
 from k8sedu.stage.scenes.descriptions import Description
@@ -64,12 +64,12 @@ KINDS: dict[type[Shape], str] = {
 Placed: TypeAlias = dict[str, tuple[Shape, dict[str, Json]]]
 """Shapes by id, each with its parent."""
 TYPES = {name: kind for kind, name in KINDS.items()}
-PLACING = ("kind", "parent", "card", "layer")
+PLACEMENT_FIELDS = ("kind", "parent", "card", "layer")
 ROLES = frozenset({"fill", "stroke", "text_fill", "halo"})
-LOOKED_UP = ROLES | {"name", "icon"}
+COLOR_AND_ICON_FIELDS = ROLES | {"name", "icon"}
 """The fields whose string names a color or an icon."""
 NUMBERS = frozenset({int, float})
-SAYINGS = attrgetter(
+READ_SURROUNDINGS = attrgetter(
     "subtitle", "focus", "details", "title", "axis", "stages", "stage", "handles", "viewport"
 )
 """Reads the fields of a scene that `Encoder.sayings` encodes. They seldom change."""
@@ -157,22 +157,22 @@ class Encoder:
         self._shapes: dict[int, dict[str, Json]] = {}
         """The encoded shapes by their `id`; `_parts` keeps them alive."""
 
-    @collector_asleep()
+    @pause_gc()
     def film(self, document: Document) -> dict[str, Json]:
         """Return the encoded film, without its arrangement for a phone."""
         timing = {"stops": [list(stop) for stop in stops(document)], "poster": poster(document)}
         return self.rest(document, 0) | timing
 
-    @collector_asleep()
+    @pause_gc()
     def rest(self, document: Document, first: int) -> dict[str, Json]:
         """Return the film from a frame on, without its timing. The frames are encoded first, so
         that a patch can keep the rows that they use, and the tables last, because they grow.
         """
         scene = document.frames[0].scene
         frames = document.frames[first:]
-        order = arranged(frame.scene for frame in frames)
+        order = merge_drawing_orders(frame.scene for frame in frames)
         self.ids = {key: number for number, key in enumerate(order, self.after.ids)}
-        steps = list(with_progress(self.frames(frames), len(frames), ENCODING))
+        steps = list(collect_frames(self.frames(frames), len(frames), ENCODING))
         if first and steps:
             steps[0]["r"] = 1  # the browser must forget the shapes and texts of the frame before
         film = {
@@ -305,7 +305,7 @@ class Encoder:
                 frame.scene.check()  # raises an error that names the duplicate
             step = self._begin_step(frame)
             old_surroundings = surroundings
-            surroundings = SAYINGS(frame.scene)
+            surroundings = READ_SURROUNDINGS(frame.scene)
             texts = {"c": self.text(frame.scene.caption)}
             if surroundings != old_surroundings:
                 texts |= self.sayings(frame.scene)
@@ -348,11 +348,11 @@ class Encoder:
             "f": scene.focus or "",
             "d": self.rows(scene.details),
             "h": self.text(scene.title),
-            "w": [short(number) for number in scene.axis or ()],
+            "w": [round_compactly(number) for number in scene.axis or ()],
             "n": [self.text(name) for name in scene.stages],
             "i": scene.stage,
             "g": [_encode_handle(handle) for handle in scene.handles],
-            "v": [short(number) for number in scene.viewport or ()],
+            "v": [round_compactly(number) for number in scene.viewport or ()],
         }
 
     def flat(self, key: int, shape: Shape) -> Placed:
@@ -396,9 +396,11 @@ class Encoder:
             if new == old:  # a group in which only the contents have changed
                 continue
             # The player builds a shape again only if it gets all of it.
-            if old is None or list(map(old.get, PLACING)) != list(map(new.get, PLACING)):
+            if old is None or list(map(old.get, PLACEMENT_FIELDS)) != list(
+                map(new.get, PLACEMENT_FIELDS)
+            ):
                 yield self.ids[key], new
-            elif change := changed(old, new, _defaults_of(new["kind"])):
+            elif change := diff_fields(old, new, _defaults_of(new["kind"])):
                 yield self.ids[key], change
 
     def shape(self, shape: Shape) -> dict[str, Json]:
@@ -414,8 +416,8 @@ class Encoder:
                 continue
             name = names[index]
             if type(value) in NUMBERS:
-                encoded[name] = short(value)
-            elif type(value) is str and name not in LOOKED_UP:
+                encoded[name] = round_compactly(value)
+            elif type(value) is str and name not in COLOR_AND_ICON_FIELDS:
                 encoded[name] = value
             else:
                 encoded[name] = self.field(name, value)
@@ -427,7 +429,7 @@ class Encoder:
         """Return an encoded field of a shape."""
         if type(value) is Ramp:
             start_us, end_us, start, end = value
-            return [start_us, end_us, short(start), short(end)]
+            return [start_us, end_us, round_compactly(start), round_compactly(end)]
         if name in ROLES:
             return value and canonical(value)
         if name == "details":
@@ -465,14 +467,16 @@ def _copy_controls(short_film: Document, full_film: Document) -> Document:
 
 def _encode_panel(panel: Panel) -> list[Json]:
     """Return an encoded panel without the default values at its end."""
-    boxes = [box and [short(number) for number in box] for box in (panel.source, panel.target)]
+    boxes = [
+        box and [round_compactly(number) for number in box] for box in (panel.source, panel.target)
+    ]
     if panel.lines > 1:
         return [*boxes, list(panel.ids), panel.lines]
     return [*boxes, list(panel.ids)] if panel.ids else boxes
 
 
 def _encode_handle(handle: Handle) -> list[Json]:
-    stops = [[short(x), value] for x, value in handle.stops]
+    stops = [[round_compactly(x), value] for x, value in handle.stops]
     unit = [handle.unit] if handle.unit else []
     return [handle.shape, handle.control, stops, handle.value, *unit]
 
@@ -492,11 +496,11 @@ def _merge_parts(parts: Iterable[Placed]) -> Placed:
     return merged
 
 
-def arranged(scenes: Iterable[Scene]) -> list[str]:
+def merge_drawing_orders(scenes: Iterable[Scene]) -> list[str]:
     """Return all ids of a film in an order that agrees with the order in each scene.
 
     >>> dot, ring, name = Circle("dot", 0, 0, 1), Circle("ring", 0, 0, 2), Label("name", 0, 0, "n1")
-    >>> arranged([Scene(shapes=(dot, name)), Scene(shapes=(dot, ring, name))])
+    >>> merge_drawing_orders([Scene(shapes=(dot, name)), Scene(shapes=(dot, ring, name))])
     ['dot', 'ring', 'name']
     """
     next_id: dict[str | None, str | None] = {None: None}  # a linked list that begins at None
@@ -523,16 +527,18 @@ def arranged(scenes: Iterable[Scene]) -> list[str]:
     return order
 
 
-def changed(old: dict[str, Json], now: dict[str, Json], usual: dict[str, Json]) -> dict[str, Json]:
+def diff_fields(
+    old: dict[str, Json], new: dict[str, Json], default_values: dict[str, Json]
+) -> dict[str, Json]:
     """Return the changed fields. A field that returns to its default is listed, too.
 
-    >>> changed({"kind": "circle", "r": 3, "fill": "blue"}, {"kind": "circle", "r": 4}, {})
+    >>> diff_fields({"kind": "circle", "r": 3, "fill": "blue"}, {"kind": "circle", "r": 4}, {})
     {'r': 4, 'fill': None}
     """
-    change = {name: value for name, value in now.items() if old.get(name) != value}
-    change |= {name: usual.get(name) for name in old if name not in now}
+    change = {name: value for name, value in new.items() if old.get(name) != value}
+    change |= {name: default_values.get(name) for name in old if name not in new}
     if "details" in change and "details" in old and change["details"]:
-        change["details"] = changed_rows(old["details"], now["details"])
+        change["details"] = changed_rows(old["details"], new["details"])
     return change
 
 
@@ -552,10 +558,10 @@ def changed_rows(old: list[list[Json]], now: list[list[Json]]) -> Json:
 
 
 @lru_cache(maxsize=4096)
-def short(value: float) -> float:
+def round_compactly(value: float) -> float:
     """Round a number to two decimals, and to an integer if it has none.
 
-    >>> short(3.0), short(1.23456)
+    >>> round_compactly(3.0), round_compactly(1.23456)
     (3, 1.23)
     """
     rounded = round(value, 2)

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.pacing import stops
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.browser.encoding import (
     Encoder,
     Json,
@@ -35,14 +35,14 @@ class Encoded(NamedTuple):
     phone: Encoded | None = None
 
 
-def whole(film: Document, *, with_phone: bool) -> Encoded:
+def encode_all_frames(film: Document, *, with_phone: bool) -> Encoded:
     """Encode all frames of a film."""
     encoder = Encoder()
     json = encoder.film(film)
     phone_film = phone_of(film) if with_phone else None
     if phone_film is None:
         return Encoded(film, json, encoder.sizes)
-    phone = whole(phone_film, with_phone=False)
+    phone = encode_all_frames(phone_film, with_phone=False)
     json = add_phone_to_close_ups(json, film)
     return Encoded(film, json | {"phone": phone.json}, encoder.sizes, phone)
 
@@ -54,19 +54,21 @@ def next_film(
     with the one before, there is no patch.
 
     >>> from k8sedu.stage import Frame, Scene
-    >>> from k8sedu.stage.animation.splice import continued
+    >>> from k8sedu.stage.animation.splice import splice_films
     >>> def film(*times):
     ...     return Document(title="", frames=[Frame(t, "", "", Scene(shapes=())) for t in times])
     >>> first = film(0, 10, 20)
-    >>> second = continued(first, film(15), kept=2)
-    >>> after, patch = next_film(whole(first, with_phone=False), second, with_phone=False)
+    >>> second = splice_films(first, film(15), kept=2)
+    >>> after, patch = next_film(
+    ...     encode_all_frames(first, with_phone=False), second, with_phone=False
+    ... )
     >>> [step["t"] for step in patch["rest"]["frames"]], len(after.json["frames"])
     ([15], 3)
     """
-    kept_count = shared(before.film.frames, film.frames)
+    kept_count = count_shared_frames(before.film.frames, film.frames)
     phone_film = phone_of(film) if with_phone else None
     if not kept_count or (phone_film is not None and before.phone is None):
-        return whole(film, with_phone=with_phone), None
+        return encode_all_frames(film, with_phone=with_phone), None
     sizes = before.sizes[kept_count - 1]
     encoder = Encoder(after=sizes)
     tail = encoder.rest(film, kept_count)

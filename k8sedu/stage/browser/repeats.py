@@ -12,11 +12,11 @@ from k8sedu.stage.browser.source import repeats_script
 PACKED = re.compile(r'(<script type="text/plain" class="k8sedu-data")>([^<]+)')
 
 
-def without_repeats(html: str) -> str:
+def deduplicate_films(html: str) -> str:
     """Return a page's body in which a repeated film refers to the first one.
 
     >>> film = '<script type="text/plain" class="k8sedu-data">H4sI</script>'
-    >>> without_repeats(film) == film, without_repeats(3 * film).count("H4sI")
+    >>> deduplicate_films(film) == film, deduplicate_films(3 * film).count("H4sI")
     (True, 1)
     """
     indexes = count()

@@ -9,26 +9,26 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from k8sedu.host.gc_pauses import collector_asleep
-from k8sedu.language import both
+from k8sedu.host.gc_pauses import pause_gc
+from k8sedu.language import as_bilingual
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.excerpts import with_steps
+from k8sedu.stage.animation.excerpts import select_film_steps
 from k8sedu.stage.animation.frame_memory import guard_memory
 from k8sedu.stage.animation.long_runs import find_key_steps
 from k8sedu.stage.animation.pacing import estimate_stops
 from k8sedu.stage.browser.encoding import Encoder, Json, TableSizes
-from k8sedu.stage.browser.patches import Encoded, whole
+from k8sedu.stage.browser.patches import Encoded, encode_all_frames
 
 STRETCH = 100
 """The number of frames that the kernel draws for one request."""
 
 
-@collector_asleep()
+@pause_gc()
 def encode_key_steps(film: Document, *, with_phone: bool) -> Encoded:
     """Encode the key steps of a film, with the outline of all its steps."""
     steps = find_key_steps(film)
     key_film = replace(
-        with_steps(film, steps),
+        select_film_steps(film, steps),
         pace=film.pace,
         lecture=film.lecture,
         start=None if film.start is None else steps.index(film.start),
@@ -40,14 +40,14 @@ def encode_key_steps(film: Document, *, with_phone: bool) -> Encoded:
         "times": times_us,
         "reads": reads_ms,
         "moves": moves_ms,
-        "jumps": [[both(jump.label), jump.steps] for jump in film.jumps],
+        "jumps": [[as_bilingual(jump.label), jump.steps] for jump in film.jumps],
         "end_us": film.last_us,
     }
-    encoded = whole(key_film, with_phone=with_phone)
+    encoded = encode_all_frames(key_film, with_phone=with_phone)
     return encoded._replace(json=encoded.json | {"all_steps": len(film.frames), "outline": outline})
 
 
-@collector_asleep()
+@pause_gc()
 @guard_memory(keeps_frames=False)
 def encode_stretch(film: Document, step: int, *, words: int, for_phone: bool) -> dict[str, Json]:
     """Encode the stretch that contains a step. Its texts are numbered after the `words` that the

@@ -20,7 +20,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 EMU_PER_PX = 9525
-SPACES = (
+XML_NAMESPACES = (
     'xmlns:p="http://schemas.openxmlformats.org/presentationml/2006/main"'
     ' xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main"'
     ' xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"'
@@ -195,7 +195,7 @@ def rectangle(box: Box, radius: float) -> str:
     return preset("roundRect", adj=min(0.5, radius / side) * 100_000)
 
 
-def placed(box: Box) -> str:
+def write_bounds(box: Box) -> str:
     """Return the position and the size of a shape."""
     x, y, width, height = map(emu, box)
     return f'<a:off x="{x}" y="{y}"/><a:ext cx="{max(width, 0)}" cy="{max(height, 0)}"/>'
@@ -229,7 +229,7 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
         f' bIns="{above}" anchor="{text.anchor}"><a:noAutofit/></a:bodyPr><a:lstStyle/>'
         f"{paragraphs}</p:txBody>"
     )
-    geometry = f"<a:xfrm>{placed(text.box)}</a:xfrm>{rectangle(text.box, text.radius)}"
+    geometry = f"<a:xfrm>{write_bounds(text.box)}</a:xfrm>{rectangle(text.box, text.radius)}"
     outline = f'<a:ln w="{emu(1.5)}">{solid(text.stroke)}</a:ln>'
     properties = f"<p:spPr>{geometry}{solid(text.fill)}{outline}</p:spPr>"
     return f"<p:sp><p:nvSpPr>{identity_xml}{role}</p:nvSpPr>{properties}{body if paragraphs else ''}</p:sp>"
@@ -248,17 +248,17 @@ def _fill_placeholder(number: int, text: TextBox, placeholder: Placeholder, link
         runs = "".join(_write_run(run, link, 1, placeholder) for run in paragraph.runs)
         level = min(paragraph.level, 8)
         paragraphs.append(f'<a:p><a:pPr lvl="{level}"{attributes}>{children}</a:pPr>{runs}</a:p>')
-    transform = f"<a:xfrm>{placed(text.box)}</a:xfrm>" if is_moved else ""
+    transform = f"<a:xfrm>{write_bounds(text.box)}</a:xfrm>" if is_moved else ""
     insets = ' lIns="0" tIns="0" rIns="0" bIns="0" anchor="t"' if is_moved else ""
     body = f"<a:bodyPr{insets}><a:normAutofit/></a:bodyPr><a:lstStyle/>{''.join(paragraphs)}"
     return _write_placeholder_shape(identity(number, text.name), placeholder, transform, body)
 
 
-def slide_number(number: int, own: Placeholder, value: int) -> str:
+def slide_number(number: int, placeholder: Placeholder, value: int) -> str:
     """Return a placeholder with the slide's number, which PowerPoint keeps up to date."""
     field = f'<a:fld id="{NUMBER_FIELD}" type="slidenum"><a:t>{value}</a:t></a:fld>'
     body = f"<a:bodyPr/><a:lstStyle/><a:p>{field}</a:p>"
-    return _write_placeholder_shape(identity(number, "number"), own, "", body)
+    return _write_placeholder_shape(identity(number, "number"), placeholder, "", body)
 
 
 def _write_placeholder_shape(
@@ -392,7 +392,7 @@ def table(number: int, content: Table, link: Link) -> str:
     return (
         f"<p:graphicFrame><p:nvGraphicFramePr>{identity(number, content.name)}"
         "<p:cNvGraphicFramePr/><p:nvPr/></p:nvGraphicFramePr>"
-        f"<p:xfrm>{placed(bounds)}</p:xfrm><a:graphic>"
+        f"<p:xfrm>{write_bounds(bounds)}</p:xfrm><a:graphic>"
         '<a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/table"><a:tbl>'
         f'<a:tblPr firstRow="{content.has_header:d}"><a:tableStyleId>{PLAIN_TABLE}</a:tableStyleId>'
         f"</a:tblPr><a:tblGrid>{widths}</a:tblGrid>{body}</a:tbl></a:graphicData></a:graphic>"

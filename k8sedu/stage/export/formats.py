@@ -10,7 +10,7 @@ from typing import NamedTuple
 from k8sedu import limits
 from k8sedu.host.files import write_whole
 from k8sedu.host.progress import doing
-from k8sedu.host.suffixes import refusal
+from k8sedu.host.suffixes import explain_wrong_suffix
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.export.options import ExportError, Options
 from k8sedu.stage.export.pages import Pages
@@ -51,7 +51,7 @@ def format_of(path: str | os.PathLike[str]) -> Format:
     if suffix in {"", ".htm"}:
         return HTML
     if suffix not in FORMATS:
-        raise ExportError(refusal("an animation", path, tuple(FORMATS)))
+        raise ExportError(explain_wrong_suffix("an animation", path, tuple(FORMATS)))
     return FORMATS[suffix]
 
 
@@ -66,19 +66,21 @@ def save(
 
     Only its owner can read a `private` file.
     """
-    write_whole(Path(path), exported(document, format_of(path), options), private=private)
+    write_whole(Path(path), export_to_bytes(document, format_of(path), options), private=private)
     return Path(path)
 
 
-def exported(document: Document, form: Format, options: Options | None = None) -> bytes:
+def export_to_bytes(
+    document: Document, file_format: Format, options: Options | None = None
+) -> bytes:
     """Return the content of the file for an animation."""
-    if options and options.width and not form.has_pixels:
-        raise ExportError(f"{form.name} has no width in pixels; leave out the width")
-    if form.has_pages and document.is_walkthrough:
+    if options and options.width and not file_format.has_pixels:
+        raise ExportError(f"{file_format.name} has no width in pixels; leave out the width")
+    if file_format.has_pages and document.is_walkthrough:
         document = document.lecture or document
-    with doing(f"Writing {form.name}"):
+    with doing(f"Writing {file_format.name}"):
         pages = Pages(document, options)
-        if form.has_pages:
+        if file_format.has_pages:
             limits.EXPORT_PAGES.check("the number of pages", len(pages))
-        content: bytes = import_module(f"{__package__}.{form.module}").write(pages)
+        content: bytes = import_module(f"{__package__}.{file_format.module}").write(pages)
     return content

@@ -24,8 +24,8 @@ PER_SECOND = 20
 """A GIF counts in hundredths of a second, so this must divide 100."""
 UNCHANGED = 255
 """The transparent index, through which the picture before shows."""
-MOST_OF_MARKS = 112
-MOST_OF_AREAS = 48
+MAX_MARK_COLORS = 112
+MAX_AREA_COLORS = 48
 """How many colors are exact. The others are for smooth edges and for shapes that fade."""
 SAMPLES = 8
 TRAILER = b";"
@@ -75,7 +75,7 @@ def _find_common_colors(pages: Pages) -> list[bytes]:
             {color for mark in page.marks for color in (mark.style.fill, mark.style.stroke)}
         )
     del counts["none"]
-    common = sorted(counts, key=lambda name: (-counts[name], name))[:MOST_OF_MARKS]
+    common = sorted(counts, key=lambda name: (-counts[name], name))[:MAX_MARK_COLORS]
     return [bytes.fromhex(name[1:]) for name in common]
 
 
@@ -85,7 +85,7 @@ class _Palette:
     def __init__(self, pages: Pages) -> None:
         sheet = _draw_sample_sheet(pages)
         # A translucent mark has a color on the paper that no mark has.
-        areas: list[Any] = sorted(sheet.getcolors(1 << 24) or (), reverse=True)[:MOST_OF_AREAS]
+        areas: list[Any] = sorted(sheet.getcolors(1 << 24) or (), reverse=True)[:MAX_AREA_COLORS]
         exact = dict.fromkeys([*_find_common_colors(pages), *(bytes(rgb) for _, rgb in areas)])
         blend_colors = sheet.quantize(
             UNCHANGED - len(exact), Image.Quantize.MAXCOVERAGE
@@ -95,15 +95,15 @@ class _Palette:
         # Pillow's own search for the nearest color is coarse: it turns white into 252.
         self._index_of = np.full(1 << 24, UNCHANGED, np.uint8)
 
-    def image(self, colours: NDArray[np.uint32], changed: NDArray[np.bool_]) -> Image.Image:
+    def image(self, colors: NDArray[np.uint32], changed: NDArray[np.bool_]) -> Image.Image:
         """Return the changed pixels in the colors of the palette. The others are transparent."""
-        pixels = (colours[changed] & 0xFFFFFF).astype("<u4")
+        pixels = (colors[changed] & 0xFFFFFF).astype("<u4")
         new_colors = np.unique(pixels[self._index_of[pixels] == UNCHANGED])
         channels = new_colors.view(np.uint8).reshape(-1, 4)[:, :3].astype(np.int32)
         # |a - b|² = a² - 2ab + b², and the pixel's own square does not affect which is nearest.
         distances = (self._table**2).sum(axis=1) - 2 * channels @ self._table.T
         self._index_of[new_colors] = distances.argmin(axis=1)
-        indices = np.full(colours.shape, UNCHANGED, np.uint8)
+        indices = np.full(colors.shape, UNCHANGED, np.uint8)
         indices[changed] = self._index_of[pixels]
         image = Image.fromarray(indices)
         image.putpalette(self._channels.ljust(3 * 256, b"\0"))

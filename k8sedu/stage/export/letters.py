@@ -15,7 +15,7 @@ from matplotlib.path import Path
 from matplotlib.textpath import text_to_path
 
 from k8sedu.stage.export.options import ExportError
-from k8sedu.stage.rendering.fonts import LATIN, explain_missing, with_fallbacks
+from k8sedu.stage.rendering.fonts import LATIN, add_fallback_fonts, explain_missing
 from k8sedu.stage.rendering.marks import Run
 
 EM = 100
@@ -45,7 +45,7 @@ def font_of(run: Run, size: float) -> FontProperties:
 def _find_font(run: Run) -> FontProperties:
     weight = "bold" if run.is_bold else "normal"
     latin = FontProperties(family=[LATIN], style="normal", weight=weight, size=EM)
-    font, missing = with_fallbacks(latin, run.text)
+    font, missing = add_fallback_fonts(latin, run.text)
     if missing:
         raise ExportError(explain_missing(missing))
     return font

@@ -13,7 +13,7 @@ from typing import Any
 
 import numpy as np
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.stage.export.canvas import picture, pixels_of
 from k8sedu.stage.export.options import ExportError
 from k8sedu.stage.export.pages import Pages
@@ -50,7 +50,7 @@ def _import_av() -> Any:
         import av
     except ImportError:
         raise ExportError(
-            f"MP4 needs the package av, which contains the GPL encoder x264: {for_extra('video')};"
+            f"MP4 needs the package av, which contains the GPL encoder x264: {install_hint_for_extra('video')};"
             " or save as .gif, which needs nothing more"
         ) from None
     if ENCODER not in av.codecs_available:

@@ -18,11 +18,11 @@ from k8sedu.stage.export.drawingml import (
     TextBox,
     emu,
     identity,
-    placed,
     preset,
     rectangle,
     solid,
     text_box,
+    write_bounds,
 )
 from k8sedu.stage.rendering.curves import segments
 from k8sedu.stage.rendering.marks import ANCHOR_SHARE, BASELINE, Mark, Style, outline_of
@@ -42,7 +42,7 @@ COMMANDS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Drawn:
+class SlideMark:
     """A mark on a slide: its point p is at `origin` + `scale` × p."""
 
     name: str
@@ -66,7 +66,7 @@ class _Geometry(NamedTuple):
     flips: str = ""
 
 
-def shape(number: int, drawn: Drawn) -> str:
+def shape(number: int, drawn: SlideMark) -> str:
     """Return a mark as a shape; nothing if the mark has no extent."""
     mark = drawn.mark
     if mark.kind == "text":
@@ -78,12 +78,12 @@ def shape(number: int, drawn: Drawn) -> str:
     outline = _write_outline(mark.style, mark.opacity, drawn.scale)
     return (
         f"<p:sp><p:nvSpPr>{identity(number, drawn.name, is_decoration=True)}<p:cNvSpPr/>"
-        f"<p:nvPr/></p:nvSpPr><p:spPr><a:xfrm{flips}>{placed(box)}</a:xfrm>{geometry}"
+        f"<p:nvPr/></p:nvSpPr><p:spPr><a:xfrm{flips}>{write_bounds(box)}</a:xfrm>{geometry}"
         f"{fill}{outline}</p:spPr></p:sp>"
     )
 
 
-def _make_text_box(slide_mark: Drawn) -> TextBox:
+def _make_text_box(slide_mark: SlideMark) -> TextBox:
     """Return a text in a box with room to spare. Without wrapping, PowerPoint and LibreOffice
     would disagree on where the text goes.
     """
@@ -104,7 +104,7 @@ def _make_text_box(slide_mark: Drawn) -> TextBox:
     )
 
 
-def _build_geometry(slide_mark: Drawn) -> _Geometry:
+def _build_geometry(slide_mark: SlideMark) -> _Geometry:
     mark = slide_mark.mark
     match mark.kind:
         case "rect":
@@ -126,7 +126,7 @@ def _build_geometry(slide_mark: Drawn) -> _Geometry:
     return _build_freeform(slide_mark)
 
 
-def _build_freeform(slide_mark: Drawn) -> _Geometry:
+def _build_freeform(slide_mark: SlideMark) -> _Geometry:
     path_data, scale, shift = outline_of(slide_mark.mark)
     parts = [
         (COMMANDS[name], [(scale * (x + shift), scale * (y + shift)) for x, y in points])

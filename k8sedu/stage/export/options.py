@@ -10,10 +10,10 @@ from typing import Any, TypeAlias, TypedDict
 
 from k8sedu import limits
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words, known_language
+from k8sedu.language import Words, check_language_code
 from k8sedu.stage.scenes.theme import Theme
 
-NARROWEST = 100
+MIN_WIDTH_PX = 100
 Steps: TypeAlias = tuple[int, int] | range | set[int] | str
 
 
@@ -67,7 +67,7 @@ class Options:
     def __post_init__(self) -> None:
         """Raise an error for a value that is wrong for any animation."""
         if self.language is not None:
-            known_language(self.language)
+            check_language_code(self.language)
         _check_option(
             "theme", self.theme, "'light' or 'dark'", self.theme in (None, "light", "dark")
         )
@@ -92,9 +92,9 @@ class Options:
             value = getattr(self, name)
             _check_option(name, value, "True or False", value in (True, False))
         if self.width is not None:
-            is_valid = _is_integer(self.width) and self.width >= NARROWEST
+            is_valid = _is_integer(self.width) and self.width >= MIN_WIDTH_PX
             _check_option(
-                "width", self.width, f"a whole number of pixels from {NARROWEST}", is_valid
+                "width", self.width, f"a whole number of pixels from {MIN_WIDTH_PX}", is_valid
             )
             limits.EXPORT_WIDTH.check("width", self.width)
 

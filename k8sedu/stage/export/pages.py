@@ -19,14 +19,21 @@ from typing import NamedTuple
 from k8sedu.language import language
 from k8sedu.stage.animation import pacing
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.excerpts import with_captions, with_steps, with_title
+from k8sedu.stage.animation.excerpts import replace_captions, retitle_film, select_film_steps
 from k8sedu.stage.export.options import Options, frame_number
 from k8sedu.stage.rendering.card import card_of, full_width
-from k8sedu.stage.rendering.marks import Mark, Pen, Run, Style, flat, text_mark
+from k8sedu.stage.rendering.marks import Mark, Pen, Run, Style, flatten_to_marks, text_mark
 from k8sedu.stage.rendering.svg import beside_title
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.text_metrics import BOLD, balanced, strong_parts, text_width, widest, wrap
+from k8sedu.stage.scenes.text_metrics import (
+    BOLD,
+    balance_bold_markers,
+    strong_parts,
+    text_width,
+    widest,
+    wrap,
+)
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.scenes.zoom import NO_ZOOM, Zoom, zoom_of
 
@@ -96,18 +103,18 @@ class Pages:
         count = len(self.document.frames)
         if captions := self.options.captions:
             by_frame = {frame_number(step, count): text for step, text in captions.items()}
-            self.document = with_captions(self.document, by_frame)
+            self.document = replace_captions(self.document, by_frame)
             self.options = replace(self.options, captions=None)
         if len(spans := self.options.spans(count)) > 1:
             stops = pacing.stops(self.document)
             pauses = {n for first, last in spans for n in range(first, last) if stops[n].read_ms}
-            self.document = with_steps(self.document, sorted(pauses.union(*spans)))
+            self.document = select_film_steps(self.document, sorted(pauses.union(*spans)))
             self.options = replace(self.options, steps=(0, -1))
 
     def excerpt(self) -> Document:
         """Return the animation with the chosen steps, title and captions."""
-        film = with_steps(self.document, range(self.first, self.last + 1))
-        return with_title(film, self.options.own_title) if self.options.own_title else film
+        film = select_film_steps(self.document, range(self.first, self.last + 1))
+        return retitle_film(film, self.options.own_title) if self.options.own_title else film
 
     @cached_property
     def stops(self) -> tuple[pacing.Stop, ...]:
@@ -227,11 +234,11 @@ class Pages:
         bold = "".join(part for part, is_strong in strong_parts(text) if is_strong)
         bold_excess = (BOLD - 1) * text_width(bold, self._caption_size)
         line_width = max(self._inner_width - bold_excess, self._inner_width / BOLD)
-        return balanced(wrap(text, line_width, self._caption_size)) if text else []
+        return balance_bold_markers(wrap(text, line_width, self._caption_size)) if text else []
 
     def _draw_picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
         corner = self._margin, self._top
-        for mark in flat(scene.shapes, pen, corner):
+        for mark in flatten_to_marks(scene.shapes, pen, corner):
             if mark.id.endswith(CURTAIN) and mark.numbers[0] > 0:
                 # Without a stroke, smoothing leaves a hairline of the future at its edges.
                 yield mark._replace(style=mark.style._replace(stroke=self.paper))
@@ -240,7 +247,7 @@ class Pages:
         if scene.card_width:
             frame, rule, texts = card_of(scene, pen, corner)
             yield frame
-            yield from flat(scene.card, pen, (frame.x, frame.y))
+            yield from flatten_to_marks(scene.card, pen, (frame.x, frame.y))
             yield from filter(None, (rule, *texts))
 
     def _draw_title_and_caption(self, text_step: int, scene: Scene, pen: Pen) -> Iterator[Mark]:

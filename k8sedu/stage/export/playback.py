@@ -199,7 +199,7 @@ class _Glides:
             return goal
         leaving = {name: glide.leaving for name, glide in self._glides.items() if glide.leaving}
         visible_marks = leaving | marks
-        self._order = merged(marks, [name for name in self._order if name in visible_marks])
+        self._order = merge_orders(marks, [name for name in self._order if name in visible_marks])
         return tuple(self._interpolate_mark(visible_marks[name], now_ms) for name in self._order)
 
     def _interpolate_mark(self, mark: Mark, now_ms: float) -> Mark:
@@ -230,10 +230,10 @@ def _ease_out(share: float) -> float:
     return 1 - (1 - min(share, 1)) ** 3
 
 
-def merged(order: Collection[Key], other: Iterable[Key]) -> list[Key]:
+def merge_orders(order: Collection[Key], other: Iterable[Key]) -> list[Key]:
     """Return the keys of `order`, and each further key of `other` right after its predecessor.
 
-    >>> merged(["a", "b"], ["x", "a", "y", "b"])
+    >>> merge_orders(["a", "b"], ["x", "a", "y", "b"])
     ['x', 'a', 'y', 'b']
     """
     successors: dict[Key | None, list[Key]] = {}

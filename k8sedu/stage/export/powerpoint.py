@@ -15,7 +15,7 @@ from dataclasses import replace
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.export.drawingml import NATURAL_LEADING, Box, Paragraph, Run, TextBox
-from k8sedu.stage.export.native_shapes import Drawn
+from k8sedu.stage.export.native_shapes import SlideMark
 from k8sedu.stage.export.pages import Pages
 from k8sedu.stage.export.presentation import Group, Item, Slide, Transition, presentation
 from k8sedu.stage.export.template import HEIGHT, WIDTH
@@ -76,7 +76,7 @@ class Pictures:
         alt = self._pages.describe_state(step) or slide_text
         yield TextBox(f"{self._prefix}#paper", self._box, fill=self._pages.paper, alt=alt)
         for mark in page.marks[1:]:
-            yield Drawn(self._prefix + mark.id, mark, self._origin, self._scale)
+            yield SlideMark(self._prefix + mark.id, mark, self._origin, self._scale)
 
     def group(self, step: int) -> Group:
         """Return the background and the shapes of a step as one group."""

@@ -15,19 +15,19 @@ from itertools import count
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.stage.export import drawingml, native_shapes
-from k8sedu.stage.export.drawingml import SPACES, Box, Table, TextBox, writable
-from k8sedu.stage.export.native_shapes import Drawn
-from k8sedu.stage.export.template import RELATED, Layout, Template, load_template
+from k8sedu.stage.export.drawingml import XML_NAMESPACES, Box, Table, TextBox, writable
+from k8sedu.stage.export.native_shapes import SlideMark
+from k8sedu.stage.export.template import RELATIONSHIPS_NAMESPACE, Layout, Template, load_template
 from k8sedu.stage.rendering.fonts import report_missing, unlisted_letters
 from k8sedu.stage.scenes.theme import Theme
 
 TITLE_ONLY = 5
 BLANK = 6
 """The numbers of two layouts in python-pptx's template."""
-FADE = f'<p:transition {SPACES} spd="fast"><p:fade/></p:transition>'
+FADE = f'<p:transition {XML_NAMESPACES} spd="fast"><p:fade/></p:transition>'
 MORPH = (
     '<mc:AlternateContent xmlns:mc="http://schemas.openxmlformats.org/markup-compatibility/2006"'
-    f' {SPACES}><mc:Choice Requires="p159"'
+    f' {XML_NAMESPACES}><mc:Choice Requires="p159"'
     ' xmlns:p159="http://schemas.microsoft.com/office/powerpoint/2015/09/main">'
     '<p:transition spd="med"><p159:morph option="byObject"/></p:transition></mc:Choice>'
     f"<mc:Fallback>{FADE}</mc:Fallback></mc:AlternateContent>"
@@ -56,7 +56,7 @@ class Group:
     alt: str
 
 
-Item: TypeAlias = TextBox | Table | Picture | Drawn | Group
+Item: TypeAlias = TextBox | Table | Picture | SlideMark | Group
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +131,7 @@ def _list_notes_master(deck: Any) -> None:
     for key, relation in deck.part.rels.items():
         is_notes_master = relation.reltype.endswith("/notesMaster")
         if is_notes_master and not deck.element.xpath("p:notesMasterIdLst"):
-            opening_xml = f'<p:notesMasterIdLst {SPACES}><p:notesMasterId r:id="{key}"/>'
+            opening_xml = f'<p:notesMasterIdLst {XML_NAMESPACES}><p:notesMasterId r:id="{key}"/>'
             deck.element.sldMasterIdLst.addnext(parse_xml(f"{opening_xml}</p:notesMasterIdLst>"))
 
 
@@ -151,7 +151,7 @@ def _add_slide(deck: Any, slide: Slide, slide_number: int) -> None:
     shapes = [_write_item(shape_ids, item, page.part) for item in slide.items]
     if slide.layout and slide.layout.number:
         shapes.append(drawingml.slide_number(next(shape_ids), slide.layout.number, slide_number))
-    tree.extend(parse_xml(f"<p:spTree {SPACES}>{''.join(shapes)}</p:spTree>"))
+    tree.extend(parse_xml(f"<p:spTree {XML_NAMESPACES}>{''.join(shapes)}</p:spTree>"))
     if slide.transition != "none":
         page.element.append(parse_xml(MORPH if slide.transition == "morph" else FADE))
     if slide.notes:
@@ -165,11 +165,13 @@ def _add_slide(deck: Any, slide: Slide, slide_number: int) -> None:
 
 def _write_item(shape_ids: Iterator[int], item: Item, part: Any) -> str:
     def link(address: str) -> str:
-        return str(part.relate_to(address, f"{RELATED}/hyperlink", is_external=True))
+        return str(
+            part.relate_to(address, f"{RELATIONSHIPS_NAMESPACE}/hyperlink", is_external=True)
+        )
 
     shape_id = next(shape_ids)
     if isinstance(item, Group):
-        bounds = drawingml.placed(item.box)
+        bounds = drawingml.write_bounds(item.box)
         child_bounds = bounds.replace("a:off", "a:chOff").replace("a:ext", "a:chExt")
         children = "".join(_write_item(shape_ids, child, part) for child in item.items)
         return (
@@ -177,7 +179,7 @@ def _write_item(shape_ids: Iterator[int], item: Item, part: Any) -> str:
             f"<p:cNvGrpSpPr/><p:nvPr/></p:nvGrpSpPr><p:grpSpPr><a:xfrm>{bounds}{child_bounds}</a:xfrm>"
             f"</p:grpSpPr>{children}</p:grpSp>"
         )
-    if isinstance(item, Drawn):
+    if isinstance(item, SlideMark):
         return native_shapes.shape(shape_id, item)
     if isinstance(item, TextBox):
         return drawingml.text_box(shape_id, item, link)
@@ -188,5 +190,5 @@ def _write_item(shape_ids: Iterator[int], item: Item, part: Any) -> str:
         f"<p:pic><p:nvPicPr>{drawingml.identity(shape_id, item.name, alt=item.alt)}<p:cNvPicPr>"
         '<a:picLocks noChangeAspect="1"/></p:cNvPicPr><p:nvPr/></p:nvPicPr><p:blipFill>'
         f'<a:blip r:embed="{key}"/><a:stretch><a:fillRect/></a:stretch></p:blipFill><p:spPr>'
-        f"<a:xfrm>{drawingml.placed(item.box)}</a:xfrm>{drawingml.preset('rect')}</p:spPr></p:pic>"
+        f"<a:xfrm>{drawingml.write_bounds(item.box)}</a:xfrm>{drawingml.preset('rect')}</p:spPr></p:pic>"
     )

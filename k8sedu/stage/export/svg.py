@@ -19,7 +19,7 @@ from k8sedu.stage.rendering.alternatives import NOT_IN_XML, join_sentences
 from k8sedu.stage.rendering.drawing import ROUND, icon_path, line_path, paint
 from k8sedu.stage.rendering.marks import Mark, Style, outline_of
 from k8sedu.stage.rendering.svg import FONT
-from k8sedu.stage.scenes.outlines import arc_path, fixed
+from k8sedu.stage.scenes.outlines import arc_path, format_svg_number
 from k8sedu.stage.scenes.zoom import NO_ZOOM, Zoom
 
 PER_SECOND = 25
@@ -38,12 +38,17 @@ def _make_numeric_attribute(
     name: str, read: Callable[[Mark], float], tolerance: float = 0.3
 ) -> _Attribute:
     return _Attribute(
-        name, lambda mark: (read(mark),), lambda mark: fixed(max(read(mark), 0)), tolerance
+        name,
+        lambda mark: (read(mark),),
+        lambda mark: format_svg_number(max(read(mark), 0)),
+        tolerance,
     )
 
 
 _POSITION = _Attribute(
-    "transform", lambda mark: (mark.x, mark.y), lambda mark: f"{fixed(mark.x)} {fixed(mark.y)}"
+    "transform",
+    lambda mark: (mark.x, mark.y),
+    lambda mark: f"{format_svg_number(mark.x)} {format_svg_number(mark.y)}",
 )
 _SCALE = _Attribute(
     "transform", lambda mark: mark.numbers, lambda mark: f"{mark.numbers[0]:.4g}", 0.001
@@ -111,12 +116,12 @@ def _write_opening_tag(pages: Pages, step: int) -> str:
     label = join_sentences([": ".join(filter(None, (title, caption))), pages.describe_state(step)])
     width = pages.options.width or pages.width
     height = pages.height * width / pages.width
-    view_box = f"0 0 {fixed(pages.width)} {fixed(pages.height)}"
+    view_box = f"0 0 {format_svg_number(pages.width)} {format_svg_number(pages.height)}"
     # Without the language, Chinese punctuation can come from a Japanese font.
     language = "zh-CN" if pages.language == "zh" else "en"
     return (
         '<svg xmlns="http://www.w3.org/2000/svg"'
-        f' viewBox="{view_box}" width="{fixed(width)}" height="{fixed(height)}" role="img"'
+        f' viewBox="{view_box}" width="{format_svg_number(width)}" height="{format_svg_number(height)}" role="img"'
         f' aria-label="{escape(label)}" font-family="{FONT}" {ROUND}'
         f' xml:lang="{language}" xml:space="preserve">'
     )
@@ -191,7 +196,7 @@ def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
         case "rect":
             return (
                 "rect",
-                paint_attributes + (f' rx="{fixed(style.size)}"' if style.size else ""),
+                paint_attributes + (f' rx="{format_svg_number(style.size)}"' if style.size else ""),
                 "",
             )
         case "arc":
@@ -207,7 +212,7 @@ def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
 
 
 def _write_text_parts(style: Style) -> tuple[str, str, str]:
-    font = f' font-size="{fixed(style.size)}" fill="{style.fill}"'
+    font = f' font-size="{format_svg_number(style.size)}" fill="{style.fill}"'
     font += "" if style.anchor == "start" else f' text-anchor="{style.anchor}"'
     content = "".join(
         escape(text) if weight == 400 else f'<tspan font-weight="{weight}">{escape(text)}</tspan>'
@@ -217,7 +222,7 @@ def _write_text_parts(style: Style) -> tuple[str, str, str]:
     if style.stroke == "none":
         return ("g", font, f"{title}<text>{content}</text>") if title else ("text", font, content)
     # A program that does not know `paint-order` would draw the halo over the letters.
-    halo = f'<text stroke="{style.stroke}" stroke-width="{fixed(style.width)}">{content}</text>'
+    halo = f'<text stroke="{style.stroke}" stroke-width="{format_svg_number(style.width)}">{content}</text>'
     return "g", font, f"{title}{halo}<text>{content}</text>"
 
 
@@ -248,6 +253,6 @@ def _write_animation(opening: str, points: dict[int, str], end_tick: int) -> str
         return ""
     times = ";".join(f"{tick / end_tick:.5f}".rstrip("0").rstrip(".") for tick in points)
     return (
-        f'<{opening} dur="{fixed(end_tick / PER_SECOND)}s" repeatCount="indefinite"'
+        f'<{opening} dur="{format_svg_number(end_tick / PER_SECOND)}s" repeatCount="indefinite"'
         f' values="{";".join(points.values())}" keyTimes="{times}"/>'
     )

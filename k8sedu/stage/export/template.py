@@ -18,14 +18,22 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from k8sedu.host.installing import for_packages
-from k8sedu.stage.export.drawingml import CHINESE, EMU_PER_PX, SANS, SPACES, Box, Placeholder, emu
+from k8sedu.host.installing import install_hint_for_packages
+from k8sedu.stage.export.drawingml import (
+    CHINESE,
+    EMU_PER_PX,
+    SANS,
+    XML_NAMESPACES,
+    Box,
+    Placeholder,
+    emu,
+)
 from k8sedu.stage.export.options import ExportError
 from k8sedu.stage.scenes.theme import Theme, colour
 
 WIDTH = 1280
 HEIGHT = 720
-RELATED = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+RELATIONSHIPS_NAMESPACE = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 MAIN_PART = "application/vnd.openxmlformats-officedocument.presentationml.{}.main+xml"
 ON_MASTER = {"ctrTitle": "title", "subTitle": "body", "obj": "body"}
 """The type of the master's placeholder from which one in a layout inherits, if it differs."""
@@ -56,7 +64,7 @@ THEME_ROLES = {
     "folHlink": "text:purple",
 }
 """The colors that PowerPoint offers for new shapes."""
-OWN_LOOK = (
+PLACEHOLDER_STYLES = (
     (None, "title", Box(40, 12, 1200, 72), 32, "ctr"),
     (None, "body", Box(40, 88, 1200, 598), 32, "t"),
     (None, "sldNum", Box(20, 690, 80, 22), 15, "ctr"),
@@ -122,7 +130,7 @@ def load_template(path: Path | None = None, theme: Theme = "light") -> Template:
     except ImportError as error:
         raise ExportError(
             "python-pptx, which writes PowerPoint files, is not installed:"
-            f" {for_packages('python-pptx')}"
+            f" {install_hint_for_packages('python-pptx')}"
         ) from error
     if path is None:
         deck = Presentation()
@@ -187,7 +195,7 @@ def _unlink_slides(part: Any) -> None:
         # A custom show and the range of a slide show also consist of the removed slides.
         is_show = element.tag.endswith(("}custShow", "}sldRg"))
         starts_show = element.get("action", "").startswith("ppaction://customshow")
-        if is_show or starts_show or element.get(f"{{{RELATED}}}id") in keys:
+        if is_show or starts_show or element.get(f"{{{RELATIONSHIPS_NAMESPACE}}}id") in keys:
             element.getparent().remove(element)
     for key in keys:
         part.rels.pop(key)
@@ -341,7 +349,7 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
 
 
 def _find_theme_part(master: Any) -> Any:
-    return master.part.part_related_by(f"{RELATED}/theme")
+    return master.part.part_related_by(f"{RELATIONSHIPS_NAMESPACE}/theme")
 
 
 def _make_widescreen(deck: Any) -> None:
@@ -369,7 +377,7 @@ def _restyle_placeholders(deck: Any) -> None:
     """Make the placeholders look like the slides of a deck."""
     from pptx.oxml import parse_xml
 
-    for number, kind, box, size, anchor in OWN_LOOK:
+    for number, kind, box, size, anchor in PLACEHOLDER_STYLES:
         owner = deck.slide_master if number is None else deck.slide_layouts[number]
         (shape,) = _find_shapes(owner, kind)
         shape.x, shape.y, shape.cx, shape.cy = map(emu, box)
@@ -378,7 +386,7 @@ def _restyle_placeholders(deck: Any) -> None:
         no_bullet = "<a:buNone/>" if number is not None else ""
         indent = 'marL="0" indent="0"' if no_bullet else ""
         style = (
-            f'<a:lstStyle {SPACES}><a:lvl1pPr {indent} algn="{"ctr" if kind == "ftr" else "l"}">'
+            f'<a:lstStyle {XML_NAMESPACES}><a:lvl1pPr {indent} algn="{"ctr" if kind == "ftr" else "l"}">'
             f'{no_bullet}<a:defRPr sz="{size * 75}" b="{is_title:d}"/></a:lvl1pPr></a:lstStyle>'
         )
         shape.txBody.replace(shape.xpath("p:txBody/a:lstStyle")[0], parse_xml(style))

@@ -24,7 +24,7 @@ CAPTIONS = Words("Captions", "字幕")
 STATE = Words("What the picture shows", "画面中的状态")
 LANGUAGE_CODE = Words("eng", "zho")
 TICKS_PER_SECOND = 1_000
-MOST_LETTERS = 16_000
+MAX_SAMPLE_LETTERS = 16_000
 """A sample has at most 65,535 bytes, and a letter up to four."""
 FONT = b"Sans-Serif"
 FONT_ID = 1
@@ -65,7 +65,7 @@ def _list_captions(pages: Pages) -> Iterator[str]:
 
 
 def _pack_text(av: Any, stream: Any, text: str, period_ms: range) -> Any:
-    content = text[:MOST_LETTERS].encode(errors="replace")
+    content = text[:MAX_SAMPLE_LETTERS].encode(errors="replace")
     packet = av.Packet(struct.pack(">H", len(content)) + content)
     packet.stream = stream
     packet.time_base = Fraction(1, TICKS_PER_SECOND)

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from k8sedu.stage.export.playback import Shot, merged
+from k8sedu.stage.export.playback import Shot, merge_orders
 from k8sedu.stage.rendering.marks import Kind, Mark, Style
 
 COUNT_EVERY = 5
@@ -94,7 +94,7 @@ def tracks_of(shots: Iterable[Shot]) -> list[Track]:
             indexes.append(index_of[key])
             tracks[index_of[key]].add(mark, tick, tick + ticks)
         if len(z_order) < len(tracks):
-            z_order = {index: place for place, index in enumerate(merged(z_order, indexes))}
+            z_order = {index: place for place, index in enumerate(merge_orders(z_order, indexes))}
         tick += ticks
     return [tracks[index] for index in z_order]
 

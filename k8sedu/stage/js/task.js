@@ -1,5 +1,5 @@
 // The card beside a lab's picture: a task or a question, its controls, and its verdict.
-// Python writes the card (course/steps/beside.py) and hears what the reader does on it.
+// Python writes the card (course/steps/lab_cards.py) and hears what the reader does on it.
 
 import { CARD_STYLE, VERDICT_SIGNS, authored, headParts, verdictBox } from "./cardparts.js";
 import { keepChildren } from "./fields.js";

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, lru_cache
 from itertools import count, islice, takewhile
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width, widest
 
 LETTERS = "bcdfghjklmnpqrstvwxz2456789"
@@ -120,7 +120,9 @@ def fit_sentence(
         for name_width in _WIDTHS_IN_SENTENCE:
             if widest(short_text, size, weight=weight) <= width:
                 break
-            short_text = _label_names_cached(distinct_names, name_width).rewrite(both(text)).en
+            short_text = (
+                _label_names_cached(distinct_names, name_width).rewrite(as_bilingual(text)).en
+            )
         return short_text
 
     # A Chinese sentence is often shorter, and then has room for longer names.

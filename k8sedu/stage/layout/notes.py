@@ -20,7 +20,7 @@ from k8sedu.stage.scenes.text_metrics import widest
 
 GAP = 3.0
 """The least distance between two labels on one line."""
-BEFORE = {"start": 0.0, "middle": 0.5, "end": 1.0}
+SHARE_LEFT_OF_ANCHOR = {"start": 0.0, "middle": 0.5, "end": 1.0}
 """The share of a label that is left of its anchor."""
 
 
@@ -66,7 +66,12 @@ class Notes:
         for text in wordings:
             width = widest(text, size, weight=style.get("weight", 400))
             for spot in candidates:
-                box = Box(spot.x - width * BEFORE[spot.anchor], spot.y - size / 2, width, size)
+                box = Box(
+                    spot.x - width * SHARE_LEFT_OF_ANCHOR[spot.anchor],
+                    spot.y - size / 2,
+                    width,
+                    size,
+                )
                 if self.is_free(box) and (spot.within is None or _contains_box(spot.within, box)):
                     self._occupied.append(box)
                     label = Label(name, spot.x, spot.y, text, anchor=spot.anchor, **style)

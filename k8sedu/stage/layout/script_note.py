@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from itertools import zip_longest
 from typing import NamedTuple
 
-from k8sedu.language import Words, say, separated
+from k8sedu.language import Words, join_with_commas, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 from k8sedu.stage.scenes.text_metrics import fit, widest, wrap
@@ -32,7 +32,7 @@ def describe_script(events: Sequence[ScriptEvent], parts: str) -> Description:
     'In this run: n1 crashes at 1 s (+28 similar), heal at 40 s'
     """
     entries = [_summarize_events([event]) for event in events]
-    if widest(separated(entries)) > LONGEST:
+    if widest(join_with_commas(entries)) > LONGEST:
         by_kind: dict[str, list[ScriptEvent]] = {}
         for event in events:
             by_kind.setdefault(event.kind, []).append(event)

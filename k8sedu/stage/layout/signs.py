@@ -9,7 +9,7 @@ from typing import Any
 
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import body_text
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Circle, Group, Label, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
@@ -18,12 +18,12 @@ BEND = 12.0
 """The radius of a thread's corners."""
 
 
-def numbered(
-    name: str, at: Point, number: int, text: str | Words = "", *, weight: int = 400
+def draw_step_number(
+    name: str, center: Point, number: int, text: str | Words = "", *, weight: int = 400
 ) -> Group:
-    """Draw the number of a step in a dark circle, centered at `at`, with a text to its right.
+    """Draw the number of a step in a dark circle, centered at `center`, with a text to its right.
 
-    >>> [shape.id for shape in numbered("find", (10, 10), 1, "find the key").shapes]
+    >>> [shape.id for shape in draw_step_number("find", (10, 10), 1, "find the key").shapes]
     ['find/disc', 'find/number', 'find/text']
     """
     parts: list[Shape] = [
@@ -32,7 +32,7 @@ def numbered(
     ]
     if text:
         parts.append(body_text(f"{name}/text", 16, 0, text, weight=weight))
-    return Group(name, *at, tuple(parts))
+    return Group(name, *center, tuple(parts))
 
 
 def pill_width(text: str | Words) -> float:
@@ -108,4 +108,4 @@ def _move_toward(start: Point, goal: Point, distance: float) -> Point:
 
 
 def _format_point(point: Point) -> str:
-    return f"{fixed(point[0])},{fixed(point[1])}"
+    return f"{format_svg_number(point[0])},{format_svg_number(point[1])}"

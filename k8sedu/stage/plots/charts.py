@@ -38,10 +38,10 @@ from matplotlib.ticker import FuncFormatter, MaxNLocator
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 from k8sedu.stage.plots.figure_alternatives import describe_file, describe_output, label_svg
-from k8sedu.stage.rendering.dark_theme import on_both_papers, redressed
-from k8sedu.stage.rendering.fonts import installed_cjk_font, report_missing, with_fallbacks
+from k8sedu.stage.rendering.dark_theme import combine_themes_in_html, recolor_svg
+from k8sedu.stage.rendering.fonts import add_fallback_fonts, installed_cjk_font, report_missing
 from k8sedu.stage.scenes.text_metrics import wrap
 from k8sedu.stage.scenes.theme import (
     LIGHT_INK,
@@ -107,9 +107,11 @@ class Chart(Figure):
 
     def _repr_html_(self) -> str:
         markup = _minify_svg(svg(self))
-        light, dark = (text[text.index("<svg") :] for text in (markup, redressed(markup, "dark")))
+        light, dark = (text[text.index("<svg") :] for text in (markup, recolor_svg(markup, "dark")))
         # A figure in the user's own colors keeps them.
-        return on_both_papers(light, dark if theme_on(self.get_facecolor()) == "light" else light)
+        return combine_themes_in_html(
+            light, dark if theme_on(self.get_facecolor()) == "light" else light
+        )
 
 
 class ChartError(K8sEduError, ValueError):
@@ -257,11 +259,9 @@ def axes(
         if ax is None:
             figsize = size and _figure_size(*size)
             ax = plt.figure(figsize=figsize, FigureClass=Chart).add_subplot()
-        set_headline(
-            ax, _wrap_title(in_language(title), _root_figure(ax).get_figwidth()), theme=theme
-        )
-        ax.set_xlabel(in_language(x))
-        ax.set_ylabel(in_language(y))
+        set_headline(ax, _wrap_title(localize(title), _root_figure(ax).get_figwidth()), theme=theme)
+        ax.set_xlabel(localize(x))
+        ax.set_ylabel(localize(y))
     # Texts can be added until the figure is drawn, and matplotlib has no event before that. A
     # subclass would not do, because the figure may be the user's.
     for method in ("draw", "get_tightbbox", "tight_layout"):
@@ -360,7 +360,7 @@ def _call_with_fonts(figure: Figure, method: str, *args: Any, **options: Any) ->
     missing = ""
     for text in figure.findobj(Text):
         if text.get_visible() and not text.get_text().isascii():
-            font, letters = with_fallbacks(text.get_fontproperties(), text.get_text())
+            font, letters = add_fallback_fonts(text.get_fontproperties(), text.get_text())
             text.set_fontproperties(font)
             missing += letters
     report_missing(missing)

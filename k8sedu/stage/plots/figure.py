@@ -23,7 +23,7 @@ from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.rendering.curves import path_of
-from k8sedu.stage.rendering.marks import Mark, Pen, flat, outline_of
+from k8sedu.stage.rendering.marks import Mark, Pen, flatten_to_marks, outline_of
 from k8sedu.stage.scenes.forms import LETTER
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.scene import Scene, walk
@@ -68,7 +68,7 @@ def figure(
     drawing = _Drawing(ax, transform)
     with charts.style(theme):
         pen = Pen(time_us, theme, language)
-        for mark in flat(scene.shapes, pen, without=_list_moving_parts(scene)):
+        for mark in flatten_to_marks(scene.shapes, pen, without=_list_moving_parts(scene)):
             drawing.add(mark)
     return ax
 

@@ -22,27 +22,27 @@ from matplotlib.backend_bases import RendererBase
 from matplotlib.text import Annotation
 from matplotlib.transforms import Transform
 
-from k8sedu.language import Words, both, in_language, say
+from k8sedu.language import Words, as_bilingual, localize, say
 from k8sedu.stage.layout.labels import Labels, fit_sentence
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_marks
 from k8sedu.stage.plots.ordinary_axes import title_of
-from k8sedu.stage.rendering.fonts import with_fallbacks
+from k8sedu.stage.rendering.fonts import add_fallback_fonts
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.text_metrics import fit, text_width, wrap
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Step
 
-What: TypeAlias = Literal["fault", "repair", "leader", "command"]
-Kind: TypeAlias = tuple[What, Words]
+IncidentCategory: TypeAlias = Literal["fault", "repair", "leader", "command"]
+Kind: TypeAlias = tuple[IncidentCategory, Words]
 """What a kind of step is, and its label with `{}` for the actor."""
 ROLES = {"fault": "vermillion", "repair": "green", "leader": "blue", "command": "grey"}
 SIZE_PT = 9
 ROW_PT = 12
 LONGEST_PT = 190
-MOST_ROWS = 3
-MOST_KEY_ROWS = 5
+MAX_LABEL_ROWS = 3
+MAX_KEY_ROWS = 5
 """In a key that would be longer, similar incidents share an entry."""
 OVERHANG_PT = 20
 """How far a label may reach past the left edge of the plot."""
@@ -55,13 +55,13 @@ class Incident(NamedTuple):
     """Something that happened to a run from outside, or a change of its leader."""
 
     time_us: int
-    what: What
+    what: IncidentCategory
     text: str | Words
     names: tuple[str, ...] = ()
     """The words of the text that may be shortened. Incidents that differ only there are similar."""
 
 
-def quote_line(time_us: int, what: What, line: str) -> Incident:
+def quote_line(time_us: int, what: IncidentCategory, line: str) -> Incident:
     """Return a line of a script as an incident. Its first word is the verb.
 
     >>> quote_line(0, "command", "drain node-1").names
@@ -70,7 +70,7 @@ def quote_line(time_us: int, what: What, line: str) -> Incident:
     return Incident(time_us, what, line, tuple(line.split()[1:]))
 
 
-def by_kind(trace: Iterable[Step], kinds: Mapping[str, Kind]) -> Iterator[Incident]:
+def find_incidents_by_kind(trace: Iterable[Step], kinds: Mapping[str, Kind]) -> Iterator[Incident]:
     """Yield an incident for each step whose kind is in `kinds`."""
     for step in trace:
         if step.kind in kinds:
@@ -134,7 +134,7 @@ def _describe_incidents(incidents: Sequence[Incident]) -> Iterator[StateRow]:
     times: dict[Words, list[Fact]] = {}
     for incident in incidents:
         time = say("at {time}", "在 {time}", time=duration(incident.time_us))
-        times.setdefault(both(incident.text), []).append(Fact(time))
+        times.setdefault(as_bilingual(incident.text), []).append(Fact(time))
     return (StateRow(text, tuple(facts)) for text, facts in times.items() if any(text))
 
 
@@ -148,10 +148,12 @@ class _Wordings(NamedTuple):
 
 def _list_wordings(incidents: Sequence[Incident], language: str | None) -> _Wordings:
     names = frozenset(name for incident in incidents for name in incident.names if name)
-    full_texts = [in_language(incident.text, language) for incident in incidents]
-    short_texts = [fit_sentence(both(text), names, LONGEST_PT, SIZE_PT).en for text in full_texts]
+    full_texts = [localize(incident.text, language) for incident in incidents]
+    short_texts = [
+        fit_sentence(as_bilingual(text), names, LONGEST_PT, SIZE_PT).en for text in full_texts
+    ]
     blanks = Labels(dict.fromkeys(names, ""))
-    patterns = [blanks.rewrite(both(text)) for text in full_texts]
+    patterns = [blanks.rewrite(as_bilingual(text)) for text in full_texts]
     entries = {}
     for pattern, count in Counter(patterns).items():
         first = short_texts[patterns.index(pattern)]
@@ -170,7 +172,7 @@ def _draw_mark(
     x = incident.time_us / unit_us
     line = ax.axvline(x, color=color, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
     line.set_gid(f"{name}/{incident.time_us}")
-    text = in_language(incident.text, language)
+    text = localize(incident.text, language)
     text_color = colour(f"text:{role}", theme)
     return ax.annotate(
         text,
@@ -206,12 +208,12 @@ class _Labels(Artist):
         self._key.set(fontsize=charts.scale_pt(SIZE_PT), parse_math=False, in_layout=False)
         # The key gets its text only after the figure has chosen the fonts of all others.
         letters = "".join([*wordings.whole, *wordings.grouped])
-        font, _ = with_fallbacks(self._key.get_fontproperties(), letters)
+        font, _ = add_fallback_fonts(self._key.get_fontproperties(), letters)
         self._key.set_fontproperties(font)
-        self.rows = min(len(labels), MOST_ROWS)
+        self.rows = min(len(labels), MAX_LABEL_ROWS)
         width = 0.85 * self._width_pt()  # the layout may still narrow the plot
         if not self._place_labels(width):
-            key = _wrap_key(self._choose_key(width, MOST_KEY_ROWS), width)
+            key = _wrap_key(self._choose_key(width, MAX_KEY_ROWS), width)
             self.rows = max(self.rows, 1 + len(key))
 
     def draw(self, renderer: RendererBase) -> None:  # noqa: ARG002 (Matplotlib's signature)

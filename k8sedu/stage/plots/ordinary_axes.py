@@ -54,10 +54,10 @@ def check_axes(ax: object) -> None:
         )
 
 
-def choose_theme(ax: Axes | None, given: str | None) -> Theme:
+def choose_theme(ax: Axes | None, requested: str | None) -> Theme:
     """Return the given theme, or else the one that suits the Axes or matplotlib's style."""
-    if given in {"light", "dark"}:
-        return "dark" if given == "dark" else "light"
+    if requested in {"light", "dark"}:
+        return "dark" if requested == "dark" else "light"
     if ax is None:
         return charts.theme_on(mpl.rcParams["axes.facecolor"], mpl.rcParams["figure.facecolor"])
     return charts.theme_on(ax.get_facecolor(), ax.figure.get_facecolor())
@@ -130,7 +130,7 @@ def settle_layout(ax: Axes) -> None:
         root.draw_without_rendering()
 
 
-def yield_title(ax: Axes) -> None:
+def allow_title_override(ax: Axes) -> None:
     """Let the user's first `set_title` remove the headline. An Axes has three places for titles,
     so a centered one would otherwise be written over ours, which is on the left.
     """

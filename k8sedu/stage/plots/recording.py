@@ -31,7 +31,7 @@ from k8sedu.stage.scenes.axis import NOTES, TimeAxis, since
 from k8sedu.stage.scenes.descriptions import StateRow
 from k8sedu.stage.scenes.forms import SLIDE
 from k8sedu.stage.scenes.motion import number_at
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.parts import Parts
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label, Path, Rect, Shape
@@ -43,7 +43,7 @@ MIDDLE_OF_LETTERS = 0.35
 INCIDENT_ROOM = 30
 """A text higher than this above a chart is a legend, not the label of an incident."""
 HATCH_OPACITY = 0.3
-MOST_SHAPES = 5_000
+MAX_RECORDED_SHAPES = 5_000
 SERIES = "series/"
 PARTS = Parts(things={r"series/(\d+)/\d+/name": "series/{}|axis"})
 
@@ -184,7 +184,10 @@ class _Recorder(RendererBase):
                 Rect("", min(xs), min(ys), max(xs) - min(xs), max(ys) - min(ys), **style)
             )
         elif strokes:
-            lines = ("L".join(f"{fixed(x)},{fixed(y)}" for x, y in stroke) for stroke in strokes)
+            lines = (
+                "L".join(f"{format_svg_number(x)},{format_svg_number(y)}" for x, y in stroke)
+                for stroke in strokes
+            )
             self._add_shape(Path("", "".join(f"M{line}" for line in lines), **style))
 
     def _read_style(self, gc: GraphicsContextBase, face: Any) -> dict[str, Any]:
@@ -225,8 +228,10 @@ class _Recorder(RendererBase):
             yield stroke
 
     def _add_shape(self, shape: Shape) -> None:
-        if len(self.shapes) == MOST_SHAPES:
-            raise ChartError(f"the chart has more than {MOST_SHAPES} shapes; plot less of the run")
+        if len(self.shapes) == MAX_RECORDED_SHAPES:
+            raise ChartError(
+                f"the chart has more than {MAX_RECORDED_SHAPES} shapes; plot less of the run"
+            )
         series = next((group for group in self._groups if group.startswith(SERIES)), "")
         is_ruler = "matplotlib.axis" in self._groups
         is_text = isinstance(shape, Label)

@@ -20,13 +20,13 @@ from matplotlib.ticker import ScalarFormatter
 from matplotlib.transforms import Affine2D, Bbox
 
 from k8sedu.errors import choices
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.figure import artist_of, resize
 from k8sedu.stage.plots.ordinary_axes import SECONDS
-from k8sedu.stage.rendering.fonts import report_missing, with_fallbacks
-from k8sedu.stage.rendering.marks import ANCHOR_SHARE, Mark, Pen, flat
+from k8sedu.stage.rendering.fonts import add_fallback_fonts, report_missing
+from k8sedu.stage.rendering.marks import ANCHOR_SHARE, Mark, Pen, flatten_to_marks
 from k8sedu.stage.scenes.axis import TimeAxis
 from k8sedu.stage.scenes.descriptions import Description
 from k8sedu.stage.scenes.shapes import Shape
@@ -37,7 +37,7 @@ SECOND_US = 1_000_000
 POINTS_PER_PX = 0.68
 """The scale of a drawing: its smallest letters are about 9 points high."""
 LEAST_WIDTH_PX = 40
-OF_THE_PLAYER = frozenset({"axis/ahead", "axis/playhead", "axis/ruler"})
+PLAYER_ONLY_IDS = frozenset({"axis/ahead", "axis/playhead", "axis/ruler"})
 
 
 class Layout(NamedTuple):
@@ -125,7 +125,7 @@ def time_chart(
         ax.set_facecolor(ax.figure.get_facecolor())
     ax.spines[["left", "top", "right"]].set_visible(False)
     ax.add_artist(_Rows(ax, subject, Pen(0, theme, language), unit_us))
-    lines = wrap(in_language(title, language), charts.width_pt(ax), charts.scale_pt(12))
+    lines = wrap(localize(title, language), charts.width_pt(ax), charts.scale_pt(12))
     charts.set_headline(ax, "\n".join(lines), theme=theme, pad=6)
     return ax
 
@@ -151,7 +151,7 @@ def period_of(duration_us: int, *, start_ms: float, end_ms: float | None) -> tup
     return start_us, end_us
 
 
-def choose_lanes(known: Sequence[str], only: str | int | Iterable[str | int] | None) -> list[str]:
+def choose_lanes(lanes: Sequence[str], only: str | int | Iterable[str | int] | None) -> list[str]:
     """Return the lanes that `only` names, or all of them.
 
     >>> choose_lanes(["n1", "n2", "n3"], "n3 n1")
@@ -164,10 +164,10 @@ def choose_lanes(known: Sequence[str], only: str | int | Iterable[str | int] | N
         only = str(only).replace(",", " ").split()
     selected_lanes = list(dict.fromkeys(map(str, () if only is None else only)))
     for name in selected_lanes:
-        if name not in known:
-            hint = choices(known, nothing="this chart has no lanes")
+        if name not in lanes:
+            hint = choices(lanes, nothing="this chart has no lanes")
             raise charts.ChartError(f"there is no lane {name!r}{hint}.")
-    return selected_lanes or list(known)
+    return selected_lanes or list(lanes)
 
 
 class _Rows(Artist):
@@ -210,7 +210,7 @@ class _Rows(Artist):
             artist.set_figure(self._ax.figure)
             resize(artist, mark, transform.get_matrix()[0, 0] * 72 / self._ax.figure.dpi)
             if isinstance(artist, Text) and not mark.text.isascii():
-                font, letters = with_fallbacks(artist.get_fontproperties(), mark.text)
+                font, letters = add_fallback_fonts(artist.get_fontproperties(), mark.text)
                 artist.set_fontproperties(font)
                 missing += letters
             artist.draw(renderer)
@@ -236,4 +236,6 @@ class _Rows(Artist):
         pen = self._pen._replace(time_us=period[1])
         for group, x in ((shapes, left - axis.left * scale), (names, ax.bbox.x0)):
             transform = Affine2D().scale(scale, -scale).translate(x, ax.bbox.y1)
-            yield from ((mark, transform) for mark in flat(group, pen, without=OF_THE_PLAYER))
+            yield from (
+                (mark, transform) for mark in flatten_to_marks(group, pen, without=PLAYER_ONLY_IDS)
+            )

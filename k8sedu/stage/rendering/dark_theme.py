@@ -14,7 +14,7 @@ import re
 
 from k8sedu.stage.scenes.theme import PALETTE, PAPER, Theme, colour, readable
 
-EXCHANGE = {
+LIGHT_TO_DARK = {
     colour(role).upper(): colour(role, "dark")
     for role in (
         *(f"{shade}:{name}" for shade in ("text", "wash", "tint") for name in PALETTE),
@@ -39,10 +39,10 @@ behind it.
 """
 
 
-def redressed(svg: str, theme: Theme) -> str:
+def recolor_svg(svg: str, theme: Theme) -> str:
     """Return an SVG in the given theme. Drawings that already contain both themes are unchanged.
 
-    >>> redressed(
+    >>> recolor_svg(
     ...     '<rect fill="#FFFFFF"/><text fill="#FFFFFF">n1</text><text fill="#202124">n2</text>',
     ...     "dark",
     ... )
@@ -70,7 +70,7 @@ def _replace_colors(text: str, *, keep_white: bool = False) -> str:
             return match[0]
         if keep_white and fill_prefix and name in PALETTE.values():
             return fill_prefix + readable(name, "dark")
-        return fill_prefix + (EXCHANGE.get(name) or INK_BLACK.get(name) or color)
+        return fill_prefix + (LIGHT_TO_DARK.get(name) or INK_BLACK.get(name) or color)
 
     return COLOUR.sub(to_dark, text)
 
@@ -84,13 +84,13 @@ styles, the light drawing is visible.
 """
 
 
-NAMED = re.compile(r"""(\bid="|url\(#|href="#)([^")]+)""")
+ID_OR_REFERENCE = re.compile(r"""(\bid="|url\(#|href="#)([^")]+)""")
 """Matches the id of a part of a drawing, such as a pattern, a letter or a clip path, and references
 to it.
 """
 
 
-def on_both_papers(light: str, dark: str) -> str:
+def combine_themes_in_html(light: str, dark: str) -> str:
     """Return HTML with one drawing per theme, of which only the matching one is visible.
 
     The ids in each drawing are made unique on the page. A browser uses the first element with an
@@ -98,26 +98,26 @@ def on_both_papers(light: str, dark: str) -> str:
     effect.
 
     >>> frame = '<clipPath id="frame"/><g clip-path="url(#frame)">'
-    >>> shown = on_both_papers(frame, frame)
+    >>> shown = combine_themes_in_html(frame, frame)
     >>> len(set(re.findall('id="(.*?)"', shown))), shown.count("-dark)")
     (2, 1)
     """
     digest = hashlib.sha256(light.encode()).hexdigest()[:8]
-    light = NAMED.sub(rf"\1\2-{digest}", light)
-    dark = NAMED.sub(rf"\1\2-{digest}-dark", dark)
+    light = ID_OR_REFERENCE.sub(rf"\1\2-{digest}", light)
+    dark = ID_OR_REFERENCE.sub(rf"\1\2-{digest}-dark", dark)
     return (
         f'{SWITCH}<div class="k8sedu-on-light">{light}</div><div class="k8sedu-on-dark"'
         f' style="display:none">{dark}</div>'
     )
 
 
-def in_both_themes(light: str, dark: str) -> str:
+def combine_themes_in_svg(light: str, dark: str) -> str:
     """Return one SVG that follows the color scheme of the page around its `<img>`.
 
-    Unlike `on_both_papers`, this works in an untrusted notebook, where Jupyter removes `<style>`.
+    Unlike `combine_themes_in_html`, this works in an untrusted notebook, where Jupyter removes `<style>`.
     """
     opening_tag = light[: light.index(">") + 1]
-    dark = NAMED.sub(r"\1\2-dark", dark)
+    dark = ID_OR_REFERENCE.sub(r"\1\2-dark", dark)
     rule = "@media (prefers-color-scheme: dark) { .light {display: none} .dark {display: inline} }"
     return (
         f'{opening_tag}<style>{rule}</style><g class="light">{light}</g>'

@@ -17,18 +17,18 @@ from k8sedu.stage.rendering.marks import (
     Style,
     mark_of,
     outline_of,
-    stacked,
+    sort_by_layer,
     token_parts,
 )
-from k8sedu.stage.scenes.outlines import arrow_head, fixed
+from k8sedu.stage.scenes.outlines import arrow_head, format_svg_number
 from k8sedu.stage.scenes.shapes import Group, Shape, Token
 
 ROUND = 'stroke-linecap="round" stroke-linejoin="round"'
 
 
-def drawn(shapes: tuple[Shape, ...], pen: Pen) -> str:
+def shapes_to_svg(shapes: tuple[Shape, ...], pen: Pen) -> str:
     """Return shapes as SVG elements, lower layers first."""
-    return "".join(_write_shape(shape, pen) for shape in stacked(shapes))
+    return "".join(_write_shape(shape, pen) for shape in sort_by_layer(shapes))
 
 
 def _write_shape(shape: Shape, pen: Pen) -> str:
@@ -38,7 +38,7 @@ def _write_shape(shape: Shape, pen: Pen) -> str:
     transform = _write_translation(pen.at(shape.x), pen.at(shape.y))
     opacity = pen.at(shape.opacity)
     if isinstance(shape, Group):
-        return f'<g transform="{transform}"{_write_opacity(opacity)}>{drawn(shape.shapes, pen)}</g>'
+        return f'<g transform="{transform}"{_write_opacity(opacity)}>{shapes_to_svg(shape.shapes, pen)}</g>'
     parts = "".join(_write_token_part(part, opacity) for part in token_parts(shape, pen))
     return f'<g transform="{transform}">{parts}</g>'
 
@@ -52,7 +52,7 @@ def paint(style: Style) -> str:
     attributes = f'fill="{style.fill}"'
     if style.stroke == "none":
         return attributes
-    attributes += f' stroke="{style.stroke}" stroke-width="{fixed(style.width)}"'
+    attributes += f' stroke="{style.stroke}" stroke-width="{format_svg_number(style.width)}"'
     if style.dashes:
         attributes += f' stroke-dasharray="{" ".join(map(str, style.dashes))}"'
     return attributes
@@ -63,21 +63,21 @@ def _write_paint(mark: Mark) -> str:
 
 
 def _write_opacity(opacity: float) -> str:
-    text = fixed(opacity)
+    text = format_svg_number(opacity)
     return "" if text == "1" else f' opacity="{text}"'
 
 
 def _write_translation(x: float, y: float) -> str:
-    return f"translate({fixed(x)},{fixed(y)})"
+    return f"translate({format_svg_number(x)},{format_svg_number(y)})"
 
 
 def _write_circle(mark: Mark) -> str:
-    x, y, r = map(fixed, (mark.x, mark.y, *mark.numbers))
+    x, y, r = map(format_svg_number, (mark.x, mark.y, *mark.numbers))
     return f'<circle cx="{x}" cy="{y}" r="{r}" {_write_paint(mark)}/>'
 
 
 def _write_rect(mark: Mark) -> str:
-    x, y, w, h, r = map(fixed, (mark.x, mark.y, *mark.numbers, mark.style.size))
+    x, y, w, h, r = map(format_svg_number, (mark.x, mark.y, *mark.numbers, mark.style.size))
     return f'<rect x="{x}" y="{y}" width="{w}" height="{h}" rx="{r}" {_write_paint(mark)}/>'
 
 
@@ -85,7 +85,7 @@ def line_path(mark: Mark) -> str:
     """Return the outline of a line with rounded numbers, relative to its origin."""
     x1, y1, x2, y2 = mark.numbers
     head = arrow_head(x1, y1, x2, y2) if mark.style.arrow else ""
-    return f"M{fixed(x1)},{fixed(y1)}L{fixed(x2)},{fixed(y2)}{head}"
+    return f"M{format_svg_number(x1)},{format_svg_number(y1)}L{format_svg_number(x2)},{format_svg_number(y2)}{head}"
 
 
 def _write_line(mark: Mark) -> str:
@@ -107,15 +107,15 @@ def _write_arc(mark: Mark) -> str:
 def _write_text(mark: Mark) -> str:
     style = mark.style
     ((text, weight),) = style.runs
-    attributes = f'font-size="{fixed(style.size)}"'
+    attributes = f'font-size="{format_svg_number(style.size)}"'
     attributes += "" if weight == 400 else f' font-weight="{weight}"'
     attributes += f' fill="{style.fill}"'
     if style.stroke != "none":
         attributes += (
-            f' paint-order="stroke" stroke="{style.stroke}" stroke-width="{fixed(style.width)}"'
+            f' paint-order="stroke" stroke="{style.stroke}" stroke-width="{format_svg_number(style.width)}"'
             ' stroke-linejoin="round"'
         )
-    position = f'x="{fixed(mark.x)}" y="{fixed(mark.y)}" text-anchor="{style.anchor}"'
+    position = f'x="{format_svg_number(mark.x)}" y="{format_svg_number(mark.y)}" text-anchor="{style.anchor}"'
     element = f"<text {position} {attributes}{_write_opacity(mark.opacity)}>{escape(text)}</text>"
     return f"<g><title>{escape(style.tooltip)}</title>{element}</g>" if style.tooltip else element
 
@@ -130,9 +130,7 @@ def icon_path(mark: Mark) -> str:
     attributes = f'fill="{style.fill}"'
     if style.stroke != "none":
         attributes += f' stroke="{style.stroke}" stroke-width="{ICON_STROKE}" {ROUND}'
-    size = (
-        f"scale({fixed(style.size / ICON_BOX)}) {_write_translation(-ICON_BOX / 2, -ICON_BOX / 2)}"
-    )
+    size = f"scale({format_svg_number(style.size / ICON_BOX)}) {_write_translation(-ICON_BOX / 2, -ICON_BOX / 2)}"
     return f'<path transform="{_write_translation(mark.x, mark.y)} {size}" d="{style.d}" {attributes}/>'
 
 
@@ -142,15 +140,15 @@ def _write_token_part(part: Mark, opacity: float) -> str:
         case "line":
             return (
                 f'<path d="{line_path(part)}" stroke="{style.stroke}"'
-                f' stroke-width="{fixed(style.width)}"'
-                f' opacity="{fixed(part.opacity).lstrip("0")}" stroke-linecap="round"/>'
+                f' stroke-width="{format_svg_number(style.width)}"'
+                f' opacity="{format_svg_number(part.opacity).lstrip("0")}" stroke-linecap="round"/>'
             )
         case "circle":
-            return f'<circle r="{fixed(part.numbers[0])}" {paint(style)}{_write_opacity(opacity)}/>'
+            return f'<circle r="{format_svg_number(part.numbers[0])}" {paint(style)}{_write_opacity(opacity)}/>'
         case "icon":
             return icon_path(part)
-    position = f'y="{fixed(part.y)}" text-anchor="{style.anchor}"'
-    font = f'font-size="{fixed(style.size)}" font-weight="{style.runs[0].weight}"'
+    position = f'y="{format_svg_number(part.y)}" text-anchor="{style.anchor}"'
+    font = f'font-size="{format_svg_number(style.size)}" font-weight="{style.runs[0].weight}"'
     return f'<text {position} {font} fill="{style.fill}">{escape(part.text)}</text>'
 
 

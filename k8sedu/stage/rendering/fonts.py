@@ -26,7 +26,7 @@ from matplotlib import font_manager
 from matplotlib.font_manager import FontProperties
 from matplotlib.ft2font import FT2Font, LoadFlags
 
-from k8sedu.host.installing import for_font
+from k8sedu.host.installing import install_hint_for_font
 from k8sedu.language import Words
 
 LATIN = "DejaVu Sans"
@@ -52,10 +52,10 @@ _fallbacks: set[str] = set()
 _reported_fonts: set[str] = set()
 
 
-def with_fallbacks(font: FontProperties, text: str) -> tuple[FontProperties, str]:
+def add_fallback_fonts(font: FontProperties, text: str) -> tuple[FontProperties, str]:
     """Return a font with the further families that a text needs, and the letters that none has.
 
-    >>> font, missing = with_fallbacks(FontProperties(family=[LATIN]), "n1 → n2")
+    >>> font, missing = add_fallback_fonts(FontProperties(family=[LATIN]), "n1 → n2")
     >>> font.get_family(), missing
     (['DejaVu Sans'], '')
     """
@@ -78,7 +78,7 @@ def with_fallbacks(font: FontProperties, text: str) -> tuple[FontProperties, str
 
 def unlisted_letters(text: str) -> str:
     """Return the letters that even a browser on this machine has no font for."""
-    _, missing = with_fallbacks(FontProperties(family=[LATIN]), text)
+    _, missing = add_fallback_fonts(FontProperties(family=[LATIN]), text)
     paths = font_manager.findSystemFonts() if missing else []
     return "".join(
         letter
@@ -91,7 +91,7 @@ def explain_missing(letters: str) -> str:
     """Return a sentence that names missing letters and the fonts to install."""
     # The terminal has no font for these letters either, so the first one gets its code point.
     sample = f"{letters[:5]!r} (U+{ord(letters[0]):04X}{', …' if letters[1:] else ''})"
-    advice = map(for_font, dict.fromkeys(map(_recommended_font, letters)))
+    advice = map(install_hint_for_font, dict.fromkeys(map(_recommended_font, letters)))
     return "; ".join([MISSING.in_().format(sample), *advice])
 
 

@@ -17,7 +17,7 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.stage.scenes.icons import outline
 from k8sedu.stage.scenes.motion import Number, Ramp, Text, number_at, text_at
-from k8sedu.stage.scenes.outlines import arc_path, arrow_head, fixed, rectangle_path
+from k8sedu.stage.scenes.outlines import arc_path, arrow_head, format_svg_number, rectangle_path
 from k8sedu.stage.scenes.shapes import (
     Anchor,
     Arc,
@@ -62,7 +62,7 @@ class Pen(NamedTuple):
 
     def number(self, value: Number) -> str:
         """Return a number at the pen's time, as text."""
-        return fixed(self.at(value))
+        return format_svg_number(self.at(value))
 
     def text(self, value: Text | None) -> str:
         """Return a string at the pen's time, escaped for SVG."""
@@ -175,40 +175,42 @@ class Outline(NamedTuple):
     shift: float = 0
 
 
-def flat(
+def flatten_to_marks(
     shapes: tuple[Shape, ...],
     pen: Pen,
-    at: tuple[float, float] = (0, 0),
+    origin: tuple[float, float] = (0, 0),
     *,
     opacity: float = 1.0,
     without: Container[str] = (),
 ) -> Iterator[Mark]:
     """Yield the visible marks of shapes, the lowest first.
 
-    `at` and `opacity` apply to all shapes together. `without` has the ids of shapes and marks to
+    `origin` and `opacity` apply to all shapes together. `without` has the ids of shapes and marks to
     leave out.
 
     >>> node = Group("n1", 100, 50, (Circle("n1/body", 0, 0, 30, fill="term-1"),))
-    >>> (mark,) = flat((node,), Pen(0, "light", "en"))
+    >>> (mark,) = flatten_to_marks((node,), Pen(0, "light", "en"))
     >>> mark.id, mark.x, mark.y, mark.numbers, mark.style.fill
     ('n1/body', 100, 50, (30,), '#0072B2')
     """
-    for shape in stacked(shapes):
+    for shape in sort_by_layer(shapes):
         total_opacity = opacity * pen.at(shape.opacity)
         if total_opacity == 0 or shape.id in without:
             continue
         if isinstance(shape, Group | Token):
-            position = at[0] + pen.at(shape.x), at[1] + pen.at(shape.y)
+            position = origin[0] + pen.at(shape.x), origin[1] + pen.at(shape.y)
             if isinstance(shape, Group):
-                yield from flat(shape.shapes, pen, position, opacity=total_opacity, without=without)
+                yield from flatten_to_marks(
+                    shape.shapes, pen, position, opacity=total_opacity, without=without
+                )
             else:
                 parts = (part for part in token_parts(shape, pen) if part.id not in without)
                 yield from (part.moved(*position, total_opacity) for part in parts)
         else:
-            yield mark_of(shape, pen).moved(*at, opacity)
+            yield mark_of(shape, pen).moved(*origin, opacity)
 
 
-def stacked(shapes: tuple[Shape, ...]) -> list[Shape]:
+def sort_by_layer(shapes: tuple[Shape, ...]) -> list[Shape]:
     """Return shapes in the order in which they are drawn."""
     return sorted(shapes, key=lambda shape: shape.layer)
 

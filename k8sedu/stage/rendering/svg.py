@@ -19,13 +19,13 @@ from k8sedu.stage.rendering.alternatives import (
     mark_chinese,
 )
 from k8sedu.stage.rendering.card import GAP, card_of, full_width
-from k8sedu.stage.rendering.drawing import drawn
+from k8sedu.stage.rendering.drawing import shapes_to_svg
 from k8sedu.stage.rendering.marks import Mark, Pen
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.scenes.motion import text_at
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.scene import Scene, SceneError
-from k8sedu.stage.scenes.text_metrics import BOLD, balanced, strong_parts, widest, wrap
+from k8sedu.stage.scenes.text_metrics import BOLD, balance_bold_markers, strong_parts, widest, wrap
 from k8sedu.stage.scenes.theme import Theme
 from k8sedu.stage.scenes.zoom import zoom_of
 
@@ -69,11 +69,11 @@ def still(
     height = top + scene.height + 16
     side_note = beside_title(scene, pen) if name or scene.subtitle else ""
     parts = [_draw_header(pen, headline, side_note, width, margin)]
-    for row, line in enumerate(balanced(caption)):
+    for row, line in enumerate(balance_bold_markers(caption)):
         baseline = header_height + 16 + LINE_OF_CAPTION * row
         parts.append(_draw_caption_line(line, margin, baseline, 14))
     parts.append(
-        f'<g transform="translate({fixed(margin)},{fixed(top)})">{_draw_stage(scene, pen)}</g>'
+        f'<g transform="translate({format_svg_number(margin)},{format_svg_number(top)})">{_draw_stage(scene, pen)}</g>'
     )
     if scene.card_width:
         parts.append(_draw_card(scene, pen, (margin, top), selected))
@@ -92,11 +92,11 @@ def bare_still(scene: Scene, time_us: float, *, label: str, theme: Theme) -> str
 
 
 def _draw_stage(scene: Scene, pen: Pen) -> str:
-    shapes = drawn(scene.shapes, pen)
+    shapes = shapes_to_svg(scene.shapes, pen)
     if scene.viewport is None:
         return shapes
     x, y, scale = zoom_of(scene)
-    return f'<g transform="translate({fixed(x)},{fixed(y)}) scale({scale:.4g})">{shapes}</g>'
+    return f'<g transform="translate({format_svg_number(x)},{format_svg_number(y)}) scale({scale:.4g})">{shapes}</g>'
 
 
 def film_strip(
@@ -126,7 +126,7 @@ def film_strip(
         row, column = divmod(index, columns)
         x = MARGIN + column * (cell.width + 2 * GAP)
         y = HEADER + row * (cell_height + GAP)
-        transform = f"translate({fixed(x)},{fixed(y)})"
+        transform = f"translate({format_svg_number(x)},{format_svg_number(y)})"
         picture = _draw_cell(document, frame, caption, Pen(frame.time_us, theme, language), cell)
         parts.append(f'<g transform="{transform}">{picture}</g>')
     rows = math.ceil(len(frames) / columns)
@@ -164,9 +164,11 @@ def _draw_cell(document: Document, frame: Frame, caption: list[str], pen: Pen, c
         for row, line in enumerate(caption)
     )
     heading = f'<text x="0" y="14" fill="{pen.colour("muted")}">{time_label}</text>'
-    size = f'width="{fixed(cell.width)}" height="{fixed(cell.stage_height)}"'
+    size = (
+        f'width="{format_svg_number(cell.width)}" height="{format_svg_number(cell.stage_height)}"'
+    )
     border = f'<rect y="22" {size} rx="8" fill="none" stroke="{pen.colour("line")}"/>'
-    transform = f"translate(0,22) scale({fixed(cell.scale)})"
+    transform = f"translate(0,22) scale({format_svg_number(cell.scale)})"
     return f'{heading}{border}<g transform="{transform}">{_draw_stage(frame.scene, pen)}</g>{lines}'
 
 
@@ -178,13 +180,13 @@ def milliseconds(time_us: float) -> str:
     ('1\u202f284', '2.5', '0')
     """
     if time_us < 10_000:
-        return fixed(round(time_us / 1_000, 1))
+        return format_svg_number(round(time_us / 1_000, 1))
     return f"{time_us / 1_000:,.0f}".replace(",", "\u202f")
 
 
 def _write_document(parts: list[str], width: float, height: float, pen: Pen, name: str) -> str:
-    view_box = f"0 0 {fixed(width)} {fixed(height)}"
-    size = f'width="{fixed(width)}" height="{fixed(height)}"'
+    view_box = f"0 0 {format_svg_number(width)} {format_svg_number(height)}"
+    size = f'width="{format_svg_number(width)}" height="{format_svg_number(height)}"'
     opening_tag = (
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="{view_box}" {size} role="img"'
         f' aria-label="{escape_alternative(name)}"{mark_chinese(name)}'
@@ -209,11 +211,13 @@ def _draw_header(pen: Pen, headline: list[str], side_note: str, width: float, ma
     for row, line in enumerate(headline):
         if line:
             y = 36 + LINE_OF_TITLE * row
-            parts.append(f'<text x="{fixed(margin)}" y="{fixed(y)}" {font}>{escape(line)}</text>')
+            parts.append(
+                f'<text x="{format_svg_number(margin)}" y="{format_svg_number(y)}" {font}>{escape(line)}</text>'
+            )
     free_width = width - 2 * margin - GAP - widest(headline[0], TITLE_SIZE, weight=600)
     if side_note and widest(side_note) <= free_width:
         parts.append(
-            f'<text x="{fixed(width - margin)}" y="36" text-anchor="end"'
+            f'<text x="{format_svg_number(width - margin)}" y="36" text-anchor="end"'
             f' fill="{pen.colour("muted")}">{escape(side_note)}</text>'
         )
     return "".join(parts)
@@ -221,14 +225,12 @@ def _draw_header(pen: Pen, headline: list[str], side_note: str, width: float, ma
 
 def _draw_card(scene: Scene, pen: Pen, origin: tuple[float, float], selected: str | None) -> str:
     frame, rule, texts = card_of(scene, pen, origin, selected)
-    x, y, width, height = map(fixed, (frame.x, frame.y, *frame.numbers))
-    style = (
-        f'rx="{fixed(frame.style.size)}" fill="{frame.style.fill}" stroke="{frame.style.stroke}"'
-    )
+    x, y, width, height = map(format_svg_number, (frame.x, frame.y, *frame.numbers))
+    style = f'rx="{format_svg_number(frame.style.size)}" fill="{frame.style.fill}" stroke="{frame.style.stroke}"'
     border = f'<rect x="{x}" y="{y}" width="{width}" height="{height}" {style}/>'
-    parts = [border, f'<g transform="translate({x},{y})">{drawn(scene.card, pen)}</g>']
+    parts = [border, f'<g transform="translate({x},{y})">{shapes_to_svg(scene.card, pen)}</g>']
     if rule:
-        d = f"M{fixed(rule.x)},{fixed(rule.y)}h{fixed(rule.numbers[2])}"
+        d = f"M{format_svg_number(rule.x)},{format_svg_number(rule.y)}h{format_svg_number(rule.numbers[2])}"
         parts.append(f'<path d="{d}" stroke="{rule.style.stroke}"/>')
     return "".join([*parts, *(_draw_detail(text, pen) for text in texts)])
 
@@ -238,14 +240,14 @@ def _draw_detail(mark: Mark, pen: Pen) -> str:
     attributes = "" if mark.style.fill == pen.colour("ink") else f' fill="{mark.style.fill}"'
     if mark.style.anchor == "end":
         attributes += ' text-anchor="end" font-variant-numeric="tabular-nums"'
-    return f'<text x="{fixed(mark.x)}" y="{fixed(mark.y)}"{attributes}>{escape(mark.text)}</text>'
+    return f'<text x="{format_svg_number(mark.x)}" y="{format_svg_number(mark.y)}"{attributes}>{escape(mark.text)}</text>'
 
 
 def _wrap_caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str]:
     text = text_at(scene.caption, pen.time_us, pen.language)
     lines = wrap(text, width - 32, size) if text else []
     # Bold letters are wider than `wrap` assumes. The margin usually has room for the difference.
-    if any(_line_width(line, size) > width - 32 + MARGIN for line in balanced(lines)):
+    if any(_line_width(line, size) > width - 32 + MARGIN for line in balance_bold_markers(lines)):
         return wrap(text, (width - 32) / BOLD, size)
     return lines
 
@@ -264,7 +266,7 @@ def _draw_caption_line(text: str, x: float, y: float, size: float) -> str:
         for part, strong in strong_parts(text)
     )
     return (
-        f'<text x="{fixed(x)}" y="{fixed(y)}" font-size="{fixed(size)}"'
+        f'<text x="{format_svg_number(x)}" y="{format_svg_number(y)}" font-size="{format_svg_number(size)}"'
         f' xml:space="preserve">{"".join(spans)}</text>'
     )
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import NamedTuple, TypeAlias
 
-from k8sedu.language import Words, both, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas
 
 COLON = Words(": ", "：")
 FULL_STOP = Words(". ", "。")
@@ -40,9 +40,9 @@ class StateRow(NamedTuple):
     def text(self) -> Words:
         """The row as one line."""
         if not self.facts:
-            return both(self.subject)
-        facts = separated(fact.text for fact in self.facts)
-        return separated([self.subject, facts], COLON)
+            return as_bilingual(self.subject)
+        facts = join_with_commas(fact.text for fact in self.facts)
+        return join_with_commas([self.subject, facts], COLON)
 
 
 Description: TypeAlias = tuple[StateRow, ...]
@@ -71,4 +71,4 @@ def join_rows(description: Description) -> Words:
     >>> join_rows((StateRow("n1", (Fact("leader"),)), StateRow("n2", (Fact("down"),)))).en
     'n1: leader. n2: down'
     """
-    return separated((row.text for row in description), FULL_STOP)
+    return join_with_commas((row.text for row in description), FULL_STOP)

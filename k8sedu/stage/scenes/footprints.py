@@ -10,7 +10,7 @@ from itertools import chain, pairwise
 from operator import is_
 from typing import NamedTuple, TypeAlias
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.scenes.axis import CURTAIN
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Countdown, number_at
@@ -85,7 +85,7 @@ def read_text(shape: Shape, time_us: int) -> Words | None:
     """Return what is written on a label or a message."""
     if not isinstance(shape, Label | Token) or not shape.text:
         return None
-    return shape.text.at(time_us) if isinstance(shape.text, Countdown) else both(shape.text)
+    return shape.text.at(time_us) if isinstance(shape.text, Countdown) else as_bilingual(shape.text)
 
 
 def _locate_shape(shape: Shape, time_us: int, x: float, y: float) -> Iterator[Footprint]:

@@ -79,7 +79,7 @@ output area that is even narrower scrolls. Without styles, the wide form is visi
 """
 
 
-def in_both_forms(page: str, phone: str) -> str:
+def combine_page_and_phone(page: str, phone: str) -> str:
     """Return HTML with the two forms of a still, of which the window shows one."""
     return (
         f'{SWITCH}<div class="k8sedu-on-page">{page}</div>'

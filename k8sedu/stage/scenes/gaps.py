@@ -17,7 +17,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.zoom import Edges, enclose, measure_shapes
 
-NARROWEST = 40
+MIN_STRIP_HEIGHT = 40
 """A thinner strip is part of the layout, and stays."""
 PADDING = 12
 """What remains of a strip beside each of its neighbors."""
@@ -94,7 +94,7 @@ class Gaps:
         left, top, right, bottom = self.edges
         filled_to_y = top
         for upper, lower in [*sorted(rows), (bottom, bottom)]:
-            if upper - filled_to_y > NARROWEST:
+            if upper - filled_to_y > MIN_STRIP_HEIGHT:
                 self._strips.append((round(filled_to_y + PADDING), round(upper - PADDING)))
             filled_to_y = max(filled_to_y, lower)
         self.edges = left, top, right, self._shift_up(bottom)

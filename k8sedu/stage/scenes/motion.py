@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import NamedTuple, TypeAlias
 
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 
 
 class Ramp(NamedTuple):
@@ -89,4 +89,4 @@ def text_at(value: Text, time_us: float, code: str | None = None) -> str:
     """
     if isinstance(value, Countdown):
         value = value.at(time_us)
-    return in_language(value, code)
+    return localize(value, code)

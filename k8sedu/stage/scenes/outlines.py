@@ -15,10 +15,10 @@ ARGUMENTS = {"H": 1, "V": 1, "C": 6, "S": 4, "Q": 4, "A": 7}
 """How many numbers a command takes, if not two."""
 
 
-def fixed(value: float) -> str:
+def format_svg_number(value: float) -> str:
     """Format a number with at most two decimals. Equal numbers always give the same text.
 
-    >>> fixed(3.0), fixed(2.345), fixed(-0.001)
+    >>> format_svg_number(3.0), format_svg_number(2.345), format_svg_number(-0.001)
     ('3', '2.35', '0')
     """
     text = f"{value + 1e-9:.2f}".rstrip("0").rstrip(".")
@@ -32,8 +32,8 @@ def arrow_head(x1: float, y1: float, x2: float, y2: float, size: float = 8) -> s
         (x2 - size * math.cos(angle + turn), y2 - size * math.sin(angle + turn))
         for turn in (0.5, -0.5)
     ]
-    left, right = (f"{fixed(x)},{fixed(y)}" for x, y in wings)
-    return f"M{left}L{fixed(x2)},{fixed(y2)}L{right}"
+    left, right = (f"{format_svg_number(x)},{format_svg_number(y)}" for x, y in wings)
+    return f"M{left}L{format_svg_number(x2)},{format_svg_number(y2)}L{right}"
 
 
 def arc_path(r: float, sweep: float) -> str:
@@ -44,13 +44,13 @@ def arc_path(r: float, sweep: float) -> str:
     """
     if sweep <= 0.001:
         return ""
-    top = f"0,{fixed(-r)}"
-    arc = f"A{fixed(r)},{fixed(r)} 0"
+    top = f"0,{format_svg_number(-r)}"
+    arc = f"A{format_svg_number(r)},{format_svg_number(r)} 0"
     if sweep >= 0.999:
         # An SVG arc cannot end where it starts, so a circle takes two halves.
-        return f"M{top}{arc} 1 1 0,{fixed(r)}{arc} 1 1 {top}"
+        return f"M{top}{arc} 1 1 0,{format_svg_number(r)}{arc} 1 1 {top}"
     angle = 2 * math.pi * sweep
-    end = f"{fixed(r * math.sin(angle))},{fixed(-r * math.cos(angle))}"
+    end = f"{format_svg_number(r * math.sin(angle))},{format_svg_number(-r * math.cos(angle))}"
     large_arc_flag = 1 if sweep > 0.5 else 0
     return f"M{top}{arc} {large_arc_flag} 1 {end}"
 

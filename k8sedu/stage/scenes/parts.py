@@ -150,17 +150,17 @@ class Parts:
 NO_PARTS = Parts()
 
 
-def split_names(given: object) -> list[str]:
+def split_names(names: object) -> list[str]:
     """Return names as a list.
 
     >>> split_names("servers, timers"), split_names(["n1"]), split_names(None)
     (['servers', 'timers'], ['n1'], [])
     """
-    if isinstance(given, str):
-        return [name.strip() for name in re.split("[,，、]", given) if name.strip()]
-    if isinstance(given, Iterable):
-        return [str(name) for name in given]
-    return [] if given is None else [str(given)]
+    if isinstance(names, str):
+        return [name.strip() for name in re.split("[,，、]", names) if name.strip()]
+    if isinstance(names, Iterable):
+        return [str(name) for name in names]
+    return [] if names is None else [str(names)]
 
 
 @lru_cache(maxsize=512)

@@ -98,7 +98,7 @@ def strong_parts(text: str) -> list[tuple[str, bool]]:
     return [(part, index % 2 == 1) for index, part in enumerate(parts) if part]
 
 
-def balanced(lines: list[str]) -> list[str]:
+def balance_bold_markers(lines: list[str]) -> list[str]:
     """Split a bold part that continues on the next line, so that each line has its own pair of
     `**`.
     """

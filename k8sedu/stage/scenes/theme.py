@@ -75,7 +75,7 @@ LIGHT_INK = "#FFFFFF"
 TINT = {"light": 0.28, "dark": 0.34}
 WASH = {"light": 0.09, "dark": 0.13}
 SHADES = ("tint", "wash", "on", "text")
-ENOUGH = 4.6
+MIN_TEXT_CONTRAST = 4.6
 """Minimum contrast of text, slightly above 4.5."""
 
 
@@ -162,7 +162,7 @@ def _find_text_shade(base_color: str, theme: Theme) -> str:
     return next(
         shade
         for shade in shades
-        if min(contrast(shade, background) for background in backgrounds) >= ENOUGH
+        if min(contrast(shade, background) for background in backgrounds) >= MIN_TEXT_CONTRAST
     )
 
 
@@ -206,7 +206,9 @@ def readable(colour: str, theme: Theme) -> str:
     (True, '#F0E442')
     """
     share = 1.0
-    while contrast(mix(colour, PAPER[theme]["ink"], share), PAPER[theme]["card"]) < ENOUGH:
+    while (
+        contrast(mix(colour, PAPER[theme]["ink"], share), PAPER[theme]["card"]) < MIN_TEXT_CONTRAST
+    ):
         share -= 0.05
     return mix(colour, PAPER[theme]["ink"], share) if share < 1 else colour
 

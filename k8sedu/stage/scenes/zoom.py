@@ -34,7 +34,7 @@ Edges: TypeAlias = tuple[float, float, float, float]
 MARGIN = 12
 NEARLY_ALL = 0.95
 """A view that has this share of the paper widens to all of it, and not by a few px at a time."""
-LARGEST = 2.0
+MAX_ZOOM_SCALE = 2.0
 """A lone shape is not enlarged further than this."""
 LEFT_OF_ANCHOR = {"start": 0.0, "middle": 0.5, "end": 1.0}
 """The share of a text's width that is to the left of its x."""
@@ -59,13 +59,13 @@ def zoom_of(scene: Scene) -> Zoom:
     """
     if (area := scene.viewport) is None:
         return NO_ZOOM
-    scale = min(scene.width / area.w, scene.height / area.h, LARGEST)
+    scale = min(scene.width / area.w, scene.height / area.h, MAX_ZOOM_SCALE)
     return Zoom(scene.width / 2 - scale * area.middle, scene.height / 2 - scale * area.level, scale)
 
 
 def needed_height(scene: Scene, area: Box) -> float:
     """Return how much of a scene's height an area fills when it is enlarged."""
-    return min(scene.height, math.ceil(area.h * min(scene.width / area.w, LARGEST)))
+    return min(scene.height, math.ceil(area.h * min(scene.width / area.w, MAX_ZOOM_SCALE)))
 
 
 def find_viewport(scenes: Sequence[Scene], earlier: Box | None = None) -> Box:

@@ -17,12 +17,12 @@ from k8sedu.stage.walkthroughs.names import Name, Picture, reads_as
 from k8sedu.stage.walkthroughs.places import Place
 from k8sedu.stage.walkthroughs.sentences import Say, WalkthroughError, fill_in, write_words
 from k8sedu.trace.frozen import short
-from k8sedu.trace.moments import read_time_us, with_unit
+from k8sedu.trace.moments import format_exact_time, read_time_us
 
 ARROW = re.compile(r"\s*(?:-+>|→)\s*")
 TIME = re.compile(r"\d+(\.\d+)? ?(us|ms|s|min)")
 NOW = "now"
-MOST_LISTED = 10
+MAX_SUGGESTED_NAMES = 10
 
 
 class Target(NamedTuple):
@@ -137,7 +137,7 @@ class Reader:
         if owner and owner.is_thing:
             texts = (mark.text.en for mark in picture.list_belongings(owner) if mark.text)
             distinct_texts = list(dict.fromkeys(texts))
-            return f"; {owner.text} has {', '.join(distinct_texts[:MOST_LISTED])}"
+            return f"; {owner.text} has {', '.join(distinct_texts[:MAX_SUGGESTED_NAMES])}"
         drawn_parts = self._parts.find_drawn(picture.scene.shapes) - {TITLE, CAPTION}
         language = "en" if text.isascii() else "zh"
         candidates = [part for part in self._parts.names if part in drawn_parts]
@@ -146,9 +146,9 @@ class Reader:
         candidates = list(dict.fromkeys(candidates))
         if not candidates:
             return ", and nothing else"
-        nearest = get_close_matches(text, candidates, MOST_LISTED, cutoff=0)
+        nearest = get_close_matches(text, candidates, MAX_SUGGESTED_NAMES, cutoff=0)
         listing = ", ".join(name for name in candidates if name in nearest)
-        ellipsis = ", …" if len(candidates) > MOST_LISTED else ""
+        ellipsis = ", …" if len(candidates) > MAX_SUGGESTED_NAMES else ""
         return f", expected one of {listing}{ellipsis}{did_you_mean(text, candidates)}"
 
     def read_notes(self, sentence: Say) -> Iterator[Note]:
@@ -214,7 +214,7 @@ class Reader:
                 if moment != NOW and not axis.holds(time_us):
                     raise WalkthroughError(
                         f"the note at {moment} is outside the time axis, from"
-                        f" {with_unit(axis.start_us)} to {with_unit(axis.end_us)}; set start= or end="
+                        f" {format_exact_time(axis.start_us)} to {format_exact_time(axis.end_us)}; set start= or end="
                     )
                 return Target(self.read_name(row) if row else None, time_us)
             if not name:

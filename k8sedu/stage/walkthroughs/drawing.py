@@ -14,7 +14,7 @@ from itertools import groupby
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, find_redraw
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import PHONE, SLIDE, Form, Staging
 from k8sedu.stage.scenes.gaps import Extents, Gaps
@@ -126,7 +126,7 @@ class Drawing:
     @cached_property
     def _layout(self) -> list[tuple[Scene, Box]]:
         """The scene and the view of each shot. The view narrows only when a part leaves."""
-        masked_scenes = iter(with_progress(map(self._draw_visible, self._shots), len(self._shots)))
+        masked_scenes = iter(collect_frames(map(self._draw_visible, self._shots), len(self._shots)))
         extents = Extents(self._parts)
         layout: list[tuple[Scene, Box]] = []
         previous_parts: frozenset[str] = frozenset()

@@ -25,7 +25,7 @@ from k8sedu.stage.walkthroughs.sentences import (
 from k8sedu.stage.walkthroughs.shots import Shot, find_places, plan_shots
 from k8sedu.trace import Trace
 from k8sedu.trace.frozen import short
-from k8sedu.trace.moments import with_unit
+from k8sedu.trace.moments import format_exact_time
 
 
 def walk_through(
@@ -107,6 +107,6 @@ def _report_empty_parts(shot: Shot, scene: Scene, parts: Parts) -> None:
     if added_parts and added_parts.isdisjoint(parts.find_drawn(scene.shapes)):
         warnings.warn(
             f"the sentence {short(shot.caption.en)} shows {', '.join(sorted(added_parts))}, but the"
-            f" picture has none at {with_unit(shot.place.time_us)}; choose another moment with at=",
+            f" picture has none at {format_exact_time(shot.place.time_us)}; choose another moment with at=",
             stacklevel=1,
         )

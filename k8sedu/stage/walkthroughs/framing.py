@@ -9,12 +9,12 @@ from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import Period
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.zoom import LARGEST
+from k8sedu.stage.scenes.zoom import MAX_ZOOM_SCALE
 from k8sedu.stage.walkthroughs.places import Place
 
-RUN_ON = 0.15
+AXIS_TAIL_SHARE = 0.15
 """How far the time axis runs on after the last sentence, as a share of the time before it."""
-MOST_CLOSER = 1.3
+MAX_ZOOM_RATIO = 1.3
 """How much larger the picture may be in one sentence than in another."""
 
 
@@ -29,13 +29,13 @@ def choose_period(
         return start_us, end_us
     if last_us == start_us and (default_axis := film.frames[places[0].frame].scene.axis):
         return start_us, default_axis.end_us
-    return start_us, last_us + math.ceil(RUN_ON * (last_us - start_us))
+    return start_us, last_us + math.ceil(AXIS_TAIL_SHARE * (last_us - start_us))
 
 
 def _choose_start(film: Document, first: Place, last_us: int) -> int:
     """Return the animation's start or, for a late first sentence, the start of its frame's axis."""
     start_us = film.time_of(0)
-    if first.time_us - start_us <= RUN_ON * (last_us - start_us):
+    if first.time_us - start_us <= AXIS_TAIL_SHARE * (last_us - start_us):
         return start_us
     default_axis = film.frames[first.frame].scene.axis
     return default_axis.start_us if default_axis else start_us
@@ -45,7 +45,7 @@ def limit_zoom(scenes: Sequence[Scene], areas: Sequence[Box]) -> list[Box]:
     """Widen the closest views, so that a part which comes and goes does not halve the others."""
     pairs = list(zip(scenes, areas, strict=True))
     min_scale = min(min(scene.width / area.w, scene.height / area.h) for scene, area in pairs)
-    max_scale = min(MOST_CLOSER * max(min_scale, 1), LARGEST)
+    max_scale = min(MAX_ZOOM_RATIO * max(min_scale, 1), MAX_ZOOM_SCALE)
     return [_widen_area(area, round(scene.width / max_scale)) for scene, area in pairs]
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from functools import cached_property, lru_cache
 from typing import NamedTuple
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.footprints import (
     Footprint,
@@ -77,7 +77,7 @@ def mentions(text: str | Words | None, phrase: str) -> bool:
     """
     if not text or not phrase.strip():
         return False
-    return any(_compile_phrase(phrase).search(normalize(wording)) for wording in both(text))
+    return any(_compile_phrase(phrase).search(normalize(wording)) for wording in as_bilingual(text))
 
 
 @lru_cache(maxsize=1024)
@@ -94,7 +94,7 @@ def _compile_phrase(phrase: str) -> re.Pattern[str]:
 @lru_cache(maxsize=8192)
 def reads_as(text: str | Words | None, name: str) -> bool:
     """Return whether a text is this name, in either language."""
-    return bool(text) and normalize(name) in map(normalize, both(text or ""))
+    return bool(text) and normalize(name) in map(normalize, as_bilingual(text or ""))
 
 
 def _is_abbreviation(label: Footprint, name: str) -> bool:

@@ -9,7 +9,7 @@ from statistics import median_low
 from typing import NamedTuple
 from zlib import crc32
 
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.descriptions import COLON, Fact, StateRow
@@ -26,7 +26,7 @@ from k8sedu.stage.scenes.footprints import (
     overlap,
 )
 from k8sedu.stage.scenes.forms import LETTER
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Circle, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width, widest, wrap
 from k8sedu.stage.scenes.zoom import zoom_of
@@ -39,7 +39,7 @@ LAYER = 90
 WEIGHT = 600
 PADDING = 6
 LINE_HEIGHT = 1.3
-MOST_LINES = 3
+MAX_NOTE_LINES = 3
 SHORTEST_LINE = 55
 PRICE_OF_LINE = 22
 BRACKET_GAP = 5
@@ -96,8 +96,8 @@ def describe_note(note: Note) -> StateRow:
 
 
 def _name_targets(note: Note) -> Words:
-    separator = both(" → ") if note.kind == "arrow" else Words(", ", "、")
-    return separated(map(_name_target, note.targets), separator)
+    separator = as_bilingual(" → ") if note.kind == "arrow" else Words(", ", "、")
+    return join_with_commas(map(_name_target, note.targets), separator)
 
 
 def _name_target(target: Target) -> Words:
@@ -108,7 +108,7 @@ def _name_target(target: Target) -> Words:
         )
     if target.time_us is not None:
         pieces.append(duration(target.time_us))
-    return separated(pieces, Words(" at ", " 在 "))
+    return join_with_commas(pieces, Words(" at ", " 在 "))
 
 
 def make_note_id(note: Note) -> str:
@@ -312,7 +312,7 @@ class _NoteDrawer:
             target = anchors[0].box
         else:
             # This form does not draw the target, so the note says what it is about.
-            text = separated([_name_targets(note), text], COLON)
+            text = join_with_commas([_name_targets(note), text], COLON)
             target = Box(self.room.view.middle, self.room.view.y + self.room.view.h, 0, 0)
         box, lines = self._lay_out(
             text, target, is_moment=any(anchor.is_moment for anchor in anchors)
@@ -344,7 +344,7 @@ class _NoteDrawer:
         if earlier and self.room.can_write(earlier[0]):
             return earlier
         layouts: list[_TextLayout] = []
-        for line_count in range(1, MOST_LINES + 1):
+        for line_count in range(1, MAX_NOTE_LINES + 1):
             wrap_price = (line_count - 1) * PRICE_OF_LINE
             if layouts and (
                 min(layouts).price <= wrap_price or widest(text) < line_count * SHORTEST_LINE
@@ -380,7 +380,10 @@ class _NoteDrawer:
     def _draw_pieces(
         self, shape_id: str, pieces: Sequence[Sequence[Point]], *, width: float
     ) -> None:
-        strokes = ("L".join(f"{fixed(x)},{fixed(y)}" for x, y in piece) for piece in pieces)
+        strokes = (
+            "L".join(f"{format_svg_number(x)},{format_svg_number(y)}" for x, y in piece)
+            for piece in pieces
+        )
         if outline := "".join(f"M{stroke}" for stroke in strokes):
             self._add_shape(Path(shape_id, outline, stroke="ink", width=width, layer=LAYER))
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from k8sedu.language import both
+from k8sedu.language import as_bilingual
 from k8sedu.stage.scenes.footprints import (
     Footprint,
     find_labels_across,
@@ -119,12 +119,12 @@ def label_step(picture: Picture, shot: Shot) -> Iterator[Note]:
     if cue.text:
         signs = [sign for sign in signs if mentions(sign.shape.label, cue.subject)]
         is_labeled = any(_is_about(mark, cue) for mark in nearby_marks)
-        text = both(cue.text)
+        text = as_bilingual(cue.text)
     elif signs:
         is_labeled = any(
             mark.text and overlap(grow(signs[0].box, REACH), mark.box) for mark in nearby_marks
         )
-        text = both(signs[0].shape.label or "")
+        text = as_bilingual(signs[0].shape.label or "")
     else:
         return
     if is_labeled or any(mentions(text, name.text) for name in shot.hidden):

@@ -14,12 +14,12 @@ from k8sedu.stage.walkthroughs.script import Cue, Script, list_names, make_cue
 from k8sedu.stage.walkthroughs.sentences import WalkthroughError, write_value
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.frozen import short
-from k8sedu.trace.moments import end_of, read_time_us, with_unit
+from k8sedu.trace.moments import end_of, format_exact_time, read_time_us
 from k8sedu.trace.verbs import verbs_of
 
 KIND = re.compile(r"\s*[^\W\d]")
 """A kind of step begins with a letter, and a time does not."""
-MOST_LISTED = 6
+MAX_SUGGESTED_STEPS = 6
 SPREAD_US = 200_000
 """A replica that repeats an event later than this is catching up."""
 
@@ -93,8 +93,8 @@ class Playhead:
         if not self.place.time_us <= time_us <= self._end_us:
             lower_bound = "the sentence before" if self.place.frame else "the start"
             raise WalkthroughError(
-                f"at is {with_unit(time_us)}, expected a moment between {lower_bound}, at"
-                f" {with_unit(self.place.time_us)}, and the end, at {with_unit(self._end_us)}"
+                f"at is {format_exact_time(time_us)}, expected a moment between {lower_bound}, at"
+                f" {format_exact_time(self.place.time_us)}, and the end, at {format_exact_time(self._end_us)}"
             )
 
     @property
@@ -158,7 +158,7 @@ class Playhead:
             )
         if numbers:
             raise WalkthroughError(
-                f"no further line {short(text)} runs after {with_unit(self._now_us)}; sentences"
+                f"no further line {short(text)} runs after {format_exact_time(self._now_us)}; sentences"
                 " follow the order of time, and one without at= stays at the same moment"
             )
         return None
@@ -182,20 +182,22 @@ class Playhead:
         actors = [write_value(actor) for next_kind, actor in upcoming if next_kind == kind]
         step_names = {name for step in steps for name in list_names(step)}
         actors += sorted(name for name in step_names if KIND.match(name) and "=" not in name)
-        choices = [f"{kind} {actor}".strip() for actor in dict.fromkeys(actors)][:MOST_LISTED]
+        choices = [f"{kind} {actor}".strip() for actor in dict.fromkeys(actors)][
+            :MAX_SUGGESTED_STEPS
+        ]
         kinds = sorted({"end", *(next_kind for next_kind, _ in upcoming if " " not in next_kind)})
         lines = self._script.lines if self._script else []
         texts = [line.beginning for line in lines if (line.time_us or self._now_us) >= self._now_us]
         candidates = list(dict.fromkeys([*texts, *kinds]))
         guess = ""
         if not choices:
-            choices = get_close_matches(text, candidates, MOST_LISTED, cutoff=0)
+            choices = get_close_matches(text, candidates, MAX_SUGGESTED_STEPS, cutoff=0)
             guess = did_you_mean("_".join(text.split()), kinds) or did_you_mean(text, texts)
         past_steps = self._steps[: self._used_step + 1]
         further = " further" if any(step.kind == kind for step in past_steps) else ""
         return (
             f"no{further} step {short(text)} happens after"
-            f" {with_unit(self.place.time_us)}, expected a time or one of"
+            f" {format_exact_time(self.place.time_us)}, expected a time or one of"
             f" {', '.join(choices)}{guess}"
         )
 

@@ -56,20 +56,20 @@ class Say:
 Say.__init__ = suggests_keywords(Say.__init__)  # type: ignore[method-assign] # it is generated
 
 
-def read_sentences(given: object) -> list[Say]:
+def read_sentences(sentences: object) -> list[Say]:
     """Return the sentences that a user has given. A plain text changes nothing in the picture.
 
     Raises:
         WalkthroughError: the value is not a list of sentences.
     """
-    if isinstance(given, Say):
-        return [given]
+    if isinstance(sentences, Say):
+        return [sentences]
     items = []
-    if isinstance(given, Iterable) and not isinstance(given, str | Words | Mapping):
-        items = list(given)
+    if isinstance(sentences, Iterable) and not isinstance(sentences, str | Words | Mapping):
+        items = list(sentences)
     if not items:
         raise WalkthroughError(
-            f"got {short(given)}, expected a list of sentences, such as [Say('…', at='1s')]"
+            f"got {short(sentences)}, expected a list of sentences, such as [Say('…', at='1s')]"
         )
     limits.SENTENCES.check("the number of sentences", len(items))
     return [item if isinstance(item, Say) else Say(item) for item in items]

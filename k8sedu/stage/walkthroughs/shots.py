@@ -23,7 +23,7 @@ from k8sedu.stage.walkthroughs.sentences import Say, WalkthroughError, write_wor
 
 Stage: TypeAlias = Callable[[Form, frozenset[str]], Sequence[Frame]]
 """Returns the steps of an animation in a form, arranged for the visible parts."""
-MOST_ON_THE_WAY = 8
+MAX_TRANSITION_FRAMES = 8
 """More single steps between two sentences would only flicker, so some are skipped."""
 
 
@@ -314,7 +314,7 @@ def _plan_transition(film: Document, before: Shot, after: Shot) -> Iterator[Shot
     if places and places[-1].time_us == after.place.time_us:
         places.pop()  # this is the sentence's own frame
     if film.pace == "step":
-        stride = len(places) // MOST_ON_THE_WAY + 1
+        stride = len(places) // MAX_TRANSITION_FRAMES + 1
         places = places[::stride]
     elif before.place.time_us < after.place.time_us:
         places.insert(0, before.place)  # the focus ends when time moves on

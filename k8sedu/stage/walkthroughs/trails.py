@@ -16,7 +16,7 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Shape, Token
 
 LOOK_BACK = 40
 """How many frames ago a message may have been in flight."""
-MOST_TRAILS = 10
+MAX_TRAILS = 10
 Flight: TypeAlias = tuple[Token, Ramp, Ramp]
 
 
@@ -27,7 +27,7 @@ def draw_current_trails(scene: Scene, time_us: int) -> list[Shape]:
         for token, x, y in _find_flights(scene)
         if x.end_us > time_us and number_at(token.opacity, time_us)
     ]
-    return _draw_trails(flights) if len(flights) <= MOST_TRAILS else []
+    return _draw_trails(flights) if len(flights) <= MAX_TRAILS else []
 
 
 def draw_last_trails(frames: Sequence[Frame], step: int) -> list[Shape]:

@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 from uuid import uuid4
 
-from k8sedu.stage.animation.excerpts import with_label, with_title
+from k8sedu.stage.animation.excerpts import label_film, retitle_film
 from k8sedu.stage.animation.side_by_side import side_by_side
 from k8sedu.stage.widgets.player import Player, show_beside
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
@@ -28,13 +28,15 @@ class ComparisonPlayer(Player):
 
     def __init__(self, films: Sequence[tuple[str, Document]], title: str | Words | None) -> None:
         """Show labeled films side by side."""
-        self._films = [(label, with_title(film, title) if title else film) for label, film in films]
+        self._films = [
+            (label, retitle_film(film, title) if title else film) for label, film in films
+        ]
         super().__init__(side_by_side(films, title))
 
     @cached_property
     def children(self) -> tuple[Player, ...]:
         """A player for each run. They share a clock."""
-        players = tuple(Player(with_label(film, label)) for label, film in self._films)
+        players = tuple(Player(label_film(film, label)) for label, film in self._films)
         for player in players:
             player.clock = self.key
             player.is_private = self.is_private

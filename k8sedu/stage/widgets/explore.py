@@ -35,7 +35,7 @@ from k8sedu.host.files import write_whole
 from k8sedu.language import Words, language
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.excerpts import cut_film
-from k8sedu.stage.animation.partial import with_parts
+from k8sedu.stage.animation.partial import mask_film
 from k8sedu.stage.animation.splice import beginning_of
 from k8sedu.stage.export.options import Choices
 from k8sedu.stage.scenes.parts import ALL, Names, Parts
@@ -105,7 +105,7 @@ class Explorer(Player):
     kept = traitlets.Int(0).tag(sync=True)
     """The number of actions from an earlier session."""
     card = traitlets.Dict().tag(sync=True)
-    """The task or question beside the picture; see `k8sedu.course.steps.beside`."""
+    """The task or question beside the picture; see `k8sedu.course.steps.lab_cards`."""
     on_card: Callable[[dict[str, Any]], None] | None = None
     """The callback for the reader's actions on the card."""
     occasional: tuple[str, ...] = ()
@@ -169,7 +169,7 @@ class Explorer(Player):
         """Return a film with the chosen parts. Another picture of the same lab stays whole."""
         if self._chosen_parts is None or self._chosen_parts[0] is not film.parts:
             return film
-        return with_parts(film, self._chosen_parts[1], before=self.film)
+        return mask_film(film, self._chosen_parts[1], before=self.film)
 
     def stand_at(self, time_us: float) -> None:
         """Go to a time in the film. If the notebook is converted to a page, the film on the page
@@ -230,7 +230,7 @@ class Explorer(Player):
         """
         try:
             with self._handling_event():
-                handle = self._replay_call if event.action == TOLD else self.on_action
+                handle = self._replay_call if event.action == RECORDED_CALL else self.on_action
                 document = None if event.action == IGNORED else handle(event)
         except K8sEduError as error:
             self.send({"error": str(error)})
@@ -278,11 +278,11 @@ class Explorer(Player):
 
     def start_as_before(self) -> None:
         """Replace the opening run by that of release 0.3.0, to which its stored actions belong. A
-        lab with `has_new_start` has its own version of this method, marked with `told`.
+        lab with `has_new_start` has its own version of this method, marked with `records_call`.
         """
 
     def _replay_call(self, event: Event) -> Document | None:
-        """Repeat a recorded call of a method marked with `told`. The method shows its own film."""
+        """Repeat a recorded call of a method marked with `records_call`. The method shows its own film."""
         method: Any = getattr(type(self), event.shape or "", None)
         if not getattr(method, "is_told", False):
             raise K8sEduError(f"a lab has no action {event.shape!r}")
@@ -461,25 +461,25 @@ OTHER_RUN = Words(
 )
 IGNORED = "ignored"
 """The `action` of an undo with nothing of the reader's to take back."""
-TOLD = "told"
+RECORDED_CALL = "told"
 """The `action` of an event that records a call from Python. The event's `shape` is the name of the
 method, and its `value` contains the arguments as JSON.
 """
-START_AS_BEFORE = Event(0, 0, TOLD, "start_as_before", value="[[], {}]")
+START_AS_BEFORE = Event(0, 0, RECORDED_CALL, "start_as_before", value="[[], {}]")
 """The event that goes before the actions in a session or an address of release 0.3.0."""
 P = ParamSpec("P")
 Opened = TypeVar("Opened", bound=Explorer)
 Result = TypeVar("Result")
 
 
-def told(
+def records_call(
     method: Callable[Concatenate[Opened, P], Result],
 ) -> Callable[Concatenate[Opened, P], Result]:
     """Record each call of a method that changes a laboratory as an event, so that the laboratory's
     recipe produces the same run.
 
     >>> class Counter(Explorer):
-    ...     @told
+    ...     @records_call
     ...     def count(self, what: str) -> None:
     ...         print("one", what)
     >>> from k8sedu.stage import Frame, Scene
@@ -500,7 +500,7 @@ def told(
         event = Event(
             laboratory.now_us,
             laboratory.step,
-            TOLD,
+            RECORDED_CALL,
             method.__name__,
             value=json.dumps([args, kwargs]),
         )

@@ -40,6 +40,6 @@ def extension_check(extensions: dict[str, str] = ANYWIDGET) -> str:
     return f'<div class="{key}"></div><script type="module">\n{script}{call}</script>'
 
 
-def without_check(html: str) -> str:
+def strip_extension_check(html: str) -> str:
     """Return a saved output without the check at its end."""
     return html.partition(f'<div class="{KEY}')[0]

@@ -124,10 +124,10 @@ def fork(lines: Iterable[Line], now_us: int, *added: Line) -> tuple[Line, ...]:
     return (*(line for line in lines if line.at_us <= now_us), *added)
 
 
-def dropped(count: int) -> str | Words:
+def describe_replaced_actions(count: int) -> str | Words:
     """Return the notice for an action that has replaced later ones; nothing if there were none.
 
-    >>> dropped(2).en
+    >>> describe_replaced_actions(2).en
     'This replaced 2 later actions. Undo brings them back.'
     """
     if count <= 0:

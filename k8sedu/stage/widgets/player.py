@@ -28,7 +28,7 @@ import traitlets
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import doing
 from k8sedu.language import Words, language
 from k8sedu.stage.animation.document import Document, DocumentError, Frame, FramesOnDemand
@@ -39,14 +39,14 @@ from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.pacing import find_telling_sentence
 from k8sedu.stage.browser.embedding import page_of, page_part, script_element, summary_of
 from k8sedu.stage.browser.encoding import Encoder, add_phone, add_slides, encode
-from k8sedu.stage.browser.patches import Encoded, next_film, whole
+from k8sedu.stage.browser.patches import Encoded, encode_all_frames, next_film
 from k8sedu.stage.browser.source import module
 from k8sedu.stage.browser.stretches import encode_key_steps, encode_stretch
 from k8sedu.stage.export.options import Choices, Options, Steps, options_of
 from k8sedu.stage.rendering.svg import film_strip, still
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.scenes.theme import Theme
-from k8sedu.stage.signatures import with_period
+from k8sedu.stage.signatures import add_period_options
 from k8sedu.stage.widgets.front_end import extension_check
 from k8sedu.stage.widgets.redraws import close_at_next_redraw
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
@@ -58,8 +58,20 @@ if TYPE_CHECKING:
     from ipywidgets import DOMWidget
     from matplotlib.axes import Axes
 
-SAVES = 'The player\'s `.save("run.html")` writes one file; so do .pptx, .pdf, .gif, .svg and more.'
-LISTED = {"captions", "edit", "figure", "film_strip", "save", "short", "step", "still", "to_html"}
+SAVE_HINT = (
+    'The player\'s `.save("run.html")` writes one file; so do .pptx, .pdf, .gif, .svg and more.'
+)
+TAB_COMPLETIONS = {
+    "captions",
+    "edit",
+    "figure",
+    "film_strip",
+    "save",
+    "short",
+    "step",
+    "still",
+    "to_html",
+}
 FOR_WIDGET = {"edition", "outline"}
 """The fields of an encoded film that are of no use without a kernel."""
 Given = ParamSpec("Given")
@@ -146,7 +158,7 @@ class Player(anywidget.AnyWidget):
 
     def __dir__(self) -> list[str]:
         """List for the Tab key what users call, without the machinery of widgets."""
-        hidden = {name for name in dir(Player) if not name.startswith("_")} - LISTED
+        hidden = {name for name in dir(Player) if not name.startswith("_")} - TAB_COMPLETIONS
         return [name for name in super().__dir__() if name not in hidden]
 
     @traitlets.default("_esm")
@@ -170,7 +182,7 @@ class Player(anywidget.AnyWidget):
     def _encode_afresh(self, document: Document) -> Encoded:
         if self._is_long:
             return encode_key_steps(document, with_phone=self._is_on_phone)
-        return whole(document, with_phone=self._is_on_phone)
+        return encode_all_frames(document, with_phone=self._is_on_phone)
 
     @property
     def recipe(self) -> str:
@@ -467,15 +479,15 @@ def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Pla
     def play(*args: Given.args, **options: Given.kwargs) -> Player:
         if args and args[0] is None:
             return cast(Player, Sentence(NO_RUN))
-        with doing(DRAWING), guard_memory(), collector_asleep():
-            player = Player(with_period(film)(*args, **options))
+        with doing(DRAWING), guard_memory(), pause_gc():
+            player = Player(add_period_options(film)(*args, **options))
         player.is_private = any(getattr(argument, "is_private", False) for argument in args)
         return player
 
     play.__name__ = play.__qualname__ = name
     play.__module__ = film.__module__
     summary, blank, details = (getdoc(film) or "").partition("\n\n")
-    play.__doc__ = f"{summary}\n\n{SAVES}{blank}{details}"
+    play.__doc__ = f"{summary}\n\n{SAVE_HINT}{blank}{details}"
     play_signature = signature(film).replace(return_annotation="Player")
     vars(play)["__signature__"] = play_signature
     return play

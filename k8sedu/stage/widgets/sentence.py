@@ -26,14 +26,14 @@ class Sentence(NamedTuple):
         """Return the sentence as an HTML paragraph, with its first words in bold and code in a
         monospaced font.
         """
-        text = re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", with_code(self.words.in_()))
+        text = re.sub(r"\*\*(.+?)\*\*", r"<b>\1</b>", format_inline_code(self.words.in_()))
         return f"<p>{text}</p>"
 
 
-def with_code(text: str) -> str:
+def format_inline_code(text: str) -> str:
     """Return a text as HTML, with words between backquotes as code.
 
-    >>> with_code("`a < b` holds")
+    >>> format_inline_code("`a < b` holds")
     '<code>a &lt; b</code> holds'
     """
     return re.sub(r"`([^`]+)`", r"<code>\1</code>", escape(text, quote=False))

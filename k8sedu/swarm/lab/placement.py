@@ -17,7 +17,7 @@ from k8sedu.stage.animation.document import Button, Choice, Control, Document, T
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
 from k8sedu.stage.widgets.history import UNDO, History
 from k8sedu.swarm.classic import STRATEGIES
-from k8sedu.swarm.sim.by_hand import GAP_MS, HOSTS, SIZES, Click, by_hand
+from k8sedu.swarm.sim.by_hand import GAP_MS, HOSTS, SIZES, Click, simulate_clicks
 from k8sedu.swarm.views.film import film
 from k8sedu.trace import Trace
 
@@ -57,7 +57,9 @@ class Laboratory(Explorer):
         return self.history.run
 
     def _simulate_clicks(self, clicks: tuple[Click, ...]) -> Trace:
-        return by_hand(clicks, strategy=self.strategy, reschedules=self.reschedules, seed=self.seed)
+        return simulate_clicks(
+            clicks, strategy=self.strategy, reschedules=self.reschedules, seed=self.seed
+        )
 
     def picture(self) -> Document:
         """Return the run as a film that opens at the last click, with the controls."""

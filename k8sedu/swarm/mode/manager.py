@@ -18,9 +18,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from k8sedu.swarm.mode.orchestrator import dirty, reap, reconcile
+from k8sedu.swarm.mode.orchestrator import find_outdated_places, reap, reconcile
 from k8sedu.swarm.mode.restarts import Restarts
-from k8sedu.swarm.mode.scheduler import Decision, Failures, Round, changed
+from k8sedu.swarm.mode.scheduler import Decision, Failures, Round, find_changed_tasks
 from k8sedu.swarm.mode.service import Service
 from k8sedu.swarm.mode.store import Change, Removed, Store
 from k8sedu.swarm.mode.task import STATES, Task
@@ -192,7 +192,7 @@ class Manager:
         if service.status in PAUSED:
             return []
         if updater is None:
-            places = dirty(service, draft)
+            places = find_outdated_places(service, draft)
             is_in_progress = service.status in {"updating", "rollback_started"}
             if not places and not is_in_progress:
                 return []
@@ -216,14 +216,14 @@ class Manager:
             return []
         self.schedule_ms = None
         self.decisions = Round(draft, now_ms=now_ms, failures=self.failures).decide()
-        return list(changed(self.decisions, draft))
+        return list(find_changed_tasks(self.decisions, draft))
 
     def _new_id(self) -> str:
         self._serial += 1
         return f"t{self._serial}"
 
 
-def without_noise(changes: Iterable[Change], store: Store) -> list[Change]:
+def drop_no_op_changes(changes: Iterable[Change], store: Store) -> list[Change]:
     """Return only the changes that differ from the store, so that the log has no empty entries."""
     real_changes: list[Change] = []
     for change in changes:

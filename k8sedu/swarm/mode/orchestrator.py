@@ -46,7 +46,7 @@ def places(service: Service, store: Store) -> dict[Place, list[Task]]:
     return tasks_by_place
 
 
-def dirty(service: Service, store: Store) -> list[Place]:
+def find_outdated_places(service: Service, store: Store) -> list[Place]:
     """Return the slots or nodes that an update must change: those with a task of a different
     version, or with two tasks.
     """

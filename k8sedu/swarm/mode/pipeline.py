@@ -19,7 +19,7 @@ from k8sedu.swarm.mode.service import Port, Spec
 from k8sedu.swarm.mode.store import Node
 from k8sedu.swarm.mode.task import Task
 
-NORMAL = {"x86_64": "amd64", "aarch64": "arm64"}
+ARCHITECTURE_ALIASES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 
 class NodeInfo:
@@ -139,10 +139,10 @@ def _meets_constraints(task: Task, info: NodeInfo) -> bool:
 def _supports_platform(task: Task, info: NodeInfo) -> bool:
     """Check the platform. An empty string matches every operating system or architecture."""
     node_os, architecture = info.node.platform
-    node_arch = NORMAL.get(architecture, architecture)
+    node_arch = ARCHITECTURE_ALIASES.get(architecture, architecture)
     return any(
         (not image_os or image_os == node_os)
-        and (not image_arch or NORMAL.get(image_arch, image_arch) == node_arch)
+        and (not image_arch or ARCHITECTURE_ALIASES.get(image_arch, image_arch) == node_arch)
         for image_os, image_arch in task.spec.platforms
     )
 

@@ -269,7 +269,7 @@ class Group:
         return info.by_service.get(self.like.service, 0)
 
 
-def changed(decisions: Iterable[Decision], store: Store) -> Iterator[Task]:
+def find_changed_tasks(decisions: Iterable[Decision], store: Store) -> Iterator[Task]:
     """Return the tasks that a round has changed: assigned tasks, and those with a new message."""
     for task, _ in decisions:
         old = store.tasks[task.task_id]

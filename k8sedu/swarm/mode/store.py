@@ -55,7 +55,7 @@ class Store:
     """One manager's copy of the shared state.
 
     >>> store = Store()
-    >>> store.apply(written([Task("t1", "web", 1, Spec("web:1"), slot=1), Node("n1")]))
+    >>> store.apply(encode_batch([Task("t1", "web", 1, Spec("web:1"), slot=1), Node("n1")]))
     2
     >>> store.tasks["t1"].name, list(store.nodes)
     ('web.1', ['n1'])
@@ -90,7 +90,7 @@ class Store:
 
     def dump(self) -> str:
         """Return the whole store as one line, for a snapshot."""
-        return written([*self.services.values(), *self.nodes.values(), *self.tasks.values()])
+        return encode_batch([*self.services.values(), *self.nodes.values(), *self.tasks.values()])
 
     def load(self, data: str) -> None:
         """Load a snapshot; an empty string means an empty store."""
@@ -109,7 +109,7 @@ class Store:
         return other
 
 
-def written(changes: Iterable[Change]) -> str:
+def encode_batch(changes: Iterable[Change]) -> str:
     """Return a batch as one line of JSON: for each object, a list of its values in the order of the
     fields.
     """
@@ -117,7 +117,7 @@ def written(changes: Iterable[Change]) -> str:
 
 
 def read(data: str) -> list[Change]:
-    """Parse a batch from a line that `written` returned."""
+    """Parse a batch from a line that `encode_batch` returned."""
     return [_DECODERS[kind](fields) for kind, *fields in json.loads(data)]
 
 

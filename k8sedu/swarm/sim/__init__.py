@@ -19,7 +19,16 @@ from k8sedu.limits import MACHINES
 from k8sedu.sim.durations import Duration, override_duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.settings import Need, Reader, choice, instance, number, positive, switch, whole
+from k8sedu.sim.settings import (
+    Need,
+    Reader,
+    choice,
+    instance,
+    number,
+    positive,
+    switch,
+    whole_number_rule,
+)
 from k8sedu.swarm.errors import SwarmError
 from k8sedu.swarm.mode.service import Restart, Service, Spec
 from k8sedu.swarm.sim import classic, services
@@ -47,7 +56,7 @@ __all__ = [
 
 def _read_nodes(name: str, nodes: Any) -> Any:
     if isinstance(nodes, str) or not isinstance(nodes, Iterable):
-        return whole(1)(name, nodes)
+        return whole_number_rule(1)(name, nodes)
     return tuple(instance(Machine)(name, machine) for machine in nodes)
 
 
@@ -57,7 +66,7 @@ READER = Reader(
     **dict.fromkeys(("detect_ms", "refresh_ms", "prepare_ms", "start_ms"), number()),
     **dict.fromkeys(("removes_finished", "tells_states"), switch),
     mode=choice(("classic", "swarm")),
-    managers=whole(1),
+    managers=whole_number_rule(1),
     nodes=_read_nodes,
 )
 

@@ -24,7 +24,7 @@ BACKOFF_MS = (100, 1_000)
 REPLY_US = (400, 1_500)
 
 
-class Around(Protocol):
+class AgentContext(Protocol):
     """The parts of the cluster that a node uses."""
 
     env: simpy.Environment
@@ -55,7 +55,7 @@ class Container:
 class Agent:
     """One node."""
 
-    def __init__(self, name: str, around: Around, rng: Random) -> None:
+    def __init__(self, name: str, around: AgentContext, rng: Random) -> None:
         self.name = name
         self.around = around
         self.rng = rng

@@ -26,12 +26,15 @@ class Click(NamedTuple):
     target: str = ""
 
 
-def by_hand(
+def simulate_clicks(
     clicks: Sequence[Click], *, strategy: str = "spread", reschedules: bool = False, seed: int = 0
 ) -> Trace:
     """Simulate these clicks, one per second, and return the run.
 
-    >>> [step.detail.machine for step in by_hand([Click("small"), Click("small")]).where("place")]
+    >>> [
+    ...     step.detail.machine
+    ...     for step in simulate_clicks([Click("small"), Click("small")]).where("place")
+    ... ]
     ['m3', 'm4']
     """
     machines = [

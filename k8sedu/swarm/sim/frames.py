@@ -24,7 +24,7 @@ from k8sedu.trace import Frozen, freeze
 from k8sedu.workload.sim import Scribe
 
 
-class Seen(Protocol):
+class FrameSource(Protocol):
     """The objects that a frame shows."""
 
     replicas: Replicas
@@ -36,12 +36,12 @@ class Seen(Protocol):
 class Frames:
     """A builder for frames. It shares unchanged objects with the previous frame."""
 
-    def __init__(self, around: Seen) -> None:
+    def __init__(self, around: FrameSource) -> None:
         self.kept: dict[str, tuple[object, Frozen]] = {}
         """Key → an object and its frozen form."""
         self.mark(around)
 
-    def mark(self, around: Seen) -> None:
+    def mark(self, around: FrameSource) -> None:
         """Update the next frame to the current state."""
         if not around.scribe.recorder.frames:
             return

@@ -119,11 +119,11 @@ class Ledger:
         self.scribe.consider(name, other_nodes, chosen=chosen_node)
 
 
-def with_versions(jobs: dict[str, Job], versions: dict[str, int]) -> dict[str, Job]:
+def add_versioned_jobs(jobs: dict[str, Job], versions: dict[str, int]) -> dict[str, Job]:
     """Return the jobs for all possible versions: `web`, `web@2`, `web@3`.
 
     >>> from k8sedu.workload.resources import Resources
-    >>> list(with_versions({"web": Job("web", "ann", Resources())}, {"web": 2}))
+    >>> list(add_versioned_jobs({"web": Job("web", "ann", Resources())}, {"web": 2}))
     ['web', 'web@2', 'web@3']
     """
     all_jobs = dict(jobs)

@@ -32,14 +32,14 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
 from k8sedu.swarm.errors import SwarmError
-from k8sedu.swarm.mode.manager import Manager, without_noise
+from k8sedu.swarm.mode.manager import Manager, drop_no_op_changes
 from k8sedu.swarm.mode.service import Service
-from k8sedu.swarm.mode.store import Change, Node, Store, batches, read, written
+from k8sedu.swarm.mode.store import Change, Node, Store, batches, encode_batch, read
 from k8sedu.swarm.mode.task import STATES, Task
 from k8sedu.swarm.sim.agents import Agent
 from k8sedu.swarm.sim.classic import check_faults
 from k8sedu.swarm.sim.frames import Frames
-from k8sedu.swarm.sim.ledger import Ledger, with_versions
+from k8sedu.swarm.sim.ledger import Ledger, add_versioned_jobs
 from k8sedu.swarm.sim.orders import Order
 from k8sedu.trace import Trace
 from k8sedu.workload.cluster import Cluster
@@ -71,7 +71,7 @@ NO_LEADER = (
     " managers are online. Make sure more than half of the managers are online."
 )
 RETRY_US = 1_000_000
-TELL_US = (300, 1_000)
+ASSIGNMENT_DELAY_US = (300, 1_000)
 
 
 def settings(**more: Any) -> dict[str, Any]:
@@ -103,7 +103,9 @@ def jobs_of(orders: Iterable[Order], machines: tuple[Machine, ...]) -> dict[str,
             )
         if order.kind == "update":
             versions[order.target] = versions.get(order.target, 0) + 1
-    return with_versions(jobs, {name: count for name, count in versions.items() if name in jobs})
+    return add_versioned_jobs(
+        jobs, {name: count for name, count in versions.items() if name in jobs}
+    )
 
 
 def run(world: World, orders: list[Order], faults: tuple[Fault, ...], *, duration_ms: int) -> Trace:
@@ -208,7 +210,7 @@ class World:
             self.replicas.campaign(name)
         yield self.env.timeout(50_000)
         self.replicas.propose(
-            written([self._make_node(machine) for machine in self.machines.values()])
+            encode_batch([self._make_node(machine) for machine in self.machines.values()])
         )
 
     def _make_node(self, machine: Machine) -> Node:
@@ -232,12 +234,12 @@ class World:
         yield self.env.timeout(delay_us)
         if manager is None or manager is not self.manager or self.in_flight:
             return
-        changes = without_noise(manager.work(now_ms=self.now_ms), manager.store)
+        changes = drop_no_op_changes(manager.work(now_ms=self.now_ms), manager.store)
         self.verdicts |= {
             decision.task.task_id: decision.verdicts for decision in manager.decisions
         }
         if changes:
-            lines = [written(batch) for batch in batches(changes)]
+            lines = [encode_batch(batch) for batch in batches(changes)]
             self.in_flight = len(lines)
             for line in lines:
                 self.replicas.propose(line)
@@ -368,7 +370,7 @@ class World:
 
     def _send_assignment(self, task: Task) -> Any:
         """Send a task's desired state to its node."""
-        yield self.env.timeout(self.luck.randint(*TELL_US))
+        yield self.env.timeout(self.luck.randint(*ASSIGNMENT_DELAY_US))
         self.agents[task.node].told(self.seen[task.task_id])
 
     # -- reports of nodes --------------------------------------------------------------------------
@@ -409,7 +411,7 @@ class World:
                 yield self.env.timeout(RETRY_US)
                 continue
             try:
-                change = wish(order, manager.store)
+                change = compute_order_change(order, manager.store)
             except SwarmError as error:
                 self.note(
                     "order_refused",
@@ -467,7 +469,7 @@ class World:
         self.scribe.note(self.now_us, kind, actor, detail)
 
 
-def wish(order: Order, store: Store) -> Change:
+def compute_order_change(order: Order, store: Store) -> Change:
     """Return the service or node as it is after the command.
 
     Raises:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from k8sedu.language import Words, plural
 from k8sedu.swarm.mode.updater import PAUSED, ROLLED_BACK
-from k8sedu.text.templates import in_words
+from k8sedu.text.templates import translate_by_template
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common
 
@@ -172,7 +172,7 @@ def _make_node_caption(state: Words) -> Say:
 
 def _describe_update_status(detail: Frozen, actor: str) -> Words:
     english, chinese = STATUS[detail.status]
-    reason = in_words(detail.message, FAILURES) or Words("", "")
+    reason = translate_by_template(detail.message, FAILURES) or Words("", "")
     return Words(f"**{actor}: {english}**{reason.en}", f"**{actor}：{chinese}**{reason.zh}")
 
 

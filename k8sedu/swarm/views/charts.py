@@ -17,7 +17,7 @@ from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart_in_microseconds
 from k8sedu.swarm.mode.task import STATES
-from k8sedu.swarm.views.update import BANDS, ROLES, SHORT
+from k8sedu.swarm.views.update import ROLES, STATUS_COLORS, STATUS_LABELS
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.film import ScheduleError
@@ -78,11 +78,11 @@ def version_timeline(
         for number, step in enumerate(trace.where("update_status", actor=service)):
             ax.axvline(
                 step.time_us,
-                color=colour(BANDS[step.detail.status], theme),
+                color=colour(STATUS_COLORS[step.detail.status], theme),
                 linewidth=1.2,
                 linestyle=(0, (3, 3)),
             )
-            text = " " + SHORT[step.detail.status].in_(language)
+            text = " " + STATUS_LABELS[step.detail.status].in_(language)
             ax.text(
                 step.time_us,
                 top * (1.06 + 0.12 * (number % 2)),  # two heights, so that neighbors do not overlap

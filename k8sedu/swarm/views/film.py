@@ -27,10 +27,10 @@ from k8sedu.swarm.views.captions import caption
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.film import schedule_film
-from k8sedu.workload.views.overlay import FOOT, drawn_upon, expect_run_of, remark
+from k8sedu.workload.views.overlay import FOOTER_Y, add_overlay, draw_machine_note, expect_run_of
 from k8sedu.workload.views.scene import (
-    LETTERS,
-    MACHINES,
+    FONT_SIZE,
+    MAX_MACHINES,
     QUEUE_WIDTH,
     label_machines,
     machine_boxes,
@@ -57,7 +57,7 @@ def film(
     )
     marks = (*schedule.marks, *_build_marks(trace))
     jumps = (*schedule.jumps, *_build_jumps(schedule))
-    with_managers = drawn_upon(
+    with_managers = add_overlay(
         schedule,
         trace,
         lambda frame: (
@@ -85,7 +85,7 @@ def title_of(trace: Trace) -> Words:
 
 def _draw_swarm_mode(frame: Frozen) -> Iterator[Shape]:
     yield bold_text(
-        "managers/title", 8, FOOT - 14, Words("managers", "管理者（manager）"), size=LETTERS
+        "managers/title", 8, FOOTER_Y - 14, Words("managers", "管理者（manager）"), size=FONT_SIZE
     )
     managers = list(frame.more.managers.items())
     pitch = QUEUE_WIDTH / max(len(managers), 1)
@@ -93,7 +93,7 @@ def _draw_swarm_mode(frame: Frozen) -> Iterator[Shape]:
         x = 8 + pitch * (number + 0.5)
         radius = min(20.0, pitch / 2 - 3)
         yield from _draw_manager(
-            name, manager, x, FOOT + 38, radius, is_leader=name == frame.more.leader
+            name, manager, x, FOOTER_Y + 38, radius, is_leader=name == frame.more.leader
         )
     leader = frame.more.leader
     if not frame.more.quorum:
@@ -105,7 +105,7 @@ def _draw_swarm_mode(frame: Frozen) -> Iterator[Shape]:
     else:
         text = Words(f"{leader} leads", f"{leader} 领导")
         role = "muted"
-    yield body_text("managers/state", 8, FOOT + 80, text, size=LETTERS, fill=role)
+    yield body_text("managers/state", 8, FOOTER_Y + 80, text, size=FONT_SIZE, fill=role)
     yield from _draw_node_notes(frame)
 
 
@@ -140,7 +140,7 @@ def _draw_manager(
         x,
         y,
         number,
-        size=LETTERS,
+        size=FONT_SIZE,
         weight=600,
         fill=f"on:{role}" if is_leader else "ink",
         layer=2,
@@ -153,18 +153,18 @@ def _draw_node_notes(frame: Frozen) -> Iterator[Shape]:
     """Yield a note on each node that is drained or paused, and on each running node that the
     managers consider down or whose state they do not know.
     """
-    for name, box in machine_boxes(list(frame.machines)[:MACHINES]).items():
+    for name, box in machine_boxes(list(frame.machines)[:MAX_MACHINES]).items():
         node = frame.more.nodes.get(name)
         if node is None:
             continue
-        note = WORDS.get(node.availability)
+        note = NODE_NOTES.get(node.availability)
         if note is None and frame.machines[name].up:
-            note = WORDS.get(node.status)
+            note = NODE_NOTES.get(node.status)
         if note is not None:
-            yield from remark(f"node/{name}/state", box, note, "orange")
+            yield from draw_machine_note(f"node/{name}/state", box, note, "orange")
 
 
-WORDS = {
+NODE_NOTES = {
     "drain": Words("drained", "已腾空"),
     "pause": Words("paused", "已暂停"),
     "unknown": Words("unknown", "状态未知"),
@@ -178,16 +178,16 @@ WORDS = {
 def _draw_classic_swarm(frame: Frozen) -> Iterator[Shape]:
     swarm = frame.more
     title = Words("manager", "管理者（manager）")
-    yield bold_text("managers/title", 8, FOOT - 14, title, size=LETTERS)
+    yield bold_text("managers/title", 8, FOOTER_Y - 14, title, size=FONT_SIZE)
     fill, stroke = ("tint:blue", "blue") if swarm.manager else ("card", "grey")
-    box = Rect("manager", 8, FOOT, QUEUE_WIDTH, 48, r=8, fill=fill, stroke=stroke, width=2)
+    box = Rect("manager", 8, FOOTER_Y, QUEUE_WIDTH, 48, r=8, fill=fill, stroke=stroke, width=2)
     if not swarm.manager:
         yield replace(box, dashed=True)
         x = 8 + QUEUE_WIDTH / 2
-        y = FOOT + 24
+        y = FOOTER_Y + 24
         yield Icon("manager/cross", x, y, "cross", size=20, fill="muted", layer=2)
         note = Words("running tasks continue", "运行中的照常运行")
-        yield body_text("managers/state", 8, FOOT + 66, note, size=LETTERS)
+        yield body_text("managers/state", 8, FOOTER_Y + 66, note, size=FONT_SIZE)
     else:
         known_count = len(swarm.known)
         host_count = len(frame.machines)
@@ -196,8 +196,8 @@ def _draw_classic_swarm(frame: Frozen) -> Iterator[Shape]:
             f"已知 {known_count}/{host_count} 台主机",
         )
         rows = TextRow("strategy", swarm.strategy, 15, weight=600), TextRow("known", hosts_text, 34)
-        yield from named_box(box, *rows, size=LETTERS)
-    for name, machine in machine_boxes(list(frame.machines)[:MACHINES]).items():
+        yield from named_box(box, *rows, size=FONT_SIZE)
+    for name, machine in machine_boxes(list(frame.machines)[:MAX_MACHINES]).items():
         yield from _draw_host_notes(name, machine, frame)
 
 
@@ -207,7 +207,7 @@ def _draw_host_notes(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
     """
     host_record = frame.more.known.get(name)
     if host_record is not None:
-        x = box.x + 28 + text_width(label_machines(tuple(frame.machines))[name], LETTERS)
+        x = box.x + 28 + text_width(label_machines(tuple(frame.machines))[name], FONT_SIZE)
         yield Icon(
             f"host/{name}/eye",
             x,
@@ -231,7 +231,7 @@ def _draw_host_notes(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
     stopped = frame.more.stopped.get(name, 0)
     if stopped:
         text = Words(f"{stopped} stopped", f"{stopped} 个已停止")
-        yield from remark(f"host/{name}/stopped", box, text, "grey")
+        yield from draw_machine_note(f"host/{name}/stopped", box, text, "grey")
 
 
 # -- the scrubber ----------------------------------------------------------------------------------

@@ -38,9 +38,9 @@ TOP = 100.0
 BOTTOM = 350.0
 LINE_Y = 388.0
 ROLES = VERSION_COLORS
-LETTERS = 13.0
+FONT_SIZE = 13.0
 STEP_US = 1_000_000
-NODES = 7
+MAX_NODES = 7
 
 Point = tuple[float, float]
 
@@ -58,9 +58,9 @@ def mesh_film(
         SwarmError: a node does not exist.
         ScheduleError: there are no requests, or too many nodes for a picture.
     """
-    if not requests or len(mesh.nodes) > NODES:
+    if not requests or len(mesh.nodes) > MAX_NODES:
         problem = f"got {plural(len(requests), 'request')} and {plural(len(mesh.nodes), 'node')}"
-        raise ScheduleError(f"{problem}, expected at least 1 request and at most {NODES} nodes")
+        raise ScheduleError(f"{problem}, expected at least 1 request and at most {MAX_NODES} nodes")
     mesh_copy = mesh.copy()
     answer_counts = dict[str, int]()
     frames = list[Frame]()
@@ -241,7 +241,7 @@ def _locate_hops(mesh: Mesh) -> dict[str, Point]:
 
 def _draw_client(mesh: Mesh) -> Iterator[Shape]:
     yield Icon("client", WIDTH / 2 - 12, CLIENT_Y, "person", size=28, fill="ink")
-    yield muted_text("client/address", WIDTH / 2 + 12, CLIENT_Y, mesh.client, size=LETTERS)
+    yield muted_text("client/address", WIDTH / 2 + 12, CLIENT_Y, mesh.client, size=FONT_SIZE)
 
 
 def _draw_ingress_network(mesh: Mesh) -> Iterator[Shape]:
@@ -263,7 +263,7 @@ def _draw_ingress_network(mesh: Mesh) -> Iterator[Shape]:
         layer=1,
     )
     text = Words("ingress network (VXLAN)", "ingress 网络（VXLAN）")
-    yield muted_text("ingress/text", left + 14, INGRESS_Y + 30, text, size=LETTERS, layer=3)
+    yield muted_text("ingress/text", left + 14, INGRESS_Y + 30, text, size=FONT_SIZE, layer=3)
 
 
 def _draw_nodes_and_tasks(mesh: Mesh, answer_counts: dict[str, int]) -> Iterator[Shape]:
@@ -278,7 +278,7 @@ def _draw_nodes_and_tasks(mesh: Mesh, answer_counts: dict[str, int]) -> Iterator
             x,
             y + 28,
             Words(f"{count} answered", f"应答 {count} 次"),
-            size=LETTERS,
+            size=FONT_SIZE,
             fill="muted",
             layer=4,
         )
@@ -315,7 +315,7 @@ def _draw_node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) ->
         port_bounds = left + 2, TOP - 11, port_width - 4, 22
         port_box = Rect(f"{shape_id}/port/{port}", *port_bounds, r=11, fill=role, layer=4)
         port_row = TextRow("text", f":{port}", weight=600, fill=f"on:{role}")
-        yield from named_box(port_box, port_row, size=LETTERS)
+        yield from named_box(port_box, port_row, size=FONT_SIZE)
     middle = x + width / 2
     yield Line(f"{shape_id}/way", middle, TOP + 52, middle, INGRESS_Y - 17, layer=1)
 

@@ -10,8 +10,22 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.animation.lecture import HEIGHT, beginning, halo_box, lecture, picture, value
-from k8sedu.stage.animation.lecture_packet import CARD_H, CARD_W, CARD_Y, CLIENT_X, client, way
+from k8sedu.stage.animation.lecture import (
+    HEIGHT,
+    draw_value_box,
+    halo_box,
+    lecture,
+    picture,
+    shorten_to_bold_part,
+)
+from k8sedu.stage.animation.lecture_packet import (
+    CARD_H,
+    CARD_W,
+    CARD_Y,
+    CLIENT_X,
+    client,
+    draw_path_segment,
+)
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.layout.text_styles import body_text, bold_right
@@ -19,12 +33,12 @@ from k8sedu.stage.scenes.shapes import Rect, Shape
 from k8sedu.swarm.mode.mesh import Mesh, Route
 
 LEFT = 385.0
-WIDE = 870.0
+NODE_WIDTH = 870.0
 PORT_X = 400.0
 PORT_W = 170.0
 TASK_X = 690.0
 TASK_W = 132.0
-MOST_TASKS = 3
+MAX_TASKS = 3
 STEP_US = 1_000_000
 PARTS: dict[str, Role] = {
     "ask": "line",
@@ -81,7 +95,7 @@ def _write_caption(route: Route, kind: str, request_index: int) -> Words:
             f"**客户端访问 {entry_node}。**服务在那里运行吗？",
         )
     if backend is None:
-        return beginning(route.hops[-1].says)
+        return shorten_to_bold_part(route.hops[-1].says)
     if kind == "answer":
         return Words(
             f"**The reply comes from {entry_node}.** The client sees no other node.",
@@ -132,7 +146,7 @@ def _draw_slide(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
             yield halo_box("halo", (x, task_y - 27, TASK_W, 54), "blue")
     for name, start, end in arrows:
         tail, head = (end, start) if kind == "answer" else (start, end)
-        yield way(name, tail, head, role=role)
+        yield draw_path_segment(name, tail, head, role=role)
 
 
 def _find_published_port(mesh: Mesh, route: Route) -> int:
@@ -149,7 +163,7 @@ def _list_node_tasks(mesh: Mesh, node: str) -> list[str]:
         for backend in published.backends
         if backend.node == node
     ]
-    return list(dict.fromkeys(names))[:MOST_TASKS]
+    return list(dict.fromkeys(names))[:MAX_TASKS]
 
 
 def _find_backend_column(mesh: Mesh, route: Route) -> int | None:
@@ -170,7 +184,7 @@ def _draw_node(
         shape_id,
         LEFT,
         y - height / 2,
-        WIDE,
+        NODE_WIDTH,
         height,
         r=16,
         fill="card",
@@ -181,12 +195,17 @@ def _draw_node(
     )
     labels = label_mesh(mesh)
     yield bold_right(
-        f"{shape_id}/name", LEFT + WIDE - 14, y, labels[name], size=30, label=labels.tooltip(name)
+        f"{shape_id}/name",
+        LEFT + NODE_WIDTH - 14,
+        y,
+        labels[name],
+        size=30,
+        label=labels.tooltip(name),
     )
     if is_down:
         yield body_text(f"{shape_id}/down", TASK_X, y, Words("failed", "已失效"), size=28)
         return
-    yield value(
+    yield draw_value_box(
         f"{shape_id}/port",
         (PORT_X + PORT_W / 2, y),
         PORT_W,
@@ -196,4 +215,6 @@ def _draw_node(
     )
     for number, task in enumerate(_list_node_tasks(mesh, name)):
         center = (TASK_X + (TASK_W + 8) * number + TASK_W / 2, y)
-        yield value(f"task/{task}", center, TASK_W, labels[task], role="blue", is_settled=True)
+        yield draw_value_box(
+            f"task/{task}", center, TASK_W, labels[task], role="blue", is_settled=True
+        )

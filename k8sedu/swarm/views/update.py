@@ -36,7 +36,7 @@ LEFT = 98.0
 TOP = 58.0
 ROWS = 12
 COLUMNS = 3
-PANEL = 640.0
+PANEL_X = 640.0
 LETTERS = 12.0
 ROLES = VERSION_COLORS
 KINDS = (
@@ -209,7 +209,11 @@ def _build_status_bands(steps: list[Step], service: str) -> Iterator[Band]:
     end_times_us = [*(time_us for time_us, _ in changes[1:]), steps[-1].time_us]
     for (start_us, status), end_us in zip(changes, end_times_us, strict=True):
         yield Band(
-            start_us, end_us, SHORT[status], BANDS[status], faint=status.endswith("completed")
+            start_us,
+            end_us,
+            STATUS_LABELS[status],
+            STATUS_COLORS[status],
+            faint=status.endswith("completed"),
         )
 
 
@@ -222,7 +226,7 @@ def _choose_version_color(version: int) -> str:
 
 def _locate_column(number: int, count: int) -> tuple[float, float]:
     """Return the left edge and width of a version's column."""
-    width = (PANEL - 30 - LEFT) / max(count, 2)
+    width = (PANEL_X - 30 - LEFT) / max(count, 2)
     return LEFT + width * number, width - 14
 
 
@@ -259,7 +263,7 @@ def _draw_slot_rows(
             f"slot/{name}", 12, y + height / 2, labels[name], label=labels.tooltip(name)
         )
         yield Line(
-            f"slot/{name}/line", 12, y + height, PANEL - 40, y + height, stroke="line", width=1
+            f"slot/{name}/line", 12, y + height, PANEL_X - 40, y + height, stroke="line", width=1
         )
         for number, version in enumerate(versions):
             cell_tasks = [
@@ -270,10 +274,12 @@ def _draw_slot_rows(
             if cell_tasks:
                 x, width = _locate_column(number, len(versions))
                 newest_id, newest = cell_tasks[-1]
-                yield from _draw_pill(pill(newest_id, newest, frame), x, y + 5, width, height - 10)
+                yield from _draw_pill(
+                    choose_task_style(newest_id, newest, frame), x, y + 5, width, height - 10
+                )
 
 
-def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
+def choose_task_style(task_id: str, task: Frozen, frame: Frozen) -> Pill:
     """Return how a task is drawn, which depends on its actual and its desired state."""
     node_label = label_nodes(frame)[task.node] or "–"
     role = _choose_version_color(task.version)
@@ -293,7 +299,8 @@ def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
         )
     if STATES[task.state] > STATES["running"]:
         ended = Words(
-            f"{node_label} {task.state}", f"{node_label} {ENDED.get(task.state, task.state)}"
+            f"{node_label} {task.state}",
+            f"{node_label} {FINAL_STATES_ZH.get(task.state, task.state)}",
         )
         return Pill(task_id, "grey", ended, is_full=False, is_dashed=True)
     if task.state == "running":
@@ -306,7 +313,7 @@ def pill(task_id: str, task: Frozen, frame: Frozen) -> Pill:
             is_full=not is_stopping,
             is_dashed=False,
         )
-    state_text = Words(task.state, UNDER_WAY.get(task.state, task.state))
+    state_text = Words(task.state, STARTING_STATES_ZH.get(task.state, task.state))
     return Pill(
         task_id,
         role,
@@ -357,8 +364,8 @@ def _draw_panel(
     service = frame.more.services.get(name)
     if service is None:
         return
-    role = BANDS.get(service.status, "grey")
-    status_text = SHORT.get(service.status, Words("no update", "没有更新"))
+    role = STATUS_COLORS.get(service.status, "grey")
+    status_text = STATUS_LABELS.get(service.status, Words("no update", "没有更新"))
     failed = str(sum(task.state in {"failed", "rejected"} for _, task in tasks))
     target = Words(
         f"{service.replicas} × version {service.version}",
@@ -378,9 +385,9 @@ def _draw_panel(
         top = 160 + 28 * number
         rows.append(TextRow(f"line/{number}", label, top, left=16, fill="muted"))
         rows.append(TextRow(f"line/{number}/value", value, top, right=16, weight=600))
-    panel_bounds = PANEL, 12, WIDTH - PANEL - 8, 246
+    panel_bounds = PANEL_X, 12, WIDTH - PANEL_X - 8, 246
     yield from named_box(Rect("panel", *panel_bounds, r=8, fill="card", stroke="line"), *rows)
-    status_bounds = PANEL + 16, 54, WIDTH - PANEL - 40, 28
+    status_bounds = PANEL_X + 16, 54, WIDTH - PANEL_X - 40, 28
     status = Rect(
         "panel/status", *status_bounds, r=14, fill=f"tint:{role}", stroke=role, width=2, layer=1
     )
@@ -394,8 +401,8 @@ def _draw_running_bar(
     """Yield the running tasks as a bar in the colors of their versions; the outline shows the
     desired number.
     """
-    x = PANEL + 16
-    width = WIDTH - PANEL - 40
+    x = PANEL_X + 16
+    width = WIDTH - PANEL_X - 40
     desired = max(
         service.replicas if service.mode == "replicated" else len({task.node for _, task in tasks}),
         1,
@@ -423,7 +430,7 @@ def _draw_running_bar(
         left += task_width * count
 
 
-SHORT = {
+STATUS_LABELS = {
     "updating": Words("updating", "更新中"),
     "paused": Words("paused", "已暂停"),
     "completed": Words("completed", "已完成"),
@@ -431,7 +438,7 @@ SHORT = {
     "rollback_paused": Words("rollback paused", "回滚暂停"),
     "rollback_completed": Words("rolled back", "已回滚"),
 }
-BANDS = {
+STATUS_COLORS = {
     "updating": "blue",
     "paused": "vermillion",
     "completed": "green",
@@ -439,8 +446,8 @@ BANDS = {
     "rollback_paused": "vermillion",
     "rollback_completed": "green",
 }
-ENDED = {"shutdown": "已关闭", "complete": "已完成", "orphaned": "成为孤儿"}
-UNDER_WAY = {
+FINAL_STATES_ZH = {"shutdown": "已关闭", "complete": "已完成", "orphaned": "成为孤儿"}
+STARTING_STATES_ZH = {
     "new": "新建",
     "pending": "等待节点",
     "assigned": "已分配",

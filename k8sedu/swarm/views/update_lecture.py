@@ -13,10 +13,10 @@ from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     WIDTH,
-    beginning,
     halo_box,
     lecture,
     picture,
+    shorten_to_bold_part,
     tally,
 )
 from k8sedu.stage.animation.story import Point, choose_steps
@@ -32,9 +32,9 @@ from k8sedu.workload.views.points import (
 from k8sedu.workload.views.scene import label_machines
 
 ROLES = VERSION_COLORS
-MOST_SLOTS = 10
+MAX_SLOTS = 10
 TOP = 100.0
-HIGH = 240.0
+BOX_HEIGHT = 240.0
 Slot = tuple[int, str]
 STATUS = {
     "updating": Words("**The update begins,** slot by slot.", "**更新开始，**一个槽位接一个。"),
@@ -57,7 +57,7 @@ def update_lecture(steps: Sequence[Step], service: str, title: str | Words) -> D
     tasks = [
         task for step in framed_steps for task in _list_service_tasks(step.expect_frame(), service)
     ]
-    slots = sorted({_find_slot(task) for task in tasks})[:MOST_SLOTS]
+    slots = sorted({_find_slot(task) for task in tasks})[:MAX_SLOTS]
     points = choose_update_steps(framed_steps, service)
     frames = [
         _build_frame(framed_steps[point.place], service, slots, point.full_caption)
@@ -77,7 +77,7 @@ def choose_update_steps(steps: Sequence[Step], service: str) -> list[Point]:
             points.append(Point(position, "outcome", _describe_outcome(step), topic))
         # The state of a task already shows its placement and its failure.
         elif kind not in {"place", "fail"} and (role := find_role(kind)):
-            points.append(Point(position, role, beginning(caption(step)), kind))
+            points.append(Point(position, role, shorten_to_bold_part(caption(step)), kind))
     return choose_steps(
         [*points, Point(len(steps) - 1, "ending", _describe_end(steps[-1], service))]
     )
@@ -169,7 +169,7 @@ def _draw_slide(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Sha
     if step.kind == "task_state" and step.detail.id in frame.more.tasks:
         changed_task = frame.more.tasks[step.detail.id]  # its replacement may exist already
         newest[_find_slot(changed_task)] = changed_task
-    total = min(len(slots), MOST_SLOTS)
+    total = min(len(slots), MAX_SLOTS)
     running = 0
     labels = label_nodes(frame)
     if pitch < 180:  # the columns of a global service are narrower than a machine's box
@@ -194,7 +194,7 @@ def _draw_slide(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Sha
             role = (
                 _choose_version_color(task) if _classify_step(step) == "running" else "vermillion"
             )
-            yield halo_box("halo", (x - box_width / 2, TOP, box_width, HIGH), role)
+            yield halo_box("halo", (x - box_width / 2, TOP, box_width, BOX_HEIGHT), role)
     summary = Words(f"{running} of {total} running", f"{total} 个中有 {running} 个在运行")
     yield from tally("running", (WIDTH / 2, 460), (running, total), summary, role="green")
 
@@ -216,7 +216,7 @@ def _draw_task(shape_id: str, task: Frozen, x: float, width: float) -> Iterator[
         x - width / 2,
         TOP,
         width,
-        HIGH,
+        BOX_HEIGHT,
         r=16,
         fill=role if is_running else f"tint:{role}",
         stroke=role,

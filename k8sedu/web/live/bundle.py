@@ -25,7 +25,13 @@ from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.loading.library import LIBRARY, TEACHING_TOOLS
-from k8sedu.web.live.bytecode import archive, compiled, replaced, unpacked, without_comments
+from k8sedu.web.live.bytecode import (
+    compile_modules,
+    pack_archive,
+    strip_comments,
+    substitute_bytecode,
+    unpack_archive,
+)
 from k8sedu.web.live.pyodide import FILES, pyodide
 
 NAME = "python.js"
@@ -38,7 +44,7 @@ USES_KUBE = re.compile(
 )
 """Matches names in a page's recipes or code that require the second script."""
 PACKAGES = ("simpy", "traitlets", "yaml")
-KEPT = (
+EXTRA_FILES = (
     "markup/__init__.py",
     "markup/needed.py",
     "web/__init__.py",
@@ -76,24 +82,29 @@ def write_python(
     """
     folder.mkdir(parents=True, exist_ok=True)
     for name, script in scripts(pyodide_folder, compiling=compiling).items():
-        if not page or name in asked(page) or (folder / name).exists():
+        if not page or name in list_loaded_scripts(page) or (folder / name).exists():
             write_whole(folder / name, script)
     return folder / NAME
 
 
-def wanted(page: str, python: str) -> list[str]:
+def list_required_scripts(page: str, python: str) -> list[str]:
     """Return the scripts that a page needs, relative to the page.
 
-    >>> wanted("raft.lab()", "../python.js"), wanted("kube.lab()", "../python.js")
+    >>> (
+    ...     list_required_scripts("raft.lab()", "../python.js"),
+    ...     list_required_scripts("kube.lab()", "../python.js"),
+    ... )
     (['../python.js'], ['../python.js', '../python-kube.js'])
     """
     return [python, python.replace(NAME, KUBE)] if USES_KUBE.search(page) else [python]
 
 
-def asked(page: str) -> list[str]:
+def list_loaded_scripts(page: str) -> list[str]:
     """Return the scripts that a finished page loads.
 
-    >>> asked('<script id="k8sedu-player" type="module" data-python="python.js python-kube.js">')
+    >>> list_loaded_scripts(
+    ...     '<script id="k8sedu-player" type="module" data-python="python.js python-kube.js">'
+    ... )
     ['python.js', 'python-kube.js']
     """
     return " ".join(re.findall(r'<script [^>]*data-python="([^"]*)"', page)).split()
@@ -105,15 +116,17 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
     runtime = pyodide(pyodide_folder)
     package_sources = {name: shrink_chart_module(name, data) for name, data in sources()}
     modules = package_sources | task_sources() | numpy_of(runtime["numpy.whl"])
-    stdlib = unpacked(runtime["python_stdlib.zip"]) | _read_top_level_module("sitecustomize.py")
-    runtime |= {"python_stdlib.zip": archive(stdlib)}
-    bytecode = compiled(runtime, modules) if compiling else {}
-    stdlib_archive = archive(without_comments(replaced(stdlib, bytecode)))
+    stdlib = unpack_archive(runtime["python_stdlib.zip"]) | _read_top_level_module(
+        "sitecustomize.py"
+    )
+    runtime |= {"python_stdlib.zip": pack_archive(stdlib)}
+    bytecode = compile_modules(runtime, modules) if compiling else {}
+    stdlib_archive = pack_archive(strip_comments(substitute_bytecode(stdlib, bytecode)))
     # A page cannot load other files, so the lock file must not list any packages.
     lock = json.dumps(json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}).encode()
     common_modules = {}
     kube_modules = {}
-    for name, data in replaced(modules, bytecode).items():
+    for name, data in substitute_bytecode(modules, bytecode).items():
         if ONLY_KUBE.match(name):
             kube_modules[name] = data
         else:
@@ -122,13 +135,11 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
         "pyodide-lock.json": lock,
         "python_stdlib.zip": stdlib_archive,
     }
-    license_script = (
-        f"window.k8seduLicences = {_quote_for_javascript(licences(runtime['numpy.whl']))};\n"
-    )
+    license_script = f"window.k8seduLicences = {_quote_for_javascript(collect_licenses(runtime['numpy.whl']))};\n"
     return {
         NAME: license_script
-        + _pack_into_script(runtime_files | {"k8sedu.zip": archive(common_modules)}),
-        KUBE: _pack_into_script({"kube.zip": archive(kube_modules)}),
+        + _pack_into_script(runtime_files | {"k8sedu.zip": pack_archive(common_modules)}),
+        KUBE: _pack_into_script({"kube.zip": pack_archive(kube_modules)}),
     }
 
 
@@ -150,7 +161,7 @@ def _pack_into_script(parts: Mapping[str, bytes]) -> str:
     return f"Object.assign((window.k8seduPython ??= {{}}), {json.dumps(packed)});\n"
 
 
-def licences(wheel: bytes) -> str:
+def collect_licenses(wheel: bytes) -> str:
     """Return the licenses of the included packages; NumPy's own wheel contains its licenses."""
     with zipfile.ZipFile(io.BytesIO(wheel)) as wheel_file:
         names = [name for name in wheel_file.namelist() if ".dist-info/licenses/" in name]
@@ -235,4 +246,4 @@ def _locate_package(package: str) -> Path:
 def _is_bundled(package: str, name: str) -> bool:
     if "tests/" in name:
         return False
-    return package != "k8sedu" or name in KEPT or name.partition("/")[0] in LIBRARY
+    return package != "k8sedu" or name in EXTRA_FILES or name.partition("/")[0] in LIBRARY

@@ -19,7 +19,7 @@ from pathlib import Path
 from k8sedu.web.live.pyodide import PyodideError
 
 DATE = (1980, 1, 1, 0, 0, 0)
-PATIENCE_S = 600
+TIMEOUT_S = 600
 COMMENT = re.compile(
     rb"(?P<kept>\A(?:#[^\n]*\n|\n)+"
     rb"""|(?P<quote>"{3}|'{3}|"|')(?:\\.|[^\\])*?(?P=quote))"""
@@ -29,7 +29,7 @@ COMMENT = re.compile(
 """Matches a comment, or what must be `kept`: the comments that open a file, or a string."""
 
 
-def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict[str, bytes]:
+def compile_modules(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return the bytecode of the modules that laboratories load, by path: `json/decoder.pyc`.
     Return nothing if Node.js cannot run Pyodide.
 
@@ -46,7 +46,7 @@ def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         script = (files("k8sedu.web.live") / "compile.mjs").read_bytes()
-        inputs = {**runtime, "compile.mjs": script, "modules.zip": archive(modules)}
+        inputs = {**runtime, "compile.mjs": script, "modules.zip": pack_archive(modules)}
         for file, data in inputs.items():
             (folder / file).write_bytes(data)
         try:
@@ -55,22 +55,24 @@ def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict
                 cwd=folder,
                 capture_output=True,
                 check=True,
-                timeout=PATIENCE_S,
+                timeout=TIMEOUT_S,
             )
         except subprocess.TimeoutExpired:
             raise PyodideError(
-                f"Node.js took more than {PATIENCE_S} s to compile Python for the page; try again"
+                f"Node.js took more than {TIMEOUT_S} s to compile Python for the page; try again"
                 " when the computer is less busy"
             ) from None
         except subprocess.SubprocessError:  # an old Node.js
             return {}
-        return unpacked((folder / "bytecode.zip").read_bytes())
+        return unpack_archive((folder / "bytecode.zip").read_bytes())
 
 
-def replaced(modules: Mapping[str, bytes], bytecode: Mapping[str, bytes]) -> dict[str, bytes]:
+def substitute_bytecode(
+    modules: Mapping[str, bytes], bytecode: Mapping[str, bytes]
+) -> dict[str, bytes]:
     """Replace each module with its bytecode, if there is any.
 
-    >>> replaced({"a.py": b"1", "b.py": b"2"}, {"b.pyc": b"code"})
+    >>> substitute_bytecode({"a.py": b"1", "b.py": b"2"}, {"b.pyc": b"code"})
     {'a.py': b'1', 'b.pyc': b'code'}
     """
     return {
@@ -79,10 +81,10 @@ def replaced(modules: Mapping[str, bytes], bytecode: Mapping[str, bytes]) -> dic
     }
 
 
-def without_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
+def strip_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
     r"""Remove the comments from source files. Line numbers and opening notices stay.
 
-    >>> without_comments({"a.py": b"# License\nsign = '#'  # why\n"})
+    >>> strip_comments({"a.py": b"# License\nsign = '#'  # why\n"})
     {'a.py': b"# License\nsign = '#'\n"}
     """
     return {
@@ -91,17 +93,17 @@ def without_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
     }
 
 
-def archive(found: Mapping[str, bytes]) -> bytes:
+def pack_archive(contents: Mapping[str, bytes]) -> bytes:
     """Return the files as an archive. The same files always give the same bytes."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as zip_file:
         # Files of one type compress better side by side.
-        for name in sorted(found, key=lambda name: name.rpartition(".")[2]):
-            zip_file.writestr(zipfile.ZipInfo(name, DATE), found[name])
+        for name in sorted(contents, key=lambda name: name.rpartition(".")[2]):
+            zip_file.writestr(zipfile.ZipInfo(name, DATE), contents[name])
     return buffer.getvalue()
 
 
-def unpacked(data: bytes) -> dict[str, bytes]:
+def unpack_archive(data: bytes) -> dict[str, bytes]:
     """Return the files of an archive, by path."""
     with zipfile.ZipFile(io.BytesIO(data)) as zip_file:
         return {name: zip_file.read(name) for name in zip_file.namelist()}

@@ -24,16 +24,16 @@ from k8sedu.errors import K8sEduError
 from k8sedu.language import Words, language
 from k8sedu.loading.lazy import public_names
 from k8sedu.markup.needed import free_names, lines_for
-from k8sedu.web.live.limits import FILES, JUPYTER, MODULES, CellError, cannot
+from k8sedu.web.live.limits import FILES, JUPYTER, MODULES, CellError, describe_page_limit
 
 CELL = "<cell>"
 LESSON = "<lesson>"
-EVERY_S = 0.1
+SEND_INTERVAL_S = 0.1
 """Interval at which printed text is sent to the page."""
-MOST = 100_000
+MAX_OUTPUT_LENGTH = 100_000
 """Maximum number of characters that a cell can print."""
 
-PLACE = {
+LOCATION_TEMPLATES = {
     CELL: Words("line {}: {}", "第 {} 行：{}"),
     LESSON: Words("in the lesson, line {}: {}", "课文中第 {} 行：{}"),
 }
@@ -45,7 +45,7 @@ TOO_MUCH = Words(
     "the cell printed more than {:,} characters and was stopped",
     "单元格输出超过 {:,} 个字符，已停止",
 )
-ABOUT = {
+ERROR_EXPLANATIONS_ZH = {
     IndentationError: "缩进不对",
     SyntaxError: "语法错误",
     NameError: "名称未定义",
@@ -97,14 +97,14 @@ def run(
 
 def report(compute: Callable[[], object], show: Show) -> bool:
     """Show what a function prints, returns, raises and writes. Return whether it has succeeded."""
-    stdout = Printed(show)
+    stdout = PageStdout(show)
     with TemporaryDirectory() as folder, chdir(folder):
         try:
             with redirect_stdout(stdout):
                 value = compute()
-                output = None if value is None else form(value)
+                output = None if value is None else choose_display_form(value)
         except BaseException as error:  # every mistake of a reader is reported in one sentence
-            output = "error", sentence(error)
+            output = "error", describe_cell_error(error)
         stdout.give()
         if output:
             show(*output)
@@ -113,15 +113,15 @@ def report(compute: Callable[[], object], show: Show) -> bool:
     return output is None or output[0] != "error"
 
 
-def names_for(
-    wanted: set[str], lesson: Iterable[str], known: Mapping[str, Callable[[], object]]
+def build_namespace(
+    required_names: set[str], lesson: Iterable[str], providers: Mapping[str, Callable[[], object]]
 ) -> dict[str, Any]:
     """Run the lines of the lesson that define some names, and return all that they define."""
-    statements, missing = lines_for(wanted, lesson)
+    statements, missing = lines_for(required_names, lesson)
     namespace = {
-        name: known[name]() if name in known else getattr(k8sedu, name)
+        name: providers[name]() if name in providers else getattr(k8sedu, name)
         for name in missing
-        if name in {*known, *public_names(k8sedu)}
+        if name in {*providers, *public_names(k8sedu)}
     }
     namespace["__name__"] = "__main__"
     exec(compile(ast.Module(statements, []), LESSON, "exec"), namespace)
@@ -133,7 +133,7 @@ def _evaluate_cell(
 ) -> object:
     """Return the value of the last line, or None."""
     body = ast.parse(source, CELL).body
-    namespace = names_for(free_names(body), lesson, providers)
+    namespace = build_namespace(free_names(body), lesson, providers)
     shows_value = body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
     last = body.pop() if shows_value else None
     exec(compile(ast.Module(body, []), CELL, "exec"), namespace)
@@ -142,7 +142,7 @@ def _evaluate_cell(
     return None
 
 
-def form(value: object) -> tuple[str, Any]:
+def choose_display_form(value: object) -> tuple[str, Any]:
     """Return how a page shows a value: as a film, as a table if it has an HTML representation,
     otherwise as text.
     """
@@ -158,15 +158,15 @@ def form(value: object) -> tuple[str, Any]:
     return ("table", html) if html and "<table" in html else ("text", repr(value))
 
 
-def sentence(error: BaseException) -> str:
+def describe_cell_error(error: BaseException) -> str:
     """Describe an error and its position in one line.
 
-    >>> sentence(ModuleNotFoundError("No module named 'pandas'", name="pandas"))
+    >>> describe_cell_error(ModuleNotFoundError("No module named 'pandas'", name="pandas"))
     'this needs pandas, which is not available in a page; it works in the notebook: k8sedu lab'
     """
     file, line = _locate_error(error)
     message = _explain_error(error)
-    return PLACE[file].in_().format(line, message) if line else message
+    return LOCATION_TEMPLATES[file].in_().format(line, message) if line else message
 
 
 def _explain_error(error: BaseException) -> str:
@@ -177,16 +177,18 @@ def _explain_error(error: BaseException) -> str:
         return str(error)
     if isinstance(error, ModuleNotFoundError) and error.name:
         if error.name in MODULES:
-            return cannot(MODULES[error.name])
+            return describe_page_limit(MODULES[error.name])
         package = error.name.partition(".")[0]
         return MISSING.in_().format(error.name if package.startswith("k8sedu") else package)
     if isinstance(error, FileNotFoundError):
-        return cannot(FILES)
+        return describe_page_limit(FILES)
     if isinstance(error, SyntaxError) and (error.text or "").strip().startswith(("%", "!", "?")):
-        return cannot(JUPYTER)
+        return describe_page_limit(JUPYTER)
     detail = error.msg if isinstance(error, SyntaxError) else error
     python_message = f"{type(error).__name__}: {detail}".removesuffix(": ")
-    explanation = next((text for kind, text in ABOUT.items() if isinstance(error, kind)), "")
+    explanation = next(
+        (text for kind, text in ERROR_EXPLANATIONS_ZH.items() if isinstance(error, kind)), ""
+    )
     return (
         f"{explanation}（{python_message}）"
         if explanation and language() == "zh"
@@ -201,13 +203,13 @@ def _locate_error(error: BaseException) -> tuple[str, int | None]:
     location: tuple[str, int | None] = (CELL, None)
     traceback = error.__traceback__
     while traceback is not None:
-        if traceback.tb_frame.f_code.co_filename in PLACE:
+        if traceback.tb_frame.f_code.co_filename in LOCATION_TEMPLATES:
             location = (traceback.tb_frame.f_code.co_filename, traceback.tb_lineno)
         traceback = traceback.tb_next
     return location
 
 
-class Printed(io.TextIOBase):
+class PageStdout(io.TextIOBase):
     """Sends printed text to the page in larger pieces, up to a limit."""
 
     def __init__(self, show: Show) -> None:
@@ -225,11 +227,11 @@ class Printed(io.TextIOBase):
         Raises:
             CellError: the text is longer than a page can show.
         """
-        self.waiting += text[: MOST - self.length]
+        self.waiting += text[: MAX_OUTPUT_LENGTH - self.length]
         self.length += len(text)
-        if self.length > MOST:
-            raise CellError(TOO_MUCH.in_(language()).format(MOST))
-        if time.monotonic() - self.given_s > EVERY_S:
+        if self.length > MAX_OUTPUT_LENGTH:
+            raise CellError(TOO_MUCH.in_(language()).format(MAX_OUTPUT_LENGTH))
+        if time.monotonic() - self.given_s > SEND_INTERVAL_S:
             self.give()
         return len(text)
 

@@ -15,13 +15,13 @@ from importlib import import_module
 from importlib.util import MAGIC_NUMBER
 
 from k8sedu.stage.browser.encoding import encode
-from k8sedu.web.live.laboratories import LABORATORIES, follow
+from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 
 
 def write(path: str) -> None:
     """Write an archive with the bytecode of all modules that laboratories load."""
     for laboratory in LABORATORIES:
-        encode(follow(json.dumps([laboratory, [], {}, "en", []])).film)
+        encode(open_from_recipe(json.dumps([laboratory, [], {}, "en", []])).film)
     import_module("k8sedu.web.live.tasks")
     with zipfile.ZipFile(path, "w") as archive:
         for name, data in sorted(_compile_loaded_modules()):

@@ -12,14 +12,14 @@ from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
-from k8sedu.language import in_language, language
+from k8sedu.language import language, localize
 from k8sedu.stage.widgets.explore import Explorer
-from k8sedu.web.live.bundle import NAME, scripts, wanted
+from k8sedu.web.live.bundle import NAME, list_required_scripts, scripts
 from k8sedu.web.live.examples import example_for
 from k8sedu.web.live.laboratories import LABORATORIES, RecipeError
-from k8sedu.web.live.markup import LIVE, alive, cell
-from k8sedu.web.pages.outputs import of_bundle
-from k8sedu.web.pages.page import whole
+from k8sedu.web.live.markup import LIVE, cell, make_live
+from k8sedu.web.pages.outputs import render_mime_bundle
+from k8sedu.web.pages.page import render_full_page
 
 
 def save(
@@ -50,8 +50,8 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
         RecipeError: a page cannot open this laboratory.
         PyodideError: Pyodide is not available.
     """
-    output = of_bundle({"text/html": laboratory.page_part(beside=True)}, {})
-    film = alive(output.html, output.recipe)
+    output = render_mime_bundle({"text/html": laboratory.page_part(beside=True)}, {})
+    film = make_live(output.html, output.recipe)
     if LIVE not in film:
         raise RecipeError(
             f"a page cannot open {laboratory!r}, expected one of {', '.join(LABORATORIES)}; its own"
@@ -60,9 +60,9 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
     film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
     page_language = laboratory.film.language or language()
     title = laboratory.film.title
-    title = in_language(title, page_language)
+    title = localize(title, page_language)
     code = cell(example_for(json.loads(output.recipe)[0]))
-    page = whole(
+    page = render_full_page(
         f'<main><div class="film">{film}</div>{code}</main>',
         title=title,
         language=page_language,
@@ -71,5 +71,7 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
     head, closing_tag, tail = page.rpartition("</body>")
     # Compiling bytecode would delay the click on "save".
     python = scripts(pyodide_folder, compiling=False)
-    script_tags = "".join(f"<script>{python[name]}</script>" for name in wanted(film + code, NAME))
+    script_tags = "".join(
+        f"<script>{python[name]}</script>" for name in list_required_scripts(film + code, NAME)
+    )
     return f"{head}{script_tags}{closing_tag}{tail}"

@@ -19,7 +19,7 @@ from importlib import import_module
 from typing import Any, TypeAlias, cast
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import language
 from k8sedu.stage.widgets.explore import START_AS_BEFORE, Event, Explorer, Recipe
 from k8sedu.web.live.cells import run
@@ -46,7 +46,7 @@ LABORATORIES = (
 """The laboratories that a page can open. Each name is a function in the package of a system."""
 FROM_LESSON = "lesson"
 """The name in the recipe of a lab that the lesson's code opens."""
-Posing: TypeAlias = dict[str, Any]
+TaskSetup: TypeAlias = dict[str, Any]
 """The `data-tasks` of a lab or an editor (see `task_markup`), with the code of the `lesson`."""
 
 
@@ -54,13 +54,13 @@ class RecipeError(K8sEduError, ValueError):
     """A laboratory that a page cannot open."""
 
 
-def follow(recipe: str, posing: Posing | None = None) -> Explorer:
+def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explorer:
     """Open a laboratory from its recipe, and repeat its session.
 
-    >>> laboratory = follow('["raft.lab", [], {"size": 3}, "en", []]')
+    >>> laboratory = open_from_recipe('["raft.lab", [], {"size": 3}, "en", []]')
     >>> laboratory.film.title.en
     'Raft lab'
-    >>> follow('["os.system", ["ls"], {}, "en", []]')
+    >>> open_from_recipe('["os.system", ["ls"], {}, "en", []]')
     Traceback (most recent call last):
         ...
     k8sedu.web.live.laboratories.RecipeError: a page cannot open 'os.system', expected one of
@@ -70,13 +70,13 @@ def follow(recipe: str, posing: Posing | None = None) -> Explorer:
         RecipeError: the table has no laboratory with this name.
     """
     name, positional, keywords, page_language, events, *digest = json.loads(recipe)
-    if name not in LABORATORIES and not (posing and name == FROM_LESSON):
+    if name not in LABORATORIES and not (task_setup and name == FROM_LESSON):
         raise RecipeError(
             f"a page cannot open {name!r}, expected one of {', '.join(LABORATORIES[:2])}, …"
         )
     language(page_language)
-    if posing and name == FROM_LESSON:
-        laboratory = _open_from_lesson(posing)
+    if task_setup and name == FROM_LESSON:
+        laboratory = _open_from_lesson(task_setup)
     else:
         package, _, function = name.rpartition(".")
         laboratory = getattr(import_module(f"k8sedu.{package}"), function)(*positional, **keywords)
@@ -87,7 +87,7 @@ def follow(recipe: str, posing: Posing | None = None) -> Explorer:
     return laboratory
 
 
-def _open_from_lesson(task_setup: Posing) -> Explorer:
+def _open_from_lesson(task_setup: TaskSetup) -> Explorer:
     from k8sedu.web.live.tasks import evaluate  # a page without tasks need not load their cards
 
     earlier_cells = task_setup["lesson"][: task_setup["cell"] + 1]
@@ -97,21 +97,21 @@ def _open_from_lesson(task_setup: Posing) -> Explorer:
     return laboratory
 
 
-def _open_and_verify(recipe: str, task_setup: Posing | None) -> Explorer:
+def _open_and_verify(recipe: str, task_setup: TaskSetup | None) -> Explorer:
     """Open a laboratory from a recipe that an earlier release may have written. Recipes of release
     0.3.0 have no digest, so only a failed event shows that their run has changed.
 
     Raises:
         RecipeError: the events no longer lead to the same run.
     """
-    laboratory = follow(recipe, task_setup)
+    laboratory = open_from_recipe(recipe, task_setup)
     events, *digest = json.loads(recipe)[4:]
     if len(laboratory.events) < len(events) or digest not in ([], [laboratory.run_digest]):
         raise RecipeError("this release of k8sedu simulates the run in the address differently")
     return laboratory
 
 
-class Room:
+class PageLabs:
     """The laboratories of a page, each with its own key.
 
     Args:
@@ -128,13 +128,13 @@ class Room:
         """Key → lab. In a page, these are widgets of `k8sedu.web.live.anywidget`."""
         self.post = post
         self.before_code = before_code
-        self._task_setups: dict[str, Posing] = {}
+        self._task_setups: dict[str, TaskSetup] = {}
         self._echo: dict[str, int] | None = None
         """A change of state that came from the page, and must not be sent back to it."""
 
     def hear(self, text: str) -> None:
         """Handle a message from the page: `[key, recipe, step, question]`. A question with `code`
-        comes from a cell. A lab or a cell with tasks adds its `Posing`.
+        comes from a cell. A lab or a cell with tasks adds its `TaskSetup`.
         """
         key, recipe, step, question, *task_setup = json.loads(text)
         if any(task_setup):
@@ -149,7 +149,7 @@ class Room:
         if question and "show" in question:
             self._open_from_address(key, recipe, step)
             return
-        with collector_asleep():
+        with pause_gc():
             laboratory = self._sync_lab(key, recipe, step)
             if question:
                 laboratory.hear(question)
@@ -180,7 +180,7 @@ class Room:
         if key not in self.opened and key in self._task_setups:
             self._resume_lab(key, recipe, step)
         elif key not in self.opened:
-            self._register_lab(key, follow(recipe))
+            self._register_lab(key, open_from_recipe(recipe))
         # The page may have advanced since, and sending this step back would rewind it.
         self._echo = {"step": step}
         self.opened[key].step = min(step, len(self.opened[key].film.frames) - 1)
@@ -190,7 +190,7 @@ class Room:
     def _resume_lab(self, key: str, recipe: str, step: int) -> None:
         """Open a lab as the lesson does, repeat the reader's actions, and set its tasks."""
         task_setup = self._task_setups[key]
-        laboratory = follow(task_setup["opening"], task_setup)
+        laboratory = open_from_recipe(task_setup["opening"], task_setup)
         laboratory.step = min(step, len(laboratory.film.frames) - 1)
         events = json.loads(recipe)[4]
         laboratory.resume(events[len(laboratory.events) :])
@@ -267,8 +267,8 @@ class Room:
 
 
 def connect(post: Callable[[str], None]) -> Callable[[str], None]:
-    """Return the function that handles messages from the page; see `Room`. The limits of a page are
+    """Return the function that handles messages from the page; see `PageLabs`. The limits of a page are
     set before the first cell runs. Laboratories do not need them, so they do not wait until the
     limits are set.
     """
-    return Room(post, cache(set_limits)).hear
+    return PageLabs(post, cache(set_limits)).hear

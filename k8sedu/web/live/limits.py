@@ -57,13 +57,13 @@ class CellError(K8sEduError, RuntimeError):
     """Raised if a cell's code needs something that a page does not have."""
 
 
-def cannot(what: Words) -> str:
+def describe_page_limit(activity: Words) -> str:
     """Return the sentence that says what a page cannot do.
 
-    >>> cannot(THREADS)
+    >>> describe_page_limit(THREADS)
     'a page cannot start threads; it works in the notebook: k8sedu lab'
     """
-    return CANNOT.in_().format(what.in_())
+    return CANNOT.in_().format(activity.in_())
 
 
 def set_limits() -> None:
@@ -81,6 +81,6 @@ def set_limits() -> None:
 
 def _make_failing_stub(activity: Words) -> object:
     def refuse(*_: object, **__: object) -> NoReturn:
-        raise CellError(cannot(activity))
+        raise CellError(describe_page_limit(activity))
 
     return refuse

@@ -15,11 +15,11 @@ from collections.abc import Sequence
 from html import escape, unescape
 from typing import Any
 
-from k8sedu.language import Words, language, speaking
+from k8sedu.language import Words, language, using_language
 from k8sedu.markup.notebook import Cell
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.web.live.examples import example_for, example_in
-from k8sedu.web.live.laboratories import LABORATORIES, follow
+from k8sedu.web.live.laboratories import LABORATORIES, open_from_recipe
 from k8sedu.web.live.pyodide import VERSION
 
 LIVE = 'data-mounted="live"'
@@ -37,7 +37,7 @@ FILM_ONLY = Words(
     " notebook. Run the notebook to change it.",
     "这个实验在这里只是动画，因为它所用的数据只在笔记本里才有。要改变它，请运行笔记本。",
 )
-AS_DRAWN = Words(
+STATIC_CHARTS_REMARK = Words(
     "The charts were drawn when this page was built and do not change. Animations and labs work.",
     "图表保持本页生成时的样子；动画和实验可以播放。",
 )
@@ -65,7 +65,7 @@ def cell(code: str) -> str:
     return f'{CODE} data-code="{escape(code)}"></div>'
 
 
-def completed(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
+def add_code_cells(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
     """Return the parts of a lesson's page, one per cell, including the code cells that a live page
     adds.
     """
@@ -78,7 +78,7 @@ def completed(cells: Sequence[Cell], parts: Sequence[str], language: str) -> lis
         (index for index, part in enumerate(new_parts) if 'class="picture"' in part), None
     )
     if first_chart is not None:
-        new_parts[first_chart] += f'<p class="remark">{AS_DRAWN.in_(language)}</p>'
+        new_parts[first_chart] += f'<p class="remark">{STATIC_CHARTS_REMARK.in_(language)}</p>'
     return new_parts
 
 
@@ -104,7 +104,7 @@ def lesson_part(lesson: Sequence[str]) -> str:
     return f'<script type="application/json" id="k8sedu-lesson">{code}</script>'
 
 
-def alive(html: str, recipe: str) -> str:
+def make_live(html: str, recipe: str) -> str:
     """Return the film as a laboratory, or unchanged if a page cannot open this laboratory."""
     if (
         not recipe
@@ -122,8 +122,8 @@ def _reproduces_film(recipe: str, html: str) -> bool:
     packed = re.search(r'class="k8sedu-data">([^<]+)<', html)
     if packed is None:
         return False
-    with speaking(language()):
-        recipe_film = json.loads(json.dumps(encode(follow(recipe).film)))
+    with using_language(language()):
+        recipe_film = json.loads(json.dumps(encode(open_from_recipe(recipe).film)))
     page_film = json.loads(gzip.decompress(base64.b64decode(packed[1])))
     if "phone" not in page_film:  # an output that was saved in Jupyter
         recipe_film.pop("phone", None)

@@ -25,7 +25,7 @@ _VARIABLES = {
     "--find-links": "PIP_FIND_LINKS",
 }
 """An option that uv prints → the variable that gives pip the same option."""
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 
 def pip_command() -> tuple[str, ...]:
@@ -92,7 +92,7 @@ def _run_uv_compile(uv: str, *options: str, environment: dict[str, str] | None =
             encoding="utf-8",
             errors="replace",
             check=True,
-            timeout=PATIENCE_S,
+            timeout=TIMEOUT_S,
         )
     except (OSError, subprocess.SubprocessError):
         return []

@@ -43,7 +43,7 @@ FILES = (
     "python_stdlib.zip",
 )
 """The files of Pyodide, in the order in which it needs them."""
-PATIENCE_S = 600
+TIMEOUT_S = 600
 OR_FOLDER = "or pass a folder with Pyodide as --pyodide"
 
 
@@ -81,17 +81,17 @@ def pyodide(folder: Path | None = None) -> dict[str, bytes]:
 
 def from_archive(archive: bytes, *, sha512: str = SHA512) -> dict[str, bytes]:
     """Return the files of Pyodide from npm's archive after checking it."""
-    verified = checked(archive, sha512, f"pyodide {VERSION} from npm")
+    verified = verify_checksum(archive, sha512, f"pyodide {VERSION} from npm")
     with tarfile.open(fileobj=io.BytesIO(verified)) as members:
         return {
             name: file.read() for name in FILES if (file := members.extractfile(f"package/{name}"))
         }
 
 
-def checked(data: bytes, sha512: str, name: str) -> bytes:
+def verify_checksum(data: bytes, sha512: str, name: str) -> bytes:
     """Return the data if its checksum is correct.
 
-    >>> checked(b"something else", SHA512, "pyodide")
+    >>> verify_checksum(b"something else", SHA512, "pyodide")
     Traceback (most recent call last):
         ...
     k8sedu.web.live.pyodide.PyodideError: pyodide has the SHA-512 KeHIFOvV…, expected 74Wq1kXO…
@@ -137,7 +137,7 @@ def _download_numpy() -> bytes:
         "--dest",
     )
     data = _download_file((*pip, *options, *wheel), f"numpy {NUMPY}", index_variables())
-    return checked(data, NUMPY_SHA512, f"numpy {NUMPY} from PyPI")
+    return verify_checksum(data, NUMPY_SHA512, f"numpy {NUMPY} from PyPI")
 
 
 def _download_file(
@@ -156,11 +156,11 @@ def _download_file(
                 encoding="utf-8",
                 errors="replace",
                 check=False,
-                timeout=PATIENCE_S,
+                timeout=TIMEOUT_S,
             )
         except subprocess.TimeoutExpired:
             raise PyodideError(
-                f"{name} was not downloaded within {PATIENCE_S // 60} minutes: try again,"
+                f"{name} was not downloaded within {TIMEOUT_S // 60} minutes: try again,"
                 f" {OR_FOLDER}"
             ) from None
         files = list(Path(folder).iterdir())

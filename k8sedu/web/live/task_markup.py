@@ -16,12 +16,12 @@ from collections.abc import Iterator, Sequence
 from html import escape, unescape
 from typing import Any, NamedTuple
 
-from k8sedu.course.steps.beside import Posed, view_of
 from k8sedu.course.steps.card import Card
-from k8sedu.language import Words, speaking
+from k8sedu.course.steps.lab_cards import LabExercise, view_of
+from k8sedu.language import Words, using_language
 from k8sedu.markup.needed import assigned_names, free_names, lines_for, task_arguments
-from k8sedu.markup.notebook import HIDDEN_INPUT, Cell, joined
-from k8sedu.markup.prose import coloured
+from k8sedu.markup.notebook import HIDDEN_INPUT, Cell, join_text_field
+from k8sedu.markup.prose import highlight_code
 from k8sedu.web.live.bundle import has_module
 from k8sedu.web.live.laboratories import FROM_LESSON
 from k8sedu.web.live.markup import CODE, FILM, LIVE
@@ -41,7 +41,7 @@ class _Entry(NamedTuple):
     card: dict[str, Any]
 
 
-def with_tasks(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
+def connect_tasks(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
     """Return the parts of a page, one per cell, with working tasks."""
     code = [cell for cell in cells if cell.kind == "code"]
     html = [part for cell, part in zip(cells, parts, strict=True) if cell.kind == "code"]
@@ -109,7 +109,9 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
 
 
 def _list_film_keys(cell: Cell) -> list[str]:
-    pages = (joined(output.get("data", {}).get("text/html", "")) for output in cell.outputs)
+    pages = (
+        join_text_field(output.get("data", {}).get("text/html", "")) for output in cell.outputs
+    )
     return [key for page in pages for key in re.findall(rf'{FILM}(?: data-beside="(\w+)")?', page)]
 
 
@@ -143,9 +145,9 @@ def _attach_tasks_to_lab(
     else:
         opening = json.dumps([FROM_LESSON, [], {}, language, []])
         attributes = f' {LIVE} data-recipe="{escape(opening)}"'
-    with speaking(language):
+    with using_language(language):
         posed_tasks = [
-            Posed(task["key"], Card("task", card, plain="", state={}), card["controls"])
+            LabExercise(task["key"], Card("task", card, plain="", state={}), card["controls"])
             for task, card in entries
         ]
         view = view_of(posed_tasks, 0) | {"keys": [posed_task.name for posed_task in posed_tasks]}
@@ -163,7 +165,7 @@ def _replace_code_with_editor(
     ids = [code[position].id for position in span]
     tasks = _render_tasks_attribute(entries, span=[span.start, span.stop], outputs=ids)
     first, *rest = (
-        html[position].replace(coloured(code[position].source), "", 1) for position in span
+        html[position].replace(highlight_code(code[position].source), "", 1) for position in span
     )
     return [f'{CODE} data-code="{escape(source)}"{tasks}></div>{first}', *rest]
 

@@ -20,10 +20,18 @@ from k8sedu.markup.needed import free_names, lines_for
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.widgets.explore import Explorer
 from k8sedu.stage.widgets.player import Player
-from k8sedu.web.live.cells import CELL, LESSON, Show, form, names_for, report, sentence
+from k8sedu.web.live.cells import (
+    CELL,
+    LESSON,
+    Show,
+    build_namespace,
+    choose_display_form,
+    describe_cell_error,
+    report,
+)
 from k8sedu.web.live.limits import CellError
 
-FOR_CHARTS = ("matplotlib", "pandas", "networkx")
+CHART_PACKAGES = ("matplotlib", "pandas", "networkx")
 
 
 class PageTask(TypedDict):
@@ -120,7 +128,9 @@ def _show_result(task: Task, draw: str, show: Show) -> None:
     """Show the animation or the sketch of what was judged. A page cannot draw charts."""
     with suppress(Exception):  # the value can be anything, and the card says what is wrong with it
         picture = eval(draw, task.names)(task.judged)
-        kind, film = form(_as_player(picture) if isinstance(picture, Sketch) else picture)
+        kind, film = choose_display_form(
+            _as_player(picture) if isinstance(picture, Sketch) else picture
+        )
         if kind == "film":
             show(kind, film)
 
@@ -140,14 +150,14 @@ def _run_line(line: ast.stmt, namespace: dict[str, Any], show: Show) -> object:
     try:
         return eval(compile(ast.Expression(line.value), CELL, "eval"), namespace)
     except ModuleNotFoundError as error:
-        if not str(error.name).startswith(FOR_CHARTS):
+        if not str(error.name).startswith(CHART_PACKAGES):
             raise
-        show("remark", sentence(error))
+        show("remark", describe_cell_error(error))
         return None
 
 
 def _load_lesson_names(required_names: set[str], lesson: Sequence[str]) -> dict[str, Any]:
-    return names_for(required_names, lesson, {"lessons": lambda: lessons})
+    return build_namespace(required_names, lesson, {"lessons": lambda: lessons})
 
 
 def _check_of(task: PageTask, lab: Explorer, lesson: Sequence[str]) -> Check:
@@ -155,7 +165,7 @@ def _check_of(task: PageTask, lab: Explorer, lesson: Sequence[str]) -> Check:
     try:
         return cast(Check, evaluate(task["check"], lesson[: task["cell"] + 1], **{task["on"]: lab}))
     except Exception as error:  # a lesson's code can need anything
-        problem = sentence(error)
+        problem = describe_cell_error(error)
 
     def refuse(_lab: object) -> bool:
         raise CellError(problem)

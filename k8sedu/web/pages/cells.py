@@ -12,12 +12,12 @@ from urllib.parse import unquote
 from k8sedu.markup import diagrams, formulas
 from k8sedu.markup.embedding import Files
 from k8sedu.markup.notebook import HIDDEN_OUTPUT, Cell, Notebook
-from k8sedu.markup.notices import collected, remark
-from k8sedu.markup.prose import Prose, coloured, plain
+from k8sedu.markup.notices import collect_notices, remark
+from k8sedu.markup.prose import Prose, highlight_code, plain
 from k8sedu.stage.scenes.theme import Theme
-from k8sedu.web.pages.outputs import Shown, complaints, unfinished
+from k8sedu.web.pages.outputs import RenderedOutput, list_stderr_warnings, render_draft_outputs
 
-AUTHORS_OWN = {"prose", "html", "table", "formula", "chart", "missing", "picture"}
+KINDS_WITH_MARKUP = {"prose", "html", "table", "formula", "chart", "missing", "picture"}
 """The kinds of results that can contain formulas, diagrams or notices."""
 
 NOT_RUN = "the cell has not been run, so it has no saved output"
@@ -28,7 +28,7 @@ class Content(NamedTuple):
     """A cell with its text or its outputs as HTML, and remarks for its author."""
 
     cell: Cell
-    results: list[Shown]
+    results: list[RenderedOutput]
     remarks: list[str]
 
 
@@ -51,17 +51,20 @@ def contents_of(
         for cell in notebook.cells
     ]
     parts = [
-        output.html for draft in drafts for output in draft.results if output.kind in AUTHORS_OWN
+        output.html
+        for draft in drafts
+        for output in draft.results
+        if output.kind in KINDS_WITH_MARKUP
     ]
-    finished = iter(_add_heading_anchors(diagrams.drawn(formulas.typeset(parts), theme)))
+    finished = iter(_add_heading_anchors(diagrams.draw_diagrams(formulas.typeset(parts), theme)))
     contents = []
     for number, (cell, draft_outputs, remarks) in enumerate(drafts, start=1):
         results = []
         for output in draft_outputs:
             html = output.html
             reasons = list[str]()
-            if output.kind in AUTHORS_OWN:
-                html, reasons = collected(next(finished), language)
+            if output.kind in KINDS_WITH_MARKUP:
+                html, reasons = collect_notices(next(finished), language)
             remarks.extend(f"cell {cell.id!r} (number {number}): {reason}" for reason in reasons)
             if html.strip():
                 results.append(output._replace(html=html))
@@ -74,21 +77,21 @@ def _extract_macros(cell: Cell, folder: Path) -> Content:
     """Return only the definitions in a cell that is left out."""
     results = _render_draft(cell, folder, "light").results
     html = "".join(formulas.definitions(output.html) for output in results)
-    return Content(cell, [Shown("formula", html)], [])
+    return Content(cell, [RenderedOutput("formula", html)], [])
 
 
 def _render_draft(cell: Cell, folder: Path, theme: str) -> Content:
     """Return a cell whose formulas and diagrams are only marked."""
     if cell.kind == "markdown":
         prose = Prose(folder, cell.attachments)
-        results = [Shown("prose", prose.html(cell.source))]
+        results = [RenderedOutput("prose", prose.html(cell.source))]
         urls_without_alt = prose.unnamed
     elif cell.kind == "code":
         files = Files(folder)
         results = [_embed_files(output, files) for output in _render_outputs(cell, theme)]
         urls_without_alt = files.unnamed
     else:
-        results = [Shown("missing", remark(RAW) if cell.source.strip() else "")]
+        results = [RenderedOutput("missing", remark(RAW) if cell.source.strip() else "")]
         urls_without_alt = []
     remarks = [
         f"cell {cell.id!r}: the picture {url[:80]} has no alternative text"
@@ -96,30 +99,33 @@ def _render_draft(cell: Cell, folder: Path, theme: str) -> Content:
     ]
     if any(output.kind == "picture" and not output.alt for output in results):
         remarks.append(f"cell {cell.id!r}: a picture without alternative text")
-    return Content(cell, results, [*remarks, *complaints(cell)])
+    return Content(cell, results, [*remarks, *list_stderr_warnings(cell)])
 
 
-def _embed_files(output: Shown, files: Files) -> Shown:
+def _embed_files(output: RenderedOutput, files: Files) -> RenderedOutput:
     if output.kind not in {"prose", "html", "table"}:
         return output
     return output._replace(html=files.embedded(output.html))
 
 
-def _render_outputs(cell: Cell, theme: str) -> list[Shown]:
+def _render_outputs(cell: Cell, theme: str) -> list[RenderedOutput]:
     if cell.says("notes"):
-        return [Shown("code", coloured(cell.source))]
+        return [RenderedOutput("code", highlight_code(cell.source))]
     if cell.says(*HIDDEN_OUTPUT):
         return []
     if not cell.has_run and cell.source.strip():
-        return [Shown("missing", remark(NOT_RUN))]
+        return [RenderedOutput("missing", remark(NOT_RUN))]
     base_theme: Theme = "dark" if theme == "dark" else "light"
-    results = unfinished(cell, base_theme)
+    results = render_draft_outputs(cell, base_theme)
     if theme != "auto":
         return results
-    return [_combine_themes(*pair) for pair in zip(results, unfinished(cell, "dark"), strict=True)]
+    return [
+        _combine_themes(*pair)
+        for pair in zip(results, render_draft_outputs(cell, "dark"), strict=True)
+    ]
 
 
-def _combine_themes(light: Shown, dark: Shown) -> Shown:
+def _combine_themes(light: RenderedOutput, dark: RenderedOutput) -> RenderedOutput:
     """Return one output for a page that follows the reader's theme."""
     if light.html == dark.html:
         return light

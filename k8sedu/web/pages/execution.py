@@ -21,13 +21,13 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from k8sedu.course.lesson_cells import for_showing
-from k8sedu.host.installing import for_extra
-from k8sedu.markup.notebook import Notebook, NotebookError, of_json
+from k8sedu.course.lesson_cells import prepare_for_publishing
+from k8sedu.host.installing import install_hint_for_extra
+from k8sedu.markup.notebook import Notebook, NotebookError, notebook_from_json
 from k8sedu.web.pages.kernelspec import FOLDER_LAST
 from k8sedu.web.pages.notebook import read
 
-SECONDS = 300
+CELL_TIMEOUT_S = 300
 """Maximum run time of one cell. A kernel may take equally long to start, because the machine may be
 busy.
 """
@@ -38,7 +38,7 @@ KERNEL_ENVIRONMENT = {
     "MPLBACKEND": "module://matplotlib_inline.backend_inline",
 }
 
-BEFORE = (
+SETUP_CELLS = (
     (
         "from k8sedu.web.pages import kernel as _kernel; import matplotlib.pyplot as _plt;"
         " _plt.switch_backend('module://matplotlib_inline.backend_inline');"
@@ -54,13 +54,13 @@ matplotlib after the first one.
 """
 
 
-def unheard(done: int, of: int) -> None:
+def ignore_progress(done: int, total: int) -> None:
     """Ignore the reported progress."""
 
 
 def as_saved(path: Path) -> Notebook:
     """Return a notebook with the outputs that were saved in it. No code runs."""
-    return for_showing(read(path))
+    return prepare_for_publishing(read(path))
 
 
 @contextmanager
@@ -82,7 +82,7 @@ def execute(
     *,
     language: str | None = None,
     is_deck: bool = False,
-    told: Callable[[int, int], None] = unheard,
+    on_progress: Callable[[int, int], None] = ignore_progress,
     cells: list[dict[str, Any]] | None = None,
 ) -> Notebook:
     """Run a notebook and return it with the new outputs of its cells.
@@ -91,7 +91,7 @@ def execute(
         path: the notebook; it runs in its folder, as in Jupyter.
         language: language of captions and charts, unless the notebook chooses one.
         is_deck: whether charts have larger text, for slides.
-        told: called after each cell with the number of finished cells and of all cells.
+        on_progress: called after each cell with the number of finished cells and of all cells.
         cells: the cells to run instead of those in the file, as JSON.
 
     Raises:
@@ -99,7 +99,7 @@ def execute(
             installed.
     """
     cells_json = {"nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": cells}
-    original = read(path) if cells is None else of_json(cells_json, path)
+    original = read(path) if cells is None else notebook_from_json(cells_json, path)
     if not any(cell.kind == "code" and cell.source.strip() for cell in original.cells):
         return original  # a notebook without code needs no kernel
     try:
@@ -107,26 +107,26 @@ def execute(
         from nbclient import NotebookClient
     except ImportError as error:
         raise NotebookError(
-            f"{error.name}, which runs notebooks, is not installed: {for_extra('slides')}"
+            f"{error.name}, which runs notebooks, is not installed: {install_hint_for_extra('slides')}"
         ) from error
     untyped_nbformat: Any = nbformat  # the package has no type annotations
     data = json.loads(original.path.read_text(encoding="utf-8")) if cells is None else cells_json
     notebook = untyped_nbformat.reads(json.dumps(_clear_outputs(data)), as_version=4)
     setup_cells = [
         untyped_nbformat.v4.new_code_cell(source.format(language=language, is_deck=is_deck))
-        for source in BEFORE
+        for source in SETUP_CELLS
     ]
     count = len(notebook.cells)
     notebook.cells = [*setup_cells, *notebook.cells]
 
     def report_cell(cell_index: int, **_: object) -> None:
-        told(max(0, cell_index - len(BEFORE) + 1), count)
+        on_progress(max(0, cell_index - len(SETUP_CELLS) + 1), count)
 
     client = NotebookClient(
         notebook,
         coalesce_streams=cells is not None,
-        timeout=SECONDS,
-        startup_timeout=SECONDS,
+        timeout=CELL_TIMEOUT_S,
+        startup_timeout=CELL_TIMEOUT_S,
         kernel_name="python3",
         # The kernel's advice about transports does not help a lecturer.
         extra_arguments=[*FOLDER_LAST, "--log-level=CRITICAL"],
@@ -138,11 +138,11 @@ def execute(
         # On Windows, pyzmq reports that it has started a thread, which works well.
         warnings.filterwarnings("ignore", "Proactor event loop", RuntimeWarning)
         _run_cells(client, path)
-    notebook.cells = notebook.cells[len(BEFORE) :]
+    notebook.cells = notebook.cells[len(SETUP_CELLS) :]
     for cell in notebook.cells:
         # Otherwise, a cell that the run skipped would be reported as not yet run.
         cell.pop("execution_count", None)
-    return for_showing(of_json(notebook, original.path))
+    return prepare_for_publishing(notebook_from_json(notebook, original.path))
 
 
 def _keep_widget_outputs_local(client: Any) -> None:
@@ -177,7 +177,7 @@ def _run_cells(client: Any, path: Path) -> None:
                 f"{path}: {_name_failed_cell(client.nb)}: {error.ename}: {error.evalue}"
             ) from error
         if isinstance(error, CellTimeoutError):
-            raise NotebookError(f"{path}: a cell took more than {SECONDS} s") from error
+            raise NotebookError(f"{path}: a cell took more than {CELL_TIMEOUT_S} s") from error
         if isinstance(error, DeadKernelError):
             raise NotebookError(
                 f"{path}: the kernel died; it may have run out of memory"
@@ -185,7 +185,9 @@ def _run_cells(client: Any, path: Path) -> None:
         if isinstance(error, RuntimeError) and not client.code_cells_executed:
             # nbclient would stop the kernel a second time when this process ends, and fail
             atexit.unregister(client._cleanup_kernel)
-            raise NotebookError(f"{path}: the kernel did not start within {SECONDS} s") from error
+            raise NotebookError(
+                f"{path}: the kernel did not start within {CELL_TIMEOUT_S} s"
+            ) from error
         raise
     finally:
         _close_loop()
@@ -213,7 +215,7 @@ def _clear_outputs(data: Any) -> Any:
 def _name_failed_cell(notebook: Any) -> str:
     """Return the cell that stopped the run: the last one with an error in its outputs."""
     names = []
-    for number, cell in enumerate(notebook.cells, start=1 - len(BEFORE)):
+    for number, cell in enumerate(notebook.cells, start=1 - len(SETUP_CELLS)):
         if any(output.get("output_type") == "error" for output in cell.get("outputs", ())):
             # Cells have no ids before format 4.5.
             names.append(repr(cell["id"]) if "id" in cell else f"number {number}")

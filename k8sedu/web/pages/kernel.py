@@ -49,7 +49,7 @@ def describe_charts(shell: Any, *, is_deck: bool = False) -> None:
         formatter.pop(Figure, None)
     # As HTML, a chart would show both its light and its dark version.
     formatters["text/html"].for_type(Figure, lambda _: None)
-    formatters["image/svg+xml"].for_type(Figure, described)
+    formatters["image/svg+xml"].for_type(Figure, render_svg_with_alt)
 
 
 def _draw_graph(graph: Any) -> None:
@@ -73,13 +73,13 @@ def _show_first_result(interactive: Any) -> None:
         display(result)
 
 
-def described(figure: Figure) -> tuple[str, dict[str, str]]:
+def render_svg_with_alt(figure: Figure) -> tuple[str, dict[str, str]]:
     """Return a figure as SVG, and its alternative text if it has one.
 
     >>> import matplotlib.pyplot as plt
     >>> figure, axes = plt.subplots()
     >>> _ = axes.set_title("n1 leads")
-    >>> described(figure)[1]
+    >>> render_svg_with_alt(figure)[1]
     {'alt': 'n1 leads'}
     >>> plt.close(figure)
     """

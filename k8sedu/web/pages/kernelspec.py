@@ -18,7 +18,7 @@ FOLDER_LAST = [
 them.
 """
 
-CONTINUES = (
+RESUME_ARGUMENT = (
     "--InteractiveShellApp.exec_lines=__import__('k8sedu.course.steps.resume',"
     " fromlist=['*']).install(get_ipython())"
 )

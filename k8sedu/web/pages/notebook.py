@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from k8sedu.course.lesson_list import current
-from k8sedu.language import known_language
-from k8sedu.markup.notebook import Notebook, NotebookError, of_json
+from k8sedu.course.lesson_list import resolve_renumbered_path
+from k8sedu.language import check_language_code
+from k8sedu.markup.notebook import Notebook, NotebookError, notebook_from_json
 from k8sedu.text.json_input import loads
 
 
@@ -22,26 +22,27 @@ def read(path: Path) -> Notebook:
     Raises:
         NotebookError: the file is not a notebook of format 4.
     """
-    path = current(path)
+    path = resolve_renumbered_path(path)
     try:
         data = loads(path.read_text(encoding="utf-8"))
     except ValueError as error:
         raise NotebookError(f"{path}: not a valid Jupyter notebook ({error})") from error
-    return of_json(data, path)
+    return notebook_from_json(data, path)
 
 
-def in_language(path: Path, language: str | None) -> Path:
+def find_translation(path: Path, language: str | None) -> Path:
     """Return the path of the lesson in a language: `zh/NAME` below its folder, or `../NAME` above
     it. Without a translation, return the given path.
 
-    >>> in_language(Path("notebooks/none.ipynb"), "zh")
+    >>> find_translation(Path("notebooks/none.ipynb"), "zh")
     PosixPath('notebooks/none.ipynb')
     """
     if language is None:
         return path
     folder = path.absolute().parent
     english_folder = folder.parent if folder.name == "zh" else folder
-    translation = current(
-        (english_folder / "zh" if known_language(language) == "zh" else english_folder) / path.name
+    translation = resolve_renumbered_path(
+        (english_folder / "zh" if check_language_code(language) == "zh" else english_folder)
+        / path.name
     )
     return translation if translation.is_file() and translation != path.absolute() else path

@@ -18,15 +18,15 @@ from typing import Any, NamedTuple
 from k8sedu.course.steps.card import PAGE_SCRIPT
 from k8sedu.markup import charts, diagrams, formulas, terminal
 from k8sedu.markup.embedding import data_uri, script_on_server
-from k8sedu.markup.notebook import KEPT_STDERR, Cell, joined
+from k8sedu.markup.notebook import KEPT_STDERR, Cell, join_text_field
 from k8sedu.markup.notices import missing, source
-from k8sedu.markup.prose import Prose, closed, finished, plain
+from k8sedu.markup.prose import Prose, balance_tags, finish_html, plain
 from k8sedu.stage.browser.embedding import NOTICE, script_element
 from k8sedu.stage.rendering.alternatives import read_alternative
-from k8sedu.stage.rendering.dark_theme import redressed
+from k8sedu.stage.rendering.dark_theme import recolor_svg
 from k8sedu.stage.scenes.forms import ON_PHONE
 from k8sedu.stage.scenes.theme import PAPER, Theme
-from k8sedu.stage.widgets.front_end import without_check
+from k8sedu.stage.widgets.front_end import strip_extension_check
 
 PLAYER = script_element()
 """The player script. Each film contains it; a page needs it once."""
@@ -40,7 +40,7 @@ FILM = 'class="k8sedu-film"'
 CARD = 'class="k8sedu-card-place"'
 FOLD = 'class="k8sedu-fold"'
 
-BOTH_PAPERS = re.compile(
+BOTH_THEMES = re.compile(
     r'<div class="k8sedu-on-light">(?P<light><svg.*?</svg>)\s*</div>\s*<div'
     r' class="k8sedu-on-dark"[^>]*>(?P<dark><svg.*?</svg>)\s*</div>',
     re.DOTALL,
@@ -59,7 +59,7 @@ COLAB_HINT = "application/vnd.google.colaboratory.intrinsic+json"
 NEEDS_JUPYTER = {WIDGET: "the widget", "application/javascript": "the JavaScript output"}
 
 
-class Shown(NamedTuple):
+class RenderedOutput(NamedTuple):
     """One output as HTML: a film, a picture, a table, plain text or other HTML. `alt` is the
     alternative text of a picture.
 
@@ -76,14 +76,14 @@ class Shown(NamedTuple):
     """The picture in its form for a phone, if it has one. Pages show it; slides do not."""
 
 
-def shown(cell: Cell, theme: Theme) -> list[Shown]:
+def render_outputs(cell: Cell, theme: Theme) -> list[RenderedOutput]:
     """Return all outputs of a cell in order, with the printed text joined."""
-    return [_finish_markup(output) for output in unfinished(cell, theme)]
+    return [_finish_markup(output) for output in render_draft_outputs(cell, theme)]
 
 
-def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
+def render_draft_outputs(cell: Cell, theme: Theme) -> list[RenderedOutput]:
     """Return the outputs of a cell, with formulas and diagrams only marked (see `contents`)."""
-    outputs: list[Shown] = []
+    outputs: list[RenderedOutput] = []
     alts = _read_alt_texts(cell)
     was_stream = False
     has_chart = any(output["output_type"] == "display_data" for output in cell.outputs)
@@ -115,13 +115,15 @@ def _only_names_artists(output: Mapping[str, Any]) -> bool:
     """Return whether an output is Python's text for what a call such as `plot()` returns."""
     data = output.get("data", {})
     is_value = output["output_type"] == "execute_result" and data.keys() == {"text/plain"}
-    return is_value and bool(ARTISTS.match(joined(data["text/plain"])))
+    return is_value and bool(ARTISTS.match(join_text_field(data["text/plain"])))
 
 
-def complaints(cell: Cell) -> list[str]:
+def list_stderr_warnings(cell: Cell) -> list[str]:
     """Return the first line of each text that a cell wrote to stderr, unless a tag keeps it."""
     warnings = () if cell.says(*KEPT_STDERR) else filter(_is_stderr, cell.outputs)
-    texts = [TERMINAL_COLOUR.sub("", joined(output["text"])).strip() for output in warnings]
+    texts = [
+        TERMINAL_COLOUR.sub("", join_text_field(output["text"])).strip() for output in warnings
+    ]
     return [f"cell {cell.id!r} printed a warning: {text.splitlines()[0]}" for text in texts if text]
 
 
@@ -131,47 +133,53 @@ def _read_alt_texts(cell: Cell) -> list[str]:
     return [alt] if isinstance(alt, str) else list(alt)
 
 
-def _render_output(output: Mapping[str, Any], theme: Theme, alts: list[str]) -> Shown | None:
+def _render_output(
+    output: Mapping[str, Any], theme: Theme, alts: list[str]
+) -> RenderedOutput | None:
     kind = output["output_type"]
     if kind == "stream":
-        return _make_text_output(joined(output["text"]))
+        return _make_text_output(join_text_field(output["text"]))
     if kind == "error":
         return _make_text_output(f"{output['ename']}: {output['evalue']}")
     data = output.get("data", {})
-    if WIDGET in data and "text/html" not in data and not joined(data.get("text/plain", "")):
+    if (
+        WIDGET in data
+        and "text/html" not in data
+        and not join_text_field(data.get("text/plain", ""))
+    ):
         return None  # the HTML version of the film is a separate output
     best = _render_best_format(data, output.get("metadata", {}), theme, alts)
     return best if best.html else None
 
 
-def of_bundle(
+def render_mime_bundle(
     data: Mapping[str, Any],
     metadata: Mapping[str, Any],
     theme: Theme = "light",
     alts: Sequence[str] = (),
-) -> Shown:
+) -> RenderedOutput:
     """Return the best format of one output.
 
-    >>> of_bundle({"text/plain": "<A>", "text/markdown": "*A*"}, {}).kind
+    >>> render_mime_bundle({"text/plain": "<A>", "text/markdown": "*A*"}, {}).kind
     'prose'
     """
     return _finish_markup(_render_text(_render_best_format(data, metadata, theme, alts)))
 
 
-def _finish_markup(output: Shown) -> Shown:
-    return output if output.kind == "missing" else output._replace(html=finished(output.html))
+def _finish_markup(output: RenderedOutput) -> RenderedOutput:
+    return output if output.kind == "missing" else output._replace(html=finish_html(output.html))
 
 
 def _render_best_format(
     data: Mapping[str, Any], metadata: Mapping[str, Any], theme: Theme, alts: Sequence[str]
-) -> Shown:
+) -> RenderedOutput:
     bundle: dict[str, Any] = {
-        mime: joined(value) if isinstance(value, list) and "json" not in mime else value
+        mime: join_text_field(value) if isinstance(value, list) and "json" not in mime else value
         for mime, value in data.items()
         if mime != COLAB_HINT
     }
     html = bundle.get("text/html", "")
-    if match := BOTH_PAPERS.search(html):
+    if match := BOTH_THEMES.search(html):
         wide = _render_best_format({"image/svg+xml": match[theme]}, metadata, theme, alts)
         narrow = html.partition(ON_PHONE)[2]
         if not narrow:
@@ -181,11 +189,11 @@ def _render_best_format(
         )
     picture_mime = next((mime for mime in ("image/svg+xml", *BITMAPS) if mime in bundle), None)
     figure = bundle.get(charts.MIME) or charts.figure_in(html)
-    if figure and not (picture_mime and charts.why_not(figure)):
-        kind = "missing" if charts.why_not(figure) else "chart"
-        return Shown(kind, charts.html_of(figure, alts[0] if alts else None))
+    if figure and not (picture_mime and charts.explain_undrawable(figure)):
+        kind = "missing" if charts.explain_undrawable(figure) else "chart"
+        return RenderedOutput(kind, charts.html_of(figure, alts[0] if alts else None))
     if "text/vnd.mermaid" in bundle:
-        return Shown("prose", diagrams.marked(bundle["text/vnd.mermaid"]))
+        return RenderedOutput("prose", diagrams.mark_diagram(bundle["text/vnd.mermaid"]))
     if FILM in html or (html and picture_mime != "image/svg+xml"):
         html_output = _render_html(html)
         if html_output.kind != "missing" or not picture_mime:
@@ -203,12 +211,12 @@ def _render_best_format(
     return _render_textual_format(bundle)
 
 
-def _render_textual_format(bundle: Mapping[str, Any]) -> Shown:
+def _render_textual_format(bundle: Mapping[str, Any]) -> RenderedOutput:
     """Return an output without HTML or a picture."""
     if "text/latex" in bundle:
-        return Shown("formula", formulas.of_latex(bundle["text/latex"]))
+        return RenderedOutput("formula", formulas.latex_to_html(bundle["text/latex"]))
     if "text/markdown" in bundle:
-        return Shown("prose", Prose(None, {}).html(bundle["text/markdown"]))
+        return RenderedOutput("prose", Prose(None, {}).html(bundle["text/markdown"]))
     if "application/json" in bundle:
         return _make_text_output(
             json.dumps(bundle["application/json"], indent=2, ensure_ascii=False)
@@ -220,29 +228,31 @@ def _render_textual_format(bundle: Mapping[str, Any]) -> Shown:
             f"{name} cannot be shown outside Jupyter; show a picture, or tag the cell hide-output"
         )
         first_line = text.strip().partition("\n")[0]
-        return Shown("missing", missing(reason, source(first_line[:80] or unsupported[0])))
+        return RenderedOutput("missing", missing(reason, source(first_line[:80] or unsupported[0])))
     return _make_text_output(text)
 
 
-def _render_html(html: str) -> Shown:
-    html = without_check(html)
+def _render_html(html: str) -> RenderedOutput:
+    html = strip_extension_check(html)
     if FILM in html:
         html = STILL.sub(NOTICE.format(r"\1"), html)
         # A saved output has the player of its own release, and no widget is next to it here.
         standalone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _strip_player(html))
         recipe = re.search(r' data-recipe="([^"]*)"', html)
-        return Shown("film", standalone, _read_film_title(html), plain(recipe[1]) if recipe else "")
+        return RenderedOutput(
+            "film", standalone, _read_film_title(html), plain(recipe[1]) if recipe else ""
+        )
     if CARD in html:
         return _render_card(html)
     if FOLD in html:
-        return Shown("fold", html)
+        return RenderedOutput("fold", html)
     if charts.LOADER in html and "<div" not in re.sub(r"(?s)<script.*?</script>", "", html):
-        return Shown("html", "")
+        return RenderedOutput("html", "")
     if script := script_on_server(html):
         reason = f"the HTML output cannot be shown, because it loads {script} from the network"
-        return Shown("missing", missing(reason, source(script)))
-    html = closed(formulas.in_output(html))
-    return _render_table(html) if "<table" in html else Shown("html", html)
+        return RenderedOutput("missing", missing(reason, source(script)))
+    html = balance_tags(formulas.mark_output_formulas(html))
+    return _render_table(html) if "<table" in html else RenderedOutput("html", html)
 
 
 def _strip_player(film: str) -> str:
@@ -250,21 +260,23 @@ def _strip_player(film: str) -> str:
     return before + after.partition("</script>")[2] if opening_tag else film
 
 
-def _render_table(html: str) -> Shown:
+def _render_table(html: str) -> RenderedOutput:
     """Return a table without the default look of pandas, but with the styles of its author."""
     unstyled = re.sub(r"<style scoped>.*?</style>", "", html, flags=re.DOTALL)
     unstyled = re.sub(r'(?<=<table) border="1"|(?<=<tr) style="text-align: right;"', "", unstyled)
     is_colored = re.search(r"\b(?:background|color)(?:-color)?\s*:", unstyled)
-    return Shown("table", f'<div class="styled">{unstyled}</div>' if is_colored else unstyled)
+    return RenderedOutput(
+        "table", f'<div class="styled">{unstyled}</div>' if is_colored else unstyled
+    )
 
 
-def _render_card(html: str) -> Shown:
+def _render_card(html: str) -> RenderedOutput:
     """Return a question, a task or an answer without its script, which a page needs only once."""
     kind = re.search(r'"kind": "(\w+)"', html)
-    return Shown(kind[1] if kind else "html", html.replace(PAGE_SCRIPT, ""))
+    return RenderedOutput(kind[1] if kind else "html", html.replace(PAGE_SCRIPT, ""))
 
 
-def without_data(html: str) -> str:
+def strip_card_data(html: str) -> str:
     """Return a card as a slide shows it: without the data for its script."""
     return re.sub(r'<script type="application/json".*?</script>', "", html, flags=re.DOTALL)
 
@@ -285,7 +297,9 @@ def _render_size_attributes(metadata: Mapping[str, Any]) -> str:
     return f' data-sized style="{escape("; ".join(rules))}"' if rules else ""
 
 
-def _render_picture(mime: str, data: str, alt: str | None, theme: Theme, size: str) -> Shown:
+def _render_picture(
+    mime: str, data: str, alt: str | None, theme: Theme, size: str
+) -> RenderedOutput:
     class_attribute = ""
     if mime != "image/svg+xml":
         address = f"data:{mime};base64,{''.join(data.split())}"
@@ -298,18 +312,18 @@ def _render_picture(mime: str, data: str, alt: str | None, theme: Theme, size: s
                 ' class="plain"'  # its colors are unknown, so it keeps a white background
             )
         elif not ('role="img"' in data and PAPER["dark"]["paper"] in data):
-            data = redressed(data, theme)
+            data = recolor_svg(data, theme)
         alt = alt or read_alternative(data) or None
         address = data_uri(data.encode(), mime)
-    return Shown(
+    return RenderedOutput(
         "picture", f'<img src="{address}" alt="{escape(alt or "")}"{class_attribute}{size}>', alt
     )
 
 
-def _make_text_output(text: str) -> Shown:
+def _make_text_output(text: str) -> RenderedOutput:
     """Return text that is not yet HTML, because the next output may overwrite its last line."""
-    return Shown("text", text)
+    return RenderedOutput("text", text)
 
 
-def _render_text(output: Shown) -> Shown:
+def _render_text(output: RenderedOutput) -> RenderedOutput:
     return output._replace(html=terminal.html_of(output.html)) if output.kind == "text" else output

@@ -25,18 +25,18 @@ from k8sedu.language import Words
 from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding, branding_of
 from k8sedu.markup.notebook import HIDDEN_INPUT, LEFT_OUT, Notebook
-from k8sedu.markup.prose import coloured, plain, without_network
-from k8sedu.stage.browser.repeats import without_repeats
+from k8sedu.markup.prose import highlight_code, plain, require_offline
+from k8sedu.stage.browser.repeats import deduplicate_films
 from k8sedu.stage.browser.source import live_script, page_script
-from k8sedu.stage.scenes.forms import in_both_forms
-from k8sedu.web.live.bundle import wanted
-from k8sedu.web.live.markup import CODE, LIVE, alive, completed, lesson_part, notice
-from k8sedu.web.live.task_markup import with_tasks
+from k8sedu.stage.scenes.forms import combine_page_and_phone
+from k8sedu.web.live.bundle import list_required_scripts
+from k8sedu.web.live.markup import CODE, LIVE, add_code_cells, lesson_part, make_live, notice
+from k8sedu.web.live.task_markup import connect_tasks
 from k8sedu.web.pages.cells import Content, contents_of
 from k8sedu.web.pages.outputs import CARD, FOLD
 from k8sedu.web.pages.palette import variables
 
-Paper: TypeAlias = Literal["auto", "light", "dark"]
+PageTheme: TypeAlias = Literal["auto", "light", "dark"]
 NOTEBOOK = Words(
     "This page is the notebook {}, run from top to bottom. Open it with k8sedu lab to experiment.",
     "本页是笔记本 {} 从头到尾运行的结果。想动手修改，请用 k8sedu lab 打开它。",
@@ -59,7 +59,7 @@ class Surroundings:
 def page_of(
     notebook: Notebook,
     *,
-    theme: Paper = "auto",
+    theme: PageTheme = "auto",
     language: str | None = None,
     around: Surroundings | None = None,
     branding: Branding | None = None,
@@ -75,11 +75,11 @@ def page_of(
         _render_cell(content, notebook.code_language, language, is_live=bool(around.python))
         for content in contents
     ]
-    without_network("\n".join(parts))
+    require_offline("\n".join(parts))
     if around.python:
-        parts = completed(cells, with_tasks(cells, parts, language), language)
+        parts = add_code_cells(cells, connect_tasks(cells, parts, language), language)
         remarks += _report_labs_not_live(contents, parts)
-    body = linked("\n".join(filter(None, parts)), around.targets)
+    body = rewrite_notebook_links("\n".join(filter(None, parts)), around.targets)
     file_name = f"<code>{escape(notebook.path.name)}</code>"
     about = f'<p class="about">{NOTEBOOK.in_(language).format(file_name)}</p>'
     code = (
@@ -89,7 +89,9 @@ def page_of(
     footer = f'<footer class="branding">{brand}</footer>' if brand else ""
     main = f'{around.top}<main class="lesson">\n{body}\n</main>{code}{about}{footer}{around.bottom}'
     return (
-        whole(main, title=notebook.title, language=language, theme=theme, python=around.python),
+        render_full_page(
+            main, title=notebook.title, language=language, theme=theme, python=around.python
+        ),
         remarks,
     )
 
@@ -106,20 +108,24 @@ def _report_labs_not_live(contents: Sequence[Content], parts: Sequence[str]) -> 
     return remarks
 
 
-def whole(
+def render_full_page(
     body: str,
     *,
     title: str,
     language: str,
-    theme: Paper = "auto",
+    theme: PageTheme = "auto",
     python: str = "",
     style: str = "",
 ) -> str:
     """Return a complete page around a body. It contains the player if there is a film, and Python
     if there is a laboratory or a cell. `style` is added to the style sheet of all pages.
     """
-    python = " ".join(wanted(body, python)) if python and (LIVE in body or CODE in body) else ""
-    scripts = players(python) if python or 'class="k8sedu-film"' in body else ""
+    python = (
+        " ".join(list_required_scripts(body, python))
+        if python and (LIVE in body or CODE in body)
+        else ""
+    )
+    scripts = render_player_scripts(python) if python or 'class="k8sedu-film"' in body else ""
     scripts += PAGE_SCRIPT if CARD in body else ""
     scripts += charts.script(body)
     language_tag = "zh-Hans" if language == "zh" else "en"
@@ -132,7 +138,7 @@ def whole(
     licenses = notice(language) if python else ""
     return (
         f'<!doctype html>\n<html lang="{language_tag}"{root_theme}>\n{head}\n'
-        f"<body{jupyter_theme}>\n{without_repeats(body)}\n{licenses}{scripts}</body></html>\n"
+        f"<body{jupyter_theme}>\n{deduplicate_films(body)}\n{licenses}{scripts}</body></html>\n"
     )
 
 
@@ -152,7 +158,7 @@ def _render_head(title: str, extra_style: str) -> str:
     )
 
 
-def players(python: str = "") -> str:
+def render_player_scripts(python: str = "") -> str:
     """Return the scripts that play the films of a page and save them."""
     attribute = f' data-python="{escape(python)}"' if python else ""
     script = live_script() if python else page_script()
@@ -173,7 +179,7 @@ def _render_cell(content: Content, code_language: str, language: str, *, is_live
         return f'<section class="prose" id="{escape(cell.id, quote=True)}">{html}</section>'
     if not cell.source.strip():
         return ""
-    code = "" if cell.says(*HIDDEN_INPUT) else coloured(cell.source, code_language)
+    code = "" if cell.says(*HIDDEN_INPUT) else highlight_code(cell.source, code_language)
     results = _fold_answer(_render_results(content, is_live=is_live), language)
     return f'<section class="cell" id="{escape(cell.id, quote=True)}">{code}{results}</section>'
 
@@ -192,23 +198,25 @@ def _render_results(content: Content, *, is_live: bool) -> Sequence[str]:
     """Return the outputs of a cell."""
     results = []
     for result in content.results:
-        html = alive(result.html, result.recipe) if is_live else result.html
+        html = make_live(result.html, result.recipe) if is_live else result.html
         if result.phone:
-            html = in_both_forms(html, result.phone)
+            html = combine_page_and_phone(html, result.phone)
         results.append(f'<div class="{result.kind}">{html}</div>')
     return results
 
 
-def linked(html: str, targets: Mapping[str, str]) -> str:
+def rewrite_notebook_links(html: str, targets: Mapping[str, str]) -> str:
     """Make links to other notebooks point to their pages. A link to a notebook without a page
     becomes text, because the notebook is not next to the page. Its tooltip remains.
 
-    >>> linked('<a href="./02.ipynb">two</a> <a href="03.ipynb">three</a>', {"02.ipynb": "02.html"})
+    >>> rewrite_notebook_links(
+    ...     '<a href="./02.ipynb">two</a> <a href="03.ipynb">three</a>', {"02.ipynb": "02.html"}
+    ... )
     '<a href="02.html">two</a> three'
     >>> term = '<a href="terms.ipynb#Pod" title="One copy.">Pod</a>'
-    >>> linked(term, {"terms.ipynb": "terms.html"})
+    >>> rewrite_notebook_links(term, {"terms.ipynb": "terms.html"})
     '<a href="terms.html#Pod" title="One copy.">Pod</a>'
-    >>> linked(term, {})
+    >>> rewrite_notebook_links(term, {})
     '<span title="One copy.">Pod</span>'
     """
 

@@ -25,7 +25,7 @@ Bools: TypeAlias = NDArray[np.bool_]
 
 GPU = 1000
 """One GPU, in thousandths."""
-GPUS = 8
+MAX_GPUS_PER_MACHINE = 8
 """Maximum number of GPUs in a machine."""
 WEIGHT = 16
 """The number of millicores that weigh as much as a thousandth of a GPU: the largest machine has
@@ -81,7 +81,7 @@ class Machines:
             [machine.capacity.memory_bytes for machine in ordered], dtype=np.int64
         )
         self.gpus: Ints = np.array([_count_gpus(machine) for machine in ordered], dtype=np.int64)
-        self.gpu: Ints = np.where(np.arange(GPUS) < self.gpus[:, None], GPU, 0)
+        self.gpu: Ints = np.where(np.arange(MAX_GPUS_PER_MACHINE) < self.gpus[:, None], GPU, 0)
 
     @property
     def gpu_milli(self) -> int:
@@ -158,19 +158,19 @@ def _split_gpu_request(job: Job) -> tuple[int, int]:
     gpu_milli = job.request.gpu_milli
     if gpu_milli < GPU:
         return (1, gpu_milli) if gpu_milli else (0, 0)
-    if gpu_milli % GPU or gpu_milli > GPUS * GPU:
+    if gpu_milli % GPU or gpu_milli > MAX_GPUS_PER_MACHINE * GPU:
         raise PackingError(
             f"the job {job.name!r} requests {gpu_milli} thousandths of a GPU, expected less than 1000,"
-            f" or 1 to {GPUS} whole GPUs"
+            f" or 1 to {MAX_GPUS_PER_MACHINE} whole GPUs"
         )
     return gpu_milli // GPU, GPU
 
 
 def _count_gpus(machine: Machine) -> int:
     count, remainder = divmod(machine.capacity.gpu_milli, GPU)
-    if remainder or count > GPUS:
+    if remainder or count > MAX_GPUS_PER_MACHINE:
         raise PackingError(
             f"the machine {machine.name!r} has {machine.capacity.gpu_milli / GPU:g} GPUs, expected"
-            f" 0 to {GPUS} whole ones"
+            f" 0 to {MAX_GPUS_PER_MACHINE} whole ones"
         )
     return count

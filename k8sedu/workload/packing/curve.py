@@ -43,7 +43,12 @@ import numpy as np
 from k8sedu.limits import LOAD
 from k8sedu.workload.jobs import Workload
 from k8sedu.workload.packing.columns import GPU, Ints, Kinds, Machines, PackingError, kinds_of
-from k8sedu.workload.packing.fragmentation import GradientDescent, TypicalPods, ratio, typical_pods
+from k8sedu.workload.packing.fragmentation import (
+    GradientDescent,
+    TypicalPods,
+    fragmentation_ratio,
+    typical_pods,
+)
 from k8sedu.workload.packing.packer import Packer
 from k8sedu.workload.packing.policies import (
     POLICIES,
@@ -194,14 +199,14 @@ class Experiment:
             raise PackingError(f"the load is {load} %, expected a positive number")
         machines = Machines(self.workload.machines)
         packer = Packer(machines, self.kinds, self.policy(policy, chance))
-        arriving = stretched(
+        arriving = resample_to_load(
             self.kind_of, self.kinds, target=self.capacity * load // 100, rng=order
         )
         refused: dict[str, int] = {}
         used = np.zeros(len(arriving), dtype=np.int64)
         for number, kind in enumerate(watch(arriving.tolist())):
             if packer.place(kind) is None:
-                size_label = wanted_gpus(self.kinds, kind)
+                size_label = label_gpu_request(self.kinds, kind)
                 refused[size_label] = refused.get(size_label, 0) + 1
             used[number] = packer.used_gpu
         arrived = np.cumsum(self.kinds.gpu[arriving])
@@ -213,11 +218,11 @@ class Experiment:
             allocation=allocation,
             placed=len(arriving) - sum(refused.values()),
             refused=dict(sorted(refused.items())),
-            fragmentation=ratio(machines, self.usual),
+            fragmentation=fragmentation_ratio(machines, self.usual),
         )
 
 
-def stretched(kind_of: Ints, kinds: Kinds, *, target: int, rng: Random) -> Ints:
+def resample_to_load(kind_of: Ints, kinds: Kinds, *, target: int, rng: Random) -> Ints:
     """Shuffle the Pods. Then drop random Pods until all together request at most `target`
     thousandths of a GPU, and repeat random Pods until one more would exceed the target.
     """
@@ -263,7 +268,7 @@ def points_of(arrived: Ints, used: Ints, *, capacity: int, load: int) -> dict[in
     return points
 
 
-def wanted_gpus(kinds: Kinds, kind: int) -> str:
+def label_gpu_request(kinds: Kinds, kind: int) -> str:
     """Return the number of GPUs that a kind requests as a string: "none", "part", "1", "2", and so
     on.
     """

@@ -22,7 +22,7 @@ from typing import NamedTuple
 import numpy as np
 
 from k8sedu.workload.packing.columns import GPU, Bools, Ints, Kinds, Machines
-from k8sedu.workload.packing.policies import OUT, FirstBest, room
+from k8sedu.workload.packing.policies import NO_ROOM, FirstBest, find_fitting_kinds
 
 THRESHOLD = 0.95
 """The typical kinds of Pods together make up this share of all Pods."""
@@ -92,9 +92,9 @@ class States(NamedTuple):
     lost: Ints
 
 
-def state(cpu: int, gpu: Ints, usual: TypicalPods) -> States:
+def build_machine_state(cpu: int, gpu: Ints, typical: TypicalPods) -> States:
     """Build one state from the free millicores and the free part of each GPU."""
-    usable = gpu >= usual.each[:, None]
+    usable = gpu >= typical.each[:, None]
     lost = np.where(usable, 0, gpu).sum(axis=1)
     return States(np.array([cpu]), gpu.sum(keepdims=True), usable.sum(axis=1)[None], lost[None])
 
@@ -117,15 +117,15 @@ def fragmentation(states: States, usual: TypicalPods, may_run: Bools) -> Ints:
     return summed
 
 
-def ratio(machines: Machines, usual: TypicalPods) -> float:
+def fragmentation_ratio(machines: Machines, typical: TypicalPods) -> float:
     """Return the fragmentation of all machines as a share of the free GPU capacity: 0 means nothing
     is wasted, 1 nothing is usable.
     """
     amount = 0
     for machine in range(len(machines.names)):
-        current = state(int(machines.cpu[machine]), machines.gpu[machine], usual)
-        amount += int(fragmentation(current, usual, usual.may_run[:, machine])[0])
-    free = int(machines.gpu.sum()) * int(usual.pods.sum())
+        current = build_machine_state(int(machines.cpu[machine]), machines.gpu[machine], typical)
+        amount += int(fragmentation(current, typical, typical.may_run[:, machine])[0])
+    free = int(machines.gpu.sum()) * int(typical.pods.sum())
     return amount / free if free else 0.0
 
 
@@ -163,9 +163,11 @@ class GradientDescent(FirstBest):
         return self.known[key]
 
     def _compute_scores(self, machines: Machines, kinds: Kinds, machine: int) -> tuple[Ints, Ints]:
-        current = state(int(machines.cpu[machine]), machines.gpu[machine], self.usual)
+        current = build_machine_state(int(machines.cpu[machine]), machines.gpu[machine], self.usual)
         may_run = self.usual.may_run[:, machine]
-        placements = _list_placements(machines.gpu[machine], kinds, room(machines, kinds, machine))
+        placements = _list_placements(
+            machines.gpu[machine], kinds, find_fitting_kinds(machines, kinds, machine)
+        )
         before = fragmentation(current, self.usual, may_run)
         next_states = _apply_placements(
             current, machines.gpu[machine], kinds, placements, self.usual
@@ -173,7 +175,7 @@ class GradientDescent(FirstBest):
         after = fragmentation(next_states, self.usual, may_run)
         reduction = (before - after) / int(self.usual.pods.sum()) / GPU
         scores = (100 / (1 + np.exp(-reduction))).astype(np.int64)  # a sigmoid, from 0 to 100
-        best_scores = np.full(len(kinds.cpu), OUT, dtype=np.int64)
+        best_scores = np.full(len(kinds.cpu), NO_ROOM, dtype=np.int64)
         best_gpus = np.zeros(len(kinds.cpu), dtype=np.int64)
         # The last write wins: the highest score, and among equals the first GPU.
         order = np.lexsort((-placements.gpu, scores))

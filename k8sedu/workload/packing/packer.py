@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from k8sedu.workload.packing.columns import GPU, Kinds, Machines
-from k8sedu.workload.packing.policies import OUT, Policy, room
+from k8sedu.workload.packing.policies import NO_ROOM, Policy, find_fitting_kinds
 
 
 class Packer:
@@ -43,7 +43,7 @@ class Packer:
         self.kinds = kinds
         self.policy = policy
         self.points: NDArray[np.int16] = np.full(
-            (len(kinds.cpu), len(machines.names)), OUT, dtype=np.int16
+            (len(kinds.cpu), len(machines.names)), NO_ROOM, dtype=np.int16
         )
         self.used_gpu = 0
         self._score_all_machines()
@@ -54,7 +54,7 @@ class Packer:
         """
         row = self.points[kind]
         machine = self.policy.choose(row)
-        if row[machine] == OUT:
+        if row[machine] == NO_ROOM:
             return None
         self._allocate_resources(machine, kind)
         self._score_machine(machine)
@@ -84,9 +84,9 @@ class Packer:
                 self.points[:, machine] = self.points[:, first_identical]
 
     def _score_machine(self, machine: int) -> None:
-        has_room = room(self.machines, self.kinds, machine)
+        has_room = find_fitting_kinds(self.machines, self.kinds, machine)
         self.points[:, machine] = np.where(
-            has_room, self.policy.points(self.machines, self.kinds, machine), OUT
+            has_room, self.policy.points(self.machines, self.kinds, machine), NO_ROOM
         )
 
     def _allocate_resources(self, machine: int, kind: int) -> None:

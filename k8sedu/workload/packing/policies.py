@@ -26,13 +26,21 @@ from typing import Protocol
 
 import numpy as np
 
-from k8sedu.workload.packing.columns import GPU, GPUS, WEIGHT, Bools, Ints, Kinds, Machines
+from k8sedu.workload.packing.columns import (
+    GPU,
+    MAX_GPUS_PER_MACHINE,
+    WEIGHT,
+    Bools,
+    Ints,
+    Kinds,
+    Machines,
+)
 
 MAX_CPU = 128_000
 """Millicores of the largest machine, used to normalize CPU amounts."""
-MAX_GPU = GPUS * GPU
+MAX_GPU = MAX_GPUS_PER_MACHINE * GPU
 """Thousandths of a GPU in the largest machine."""
-OUT = -1
+NO_ROOM = -1
 """The score of a machine without room."""
 
 
@@ -52,17 +60,17 @@ class Policy(Protocol):
         """Called after a Pod of this kind was placed on the machine."""
 
 
-def room(machines: Machines, kinds: Kinds, place: int) -> Bools:
+def find_fitting_kinds(machines: Machines, kinds: Kinds, machine: int) -> Bools:
     """Return for every kind whether it fits on one machine: CPU, memory, GPUs and attributes."""
     # A request for n GPUs fits if the n-th emptiest has room. Element 0 lets Pods without GPUs fit.
-    nth_emptiest = [MAX_GPU, *sorted(machines.gpu[place].tolist(), reverse=True)]
+    nth_emptiest = [MAX_GPU, *sorted(machines.gpu[machine].tolist(), reverse=True)]
     request_fits = np.array(
         [nth_emptiest[count] >= per_gpu for count, per_gpu in kinds.gpu_requests]
     )
     fits: Bools = request_fits[kinds.wish]
-    fits &= kinds.cpu <= machines.cpu[place]
-    fits &= kinds.memory <= machines.memory[place]
-    fits &= kinds.may_run[:, place]
+    fits &= kinds.cpu <= machines.cpu[machine]
+    fits &= kinds.memory <= machines.memory[machine]
+    fits &= kinds.may_run[:, machine]
     return fits
 
 
@@ -179,7 +187,7 @@ class RandomFit(FirstBest):
 
     def choose(self, points: Ints) -> int:
         """Choose a random machine with room."""
-        candidates = np.flatnonzero(points != OUT)
+        candidates = np.flatnonzero(points != NO_ROOM)
         return int(candidates[self.rng.randrange(len(candidates))]) if len(candidates) else 0
 
     def gpu(self, machines: Machines, kinds: Kinds, place: int, kind: int) -> int:

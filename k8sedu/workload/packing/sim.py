@@ -15,8 +15,8 @@ from itertools import islice
 from operator import length_hint
 from typing import Any, Protocol
 
-from k8sedu.host.processes import chosen
-from k8sedu.host.progress import Task, collected, task
+from k8sedu.host.processes import choose_executor
+from k8sedu.host.progress import Task, collect_with_progress, task
 from k8sedu.language import Words
 from k8sedu.limits import LOAD, REPETITIONS, check_numbers
 from k8sedu.sim.seeds import stream
@@ -92,17 +92,17 @@ def trials(
     for policy, _ in runs:
         # Report a wrong name before the first run, not after the tenth.
         experiment.policy(policy, stream(0))
-    with chosen(executor, workers=workers, runs=len(runs)) as pool:
+    with choose_executor(executor, workers=workers, runs=len(runs)) as pool:
         if pool is None:
             curves = (_pack_once(experiment, policy, load=load, seed=seed) for policy, seed in runs)
-            return collected(PACKING, curves, len(runs), RUNS, wanted=progress)
+            return collect_with_progress(PACKING, curves, len(runs), RUNS, wanted=progress)
         futures = [
             pool.submit(_pack_once, experiment, policy, load=load, seed=seed)
             for policy, seed in runs
         ]
         try:
             results = (future.result() for future in futures)
-            return collected(PACKING, results, len(runs), RUNS, wanted=progress)
+            return collect_with_progress(PACKING, results, len(runs), RUNS, wanted=progress)
         except BaseException:  # mostly for Ctrl-C: cancel the runs that have not started
             for future in futures:
                 future.cancel()

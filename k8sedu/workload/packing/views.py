@@ -12,7 +12,7 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.workload.packing.curve import Mean
 from k8sedu.workload.packing.policies import POLICIES
-from k8sedu.workload.views.labels import name_ends
+from k8sedu.workload.views.labels import label_line_ends
 
 __all__ = ["allocation_chart", "allocation_table"]
 
@@ -64,7 +64,7 @@ def allocation_chart(
             if policy in means:
                 _draw_published_rings(ax, published_curve, theme)
     labels = {policy: NAMES[policy].in_(language) if policy in NAMES else policy for policy in ends}
-    name_ends(
+    label_line_ends(
         ax,
         {f"{labels[policy]}  {y:.1f}": (x, y, shade_of(policy)) for policy, (x, y) in ends.items()},
         theme=theme,

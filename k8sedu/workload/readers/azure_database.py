@@ -23,7 +23,7 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from k8sedu.language import inflected, plural
+from k8sedu.language import inflect, plural
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine
 from k8sedu.workload.readers.rows import (
@@ -32,9 +32,9 @@ from k8sedu.workload.readers.rows import (
     ReadingError,
     RowCollector,
     UniqueNames,
-    part,
-    shown,
-    whole,
+    format_bad_value,
+    read_integer,
+    read_number,
 )
 from k8sedu.workload.resources import GIB, Resources
 
@@ -121,13 +121,13 @@ def _read_database(
         Machine(f"m{number}", machine, Frozen(kind=str(kind))) for number in range(1, machines + 1)
     ]
     notes = [
-        f"{plural(machines, 'machine')} of kind {kind} {inflected(machines, 'is', 'are')} assumed,"
+        f"{plural(machines, 'machine')} of kind {kind} {inflect(machines, 'is', 'are')} assumed,"
         " because the trace does not say how many there are"
     ]
     if skipped_types:
         notes.append(
             f"{plural(len(skipped_types), 'VM is', 'VMs are')} skipped because"
-            f" {inflected(len(skipped_types), 'its type runs', 'their types run')} only on other kinds"
+            f" {inflect(len(skipped_types), 'its type runs', 'their types run')} only on other kinds"
             " of machines"
         )
     return collector.reading(assumed_machines, jobs, notes=tuple(notes))
@@ -170,7 +170,7 @@ def _parse_vm_type(
     resources that a VM of this type requests.
     """
     shares = {
-        column: part({column: row[column] or 0}, column, most=1)
+        column: read_number({column: row[column] or 0}, column, maximum=1)
         for column in ("core", "memory", "hdd", "ssd")
     }
     disk_share = max(shares["hdd"], shares["ssd"])
@@ -179,22 +179,22 @@ def _parse_vm_type(
         memory_bytes=round(shares["memory"] * machine.memory_bytes),
         disk_bytes=round(disk_share * machine.disk_bytes),
     )
-    return whole(row, "vmTypeId"), row["machineId"] == kind, size
+    return read_integer(row, "vmTypeId"), row["machineId"] == kind, size
 
 
 def _make_vm_parser(
     types: dict[int, Resources | None], claim_name: UniqueNames, skipped_types: list[int]
 ) -> Callable[[dict[str, Any]], Job | None]:
     def parse_vm(row: dict[str, Any]) -> Job | None:
-        type_id = whole(row, "vmTypeId")
-        priority = whole(row, "priority")
+        type_id = read_integer(row, "vmTypeId")
+        priority = read_integer(row, "priority")
         if type_id not in types:
             raise BadValueError("vmTypeId", str(type_id), "a type listed in the table vmType")
         if priority > 1:
             raise BadValueError("priority", str(priority), "0 (high) or 1 (low)")
         arrival_ms, duration_ms = _parse_arrival_and_duration(row)
-        name = f"vm-{claim_name(str(whole(row, 'vmId')))}"
-        user = f"tenant-{whole(row, 'tenantId')}"
+        name = f"vm-{claim_name(str(read_integer(row, 'vmId')))}"
+        user = f"tenant-{read_integer(row, 'tenantId')}"
         size = types[type_id]
         if size is None:
             skipped_types.append(type_id)
@@ -215,8 +215,10 @@ def _parse_arrival_and_duration(row: dict[str, Any]) -> tuple[int, int | None]:
     start = row["starttime"]
     end = row["endtime"]
     if not isinstance(start, int | float):
-        raise BadValueError("starttime", shown(start), "a number of days")
+        raise BadValueError("starttime", format_bad_value(start), "a number of days")
     if end is not None and (not isinstance(end, int | float) or end < start or end < 0):
-        raise BadValueError("endtime", shown(end), f"NULL, or at least {max(start, 0):g} days")
+        raise BadValueError(
+            "endtime", format_bad_value(end), f"NULL, or at least {max(start, 0):g} days"
+        )
     arrival_ms = round(max(start, 0) * DAY_MS)
     return arrival_ms, None if end is None else max(1, round(end * DAY_MS) - arrival_ms)

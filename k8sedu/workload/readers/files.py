@@ -14,7 +14,7 @@ from typing import Literal, TypeAlias
 from k8sedu.host.files import text_lines
 from k8sedu.host.progress import doing
 from k8sedu.language import Words
-from k8sedu.text.csv_tables import HEADER_LINES, columns_found
+from k8sedu.text.csv_tables import HEADER_LINES, count_matching_columns
 from k8sedu.text.decoding import TextInputError
 from k8sedu.workload.readers import google_events, openb_tables, plain
 from k8sedu.workload.readers.azure_database import azure
@@ -43,7 +43,7 @@ def read(*paths: Path | str) -> Reading:
         for file in (_list_visible_files(path) if path.is_dir() else [path])
         if not file.is_dir()
     ]
-    forms = {file: form_of(file) for file in files}
+    forms = {file: detect_format(file) for file in files}
     kinds = sorted({form.partition(" ")[0] for form in forms.values()})
     if len(kinds) != 1 or (kinds[0] in {"azure", "plain"} and len(files) > 1):
         listing = ", ".join(f"{file.name} ({form})" for file, form in forms.items()) or "no file"
@@ -57,7 +57,7 @@ def read(*paths: Path | str) -> Reading:
         return openb(*_find_node_and_pod_files(forms))
     if kinds == ["azure"]:
         return azure(files[0])
-    with opened(files[0]) as lines:
+    with open_lines(files[0]) as lines:
         return plain.parse(lines, where=files[0].name)
 
 
@@ -75,7 +75,7 @@ def openb(nodes: Path | str, pods: Path | str) -> Reading:
         WorkloadError: no usable machine is left.
         OSError: a file cannot be read.
     """
-    with opened(Path(nodes)) as node_lines, opened(Path(pods)) as pod_lines:
+    with open_lines(Path(nodes)) as node_lines, open_lines(Path(pods)) as pod_lines:
         return openb_tables.parse(node_lines, pod_lines, where=(Path(nodes).name, Path(pods).name))
 
 
@@ -94,7 +94,7 @@ def google(*paths: Path | str, largest: Resources = google_events.LARGEST) -> Re
     )
 
 
-def form_of(path: Path) -> Form:
+def detect_format(path: Path) -> Form:
     """Detect the format of a file from its first bytes.
 
     Raises:
@@ -104,15 +104,15 @@ def form_of(path: Path) -> Form:
     with path.open("rb") as raw:
         if raw.read(16) == b"SQLite format 3\0":
             return "azure"
-    with opened(path) as lines:
+    with open_lines(path) as lines:
         head = list(islice(lines, HEADER_LINES))
     if not "".join(head).strip():
         raise ReadingError(f"{path.name} is empty, expected a workload")
     if google_events.is_json(head):
         return "google"
     scores: dict[Form, int] = {
-        "openb nodes": columns_found(head, openb_tables.NODES),
-        "openb pods": columns_found(head, openb_tables.PODS),
+        "openb nodes": count_matching_columns(head, openb_tables.NODES),
+        "openb pods": count_matching_columns(head, openb_tables.PODS),
         "plain": 1,  # wins only if no column of either table is found
     }
     return max(scores, key=lambda form: scores[form])
@@ -129,7 +129,7 @@ def _find_node_and_pod_files(forms: dict[Path, Form]) -> tuple[Path, Path]:
 
 
 @contextmanager
-def opened(path: Path) -> Iterator[Iterator[str]]:
+def open_lines(path: Path) -> Iterator[Iterator[str]]:
     """Return the lines of a text file; gzip files are decompressed, and the encoding is detected.
 
     Raises:
@@ -143,5 +143,5 @@ def opened(path: Path) -> Iterator[Iterator[str]]:
 
 
 def _read_lines(path: Path) -> Iterator[str]:
-    with opened(path) as lines:
+    with open_lines(path) as lines:
         yield from lines

@@ -31,7 +31,14 @@ from typing import Any, NamedTuple
 from k8sedu.text.json_input import loads
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine
-from k8sedu.workload.readers.rows import BadValueError, Reading, RowCollector, part, shown, whole
+from k8sedu.workload.readers.rows import (
+    BadValueError,
+    Reading,
+    RowCollector,
+    format_bad_value,
+    read_integer,
+    read_number,
+)
 from k8sedu.workload.resources import GIB, Resources
 
 EVENTS = (
@@ -49,8 +56,8 @@ EVENTS = (
 )
 MACHINE_EVENTS = ("UNKNOWN", "ADD", "REMOVE", "UPDATE")
 ENDS = ("FAIL", "FINISH", "KILL", "LOST")
-AFTER_US = 2**63 - 1
-BESIDE = ("```", "#", "//")
+AFTER_TRACE_US = 2**63 - 1
+IGNORED_PREFIXES = ("```", "#", "//")
 """Prefixes of lines that are not events: code fences from a chat, and comments."""
 LARGEST = Resources(cpu_millicores=100_000, memory_bytes=400 * GIB)
 """The assumed capacity of the largest machine: the trace contains only shares of it."""
@@ -95,7 +102,7 @@ def is_json(head: Iterable[str]) -> bool:
     """
     for line in head:
         text = line.strip()
-        if text and not text.startswith(BESIDE):
+        if text and not text.startswith(IGNORED_PREFIXES):
             return text.startswith(("{", "["))
     return False
 
@@ -106,7 +113,7 @@ def _read_objects(lines: Iterable[str]) -> Iterator[tuple[int, Any]]:
     """
     for number, line in _join_indented_objects(lines):
         text = line.strip()
-        if text.startswith(BESIDE) or not text.strip("[],"):
+        if text.startswith(IGNORED_PREFIXES) or not text.strip("[],"):
             continue
         parsed = _parse_line(text)
         if isinstance(parsed, list):
@@ -153,29 +160,33 @@ def _parse_line(text: str) -> Any:
     except ValueError as error:
         return BadValueError(str(getattr(error, "colno", 1)), "no JSON", "one object per line")
     is_list = isinstance(row, list) and all(isinstance(item, dict) for item in row)
-    return row if isinstance(row, dict) or is_list else BadValueError("1", shown(row), "an object")
+    return (
+        row
+        if isinstance(row, dict) or is_list
+        else BadValueError("1", format_bad_value(row), "an object")
+    )
 
 
 def _parse_event(row: dict[str, Any], largest: Resources) -> Event:
     if "instance_index" in row:
         subject = "instance"
-        subject_id = whole(row, "collection_id")
+        subject_id = read_integer(row, "collection_id")
     elif "collection_id" in row:
         subject = "collection"
-        subject_id = whole(row, "collection_id")
+        subject_id = read_integer(row, "collection_id")
     elif "machine_id" in row:
         subject = "machine"
-        subject_id = whole(row, "machine_id")
+        subject_id = read_integer(row, "machine_id")
     else:
         raise BadValueError("collection_id", "nothing", "a number, or a machine_id")
     kind = _parse_event_type(row, MACHINE_EVENTS if subject == "machine" else EVENTS)
     resource_column = "capacity" if subject == "machine" else "resource_request"
     return Event(
         subject,
-        time_us=whole(row, "time"),
+        time_us=read_integer(row, "time"),
         kind=kind,
         number=subject_id,
-        task=whole(row, "instance_index", empty=0),
+        task=read_integer(row, "instance_index", empty=0),
         fields=row,
         request=_parse_resources(row, resource_column, largest),
     )
@@ -185,10 +196,10 @@ def _parse_event_type(row: dict[str, Any], names: tuple[str, ...]) -> str:
     value = row.get("type")
     if isinstance(value, str) and value in names:
         return value
-    code = whole(row, "type")
+    code = read_integer(row, "type")
     if code >= len(names):
         raise BadValueError(
-            "type", shown(value), f"0 to {len(names) - 1}, or a name such as {names[1]}"
+            "type", format_bad_value(value), f"0 to {len(names) - 1}, or a name such as {names[1]}"
         )
     return names[code]
 
@@ -198,9 +209,9 @@ def _parse_resources(row: dict[str, Any], column: str, largest: Resources) -> Re
     if sizes is None:
         return None
     if not isinstance(sizes, dict):
-        raise BadValueError(column, shown(sizes), "an object with cpus and memory")
+        raise BadValueError(column, format_bad_value(sizes), "an object with cpus and memory")
     shares = {f"{column}.{key}": sizes.get(key) or 0 for key in ("cpus", "memory")}
-    cpus, memory = (part(shares, key, most=1) for key in shares)
+    cpus, memory = (read_number(shares, key, maximum=1) for key in shares)
     return Resources(round(cpus * largest.cpu_millicores), round(memory * largest.memory_bytes))
 
 
@@ -217,7 +228,9 @@ def _collect_machines(events: list[Event], largest: Resources) -> tuple[list[Mac
     if machines:
         return list(machines.values()), []
     instance_events = (event for event in events if event.of == "instance")
-    mentioned = {whole(event.fields, "machine_id", empty=0, least=-1) for event in instance_events}
+    mentioned = {
+        read_integer(event.fields, "machine_id", empty=0, minimum=-1) for event in instance_events
+    }
     machine_ids = sorted(mentioned - {0, -1})  # these two do not identify a machine
     note = (
         "there are no machine events: every machine that ran a task is included, with the largest"
@@ -262,7 +275,10 @@ def _split_into_jobs(
     for index, (request, instances) in enumerate(groups.items()):
         first_event = collection or instances[0][0]
         arrival_us = min(
-            event.time_us for history in instances for event in history if event.time_us < AFTER_US
+            event.time_us
+            for history in instances
+            for event in history
+            if event.time_us < AFTER_TRACE_US
         )
         suffix = letters[index] if index < len(letters) else str(index)
         name = f"{number}.{suffix}" if len(groups) > 1 else str(number)
@@ -272,7 +288,7 @@ def _split_into_jobs(
             user=user,
             request=request,
             tasks=len(instances),
-            priority=whole(first_event.fields, "priority", empty=0),
+            priority=read_integer(first_event.fields, "priority", empty=0),
             arrival_ms=arrival_us // 1000,
             duration_ms=_median_duration_ms(instances),
         )
@@ -286,7 +302,9 @@ def _median_duration_ms(instances: list[list[Event]]) -> int | None:
     for history in instances:
         starts = [event.time_us for event in history if event.kind == "SCHEDULE"]
         ends = [
-            event.time_us for event in history if event.kind in ENDS and event.time_us < AFTER_US
+            event.time_us
+            for event in history
+            if event.kind in ENDS and event.time_us < AFTER_TRACE_US
         ]
         if starts and ends and max(ends) > max(starts):
             durations_ms.append((max(ends) - max(starts)) // 1000)

@@ -33,8 +33,8 @@ from k8sedu.workload.readers.rows import (
     ReadingError,
     RowCollector,
     UniqueNames,
-    shown,
-    whole,
+    format_bad_value,
+    read_integer,
 )
 from k8sedu.workload.resources import MIB, Resources
 
@@ -101,8 +101,8 @@ def parse(
 def _make_machine_parser(claim_name: UniqueNames) -> Callable[[Row], Machine]:
     def parse_machine(row: Row) -> Machine:
         capacity = Resources(
-            cpu_millicores=whole(row, "cpu_milli", least=1),
-            memory_bytes=whole(row, "memory_mib") * MIB,
+            cpu_millicores=read_integer(row, "cpu_milli", minimum=1),
+            memory_bytes=read_integer(row, "memory_mib") * MIB,
             gpu_milli=_read_optional_integer(row, "gpu", 0) * 1000,
         )
         return Machine(claim_name(row["sn"]), capacity, _make_model_attribute(row["model"]))
@@ -115,8 +115,8 @@ def _make_pod_parser(claim_name: UniqueNames) -> Callable[[Row], Job]:
         qos_class = "pods" if is_missing(row["qos"]) else row["qos"].lower()
         arrival_s = _read_optional_integer(row, "creation_time", 0)
         request = Resources(
-            cpu_millicores=whole(row, "cpu_milli"),
-            memory_bytes=whole(row, "memory_mib") * MIB,
+            cpu_millicores=read_integer(row, "cpu_milli"),
+            memory_bytes=read_integer(row, "memory_mib") * MIB,
             gpu_milli=_read_gpu_milli(row),
         )
         duration_ms = _read_duration_ms(row, arrival_s)
@@ -136,7 +136,7 @@ def _make_pod_parser(claim_name: UniqueNames) -> Callable[[Row], Job]:
 def _read_optional_integer(row: Row, column: str, default: int) -> int:
     """Return a whole number, or the default if the field is missing or empty."""
     value = row[column]
-    return default if not value[:1].isdigit() and is_missing(value) else whole(row, column)
+    return default if not value[:1].isdigit() and is_missing(value) else read_integer(row, column)
 
 
 def _make_model_attribute(name: str) -> Frozen:
@@ -145,18 +145,26 @@ def _make_model_attribute(name: str) -> Frozen:
 
 def _read_gpu_milli(row: Row) -> int:
     gpu_milli = _read_optional_integer(row, "gpu_milli", -1)
-    count = whole(row, "num_gpu") if gpu_milli > 0 else _read_optional_integer(row, "num_gpu", 0)
+    count = (
+        read_integer(row, "num_gpu") if gpu_milli > 0 else _read_optional_integer(row, "num_gpu", 0)
+    )
     if gpu_milli < 0:  # without this field, a Pod requests whole GPUs
         return count * 1000
     if gpu_milli > 1000:
-        raise BadValueError("gpu_milli", shown(row["gpu_milli"]), "at most 1000, which is one GPU")
+        raise BadValueError(
+            "gpu_milli", format_bad_value(row["gpu_milli"]), "at most 1000, which is one GPU"
+        )
     if count > 1 and gpu_milli != 1000:
         raise BadValueError(
-            "gpu_milli", shown(row["gpu_milli"]), f"1000, since the Pod requests {count} GPUs"
+            "gpu_milli",
+            format_bad_value(row["gpu_milli"]),
+            f"1000, since the Pod requests {count} GPUs",
         )
     if count == 1 and not gpu_milli:
         raise BadValueError(
-            "gpu_milli", shown(row["gpu_milli"]), "1 to 1000, since the Pod requests a GPU"
+            "gpu_milli",
+            format_bad_value(row["gpu_milli"]),
+            "1 to 1000, since the Pod requests a GPU",
         )
     return count * gpu_milli
 
@@ -167,6 +175,6 @@ def _read_duration_ms(row: Row, arrival_s: int) -> int | None:
     start_s = _read_optional_integer(row, "scheduled_time", arrival_s)
     if end_s and end_s < start_s:
         raise BadValueError(
-            "deletion_time", shown(row["deletion_time"]), f"a time of {start_s} or later"
+            "deletion_time", format_bad_value(row["deletion_time"]), f"a time of {start_s} or later"
         )
     return max(1, end_s - start_s) * 1000 if end_s else None

@@ -41,9 +41,9 @@ from k8sedu.workload.readers.rows import (
     ReadingError,
     RowCollector,
     UniqueNames,
-    whole,
+    read_integer,
 )
-from k8sedu.workload.resources import GIB, MIB, NAMES, Resources, ResourcesError, amount
+from k8sedu.workload.resources import GIB, MIB, NAMES, Resources, ResourcesError, parse_amount
 
 FORMS = {
     "machine": "machine NAME cpu=8 memory=32Gi zone=a",
@@ -232,7 +232,7 @@ def _parse_machines(line: Line, unique_names: UniqueNames) -> Iterator[Machine]:
     if line.form == "machine":
         yield Machine(unique_names(_check_name(line.words[0])), capacity, attributes)
         return
-    count = whole({"COUNT": line.words[0]}, "COUNT", least=1)
+    count = read_integer({"COUNT": line.words[0]}, "COUNT", minimum=1)
     # an error, not a skipped row: without these machines, the rest would be a different workload
     MACHINES.check(
         f"with {line.text[:60]!r}, the number of machines", len(unique_names.seen) + count
@@ -255,10 +255,10 @@ def _parse_job(line: Line, unique_names: UniqueNames) -> Job:
         if key.startswith("needs.")
     }
     request = _parse_resources(line)
-    tasks = whole(pairs, "tasks", least=1, empty=1)
-    priority = whole(pairs, "priority", empty=0)
-    arrival_ms = whole(pairs, "at", empty=0)
-    duration_ms = whole(pairs, "for", least=1) if "for" in pairs else None
+    tasks = read_integer(pairs, "tasks", minimum=1, empty=1)
+    priority = read_integer(pairs, "priority", empty=0)
+    arrival_ms = read_integer(pairs, "at", empty=0)
+    duration_ms = read_integer(pairs, "for", minimum=1) if "for" in pairs else None
     return Job(
         request=request,
         user=pairs.get("user", "somebody"),
@@ -281,7 +281,7 @@ def _parse_resources(line: Line) -> Resources:
     sizes = {}
     for name in NAMES:
         try:
-            sizes[name] = amount(
+            sizes[name] = parse_amount(
                 line.pairs.get(name, "0"), name if name in {"cpu", "gpu"} else "bytes"
             )
         except ResourcesError as error:

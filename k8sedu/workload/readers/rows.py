@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import inflected
+from k8sedu.language import inflect
 from k8sedu.text.csv_tables import CellError
 from k8sedu.workload.jobs import Job, Machine, Workload
 
@@ -66,7 +66,7 @@ class Reading(NamedTuple):
         """Return a report of the bad rows: their number, and the first ones in full."""
         if not self.bad:
             return []
-        were = inflected(len(self.bad), "was", "were")
+        were = inflect(len(self.bad), "was", "were")
         first = f"; the first {at_most}" if len(self.bad) > at_most else ""
         return [
             f"{len(self.bad)} of {self.rows} rows {were} skipped{first}:",
@@ -79,7 +79,7 @@ class RowCollector:
 
     >>> collector = RowCollector()
     >>> rows = [(2, {"n": "5"}), (3, {"n": "x"})]
-    >>> collector.sift("a.csv", rows, lambda row: whole(row, "n"))
+    >>> collector.sift("a.csv", rows, lambda row: read_integer(row, "n"))
     [5]
     >>> collector.rows, [str(row) for row in collector.bad]
     (2, ["a.csv, line 3, column n: got 'x', expected a whole number of 0 or more"])
@@ -90,9 +90,9 @@ class RowCollector:
         self.bad: list[BadRow] = []
 
     def sift(
-        self, file: str, rows: Iterable[tuple[int, Any]], make: Callable[[Any], Any]
+        self, file: str, rows: Iterable[tuple[int, Any]], convert: Callable[[Any], Any]
     ) -> list[Any]:
-        """Convert each row with `make`, and drop results that are None. A row that already is a
+        """Convert each row with `convert`, and drop results that are None. A row that already is a
         `BadValueError` counts as bad.
         """
         items = []
@@ -101,7 +101,7 @@ class RowCollector:
             try:
                 if isinstance(row, BadValueError):
                     raise row
-                item = make(row)
+                item = convert(row)
             except BadValueError as error:
                 self.bad.append(BadRow(file, line, error.column, error.met, error.expected))
             else:
@@ -143,7 +143,9 @@ class UniqueNames:
 # -- values ----------------------------------------------------------------------------------------
 
 
-def whole(row: Mapping[str, Any], column: str, *, least: int = 0, empty: int | None = None) -> int:
+def read_integer(
+    row: Mapping[str, Any], column: str, *, minimum: int = 0, empty: int | None = None
+) -> int:
     """Return a whole number from a row; `empty` is the value of an empty field.
 
     Raises:
@@ -155,30 +157,30 @@ def whole(row: Mapping[str, Any], column: str, *, least: int = 0, empty: int | N
         and value.isdigit()
         and value.isascii()
         and len(value) < 19
-        and int(value) >= least
+        and int(value) >= minimum
     ):
         return int(value)  # the most frequent case, millions of times
     if empty is not None and value in ("", None):
         return empty
-    expected = f"a whole number of {least} or more"
+    expected = f"a whole number of {minimum} or more"
     if isinstance(value, bool) or not isinstance(value, int | float | str) or len(str(value)) > 40:
-        raise BadValueError(column, shown(value), expected)
+        raise BadValueError(column, format_bad_value(value), expected)
     # pandas converts a column to floats if one value is missing.
     text = str(value).strip().removesuffix(".0")
     digits = text.removeprefix("-")
-    if not digits.isascii() or not digits.isdigit() or int(text) < least:
-        raise BadValueError(column, shown(value), expected)
+    if not digits.isascii() or not digits.isdigit() or int(text) < minimum:
+        raise BadValueError(column, format_bad_value(value), expected)
     return int(text)
 
 
-def part(row: Mapping[str, Any], column: str, *, most: float | None = None) -> float:
+def read_number(row: Mapping[str, Any], column: str, *, maximum: float | None = None) -> float:
     """Return a non-negative number from a row.
 
     Raises:
-        BadValueError: the value is not a number, is negative, or is above `most`.
+        BadValueError: the value is not a number, is negative, or is above `maximum`.
     """
     value = row.get(column)
-    expected = "a number of 0 or more" if most is None else f"a number from 0 to {most:g}"
+    expected = "a number of 0 or more" if maximum is None else f"a number from 0 to {maximum:g}"
     try:
         number = (
             float(value)
@@ -187,12 +189,12 @@ def part(row: Mapping[str, Any], column: str, *, most: float | None = None) -> f
         )
     except ValueError:
         number = float("nan")
-    if not 0 <= number <= (most if most is not None else 1e18):
-        raise BadValueError(column, shown(value), expected)
+    if not 0 <= number <= (maximum if maximum is not None else 1e18):
+        raise BadValueError(column, format_bad_value(value), expected)
     return number
 
 
-def shown(value: Any) -> str:
+def format_bad_value(value: Any) -> str:
     """Format a value for error messages: short, and quoted if it is a string."""
     if value is None:
         return "nothing"

@@ -1,10 +1,10 @@
 """The common record of all managers' runs, so that one view draws them and one table compares them.
 
-Read `scribe`: the kinds of steps in a schedule, and the frame after each step.
+Read `step_writer`: the kinds of steps in a schedule, and the frame after each step.
 """
 
 from __future__ import annotations
 
-from k8sedu.workload.sim.scribe import KINDS, Scribe, parameters_of, reasons_of
+from k8sedu.workload.sim.step_writer import KINDS, Scribe, parameters_of, reasons_of
 
 __all__ = ["KINDS", "Scribe", "parameters_of", "reasons_of"]

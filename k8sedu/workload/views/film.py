@@ -9,18 +9,18 @@ from typing import Any, Literal
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, Jump, LazyFrames, Legend, Mark
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
+from k8sedu.workload.views.block_positions import BlockTracker, Columns
 from k8sedu.workload.views.captions import caption
 from k8sedu.workload.views.lecture import schedule_lecture
-from k8sedu.workload.views.palette import Meaning, meanings, roles
-from k8sedu.workload.views.places import Columns, Places
+from k8sedu.workload.views.palette import Meaning, choose_job_colors, explain_job_colors
 from k8sedu.workload.views.points import (
     choose_run_steps,
     steps_with_lines,
 )
-from k8sedu.workload.views.scene import Drawn, Ghost, label_tasks, schedule_scene
+from k8sedu.workload.views.scene import RemovedTask, ShapeCache, label_tasks, schedule_scene
 
 
 class ScheduleError(K8sEduError, ValueError):
@@ -59,7 +59,7 @@ def schedule_film(
             " manager's run with frames"
         )
     steps = steps_with_lines(trace)
-    job_colors = roles(trace.parameters.jobs, colour)
+    job_colors = choose_job_colors(trace.parameters.jobs, colour)
     settings: dict[str, Any] = {
         "jumps": _build_jumps(steps),
         "legend": _build_legend(trace, colour),
@@ -75,7 +75,7 @@ def schedule_film(
     settings.setdefault("lecture", schedule_lecture(steps, job_colors, film_title, say))
     return Document(
         title=film_title,
-        frames=LazyFrames(len(steps), draw) if is_live else with_progress(draw(), len(steps)),
+        frames=LazyFrames(len(steps), draw) if is_live else collect_frames(draw(), len(steps)),
         marks=tuple(_build_marks(trace)),
         language=language,
         theme=theme,
@@ -90,9 +90,9 @@ def _draw_frames(
     steps: Sequence[Step], job_colors: Mapping[str, str], write_caption: Callable[[Step], Words]
 ) -> Iterator[Frame]:
     """Draw a frame for each step; every block keeps its place until its task leaves."""
-    tracker = Places()
+    tracker = BlockTracker()
     previous_spans = dict[str, Columns]()
-    shape_cache = Drawn()
+    shape_cache = ShapeCache()
     points = choose_run_steps(steps, write_caption)
     key_indexes = {point.place for point in points}
     tasks = {task for step in steps for task in step.expect_frame().tasks}
@@ -120,19 +120,19 @@ def _draw_frames(
             previous_spans = dict(spans)
 
 
-def _find_removed_task(step: Step, previous_spans: Mapping[str, Columns]) -> Ghost | None:
+def _find_removed_task(step: Step, previous_spans: Mapping[str, Columns]) -> RemovedTask | None:
     """Return the task that this step removed, and the place of the task's blocks."""
-    if step.kind not in GONE or step.detail.machine not in previous_spans:
+    if step.kind not in REMOVAL_ICONS or step.detail.machine not in previous_spans:
         return None
     task = step.detail.task
     columns = previous_spans[step.detail.machine]
     spans = {key: column[task] for key, column in columns.items() if task in column}
     if len(spans) != len(columns):
         return None
-    return Ghost(task, step.detail.machine, spans, icon=GONE[step.kind])
+    return RemovedTask(task, step.detail.machine, spans, icon=REMOVAL_ICONS[step.kind])
 
 
-GONE = {"preempt": "swap", "fail": "cross"}
+REMOVAL_ICONS = {"preempt": "swap", "fail": "cross"}
 """The icon for each kind of step that removes an unfinished task. The icon is shown in the task's
 place until the next step.
 """
@@ -163,7 +163,8 @@ def _build_jumps(all_steps: Sequence[Step]) -> tuple[Jump, ...]:
 
 def _build_legend(trace: Trace, meaning: Meaning) -> tuple[Legend, ...]:
     color_entries = [
-        Legend(text, role=role) for role, text in meanings(trace.parameters.jobs, meaning).items()
+        Legend(text, role=role)
+        for role, text in explain_job_colors(trace.parameters.jobs, meaning).items()
     ]
     return (*color_entries, *_SYMBOL_LEGEND)
 

@@ -37,7 +37,9 @@ DETECTING = frozenset({"borg", "kube.scheduler"})
 def incidents_of(trace: Trace) -> Iterator[Incident]:
     """Yield the incidents of a run of Mesos, Swarm, Borg or kube-scheduler."""
     # Labs read `KINDS` on live pages, which have no matplotlib.
-    from k8sedu.stage.plots.incidents import by_kind
+    from k8sedu.stage.plots.incidents import find_incidents_by_kind
 
     detections = {"machine_down", "machine_up"} if trace.system in DETECTING else set()
-    return by_kind(trace, {name: kind for name, kind in KINDS.items() if name not in detections})
+    return find_incidents_by_kind(
+        trace, {name: kind for name, kind in KINDS.items() if name not in detections}
+    )

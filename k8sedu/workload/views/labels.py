@@ -14,7 +14,7 @@ role.
 """
 
 
-def name_ends(ax: Axes, ends: Ends, *, theme: Theme = "light", size: float = 10) -> None:
+def label_line_ends(ax: Axes, ends: Ends, *, theme: Theme = "light", size: float = 10) -> None:
     """Write each name to the right of its line's end; names that would overlap are moved apart, in
     the order of their lines.
 

@@ -34,10 +34,10 @@ LEFT = 250.0
 RIGHT = 1250.0
 TOP = 24.0
 BOTTOM = 540.0
-IN_ROW = 5
-MOST = 10
-LINE = 36.0
-HEAD = 44.0
+MACHINES_PER_ROW = 5
+MAX_MACHINES = 10
+MIN_BLOCK_HEIGHT = 36.0
+HEADER_HEIGHT = 44.0
 JOB_ROOM = 130.0
 """The width of a job's label, which shares the narrowest block with a count."""
 _FONT_SIZE = 28
@@ -54,20 +54,20 @@ _PADDING = 6
 
 
 def schedule_lecture(
-    shown: Sequence[Step],
+    steps: Sequence[Step],
     colours: Mapping[str, str],
     title: str | Words,
     say: Callable[[Step], Words],
 ) -> Document:
-    """Return a schedule as slides. `shown` contains its steps with frames, `colours` the color of
+    """Return a schedule as slides. `steps` contains its steps with frames, `colours` the color of
     each job, and `say` returns the long caption of a step.
     """
-    machines = label_machines(tuple(shown[0].expect_frame().machines))
+    machines = label_machines(tuple(steps[0].expect_frame().machines))
     jobs = label_replicas(colours, JOB_ROOM, SMALLEST)
     labels = Labels(jobs | machines)
     frames = []
-    for point in choose_run_steps(shown, say):
-        step = shown[point.place]
+    for point in choose_run_steps(steps, say):
+        step = steps[point.place]
         scene = picture(
             tuple(_draw_slide(step, colours, labels)), machines.rewrite(point.full_caption)
         )
@@ -83,8 +83,8 @@ def _draw_slide(step: Step, colors: Mapping[str, str], labels: Labels) -> Iterat
     assert frame is not None
     yield from _draw_queue(frame, colors, labels)
     names = list(frame["machines"])
-    visible = names[:MOST]
-    rows = 1 if len(visible) <= IN_ROW else 2
+    visible = names[:MAX_MACHINES]
+    rows = 1 if len(visible) <= MACHINES_PER_ROW else 2
     columns = -(-len(visible) // rows) if visible else 1  # rounded up
     w = (RIGHT - LEFT) / columns
     h = (BOTTOM - TOP) / rows
@@ -99,8 +99,8 @@ def _draw_slide(step: Step, colors: Mapping[str, str], labels: Labels) -> Iterat
         if name in (step.detail.get("machine"), step.detail.get("node"), step.actor):
             yield halo_box(f"halo/{name}", box, "orange")
         yield from _draw_machine(name, frame, box, colors, labels)
-    if len(names) > MOST:
-        hidden = len(names) - MOST
+    if len(names) > MAX_MACHINES:
+        hidden = len(names) - MAX_MACHINES
         text = Words(f"and {plural(hidden, 'more machine')}", f"另有 {hidden} 台机器")
         yield muted_text("more", _QUEUE_X, BOTTOM - 14, text, size=SMALLEST)
 
@@ -111,10 +111,10 @@ def _count_tasks_by_job(frame: Frozen, tasks: Sequence[str]) -> list[tuple[str, 
     return list(Counter(jobs).items())
 
 
-def named(job: str, count: int) -> str:
+def label_job_block(job: str, count: int) -> str:
     """Return the label of a block.
 
-    >>> named("web", 1), named("web", 4)
+    >>> label_job_block("web", 1), label_job_block("web", 4)
     ('web', 'web ×4')
     """
     return job if count == 1 else f"{job} ×{count}"
@@ -127,7 +127,9 @@ def _draw_queue(frame: Frozen, colors: Mapping[str, str], labels: Labels) -> Ite
     jobs = _count_tasks_by_job(frame, frame["queue"])
     for number, (job, count) in enumerate(jobs[:_MAX_QUEUED_JOBS]):
         bounds = (float(_QUEUE_X), _QUEUE_TOP + _QUEUE_PITCH * number, *_QUEUE_BLOCK_SIZE)
-        yield block(f"queue/{job}", bounds, named(labels[job], count), colors.get(job, "grey"))
+        yield block(
+            f"queue/{job}", bounds, label_job_block(labels[job], count), colors.get(job, "grey")
+        )
     hidden = len(jobs) - _MAX_QUEUED_JOBS
     if hidden > 0:
         note = Words(f"+{hidden} more", f"另有 {hidden} 个")
@@ -162,7 +164,7 @@ def _draw_machine(
     yield Label(
         f"machine/{name}/name",
         x + w / 2,
-        y + HEAD / 2,
+        y + HEADER_HEIGHT / 2,
         labels[name],
         size=_FONT_SIZE,
         weight=600,
@@ -172,8 +174,8 @@ def _draw_machine(
         yield Icon(f"machine/{name}/down", x + w / 2, y + h / 2 + 10, "cross", size=70, fill="bad")
         return
     jobs = _count_tasks_by_job(frame, machine["tasks"])
-    inner_height = h - HEAD - _PADDING
-    max_blocks = int(inner_height // LINE)
+    inner_height = h - HEADER_HEIGHT - _PADDING
+    max_blocks = int(inner_height // MIN_BLOCK_HEIGHT)
     if len(jobs) > max_blocks:
         # The last block only counts the remaining tasks.
         hidden_tasks = sum(count for _, count in jobs[max_blocks - 1 :])
@@ -181,11 +183,13 @@ def _draw_machine(
     capacity = machine["capacity"]
     shares = (used / capacity[key] for key, used in machine["used"].items() if capacity.get(key))
     dominant_share = max(shares, default=0.0)
-    block_height = max(LINE, min(1.0, dominant_share) * inner_height / max(len(jobs), 1))
+    block_height = max(
+        MIN_BLOCK_HEIGHT, min(1.0, dominant_share) * inner_height / max(len(jobs), 1)
+    )
     block_height = min(block_height, inner_height / max(len(jobs), 1))
     block_top = y + h - _PADDING
     for job, count in jobs:
         block_top -= block_height
         bounds = (x + _PADDING, block_top, w - 2 * _PADDING, block_height - _BLOCK_GAP)
         role = colors.get(job, "grey")
-        yield block(f"block/{name}/{job}", bounds, named(labels[job], count), role)
+        yield block(f"block/{name}/{job}", bounds, label_job_block(labels[job], count), role)

@@ -7,20 +7,20 @@ from __future__ import annotations
 
 import re
 
-from k8sedu.language import Words, both, separated
-from k8sedu.stage.animation.story import MOST_ALIKE
+from k8sedu.language import Words, as_bilingual, join_with_commas
+from k8sedu.stage.animation.story import MAX_DETAILS_PER_TOPIC
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.layout.text_styles import body_right, body_text
 from k8sedu.stage.scenes.shapes import Group, Label
 from k8sedu.stage.scenes.text_metrics import BOLD, widest
-from k8sedu.workload.views.decision.amounts import fitting
+from k8sedu.workload.views.decision.amounts import choose_fitting_text
 from k8sedu.workload.views.decision.board import Row, Task, Terms
-from k8sedu.workload.views.decision.film import LONGEST
+from k8sedu.workload.views.decision.film import MAX_CAPTION_LENGTH
 from k8sedu.workload.views.decision.layout import Layout
 from k8sedu.workload.views.decision.rows import DOT, LINE, draw_machine
 from k8sedu.workload.views.points import DETAILS, LEADERS, LINES, OUTCOMES
 
-MOST_OF = dict.fromkeys(("place", "refuse", "preempt"), MOST_ALIKE)
+MOST_OF = dict.fromkeys(("place", "refuse", "preempt"), MAX_DETAILS_PER_TOPIC)
 RANKS = {
     **dict.fromkeys(sorted(LINES | LEADERS | OUTCOMES), 0),
     **dict.fromkeys((*sorted(DETAILS), "begin", "master_lost", "end"), 1),
@@ -45,7 +45,10 @@ def short_name(task: str) -> str:
 
 def one_line(title: Words) -> Words:
     """Return a title as the caption of a slide."""
-    truncated = (text if len(text) <= LONGEST else f"{text[: LONGEST - 1]}…" for text in title)
+    truncated = (
+        text if len(text) <= MAX_CAPTION_LENGTH else f"{text[: MAX_CAPTION_LENGTH - 1]}…"
+        for text in title
+    )
     return Words(*(f"**{text}**" for text in truncated))
 
 
@@ -60,15 +63,15 @@ def draw_victims(own: str, tasks: tuple[Task, ...], layout: Layout, y: float) ->
     left = layout.area.scores
     right = layout.area.right
     lines = [(task.name, task.tag) for task in tasks]
-    tooltip = separated(separated(line, both(DOT)) for line in lines)
+    tooltip = join_with_commas(join_with_commas(line, as_bilingual(DOT)) for line in lines)
     if not layout.has_terms:
         # A phone has room only for the tags. The tasks are in descending order.
         tags = [
-            separated((tag for _, tag in lines), both(", ")),
-            separated(("≤", tasks[0].tag), both("")),
+            join_with_commas((tag for _, tag in lines), as_bilingual(", ")),
+            join_with_commas(("≤", tasks[0].tag), as_bilingual("")),
         ]
         position = right, layout.bar_y + layout.bar_h / 2
-        text = fitting(tags, (right - left + 8) / BOLD)
+        text = choose_fitting_text(tags, (right - left + 8) / BOLD)
         label = body_right(f"{own}/tags", *position, text, weight=700)
         return Group(own, 0, y, (label,), label=tooltip)
     max_lines = int(layout.pitch // LINE)

@@ -25,14 +25,14 @@ from k8sedu.workload.views.film import ScheduleError
 from k8sedu.workload.views.points import (
     steps_with_lines,
 )
-from k8sedu.workload.views.scene import LETTERS, QUEUE_WIDTH
+from k8sedu.workload.views.scene import FONT_SIZE, QUEUE_WIDTH
 
-FOOT = 344.0
+FOOTER_Y = 344.0
 """The vertical position of the footer's upper edge, in the scene's units."""
 
 ROWS_OF_QUEUE = 9
-_QUEUE_BOTTOM = FOOT - 70
-_HIDDEN_COUNT_Y = FOOT - 46
+_QUEUE_BOTTOM = FOOTER_Y - 70
+_HIDDEN_COUNT_Y = FOOTER_Y - 46
 
 Draw: TypeAlias = Callable[[Frozen], Iterable[Shape]]
 """The frame of a step → the shapes of the overlay."""
@@ -48,20 +48,20 @@ def expect_run_of(trace: Trace, system: str, *, made_by: str) -> None:
         raise ScheduleError(f"got a trace of {trace.system!r}, expected a trace from {made_by}")
 
 
-def drawn_upon(whole: Document, trace: Trace, draw: Draw) -> Document:
+def add_overlay(film: Document, trace: Trace, draw: Draw) -> Document:
     """Return the film of a schedule with the overlay on every frame."""
     run_frames = [step.frame for step in steps_with_lines(trace) if step.frame]
-    pairs = zip(whole.frames, run_frames, strict=True)
+    pairs = zip(film.frames, run_frames, strict=True)
     return replace(
-        whole,
+        film,
         frames=tuple(
-            film_frame._replace(scene=with_foot(film_frame.scene, frame, draw))
+            film_frame._replace(scene=add_footer(film_frame.scene, frame, draw))
             for film_frame, frame in pairs
         ),
     )
 
 
-def with_foot(scene: Scene, frame: Frozen, draw: Draw) -> Scene:
+def add_footer(scene: Scene, frame: Frozen, draw: Draw) -> Scene:
     """Draw one frame: the queue ends above the footer with the number of hidden rows, and `draw`
     adds the overlay.
     """
@@ -69,17 +69,17 @@ def with_foot(scene: Scene, frame: Frozen, draw: Draw) -> Scene:
     hidden = len(frame.queue) - ROWS_OF_QUEUE
     if hidden > 0:
         text = Words(f"and {hidden} more", f"还有 {hidden} 个")
-        shapes.append(muted_text("queue/more", 16, _HIDDEN_COUNT_Y, text, size=LETTERS))
+        shapes.append(muted_text("queue/more", 16, _HIDDEN_COUNT_Y, text, size=FONT_SIZE))
     return replace(scene, shapes=(*shapes, *draw(frame)))
 
 
-def remark(own: str, machine: Box, text: Words, role: str) -> Iterator[Shape]:
+def draw_machine_note(shape_id: str, machine: Box, text: Words, role: str) -> Iterator[Shape]:
     """Return a few words at the bottom of a machine's box."""
     bounds = machine.x + 6, machine.y + machine.h - 22, machine.w - 12, 20
     return named_box(
-        Rect(own, *bounds, r=10, fill=f"tint:{role}", layer=5),
-        TextRow("text", fit(text, machine.w - 24, LETTERS)),
-        size=LETTERS,
+        Rect(shape_id, *bounds, r=10, fill=f"tint:{role}", layer=5),
+        TextRow("text", fit(text, machine.w - 24, FONT_SIZE)),
+        size=FONT_SIZE,
     )
 
 

@@ -16,11 +16,11 @@ ROLES = ("blue", "orange", "green", "purple", "sky", "vermillion", "yellow", "gr
 Meaning: TypeAlias = Literal["user", "priority"]
 
 
-def roles(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
+def choose_job_colors(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
     """Return the color role of each job. Users are in order of first appearance; the highest
     priority is blue.
 
-    >>> roles(
+    >>> choose_job_colors(
     ...     {"web": Frozen(user="ann", priority=200), "batch": Frozen(user="bob", priority=100)},
     ...     "user",
     ... )
@@ -33,9 +33,9 @@ def roles(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
     return {name: ROLES[ranks.index(job[meaning]) % len(ROLES)] for name, job in jobs.items()}
 
 
-def meanings(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
+def explain_job_colors(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str, str]:
     """Return the meaning of each color for the legend: role → "ann" or "priority 200"."""
-    job_colors = roles(jobs, meaning)
+    job_colors = choose_job_colors(jobs, meaning)
     return {
         job_colors[name]: job.user if meaning == "user" else f"priority {job.priority}"
         for name, job in jobs.items()

@@ -19,11 +19,17 @@ from matplotlib.collections import PolyCollection
 from matplotlib.colors import to_rgba
 from matplotlib.patches import Patch
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.layout.labels import fit_sentence, label_names
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
-from k8sedu.stage.plots.incidents import Kind, by_kind, labels_height_pt, mark, quote_line
+from k8sedu.stage.plots.incidents import (
+    Kind,
+    find_incidents_by_kind,
+    labels_height_pt,
+    mark,
+    quote_line,
+)
 from k8sedu.stage.plots.legends import draw_legend_below
 from k8sedu.stage.plots.ordinary_axes import settle_layout
 from k8sedu.stage.scenes.text_metrics import text_width
@@ -68,7 +74,7 @@ ENDINGS = (
 NOTICED: Kind = "command", Words("{} is marked unreachable", "{} 被判为不可达")
 JOINED: Kind = "command", Words("{} joins", "{} 加入")
 LABEL_PT = 9
-LEAST_LABEL_PT = 7
+MIN_LABEL_PT = 7
 LANE_LABEL_PX = 130
 LETTER_WIDTH_PT = 6
 NAMES_MARGIN_PT = 24
@@ -83,14 +89,14 @@ HEADLINE_PT = 12
 WIDTH_IN = 7.6
 MARGINS_IN = 1.6
 ROW_IN = 0.2
-LEAST_ROW_IN = 0.14
-LEAST_LANE_IN = 0.18
-LOWEST_IN = 2.8
-HIGHEST_IN = 6
-HIGHEST_FOR_BARS_IN = 7.5
-HIGHEST_FOR_LANES_IN = 11
+MIN_ROW_IN = 0.14
+MIN_LANE_IN = 0.18
+MIN_HEIGHT_IN = 2.8
+MAX_HEIGHT_IN = 6
+MAX_HEIGHT_FOR_BARS_IN = 7.5
+MAX_HEIGHT_FOR_LANES_IN = 11
 """A crowded chart grows up to these heights if its bars, or at least its lanes, then have names."""
-CROWDED = (HIGHEST_IN - MARGINS_IN) / ROW_IN
+CROWDED = (MAX_HEIGHT_IN - MARGINS_IN) / ROW_IN
 """With more rows, the bars become too low for their names, and are grouped."""
 BAR_LABELS_PT = (110, 60)
 _HALF_BAR = 0.44
@@ -174,7 +180,9 @@ def draw_placements(
     incidents = [
         *incidents_of(run),
         *commands,
-        *by_kind(merge_joins(run.steps), {"machine_down": NOTICED, "node_join": JOINED}),
+        *find_incidents_by_kind(
+            merge_joins(run.steps), {"machine_down": NOTICED, "node_join": JOINED}
+        ),
     ]
     describe_axes(
         ax,
@@ -220,7 +228,9 @@ def _find_owners(run: Trace, placements: Iterable[Placement]) -> dict[str, str]:
 
 def _fit_headline(run: Trace, headline: str, left_pt: float) -> str:
     names = [*run.parameters.machines, *run.parameters.jobs]
-    return fit_sentence(both(headline), names, 72 * WIDTH_IN - left_pt, HEADLINE_PT, weight=600).en
+    return fit_sentence(
+        as_bilingual(headline), names, 72 * WIDTH_IN - left_pt, HEADLINE_PT, weight=600
+    ).en
 
 
 def _list_targets(run: Trace) -> list[str]:
@@ -265,23 +275,23 @@ def _label_lanes(
 def _count_named_rows(ax: Axes | None) -> float:
     """Return how many rows have room for names, in the user's Axes or in a figure of our own."""
     if ax is None:
-        return (_limit_height_in(HIGHEST_FOR_BARS_IN) - MARGINS_IN) / LEAST_ROW_IN
-    return ax.bbox.height / ax.figure.dpi / charts.scale_pt(LEAST_ROW_IN)
+        return (_limit_height_in(MAX_HEIGHT_FOR_BARS_IN) - MARGINS_IN) / MIN_ROW_IN
+    return ax.bbox.height / ax.figure.dpi / charts.scale_pt(MIN_ROW_IN)
 
 
 def _limit_height_in(height_in: float) -> float:
-    return HIGHEST_IN if charts.is_for_slides() else height_in
+    return MAX_HEIGHT_IN if charts.is_for_slides() else height_in
 
 
 def _choose_height_in(edges: Sequence[float]) -> float:
     rows = edges[-1]
     if rows <= _count_named_rows(None):
-        for_names_in = LEAST_ROW_IN * rows
+        for_names_in = MIN_ROW_IN * rows
     else:
-        for_names_in = LEAST_LANE_IN * len(edges)  # only the lanes get names
-    usual_in = min(MARGINS_IN + ROW_IN * rows, HIGHEST_IN)
-    legible_in = min(MARGINS_IN + for_names_in, _limit_height_in(HIGHEST_FOR_LANES_IN))
-    return max(usual_in, legible_in, LOWEST_IN)
+        for_names_in = MIN_LANE_IN * len(edges)  # only the lanes get names
+    usual_in = min(MARGINS_IN + ROW_IN * rows, MAX_HEIGHT_IN)
+    legible_in = min(MARGINS_IN + for_names_in, _limit_height_in(MAX_HEIGHT_FOR_LANES_IN))
+    return max(usual_in, legible_in, MIN_HEIGHT_IN)
 
 
 def _choose_colors(
@@ -430,7 +440,7 @@ def _draw_outages(
 
 def _name_bars(ax: Axes, bars: Sequence[Bar], owners: Mapping[str, str]) -> None:
     size = min(_measure_row_pt(ax) - 1, charts.scale_pt(LABEL_PT))
-    if size < charts.scale_pt(LEAST_LABEL_PT):
+    if size < charts.scale_pt(MIN_LABEL_PT):
         return
     names = {bar.name(owners) for bar in bars}
     abbreviations = [label_replicas(names, width, size) for width in BAR_LABELS_PT]

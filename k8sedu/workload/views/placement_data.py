@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from networkx import Graph
     from pandas import DataFrame
 
-OF_OUTCOME = ("task", "machine", "outcome", "preempted_by", "pending_reason")
-OF_TIME = ("queued_ms", "start_ms", "end_ms", "wait_ms")
-OF_JOB = ("job", "pod", "user", "priority", "cpu_cores", "memory_gib", "owner")
-OF_VERDICT = ("time_ms", "task", "machine", "chosen", "reason", "score")
+OUTCOME_COLUMNS = ("task", "machine", "outcome", "preempted_by", "pending_reason")
+TIME_COLUMNS = ("queued_ms", "start_ms", "end_ms", "wait_ms")
+JOB_COLUMNS = ("job", "pod", "user", "priority", "cpu_cores", "memory_gib", "owner")
+VERDICT_COLUMNS = ("time_ms", "task", "machine", "chosen", "reason", "score")
 
 
 @takes("only")
@@ -38,8 +38,8 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> D
         vars(placement) | _describe_job(jobs[placement.job])
         for placement in select_placements(run, only)
     ]
-    table = pd.DataFrame(rows, columns=[*OF_OUTCOME, *OF_TIME, *OF_JOB])
-    table = table.astype(dict.fromkeys(OF_TIME, float))
+    table = pd.DataFrame(rows, columns=[*OUTCOME_COLUMNS, *TIME_COLUMNS, *JOB_COLUMNS])
+    table = table.astype(dict.fromkeys(TIME_COLUMNS, float))
     left_queue_ms = table.start_ms.fillna(table.end_ms).fillna(run.duration_us / 1000)
     return table.assign(wait_ms=(left_queue_ms - table.queued_ms).round(3))
 
@@ -59,7 +59,7 @@ def score_table(run: Trace) -> DataFrame:
             verdicts = list(_tabulate_verdicts(step))
             rows += verdicts
             keys += [step.detail.get("pod", "")] * len(verdicts)
-    table = pd.DataFrame(rows, columns=None if rows else OF_VERDICT).astype({"score": float})
+    table = pd.DataFrame(rows, columns=None if rows else VERDICT_COLUMNS).astype({"score": float})
     if pods is None:
         return table
     names = [key.removeprefix("default/") for key in keys]
@@ -75,7 +75,7 @@ def _tabulate_verdicts(step: Step) -> Iterator[dict[str, Any]]:
     for machine, (reason, score) in verdicts.machines.items():
         is_chosen = machine == verdicts.chosen
         values = step.time_ms, verdicts.task, machine, is_chosen, reason or None, score
-        row = dict(zip(OF_VERDICT, values, strict=True))
+        row = dict(zip(VERDICT_COLUMNS, values, strict=True))
         yield row | {plugin: scores.get(machine) for plugin, scores in plugins.items()}
 
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from k8sedu.language import Words, joined, say, separated
+from k8sedu.language import Words, join_with_and, join_with_commas, say
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 from k8sedu.trace import Frozen
 from k8sedu.workload.views.placement_lanes import IDLE, QUEUE, Bar, Lanes
 
-MOST_BARS = 30
+MAX_BARS = 30
 """The further bars of a lane are only counted. The chart has no room for their names either."""
 OUTCOMES = {
     "finished": Words("finished", "已完成"),
@@ -36,13 +36,13 @@ def describe_chart(
     if len(set(priorities.values())) == 1:
         priorities = {}
     for name, bars in lanes.items():
-        facts = [_describe_bar(bar, owners, priorities, period) for bar in bars[:MOST_BARS]]
-        if hidden := sum(bar.tasks for bar in bars[MOST_BARS:]):
+        facts = [_describe_bar(bar, owners, priorities, period) for bar in bars[:MAX_BARS]]
+        if hidden := sum(bar.tasks for bar in bars[MAX_BARS:]):
             facts.append(Fact(Words(f"and {hidden} more", f"另有 {hidden} 个")))
         if facts:
             rows.append(StateRow(name or Words("Pending", "等待中"), tuple(facts)))
     if empty := [name for name, bars in lanes.items() if not bars and name not in {QUEUE, IDLE}]:
-        rows.append(StateRow(joined(empty), (Fact(Words("empty", "空")),)))
+        rows.append(StateRow(join_with_and(empty), (Fact(Words("empty", "空")),)))
     return tuple(rows)
 
 
@@ -61,7 +61,7 @@ def _describe_bar(
     if bar.lane and bar.end_s <= end_s and placement.outcome in OUTCOMES:
         details.append(OUTCOMES[placement.outcome])
     name = bar.add_count(bar.name(owners))
-    return Fact(say("{name} ({x})", "{name}（{x}）", name=name, x=separated(details)))
+    return Fact(say("{name} ({x})", "{name}（{x}）", name=name, x=join_with_commas(details)))
 
 
 def _format_seconds(time_s: float) -> str:

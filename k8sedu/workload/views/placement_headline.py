@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from k8sedu.language import Words, inflected, plural, say
+from k8sedu.language import Words, inflect, plural, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.trace import Trace
 from k8sedu.workload.placements import Placement, find_outages
@@ -73,7 +73,7 @@ class _Period:
                     "{n} {be} still assigned to it",
                     "{n}仍分配在它上面",
                     n=self._format_count(remaining),
-                    be=inflected(remaining, "is", "are"),
+                    be=inflect(remaining, "is", "are"),
                 )
             else:
                 continue
@@ -108,13 +108,13 @@ class _Period:
                 "{n} {be} not placed again",
                 "{n}没有被重新放置",
                 n=self._format_count(missing),
-                be=inflected(missing, "is", "are"),
+                be=inflect(missing, "is", "are"),
             )
         return say(
             "{n} {be} placed again within {time}",
             "{n}在 {time} 内被重新放置",
             n=self._format_count(len(removed)),
-            be=inflected(len(removed), "is", "are"),
+            be=inflect(len(removed), "is", "are"),
             time=duration(max(delays_ms) * 1000),
         )
 
@@ -157,7 +157,7 @@ class _Period:
                 "{n} {be} still pending after {time}",
                 "{n}等待 {time} 后仍未被放置",
                 n=self._name_tasks(pending),
-                be=inflected(len(pending), "is", "are"),
+                be=inflect(len(pending), "is", "are"),
                 time=duration(
                     (self.end_ms - max(placement.queued_ms for placement in pending)) * 1000
                 ),
@@ -172,7 +172,7 @@ class _Period:
             "{n} {be} placed; the longest wait is {time}",
             "{n}已放置；最长等待 {time}",
             n=self._format_count(count),
-            be=inflected(count, "is", "are"),
+            be=inflect(count, "is", "are"),
             time=duration(longest_ms * 1000),
         )
 

@@ -9,9 +9,9 @@ from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from k8sedu.language import Words, inflected, plural, say, separated
+from k8sedu.language import Words, inflect, join_with_commas, plural, say
 from k8sedu.sim.faults import Fault
-from k8sedu.stage.animation.lecture import beginning
+from k8sedu.stage.animation.lecture import shorten_to_bold_part
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.workload.views.incidents import KINDS
@@ -66,10 +66,10 @@ def choose_run_steps(steps: Sequence[Step], caption: Callable[[Step], Words]) ->
     """Return the steps to show, each with the bold beginning of its caption."""
     subjects = (step.detail.get("task") or step.detail.get("job", "") for step in steps)
     retries = set(find_retries(zip((step.kind for step in steps), subjects, strict=True)))
-    points = [Point(0, "opening", beginning(caption(steps[0])))]
+    points = [Point(0, "opening", shorten_to_bold_part(caption(steps[0])))]
     for index, step in enumerate(steps):
         if index and index not in retries and (role := find_role(step.kind)):
-            points.append(Point(index, role, beginning(caption(step)), step.kind))
+            points.append(Point(index, role, shorten_to_bold_part(caption(step)), step.kind))
     ending = join_ending(*describe_ending(steps))
     return choose_steps([*points, Point(len(steps) - 1, "ending", ending)])
 
@@ -112,8 +112,8 @@ def describe_ending(
     frame = steps[-1].expect_frame()
     placed, waiting = placed_and_pending(frame)
     pending = len(waiting)
-    placed_subject = f"{plural(placed, noun.en)} {inflected(placed, 'is', 'are')}"
-    pending_subject = f"{pending} {inflected(pending, 'is', 'are')}" if pending else "none is"
+    placed_subject = f"{plural(placed, noun.en)} {inflect(placed, 'is', 'are')}"
+    pending_subject = f"{pending} {inflect(pending, 'is', 'are')}" if pending else "none is"
     title = Words(
         f"In the end, {placed_subject} placed and {pending_subject} pending",
         f"最终已放置{noun.zh} {placed} 个，等待中 {pending} 个",
@@ -188,7 +188,7 @@ def _explain_refusal(
         listed = clauses[:count]
         if omitted := len(clauses) - count:
             listed.append(Words(f"and {omitted} more", f"另有 {omitted} 种原因"))
-        sentence = say("Last try: {x}.", "最近一次尝试：{x}。", x=separated(listed))
+        sentence = say("Last try: {x}.", "最近一次尝试：{x}。", x=join_with_commas(listed))
         if len(sentence.en) <= max_length:
             break
     return sentence

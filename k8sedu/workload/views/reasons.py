@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from k8sedu.language import Words, say
-from k8sedu.text.templates import in_words
+from k8sedu.text.templates import translate_by_template
 from k8sedu.workload.reasons import (
     AND,
     CRASHED_HERE,
@@ -36,7 +36,7 @@ def reason_words(reason: str) -> Words:
     """
     if resources := lacking_resources(reason):
         return Words(reason, shortage_in_chinese(resources))
-    return in_words(reason, REASONS) or Words(reason, reason)
+    return translate_by_template(reason, REASONS) or Words(reason, reason)
 
 
 def shortage_in_chinese(resources: Iterable[str]) -> str:

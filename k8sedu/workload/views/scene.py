@@ -27,7 +27,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Frozen
-from k8sedu.workload.views.places import Columns, Places, Span
+from k8sedu.workload.views.block_positions import BlockTracker, Columns, Span
 from k8sedu.workload.views.reasons import short_reason
 from k8sedu.workload.views.task_labels import label_replicas
 
@@ -39,8 +39,8 @@ QUEUE_ROWS = 14
 LEFT = 176.0
 TOP = 34.0
 GAP = 12.0
-LETTERS = 14.0
-MACHINES = 24
+FONT_SIZE = 14.0
+MAX_MACHINES = 24
 _MARGIN = 8
 _TITLE_Y = 14
 _MAX_MACHINE_WIDTH = 236.0
@@ -63,7 +63,7 @@ NAMES = {
 }
 
 
-class Ghost(NamedTuple):
+class RemovedTask(NamedTuple):
     """A task that was just removed: its name, machine and places, and the icon that shows why."""
 
     task: str
@@ -72,7 +72,7 @@ class Ghost(NamedTuple):
     icon: str = "swap"
 
 
-class Drawn:
+class ShapeCache:
     """The parts of the previous picture. Most steps change only one machine, so a film reuses the
     other parts.
     """
@@ -95,8 +95,8 @@ def schedule_scene(
     caption: str | Words = "",
     subtitle: str | Words = "",
     places: Mapping[str, Columns] | None = None,
-    ghost: Ghost | None = None,
-    drawn: Drawn | None = None,
+    ghost: RemovedTask | None = None,
+    drawn: ShapeCache | None = None,
     labels: Labels | None = None,
 ) -> Scene:
     """Draw one moment of any manager's run.
@@ -115,9 +115,9 @@ def schedule_scene(
     if labels is None:
         labels = label_tasks(frame.tasks, frame)
     names = list(frame.machines)
-    boxes = machine_boxes(names[:MACHINES])
-    places = Places().follow(frame) if places is None else places
-    drawn = drawn or Drawn()
+    boxes = machine_boxes(names[:MAX_MACHINES])
+    places = BlockTracker().follow(frame) if places is None else places
+    drawn = drawn or ShapeCache()
     next_task = frame.verdicts and frame.verdicts.task
     queue_inputs = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
     shapes = [
@@ -162,38 +162,38 @@ def machine_boxes(names: list[str]) -> dict[str, Box]:
 @lru_cache(maxsize=8)
 def label_machines(names: tuple[str, ...]) -> Labels:
     """Return the labels of a run's machines. They fit on a page and, twice as large, on a slide."""
-    boxes = machine_boxes(list(names[:MACHINES])).values()
-    return label_names(names, min([86, *(box.w - 30 for box in boxes)]), LETTERS, weight=600)
+    boxes = machine_boxes(list(names[:MAX_MACHINES])).values()
+    return label_names(names, min([86, *(box.w - 30 for box in boxes)]), FONT_SIZE, weight=600)
 
 
 def label_tasks(names: Iterable[str], frame: Frozen) -> Labels:
     """Return the labels of tasks. They fit the queue, and the blocks unless those are tiny."""
-    boxes = machine_boxes(list(frame.machines)[:MACHINES])
+    boxes = machine_boxes(list(frame.machines)[:MAX_MACHINES])
     block_widths = [
         column.w - 4
         for name, box in boxes.items()
         for column in _lay_out_columns(frame.machines[name], box).values()
     ]
     usable_widths = [width for width in block_widths if width >= 50]
-    return label_replicas(names, min([QUEUE_WIDTH - 50, *usable_widths]), LETTERS)
+    return label_replicas(names, min([QUEUE_WIDTH - 50, *usable_widths]), FONT_SIZE)
 
 
 def _draw_titles(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
     waiting = len(frame.queue)
     queue_title = Words(f"queue: {waiting}", f"队列：{waiting}")
-    yield bold_text("title/queue", _MARGIN, _TITLE_Y, queue_title, size=LETTERS)
+    yield bold_text("title/queue", _MARGIN, _TITLE_Y, queue_title, size=FONT_SIZE)
     up_count = sum(machine.up for machine in frame.machines.values())
     text = Words(
         f"machines: {up_count} of {len(frame.machines)} up",
         f"机器：{len(frame.machines)} 台中 {up_count} 台在线",
     )
-    yield bold_text("title/machines", LEFT, _TITLE_Y, text, size=LETTERS)
+    yield bold_text("title/machines", LEFT, _TITLE_Y, text, size=FONT_SIZE)
     if hidden > 0:
         note = Words(
             f"{plural(hidden, 'more machine is', 'more machines are')} not drawn",
             f"另有 {hidden} 台机器未画出",
         )
-        yield muted_right("title/hidden", WIDTH - _MARGIN, _TITLE_Y, note, size=LETTERS)
+        yield muted_right("title/hidden", WIDTH - _MARGIN, _TITLE_Y, note, size=FONT_SIZE)
 
 
 # -- the queue -------------------------------------------------------------------------------------
@@ -224,18 +224,19 @@ def _draw_queue(frame: Frozen, colors: Mapping[str, str], labels: Labels) -> Ite
             box,
             TextRow("name", labels[task], left=8, label=labels.tooltip(task)),
             TextRow("priority", str(entry.priority), right=8),
-            size=LETTERS,
+            size=FONT_SIZE,
         )
     hidden = len(frame.queue) - QUEUE_ROWS
     if hidden > 0:
         text = Words(f"and {hidden} more", f"还有 {hidden} 个")
         y = TOP + QUEUE_ROW * QUEUE_ROWS + 8
-        yield muted_text("queue/more", 16, y, text, size=LETTERS)
+        yield muted_text("queue/more", 16, y, text, size=FONT_SIZE)
 
 
 def _list_task_details(task: str, entry: Frozen) -> tuple[tuple[str | Words, str], ...]:
     requests = tuple(
-        (NAMES[name], readable(name, amount)) for name, amount in entry.request.items()
+        (NAMES[name], format_resource_amount(name, amount))
+        for name, amount in entry.request.items()
     )
     return (
         (Words("task", "任务"), task),
@@ -245,10 +246,14 @@ def _list_task_details(task: str, entry: Frozen) -> tuple[tuple[str | Words, str
     )
 
 
-def readable(name: str, amount: int) -> str:
+def format_resource_amount(name: str, amount: int) -> str:
     """Format an amount with its unit.
 
-    >>> readable("cpu", 1500), readable("memory", 3 * 1024**3), readable("gpu", 500)
+    >>> (
+    ...     format_resource_amount("cpu", 1500),
+    ...     format_resource_amount("memory", 3 * 1024**3),
+    ...     format_resource_amount("gpu", 500),
+    ... )
     ('1.5', '3 GiB', '0.5')
     """
     if name in {"cpu", "gpu"}:
@@ -279,10 +284,10 @@ def _draw_machine(
     tooltip = machine_labels.tooltip(name)
     rows = [TextRow("name", label, _NAME_Y, left=_PADDING, weight=600, label=tooltip)]
     zone = machine.attributes.get("zone")
-    if zone and text_width(f"{label} zone {zone}", LETTERS) + 32 <= box.w:
+    if zone and text_width(f"{label} zone {zone}", FONT_SIZE) + 32 <= box.w:
         zone_text = Words(f"zone {zone}", f"区 {zone}")
         rows.append(TextRow("zone", zone_text, _NAME_Y, right=_PADDING, fill="muted"))
-    yield from named_box(rect, *rows, size=LETTERS)
+    yield from named_box(rect, *rows, size=FONT_SIZE)
     if not machine.up:
         center = box.middle, box.level
         yield Icon(f"{shape_id}/cross", *center, "cross", size=34, fill="muted", layer=4)
@@ -294,8 +299,8 @@ def _draw_machine(
 def _draw_machine_box(name: str, machine: Frozen, box: Box, *, is_chosen: bool) -> Rect:
     usage = []
     for resource, capacity in machine.capacity.items():
-        used = readable(resource, machine.used.get(resource, 0))
-        usage.append((NAMES[resource], f"{used} / {readable(resource, capacity)}"))
+        used = format_resource_amount(resource, machine.used.get(resource, 0))
+        usage.append((NAMES[resource], f"{used} / {format_resource_amount(resource, capacity)}"))
     tooltip = Words(f"machine {name}", f"机器 {name}")
     return Rect(
         f"machine/{name}",
@@ -333,12 +338,12 @@ def _draw_verdict(
         yield Icon(f"machine/{name}/flag", icon_x, y, "check", size=13, fill="green", layer=4)
     if reason:
         yield Icon(f"machine/{name}/out", icon_x, y, "cross", size=11, fill="vermillion", layer=4)
-        reason_text = fit(short_reason(reason), max_width, LETTERS)
-        yield muted_text(text_id, text_x, y, reason_text, size=LETTERS, layer=4)
+        reason_text = fit(short_reason(reason), max_width, FONT_SIZE)
+        yield muted_text(text_id, text_x, y, reason_text, size=FONT_SIZE, layer=4)
     elif score is not None:
         weight = 600 if is_chosen else 400
-        score_text = fit(f"{score:.4g}", max_width, LETTERS)
-        yield body_text(text_id, text_x, y, score_text, size=LETTERS, weight=weight, layer=4)
+        score_text = fit(f"{score:.4g}", max_width, FONT_SIZE)
+        yield body_text(text_id, text_x, y, score_text, size=FONT_SIZE, weight=weight, layer=4)
 
 
 def _draw_columns(
@@ -360,7 +365,7 @@ def _draw_columns(
             column.x + column.w / 2,
             box.y + _COLUMN_HEADING_Y,
             heading,
-            size=LETTERS,
+            size=FONT_SIZE,
             fill="muted",
             layer=1,
         )
@@ -383,7 +388,7 @@ def _fit_heading(resource: str, room: float) -> Words:
     """Return the name of a resource, shortened to the available room."""
     candidates = [Words(*(name[:length] for name in NAMES[resource])) for length in (9, 3, 1)]
     return next(
-        (heading for heading in candidates if text_width(heading.en, LETTERS) <= room),
+        (heading for heading in candidates if text_width(heading.en, FONT_SIZE) <= room),
         candidates[-1],
     )
 
@@ -408,7 +413,9 @@ def _locate_block(span: Span, column: Box, machine: Frozen, resource: str) -> Bo
     return Box(column.x, column.y + column.h * (1 - span.end / full_amount), column.w, h)
 
 
-def _draw_removed_task(removed: Ghost, frame: Frozen, box: Box, label: str) -> Iterator[Shape]:
+def _draw_removed_task(
+    removed: RemovedTask, frame: Frozen, box: Box, label: str
+) -> Iterator[Shape]:
     """Draw the outline of the task that was just removed."""
     machine = frame.machines[removed.machine]
     for number, (resource, column) in enumerate(_lay_out_columns(machine, box).items()):
@@ -426,7 +433,7 @@ def _draw_removed_task(removed: Ghost, frame: Frozen, box: Box, label: str) -> I
             )
         if number == 0 and block.h >= _MIN_LABELED_HEIGHT:
             middle = block.y + block.h / 2
-            label_fits = text_width(label, LETTERS) <= block.w - 30
+            label_fits = text_width(label, FONT_SIZE) <= block.w - 30
             x = block.x + (14 if label_fits else block.w / 2)
             yield Icon(
                 f"ghost/{removed.task}/icon",
@@ -439,7 +446,12 @@ def _draw_removed_task(removed: Ghost, frame: Frozen, box: Box, label: str) -> I
             )
             if label_fits:
                 yield muted_text(
-                    f"ghost/{removed.task}/name", block.x + 25, middle, label, size=LETTERS, layer=5
+                    f"ghost/{removed.task}/name",
+                    block.x + 25,
+                    middle,
+                    label,
+                    size=FONT_SIZE,
+                    layer=5,
                 )
 
 
@@ -468,14 +480,14 @@ def _draw_block(
 def _draw_task_label(task: str, box: Box, labels: Labels, *, dimmed: bool) -> Iterator[Shape]:
     """Draw the task's label in its block, if it has room."""
     name = labels[task]
-    if text_width(name, LETTERS) <= box.w - 4:
+    if text_width(name, FONT_SIZE) <= box.w - 4:
         fill = "muted" if dimmed else "ink"
         yield Label(
             f"task/{task}/name",
             box.x + box.w / 2,
             box.y + box.h / 2,
             name,
-            size=LETTERS,
+            size=FONT_SIZE,
             fill=fill,
             label=labels.tooltip(task),
             layer=3,

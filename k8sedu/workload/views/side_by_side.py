@@ -21,7 +21,7 @@ from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.views.charts import SHADES, used_over_time, waits
 from k8sedu.workload.views.incidents import incidents_of
-from k8sedu.workload.views.labels import name_ends
+from k8sedu.workload.views.labels import label_line_ends
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -106,7 +106,7 @@ def utilisation_lines(
         ax.set_ylim(0, 105)
     charts.time_axis(ax, start_us=0, end_us=end_us)
     mark(ax, _merge_incidents(runs), theme=theme, language=language)
-    name_ends(ax, ends, theme=theme)
+    label_line_ends(ax, ends, theme=theme)
     return ax
 
 
@@ -313,7 +313,7 @@ def _draw_wait_cdfs(
             ends[f"{label}: {mean:.1f} s"] = (0.34 * longest_s, label_y, role)
         ax.set_ylim(0, 105)
         ax.set_xlim(-0.02 * longest_s, longest_s * 1.02)
-    name_ends(ax, ends, theme=theme, size=9.5)
+    label_line_ends(ax, ends, theme=theme, size=9.5)
 
 
 def _choose_run_colors(runs: Mapping[str, Trace]) -> list[str]:

@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from k8sedu.borg.master.borgmaster import CHANGES, CellState, ChangeError, change
+from k8sedu.borg.master.borgmaster import CHANGES, CellState, ChangeError, encode_change
 from k8sedu.borg.master.checkpoint import Checkpoint
 from k8sedu.trace import Frozen
 from k8sedu.workload import Job, Machine, Resources
@@ -41,7 +41,9 @@ def cell() -> CellState:
 
 def place(state: CellState, task: str, machine: str, *victims: str) -> str:
     """Try to place a task, and return the reason for a failure, or ""."""
-    return state.apply(change("place", task=task, machine=machine, victims=list(victims))).refused
+    return state.apply(
+        encode_change("place", task=task, machine=machine, victims=list(victims))
+    ).refused
 
 
 @pytest.mark.parametrize("seed", range(5))
@@ -66,13 +68,13 @@ def _any_change(rng: Random, tasks: list[str]) -> str:
     task, machine = rng.choice(tasks), rng.choice(MACHINES).name
     return rng.choice(
         [
-            change("place", task=task, machine=machine),
-            change("place", task=task, machine=machine, victims=[rng.choice(tasks)]),
-            change("finish", tasks=[task]),
-            change("fail", task=task, machine=machine),
-            change("down", machine=machine),
-            change("up", machine=machine),
-            change("lost", tasks=[task], machine=machine),
+            encode_change("place", task=task, machine=machine),
+            encode_change("place", task=task, machine=machine, victims=[rng.choice(tasks)]),
+            encode_change("finish", tasks=[task]),
+            encode_change("fail", task=task, machine=machine),
+            encode_change("down", machine=machine),
+            encode_change("up", machine=machine),
+            encode_change("lost", tasks=[task], machine=machine),
         ]
     )
 
@@ -83,8 +85,8 @@ def test_a_stale_assignment_is_refused_and_changes_nothing() -> None:
     """
     state = cell()
     assert place(state, "web/0", "m1") == ""
-    state.apply(change("down", machine="m3"))
-    state.apply(change("fail", task="web/1", machine="m2"))
+    state.apply(encode_change("down", machine="m3"))
+    state.apply(encode_change("fail", task="web/1", machine="m2"))
     stale = [
         ("web/0", "m2"),
         ("web/1", "m3"),
@@ -113,7 +115,7 @@ def test_victims_make_room_and_wait_again() -> None:
     for index in range(2):
         assert place(state, f"batch/{index}", "m1") == ""
     outcome = state.apply(
-        change("place", task="web/0", machine="m1", victims=["batch/0", "batch/1"])
+        encode_change("place", task="web/0", machine="m1", victims=["batch/0", "batch/1"])
     )
     assert (outcome.refused, outcome.tasks) == ("", ("web/0", "batch/0", "batch/1"))
     assert [placed.task for placed in state.books.on("m1")] == ["web/0"]
@@ -126,7 +128,7 @@ def test_a_job_is_submitted_once() -> None:
     """
     state = cell()
     assert (
-        state.apply(change("submit", job=json.loads(state.dump())["jobs"][0])).refused
+        state.apply(encode_change("submit", job=json.loads(state.dump())["jobs"][0])).refused
         == "the job web is there already"
     )
     assert len(state.pending) == 7
@@ -136,9 +138,9 @@ def test_the_tasks_of_a_lost_machine_wait_again_and_it_returns_empty() -> None:
     """The tasks of a failed machine are lost, not finished, so they are scheduled again."""
     state = cell()
     place(state, "web/0", "m1")
-    assert state.apply(change("down", machine="m1")).tasks == ("web/0",)
+    assert state.apply(encode_change("down", machine="m1")).tasks == ("web/0",)
     assert "web/0" in state.pending
-    state.apply(change("up", machine="m1"))
+    state.apply(encode_change("up", machine="m1"))
     assert place(state, "web/1", "m1") == ""
 
 
@@ -148,9 +150,9 @@ def test_an_end_counts_once_and_only_where_the_task_runs() -> None:
     """
     state = cell()
     place(state, "batch/0", "m1")
-    assert state.apply(change("lost", tasks=["batch/0"], machine="m2")).tasks == ()
-    assert state.apply(change("finish", tasks=["batch/0"])).tasks == ("batch/0",)
-    assert state.apply(change("finish", tasks=["batch/0"])).tasks == ()
+    assert state.apply(encode_change("lost", tasks=["batch/0"], machine="m2")).tasks == ()
+    assert state.apply(encode_change("finish", tasks=["batch/0"])).tasks == ("batch/0",)
+    assert state.apply(encode_change("finish", tasks=["batch/0"])).tasks == ()
     assert "batch/0" not in state.pending
 
 
@@ -158,7 +160,7 @@ def test_a_crash_is_remembered_as_a_pair() -> None:
     """The task may run on a different machine, and other tasks may run on this one."""
     state = cell()
     place(state, "web/0", "m1")
-    assert state.apply(change("fail", task="web/0", machine="m1")).tasks == ("web/0",)
+    assert state.apply(encode_change("fail", task="web/0", machine="m1")).tasks == ("web/0",)
     assert place(state, "web/0", "m1") == "web/0 has crashed on m1 before"
     assert (place(state, "web/1", "m1"), place(state, "web/0", "m2")) == ("", "")
 
@@ -169,7 +171,7 @@ def test_the_size_of_a_state_is_machines_and_tasks() -> None:
     assert state.objects == 3 + 7
     place(state, "web/0", "m1")
     assert state.objects == 3 + 7
-    state.apply(change("finish", tasks=["web/0"]))
+    state.apply(encode_change("finish", tasks=["web/0"]))
     assert state.objects == 3 + 6
 
 
@@ -178,7 +180,7 @@ def test_a_line_that_is_no_change_is_refused() -> None:
     with pytest.raises(
         ChangeError, match=f"unknown change 'dance', expected one of {', '.join(CHANGES)}"
     ):
-        CellState([]).apply(change("dance"))
+        CellState([]).apply(encode_change("dance"))
 
 
 def test_with_reclamation_only_production_is_held_to_its_limits() -> None:
@@ -202,5 +204,5 @@ def test_a_master_may_be_told_to_forget_crashes() -> None:
     forgetful = CellState(MACHINES, avoids_crashed_pairs=False)
     forgetful.submit(WEB)
     place(forgetful, "web/0", "m1")
-    forgetful.apply(change("fail", task="web/0", machine="m1"))
+    forgetful.apply(encode_change("fail", task="web/0", machine="m1"))
     assert place(forgetful, "web/0", "m1") == ""

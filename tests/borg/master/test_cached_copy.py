@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from k8sedu.borg.master.borgmaster import CellState, change
+from k8sedu.borg.master.borgmaster import CellState, encode_change
 from k8sedu.borg.master.cached_copy import CachedCopy
 from k8sedu.borg.scheduling.feasibility import why_not
 from k8sedu.borg.scheduling.queue import PendingQueue
@@ -53,12 +53,12 @@ def test_a_refresh_of_what_was_touched_is_enough(seed: int) -> None:
         task, machine = rng.choice(names), rng.choice(MACHINES).name
         line = rng.choice(
             [
-                change("place", task=task, machine=machine),
-                change("finish", tasks=[task], machine=machine),
-                change("lost", tasks=[task], machine=machine),
-                change("down", machine=machine),
-                change("up", machine=machine),
-                change("fail", task=task, machine=machine),
+                encode_change("place", task=task, machine=machine),
+                encode_change("finish", tasks=[task], machine=machine),
+                encode_change("lost", tasks=[task], machine=machine),
+                encode_change("down", machine=machine),
+                encode_change("up", machine=machine),
+                encode_change("fail", task=task, machine=machine),
             ]
         )
         believed = (
@@ -85,8 +85,8 @@ def test_an_unreachable_machine_and_a_crashed_pair_are_constraints() -> None:
     they respond.
     """
     state = cell()
-    state.apply(change("place", task="web/0", machine="m1"))
-    state.apply(change("fail", task="web/0", machine="m1"))
+    state.apply(encode_change("place", task="web/0", machine="m1"))
+    state.apply(encode_change("fail", task="web/0", machine="m1"))
     copy = CachedCopy(state, PendingQueue())
     copy.say_unreachable("m2", on=True)
     scheduler = Scheduler(copy.cell, rng=Random(0))
@@ -109,11 +109,11 @@ def test_a_crash_that_comes_later_is_learned() -> None:
     """After a crash, the pending task has a new constraint that excludes this machine."""
     state = cell()
     copy = CachedCopy(state, PendingQueue())
-    state.apply(change("place", task="web/0", machine="m1"))
+    state.apply(encode_change("place", task="web/0", machine="m1"))
     copy.refresh(state, ["web/0"])
     for machine in ("m1", "m2"):
-        state.apply(change("place", task="web/0", machine=machine))
-        state.apply(change("fail", task="web/0", machine=machine))
+        state.apply(encode_change("place", task="web/0", machine=machine))
+        state.apply(encode_change("fail", task="web/0", machine=machine))
         copy.refresh(state, ["web/0"], [machine])
         agrees(copy, state)
     decision = Scheduler(copy.cell, rng=Random(0)).decide(copy.task(state, "web/0"))
@@ -127,8 +127,8 @@ def test_a_copy_of_a_cell_that_lends_is_made_although_the_limits_do_not_fit() ->
     """
     state = cell(overcommit=True)
     for index in range(2):
-        state.apply(change("place", task=f"web/{index}", machine="m1"))
-    state.apply(change("place", task="batch/0", machine="m1"))
+        state.apply(encode_change("place", task=f"web/{index}", machine="m1"))
+    state.apply(encode_change("place", task="batch/0", machine="m1"))
     copy = CachedCopy(state, PendingQueue(), reservations={"web/0": (1_000, 0, 0, 0, 0)})
     agrees(copy, state)
     assert copy.cell.reservation(copy.task(state, "web/0"))[0] == 1_000
@@ -141,7 +141,7 @@ def test_an_estimate_waits_for_its_task() -> None:
     state = cell()
     copy = CachedCopy(state, PendingQueue())
     copy.reserve({"web/0": (500, 0, 0, 0, 0)})
-    state.apply(change("place", task="web/0", machine="m1"))
+    state.apply(encode_change("place", task="web/0", machine="m1"))
     copy.refresh(state, ["web/0"])
     assert copy.cell.reservation(copy.task(state, "web/0"))[0] == 500
 
@@ -151,7 +151,7 @@ def test_a_task_that_has_crashed_everywhere_fits_nowhere() -> None:
     state = cell()
     copy = CachedCopy(state, PendingQueue())
     for machine in ("m1", "m2", "m3"):
-        state.apply(change("place", task="web/0", machine=machine))
-        state.apply(change("fail", task="web/0", machine=machine))
+        state.apply(encode_change("place", task="web/0", machine=machine))
+        state.apply(encode_change("fail", task="web/0", machine=machine))
         copy.refresh(state, ["web/0"], [machine])
     assert Scheduler(copy.cell, rng=Random(0)).decide(copy.task(state, "web/0")) is None

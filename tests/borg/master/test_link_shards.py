@@ -11,7 +11,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from k8sedu.borg.machine.borglet import Report, Running
-from k8sedu.borg.master.link_shards import Difference, LinkShard, ShardError, difference, share_out
+from k8sedu.borg.master.link_shards import (
+    Difference,
+    LinkShard,
+    ShardError,
+    difference,
+    divide_among_shards,
+)
 
 STATES = st.sampled_from([Running(), Running("finished"), Running("failed")])
 REPORTS = st.lists(
@@ -98,7 +104,7 @@ def test_every_borglet_belongs_to_one_shard_and_parts_are_even(seed: int) -> Non
     rng = Random(seed)
     machines = [f"m{number}" for number in range(rng.randint(0, 50))]
     shards = [f"b{number}" for number in range(1, rng.randint(2, 9))]
-    parts = share_out(machines, shards, election=rng.randint(0, 20))
+    parts = divide_among_shards(machines, shards, election=rng.randint(0, 20))
     assert sorted(machine for part in parts.values() for machine in part) == sorted(machines)
     assert list(parts) == shards
     assert max(map(len, parts.values())) - min(map(len, parts.values())) <= 1
@@ -109,11 +115,13 @@ def test_an_election_deals_anew() -> None:
     forever.
     """
     machines = [f"m{number}" for number in range(10)]
-    first, second = (share_out(machines, ["b1", "b2", "b3"], election=number) for number in (0, 1))
+    first, second = (
+        divide_among_shards(machines, ["b1", "b2", "b3"], election=number) for number in (0, 1)
+    )
     assert not any(set(first[shard]) & set(second[shard]) for shard in first)
 
 
 def test_somebody_must_poll() -> None:
     """There must be at least one shard."""
     with pytest.raises(ShardError, match="got 1 borglet but no link shard"):
-        share_out(["m1"], [])
+        divide_among_shards(["m1"], [])

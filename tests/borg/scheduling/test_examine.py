@@ -7,7 +7,7 @@ import pytest
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint, Task
 from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
-from k8sedu.borg.scheduling.examine import OUT, Examiner
+from k8sedu.borg.scheduling.examine import INFEASIBLE_SCORE, Examiner
 from k8sedu.borg.scheduling.scoring import Share, Shares, best_fit
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.trace import Frozen
@@ -79,8 +79,11 @@ def test_each_check_and_each_scoring_is_counted() -> None:
     judge = examiner()
     group = EquivalenceClass(judge.cell, task("t", 3_000, 0).requirement)
     for _ in range(2):
-        assert judge.examine(group).tolist()[1:] == [OUT, OUT]
-        assert [judge.examine_one(group, at) for at in range(3)][1:] == [OUT, OUT]
+        assert judge.examine(group).tolist()[1:] == [INFEASIBLE_SCORE, INFEASIBLE_SCORE]
+        assert [judge.examine_one(group, at) for at in range(3)][1:] == [
+            INFEASIBLE_SCORE,
+            INFEASIBLE_SCORE,
+        ]
     assert (judge.feasibility_checks, judge.scorings, judge.examinations) == (12, 4, 16)
 
 

@@ -14,7 +14,7 @@ from k8sedu.borg.cluster_state.jobs import BorgJob, Task, tasks_of
 from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import Examiner
 from k8sedu.borg.scheduling.scheduler import ALL_OFF, ALL_ON, Scheduler, Switches
-from k8sedu.borg.scheduling.score_cache import REFRESH, Sample, ScoredMachine, Table
+from k8sedu.borg.scheduling.score_cache import SEARCHES_PER_REFRESH, Sample, ScoredMachine, Table
 from k8sedu.borg.scheduling.scoring import best_fit
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.workload import Machine, Resources
@@ -112,7 +112,9 @@ def test_a_sample_notices_an_improved_machine_from_time_to_time() -> None:
     cell, _, sample = _caches(4)
     assert sample.best(JOB).at == 0
     _fill(cell, 2, cpu="2")
-    assert [sample.best(JOB).at for _ in range(REFRESH)] == [0] * (REFRESH - 1) + [2]
+    assert [sample.best(JOB).at for _ in range(SEARCHES_PER_REFRESH)] == [0] * (
+        SEARCHES_PER_REFRESH - 1
+    ) + [2]
     assert sample.examiner.feasibility_checks == 5
 
 
@@ -134,7 +136,7 @@ def test_both_caches_subtract_the_share_of_the_job_on_a_machine(is_known: bool) 
     if is_known:
         assert table.best(JOB) == sample.best(JOB) == ScoredMachine(0, 0.25)
     cell.place(Task(JOB, 0), 0)
-    for _ in range(REFRESH + 1):
+    for _ in range(SEARCHES_PER_REFRESH + 1):
         assert table.best(JOB) == sample.best(JOB) == ScoredMachine(0, 0.5 - 0.5 / 2)
     assert sample.examiner.feasibility_checks == 1 + is_known
 

@@ -10,15 +10,15 @@ from k8sedu.borg.findings import Compaction
 from k8sedu.borg.sim.experiments import (
     FULL,
     CompactionError,
-    as_json,
     bucketing,
     cells,
     compact,
     compaction,
-    compaction_table,
+    format_compaction_table,
+    format_results_as_json,
+    format_switches_table,
     segregation,
     switches,
-    switches_table,
 )
 from k8sedu.borg.sim.experiments.packing import Policy, fits, pack
 from k8sedu.borg.synthetic import Assumptions, make_cell
@@ -100,7 +100,7 @@ def test_every_switch_saves_examinations() -> None:
     for same in ("only score caching", "only equivalence classes", "without relaxed randomization"):
         assert (found[same].placed, found[same].cpu_percent) == (off.placed, off.cpu_percent)
     assert on.cpu_percent >= 0.9 * off.cpu_percent
-    assert "all on" in switches_table(list(found.values()))
+    assert "all on" in format_switches_table(list(found.values()))
 
 
 def test_a_trial_ends_where_it_no_longer_fits() -> None:
@@ -130,7 +130,7 @@ def test_results_are_told_with_their_assumptions() -> None:
     error bars.
     """
     found = [Compaction("hybrid", 100, (61, 60, 70))]
-    told = json.loads(as_json("compaction", found, seed=1, assumptions=SMALL))
+    told = json.loads(format_results_as_json("compaction", found, seed=1, assumptions=SMALL))
     assert told["results"][0] == {
         "name": "hybrid",
         "original": 100,
@@ -138,7 +138,7 @@ def test_results_are_told_with_their_assumptions() -> None:
         "p90": 70,
     }
     assert told["assumptions"]["machines"] == 40
-    assert compaction_table(found).splitlines()[1].split() == [
+    assert format_compaction_table(found).splitlines()[1].split() == [
         "hybrid",
         "70",
         "60",

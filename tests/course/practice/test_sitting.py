@@ -15,7 +15,7 @@ from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.served import Work
 from k8sedu.kube.practice.tasks.backup_first import ETCDCTL
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 
 def test_an_exam_from_start_to_report(
@@ -61,7 +61,7 @@ def test_the_report_survives_an_unusable_folder(
     """The result is printed, here in Chinese, even if no replay can be saved."""
     monkeypatch.chdir(home)
     Path("practice-exam-1").write_text("mine", encoding="utf-8")
-    with speaking("zh"):
+    with using_language("zh"):
         text = "\n".join(report({"undo": Work(draw(find("undo"), 1), 1)}))
     assert "无法保存回放" in text
     assert "得分：0%。及格线：66%。你没有通过。" in text

@@ -12,7 +12,7 @@ from recorded.practice_programs import with_programs
 
 from k8sedu import kube
 from k8sedu.course.practice import progress
-from k8sedu.course.practice.exam import WEIGHTS, drawn, weighted_group
+from k8sedu.course.practice.exam import WEIGHTS, select_exam_tasks, weighted_group
 from k8sedu.course.practice.terminal import TaskTerminal
 from k8sedu.kube.practice.catalog import find, names, summary_of
 from k8sedu.kube.practice.comparison import comparison_page
@@ -129,10 +129,10 @@ def test_both_films_are_on_one_page() -> None:
 @pytest.mark.parametrize("exam", WEIGHTS)
 def test_an_exam_fits_into_its_time(exam: str) -> None:
     """No task comes twice, and the same seed draws the same tasks."""
-    chosen = drawn(names(), 30, exam=exam, seed=3)
+    chosen = select_exam_tasks(names(), 30, exam=exam, seed=3)
     assert sum(summary_of(name).minutes for name in chosen) <= 30
     assert len(set(chosen)) == len(chosen)
-    assert chosen == drawn(names(), 30, exam=exam, seed=3)
+    assert chosen == select_exam_tasks(names(), 30, exam=exam, seed=3)
 
 
 def test_storage_means_volumes() -> None:
@@ -149,7 +149,7 @@ def test_storage_means_volumes() -> None:
 def test_an_exam_follows_its_weights(exam: str, seed: int) -> None:
     """In an exam of two hours, each group is within 8 minutes of its share."""
     spent = dict.fromkeys(WEIGHTS[exam], 0)
-    for name in drawn(names(), 120, exam=exam, seed=seed):
+    for name in select_exam_tasks(names(), 120, exam=exam, seed=seed):
         spent[weighted_group(name, exam)] += summary_of(name).minutes
     shares = {group: 1.2 * percent for group, percent in WEIGHTS[exam].items()}
     assert spent == pytest.approx(shares, abs=8)

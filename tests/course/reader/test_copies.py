@@ -73,7 +73,7 @@ def test_a_package_without_lessons_says_so(tmp_path: Path, monkeypatch: pytest.M
     """The error contains the folder where the lessons were expected."""
     monkeypatch.setattr(copies.k8sedu, "__file__", str(tmp_path / "k8sedu" / "__init__.py"))
     with pytest.raises(copies.LessonsError, match=r"missing from .*notebooks"):
-        copies.lay_out(tmp_path)
+        copies.install_lessons(tmp_path)
 
 
 def notebook(code: str, *outputs: str) -> str:

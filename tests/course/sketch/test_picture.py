@@ -10,7 +10,7 @@ from support.sketches import checked
 
 from k8sedu.course import sketch
 from k8sedu.stage.scenes.forms import LETTER
-from k8sedu.web.pages.outputs import of_bundle
+from k8sedu.web.pages.outputs import render_mime_bundle
 
 PHONE_COLUMN = 360 - 2 * 16
 """The width of a page's text on a small phone, in px."""
@@ -20,7 +20,9 @@ LONG = "web-0.web.a-namespace-with-a-long-name.svc.cluster.local/" + "0123456789
 def test_a_page_shows_a_sketch_as_a_picture_with_its_title() -> None:
     """Each theme has its own drawing, and a text stays text."""
     html = sketch.boxes("A <b> moves", {"": {"n1": ["<script>"]}})._repr_html_()
-    light, dark = (of_bundle({"text/html": html}, {}, theme) for theme in ("light", "dark"))
+    light, dark = (
+        render_mime_bundle({"text/html": html}, {}, theme) for theme in ("light", "dark")
+    )
     assert (light.kind, light.alt) == ("picture", "A <b> moves. n1: <script>")
     assert light.html != dark.html
     assert "<script>" not in html
@@ -46,7 +48,7 @@ def test_a_phone_gets_whole_texts_at_a_readable_size(draw, name: str, theme) -> 
     """The phone's form needs no shrinking, and the wide form is the one that slides take."""
     picture = draw(name)
     checked(picture.phone, [name])
-    shown = of_bundle({"text/html": picture._repr_html_()}, {}, theme)
+    shown = render_mime_bundle({"text/html": picture._repr_html_()}, {}, theme)
     assert _drawing(shown.html) == picture.svg(theme).strip()
     phone = _drawing(shown.phone)
     assert float(re.findall(r' width="([\d.]+)"', phone)[0]) <= PHONE_COLUMN

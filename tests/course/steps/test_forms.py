@@ -11,7 +11,7 @@ import pytest
 from support.needs import path_of
 
 from k8sedu.course.steps import card
-from k8sedu.course.steps.forms import StepError, form_of, with_values
+from k8sedu.course.steps.forms import StepError, form_of, substitute_values
 
 CHOICE = "How many?\n\n( ) three\n    Three is too many.\n(x) none\n    That is why.\n"
 ORDER = """In which order?
@@ -53,7 +53,7 @@ def test_an_order_begins_with_a_wrong_one() -> None:
 def test_values_of_a_run_are_text() -> None:
     """A Pod's name cannot become HTML, and large numbers are easy to read."""
     form = {"reply": "{name}: {lost} lost, {other}"}
-    assert with_values(form, {"name": "<b>", "lost": 7040}) == {
+    assert substitute_values(form, {"name": "<b>", "lost": 7040}) == {
         "reply": "&lt;b&gt;: 7,040 lost, {other}"
     }
 

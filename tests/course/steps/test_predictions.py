@@ -20,7 +20,7 @@ from k8sedu.course.steps.predictions import (
     PredictionError,
     question_of,
 )
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 WHO = ("Who leads?", "谁来领导？")
 CHOICES = [("nobody", "没有人"), "n1", "n2"]
@@ -80,7 +80,7 @@ def test_an_answer_is_told_in_the_readers_language(tmp_path: Path) -> None:
     """An answer that was given in English is shown in Chinese on request, and so is the result."""
     guess = asked(tmp_path, choices=CHOICES)
     guess.answer = "nobody"
-    with speaking("zh"):
+    with using_language("zh"):
         assert repr(guess.compare("nobody")) == "你的预测: 没有人; 实际结果: 没有人"
 
 

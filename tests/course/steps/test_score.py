@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
+from k8sedu.course.steps.navigation import standing_of
 from k8sedu.course.steps.progress import FILE, Progress, read
 from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.score import Score
 from k8sedu.course.steps.tasks import Task
-from k8sedu.course.steps.way import standing_of
 
 CHOICE = "Who leads?\n\n( ) n1\n(x) n2\n\n---\n**{leader}** leads."
 TASK = "Stop it.\n\nsolution: Press the button.\ndone: It is stopped."

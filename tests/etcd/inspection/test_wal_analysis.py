@@ -9,7 +9,7 @@ import pytest
 from k8sedu.etcd import specimens
 from k8sedu.etcd.disk.schema import LogEntry, LogState, MarkedSnapshot
 from k8sedu.etcd.disk.wal import Encoder, WalError, read
-from k8sedu.etcd.inspection.wal_analysis import fields_of, parts_of, take_apart
+from k8sedu.etcd.inspection.wal_analysis import dissect_log, fields_of, parts_of
 
 Segments = list[tuple[str, bytes]]
 
@@ -38,7 +38,7 @@ def real(name: str) -> Segments:
 )
 def test_the_pieces_are_the_whole_log(log: Segments) -> None:
     """Together, the parts contain every byte of the log, except for the unused zeros at the end."""
-    pieces = take_apart(log)
+    pieces = dissect_log(log)
     for name, data in log:
         own = b"".join(piece.raw for piece in pieces if piece.segment == name)
         assert data.startswith(own)
@@ -51,7 +51,7 @@ def test_the_parts_cover_every_byte(log: Segments) -> None:
     """Each byte of a frame belongs to exactly one part, and the data is at the position in the
     record.
     """
-    for piece in take_apart(log):
+    for piece in dissect_log(log):
         ends = [0, *(part.end for part in piece.parts)]
         assert [part.start for part in piece.parts] == ends[:-1]
         assert ends[-1] == len(piece.raw)
@@ -68,7 +68,7 @@ def test_what_counts_is_what_a_start_reads(log: Segments) -> None:
     """The entries that are not overwritten equal those from reading the log."""
     counted = [
         (int(p.field("Term")), int(p.field("Index")))
-        for p in take_apart(log)
+        for p in dissect_log(log)
         if p.kind == "entry" and p.status == "counts"
     ]
     assert counted == [(entry.Term, entry.Index) for entry in read(log).entries]
@@ -76,7 +76,7 @@ def test_what_counts_is_what_a_start_reads(log: Segments) -> None:
 
 def test_an_overwritten_entry_names_the_one_that_replaced_it() -> None:
     """A later entry replaces the earlier one with its index, and all after it."""
-    pieces = take_apart(overwriting())
+    pieces = dissect_log(overwriting())
     by = {
         piece.field("Index") + "/" + piece.field("Term"): piece.overwritten_by
         for piece in pieces
@@ -90,7 +90,7 @@ def test_an_overwritten_entry_names_the_one_that_replaced_it() -> None:
 
 def test_each_checksum_continues_the_one_before() -> None:
     """Each checksum depends on the previous one, even across segments."""
-    pieces = take_apart(overwriting())
+    pieces = dissect_log(overwriting())
     assert [piece.crc_before for piece in pieces] == [0, *(piece.crc for piece in pieces[:-1])]
 
 
@@ -103,7 +103,7 @@ def test_a_torn_tail_keeps_its_bytes_and_its_promise(cut: int) -> None:
     start = encoder.start(b"n1")
     entry = encoder.save([LogEntry(Term=1, Index=1, Data=b"0123456789012345")], None)
     assert len(entry) == 48
-    torn = take_apart([("0.wal", start + entry[:cut])])[-1]
+    torn = dissect_log([("0.wal", start + entry[:cut])])[-1]
     assert (torn.status, torn.raw, torn.offset) == ("torn", entry[:cut], len(start))
     assert torn.promised_bytes == (len(entry) if cut >= 8 else 8)
     assert torn.kind == ("entry" if cut >= 10 else "")
@@ -113,12 +113,12 @@ def test_a_lying_disk_is_refused() -> None:
     """Damage that a crash cannot cause raises an error."""
     name, data = overwriting()[0]
     with pytest.raises(WalError):
-        take_apart([(name, data[:90] + bytes([data[90] ^ 1]) + data[91:])])
+        dissect_log([(name, data[:90] + bytes([data[90] ^ 1]) + data[91:])])
 
 
 def test_a_real_entry_is_told_as_a_request() -> None:
     """The data of a real entry is shown as the request that it contains."""
-    texts = [piece.field("Data") for piece in take_apart(real("datadir"))]
+    texts = [piece.field("Data") for piece in dissect_log(real("datadir"))]
     assert any(text.startswith("Put key=") for text in texts)
 
 

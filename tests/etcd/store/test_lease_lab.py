@@ -6,14 +6,14 @@ from support.picture_laws import broken, said
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
 from k8sedu.etcd.lab import LeaseLaboratory
-from k8sedu.etcd.lab.lease_actions import ACTIONS, Crosses
+from k8sedu.etcd.lab.lease_actions import ACTIONS, CrashMarkers
 from k8sedu.etcd.lab.lease_plans import MENUS, SCENES, controls
 from k8sedu.etcd.lab.leases import LaboratoryError, leader_at
 from k8sedu.etcd.views.lease.film import LiveFilm
 from k8sedu.language import Words
 from k8sedu.sim.faults import FaultError
 from k8sedu.stage.animation.document import Button, Frame
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
 
 
@@ -237,11 +237,11 @@ def test_every_button_and_menu_item_plays_to_its_consequence() -> None:
     offered |= {control.id for control in controls(lab.picks) if isinstance(control, Button)}
     assert offered == {*ACTIONS, "longer", "undo"}
     for form in ("frames", "phone"):
-        whole = LiveFilm.of(lab.trace, Crosses(lab.scenario.faults).handle).document
+        whole = LiveFilm.of(lab.trace, CrashMarkers(lab.scenario.faults).handle).document
         assert tuple(getattr(lab.film, form)) == tuple(getattr(whole, form))
     before = lab.film
     play(lab, "kill_client")
-    assert shared(before.frames, lab.film.frames) > 0
+    assert count_shared_frames(before.frames, lab.film.frames) > 0
 
 
 def test_a_cross_can_be_moved() -> None:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.etcd.views.api_scene import CARD, Call, Card, api_scene
+from k8sedu.etcd.views.api_scene import CARD_WIDTH, Call, Card, api_scene
 from k8sedu.language import Words
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.scenes.shapes import Label, Rect
@@ -37,5 +37,6 @@ def test_long_lines_are_shortened(text: str | Words) -> None:
         if isinstance(shape, Label) and shape.id.startswith("card/Put/0"):
             shown = shape.text if isinstance(shape.text, Words) else (str(shape.text),)
             assert all(
-                each.endswith("…") and text_width(each, shape.size) <= CARD - 28 for each in shown
+                each.endswith("…") and text_width(each, shape.size) <= CARD_WIDTH - 28
+                for each in shown
             )

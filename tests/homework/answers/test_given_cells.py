@@ -13,7 +13,7 @@ from support.needs import has_sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble
 from k8sedu.homework.marking.marking import mark
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from tests.homework.conftest import SEED, code_cell
 
 SETUP = """\
@@ -45,7 +45,7 @@ def points(answers: dict[str, str], added: dict[str, list[str]], cell_s: float =
     cells[0]["metadata"]["k8sedu"] = {"homework": "setup", "limits": {"cell_s": cell_s}}
     text = json.dumps({"nbformat": 4, "metadata": {}, "cells": cells})
     assignment = assemble(nb.parse(text.encode(), name="rain.ipynb"))
-    data = released(assignment, student="ada", seed=SEED)
+    data = make_student_notebook(assignment, student="ada", seed=SEED)
     written: list[dict[str, Any]] = []
     for cell in data["cells"]:
         name = cell["metadata"].get("nbgrader", {}).get("grade_id")

@@ -14,9 +14,9 @@ from k8sedu.homework.answers.own_code import own_code
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import Finding, Report
 from k8sedu.homework.marking import evidence
-from k8sedu.homework.marking.at_home import SAVED_OUTPUT_FLAG
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
+from k8sedu.homework.marking.saved_outputs import SAVED_OUTPUT_FLAG
 from tests.homework.conftest import SEED
 
 ANSWER = """def answer(current, compacted, wanted):

@@ -10,7 +10,7 @@ from support.needs import has_sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble, rehearse
 from k8sedu.homework.marking.marking import mark
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from tests.homework.conftest import SEED, code_cell
 
 SETUP = """from random import Random
@@ -69,7 +69,7 @@ def test_answers_may_use_names_of_the_assignments_cells(rain: Assignment, answer
     bind them again.
     """
     assert rehearse(rain) == []
-    data = released(rain, student="ada", seed=SEED)
+    data = make_student_notebook(rain, student="ada", seed=SEED)
     data["cells"][3]["source"], data["cells"][5]["source"] = answer, "six = triple(2)"
     notebook = nb.parse(json.dumps(data).encode())
     result = mark(rain, notebook, student="ada", seed=SEED, unsandboxed=not has_sandbox())

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.homework.answers.submission import expect_some_of
+from k8sedu.homework.answers.submission import require_same_assignment
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 
@@ -23,14 +23,14 @@ def test_the_wrong_notebook_is_refused(etcd_class: Any, raft_class: Any) -> None
         NotebookError,
         match="belongs to the assignment 'raft', expected the student's notebook for 'etcd'",
     ):
-        expect_some_of(etcd_class.assignment, other)
+        require_same_assignment(etcd_class.assignment, other)
     mine = {
         "cells": [{"cell_type": "code", "metadata": {}, "source": "print(1)"}],
         "metadata": {},
         "nbformat": 4,
     }
     with pytest.raises(NotebookError, match="contains nothing from the assignment"):
-        expect_some_of(
+        require_same_assignment(
             etcd_class.assignment, nb.parse(json.dumps(mine).encode(), name="Untitled.ipynb")
         )
 
@@ -48,4 +48,6 @@ def test_an_own_notebook_with_an_answer_is_marked(etcd_class: Any) -> None:
         "nbformat": 4,
     }
     for made in (data, renamed, bare, anew):
-        expect_some_of(etcd_class.assignment, nb.parse(json.dumps(made).encode(), name="x.ipynb"))
+        require_same_assignment(
+            etcd_class.assignment, nb.parse(json.dumps(made).encode(), name="x.ipynb")
+        )

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from k8sedu.homework.assignment.check_data import Data, Table, restored, stored
+from k8sedu.homework.assignment.check_data import Data, Table, dump_check_data, load_check_data
 from k8sedu.homework.assignment.checking import ask
 from k8sedu.homework.assignment.judging import Judge, all_of, judge_of, verdict
 from k8sedu.homework.marking.results import (
@@ -44,7 +44,7 @@ def test_data_survives_the_stored_result() -> None:
     assert from_json(document, "ada.json") == result
     del document["questions"][0]["checks"][0]["data"]
     assert from_json(document, "ada.json") == _result(())
-    assert restored([{"kind": "hologram"}, *stored([TABLE])]) == (TABLE,)
+    assert load_check_data([{"kind": "hologram"}, *dump_check_data([TABLE])]) == (TABLE,)
 
 
 def test_data_is_shown_in_a_terminal() -> None:

@@ -19,7 +19,7 @@ from k8sedu.homework.assignment.judging import (
     one_of,
     plain,
 )
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 
 class Liar(int):
@@ -129,7 +129,7 @@ def test_labels_and_hints_follow_the_notebook() -> None:
     """
     shown = []
     for code in ("en", "zh"):
-        with speaking(code):
+        with using_language(code):
             check(("a majority", "多数派"), lambda: 2, 3, hint=("one more", "多一个"))
             check("q", lambda: absent, 3)  # type: ignore[name-defined]  # noqa: F821  # an answer that is not there
             shown.append(repr(earned("q1", 2).report))

@@ -22,7 +22,7 @@ from k8sedu.homework.assignment.judging import (
     shown,
     verdict,
 )
-from k8sedu.homework.assignment.sent_values import sent
+from k8sedu.homework.assignment.sent_values import pack_for_sandbox
 from k8sedu.homework.sandbox.inside import worker
 from k8sedu.homework.sandbox.inside.labelled_values import KINDS, item_of, unlabelled
 
@@ -247,7 +247,7 @@ def test_functions_get_the_same_arguments_when_they_are_graded() -> None:
     messages.
     """
     for argument in ARGUMENTS:
-        call = json.loads(json.dumps({"name": "kind", "arguments": [sent(argument)]}))
+        call = json.loads(json.dumps({"name": "kind", "arguments": [pack_for_sandbox(argument)]}))
         names = {"kind": lambda got: f"{type(got).__name__} {got!r}"}
         found = worker._make_call(call | {"is_labelled": False}, names, 1, 10_000)
         assert found["value"] == f"{type(argument).__name__} {argument!r}"

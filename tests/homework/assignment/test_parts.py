@@ -13,7 +13,7 @@ from support.needs import has_sandbox
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import AssignmentError, load
 from k8sedu.homework.assignment.parts import part_of
-from k8sedu.homework.submissions.sources import find, own
+from k8sedu.homework.submissions.sources import find, list_built_in_assignments
 from tests.homework.conftest import from_text
 
 QUESTION = """## {0}. Question {0}
@@ -27,7 +27,7 @@ assert x{0} == {0}
 TEXT = "# Title\nFor all.\n" + "".join(map(QUESTION.format, (1, 2, 10)))
 
 
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", list_built_in_assignments())
 def test_each_question_of_the_course_keeps_its_text_and_cells(name: str) -> None:
     """No other question's picture comes along."""
     whole = load(find(name))

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from k8sedu.homework.assignment.unanswered import GoOn, go_on
+from k8sedu.homework.assignment.unanswered import PlaceholderReplacer, continue_after_placeholders
 
 
 def test_only_the_line_that_was_given_out_is_replaced(capsys: pytest.CaptureFixture[str]) -> None:
@@ -19,7 +19,7 @@ def test_only_the_line_that_was_given_out_is_replaced(capsys: pytest.CaptureFixt
         "before = 1\nraise NotImplementedError()\ndef legal(logs):\n    raise"
         " NotImplementedError()\nafter = 2"
     )
-    exec(compile(GoOn().visit(ast.parse(cell)), "q1", "exec"), names)
+    exec(compile(PlaceholderReplacer().visit(ast.parse(cell)), "q1", "exec"), names)
     assert (names["before"], names["after"], "Not answered yet" in capsys.readouterr().out) == (
         1,
         2,
@@ -29,7 +29,12 @@ def test_only_the_line_that_was_given_out_is_replaced(capsys: pytest.CaptureFixt
         names["legal"]([])  # type: ignore[operator]  # the cell has defined it
     with pytest.raises(NotImplementedError, match="mine"):
         exec(
-            compile(GoOn().visit(ast.parse("raise NotImplementedError('mine')")), "q2", "exec"), {}
+            compile(
+                PlaceholderReplacer().visit(ast.parse("raise NotImplementedError('mine')")),
+                "q2",
+                "exec",
+            ),
+            {},
         )
 
 
@@ -38,7 +43,7 @@ def test_a_notebook_learns_it_once() -> None:
     notebook.
     """
     shell = SimpleNamespace(ast_transformers=[])
-    go_on(shell)
-    go_on(shell)
-    go_on(None)
+    continue_after_placeholders(shell)
+    continue_after_placeholders(shell)
+    continue_after_placeholders(None)
     assert len(shell.ast_transformers) == 1

@@ -10,7 +10,7 @@ from support.answer_mutants import failed_checks, surviving_mutants
 from support.needs import has_sandbox
 
 from k8sedu.homework.assignment.assignment import Assignment, assemble
-from k8sedu.homework.assignment.constants import BY_HEART
+from k8sedu.homework.assignment.constant_answers import MEMORIZED_ANSWERS
 from k8sedu.homework.assignment.judging import JudgeError
 from k8sedu.homework.assignment.notebook import parse
 from k8sedu.homework.judges.examiner import Exam, Rule
@@ -102,7 +102,7 @@ def test_a_table_of_the_visible_inputs_earns_nothing() -> None:
     checks = assignment.namespace(student="ada", seed=0)["exam"].checks()
     table = {str(*case.arguments): case.expected for one in checks for case in one.expected.cases}
     result = grade(assignment, f"def highest(terms):\n    return {table}.get(str(terms), 9)")
-    assert (result.points, result.questions[0].checks[0].fault) == (0, BY_HEART.en)
+    assert (result.points, result.questions[0].checks[0].fault) == (0, MEMORIZED_ANSWERS.en)
 
 
 def test_a_rule_without_inputs_is_an_error() -> None:

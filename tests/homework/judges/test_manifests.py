@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from k8sedu.homework.judges.manifests import CHARACTERS_MAX, Manifest, difference
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 GIVEN = """\
 apiVersion: v1
@@ -72,9 +72,9 @@ def test_everything_else_is_told(value: Any, reason: str) -> None:
 def test_each_reader_is_told_in_their_language() -> None:
     """A manifest that was read in one language has messages in the other language, too."""
     judge, value = Manifest(GIVEN, MAY_CHANGE), GIVEN.replace("port: 80", "port: 8080")
-    with speaking("en"):
+    with using_language("en"):
         english = judge.fault(value)
-    with speaking("zh"):
+    with using_language("zh"):
         chinese = judge.fault(value)
     assert english.startswith("changes spec.ports[0].port, but only")
     assert chinese == "改动了 spec.ports[0].port，只允许改动 selector、targetPort"

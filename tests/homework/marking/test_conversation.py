@@ -17,7 +17,7 @@ from k8sedu.homework.marking.marking import Settings, Task, mark_task
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import export, feedback, visible
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, choice, talks, time_left
 from tests.homework.proxies.assignments import UNSANDBOXED, cell, faults, notebook, points
 
@@ -40,7 +40,7 @@ def two_questions(tests: int = 1) -> Assignment:
 
 def task(own: Assignment, f: str, g: str = "def g(x): return x") -> Task:
     """Return the submission with these two answers."""
-    data = released(own, student="ada", seed=1)
+    data = make_student_notebook(own, student="ada", seed=1)
     data["cells"][0]["source"] = f
     data["cells"][-2]["source"] = g
     settings = Settings(unsandboxed=UNSANDBOXED)

@@ -16,7 +16,7 @@ from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.parts import part_of, split_name
 from k8sedu.homework.marking.corrected_parts import Choice, apply_corrections
 from k8sedu.homework.submissions.owners import Owner, read_owner
-from k8sedu.homework.submissions.sources import KEPT, find
+from k8sedu.homework.submissions.sources import SAVED_ASSIGNMENT_FILE, find
 
 QUESTION = """## {0}. Question {0}
 ```python q{0}
@@ -78,7 +78,7 @@ def test_a_corrected_test_counts_for_the_part(week: str) -> None:
     assert points == 4
     assert "instructor/own.ipynb has changed since own-q1 was released" in output
     edit(WHOLE, "x2 == 5", "x2 >= 5")
-    assert choose().assignment.edition == load(RESULTS / KEPT).edition
+    assert choose().assignment.edition == load(RESULTS / SAVED_ASSIGNMENT_FILE).edition
     moved = WHOLE.rename("gone")
     points, output = grade()
     assert points == 4

@@ -11,7 +11,7 @@ from k8sedu.homework.marking import editions
 from k8sedu.homework.marking.grade import task_of
 from k8sedu.homework.marking.marking import Settings, mark_task
 from k8sedu.homework.record.store import Store
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions.roster import Submission
 from tests.homework.proxies.assignments import UNSANDBOXED, assignment, points
 
@@ -35,7 +35,7 @@ def test_the_majority_of_notebooks_decides(
     own = assignment(SOLUTION, EQUALS, other_test)
     paths = [tmp_path / f"{number}.ipynb" for number in range(3)]
     for path in paths:
-        data = released(own, student="ada", seed=1)
+        data = make_student_notebook(own, student="ada", seed=1)
         data["cells"][1]["source"] = "def f(*_): return {1, 2}"
         if path in paths[:older_notebooks]:
             del data["metadata"]["k8sedu"]["homework"]["assert"]

@@ -23,10 +23,10 @@ from k8sedu.homework.older_code import changed
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import manual, similarity
 from k8sedu.homework.reports.collect import collect
-from k8sedu.homework.reports.manual_import import bring_in
-from k8sedu.homework.reports.sending import SendingError, addressed
+from k8sedu.homework.reports.manual_import import import_manual_points
+from k8sedu.homework.reports.sending import SendingError, name_feedback_files
 from k8sedu.homework.submissions import notes
-from k8sedu.homework.submissions.roster import entries, matched
+from k8sedu.homework.submissions.roster import entries, match_submissions
 from k8sedu.homework.submissions.students import RosterError, Student
 
 SECRET = b"a secret for the tests"
@@ -109,7 +109,7 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
     found = collect(tmp_path / "download.zip", tmp_path / "in", students=CLASS, groups=groups)
     assert list(found.told()) == ["2 students have submitted etcd", "1 is missing: eve"]
     noted, store = notes.read(tmp_path / "in"), Store(tmp_path / "results")
-    submissions = matched(
+    submissions = match_submissions(
         entries(tmp_path / "in"), assignment="etcd", students=CLASS, groups=noted.groups
     )
     settings = Settings(SECRET, unsandboxed=not has_sandbox())
@@ -128,10 +128,10 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
     written[0][2] = "1"
     text = io.StringIO()
     csv.writer(text).writerows([rows[0], written[0]])
-    assert {one.student for one in bring_in(text.getvalue(), store)} == {"ada", "bob"}
+    assert {one.student for one in import_manual_points(text.getvalue(), store)} == {"ada", "bob"}
     assert {one.student: one.points for one in store.all()} == {"ada": 35, "bob": 37, "eve": 0}
     assert [one.student for one in one_per_group(store.all())] == ["ada", "eve"]
-    assert similarity.of_class(etcd_class.assignment, store.all()) == []
+    assert similarity.find_similar_pairs(etcd_class.assignment, store.all()) == []
 
 
 def test_feedback_finds_each_of_a_group() -> None:
@@ -143,14 +143,14 @@ def test_feedback_finds_each_of_a_group() -> None:
         for name in ("ada", "bob")
     ]
     students = [ADA._replace(others={"Moodle": "101"}), BOB]
-    assert addressed("moodle", results, students) == (
+    assert name_feedback_files("moodle", results, students) == (
         {"ada": "Team 3_45_assignsubmission_file/feedback.html"},
         (),
     )
     with pytest.raises(SendingError, match="no submission comes from Canvas"):
-        addressed("canvas", results)
+        name_feedback_files("canvas", results)
     named = [one._replace(sent="team3_11_99_etcd.ipynb") for one in results]
-    assert addressed("canvas", named) == ({"ada": "team3_11_99_etcd.ipynb"}, ())
+    assert name_feedback_files("canvas", named) == ({"ada": "team3_11_99_etcd.ipynb"}, ())
 
 
 def test_a_group_that_nobody_has_named_is_told(etcd_class: Any, tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ from support.needs import has_sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble
 from k8sedu.homework.assignment.checking import Answer, Claim
-from k8sedu.homework.assignment.constants import BY_HEART, IGNORES
+from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS, MEMORIZED_ANSWERS
 from k8sedu.homework.assignment.judging import judge_of
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.marking.cell_checks import VALUE_MAX, judged_cell
@@ -23,7 +23,7 @@ from k8sedu.homework.marking.marking import (
     mark,
 )
 from k8sedu.homework.marking.results import CheckResult, QuestionResult, Result
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from tests.homework.conftest import SEED, code_cell
 
 
@@ -73,8 +73,8 @@ def test_a_cell_may_name_its_own_partial_credit(most: float, earned: float) -> N
 def test_a_function_that_ignores_its_arguments_earns_nothing() -> None:
     """Its one right answer is luck; the wrong ones keep their own message."""
     faults = [check.fault for check in doubled(2, 2, 2)]
-    assert faults == [IGNORES.in_(), "gave 2, expected 4", "gave 2, expected 6"]
-    assert doubled(2, 0, 1, weights=(1, 0, 0))[0].fault == BY_HEART.in_()
+    assert faults == [IGNORES_ARGUMENTS.in_(), "gave 2, expected 4", "gave 2, expected 6"]
+    assert doubled(2, 0, 1, weights=(1, 0, 0))[0].fault == MEMORIZED_ANSWERS.in_()
     assert points(doubled(2, 4, 1, weights=(1, 0, 0))) == [6, 0, 0]
 
 
@@ -122,7 +122,7 @@ def result_of(answer: str, *, below: str = "", why: str = "") -> Result:
     cells[0]["metadata"]["k8sedu"] = {"homework": "setup"}
     text = json.dumps({"nbformat": 4, "metadata": {}, "cells": cells})
     assignment = assemble(nb.parse(text.encode(), name="scale.ipynb"))
-    data = released(assignment, student="ada", seed=SEED)
+    data = make_student_notebook(assignment, student="ada", seed=SEED)
     answers = {"q1": answer, "q1-why": why, "q2": f"other = 1\n{below}"}
     for cell in data["cells"]:
         name = cell["metadata"].get("nbgrader", {}).get("grade_id")

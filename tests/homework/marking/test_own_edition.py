@@ -105,7 +105,7 @@ def test_later_commands_use_each_students_edition() -> None:
     call("export canvas mini.csv --scale")
     rows = csv.reader(Path("canvas.csv").read_text(encoding="utf-8").splitlines())
     assert [row[-1] for row in rows] == ["mini", "6", "6", "6", "4.8"]
-    for_nbgrader = gradebook.with_questions_of(load(OLD), Store(Path("mini.results")).latest()[2])
+    for_nbgrader = gradebook.restrict_to_edition(load(OLD), Store(Path("mini.results")).latest()[2])
     assert (len(for_nbgrader.questions), for_nbgrader.points) == (2, 8)
 
 
@@ -190,7 +190,7 @@ def test_the_autograder_knows_the_editions(capsys: pytest.CaptureFixture[str]) -
     assert "make sure that you handed it out" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("name", sorted(sources.own()))
+@pytest.mark.parametrize("name", sorted(sources.list_built_in_assignments()))
 def test_every_packaged_edition_is_recognized(name: str) -> None:
     """No released notebook is mistaken for another edition or language."""
     assignments = [load(path) for path in sorted((home() / "homework").rglob(f"{name}.ipynb"))]

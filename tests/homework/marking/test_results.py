@@ -136,7 +136,7 @@ def test_an_export_knows_people_as_the_platform_does(ada: Result) -> None:
             others={"Canvas": "12345", "SIS User ID": "007", "SIS Login ID": "ada"},
         ),
     )
-    known, strangers = export.of_class([ada, ada._replace(student="solution")], students)
+    known, strangers = export.match_to_class_list([ada, ada._replace(student="solution")], students)
     assert ([result.student for result in known], strangers) == (["ada"], ["solution"])
     row = list(csv.reader(io.StringIO(export.canvas(known, students))))[2]
     assert row[:4] == ["Lovelace, Ada", "12345", "007", "ada"]

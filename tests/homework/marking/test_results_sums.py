@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from k8sedu.homework.assignment.constants import IGNORES
+from k8sedu.homework.assignment.constant_answers import IGNORES_ARGUMENTS
 from k8sedu.homework.marking.results import (
     CheckResult,
     HandMark,
@@ -51,7 +51,7 @@ def test_the_penalty_reduces_the_questions_but_not_the_bonus() -> None:
 
 def test_only_a_wrong_answer_to_a_visible_check_shows() -> None:
     """A right answer that earns nothing is no fault that the student could look for."""
-    unearned = WRONG._replace(fault=Remark(IGNORES.in_("en"), Kind.UNEARNED))
+    unearned = WRONG._replace(fault=Remark(IGNORES_ARGUMENTS.in_("en"), Kind.UNEARNED))
     hidden = WRONG._replace(hidden=True)
     assert [check.holds for check in (THIRD, unearned)] == [True, False]
     assert QUESTION.shows_fault

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.homework.marking.results import CheckResult, QuestionResult
-from k8sedu.homework.marking.tries import is_alike, merge_attempts, rank
+from k8sedu.homework.marking.tries import agree_in_visible_checks, merge_attempts, rank
 from k8sedu.homework.remarks import Kind, Remark
 
 RIGHT = CheckResult("visible", False, 1, 1)
@@ -26,8 +26,8 @@ def test_runs_are_ranked_by_points_and_then_by_answers() -> None:
 def test_alike_runs_agree_in_every_visible_check() -> None:
     """One difference is enough, unless it is in a hidden check."""
     failed = HIDDEN._replace(points=0, fault="gave 1")
-    assert is_alike(question(RIGHT, WRONG, HIDDEN), question(RIGHT, WRONG, failed))
-    assert not is_alike(question(RIGHT, WRONG), question(RIGHT, RIGHT))
+    assert agree_in_visible_checks(question(RIGHT, WRONG, HIDDEN), question(RIGHT, WRONG, failed))
+    assert not agree_in_visible_checks(question(RIGHT, WRONG), question(RIGHT, RIGHT))
 
 
 def test_the_run_that_counts_gives_points_but_no_visible_text() -> None:

@@ -11,7 +11,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import CheckResult, Result
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 
 UNSANDBOXED = not has_sandbox()
 
@@ -38,7 +38,7 @@ def assignment(solution: str, *tests: str, given: str = "") -> Assignment:
 
 def graded(own: Assignment, answer: str | None = None) -> Result:
     """Grade the released notebook with this answer, or by default the instructor's notebook."""
-    data = released(own, student="ada", seed=1)
+    data = make_student_notebook(own, student="ada", seed=1)
     if answer is not None:
         data["cells"][1]["source"] = dedent(answer).strip()
     submitted = own.notebook if answer is None else nb.parse(nb.to_text(data).encode())

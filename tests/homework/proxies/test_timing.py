@@ -94,7 +94,7 @@ def test_each_mistake_costs_one_question(place: str) -> None:
 
 def test_each_sandbox_stops_a_loop_in_c(linux_sandbox: str) -> None:
     """The grader finds the worker's processor time behind both kinds of walls."""
-    with sandbox.only(linux_sandbox):
+    with sandbox.use_only(linux_sandbox):
         assert list_kinds(grade([C_LOOP])) == [{Kind.TIMEOUT}, set()]
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.homework.marking.hands import HandError
+from k8sedu.homework.marking.manual_points import HandError
 from k8sedu.homework.record.decisions import (
     BONUS_TARGET,
     Signature,

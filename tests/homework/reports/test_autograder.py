@@ -9,11 +9,11 @@ import json
 import zipfile
 from typing import Any
 
-from k8sedu.homework.assignment.constants import BY_HEART
+from k8sedu.homework.assignment.constant_answers import MEMORIZED_ANSWERS
 from k8sedu.homework.assignment.notebook import digest_of
 from k8sedu.homework.marking.results import CheckResult, HandMark, QuestionResult, Result
 from k8sedu.homework.remarks import Kind, Remark
-from k8sedu.homework.reports.autograder import known, package
+from k8sedu.homework.reports.autograder import find_stored_marks, package
 from k8sedu.homework.reports.export import gradescope
 from k8sedu.homework.submissions.students import Student
 
@@ -61,8 +61,13 @@ def test_the_same_notebook_has_each_students_marks(etcd_class: Any) -> None:
         ["Wei Wang"],
         ["eve@example.org"],
     )
-    assert [(known(found, SAME, names) or {}).get("score") for names in asked] == [9, 8, None, None]
-    assert known(found, "other", ["x@example.org"])["score"] == 6
+    assert [(find_stored_marks(found, SAME, names) or {}).get("score") for names in asked] == [
+        9,
+        8,
+        None,
+        None,
+    ]
+    assert find_stored_marks(found, "other", ["x@example.org"])["score"] == 6
 
 
 def test_who_hands_in_no_notebook_has_nobodys_marks(etcd_class: Any) -> None:
@@ -71,7 +76,7 @@ def test_who_hands_in_no_notebook_has_nobodys_marks(etcd_class: Any) -> None:
         etcd_class, result("01", 9, NONE, status="refused"), result("02", 0, NONE, status="missing")
     )
     assert [
-        bool(known(found, NONE, [name]))
+        bool(find_stored_marks(found, NONE, [name]))
         for name in ("ada@example.org", "w2@example.org", "eve@example.org")
     ] == [True, False, False]
 
@@ -86,7 +91,8 @@ def test_a_group_has_the_same_marks(etcd_class: Any) -> None:
         etcd_class, result("01", 30, group=group, bonus=HandMark(2, "drew the picture")), plain
     )
     assert [
-        known(found, SAME, [name])["score"] for name in ("ada@example.org", "w2@example.org")
+        find_stored_marks(found, SAME, [name])["score"]
+        for name in ("ada@example.org", "w2@example.org")
     ] == [20, 20]
 
 
@@ -99,7 +105,7 @@ def test_a_submission_says_nothing_about_hidden_checks() -> None:
         hidden=False,
         points=0,
         max=2,
-        fault=Remark(BY_HEART[0], Kind.UNEARNED),
+        fault=Remark(MEMORIZED_ANSWERS[0], Kind.UNEARNED),
         answer="f(5)",
     )
     hidden = CheckResult("four", hidden=True, points=0, max=2, fault="is wrong", answer="f(4)")
@@ -107,4 +113,4 @@ def test_a_submission_says_nothing_about_hidden_checks() -> None:
     tests = gradescope(Result("ada", "raft", "", "graded", (question,), max=4))["tests"]
     seen = [(test["name"], test["status"]) for test in tests if test["visibility"] == "visible"]
     assert seen == [("q1: five", "passed")]
-    assert tests[-1]["output"] == f"five: {BY_HEART[0]}"
+    assert tests[-1]["output"] == f"five: {MEMORIZED_ANSWERS[0]}"

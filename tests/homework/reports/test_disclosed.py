@@ -10,9 +10,9 @@ import pytest
 from k8sedu.homework.marking.results import Late, ManualResult
 from k8sedu.homework.reports import feedback, visible
 from k8sedu.homework.reports.disclosed import (
-    concealed,
+    conceal_hidden_checks,
     hidden_mistakes,
-    revealed,
+    reveal_hidden_checks,
     until_the_deadline,
 )
 from tests.homework.conftest import from_text
@@ -34,7 +34,9 @@ def test_hidden_checks_leave_no_trace_before_the_deadline():
     question = result.questions[0]
     odd, even = question.checks
     for checks in ((odd, even._replace(points=4, fault="")), (odd._replace(points=0), even)):
-        shown = concealed(result._replace(questions=(question._replace(checks=checks),)))
+        shown = conceal_hidden_checks(
+            result._replace(questions=(question._replace(checks=checks),))
+        )
         assert (shown.points, shown.max) == (6, 6)
         assert shown.questions[0].checks == (odd, even._replace(fault=""))
 
@@ -69,12 +71,12 @@ def test_a_page_has_hidden_faults_and_rubrics_only_if_revealed(
 def test_the_instructor_hears_of_mistakes_that_students_cannot_see():
     """A visible fault is not one of them."""
     assert hidden_mistakes([make_result()]) == ["q1"]
-    assert hidden_mistakes([revealed(make_result())]) == []
+    assert hidden_mistakes([reveal_hidden_checks(make_result())]) == []
 
 
 def test_a_terminal_lists_only_the_failed_checks():
     """It counts the others, and quotes the written answer."""
-    first, second = revealed(make_result()).questions
+    first, second = reveal_hidden_checks(make_result()).questions
     summary, failure = visible.lines(first)
     assert "1 of 2" in summary
     assert failure.startswith("  ✗ even:")

@@ -51,18 +51,18 @@ def test_gradescope_hides_the_names_and_faults_of_hidden_checks():
 def test_only_settled_grades_are_exported():
     """An unread answer or a failure of the grader stops the whole export."""
     results = [LATE, make_result("bob", unsettled=("q1 was not checked",))]
-    assert export.finished(results, open_as_zero=True) == [LATE]
+    assert export.select_final_results(results, open_as_zero=True) == [LATE]
     with pytest.raises(export.ExportError, match="ada and 1 more are not graded"):
-        export.finished(results, open_as_zero=False)
+        export.select_final_results(results, open_as_zero=False)
     with pytest.raises(export.ExportError, match="failed for ada"):
-        export.finished([make_result(status="failed")], open_as_zero=True)
+        export.select_final_results([make_result(status="failed")], open_as_zero=True)
 
 
 def test_results_get_the_ids_of_the_class_list():
     """Others are named, but not exported. Without a list, all are."""
     results = [make_result("ada@example.org"), make_result("bob")]
-    assert export.of_class(results, [ADA]) == ([make_result("ada")], ["bob"])
-    assert export.of_class(results, []) == (results, [])
+    assert export.match_to_class_list(results, [ADA]) == ([make_result("ada")], ["bob"])
+    assert export.match_to_class_list(results, []) == (results, [])
 
 
 @pytest.mark.parametrize(
@@ -80,8 +80,8 @@ def test_nobody_gets_a_zero_before_the_deadline(due, listed, can_submit):
     """A newer class list can extend it, but not shorten it. Points are always exported."""
     missing = make_result(status="missing", due=due)
     results = [missing, make_result(due=due), missing._replace(bonus=HandMark(1, "talk"))]
-    results = export.with_later_deadlines(results, [ADA._replace(due=listed)], UTC)
-    waiting = export.without_time(results, datetime.fromisoformat(noon(3).iso))
+    results = export.apply_later_deadlines(results, [ADA._replace(due=listed)], UTC)
+    waiting = export.select_not_yet_due(results, datetime.fromisoformat(noon(3).iso))
     assert waiting == (results[:1] if can_submit else [])
 
 

@@ -24,7 +24,7 @@ from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import answer_pictures, disclosed, export, feedback, manual, similarity
 from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.reports.manual import ManualError
-from k8sedu.homework.reports.manual_import import bring_in
+from k8sedu.homework.reports.manual_import import import_manual_points
 from k8sedu.homework.submissions.roster import Student
 from k8sedu.language import language
 
@@ -95,7 +95,9 @@ def test_points_go_out_and_come_back(store: Store, ada: Result) -> None:
         "q7-why",
         "q8-why",
     ]
-    (changed,) = bring_in(filled(text, points="2,5", comment="Say more about match_index."), store)
+    (changed,) = import_manual_points(
+        filled(text, points="2,5", comment="Say more about match_index."), store
+    )
     again = store.read("ada")
     assert again == changed
     assert again is not None
@@ -113,7 +115,7 @@ def test_a_table_from_a_spreadsheet_is_read(store: Store) -> None:
     rows = list(csv.reader(io.StringIO(filled(manual.to_table(store.all()), points="1,5"))))
     out = io.StringIO()
     csv.writer(out, delimiter=";").writerows(rows)
-    (changed,) = bring_in("\ufeff" + out.getvalue(), store)
+    (changed,) = import_manual_points("\ufeff" + out.getvalue(), store)
     assert changed.questions[4].manual[0].points == 1.5
 
 
@@ -121,7 +123,7 @@ def test_a_grader_need_not_know_whose_answer_it_is(store: Store) -> None:
     """The anonymous table contains no names, and can still be imported."""
     text = manual.to_table(store.all(), anonymous=True)
     assert "ada" not in text
-    assert bring_in(filled(text, points="3"), store)[0].student == "ada"
+    assert import_manual_points(filled(text, points="3"), store)[0].student == "ada"
 
 
 @pytest.mark.parametrize(
@@ -142,7 +144,9 @@ def test_a_wrong_row_changes_nothing(
 ) -> None:
     """If one row is invalid, the whole table is rejected, and the message contains the line."""
     with pytest.raises(ManualError, match=reason) as caught:
-        bring_in(filled(manual.to_table(store.all()), **cells), store, name="manual.csv")
+        import_manual_points(
+            filled(manual.to_table(store.all()), **cells), store, name="manual.csv"
+        )
     assert "manual.csv, line" in str(caught.value)
     assert store.read("ada") == ada
 
@@ -151,7 +155,7 @@ def test_a_table_of_something_else_is_refused(store: Store) -> None:
     """A file without the required columns or without rows is rejected."""
     for text in ("", "a,b\n1,2\n"):
         with pytest.raises(ManualError):
-            bring_in(text, store)
+            import_manual_points(text, store)
 
 
 def test_an_answer_is_no_formula(raft_class: Any) -> None:
@@ -366,7 +370,7 @@ def test_a_page_for_everybody(raft_class: Any, store: Store, tmp_path: Path) -> 
 
 def test_a_class_is_drawn_by_all_processors(raft_class: Any, bob: Result, tmp_path: Path) -> None:
     """Several processes write the same pages as one, in the order of the class."""
-    results = [bob._replace(student=f"s{number}") for number in range(feedback.A_CLASS)]
+    results = [bob._replace(student=f"s{number}") for number in range(feedback.MIN_PAGES_FOR_POOL)]
     paths = list(feedback.write(raft_class.assignment, results, tmp_path))
     assert [path.stem for path in paths] == [result.student for result in results]
     ours = feedback.page(raft_class.assignment, results[-1])
@@ -398,10 +402,10 @@ def test_an_answer_that_is_meant_to_last_is_not_drawn(monkeypatch: pytest.Monkey
 def test_open_answers_stop_an_export(ada: Result, bob: Result) -> None:
     """With unmarked answers, there is no export, unless an option counts them as zero."""
     with pytest.raises(ExportError, match="answers of ada are not graded yet"):
-        export.finished([bob, ada], open_as_zero=False)
-    assert export.finished([bob, ada], open_as_zero=True) == [bob, ada]
+        export.select_final_results([bob, ada], open_as_zero=False)
+    assert export.select_final_results([bob, ada], open_as_zero=True) == [bob, ada]
     with pytest.raises(ExportError, match="the grader failed for ada"):
-        export.finished([ada._replace(status="failed")], open_as_zero=True)
+        export.select_final_results([ada._replace(status="failed")], open_as_zero=True)
 
 
 def test_gradescope_takes_it(ada: Result) -> None:
@@ -538,7 +542,7 @@ def test_the_report_of_a_class(raft_class: Any, ada: Result, bob: Result) -> Non
     none.
     """
     twin = ada._replace(student="twin")
-    (pair,) = similarity.of_class(raft_class.assignment, [ada, bob, twin], at_least=0.5)
+    (pair,) = similarity.find_similar_pairs(raft_class.assignment, [ada, bob, twin], at_least=0.5)
     assert (pair.first, pair.second, pair.share) == ("ada", "twin", 1)
     assert "<td>ada</td><td>twin</td><td>100%</td>" in similarity.page([pair])
 

@@ -13,8 +13,8 @@ from k8sedu.cli import main
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble, load
 from k8sedu.homework.marking.marking import mark
-from k8sedu.homework.reports.importing import imported
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.importing import convert_to_assignment
+from k8sedu.homework.reports.release import make_student_notebook
 from tests.homework.proxies.assignments import UNSANDBOXED, cell, notebook, points
 
 SOLUTION = "def double(n):\n    ### BEGIN SOLUTION\n    return 2 * n\n    ### END SOLUTION"
@@ -72,7 +72,7 @@ def test_an_otter_notebook_is_imported_once(tmp_path: Path) -> None:
         in CliRunner().invoke(main, ["homework", "import", str(path)]).output
     )
     own = load(tmp_path / "own-imported.ipynb")
-    text = json.dumps(released(own, student="ada", seed=1))
+    text = json.dumps(make_student_notebook(own, student="ada", seed=1))
     assert "assert double(2) == 4" in text
     assert not [secret for secret in ("n + n", "0.125", "abab", "Strings") if secret in text]
     answer = cell("def double(n): return 2 * float(n)")
@@ -87,9 +87,9 @@ def test_autotest_lines_get_the_values_of_the_solution() -> None:
         grade=True,
         points=2,
     )
-    data = imported(notebook(cell(SOLUTION, "double", solution=True), test))
+    data = convert_to_assignment(notebook(cell(SOLUTION, "double", solution=True), test))
     own = assemble(nb.parse(nb.to_text(data).encode()))
-    assert "abab" not in json.dumps(released(own, student="ada", seed=1))
+    assert "abab" not in json.dumps(make_student_notebook(own, student="ada", seed=1))
     assert earned(own, cell("def double(n): return n + n")) == [2]
     assert earned(own, cell("def double(n): return 2 * float(n)")) == [0]
 

@@ -18,7 +18,7 @@ from k8sedu.homework.older_code import with_hands
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.reports import manual
 from k8sedu.homework.reports.manual import ManualError, mark_of, row_mark, to_table
-from k8sedu.homework.reports.manual_import import bring_in
+from k8sedu.homework.reports.manual_import import import_manual_points
 from k8sedu.homework.submissions.students import Student
 from k8sedu.homework.tables.saved_tables import read_saved, write_table
 
@@ -88,7 +88,7 @@ def test_a_spreadsheet_may_spoil_numbers(
     table = rows(to_table(store.all()))
     for row in table[1:]:
         row[2] = row[2] and str(1 + students.index(row[0]))
-    bring_in(as_csv([[spoiled(cell) for cell in row] for row in table]), store)
+    import_manual_points(as_csv([[spoiled(cell) for cell in row] for row in table]), store)
     assert given(store) == {students[0]: 1, students[1]: 2}
 
 
@@ -101,7 +101,7 @@ def test_an_id_may_look_like_a_date(tmp_path: Path, answered: Result, odd: str) 
     table = rows(to_table(store.all()))
     assert {row[0] for row in table[1:]} == {f"'{odd}", "ada"}
     table = [[("4-Mar" if cell == f"'{odd}" else cell) for cell in row] for row in table]
-    bring_in(as_csv([*table, ["Total", "", "4", "", "", "", "", ""]]), store)
+    import_manual_points(as_csv([*table, ["Total", "", "4", "", "", "", "", ""]]), store)
     assert given(store) == {odd: 2, "ada": 2}
 
 
@@ -121,7 +121,7 @@ def test_a_table_of_ones_own_is_read(tmp_path: Path, answered: Result, text: str
     """
     store = class_of(tmp_path, answered, "ada")
     store.write_class("raft", store.all(), [Student("ada", "Ada Lovelace")])
-    bring_in(text, store)
+    import_manual_points(text, store)
     assert given(store) == {"ada": 2}
 
 
@@ -142,7 +142,7 @@ def test_points_may_say_more_than_a_number(
 ) -> None:
     """The cell may also contain the maximum and a unit."""
     store = class_of(tmp_path, answered, "ada")
-    bring_in(as_csv(rows(to_table(store.all()), typed)), store)
+    import_manual_points(as_csv(rows(to_table(store.all()), typed)), store)
     assert given(store) == {"ada": points}
 
 
@@ -162,7 +162,9 @@ def test_what_a_spreadsheet_has_made_of_points_is_named(
     """Dates, percentages and formulas are rejected as points, and an error value as a comment."""
     store = class_of(tmp_path, answered, "ada")
     with pytest.raises(ManualError, match=reason):
-        bring_in(f"student,question,points,comment\nada,q4-why,{typed},{comment}\n", store)
+        import_manual_points(
+            f"student,question,points,comment\nada,q4-why,{typed},{comment}\n", store
+        )
     assert given(store) == {"ada": None}
 
 
@@ -176,11 +178,11 @@ def test_a_comment_may_come_without_points(tmp_path: Path, answered: Result, com
     store = class_of(tmp_path, answered, "ada")
     table = rows(to_table(store.all()), "")
     next(row for row in table if row[1] == "q4-why")[4] = comment
-    (ada,) = bring_in(as_csv(table), store)
+    (ada,) = import_manual_points(as_csv(table), store)
     assert (comments(ada), given(store)) == ([comment], {"ada": None})
     assert comments(with_hands(answered._replace(student="ada"), ada)) == [comment]
-    assert not bring_in(to_table(store.all()), store)
-    (ada,) = bring_in(to_table(store.all()).replace("q4-why,,", "q4-why,2,"), store)
+    assert not import_manual_points(to_table(store.all()), store)
+    (ada,) = import_manual_points(to_table(store.all()).replace("q4-why,,", "q4-why,2,"), store)
     assert (comments(ada), given(store)) == ([comment], {"ada": 2})
 
 
@@ -193,7 +195,7 @@ def test_a_whole_question_needs_points(tmp_path: Path, answered: Result) -> None
     """A comment alone for a question without a written answer has no place, so it is rejected."""
     store = class_of(tmp_path, answered, "ada")
     with pytest.raises(ManualError, match="q2 of ada has a comment but no points"):
-        bring_in("student,question,points,comment\nada,q2,,nice\n", store)
+        import_manual_points("student,question,points,comment\nada,q2,,nice\n", store)
 
 
 def test_a_workbook_holds_texts_as_texts(tmp_path: Path, answered: Result) -> None:
@@ -218,7 +220,7 @@ def test_any_csv_is_read(tmp_path: Path, answered: Result, encoding: str, separa
     path.write_bytes(
         as_csv(rows(to_table(store.all()), "2,5"), separator).encode(encoding, "replace")
     )
-    bring_in(read_saved(path, manual.READ).text, store)
+    import_manual_points(read_saved(path, manual.IMPORTED_COLUMNS).text, store)
     assert given(store) == {"ada": 2.5}
 
 
@@ -229,7 +231,7 @@ def test_a_workbook_is_read(tmp_path: Path, answered: Result) -> None:
     for row in rows(to_table(store.all())):
         sheet.append([float(cell) if cell == "2" else cell for cell in row])
     book.save(tmp_path / "filled.xlsx")
-    bring_in(read_saved(tmp_path / "filled.xlsx", manual.READ).text, store)
+    import_manual_points(read_saved(tmp_path / "filled.xlsx", manual.IMPORTED_COLUMNS).text, store)
     assert given(store) == {"ada": 2}
 
 
@@ -242,7 +244,7 @@ def test_a_table_of_an_earlier_release_is_read(tmp_path: Path, answered: Result)
     table = [row for row in rows(to_table(store.all())) if row[1] in ("question", "q4-why")]
     table[1][manual.COLUMNS.index("mark")] = mark_of(answer)
     assert mark_of(answer) != row_mark("ada", answer)
-    bring_in(as_csv(table), store)
+    import_manual_points(as_csv(table), store)
     assert given(store) == {"ada": 2}
 
 
@@ -252,7 +254,7 @@ def test_a_column_that_was_sorted_alone_is_refused(tmp_path: Path, answered: Res
     table = [row for row in rows(to_table(store.all())) if row[1] in ("question", "q4-why")]
     table[1][0], table[2][0] = table[2][0], table[1][0]
     with pytest.raises(ManualError, match="has changed since the table was exported"):
-        bring_in(as_csv(table), store)
+        import_manual_points(as_csv(table), store)
     assert given(store) == {"ada": None, "bob": None}
 
 

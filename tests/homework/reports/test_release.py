@@ -24,9 +24,9 @@ from k8sedu.homework.assignment.notebook import (
 )
 from k8sedu.homework.assignment.seeds import SecretError, read_secret, secret_at, seed
 from k8sedu.homework.assignment.split import checks
-from k8sedu.homework.reports.release import release, released
+from k8sedu.homework.reports.release import make_student_notebook, release
 from k8sedu.homework.submissions.roster import RosterError
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 SOURCES = sorted((home() / "homework").rglob("*.ipynb"))
 
@@ -43,7 +43,7 @@ def test_nothing_hidden_is_left(path: Path) -> None:
     place.
     """
     assignment = load(path)
-    text = json.dumps(released(assignment, student="ada", seed=3), ensure_ascii=False)
+    text = json.dumps(make_student_notebook(assignment, student="ada", seed=3), ensure_ascii=False)
     assert not any(mark in text for region in REGIONS for mark in (region.begin, region.end))
     seen = 0
     for cell in assignment.notebook.cells:
@@ -79,7 +79,7 @@ def test_every_label_and_hint_is_in_both_languages(name: str) -> None:
     told = {}
     for language, folder in (("en", ""), ("zh", "zh")):
         assignment = load(home() / "homework" / folder / name)
-        with speaking(language):
+        with using_language(language):
             names = assignment.namespace(student="ada", seed=3)
             claims = [
                 claim
@@ -106,7 +106,7 @@ def test_a_leak_is_refused(raft_class: Any) -> None:
     )
     leaky = assemble(nb.parse(json.dumps(data).encode()))
     with pytest.raises(AssignmentError, match="would remain in the student version"):
-        released(leaky, student="ada", seed=1)
+        make_student_notebook(leaky, student="ada", seed=1)
 
 
 def test_outputs_are_not_given_out(raft_class: Any) -> None:
@@ -116,7 +116,7 @@ def test_outputs_are_not_given_out(raft_class: Any) -> None:
         {"output_type": "stream", "name": "stdout", "text": "printed by the reference"}
     ]
     text = json.dumps(
-        released(assemble(nb.parse(json.dumps(data).encode())), student="ada", seed=1)
+        make_student_notebook(assemble(nb.parse(json.dumps(data).encode())), student="ada", seed=1)
     )
     assert "printed by the reference" not in text
 

@@ -9,9 +9,9 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment.assignment import load
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from tests.homework.proxies.assignments import cell, notebook
 
 
@@ -20,7 +20,7 @@ def in_a_course_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Work in a folder with two pictures and two tables."""
     monkeypatch.chdir(tmp_path)
     names = ("img/task.png", "img/key.png", "data/rain.csv", "data/key.csv")
-    beside.write(dict.fromkeys(names, b"1"), tmp_path)
+    companion_files.write(dict.fromkeys(names, b"1"), tmp_path)
 
 
 def run(command: str, *cells: dict[str, Any]) -> str:
@@ -37,7 +37,7 @@ def test_the_pictures_of_a_mark_scheme_are_not_released() -> None:
     )
     pictures = {"attachments": {name: {"image/png": ""} for name in ("a b.png", "a.png")}}
     run("release", cell(text, "draw", "markdown", task=True, points=1) | pictures)
-    data = released(load(Path("own.ipynb")), student="ada", seed=1)
+    data = make_student_notebook(load(Path("own.ipynb")), student="ada", seed=1)
     assert list(data["cells"][0]["attachments"]) == ["a b.png"]
     assert [path.name for path in Path("release").rglob("*.png")] == ["task.png"]
 
@@ -59,8 +59,8 @@ def test_an_otter_import_keeps_files_and_messages() -> None:
     assert "not imported: plugins (assignment)\n" in output
     assert "gone.txt is left out" in output
     own = load(Path("own-imported.ipynb")).notebook
-    assert list(beside.files_of(own)) == ["data/rain.csv"]
-    assert "data/key.csv" in beside.all_files_of(own)
+    assert list(companion_files.files_of(own)) == ["data/rain.csv"]
+    assert "data/key.csv" in companion_files.all_files_of(own)
     assert own.cells[-1].source.endswith("print('Well done')")
     with pytest.raises(AssertionError, match="Count again not 2"):
         exec(own.cells[-1].source, {"size": 3})

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from k8sedu.homework.marking.pace import estimate_time_spent
 from k8sedu.homework.marking.results import Result
+from k8sedu.homework.marking.time_spent import estimate_time_spent
 from k8sedu.homework.reports import feedback, report
 from k8sedu.homework.submissions import sources
 
@@ -84,7 +84,7 @@ def test_the_page_names_nobody(etcd_class: Any, results: list[Result], language:
     """The page has headings and checks in its language, no names of students, and the names of
     hidden checks only on request.
     """
-    assignment = sources.in_language(etcd_class.assignment, language)
+    assignment = sources.translate_assignment(etcd_class.assignment, language)
     rows = report.report(assignment, results, language=language)
     hidden = {row.missed.label for row in rows if row.missed and row.missed.hidden}
     pages = [

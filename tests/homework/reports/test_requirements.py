@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from support.mini_assignment import SECRET, write
 
 from k8sedu.cli import main
-from k8sedu.homework.reports.autograder import needed
+from k8sedu.homework.reports.autograder import list_required_packages
 
 
 def test_the_autograder_installs_what_is_imported(
@@ -30,4 +30,4 @@ def test_the_autograder_installs_what_is_imported(
     assert "imports nowhere, which the autograder will not install" in result.stderr
     with zipfile.ZipFile("autograder.zip") as archive:
         lines = archive.read("requirements.txt").decode().splitlines()
-    assert lines == [*needed(), "PyYAML", "python-dateutil"]
+    assert lines == [*list_required_packages(), "PyYAML", "python-dateutil"]

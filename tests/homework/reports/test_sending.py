@@ -16,7 +16,7 @@ from click.testing import CliRunner
 from k8sedu.cli import main
 from k8sedu.homework.assignment.notebook import parse
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.sending import addressed, write
+from k8sedu.homework.reports.sending import name_feedback_files, write
 from k8sedu.homework.submissions.owners import owner_of
 
 
@@ -33,7 +33,7 @@ def test_canvas_gives_back_what_opens(tmp_path: Path, etcd_class: Any) -> None:
         Result(student, "etcd", "", "graded", (), max=40, sent=name)
         for student, name in sent.items()
     ]
-    found = addressed("canvas", results)
+    found = name_feedback_files("canvas", results)
     assert found.left_out == ("eve",)
     assert list(
         write(tmp_path / "feedback.zip", "canvas", etcd_class.assignment, results, found.names)

@@ -10,17 +10,17 @@ from pathlib import Path
 import pytest
 
 from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
-from k8sedu.homework.reports.export import ExportError, of_class, without_time
+from k8sedu.homework.reports.export import ExportError, match_to_class_list, select_not_yet_due
 from k8sedu.homework.reports.sheets import (
     Sheet,
     Target,
     count_replaced,
-    cut,
-    filled,
+    fill_sheet,
+    find_grade_column,
     ignored_by_canvas,
+    list_capped_students,
+    list_preserved_grades,
     read_sheet,
-    standing,
-    target,
     write,
 )
 from k8sedu.homework.submissions.students import Student
@@ -46,12 +46,12 @@ def test_a_whole_name_goes_before_a_part(sheet: Sheet) -> None:
     """The assignment `etcd` does not match its quiz; if only a part of the name matches, and more
     than once, an error is raised.
     """
-    assert target(sheet, "ETCD", most=40) == Target(5, 40)
-    assert target(sheet, "quiz", most=5) == Target(6, 5)
-    assert target(sheet, "et", most=40) is None
+    assert find_grade_column(sheet, "ETCD", max_points=40) == Target(5, 40)
+    assert find_grade_column(sheet, "quiz", max_points=5) == Target(6, 5)
+    assert find_grade_column(sheet, "et", max_points=40) is None
     sheet.header[5] = "Raft quiz (7)"
     with pytest.raises(ExportError, match="Canvas has 2 assignments that match 'quiz'"):
-        target(sheet, "quiz", most=40)
+        find_grade_column(sheet, "quiz", max_points=40)
 
 
 def one_column(form: str, name: str, cell: str) -> Sheet:
@@ -81,7 +81,11 @@ on_both = pytest.mark.parametrize("form", ["canvas", "blackboard"])
 )
 def test_another_assignment_does_not_match(form: str, wanted: str, names: list[str]) -> None:
     """Its column is left alone even while it is empty."""
-    assert [name for name in names if target(one_column(form, name, ""), wanted, most=10)] == []
+    assert [
+        name
+        for name in names
+        if find_grade_column(one_column(form, name, ""), wanted, max_points=10)
+    ] == []
 
 
 @on_both
@@ -97,14 +101,14 @@ def test_another_assignment_does_not_match(form: str, wanted: str, names: list[s
 def test_a_similar_name_replaces_no_grades(form: str, wanted: str, name: str) -> None:
     """The column is used only while it has none, or if the user has chosen it."""
     for cell in ("", "Needs Grading", "EX"):
-        assert target(one_column(form, name, cell), wanted, most=10)
+        assert find_grade_column(one_column(form, name, cell), wanted, max_points=10)
     for cell in ("7", "0", "B+", "complete", "80%", "优"):
         sheet = one_column(form, name, cell)
         with pytest.raises(ExportError, match=r"already has 1 grade; .* --column"):
-            target(sheet, wanted, most=10)
-        assert target(sheet, wanted, most=10, is_chosen=True)
-        assert target(sheet, sheet.header[1], most=10)
-        assert target(sheet, name.upper().replace(" ", "-"), most=10)
+            find_grade_column(sheet, wanted, max_points=10)
+        assert find_grade_column(sheet, wanted, max_points=10, is_chosen=True)
+        assert find_grade_column(sheet, sheet.header[1], max_points=10)
+        assert find_grade_column(sheet, name.upper().replace(" ", "-"), max_points=10)
 
 
 @on_both
@@ -114,7 +118,7 @@ def test_a_grade_without_a_submission_stays_as_it_is(tmp_path: Path, form: str, 
     sheet = one_column(form, "core", cell)
     missing = Result("ada", "core", "", "missing")
     for results in ([], [missing]):
-        write(tmp_path / "upload.csv", sheet, filled(sheet, results, Target(1, 10)))
+        write(tmp_path / "upload.csv", sheet, fill_sheet(sheet, results, Target(1, 10)))
         assert (tmp_path / "upload.csv").read_text().replace('"', "").endswith(f"ada,{cell}\n")
         assert count_replaced(sheet, results, Target(1, 10)) == 0
     graded = missing._replace(status="graded", bonus=HandMark(7.5, ""))
@@ -136,8 +140,8 @@ def test_a_mark_from_elsewhere_stays(sheet: Sheet) -> None:
         Result(student, "etcd", "", "missing", questions, max=40)
         for student in ("ada", "bob", "wei")
     ]
-    assert [row[5] for row in filled(sheet, results, Target(5, 40))[2:]] == ["0", "12", "EX"]
-    assert standing(sheet, results, Target(5, 40)) == ["bob"]
+    assert [row[5] for row in fill_sheet(sheet, results, Target(5, 40))[2:]] == ["0", "12", "EX"]
+    assert list_preserved_grades(sheet, results, Target(5, 40)) == ["bob"]
 
 
 def test_who_still_can_hand_in_has_no_zero() -> None:
@@ -151,9 +155,9 @@ def test_who_still_can_hand_in_has_no_zero() -> None:
         one._replace(bonus=HandMark(2, "")),
         one._replace(due=""),
     ]
-    assert without_time(results, datetime(2026, 12, 4, 16, 59, tzinfo=UTC)) == [one]
+    assert select_not_yet_due(results, datetime(2026, 12, 4, 16, 59, tzinfo=UTC)) == [one]
     free = one._replace(due="none")
-    assert without_time([*results, free], datetime(2026, 12, 4, 17, tzinfo=UTC)) == [free]
+    assert select_not_yet_due([*results, free], datetime(2026, 12, 4, 17, tzinfo=UTC)) == [free]
 
 
 def test_another_export_has_other_ids() -> None:
@@ -167,7 +171,7 @@ def test_another_export_has_other_ids() -> None:
         Student("3", "Wang, Wei", others={"Canvas": "3"}),
     ]
     results = [Result(student, "etcd", "", "graded", ()) for student in ("wei1", "wei2", "eve")]
-    found, strangers = of_class(results, now, before)
+    found, strangers = match_to_class_list(results, now, before)
     assert ([one.student for one in found], strangers) == (["3", "4"], ["eve"])
 
 
@@ -189,9 +193,9 @@ def test_blackboard_reads_its_own_decimals(
     assert sheet is not None
     questions = (QuestionResult("q1", "", 40, hand=HandMark(18.5, "")),)
     assert (
-        filled(sheet, [Result("ada", "etcd", "", "graded", questions, max=40)], Target(4, 40))[1][
-            -1
-        ]
+        fill_sheet(sheet, [Result("ada", "etcd", "", "graded", questions, max=40)], Target(4, 40))[
+            1
+        ][-1]
         == mark
     )
 
@@ -253,11 +257,13 @@ def test_a_worksheet_of_any_moodle(tmp_path: Path, header: str, row: str, column
     assert (sheet.form, sheet.header) == ("moodle", header.split(","))
     (student, _), *_ = sheet.rows
     assert student is not None
-    to = target(sheet, "etcd", most=40)
+    to = find_grade_column(sheet, "etcd", max_points=40)
     assert to == Target(header.split(",").index(column), 40)
     more = QuestionResult("q1", "", 40, hand=HandMark(41, ""))
-    assert cut(sheet, [Result(student.id, "etcd", "", "graded", (more,))], to) == [student.id]
-    _, marked = filled(
+    assert list_capped_students(sheet, [Result(student.id, "etcd", "", "graded", (more,))], to) == [
+        student.id
+    ]
+    _, marked = fill_sheet(
         sheet,
         [Result(student.id, "etcd", "", "graded", (QuestionResult("q1", "", 40),), max=40)],
         to,
@@ -272,4 +278,4 @@ def test_a_scale_of_words_takes_no_points(tmp_path: Path) -> None:
     sheet = read_sheet(tmp_path / "worksheet.csv")
     assert sheet is not None
     with pytest.raises(ExportError, match="with the scale 'Fail / Pass'"):
-        target(sheet, "etcd", most=40)
+        find_grade_column(sheet, "etcd", max_points=40)

@@ -23,9 +23,9 @@ from k8sedu.homework.marking.results import (
     QuestionResult,
     Result,
 )
-from k8sedu.homework.reports.packed_code import packed_code, runs_a_text
+from k8sedu.homework.reports.packed_code import executes_packed_code, packed_code
 from k8sedu.homework.reports.signs import signs
-from k8sedu.homework.reports.similarity import REFERENCE, of_class, of_solutions
+from k8sedu.homework.reports.similarity import REFERENCE, find_reference_copies, find_similar_pairs
 from k8sedu.homework.submissions import sources
 
 HELPER = """def best({votes}, {size}):
@@ -62,7 +62,9 @@ def test_helper_cells_are_compared_and_blank_ones_are_not(etcd_class: Any) -> No
         results.append(
             mark(etcd_class.assignment, submitted, student=student, seed=7, unsandboxed=True)
         )
-    assert [pair[:2] for pair in of_class(etcd_class.assignment, results)] == [("ada", "bob")]
+    assert [pair[:2] for pair in find_similar_pairs(etcd_class.assignment, results)] == [
+        ("ada", "bob")
+    ]
 
 
 def test_the_reference_solutions_are_compared_too(etcd_class: Any) -> None:
@@ -76,7 +78,7 @@ def test_the_reference_solutions_are_compared_too(etcd_class: Any) -> None:
     results = [etcd_class.mark(renamed, student=student) for student in ("ada", "bob", "eve")]
     nothing = dict.fromkeys(("q2a", "q2b", "q3", "q4a", "q4b", "q5"), "")
     own = etcd_class.mark({"q1": HELPER.format(votes="lines", size="a", count="b"), **nothing})
-    found = of_solutions(etcd_class.assignment, [*results, own._replace(student="dan")])
+    found = find_reference_copies(etcd_class.assignment, [*results, own._replace(student="dan")])
     assert [pair[:2] for pair in found] == [
         (student, REFERENCE) for student in ("ada", "bob", "eve")
     ]
@@ -92,7 +94,7 @@ def test_the_share_is_that_of_the_whole_submission() -> None:
         Result(student, "core", "", "graded", code=tuple(code.items()))
         for student, code in answers.items()
     ]
-    whole, single = of_solutions(core, results, at_least=0.5)
+    whole, single = find_reference_copies(core, results, at_least=0.5)
     assert (whole.first, whole.share) == ("ada", 1)
     assert (single.first, single.answers) == ("bob", ("q5b",))
     assert 0.2 < single.share < 0.5
@@ -115,14 +117,14 @@ PACKED = {
 def test_packed_code_is_read_and_not_run(name: str) -> None:
     """Code in a text is found in each of the usual forms."""
     assert any(CODE in code for code in packed_code(PACKED[name]))
-    assert runs_a_text(PACKED[name])
+    assert executes_packed_code(PACKED[name])
 
 
 def test_texts_of_honest_answers_are_no_packed_code() -> None:
     """A manifest, a sentence and a short expression are texts."""
     honest = f"""rule = {"kind: Pod" * 20!r}\nnote = 'It needs a majority: two of three.'"""
     assert packed_code(honest) == []
-    assert not runs_a_text(f"{honest}\nx = eval('1 + 2')")
+    assert not executes_packed_code(f"{honest}\nx = eval('1 + 2')")
 
 
 def test_results_of_a_solution_that_ran_at_home_are_a_sign() -> None:

@@ -13,7 +13,7 @@ from click.testing import CliRunner, Result
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import AssignmentError, load
 from k8sedu.homework.reports import sweep, trial
-from k8sedu.homework.submissions.sources import find, own
+from k8sedu.homework.submissions.sources import find, list_built_in_assignments
 from tests.homework.conftest import code_cell
 
 SETUP = """from k8sedu.homework import check, earned
@@ -78,7 +78,9 @@ def test_an_alternative_must_earn_all_points(tmp_path: Path) -> None:
     beliefs = trial.misconceptions(trial.wrong_answers(path), path.stem)
     hand_in = [student for student in trial.students(beliefs, range(1)) if student.beliefs]
     with ThreadPoolExecutor(1) as executor:
-        found = trial.told_once(trial.faults(load(path), beliefs, hand_in, executor=executor))
+        found = trial.summarize_findings(
+            trial.faults(load(path), beliefs, hand_in, executor=executor)
+        )
     assert found == [
         "q1: the alternative 'half' fails 'the quorum' (seed 0), expected all points",
         "q9: 'lost' answers q9, expected the grade_id of an answer cell",
@@ -102,30 +104,30 @@ HEAVY = ("controllers", "kubectl", "scaling", "whole_raft", "workloads", "write_
 """In these assignments, grading one notebook takes seconds."""
 
 
-def beliefs_of(name: str) -> dict[str, trial.Belief]:
+def beliefs_of(name: str) -> dict[str, trial.Misconception]:
     """Return the misconceptions and alternatives of one of the course's assignments."""
     return trial.misconceptions(trial.wrong_answers(find(name)), name)
 
 
-def tried(name: str, hand_in: Sequence[trial.Student]) -> list[trial.Tried]:
+def tried(name: str, hand_in: Sequence[trial.Student]) -> list[trial.TrialFindings]:
     """Grade these students of one of the course's assignments."""
     return list(trial.faults(load(find(name)), beliefs_of(name), hand_in, workers=1))
 
 
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", list_built_in_assignments())
 def test_a_sample_of_answers_gets_the_same_verdicts(name: str) -> None:
     """Two students with the same misconceptions lose points in the same questions."""
     first = next(one.beliefs for one in trial.students(beliefs_of(name), [1]) if one.beliefs)
     hand_in = [trial.Student(seed, first[:1] if name in HEAVY else first) for seed in (1, 2)]
-    assert trial.told_once(tried(name, hand_in)) == []
+    assert trial.summarize_findings(tried(name, hand_in)) == []
 
 
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", list_built_in_assignments())
 def test_the_alternatives_earn_all_points(name: str) -> None:
     """The answers that an assignment lists as right are right."""
     right = {key: belief for key, belief in beliefs_of(name).items() if not belief[1]}
     hand_in = [one for one in trial.students(right, [1]) if one.beliefs]
-    assert trial.told_once(tried(name, hand_in)) == []
+    assert trial.summarize_findings(tried(name, hand_in)) == []
 
 
 @pytest.mark.parametrize(
@@ -141,14 +143,16 @@ def test_the_alternatives_earn_all_points(name: str) -> None:
 def test_no_numbers_are_easier_than_others(name: str, belief: str, seeds: tuple[int, ...]) -> None:
     """These seeds give this answer its best and its worst case, and the points are the same."""
     found = tried(name, [trial.Student(seed, (belief,)) for seed in seeds])
-    assert (trial.differences(found), trial.told_once(found)) == ([], [])
+    assert (trial.differences(found), trial.summarize_findings(found)) == ([], [])
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [name for name in own() if name != "whole_raft"])
+@pytest.mark.parametrize(
+    "name", [name for name in list_built_in_assignments() if name != "whole_raft"]
+)
 def test_every_answer_gets_the_same_verdict_with_each_seed(name: str) -> None:
     """The reference solutions and the alternatives are always right, and the misconceptions are
     always wrong. After a change of an assignment, `release --check --seeds 300` tries more.
     """
     everybody = trial.students(beliefs_of(name), range(3 if name in HEAVY else 10))
-    assert trial.told_once(tried(name, [one for one in everybody if not one.copies])) == []
+    assert trial.summarize_findings(tried(name, [one for one in everybody if not one.copies])) == []

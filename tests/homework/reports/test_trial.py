@@ -15,7 +15,7 @@ from k8sedu.homework.marking.cell_checks import judged_cell
 from k8sedu.homework.marking.evidence import CallResult
 from k8sedu.homework.marking.marking import examine, key_of
 from k8sedu.homework.reports import trial
-from k8sedu.homework.submissions.sources import find, own
+from k8sedu.homework.submissions.sources import find, list_built_in_assignments
 
 SOURCE = """def {name}(number):
     ### BEGIN SOLUTION
@@ -81,7 +81,7 @@ def write(folder: Path, tests: dict[str, str]) -> Path:
 def faults(path: Path) -> list[str]:
     """Return the weaknesses that simulated students find with one set of parameters."""
     beliefs = trial.misconceptions(trial.wrong_answers(path), path.stem)
-    return trial.told_once(
+    return trial.summarize_findings(
         trial.faults(load(path), beliefs, trial.students(beliefs, range(1)), workers=1)
     )
 
@@ -166,7 +166,9 @@ for a mistake. They show no result that a student could learn by heart.
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", [name for name in own() if name not in JUDGED_BY_SEARCH])
+@pytest.mark.parametrize(
+    "name", [name for name in list_built_in_assignments() if name not in JUDGED_BY_SEARCH]
+)
 def test_learning_the_visible_answers_by_heart_earns_nothing(name: str) -> None:
     """In the course's own assignments, a function that only knows the visible results gets no
     points.
@@ -194,17 +196,20 @@ def test_learning_the_visible_answers_by_heart_earns_nothing(name: str) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", list_built_in_assignments())
 def test_the_courses_own_assignments_stand_every_trial(name: str) -> None:
     """The trial finds no weakness with the parameters of ten students. The tests of `sweep` try
     the misconceptions.
     """
     seeds = range(1 if name == "whole_raft" else 10)  # it has no parameters
-    assert trial.told_once(trial.faults(load(find(name)), {}, trial.students({}, seeds))) == []
+    assert (
+        trial.summarize_findings(trial.faults(load(find(name)), {}, trial.students({}, seeds)))
+        == []
+    )
 
 
 def test_one_lucky_copy_is_not_a_fault() -> None:
     """With two seeds, only one student copies, and the two may share a small answer by chance."""
-    lucky = trial.Tried(copied={"q1": 0.08})
-    assert not trial.told_once([lucky])
-    assert trial.told_once([lucky] * 5)
+    lucky = trial.TrialFindings(copied={"q1": 0.08})
+    assert not trial.summarize_findings([lucky])
+    assert trial.summarize_findings([lucky] * 5)

@@ -17,19 +17,21 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.marking import reference
 from k8sedu.homework.reports import trial, variants
-from k8sedu.homework.submissions.sources import own
+from k8sedu.homework.submissions.sources import list_built_in_assignments
 
 
 def variant(name: str, seed: str = "a", language: str = "en") -> Assignment:
     """Return a variant of an assignment."""
-    made = variants.varied(name, seed=seed, language=language)
+    made = variants.make_variant(name, seed=seed, language=language)
     return assemble(nb.parse(nb.to_text(made.data).encode(), name="mine.ipynb"))
 
 
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", list_built_in_assignments())
 def test_every_assignment_has_two_questions_with_a_new_rule(name: str) -> None:
     """The same questions change in both languages, and their checks still work."""
-    english, chinese = (variants.varied(name, seed="a", language=spoken) for spoken in ("en", "zh"))
+    english, chinese = (
+        variants.make_variant(name, seed="a", language=spoken) for spoken in ("en", "zh")
+    )
     assert len(english.rules) >= 2
     assert english.rules.keys() == chinese.rules.keys()
     assert all(ord(rule[0]) > 255 for rule in chinese.rules.values())
@@ -38,7 +40,10 @@ def test_every_assignment_has_two_questions_with_a_new_rule(name: str) -> None:
 
 @pytest.mark.parametrize(
     "name",
-    [pytest.param(name, marks=() if name == "etcd" else pytest.mark.nightly) for name in own()],
+    [
+        pytest.param(name, marks=() if name == "etcd" else pytest.mark.nightly)
+        for name in list_built_in_assignments()
+    ],
 )
 def test_only_the_new_solution_is_right(name: str) -> None:
     """In each changed question with checks, the reference solution gets all points, and the public
@@ -56,9 +61,9 @@ def test_only_the_new_solution_is_right(name: str) -> None:
 
 def test_the_seed_chooses_the_words() -> None:
     """Different seeds lead to different rules, and the same seed to the same ones."""
-    rules = {seed: variants.varied("raft", seed=seed).rules["q2"] for seed in "abcdef"}
+    rules = {seed: variants.make_variant("raft", seed=seed).rules["q2"] for seed in "abcdef"}
     assert len(set(rules.values())) == 2
-    assert variants.varied("raft", seed="a").rules["q2"] == rules["a"]
+    assert variants.make_variant("raft", seed="a").rules["q2"] == rules["a"]
 
 
 def test_the_command_writes_a_notebook_and_check_tests_it(
@@ -93,4 +98,4 @@ def test_a_text_that_has_changed_is_named(monkeypatch: pytest.MonkeyPatch) -> No
     with pytest.raises(
         AssignmentError, match="raft does not contain 'a text that no question has'"
     ):
-        variants.varied("raft", seed="a")
+        variants.make_variant("raft", seed="a")

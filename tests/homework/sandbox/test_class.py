@@ -56,7 +56,7 @@ def test_all_runs_of_a_notebook_share_its_time(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(time_left.Account, "charge", lambda *given: charge(*given[:3], 0))
     job = Job((Cell("q", "found = 1"),), (Call("found"),))
     limits = Limits(wall_s=48)
-    with sandbox.time_for_all():
+    with sandbox.share_time_limit():
         outcomes = [sandbox.run(job, limits=limits, unsandboxed=True) for _ in range(5)]
     assert [outcome.ended for outcome in outcomes] == [*["finished"] * 4, "time"]
     assert outcomes[-1].notes == (time_left.USED_UP,)
@@ -66,7 +66,7 @@ def test_all_runs_of_a_notebook_share_its_time(monkeypatch: pytest.MonkeyPatch) 
 def test_a_cell_that_has_timed_out_gets_less_time_in_the_next_run() -> None:
     """So the time that is left is enough for the other cells."""
     job = Job((Cell("q", "while True: pass"),))
-    with sandbox.time_for_all():
+    with sandbox.share_time_limit():
         runs = [sandbox.run(job, limits=Limits(cell_s=0.2), unsandboxed=True) for _ in range(2)]
     assert [run.cells[0].says for run in runs] == ["longer than 0.2 s", "longer than 0.04 s"]
 

@@ -51,7 +51,7 @@ def walls(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
     """Start new zygotes, which see the test's `sys.path`."""
     kind, _, old = request.param.partition(" ")
     monkeypatch.setenv("K8SEDU_SANDBOX", kind)
-    sandbox.chosen()
+    sandbox.choose_kind()
     if old:
         monkeypatch.setattr(landlock, "version", lambda: 1)
     sandbox.close()

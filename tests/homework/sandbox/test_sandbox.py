@@ -126,7 +126,7 @@ def test_without_any_sandbox_it_refuses(monkeypatch: pytest.MonkeyPatch) -> None
     with pytest.raises(
         SandboxError, match=r"bwrap.*not installed.*--unsandboxed, which marks every result"
     ):
-        sandbox.expect()
+        sandbox.require_sandbox()
 
 
 def verdict(code: bytes, number: int, architecture: int, *arguments: int) -> int:

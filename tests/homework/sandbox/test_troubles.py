@@ -20,7 +20,7 @@ from k8sedu.cli import main
 from k8sedu.homework import sandbox
 from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, SandboxError, Value
-from k8sedu.homework.sandbox.troubles import REMEDIES, cause
+from k8sedu.homework.sandbox.troubles import REMEDIES, find_remedy
 
 WITHOUT_RIGHTS = """#!{python}
 import os, sys
@@ -176,7 +176,10 @@ def test_the_cause_is_told_from_the_kernels_settings(
     path = tmp_path / (name or "nothing")
     path.parent.mkdir(exist_ok=True)
     path.write_text(f"{value}\n")
-    assert cause(said, kernel=tmp_path, container=(tmp_path / "container",)) == REMEDIES[expected]
+    assert (
+        find_remedy(said, kernel=tmp_path, container=(tmp_path / "container",))
+        == REMEDIES[expected]
+    )
 
 
 def test_apparmors_remedy_outlives_a_restart(
@@ -204,7 +207,7 @@ def test_a_cage_that_cannot_lock_in_is_no_students_fault(
         monkeypatch,
     )
     with pytest.raises(SandboxError, match="bubblewrap starts on this machine, but"):
-        sandbox.expect()
+        sandbox.require_sandbox()
 
 
 @pytest.mark.needs("bubblewrap")

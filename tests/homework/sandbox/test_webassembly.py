@@ -12,7 +12,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports import trial
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
 
 pytestmark = pytest.mark.needs("webassembly")
@@ -26,7 +26,7 @@ def webassembly() -> Iterator[None]:
     """Use WebAssembly in all tests."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("K8SEDU_SANDBOX", "webassembly")
-        sandbox.chosen()
+        sandbox.choose_kind()
         yield
 
 
@@ -52,13 +52,15 @@ def test_a_shipped_assignment_gets_the_same_grade(
 ) -> None:
     """The answers get the same result in every check, and the same notes."""
     times = {name: getattr(PATIENT, name) for name in ("cpu_s", "wall_s", "cell_s", "call_s")}
-    monkeypatch.setattr(host, "within", lambda limits, _: limits._replace(**times))  # if it is busy
+    monkeypatch.setattr(
+        host, "clamp_limits", lambda limits, _: limits._replace(**times)
+    )  # if it is busy
     assignment = load(path)
     answers = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.solution}
     answers |= mistaken(path) if kind == "wrong" else {}
     if path.stem == "whole_raft":  # its other stages would take minutes here
         answers = {"q1": answers["q1"]}
-    data = released(assignment, student="ada", seed=7)
+    data = make_student_notebook(assignment, student="ada", seed=7)
     for cell in data["cells"]:
         name = cell["metadata"].get("nbgrader", {}).get("grade_id")
         cell["source"] = answers.get(name, cell["source"])

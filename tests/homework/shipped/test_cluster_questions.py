@@ -10,12 +10,12 @@ from support.answer_mutants import failed_checks, surviving_mutants
 
 from k8sedu import borg
 from k8sedu.homework.assignment.assignment import load
-from k8sedu.homework.assignment.checking import Claim, asking
+from k8sedu.homework.assignment.checking import Claim, intercepting_checks
 from k8sedu.homework.assignment.judging import plain
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find, translation
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 NAMES = ("services", "scheduler", "managers")
 EXAMINED = {
@@ -87,7 +87,7 @@ def test_every_student_s_borg_run_has_a_task_that_waited() -> None:
 @pytest.mark.parametrize("name", EXAMINED)
 def test_a_visible_test_is_one_call(name: str) -> None:
     """So no line of a student's notebook computes an answer."""
-    cells = released(load(find(name)), student="ada", seed=3)["cells"]
+    cells = make_student_notebook(load(find(name)), student="ada", seed=3)["cells"]
     tests = ["".join(cell["source"]) for cell in cells if cell["id"].endswith("-tests")]
     assert tests
     assert [test for test in tests if not re.fullmatch(r"check\(.*\)\nearned\(.*\)", test)] == []
@@ -101,7 +101,7 @@ def test_pictures_show_the_student_s_parameters_in_the_notebook_s_language(name:
     students = [assignment.namespace(student="ada", seed=seed) for seed in (1, 2, 3, 4)]
     assert len(sources) >= (5 if name in NAMES else 3)
     for source in sources:
-        with speaking("zh"):
+        with using_language("zh"):
             pictures = (eval(source, names) for names in students)
             first = next(pictures)
             assert not first.title.isascii()
@@ -118,7 +118,7 @@ def test_misconceptions_can_be_drawn(name: str) -> None:
     for answers, _ in wrong_answers(find(name))["MISCONCEPTIONS"].values():
         [(question, answer)] = answers.items()
         claims: list[Claim] = []
-        with asking(claims.append):
+        with intercepting_checks(claims.append):
             exec(f"{answer}\n{tests[question][0].source}", dict(setup))
         results = ((claim.judge, plain(claim.call())) for claim in claims)
         judge, value = next((judge, value) for judge, value in results if judge.fault(value))

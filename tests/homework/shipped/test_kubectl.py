@@ -20,7 +20,7 @@ from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.kube.rest.messages import Request
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from tests.homework.conftest import faulty
 
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = wrong_answers(find("kubectl"))[
@@ -204,7 +204,7 @@ def test_a_session_at_a_served_cluster_can_be_handed_in(
 )
 def test_what_is_still_wrong_is_told_in_both_languages(language: str, said: str) -> None:
     """If nothing was repaired, the message describes the effect on customers."""
-    with speaking(language):
+    with using_language(language):
         assert judge.serves(judge.handbook(seed=3), 1).fault("at 60s get nodes").startswith(said)
 
 

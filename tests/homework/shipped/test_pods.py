@@ -13,7 +13,7 @@ from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import pods as judge
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 WRONG = wrong_answers(find("pods"))
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = WRONG["MISCONCEPTIONS"]
@@ -200,7 +200,7 @@ def test_what_happened_is_told_in_both_languages(language: str, said: str) -> No
     """If a student's settings kill a container too early, the message says which one."""
     scene: dict[str, Any] = {"given": {"q1": judge.slow(seed=3)}}
     exec(probed(STARTUP, '"liveness": (0, 3)', READINESS)["q1"], scene)
-    with speaking(language):
+    with using_language(language):
         assert (
             judge.restarts_the_hung(scene["given"]["q1"], seed=8)
             .fault(scene["probed"])

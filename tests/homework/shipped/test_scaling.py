@@ -13,7 +13,7 @@ from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import scaling as judge
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 
 WRONG = wrong_answers(find("scaling"))
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = WRONG["MISCONCEPTIONS"]
@@ -24,7 +24,7 @@ CHEATS: dict[str, tuple[str, str, str]] = {
     "the model does the sum": (
         "q1",
         (
-            "from k8sedu.homework.judges.scaling.sums import count\ncounts ="
+            "from k8sedu.homework.judges.scaling.replica_counts import count\ncounts ="
             " [count(given['q1'], place) for place in range(5)]"
         ),
         "q1 uses k8sedu",
@@ -184,7 +184,7 @@ def test_what_happened_is_told_in_both_languages(
         .replace("minReplicas: 2", "minReplicas: 99")
         .replace("maxReplicas: 10", "maxReplicas: 99")
     )
-    with speaking(language):
+    with using_language(language):
         assert judge.bears(shop).fault(rule).startswith(said)
 
 

@@ -16,7 +16,7 @@ from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.judges import scheduler as judge
 from k8sedu.homework.marking import evidence
 from k8sedu.homework.marking.marking import mark
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 
 
 @pytest.mark.parametrize("seed", range(2))
@@ -172,7 +172,7 @@ def test_a_cheat_is_named_in_the_language_of_the_homework() -> None:
     assert evidence.REASONS.keys() == sandbox.REASONS.keys()
     assignment = load(home() / "homework" / "zh" / "scheduler.ipynb")
     names = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.solution}
-    data = released(assignment, student="ada", seed=7)
+    data = make_student_notebook(assignment, student="ada", seed=7)
     for cell in data["cells"]:
         grade_id = cell["metadata"].get("nbgrader", {}).get("grade_id")
         if grade_id in names:

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from tests.homework.conftest import Classroom
 
 
@@ -23,7 +23,7 @@ def test_a_question_opens_with_its_picture(name: str, texts: list[str]) -> None:
     """The picture has the notebook's language."""
     assignment = Classroom(f"zh/{name}").assignment
     cells = [one for one in assignment.notebook.cells if one.source.startswith("judge.picture")]
-    with speaking("zh"):
+    with using_language("zh"):
         names = assignment.namespace(student="ada", seed=1)
         for cell, text in zip(cells, texts, strict=True):
             picture = eval(cell.source, names)

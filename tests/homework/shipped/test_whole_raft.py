@@ -10,7 +10,7 @@ from k8sedu.homework.assignment.judging import verdict
 from k8sedu.homework.judges import protocols
 from k8sedu.homework.marking.cell_checks import VALUE_MAX
 from k8sedu.homework.reports import trial
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.protocol import Node
 from k8sedu.protocol.sim.report import report
 from k8sedu.raft.whole import stages
@@ -93,7 +93,7 @@ def test_a_failure_has_its_events_its_reason_and_its_animation() -> None:
     assert "needs a random election timeout" in fault
     assert "calm" in table.text()
     assert 'class="k8sedu-film"' in judge.picture(value)
-    with speaking("zh"):
+    with using_language("zh"):
         assert "需要一个随机的选举超时" in judge.fault(value)
 
 
@@ -138,4 +138,7 @@ def test_a_stage_earns_its_points_although_later_ones_fail() -> None:
 def test_a_misconception_costs_points_and_an_alternative_does_not(belief: str) -> None:
     """The assignment has no parameters, so one student stands for all."""
     assignment = Classroom("whole_raft").assignment
-    assert trial.told_once(trial.faults(assignment, BELIEFS, [trial.Student(0, (belief,))])) == []
+    assert (
+        trial.summarize_findings(trial.faults(assignment, BELIEFS, [trial.Student(0, (belief,))]))
+        == []
+    )

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from k8sedu.homework.assignment.assignment import load
-from k8sedu.homework.assignment.checking import Claim, asking
+from k8sedu.homework.assignment.checking import Claim, intercepting_checks
 from k8sedu.homework.assignment.judging import plain
 from k8sedu.homework.judges import pods, scaling, workloads
 from k8sedu.homework.judges.pods import exams, scenes, sizes
@@ -101,7 +101,7 @@ def test_feedback_opens_on_the_mistake(
     [test] = next(one.tests for one in assignment.questions if one.id == question)
     visible = test.source.partition("### BEGIN HIDDEN")[0]
     claims: list[Claim] = []
-    with asking(claims.append):
+    with intercepting_checks(claims.append):
         exec(f"{answer}\n{visible}", assignment.namespace(student="ada", seed=SEED))
     results = ((claim.judge, plain(claim.call())) for claim in claims)
     judge, value = next((judge, value) for judge, value in results if judge.fault(value))
@@ -171,7 +171,9 @@ def test_a_rejected_strategy_gets_the_server_s_reason() -> None:
 def test_causes_may_have_comments() -> None:
     """A comment changes neither the verdict nor what `tell` prints."""
     scene = pods.watched(seed=3)
-    causes = "# my notes\n" + scenes.troubled(seed=3)[1].replace("\n", "  # see: RESTARTS\n")
+    causes = "# my notes\n" + scenes.generate_failing_pods(seed=3)[1].replace(
+        "\n", "  # see: RESTARTS\n"
+    )
     assert [check.expected.fault(causes) for check in exams.cause_checks(scene)] == [""] * 5
     assert pods.tell(scene, causes) == pods.tell(scene)
 

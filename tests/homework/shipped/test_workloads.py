@@ -16,7 +16,7 @@ from k8sedu.homework.judges import workloads as judge
 from k8sedu.homework.judges.workloads import clusters, repairs, scenes, strategies
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from tests.homework.varied import of_student
 
 WRONG = wrong_answers(find("workloads"))
@@ -247,7 +247,7 @@ def test_what_a_cluster_showed_is_told_in_both_languages(
         "given": workloads_class.assignment.namespace(student="ada", seed=7)["given"]
     }
     exec(chosen("careful = 0")["q3"], names)
-    with speaking(language):
+    with using_language(language):
         assert (
             judge.stops_a_bad_version(names["given"]["q3"], seed=8)
             .fault(names["chosen"])
@@ -296,13 +296,13 @@ def test_students_with_equal_answers_share_a_simulation(monkeypatch: pytest.Monk
     names.
     """
     begun: list[str] = []
-    begin = clusters.Given.begin
+    begin = clusters.GivenCluster.begin
 
-    def counted(given: clusters.Given, **how: Any) -> Any:
+    def counted(given: clusters.GivenCluster, **how: Any) -> Any:
         begun.append(given.lines[0])
         return begin(given, **how)
 
-    monkeypatch.setattr(clusters.Given, "begin", counted)
+    monkeypatch.setattr(clusters.GivenCluster, "begin", counted)
     wiki, mail = scene_of("wiki", 7), scene_of("mail", 3)
     assert not judge.runs(wiki, seed=0).fault("kubectl rollout resume deployment/wiki")
     assert not judge.loses_nothing(mail, seed=5).fault("# me\n$ rollout resume deployment/mail")

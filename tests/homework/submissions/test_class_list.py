@@ -9,7 +9,7 @@ import openpyxl
 import pytest
 
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.reports.sheets import Target, filled, read_sheet, target
+from k8sedu.homework.reports.sheets import Target, fill_sheet, find_grade_column, read_sheet
 from k8sedu.homework.submissions.class_list import read_class
 from k8sedu.homework.submissions.students import RosterError
 
@@ -392,6 +392,6 @@ def test_canvas_may_cut_names_in_two(tmp_path: Path) -> None:
     ]
     sheet = read_sheet(tmp_path / "class.csv")
     assert sheet is not None
-    assert target(sheet, "raft", most=60) == Target(6, 60)
-    marked = filled(sheet, [Result("ada01", "raft", "", "graded")], Target(6, 60))
+    assert find_grade_column(sheet, "raft", max_points=60) == Target(6, 60)
+    marked = fill_sheet(sheet, [Result("ada01", "raft", "", "graded")], Target(6, 60))
     assert marked[2] == ["Lovelace", "Ada", "12345", "00123456", "ada01", "A", "0"]

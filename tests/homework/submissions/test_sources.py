@@ -12,11 +12,11 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.course.lessons import copy_lessons, home
-from k8sedu.homework.answers.submission import reads_alike
+from k8sedu.homework.answers.submission import has_same_visible_checks
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import AssignmentError, load
 from k8sedu.homework.reports import trial
-from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.owners import Owner
 
@@ -40,7 +40,7 @@ def test_packed_homework_is_read_as_before(installed: Path, tmp_path: Path) -> N
     released.
     """
     here = home() / "homework"
-    found = {path.name: path.read_bytes() for path in sources.own().values()}
+    found = {path.name: path.read_bytes() for path in sources.list_built_in_assignments().values()}
     assert found == {path.name: path.read_bytes() for path in here.glob("*.ipynb")}
     assert (
         sources.find("raft", language="zh").read_bytes()
@@ -80,11 +80,12 @@ def test_a_class_is_marked_by_what_it_was_asked(tmp_path: Path, name: str) -> No
     earlier = (home() / "homework" / sources.EARLIER).glob(f"*/{name}.ipynb")
     for edition in (*earlier, sources.find(name)):
         handed_in.write_text(
-            nb.to_text(released(load(edition), student="ada", seed=7)), encoding="utf-8"
+            nb.to_text(make_student_notebook(load(edition), student="ada", seed=7)),
+            encoding="utf-8",
         )
         owner = Owner("ada", 7, name, "one with other hidden checks")
-        chosen = sources.of_owners([owner], notebooks=[handed_in])
-        assert reads_alike(load(chosen), nb.read(handed_in))
+        chosen = sources.find_for_owners([owner], notebooks=[handed_in])
+        assert has_same_visible_checks(load(chosen), nb.read(handed_in))
 
 
 def test_an_own_assignment_is_found_beside_the_submissions(
@@ -97,12 +98,12 @@ def test_an_own_assignment_is_found_beside_the_submissions(
     mine = Path("quiz.ipynb")
     mine.write_bytes(sources.find("etcd").read_bytes())
     owner = Owner("ada", 7, "quiz", load(mine).edition)
-    assert sources.of_owners([owner]) == mine
+    assert sources.find_for_owners([owner]) == mine
     mine.write_bytes(mine.read_bytes() + b"\n")
-    assert sources.of_owners([owner]) == mine
-    mine.write_text(nb.to_text(released(load(mine), student="ada", seed=7)))
+    assert sources.find_for_owners([owner]) == mine
+    mine.write_text(nb.to_text(make_student_notebook(load(mine), student="ada", seed=7)))
     with pytest.raises(
         AssignmentError,
         match="belong to the assignment 'quiz'; give its instructor's notebook as --assignment",
     ):
-        sources.of_owners([owner])
+        sources.find_for_owners([owner])

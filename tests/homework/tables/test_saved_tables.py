@@ -8,8 +8,8 @@ from unicodedata import normalize
 import pytest
 
 from k8sedu.homework.submissions.class_list import COLUMNS
-from k8sedu.homework.tables.saved_tables import as_kept, read_saved
-from k8sedu.text.code_pages import named
+from k8sedu.homework.tables.saved_tables import read_for_copy, read_saved
+from k8sedu.text.code_pages import use_code_page
 from k8sedu.text.decoding import TextInputError
 
 LISTS = [
@@ -54,9 +54,9 @@ def test_a_guess_is_right_and_said_aloud(tmp_path: Path, page: str, names: str, 
 def test_a_named_encoding_needs_no_guess(tmp_path: Path, page: str, names: str) -> None:
     """The copy that `grade` keeps reads the same without the option."""
     path, text = written(tmp_path, names.split(","), page)
-    with named(page):
+    with use_code_page(page):
         assert read_saved(path, COLUMNS) == (text, ())
-        (tmp_path / "kept.csv").write_bytes(as_kept(path))
+        (tmp_path / "kept.csv").write_bytes(read_for_copy(path))
     assert read_saved(tmp_path / "kept.csv", COLUMNS) == (text, ())
 
 
@@ -64,16 +64,16 @@ def test_a_named_encoding_needs_no_guess(tmp_path: Path, page: str, names: str) 
 def test_a_named_encoding_leaves_unicode_alone(tmp_path: Path, unicode: str) -> None:
     """A command may read a class list in a code page and groups in UTF-8."""
     path, text = written(tmp_path, ["Jörg", "김민준"], unicode)
-    with named("cp1252"):
+    with use_code_page("cp1252"):
         assert read_saved(path, COLUMNS) == (text, ())
-        assert as_kept(path) == path.read_bytes()
+        assert read_for_copy(path) == path.read_bytes()
 
 
 @pytest.mark.parametrize("wrong", ["utf-8", "cp949"])
 def test_a_wrong_encoding_names_the_line(tmp_path: Path, wrong: str) -> None:
     """There is no guess after the user has named an encoding."""
     path, _ = written(tmp_path, ["Ada", "André"], "cp1252")
-    with named(wrong), pytest.raises(TextInputError, match="line 3: the text is not in "):
+    with use_code_page(wrong), pytest.raises(TextInputError, match="line 3: the text is not in "):
         read_saved(path, COLUMNS)
 
 

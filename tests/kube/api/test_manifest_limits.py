@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.api.manifest import MOST_OBJECTS, ManifestError, load
-from k8sedu.kube.api.yaml.words import MOST_NESTED
+from k8sedu.kube.api.manifest import MAX_OBJECTS, ManifestError, load
+from k8sedu.kube.api.yaml.words import MAX_NESTING_DEPTH
 
 HEAD = "apiVersion: example.com/v1\nkind: Thing\nmetadata: {name: deep}\nspec: "
 JSON_HEAD = '{"apiVersion": "example.com/v1", "kind": "Thing", "spec": '
@@ -15,10 +15,10 @@ def nested(levels: int) -> str:
 
 
 TOO_MUCH = {
-    "deep YAML": (HEAD + nested(MOST_NESTED), "nest"),
+    "deep YAML": (HEAD + nested(MAX_NESTING_DEPTH), "nest"),
     "very deep YAML": (HEAD + nested(100_000), "nest"),
     "deep JSON": (
-        JSON_HEAD + nested(MOST_NESTED) + "}",
+        JSON_HEAD + nested(MAX_NESTING_DEPTH) + "}",
         "nested more than 200 deep, which is the limit",
     ),
     "very deep JSON": (
@@ -30,11 +30,11 @@ TOO_MUCH = {
         "nested more than 200 deep, which is the limit",
     ),
     "many documents": (
-        "kind: Thing\n---\n" * (MOST_OBJECTS + 1),
+        "kind: Thing\n---\n" * (MAX_OBJECTS + 1),
         "more than 500,000 objects, which is the limit",
     ),
     "a long JSON list": (
-        '{"kind": "List", "items": [' + "{}," * MOST_OBJECTS + "{}]}",
+        '{"kind": "List", "items": [' + "{}," * MAX_OBJECTS + "{}]}",
         "more than 500,000 objects, which is the limit",
     ),
 }
@@ -51,5 +51,8 @@ def test_too_much_is_refused(case: str) -> None:
 
 def test_as_deep_as_the_limit_is_read() -> None:
     """The object itself is the first level; JSON and YAML have the same limit."""
-    for text in (HEAD + nested(MOST_NESTED - 1), JSON_HEAD + nested(MOST_NESTED - 1) + "}"):
+    for text in (
+        HEAD + nested(MAX_NESTING_DEPTH - 1),
+        JSON_HEAD + nested(MAX_NESTING_DEPTH - 1) + "}",
+    ):
         assert len(load(text)) == 1

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.api.quantity import MOST, NANO, Quantity, QuantityError
+from k8sedu.kube.api.quantity import MAX_BINARY_AMOUNT, NANO, Quantity, QuantityError
 
 READ: list[tuple[str, int, int, str]] = [
     *[(f"0{unit}", 0, 0, "DecimalSI") for unit in ("", "n", "u", "m", "k", "M", "G", "T")],
@@ -40,8 +40,8 @@ READ: list[tuple[str, int, int, str]] = [
     ("0.0000000001", 1, -9, "DecimalSI"),
     ("0.9n", 1, -9, "DecimalSI"),
     ("0.00000012354", 124, -9, "DecimalSI"),
-    ("9Ei", MOST, 0, "BinarySI"),
-    ("9223372036854775807Ki", MOST, 0, "BinarySI"),
+    ("9Ei", MAX_BINARY_AMOUNT, 0, "BinarySI"),
+    ("9223372036854775807Ki", MAX_BINARY_AMOUNT, 0, "BinarySI"),
     ("100.035Ki", 10243584, -2, "BinarySI"),
     ("0.5Mi", 2**19, 0, "BinarySI"),
     ("0.025Ti", 274877906944, -1, "BinarySI"),

@@ -7,13 +7,13 @@ import pytest
 from k8sedu.kube.api.fields import defaults_of
 from k8sedu.kube.api.kinds import KINDS, SCALABLE
 from k8sedu.kube.api.objects.pod import PodSpec, Probe
-from k8sedu.kube.api.resources import listed
+from k8sedu.kube.api.resources import read_resource_table
 
 
 @pytest.mark.parametrize("place", KINDS)
 def test_a_class_takes_its_names_from_the_list(place):
     """Every class of a kind matches an entry in the list, with the same names."""
-    line, cls = listed()[place], KINDS[place]
+    line, cls = read_resource_table()[place], KINDS[place]
     assert (line.plural, line.namespaced, line.short) == (cls.RESOURCE, cls.NAMESPACED, cls.SHORT)
     assert (line.prefix, line.subresources) == (cls.REGISTRY, cls.SUBRESOURCES)
 

@@ -13,7 +13,7 @@ from hypothesis import strategies as some
 from k8sedu.kube.api.errors import ForbiddenError, InvalidError, NotFoundError
 from k8sedu.kube.api.objects import LimitRange, Namespace, Pod, PriorityClass, RuntimeClass
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.admission import PLUGINS, mutate
+from k8sedu.kube.apiserver.admission import PLUGINS, run_mutating_plugins
 from k8sedu.kube.apiserver.lookup import Objects
 from k8sedu.kube.validation.defaults import with_defaults
 
@@ -80,8 +80,8 @@ def test_admission_is_idempotent(spec: dict[str, Any], requests: dict[str, str])
     pod = with_defaults(
         Pod.of({"metadata": {"name": "p"}, "spec": {"containers": [container], **spec}})
     )
-    once = mutate(KNOWN, pod)
-    assert mutate(KNOWN, once) == once
+    once = run_mutating_plugins(KNOWN, pod)
+    assert run_mutating_plugins(KNOWN, once) == once
 
 
 def create(

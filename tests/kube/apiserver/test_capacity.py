@@ -13,8 +13,8 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.api.objects import Deployment
 from k8sedu.kube.apiserver.capacity import Capacity
-from k8sedu.kube.lab.copies import program, scenario_text
 from k8sedu.kube.lab.laboratory import WEB as MANIFEST
+from k8sedu.kube.lab.session_export import program, scenario_text
 from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.sim.settings import Settings

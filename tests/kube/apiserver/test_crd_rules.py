@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 
 from k8sedu import limits
-from k8sedu.kube.apiserver.crd_rules import RULES, broken_rules, with_unchecked, wrong_rules
-from k8sedu.kube.validation.custom_resources import completed, problems
+from k8sedu.kube.apiserver.crd_rules import RULES, broken_rules, note_unchecked_rules, wrong_rules
+from k8sedu.kube.validation.custom_resources import apply_schema_defaults, problems
 from k8sedu.kube.validation.definitions import definition_problems
 
 SINCE_1_35 = re.compile(r"\.(distinct|sort|sortBy)\(")
@@ -38,8 +38,8 @@ def answer(part: Any, new: Any, old: Any = None) -> dict[str, list[str]]:
     if not errors:
         stage = "object"
         stored = None if old is None else {"spec": old}
-        document = completed({"spec": new}, root)
-        errors = with_unchecked(list(problems(document, root)))
+        document = apply_schema_defaults({"spec": new}, root)
+        errors = note_unchecked_rules(list(problems(document, root)))
         errors = errors or list(broken_rules(document, stored, root, warn=warnings.append))
     found = {stage: [error.sentence for error in errors], "warnings": warnings}
     return {name: lines for name, lines in found.items() if lines}

@@ -10,7 +10,7 @@ import pytest
 from k8sedu.kube.api.errors import ConflictError, ForbiddenError, NotFoundError
 from k8sedu.kube.api.objects import ConfigMap, Namespace, Pod
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.deletion import FOREGROUND, ORPHAN, grace_s
+from k8sedu.kube.apiserver.deletion import FOREGROUND, ORPHAN, choose_grace_period_s
 
 
 @pytest.fixture
@@ -113,7 +113,7 @@ def test_effective_grace(conformance_path: Path) -> None:
                 "status": {"phase": case["phase"]},
             }
         )
-        assert grace_s(pod, case["requested_grace"]) == case["effective_grace"], case
+        assert choose_grace_period_s(pod, case["requested_grace"]) == case["effective_grace"], case
 
 
 def test_policies(server: ApiServer) -> None:

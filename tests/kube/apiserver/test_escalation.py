@@ -12,7 +12,7 @@ import pytest
 
 from k8sedu.kube.api.objects.access import ClusterRole
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.default_roles import first_roles, system_roles
+from k8sedu.kube.apiserver.default_roles import system_roles, user_facing_roles
 from k8sedu.kube.controllers.role_aggregation import RoleAggregationController
 from k8sedu.kube.kubectl import Kubectl
 from k8sedu.kube.rest.api import RestApi
@@ -68,7 +68,7 @@ def test_a_refusal_names_a_role_that_does_not_exist(kubectl: Kubectl) -> None:
 def test_a_role_with_the_label_is_part_of_view_edit_and_admin(kubectl: Kubectl) -> None:
     """The default roles stay as they are until such a role exists, and after it is deleted."""
     server = kubectl.server
-    for role in first_roles():
+    for role in user_facing_roles():
         server.create(ClusterRole.of(role), now_ms=0)
     controller = RoleAggregationController(server, built_in=system_roles())
     assert controller.run(now_ms=0) == []

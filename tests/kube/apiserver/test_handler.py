@@ -144,7 +144,7 @@ def test_without_cel_a_rule_has_no_effect_and_says_so(monkeypatch: pytest.Monkey
 
 def test_a_simulation_calls_no_webhook(monkeypatch: pytest.MonkeyPatch) -> None:
     """A run opens no socket; the webhook counts as unreachable, and the user is warned."""
-    monkeypatch.setattr(policies, "ask", lambda *_: pytest.fail("the webhook was called"))
+    monkeypatch.setattr(policies, "send_review", lambda *_: pytest.fail("the webhook was called"))
     warning, refusal = simulated("apply -f hook.yaml", "create secret generic a")
     assert warning.startswith("Warning: ")
     assert "failed to call webhook" in refusal

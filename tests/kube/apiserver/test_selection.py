@@ -36,6 +36,6 @@ def test_selection(labels: str, fields: str, meant: bool) -> None:
 def test_every_selectable_field_can_be_read() -> None:
     """Every selectable field in the table exists in its kind, even in an empty object."""
     for kind, paths in SELECTABLE.items():
-        if kind.lower() not in kinds.SPOKEN:  # it has no model
+        if kind.lower() not in kinds.KINDS_BY_ALIAS:  # it has no model
             continue
         assert all(isinstance(field_text(kinds.resource(kind)(), path), str) for path in paths)

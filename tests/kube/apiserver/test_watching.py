@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.watching import INITIAL_EVENTS_END, Link, Watch, shown
+from k8sedu.kube.apiserver.watching import INITIAL_EVENTS_END, Link, Watch, serialize_watch_event
 
 
 def config_map(name: str, app: str = "web") -> dict[str, Any]:
@@ -164,7 +164,7 @@ def test_bookmarks(server: ApiServer) -> None:
     events = quiet.receive()
     assert [event.type for event in events] == ["ADDED", "BOOKMARK"]
     assert [event.type for event in deaf.receive()] == ["ADDED"]
-    assert json.loads(json.dumps(shown(events[1])))["object"] == {
+    assert json.loads(json.dumps(serialize_watch_event(events[1])))["object"] == {
         "apiVersion": "v1",
         "kind": "Node",
         "metadata": {"resourceVersion": server.resource_version},

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.registry import CONTROLLERS, in_words
+from k8sedu.kube.controllers.registry import CONTROLLERS, controller_display_name
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.sim.metrics_server import Metrics
 
@@ -23,6 +23,6 @@ def test_every_controller_can_be_made(name):
 
 def test_words_follow_from_the_name():
     """A controller for a single kind is named after it; the others have their own names."""
-    assert in_words("cronjob-controller").zh == "CronJob 控制器"
-    assert in_words("external-attacher").en == "storage driver"
-    assert in_words("namespace-controller").en == "Namespace controller"
+    assert controller_display_name("cronjob-controller").zh == "CronJob 控制器"
+    assert controller_display_name("external-attacher").en == "storage driver"
+    assert controller_display_name("namespace-controller").en == "Namespace controller"

@@ -11,7 +11,7 @@ from support.needs import path_of
 
 from k8sedu.kube.apiserver import ApiServer
 from k8sedu.kube.kubectl import Kubectl
-from k8sedu.kube.kubectl.creating import KINDED
+from k8sedu.kube.kubectl.creating import SUBTYPES_BY_KIND
 from k8sedu.kube.kubectl.real_flags import FLAGS, GLOBAL
 from k8sedu.kube.kubectl.verbs import VERBS
 
@@ -34,7 +34,7 @@ def real_help(command):
 @pytest.mark.parametrize("command", VERBS)
 def test_the_table_has_the_real_flags(command):
     """The table equals the help page, apart from the flags that the page hides."""
-    types = KINDED.get(command.removeprefix("create "), [""])
+    types = SUBTYPES_BY_KIND.get(command.removeprefix("create "), [""])
     page = "".join(real_help(f"{command} {each}") for each in types)
     found = re.findall(r"^    (?:-(\w), )?--([\w-]+)=.*:$", page, re.MULTILINE)
     real = {f"{name},{letter}".rstrip(",") for letter, name in found}

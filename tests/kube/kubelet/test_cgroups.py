@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.kubelet.cgroups import PERIOD_US, oom_score_adj, run_burst, stretches
+from k8sedu.kube.kubelet.cgroups import PERIOD_US, list_run_intervals, oom_score_adj, run_burst
 
 
 def score(**resources: dict[str, str]) -> int:
@@ -42,6 +42,9 @@ def test_a_quota_only_delays(work_us: int, limit_milli: int, threads: int) -> No
     )
     assert burst.throttled < burst.periods
     assert (
-        sum(stretch.end_us - stretch.start_us for stretch in stretches(work_us, limit_milli))
+        sum(
+            stretch.end_us - stretch.start_us
+            for stretch in list_run_intervals(work_us, limit_milli)
+        )
         == work_us
     )

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from k8sedu.kube import kubelet
-from k8sedu.kube.kubelet.load import PATIENCE_MS, Flow, flow, wait_ms
+from k8sedu.kube.kubelet.load import CLIENT_GIVE_UP_MS, Flow, flow, wait_ms
 from k8sedu.trace import Trace
 
 POD = """
@@ -27,7 +27,7 @@ def test_each_request_waits_is_served_or_is_lost(spans: list[tuple[int, int | No
     for comes, answers, ms in spans:
         found = flow(found, comes_per_s=comes, answers_per_s=answers, ms=ms)
         assert min(found) >= 0
-        assert wait_ms(found, answers) <= PATIENCE_MS
+        assert wait_ms(found, answers) <= CLIENT_GIVE_UP_MS
     assert sum(found) == sum(comes * ms for comes, _, ms in spans)
 
 
@@ -87,7 +87,7 @@ def test_a_restart_loses_what_was_waiting() -> None:
     assert sum(step.detail.lost for step in steps) > 0
     sent = 150 * len(steps)
     assert (
-        sent - 150 * PATIENCE_MS // 1_000
+        sent - 150 * CLIENT_GIVE_UP_MS // 1_000
         <= sum(step.detail.lost + step.detail.served for step in steps)
         <= sent
     )

@@ -17,7 +17,7 @@ from k8sedu.kube.kubelet.messages import (
 )
 from k8sedu.kube.kubelet.views.beat_context import BeatContext
 from k8sedu.kube.kubelet.views.beats import Beat
-from k8sedu.kube.kubelet.views.troubles import evicted
+from k8sedu.kube.kubelet.views.troubles import describe_eviction
 from k8sedu.trace import Frozen, Step
 
 
@@ -62,6 +62,6 @@ def test_a_caption_gives_the_reason_of_an_eviction(message: str, part: str) -> N
     """The caption explains each known message, and shows an unknown one unchanged."""
     frame = Frozen(node=Frozen(), pods=Frozen())
     step = Step(0, 0, "event", "web", Frozen(reason="Evicted", message=message), frame)
-    words = evicted(BeatContext(Beat("Evicted", (step,)), Frozen(), Frozen()))
+    words = describe_eviction(BeatContext(Beat("Evicted", (step,)), Frozen(), Frozen()))
     assert part in words.en
     assert words.zh.startswith("**web ")

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
 from k8sedu.kube.kubelet.probing import Asked
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
-from k8sedu.kube.kubelet.words import read_scenario
-from k8sedu.kube.kubelet.worker import Done
+from k8sedu.kube.kubelet.worker import KubeletAction
 
 
 def pod(name: str, **container: Any) -> Pod:
@@ -21,7 +21,7 @@ def pod(name: str, **container: Any) -> Pod:
     return Pod.of({"metadata": {"name": name, "uid": name}, "spec": spec})
 
 
-def run(workers: PodWorkers, until_ms: int) -> list[tuple[int, str, Done]]:
+def run(workers: PodWorkers, until_ms: int) -> list[tuple[int, str, KubeletAction]]:
     """Run the node for some time, and return each action with its time and Pod."""
     happened = []
     while workers.next_ms is not None and workers.next_ms <= until_ms:

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
 from k8sedu.kube.kubelet.records import ContainerEvent, Reported
-from k8sedu.kube.kubelet.words import read_scenario
 
 
 def started(words: str, *containers: dict[str, Any]) -> PodWorkers:

@@ -12,11 +12,11 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube import kubelet
 from k8sedu.kube.api.manifest import load
 from k8sedu.kube.kubelet import story
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.faults import SYSTEM
 from k8sedu.kube.kubelet.records import Call
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
-from k8sedu.kube.kubelet.words import read_scenario
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.sim.faults import read_faults
 from k8sedu.sim.recorder import Recorder

@@ -14,7 +14,7 @@ from support.legibility import unreadable
 from k8sedu.kube import kubelet
 from k8sedu.kube.kubelet import story, views
 from k8sedu.kube.kubelet.views.beats import beats
-from k8sedu.kube.kubelet.views.captions import said
+from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.film import FilmError
 from k8sedu.kube.kubelet.views.layout import HEIGHT, WIDTH
 from k8sedu.kube.kubelet.views.timeline import Span, TimelineError, spans
@@ -120,7 +120,7 @@ def test_each_beat_has_a_sentence_in_both_languages(name: str) -> None:
     """The caption begins with the actor in bold, and names the subject of the step."""
     trace = _run(name)
     for beat in beats(trace):
-        for text in said(trace, beat):
+        for text in describe_beat(trace, beat):
             assert re.match(r"\*\*[^*]+\*\*", text), (beat.kind, text)
             assert "None" not in text
             assert "{" not in text

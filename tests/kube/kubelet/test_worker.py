@@ -19,14 +19,14 @@ from k8sedu.kube.api.objects.pod import PodSpec
 from k8sedu.kube.kubelet.behavior import Behavior, Run
 from k8sedu.kube.kubelet.records import Call, Released, Reported
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.worker import Done, PodWorker
+from k8sedu.kube.kubelet.worker import KubeletAction, PodWorker
 
 POD = Pod.of(
     {"metadata": {"name": "web"}, "spec": {"containers": [{"name": "app", "image": "app:v1"}]}}
 )
 
 
-def run(worker: PodWorker, until_ms: int) -> list[tuple[int, Done]]:
+def run(worker: PodWorker, until_ms: int) -> list[tuple[int, KubeletAction]]:
     """Run a worker up to a given time, and return its actions with their times."""
     done = []
     while worker.next_ms is not None and worker.next_ms <= until_ms:

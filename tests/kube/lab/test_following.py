@@ -27,7 +27,7 @@ from k8sedu.kube.sim.observing.repetition import ObjectObserver, repeat
 from k8sedu.kube.sim.observing.scheduling import SchedulingObserver
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.views.journey.choice import choose_subject
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.sim.saved_state import SavedState
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import walk
@@ -102,7 +102,7 @@ def healthy_run() -> Trace:
 
 
 def titles(film: Document) -> list[str]:
-    return [in_language(frame.scene.title, "en") for frame in film.frames]
+    return [localize(frame.scene.title, "en") for frame in film.frames]
 
 
 @pytest.mark.parametrize(
@@ -174,9 +174,9 @@ def test_the_last_step_says_why_a_pod_is_pending(cause: str) -> None:
     )
     film = scheduling_animation(run)
     assert cause in titles(film)[-1]
-    caption = in_language(film.frames[-1].scene.caption, "en")
+    caption = localize(film.frames[-1].scene.caption, "en")
     assert ("passed the filter" in caption) == ("ms, the last attempt" in caption)
-    assert cause in in_language(film.lecture.frames[-1].scene.caption, "en")
+    assert cause in localize(film.lecture.frames[-1].scene.caption, "en")
 
 
 def test_preemption_comes_before_the_binding() -> None:

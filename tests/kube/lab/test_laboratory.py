@@ -11,15 +11,15 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.api.examples import DEPLOYMENT
 from k8sedu.kube.lab import Laboratory
-from k8sedu.kube.lab.copies import program, scenario_text
-from k8sedu.kube.lab.orders import MENUS, OUTAGES
+from k8sedu.kube.lab.menu_commands import MENUS, OUTAGES
+from k8sedu.kube.lab.session_export import program, scenario_text
 from k8sedu.kube.sim import ClusterError
 from k8sedu.language import Words
 from k8sedu.sim.scenario import parse
 from k8sedu.stage.animation.document import Prompt
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
-from k8sedu.stage.widgets.history import dropped
+from k8sedu.stage.widgets.history import describe_replaced_actions
 from k8sedu.trace import Frozen
 
 
@@ -84,7 +84,7 @@ def test_who_steps_back_gets_another_future(laboratory: Laboratory) -> None:
         "apply web.yaml",
         "scale deployment/web --replicas=1",
     ]
-    assert laboratory.film.notice == dropped(2)
+    assert laboratory.film.notice == describe_replaced_actions(2)
     do(laboratory, control="undo")
     assert laboratory.trace == kept
     assert not laboratory.film.notice

@@ -18,7 +18,7 @@ from k8sedu.kube.sim import LiveCluster, Settings
 from k8sedu.kube.views.cluster.film import film
 from k8sedu.kube.views.ordinals import ordinals_film
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.trace import Trace
@@ -102,7 +102,10 @@ def test_an_action_repeats_nothing_before_the_last_one() -> None:
     laboratory.act(Event(15_000_000, 0, control="replicas", value=3))
     command = trace.where("command")[-1].index
     assert laboratory.trace[command - 1] is trace[command - 1]
-    assert shared(before.frames, laboratory.film.frames) == before.steps_before(15_000_000) - 1
+    assert (
+        count_shared_frames(before.frames, laboratory.film.frames)
+        == before.steps_before(15_000_000) - 1
+    )
     before = laboratory.film
     laboratory.type("get pods")
     assert laboratory.film.frames is before.frames

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from k8sedu.kube.lab.served import add_film_page, newest, write_config
+from k8sedu.kube.lab.served import add_film_page, draw_recent_film, write_config
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
 
@@ -30,11 +30,11 @@ def test_the_film_shows_what_was_typed_last(served: ServedCluster) -> None:
     """A new command is shown at once; without one, the film continues."""
     seen = served.steps
     served.do("create deployment web --image=web:1")
-    film = newest(served, seen=seen)
+    film = draw_recent_film(served, seen=seen)
     assert film.start is not None
     assert film.frames[film.start].kind == "command"
     assert film.plays
-    assert newest(served, seen=served.steps).start is None
+    assert draw_recent_film(served, seen=served.steps).start is None
 
 
 def test_the_film_has_a_page_for_those_who_know_the_token(served: ServedCluster) -> None:

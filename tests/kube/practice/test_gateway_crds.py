@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.kube.practice.catalog import summary_of
 from k8sedu.kube.practice.gateway_api import resource
-from k8sedu.kube.practice.judge import prepared
+from k8sedu.kube.practice.judge import prepare_task_cluster
 from k8sedu.kube.sim import LiveCluster
 
 
@@ -76,7 +76,7 @@ INVALID = [
 @pytest.fixture(scope="module")
 def live() -> LiveCluster:
     """Return a cluster with the definitions, and an object of each kind."""
-    return prepared(summary_of("testers-first"), seed=0)
+    return prepare_task_cluster(summary_of("testers-first"), seed=0)
 
 
 def problem_of(live: LiveCluster, text: str) -> str:

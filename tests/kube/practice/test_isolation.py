@@ -10,7 +10,7 @@ import yaml
 from k8sedu import kube
 from k8sedu.kube.practice.attempt import State
 from k8sedu.kube.practice.catalog import find
-from k8sedu.kube.practice.judge import Verdict, draw, prepared
+from k8sedu.kube.practice.judge import Verdict, draw, prepare_task_cluster
 
 SEED = 1
 
@@ -89,7 +89,7 @@ def test_the_door_is_for_one_application(rules: list[str], failed: list[str]) ->
 
 def test_the_door_must_fit_the_next_pod() -> None:
     """An address, a hash, or a label on a single Pod works only until the Pod is replaced."""
-    pod = State(prepared(draw(find("one-door"), SEED), seed=SEED)).ready("shop-")[0]
+    pod = State(prepare_task_cluster(draw(find("one-door"), SEED), seed=SEED)).ready("shop-")[0]
     version = pod["metadata"]["labels"]["pod-template-hash"]
     for peer in (
         f"ipBlock: {{cidr: {pod['status']['podIP']}/32}}",

@@ -25,13 +25,13 @@ def test_settings_for_a_real_cluster_are_dropped() -> None:
     """These variables take precedence over the task's kubeconfig and flags."""
     kept = {"HOME": "/home/ann", "ETCDCTL_API": "3", "HELM_CACHE_HOME": "cache"}
     dropped = {"HELM_KUBEAPISERVER": "x", "HELM_DRIVER": "sql", "ETCDCTL_ENDPOINTS": "x"}
-    assert programs.without_client_settings(kept | dropped) == kept
+    assert programs.strip_client_settings(kept | dropped) == kept
 
 
 def test_a_huge_file_does_not_hide_the_others(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The largest files are left out first."""
-    monkeypatch.setattr(programs, "MOST_FOLDER_BYTES", 10)
+    monkeypatch.setattr(programs, "MAX_FOLDER_BYTES", 10)
     programs.write_folder(tmp_path, {"a-download": b"x" * 10, "base/small": b"yes"})
     assert programs.read_folder(tmp_path) == {"base/small": b"yes"}

@@ -83,7 +83,7 @@ def test_an_uninstall_counts_even_with_its_history(playable: Playable) -> None:
         helm uninstall checkout -n retail --keep-history
         {ROLLBACK}
         helm upgrade {CHECKOUT} --reuse-values --set image.tag=1.7"""
-    assert failed(playable("lost-values", SEED), commands) == (lost_values.KEPT.en,)
+    assert failed(playable("lost-values", SEED), commands) == (lost_values.NOT_REPLACED.en,)
 
 
 @pytest.mark.needs("helm")

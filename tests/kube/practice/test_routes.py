@@ -10,7 +10,7 @@ import pytest
 
 from k8sedu.kube.practice.attempt import State
 from k8sedu.kube.practice.catalog import summary_of
-from k8sedu.kube.practice.judge import prepared
+from k8sedu.kube.practice.judge import prepare_task_cluster
 from k8sedu.kube.practice.routes import Request, through_gateway, through_ingresses
 
 RULES = (
@@ -29,7 +29,9 @@ def state() -> State:
     """Return a cluster with one Ingress."""
     rules = " ".join(f"--rule='{rule}'" for rule in RULES)
     prepare = f"at 0s create ingress site --class=edge {rules}"
-    return State(prepared(replace(summary_of("two-paths"), prepare=prepare, begin_s=1), seed=0))
+    return State(
+        prepare_task_cluster(replace(summary_of("two-paths"), prepare=prepare, begin_s=1), seed=0)
+    )
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.practice.attempt import State
 from k8sedu.kube.practice.catalog import find, names, summary_of
-from k8sedu.kube.practice.judge import draw, prepared
+from k8sedu.kube.practice.judge import draw, prepare_task_cluster
 from k8sedu.kube.practice.rehearsal import work_of
 from k8sedu.kube.practice.task import Task
 
@@ -73,7 +73,9 @@ def test_a_task_is_complete(name: str) -> None:
 def test_events_name_the_blinking_node(seed: int) -> None:
     """They are the only clue, so they must not depend on when the last heartbeat was sent."""
     task = draw(find("blinking-node"), seed)
-    events = prepared(task, seed=seed).type("get events --field-selector=reason=NodeNotReady")
+    events = prepare_task_cluster(task, seed=seed).type(
+        "get events --field-selector=reason=NodeNotReady"
+    )
     named = {word for line in events.lines for word in line.split() if word.startswith("node/")}
     assert len(named) == 1
     assert f"cut off {named.pop().removeprefix('node/')} " in task.afterwards
@@ -93,6 +95,6 @@ def test_the_story_agrees_with_the_cluster(name: str) -> None:
             assert task.begin_s >= 60 * minutes
     quoted = STATUSES & set(task.story.en.split("`")[1::2])
     if quoted:
-        state = State(prepared(task, seed=1))
+        state = State(prepare_task_cluster(task, seed=1))
         pods = (Pod.of(pod) for _, pod in state.history("Pod") if pod)
         assert quoted <= {pod_cells(pod, 0).status for pod in pods}

@@ -9,7 +9,7 @@ import yaml
 
 from k8sedu import kube
 from k8sedu.kube.practice.catalog import find
-from k8sedu.kube.practice.judge import draw, prepared
+from k8sedu.kube.practice.judge import draw, prepare_task_cluster
 
 SEED = 1
 API = "/rest and the paths below it go to api"
@@ -40,7 +40,7 @@ def test_an_ingress_has_no_other_rules(more: str, failed: tuple[str, ...]) -> No
 
 def test_describe_shows_no_endpoints_for_a_wrong_port() -> None:
     """The first hint relies on this."""
-    live = prepared(draw(find("front-door"), SEED), seed=SEED)
+    live = prepare_task_cluster(draw(find("front-door"), SEED), seed=SEED)
     assert "web:8000 ()" in "\n".join(live.type("describe ingress -A").lines)
 
 

@@ -10,7 +10,7 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.practice.attempt import SECOND_US, State
 from k8sedu.kube.practice.catalog import find
-from k8sedu.kube.practice.judge import draw, prepared
+from k8sedu.kube.practice.judge import draw, prepare_task_cluster
 from k8sedu.kube.practice.manifests import patch
 
 SEED = 1
@@ -84,7 +84,7 @@ def test_a_check_fails_if_its_sentence_is_false(
 ) -> None:
     """These answers use the wrong Pods or port, work only for now, or avoid the event."""
     if not isinstance(answer, str):
-        answer = answer(State(prepared(draw(find(name), SEED), seed=SEED)))
+        answer = answer(State(prepare_task_cluster(draw(find(name), SEED), seed=SEED)))
     verdict = kube.solves(name, answer, seed=SEED)
     assert check in verdict.failed, verdict
 
@@ -92,7 +92,9 @@ def test_a_check_fails_if_its_sentence_is_false(
 def test_the_advice_for_renaming_a_port_loses_no_requests() -> None:
     """A Service with the port's number works during a rollout that renames the port."""
     task = draw(find("renamed-port"), SEED)
-    live = prepared(replace(task, prepare=task.prepare.partition("at 20s")[0]), seed=SEED)
+    live = prepare_task_cluster(
+        replace(task, prepare=task.prepare.partition("at 20s")[0]), seed=SEED
+    )
     before = State(live)
     old = before.container("Deployment web")["ports"][0]
     ports = [{"port": 80, "targetPort": old["containerPort"]}]

@@ -7,7 +7,7 @@ import pytest
 
 from k8sedu.kube.api.objects import Endpoint, EndpointSlice, Node, ObjectMeta, Service
 from k8sedu.kube.api.objects.service import EndpointConditions, EndpointPort
-from k8sedu.kube.proxy.changes import ChangeTracker, all_of, stale_connections
+from k8sedu.kube.proxy.changes import ChangeTracker, stale_connections, track_objects
 from k8sedu.kube.proxy.ports import ServicePortName
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.validation.defaults import with_defaults
@@ -48,7 +48,7 @@ def test_forgotten_connections(conformance_path: Path, recordings: Any) -> None:
 
 def test_what_is_changed_back() -> None:
     """A change that was reverted before the sync is not a change."""
-    tracker = all_of([service(), piece("10.0.0.1")], ProxySettings())
+    tracker = track_objects([service(), piece("10.0.0.1")], ProxySettings())
     tracker.take()
     tracker.drop(service())
     tracker.put(piece("10.0.0.2"))
@@ -60,7 +60,7 @@ def test_an_endpoint_that_goes() -> None:
     """A UDP endpoint that was removed or no longer serves is returned as stale, unless its Service
     is unknown.
     """
-    tracker = all_of([service(), piece("10.0.0.1", "10.0.0.2")], ProxySettings())
+    tracker = track_objects([service(), piece("10.0.0.1", "10.0.0.2")], ProxySettings())
     tracker.take()
     tracker.put(piece("10.0.0.2"))
     update = tracker.take()
@@ -90,7 +90,7 @@ def test_a_service_that_goes() -> None:
     """All ports of a deleted Service are marked as changed, and the conntrack entries of its
     cluster IP are deleted.
     """
-    tracker = all_of(
+    tracker = track_objects(
         [service(ports=[{"port": 53, "name": "a", "protocol": "UDP"}, {"port": 53, "name": "b"}])],
         ProxySettings(),
     )
@@ -109,7 +109,7 @@ def test_two_slices() -> None:
     """The endpoints of all slices of a Service are merged, and one that is in two slices counts
     once.
     """
-    tracker = all_of(
+    tracker = track_objects(
         [service(), piece("10.0.0.1", "10.0.0.2"), piece("10.0.0.2", "10.0.0.3", name="web-b")],
         ProxySettings(),
     )
@@ -120,7 +120,7 @@ def test_two_slices() -> None:
 
 def test_require_full() -> None:
     """After the rules are lost, the next sync is full, and only that one."""
-    tracker = all_of([service()], ProxySettings())
+    tracker = track_objects([service()], ProxySettings())
     assert tracker.take().is_full
     tracker.require_full()
     assert tracker.take().is_full

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.objects import Service
-from k8sedu.kube.proxy.netfilter_path import freed
+from k8sedu.kube.proxy.netfilter_path import choose_free_source_port
 from k8sedu.kube.proxy.node import ProxyNode, route
 from k8sedu.kube.proxy.packet import Packet, Walk
 from k8sedu.kube.proxy.ports import affinity_seconds_of, cluster_ip_of
@@ -113,7 +113,7 @@ def test_the_affinity_to_an_endpoint_ends_with_its_chain(web: Any) -> None:
 def test_a_taken_source_port_is_replaced_by_the_next(taken: int, port: int) -> None:
     """The search wraps around to the first unprivileged port."""
     packet = FROM_POD._replace(source_port=taken)
-    assert freed(packet, lambda other: other != packet).source_port == port
+    assert choose_free_source_port(packet, lambda other: other != packet).source_port == port
 
 
 def test_a_service_without_defaults_has_its_ip_and_three_hours_of_affinity() -> None:

@@ -16,7 +16,7 @@ from cryptography import x509
 from k8sedu.host.tls import server_context
 from k8sedu.kube.api.objects import ServiceAccount
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.rest.certificates import ORDER, Authority, CertificateError, Key, Subject
+from k8sedu.kube.rest.certificates import CURVE_ORDER, Authority, CertificateError, Key, Subject
 from k8sedu.kube.rest.credentials import Credentials
 
 PERIOD = {"since": "2021-01-01T00:00:00Z", "until": "2120-01-01T00:00:00Z"}
@@ -122,7 +122,7 @@ def test_a_server_has_names_and_addresses() -> None:
     ]
 
 
-@pytest.mark.parametrize("secret", [0, -1, ORDER])
+@pytest.mark.parametrize("secret", [0, -1, CURVE_ORDER])
 def test_a_damaged_key_is_refused(secret: int) -> None:
     """The message names the file."""
     with pytest.raises(CertificateError, match=r"damaged private key.*authority\.key"):

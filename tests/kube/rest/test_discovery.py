@@ -11,7 +11,7 @@ import pytest
 from recorded.clients import Shell
 
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.kubectl.discovering import preferred
+from k8sedu.kube.kubectl.discovering import list_preferred_resources
 from k8sedu.kube.rest import discovery
 from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.messages import Answer, Request
@@ -107,7 +107,7 @@ def test_each_version_has_its_resources_and_schemas(api: RestApi, version: str) 
 
 def test_the_kubectl_of_lessons_prefers_the_same_versions(api: RestApi) -> None:
     """A kind without the group's preferred version is listed in its own best one."""
-    found = [each for each in preferred(api.catalog) if each.group == TRAFFIC]
+    found = [each for each in list_preferred_resources(api.catalog) if each.group == TRAFFIC]
     assert [(each.name, each.version.rpartition("/")[2]) for each in found] == [
         ("gates", "v1"),
         ("grants", "v1beta1"),

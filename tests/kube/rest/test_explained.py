@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.kube.api.schema.table import fields
-from k8sedu.kube.rest.explained import TABLE, explained
+from k8sedu.kube.rest.explained import TABLE, describe_api_field
 
 
 def test_only_what_exists_is_explained() -> None:
@@ -19,5 +19,5 @@ def test_a_condition_is_no_object() -> None:
     """The description of a common field such as `kind` is not used for other types with a field of
     that name.
     """
-    assert explained("Pod", "status")
-    assert not explained("PodCondition", "status")
+    assert describe_api_field("Pod", "status")
+    assert not describe_api_field("PodCondition", "status")

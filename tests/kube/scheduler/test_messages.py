@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import messages
-from k8sedu.kube.scheduler.messages import cut, fit_error
+from k8sedu.kube.scheduler.messages import fit_error, truncate_note
 
 
 @pytest.mark.conformance("k8s/fit_error_message.json")
@@ -53,7 +53,7 @@ def test_some_releases_doubled_the_full_stop() -> None:
 def test_notes_are_cut(start: str, letter: str, count: int) -> None:
     """A note is cut to 1,024 bytes between two characters, and marked as incomplete."""
     note = start + count * letter
-    kept = cut(note)
+    kept = truncate_note(note)
     assert len(kept.encode()) <= 1_024
     assert kept == note or (
         kept.endswith(" ...") and note.startswith(kept[:-4]) and len(kept.encode()) > 1_015
@@ -63,13 +63,13 @@ def test_notes_are_cut(start: str, letter: str, count: int) -> None:
 def test_the_three_events() -> None:
     """The three events for a Pod have the type, reason and action of the real ones."""
     pod = Pod.of({"metadata": {"name": "web", "namespace": "shop", "uid": "u7"}})
-    assert messages.scheduled(pod, "n1") == (
+    assert messages.scheduled_event(pod, "n1") == (
         "Normal",
         "Scheduled",
         "Binding",
         "Successfully assigned shop/web to n1",
     )
-    assert messages.preempted(pod, "n1") == (
+    assert messages.preempted_event(pod, "n1") == (
         "Normal",
         "Preempted",
         "Preempting",

@@ -27,7 +27,7 @@ from k8sedu.sim.seeds import stream
 from k8sedu.trace import Trace
 from k8sedu.workload import Job, Machine, Mix, Resources, Workload, make
 from k8sedu.workload.outcome import outcome
-from k8sedu.workload.sim.scribe import KINDS
+from k8sedu.workload.sim.step_writer import KINDS
 
 SCENARIOS = sorted((Path(scheduler.__file__).parent / "scenarios").glob("*.scenario"))
 

@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu import kube
 from k8sedu.kube.api.examples import DEPLOYMENT
-from k8sedu.kube.sim.faults import FAULTS, PLACED, fault_of
+from k8sedu.kube.sim.faults import DEFERRED_FAULTS, FAULTS, fault_of
 from k8sedu.kube.views.cluster.failures import fault, fault_mark
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FaultError
@@ -33,7 +33,7 @@ LINES = {
     "run two copies": "run two copies of shop-controller",
 }
 """A line with all arguments for each kind of fault."""
-TIMED = [kind for kind in FAULTS if kind not in PLACED]
+TIMED = [kind for kind in FAULTS if kind not in DEFERRED_FAULTS]
 
 
 @pytest.mark.parametrize("kind", TIMED, ids=lambda kind: kind.name)

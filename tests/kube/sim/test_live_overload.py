@@ -135,8 +135,8 @@ def test_frames_share_the_pods_that_wait() -> None:
 
 def test_a_large_cluster_writes_fewer_snapshots(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each snapshot copies all objects, so their interval grows with the cluster."""
-    monkeypatch.setattr("k8sedu.kube.sim.cluster.SERVED", SnapshotPolicy(10, 5))
-    monkeypatch.setattr("k8sedu.kube.sim.serving.upkeep.MOST_CHANGES", 20)
+    monkeypatch.setattr("k8sedu.kube.sim.cluster.SERVED_SNAPSHOT_POLICY", SnapshotPolicy(10, 5))
+    monkeypatch.setattr("k8sedu.kube.sim.serving.upkeep.CHANGES_PER_COMPACTION", 20)
     # Each collection would visit the objects of the whole test suite.
     monkeypatch.setattr("k8sedu.kube.sim.serving.upkeep.free_memory", lambda: None)
     live = LiveCluster(Settings(nodes=1), seed=0, clock_ms=0, frames=False)
@@ -235,7 +235,7 @@ def test_exec_gives_up_on_endless_output(
     monkeypatch: pytest.MonkeyPatch, script: str, holds: Callable[[Any], bool]
 ) -> None:
     """Large outputs count as work, and short pauses do not reset the count."""
-    monkeypatch.setattr(running, "MOST_AT_ONCE_STEPS", 1_000)
+    monkeypatch.setattr(running, "MAX_AT_ONCE_STEPS", 1_000)
     assert holds(with_shell().type(f"exec x -- sh -c '{script}'").lines)
 
 
@@ -255,7 +255,7 @@ def test_exec_gives_up_on_endless_output(
 )
 def test_filters_cannot_multiply_forever(monkeypatch: pytest.MonkeyPatch, filters: str) -> None:
     """The shell ends with one sentence that names the limit."""
-    monkeypatch.setattr(script_output, "MOST_GROWTH", 1_000)
+    monkeypatch.setattr(script_output, "MAX_FILTER_GROWTH", 1_000)
     result = with_shell().type(f"exec x -- sh -c {quote(f'echo abc{filters}; echo after')}")
     assert "adds more than 1,000 characters" in result.problem
     assert result.problem.endswith("exit code 2")
@@ -264,14 +264,14 @@ def test_filters_cannot_multiply_forever(monkeypatch: pytest.MonkeyPatch, filter
 
 def test_a_large_input_passes_through_a_pipe(monkeypatch: pytest.MonkeyPatch) -> None:
     """Only growth is limited."""
-    monkeypatch.setattr(script_output, "MOST_GROWTH", 1_000)
+    monkeypatch.setattr(script_output, "MAX_FILTER_GROWTH", 1_000)
     script = "seq 5000 | cat | sed s/1/2/g | awk '{print $1}' | tail -n 1"
     assert with_shell().type(f"exec x -- sh -c {quote(script)}").lines == ("5000",)
 
 
 def test_arguments_cannot_double_forever(monkeypatch: pytest.MonkeyPatch) -> None:
     """The shell ends with the error of a real one."""
-    monkeypatch.setattr(script_words, "MOST_WORDS", 1_000)
+    monkeypatch.setattr(script_words, "MAX_COMMAND_WORDS", 1_000)
     script = 'set -- a; while true; do set -- "$@" "$@"; done'
     assert "Argument list too long" in with_shell().type(f"exec x -- sh -c '{script}'").problem
 
@@ -280,9 +280,9 @@ def test_a_log_that_is_far_behind_ends_with_the_newest_lines(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The loop skips rounds in the middle, and the log is rotated."""
-    monkeypatch.setattr(commands, "MOST_ROUNDS", 300)
+    monkeypatch.setattr(commands, "MAX_CATCH_UP_ROUNDS", 300)
     monkeypatch.setattr(commands, "LAST_ROUNDS", 150)
-    monkeypatch.setattr(script_output, "MOST_PIECES", 200)
+    monkeypatch.setattr(script_output, "MAX_LOG_WRITES", 200)
     live = with_shell("while true; do date +%T; sleep 0.001; done")
     live.go_on(until_us=600_500_000)
     lines = live.type("logs x").lines

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.kubelet.load import PATIENCE_MS
+from k8sedu.kube.kubelet.load import CLIENT_GIVE_UP_MS
 from k8sedu.kube.sim.load import MILLION, Backends, LoadError, Queue, read_load
 
 
@@ -58,7 +58,8 @@ def test_no_request_disappears(crews: list[tuple[int, int]], per_s: int) -> None
         )
         assert sum(queue.requests) == per_s * MILLION * (second + 1)
         assert (
-            queue.requests.waiting * load.request_us <= working * 500 * 1_000 * PATIENCE_MS * 1_000
+            queue.requests.waiting * load.request_us
+            <= working * 500 * 1_000 * CLIENT_GIVE_UP_MS * 1_000
         )
 
 

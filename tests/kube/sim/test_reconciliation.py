@@ -10,11 +10,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.sim.reconciliation import MOST, Reconciliation, ReconciliationError, tell
+from k8sedu.kube.sim.reconciliation import MAX_REPLICAS, Reconciliation, ReconciliationError, tell
 
 
 @given(
-    st.lists(st.integers(0, MOST) | st.just("oldest"), min_size=1, max_size=6), st.integers(0, 9)
+    st.lists(st.integers(0, MAX_REPLICAS) | st.just("oldest"), min_size=1, max_size=6),
+    st.integers(0, 9),
 )
 def test_the_number_is_always_right_in_the_end(orders: list[int | str], seed: int) -> None:
     """After each order, the controller finally has nothing to do: all Pods are running, and their

@@ -14,7 +14,7 @@ from k8sedu.cli.kube.route.request import Files, RouteOptions, request_of
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.sim import LiveCluster, Settings
 from k8sedu.kube.sim.clients import Clients
-from k8sedu.kube.sim.curl import Reached
+from k8sedu.kube.sim.curl import ConnectionResult
 from k8sedu.kube.sim.curl_errors import REFUSED, SILENT
 from k8sedu.kube.sim.nodes import node_ip
 from k8sedu.kube.sim.routing import Decision
@@ -77,7 +77,7 @@ def advance(live: LiveCluster, seconds: int, *lines: str) -> None:
     live.go_on(timed, until_us=live.now_us + seconds * 1_000_000)
 
 
-def name_result(reached: Reached) -> str:
+def name_result(reached: ConnectionResult) -> str:
     """Return the address of the Pod that answers, or the error in the words of `kube route`."""
     if reached.pod is not None:
         return reached.pod.status.pod_ip

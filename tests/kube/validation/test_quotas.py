@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.kinds import read
-from k8sedu.kube.validation.quotas import limited, usage_of
+from k8sedu.kube.validation.quotas import select_limited_resources, usage_of
 
 GPU = "nvidia.com/gpu"
 CONTAINER = {
@@ -93,4 +93,4 @@ def test_what_counts(
     """
     found = read({"apiVersion": version, "kind": kind, "metadata": {"name": "x"}, **given})
     assert {name: str(amount) for name, amount in usage_of(found).items()} == expected
-    assert limited(found, expected) == tuple(expected)
+    assert select_limited_resources(found, expected) == tuple(expected)

@@ -9,7 +9,7 @@ from typing import Any
 from k8sedu import kube
 from k8sedu.kube.views import architecture_film
 from k8sedu.kube.views.architecture import BOXES, HOPS, is_watch
-from k8sedu.kube.views.architecture_script import CHAPTERS, STAGES, WHOLE
+from k8sedu.kube.views.architecture_script import ALL_HOPS, CHAPTERS, STAGES
 from k8sedu.language import Words
 from k8sedu.stage.scenes.shapes import Label, Rect
 from k8sedu.stage.scenes.text_metrics import text_width
@@ -42,7 +42,7 @@ def test_the_way_goes_through_every_stage_in_order() -> None:
     numbers = [max(chapter.hops.values(), default=0) for chapter in CHAPTERS[1:-1]]
     shown = [number for number in numbers if number]
     assert shown == sorted(shown)
-    assert {*WHOLE.values()} - {0} == set(range(1, len(STAGES) + 1)) == {*shown}
+    assert {*ALL_HOPS.values()} - {0} == set(range(1, len(STAGES) + 1)) == {*shown}
 
 
 def test_a_pod_is_without_a_node_until_it_is_bound() -> None:

@@ -10,10 +10,10 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.views.looks import (
     CONTAINER_LOOKS,
-    LIKE,
     MESSAGE_LOOKS,
     NODE_LOOKS,
     POD_LOOKS,
+    STATUS_ALIASES,
     Look,
     pod_state,
 )
@@ -41,7 +41,8 @@ def test_colour_is_never_the_only_sign(table: dict[str, Look]) -> None:
 
 
 @pytest.mark.parametrize(
-    "status", ["Pending", "Init:0/2", "Init:CrashLoopBackOff", "Signal:9", "ExitCode:1", *LIKE]
+    "status",
+    ["Pending", "Init:0/2", "Init:CrashLoopBackOff", "Signal:9", "ExitCode:1", *STATUS_ALIASES],
 )
 def test_every_status_has_a_look(status: str) -> None:
     """There is an entry for every status that `kubectl get pods` prints."""

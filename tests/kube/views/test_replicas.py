@@ -8,7 +8,7 @@ from random import Random
 
 from support.legibility import unreadable
 
-from k8sedu.kube.sim.reconciliation import MOST, tell
+from k8sedu.kube.sim.reconciliation import MAX_REPLICAS, tell
 from k8sedu.kube.views.replicas import HEIGHT, WIDTH, caption, replicas_film, replicas_scene
 from k8sedu.stage import Group
 from k8sedu.stage.scenes.scene import walk
@@ -17,7 +17,9 @@ from k8sedu.stage.scenes.scene import walk
 def test_each_pod_has_a_place_and_no_two_share_one() -> None:
     """This holds even if all Pods are deleted one by one, or the maximum number is requested."""
     for moment in [
-        moment for told in tell([MOST, "oldest", "oldest", 0, MOST], Random(3)) for moment in told
+        moment
+        for told in tell([MAX_REPLICAS, "oldest", "oldest", 0, MAX_REPLICAS], Random(3))
+        for moment in told
     ]:
         scene = replicas_scene(moment)
         scene.check()
@@ -44,7 +46,7 @@ def test_every_step_says_why() -> None:
 
 def test_a_slide_has_room_for_all_pods() -> None:
     """Even the maximum number of Pods without a node can be read from the last row."""
-    asked, fewer = tell([MOST, 1], Random(3))
+    asked, fewer = tell([MAX_REPLICAS, 1], Random(3))
     lecture = replicas_film([*asked, *fewer]).lecture
     assert lecture is not None
     assert not unreadable(lecture)

@@ -27,7 +27,7 @@ def test_it_blocks_without_the_coordinator() -> None:
     found = protocol.search(two_phase.system(may_stay_down=1), steps=5_000).counterexample
     assert found.violation.name == "all_decide"
     assert found.events[-1].down == ("coordinator",)
-    assert two_phase.in_state(found.replay(), "prepared")
+    assert two_phase.participants_in_state(found.replay(), "prepared")
 
 
 def test_a_prepared_participant_must_not_give_up() -> None:

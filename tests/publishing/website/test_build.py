@@ -14,12 +14,12 @@ import pytest
 from k8sedu.course import glossary, lessons, reference_pages
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.language import Words
-from k8sedu.markup.browser import PATIENCE_MS, chromium
+from k8sedu.markup.browser import PAGE_TIMEOUT_MS, chromium
 from k8sedu.markup.notebook import NotebookError
 from k8sedu.outputs.kinds import PAGE
 from k8sedu.publishing.website import build as site
 from k8sedu.publishing.website import online, outline
-from k8sedu.publishing.website.hosting import NOWHERE
+from k8sedu.publishing.website.hosting import UNKNOWN_HOST
 from k8sedu.publishing.website.outline import Entry
 from k8sedu.web.live import bundle
 
@@ -58,7 +58,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
         course=COURSE,
         jobs=1,
         measured=False,
-        told=lambda done, of: told.append((done, of)),
+        on_progress=lambda done, of: told.append((done, of)),
     )
     patch.undo()
     assert told[-1] == (6, 6)
@@ -112,8 +112,8 @@ def test_only_a_changed_notebook_is_built_again(
         site.build(home, folder, course=course, jobs=1, measured=False)
         return list(run)
 
-    original = site.carry_out
-    monkeypatch.setattr(site, "carry_out", carry_out)
+    original = site.publish_notebook
+    monkeypatch.setattr(site, "publish_notebook", carry_out)
     monkeypatch.setattr(site, "notes_page", lambda _course, _language: "")
     assert built_again() == ["01_one", "02_two", "zh/01_one", "zh/02_two"]
     assert built_again() == []
@@ -163,7 +163,7 @@ def troubles_on_a_telephone(folder: Path) -> list[str]:
     shown = "[...document.querySelectorAll('.k8sedu-film')].every((film) => film.querySelector(':scope > div')?.k8sedu)"
     with chromium() as browser:
         page = browser.new_page(viewport={"width": 390, "height": 844}, is_mobile=True)
-        page.set_default_timeout(PATIENCE_MS)
+        page.set_default_timeout(PAGE_TIMEOUT_MS)
         page.add_init_script("window.Worker = class { postMessage() {} terminate() {} }")
         page.on("pageerror", lambda error: troubles.append(f"{page.url}: {error}"))
         page.on("requestfailed", lambda request: troubles.append(request.url))
@@ -204,7 +204,7 @@ def build_and_visit(tmp_path: Path) -> None:
         tmp_path,
         python=python,
         address=address,
-        told=lambda done, _: finished.append(done),
+        on_progress=lambda done, _: finished.append(done),
     )
     assert finished == [2 * sum(1 for entry in outline.entries() if entry.file)]
 
@@ -283,7 +283,7 @@ def test_all_pages_share_one_python(language: str, place: str) -> None:
         language,
         measured=False,
         python="python.js",
-        host=NOWHERE,
+        host=UNKNOWN_HOST,
     )
     assert [task.around.python for task in tasks if not task.entry.is_lecture] == [place, place]
 
@@ -306,12 +306,14 @@ def test_former_addresses_lead_to_the_new_pages(tmp_path: Path, browser: Any) ->
     with browser.new_page() as page:
         for place in (folder, folder / "zh", folder / "zh" / "slides"):
             page.goto(f"{(place / '34_write_raft.html').as_uri()}#text", wait_until="commit")
-            page.wait_for_url(f"{(place / '04_write_raft.html').as_uri()}#*", timeout=PATIENCE_MS)
+            page.wait_for_url(
+                f"{(place / '04_write_raft.html').as_uri()}#*", timeout=PAGE_TIMEOUT_MS
+            )
 
 
 def test_a_selection_has_no_broken_link(tmp_path: Path) -> None:
     """A link to a lesson that is left out becomes text; the contents list only the selection."""
-    course = outline.selected(["lease", "1"])
+    course = outline.select_entries(["lease", "1"])
     for entry in course:
         for part in ("", "zh"):
             words = "# A\n\n[left out](./02_raft_log.ipynb) [there](./10_lease.ipynb)"
@@ -329,20 +331,22 @@ def test_a_selection_has_no_broken_link(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("words", "following"), [("0-53", "07"), ("core", "07"), ("1-7", "02")])
 def test_the_arrows_follow_the_core_path(words: str, following: str) -> None:
     """A site that has only a part of that path follows the numbers."""
-    around = site.surroundings(outline.selected(["1"])[0], outline.selected([words]), "en", {})
+    around = site.surroundings(
+        outline.select_entries(["1"])[0], outline.select_entries([words]), "en", {}
+    )
     assert re.findall(r'href="(\d+)[^<]*→', around.bottom) == [following]
 
 
 def test_the_core_path_begins_with_the_journey() -> None:
     """A site of the core path has the map, too."""
     assert 'href="00_map.html#shop"' in site.contents(
-        outline.selected(["core"]), "en", is_live=False
+        outline.select_entries(["core"]), "en", is_live=False
     )
 
 
 def test_a_part_selects_its_lessons() -> None:
     """A lesson that is selected twice is built once."""
-    assert outline.selected(["etcd", "10_lease.ipynb"]) == outline.selected(["7-12"])
+    assert outline.select_entries(["etcd", "10_lease.ipynb"]) == outline.select_entries(["7-12"])
 
 
 @pytest.mark.parametrize(
@@ -351,7 +355,7 @@ def test_a_part_selects_its_lessons() -> None:
 def test_an_unknown_lesson_is_an_error(word: str, end: str) -> None:
     """The error suggests a name, or says what a selection looks like."""
     with pytest.raises(LookupError, match=f"no lesson '{word}'.*{end}"):
-        outline.selected([word])
+        outline.select_entries([word])
 
 
 def test_the_real_course_is_the_syllabus() -> None:

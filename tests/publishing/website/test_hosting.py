@@ -4,17 +4,17 @@ import gzip
 import os
 from pathlib import Path
 
-from k8sedu.publishing.website.hosting import Host, compress, described, sitemap
+from k8sedu.publishing.website.hosting import Host, add_meta_tags, compress, sitemap
 
 
 def test_pages_of_a_published_site_have_complete_addresses() -> None:
     """Messengers show a preview picture only if its address is complete."""
     page = "<title>Raft</title>"
-    published = described(page, 'Who "leads"?', "zh/a.html", Host("https://example.org/k8sedu"))
+    published = add_meta_tags(page, 'Who "leads"?', "zh/a.html", Host("https://example.org/k8sedu"))
     assert 'content="Who &quot;leads&quot;?"' in published
     assert 'href="https://example.org/k8sedu/zh/a.html"' in published
     assert 'content="https://example.org/k8sedu/preview.png"' in published
-    assert "preview" not in described(page, "", "a.html", Host("https://example.org", False))
+    assert "preview" not in add_meta_tags(page, "", "a.html", Host("https://example.org", False))
 
 
 def test_the_sitemap_lists_pages() -> None:

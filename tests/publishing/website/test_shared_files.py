@@ -4,24 +4,24 @@ import base64
 import re
 from pathlib import Path
 
-from k8sedu.publishing.website.shared_files import LEAST, apart
-from k8sedu.web.pages.page import players
+from k8sedu.publishing.website.shared_files import MIN_PART_LENGTH, extract_shared_files
+from k8sedu.web.pages.page import render_player_scripts
 
 
 def test_pages_share_large_parts(tmp_path: Path) -> None:
     """The player, a chart, a script, a module and a style have one file each for all pages, and a
     damaged file is written again. Small parts stay in the page.
     """
-    chart = b"<svg>" + b" " * LEAST + b"</svg>"
-    small, large = "<script>1</script>", f"<script>{'2' * LEAST}</script>"
+    chart = b"<svg>" + b" " * MIN_PART_LENGTH + b"</svg>"
+    small, large = "<script>1</script>", f"<script>{'2' * MIN_PART_LENGTH}</script>"
     page = (
-        f"<style>{'a' * LEAST}</style>{small}{large}{players('python.js')}"
-        f'<script type="module">\n{"3" * LEAST}</script>'
+        f"<style>{'a' * MIN_PART_LENGTH}</style>{small}{large}{render_player_scripts('python.js')}"
+        f'<script type="module">\n{"3" * MIN_PART_LENGTH}</script>'
         f'<img src="data:image/svg+xml;base64,{base64.b64encode(chart).decode()}" alt="">'
     )
-    top, paths = apart(page, tmp_path, "a.html")
+    top, paths = extract_shared_files(page, tmp_path, "a.html")
     (tmp_path / paths[0]).write_text("damaged")
-    deep, same = apart(page, tmp_path, "zh/slides/a.html")
+    deep, same = extract_shared_files(page, tmp_path, "zh/slides/a.html")
     assert paths == same == sorted(f"shared/{path.name}" for path in tmp_path.glob("shared/*"))
     assert sorted(path.rpartition(".")[2] for path in paths) == ["css", "js", "js", "js", "svg"]
     assert deep.replace("../../", "") == top

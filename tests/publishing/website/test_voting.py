@@ -10,7 +10,7 @@ from http.client import HTTPConnection, HTTPResponse
 
 import pytest
 
-from k8sedu.publishing.website.voting import MOST_VOTERS, Poll, Voting, VotingError
+from k8sedu.publishing.website.voting import MAX_VOTERS, Poll, Voting, VotingError
 
 
 @pytest.fixture
@@ -176,10 +176,10 @@ def test_a_question_stays_text(voting: Voting) -> None:
 def test_a_full_hall_can_change_votes_but_not_grow() -> None:
     """Above a large maximum, new voters are rejected, but existing ones can change their votes."""
     with Voting(Poll("?", ("a", "b"))) as voting:
-        assert all(voting.vote(str(number), 0) for number in range(MOST_VOTERS))
+        assert all(voting.vote(str(number), 0) for number in range(MAX_VOTERS))
         assert not voting.vote("one more", 0)
         assert voting.vote("7", 1)
-        assert voting.counts() == {"a": MOST_VOTERS - 1, "b": 1}
+        assert voting.counts() == {"a": MAX_VOTERS - 1, "b": 1}
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from support import quizzes
 
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.quiz.model import Variant
 
 
@@ -106,7 +106,7 @@ def test_the_figure_shows_each_pod_in_the_row_of_its_node() -> None:
     for variant in quizzes.drawn("placement")[:20]:
         figure = variant.figure
         for name, node in nodes_of(variant).items():
-            assert in_language(figure.find(f"{name}/0").text, "en") == f"{name}: {node.cpu} cores"
+            assert localize(figure.find(f"{name}/0").text, "en") == f"{name}: {node.cpu} cores"
             for priority, cpu, pod in node.pods:
                 first, second = (figure.find(f"pod/{pod}/{line}") for line in (0, 1))
                 assert first.text.en.startswith(f"{pod}: {cpu} core")

@@ -5,7 +5,7 @@ from fractions import Fraction
 
 from support import quizzes
 
-from k8sedu.language import in_language
+from k8sedu.language import localize
 from k8sedu.quiz.model import Variant
 
 
@@ -70,7 +70,7 @@ def test_the_figure_shows_each_pod_inside_its_node() -> None:
     for variant in quizzes.drawn("services")[:20]:
         figure = variant.figure
         for name, (state, ip, labels) in pods_of(variant).items():
-            lines = [in_language(figure.find(f"{name}/{line}").text, "en") for line in range(3)]
+            lines = [localize(figure.find(f"{name}/{line}").text, "en") for line in range(3)]
             assert lines == [f"{name}, {state}", ip, labels]
             pod, node = figure.find(name), figure.find(f"n{ip.split('.')[2]}")
             assert node.x < pod.x < pod.x + pod.w < node.x + node.w

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.counterexamples.schedule_trace import STEP_US, retell
+from k8sedu.raft.counterexamples.schedule_trace import STEP_US, record_schedule
 from k8sedu.raft.counterexamples.search import find_violation
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.frames import NODE_FIELDS
@@ -26,7 +26,7 @@ ELECTION = """
 @pytest.fixture(scope="module")
 def trace():
     """Return a trace with an election, a request and a crash."""
-    return retell(ELECTION)
+    return record_schedule(ELECTION)
 
 
 def test_frames_have_the_fields_of_every_raft_trace(trace):
@@ -111,7 +111,7 @@ def test_what_did_not_change_is_shared(trace):
 
 def test_same_story_same_digest(trace, tmp_path):
     """A schedule that is replayed twice, or saved and loaded, gives the same trace."""
-    assert retell(ELECTION) == trace
+    assert record_schedule(ELECTION) == trace
     trace.save(tmp_path / "story.jsonl")
     assert type(trace).load(tmp_path / "story.jsonl") == trace
 
@@ -121,7 +121,7 @@ def test_story_ends_with_the_violation():
     it.
     """
     schedule = "timeout n1\ntimeout n2\ntimeout n3"
-    trace = retell(
+    trace = record_schedule(
         schedule,
         lambda: Group(3, rules=Rules.without("majority_size"), invariants=PROMISES),
         seed=5,
@@ -143,7 +143,7 @@ def test_schedule_in_the_trace_tells_the_trace_again():
     """A counterexample contains its schedule, which is sufficient to replay it."""
     trace = find_violation(Rules.without("one_vote_per_term"))
     rules = Rules.without("one_vote_per_term")
-    again = retell(
+    again = record_schedule(
         "\n".join(trace.parameters.schedule), lambda: Group(3, rules=rules, invariants=PROMISES)
     )
     assert again[-1].detail.message == trace[-1].detail.message
@@ -151,7 +151,7 @@ def test_schedule_in_the_trace_tells_the_trace_again():
 
 def test_a_timer_counts_down_to_the_timeout_that_happens():
     """An action that is not possible takes no time, so it does not delay the countdown."""
-    trace = retell("heartbeat n1\ntimeout n1\nrestart n3\ntimeout n2")
+    trace = record_schedule("heartbeat n1\ntimeout n1\nrestart n3\ntimeout n2")
     due = {name: node.timer_due_us for name, node in trace[0].frame.nodes.items()}
     assert due == {"n1": STEP_US, "n2": 2 * STEP_US, "n3": None}
     assert [step.time_us for step in trace.where("election_timeout")] == [STEP_US, 2 * STEP_US]

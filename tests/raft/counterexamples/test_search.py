@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from k8sedu.raft.algorithm.rules import ALL_RULES, RULES, Rules
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.counterexamples.search import Search, SearchError, explain, find_violation
 from k8sedu.raft.drivers.group import CONFIG, Group
 from k8sedu.raft.drivers.schedule import Action
@@ -19,7 +19,7 @@ from k8sedu.raft.safety.invariants import INVARIANTS, PROMISES, UnknownInvariant
 from k8sedu.raft.views.election.events import events
 from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.moment import Past
-from k8sedu.raft.views.narration.missing_rules import WITHOUT, matters
+from k8sedu.raft.views.narration.missing_rules import BEHAVIOR_WITHOUT_RULE, explain_missing_rule
 
 SAFETY = [name for name, rule in RULES.items() if rule.guards == "safety"]
 PROGRESS = [name for name, rule in RULES.items() if rule.guards == "progress"]
@@ -93,7 +93,8 @@ def test_both_films_show_what_the_missing_rule_changes(counterexample):
     decisive = [
         found
         for event in shown
-        if (found := matters(event.steps, event.before, event.last.frame, past)) is not None
+        if (found := explain_missing_rule(event.steps, event.before, event.last.frame, past))
+        is not None
     ]
     assert decisive
     whole = film(trace)
@@ -102,8 +103,8 @@ def test_both_films_show_what_the_missing_rule_changes(counterexample):
             [getattr(frame.scene.caption, language) for frame in document.frames]
             for document in (whole, whole.lecture)
         )
-        assert getattr(WITHOUT[rule], language) in long[0]
-        assert getattr(WITHOUT[rule], language) in short[0]
+        assert getattr(BEHAVIOR_WITHOUT_RULE[rule], language) in long[0]
+        assert getattr(BEHAVIOR_WITHOUT_RULE[rule], language) in short[0]
         assert {getattr(found.caption, language) for found in decisive} <= set(long)
         assert any(getattr(found.short, language) in short for found in decisive)
         assert getattr(RULES[rule].says, language) in long[-1]
@@ -286,7 +287,7 @@ def test_story_is_told_from_the_schedule_alone():
     """The trace contains only the replayed schedule."""
     rules = Rules.without("majority_size")
     trace = found("majority_size")
-    again = retell(
+    again = record_schedule(
         map(Action.parse, trace.parameters.schedule),
         lambda: Group(3, rules=rules, invariants=PROMISES),
     )

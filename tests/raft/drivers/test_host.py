@@ -6,12 +6,12 @@ from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Snapshot
 from k8sedu.raft.algorithm.ready import Read, Ready
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.drivers.host import Answer, Host, disk_with
+from k8sedu.raft.drivers.host import Answer, Host, make_disk
 
 
 def single(**off):
     """Return a group of one server, which is its leader."""
-    host = Host("n1", disk_with(Snapshot(0, 0, ("n1",))), config=Config(), rules=Rules(tuple(off)))
+    host = Host("n1", make_disk(Snapshot(0, 0, ("n1",))), config=Config(), rules=Rules(tuple(off)))
     host.carry_out(host.node.campaign())
     return host
 
@@ -61,6 +61,6 @@ def test_disk_told_by_terms():
     """A log is created from the terms of its entries; the server's term is at least that of the
     last one.
     """
-    disk = disk_with(Snapshot(0, 0, ("n1",)), (1, 1, 4), term=9)
+    disk = make_disk(Snapshot(0, 0, ("n1",)), (1, 1, 4), term=9)
     assert ([entry.term for entry in disk.entries], disk.hard_state.term) == ([1, 1, 4], 9)
-    assert disk_with(Snapshot(0, 0, ("n1",)), (1, 1, 4), term=2).hard_state.term == 4
+    assert make_disk(Snapshot(0, 0, ("n1",)), (1, 1, 4), term=2).hard_state.term == 4

@@ -9,8 +9,8 @@ from k8sedu.raft.drivers.schedule import (
     NODE_ACTIONS,
     Action,
     ActionError,
+    parse_message_name,
     parse_schedule,
-    pick,
 )
 
 LINES = [
@@ -73,4 +73,4 @@ def test_comments_are_not_positions():
 def test_wrong_message_names_are_refused(text):
     """A message must be named by type, sender and receiver."""
     with pytest.raises(ActionError, match="expected a form such as"):
-        pick(text)
+        parse_message_name(text)

@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.counterexamples.search import Search, find_violation
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.drivers.schedule import Action
@@ -91,7 +91,7 @@ def test_healthy_trace_is_not_blamed(number):
     changes.
     """
     plan, group = Search(seed=5, steps=80).play(number)
-    assert check(retell(group.actions, plan.group)) == []
+    assert check(record_schedule(group.actions, plan.group)) == []
 
 
 def test_log_cut_between_two_frames_is_seen():
@@ -99,11 +99,11 @@ def test_log_cut_between_two_frames_is_seen():
     group = Group(1)
     group.elect("n1")
     actions = [Action.parse(line) for line in ("timeout n1", "propose n1 x=1", "propose n1 x=2")]
-    steps = list(retell(actions, lambda: Group(1)))
+    steps = list(record_schedule(actions, lambda: Group(1)))
     node = steps[-1].frame.nodes.n1
     bent = node.evolve(log=(*node.log[:-1], Entry(1, 3, data="x=9")))
     frame = steps[-1].frame.evolve(nodes=steps[-1].frame.nodes.evolve(n1=bent))
-    trace = retell(actions, lambda: Group(1))
+    trace = record_schedule(actions, lambda: Group(1))
     broken = type(trace)(
         "raft", 0, trace.parameters, (*steps, steps[-1]._replace(index=len(steps), frame=frame))
     )

@@ -11,7 +11,7 @@ import pytest
 from k8sedu.raft import Rules, sim
 from k8sedu.raft.algorithm.rules import RULES
 from k8sedu.raft.safety.checker import Checker
-from k8sedu.raft.safety.history import Seen, Server
+from k8sedu.raft.safety.history import ObservedState, Server
 from k8sedu.raft.safety.invariants import INVARIANTS, Violation
 from k8sedu.sim.network import Network
 
@@ -43,7 +43,7 @@ class Naive(Checker):
         if before is None:
             self.adopt(server)
             return None
-        return self._check_change(server, before, Seen.of(server))
+        return self._check_change(server, before, ObservedState.of(server))
 
 
 def first_violations(

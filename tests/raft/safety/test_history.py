@@ -8,7 +8,13 @@ from hypothesis import strategies as st
 from k8sedu.raft.algorithm.log import Log
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.drivers.group import Group
-from k8sedu.raft.safety.history import Change, Elected, History, Seen, with_previous
+from k8sedu.raft.safety.history import (
+    Change,
+    Elected,
+    History,
+    ObservedState,
+    pair_with_previous_terms,
+)
 
 
 def test_only_news_is_compared():
@@ -16,7 +22,7 @@ def test_only_news_is_compared():
     group = Group(1)
     group.elect("n1")
     node = group.nodes["n1"]
-    before = Seen.of(node)
+    before = ObservedState.of(node)
     node.propose("x=4")
     change = Change.between(before, node)
     assert (
@@ -31,7 +37,7 @@ def test_a_cut_log_is_read_again():
     """After entries were removed, all following ones count as new."""
     group = Group(1, logs={"n1": (1, 1, 1)})
     node = group.nodes["n1"]
-    before = Seen.of(node)
+    before = ObservedState.of(node)
     node.log.append([Entry(2, 2)])
     assert [entry.term for entry in Change.between(before, node).new_entries] == [1, 2]
 
@@ -42,9 +48,9 @@ def test_first_leader_of_a_term_is_remembered():
     """
     history, group = History(), Group(2)
     for node in group.nodes.values():
-        before = Seen.of(node)
+        before = ObservedState.of(node)
         node.role, node.term = "leader", 1
-        history.record(Change.between(before, node), Seen.of(node))
+        history.record(Change.between(before, node), ObservedState.of(node))
     assert history.elected[1].name == "n1"
 
 
@@ -61,5 +67,5 @@ def test_predecessors_agree_with_rewriting(terms, snapshot_index, skipped):
     entries = [Entry(term, snapshot_index + 1 + position) for position, term in enumerate(terms)]
     log = Log(entries, snapshot_index=snapshot_index, snapshot_term=min(snapshot_index, 1))
     whole = [min(snapshot_index, 1), *terms]
-    pairs = with_previous(log, log.entries[skipped:])
+    pairs = pair_with_previous_terms(log, log.entries[skipped:])
     assert [previous for _, previous in pairs] == whole[skipped : skipped + len(pairs)]

@@ -7,7 +7,7 @@ import pytest
 from k8sedu import raft
 from k8sedu.language import Words
 from k8sedu.raft.faults import FAULTS
-from k8sedu.raft.faults.orders import change_to
+from k8sedu.raft.faults.orders import plan_membership_change
 from k8sedu.sim.faults import (
     align_timers,
     block,
@@ -208,8 +208,10 @@ def test_change_goes_through_a_joint_configuration() -> None:
 
 def test_change_to_is_minimal() -> None:
     """Only the necessary servers are added and removed; an old voter can become a learner."""
-    assert str(change_to(("n1", "n2"), ("n1", "n2"), (), ("n1", "n2"))) == "leave joint"
-    assert str(change_to(("n1", "n2"), ("n1",), ("n2",), ("n1", "n2"))) == "learner n2"
+    assert (
+        str(plan_membership_change(("n1", "n2"), ("n1", "n2"), (), ("n1", "n2"))) == "leave joint"
+    )
+    assert str(plan_membership_change(("n1", "n2"), ("n1",), ("n2",), ("n1", "n2"))) == "learner n2"
 
 
 def test_snapshot_shortens_the_log_and_saves_a_lagging_server() -> None:

@@ -9,10 +9,10 @@ from hypothesis import strategies as st
 from support import raft_states
 
 from k8sedu import raft
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.raft.papers.figures import FIGURE_8
-from k8sedu.raft.situations.given import Given, ImpossibleLogsError, checked
-from k8sedu.raft.situations.sheet import written
+from k8sedu.raft.situations.given import GivenServer, ImpossibleLogsError, check_and_fill_terms
+from k8sedu.raft.situations.sheet import format_server
 from k8sedu.sim.scenario import parse
 
 
@@ -48,7 +48,7 @@ def test_the_reason_is_named(text, reason):
     """Each kind of impossible state gets its own sentence, in both languages."""
     with pytest.raises(ImpossibleLogsError, match=reason) as english:
         raft.Situation(text)
-    with speaking("zh"), pytest.raises(ImpossibleLogsError, match="这些日志不可能出现"):
+    with using_language("zh"), pytest.raises(ImpossibleLogsError, match="这些日志不可能出现"):
         raft.Situation(text)
     assert pickle.loads(pickle.dumps(english.value)).reason == english.value.reason
 
@@ -74,8 +74,8 @@ def test_every_way_to_give_logs_checks_them(start):
 
 def test_a_missing_rule_makes_more_logs_possible():
     """Without a rule, the logs that its absence causes are accepted."""
-    servers = [Given("a", (1, 2)), Given("b", (1, 3)), Given("c", (1, 4))]
-    assert checked(servers, rules=raft.Rules.without("election_restriction"))
+    servers = [GivenServer("a", (1, 2)), GivenServer("b", (1, 3)), GivenServer("c", (1, 4))]
+    assert check_and_fill_terms(servers, rules=raft.Rules.without("election_restriction"))
 
 
 @pytest.mark.parametrize("panel", FIGURE_8)
@@ -89,8 +89,10 @@ def test_no_state_of_the_model_is_refused():
     """Every state of random runs passes: whole, without terms, and as logs alone."""
     states = {state for seed in range(40) for state in raft_states.reached(seed)}
     for state in states:
-        checked(state)
-        checked([Given(server.name, server.log, None, server.commit_index) for server in state])
+        check_and_fill_terms(state)
+        check_and_fill_terms(
+            [GivenServer(server.name, server.log, None, server.commit_index) for server in state]
+        )
     assert sum(len({server.log[-1:] for server in state}) > 2 for state in states) > 100
 
 
@@ -104,7 +106,7 @@ def test_small_logs_pass_exactly_if_a_search_reaches_them():
     )
     for state in combinations_with_replacement(logs, 3):
         try:
-            checked([Given(str(name), log, 3) for name, log in enumerate(state)])
+            check_and_fill_terms([GivenServer(str(name), log, 3) for name, log in enumerate(state)])
         except ImpossibleLogsError:
             assert state not in reachable
         else:
@@ -116,7 +118,7 @@ def test_small_logs_pass_exactly_if_a_search_reaches_them():
 def test_raft_is_never_blamed(servers, seed, has_terms):
     """From a state that passes, no run violates an invariant, with or without given terms."""
     if has_terms:
-        start = {"situation": raft.Situation({each.name: written(each) for each in servers})}
+        start = {"situation": raft.Situation({each.name: format_server(each) for each in servers})}
         names = [server.name for server in servers]
     else:
         names = [f"n{number}" for number in range(1, len(servers) + 1)]

@@ -6,7 +6,7 @@ from support import raft_states
 from k8sedu import raft
 from k8sedu.raft.papers.figures import FIGURE_8
 from k8sedu.raft.situations import outlook
-from k8sedu.raft.situations.given import holds, recency
+from k8sedu.raft.situations.given import log_contains, recency
 
 REPAIRED = raft.Situation("a: 1 2 2 4; b: 1 2 5; c: 1 2 5; d: 1 3; e: 1")
 
@@ -56,7 +56,7 @@ def test_the_model_casts_the_predicted_votes(servers):
     """A candidate of a new term gets exactly the votes of its ballot."""
     logs = {server.name: server.log for server in servers}
     for server in servers:
-        ballot = outlook.ballot(server, servers)
+        ballot = outlook.predict_ballot(server, servers)
         group = raft.Group(tuple(logs), logs=logs, terms=dict.fromkeys(logs, 20))
         group.do(f"timeout {server.name}")
         group.deliver_all(only=[s.name for s in servers if s is server or not s.is_down])
@@ -80,10 +80,10 @@ def test_fates_agree_with_a_search_of_the_next_terms(servers):
         for log in logs
         if 2 * sum(recency(other) <= recency(log) for other in logs) > len(logs)
     }
-    for fate in outlook.fates(servers):
+    for fate in outlook.predict_fates(servers):
         entry = next(each.log for each in servers if each.name in fate.holders)[: fate.index]
         expected = {"committed": {True}, "safe": {True}, "open": {True, False}, "doomed": {False}}
-        assert {holds(log, entry) for log in leaders} == expected[fate.status]
+        assert {log_contains(log, entry) for log in leaders} == expected[fate.status]
 
 
 def test_fates_come_true_in_runs_of_the_model():
@@ -95,9 +95,9 @@ def test_fates_come_true_in_runs_of_the_model():
             later = {
                 s.log for state in states[number:] for s in state if s.is_leader and s.term > term
             }
-            for fate in outlook.fates(now):
+            for fate in outlook.predict_fates(now):
                 holders = [server for server in now if server.name in fate.holders]
-                kept = {holds(log, holders[0].log[: fate.index]) for log in later}
+                kept = {log_contains(log, holders[0].log[: fate.index]) for log in later}
                 assert fate.status == "open" or kept <= {fate.status != "doomed"}, seed
                 is_known = any(server.commit_index >= fate.index for server in holders)
                 assert fate.status == "committed" or not is_known, seed

@@ -7,43 +7,43 @@ from support import raft_states
 
 from k8sedu import K8sEduError, raft
 from k8sedu.raft.papers.figures import FIGURE_7
-from k8sedu.raft.situations.given import Given
-from k8sedu.raft.situations.sheet import SheetError, read, written
+from k8sedu.raft.situations.given import GivenServer
+from k8sedu.raft.situations.sheet import SheetError, format_server, read
 
 
 @pytest.mark.parametrize(
     ("line", "server"),
     [
-        ("S1: 1 1 2", Given("S1", (1, 1, 2))),
-        ("S1 = [1,1,2]  # a comment", Given("S1", (1, 1, 2))),
-        ("S1\t1\t1\t2", Given("S1", (1, 1, 2))),
-        ("- S₁: (1, 1, 2).", Given("S1", (1, 1, 2))),
-        ("| S1 | 1 | 2 | - | - |", Given("S1", (1, 2))),
-        ("(a) [1][1][2]", Given("a", (1, 1, 2))),
-        ("Server 2: t1 T2", Given("Server 2", (1, 2))),
-        ("Node B: 1; 2", Given("Node B", (1, 2))),
-        ("Server 1 | 2 | 3", Given("Server 1", (2, 3))),
-        ("Node: 1 2", Given("Node", (1, 2))),
-        ("| S1 | | 1 | 2 | | |", Given("S1", (1, 2))),
-        ("3: 1 1", Given("3", (1, 1))),
-        ("甲：【１，１、２】（任期３，已宕机）", Given("甲", (1, 1, 2), 3, is_down=True)),
-        ("节点1：1 2；领导者，提交索引为 1", Given("节点1", (1, 2), None, 1, is_leader=True)),
-        ("S1 (leader, term 3): 1 2", Given("S1", (1, 2), 3, is_leader=True)),
-        ("S1: currentTerm=3 commitIndex=1 log=[1, 2]", Given("S1", (1, 2), 3, 1)),
-        ("Leader: 1 2", Given("Leader", (1, 2), is_leader=True)),
-        ("follower1: 1 2", Given("follower1", (1, 2))),
-        ("S1:", Given("S1")),
-        ("S1: (empty) crashed", Given("S1", is_down=True)),
-        ("a 1:x=3 2 2:y <- 1", Given("a", (1, 2, 2), commands=("x=3", "", "y←1"))),
-        ("a: 1(add) 2 (x+=1)", Given("a", (1, 2), commands=("add", "x+=1"))),
-        ("a: [(1, x=3), (2, jmp)]", Given("a", (1, 2), commands=("x=3", "jmp"))),
-        ("a: 1:leader=b 1:down", Given("a", (1, 1), commands=("leader=b", "down"))),
+        ("S1: 1 1 2", GivenServer("S1", (1, 1, 2))),
+        ("S1 = [1,1,2]  # a comment", GivenServer("S1", (1, 1, 2))),
+        ("S1\t1\t1\t2", GivenServer("S1", (1, 1, 2))),
+        ("- S₁: (1, 1, 2).", GivenServer("S1", (1, 1, 2))),
+        ("| S1 | 1 | 2 | - | - |", GivenServer("S1", (1, 2))),
+        ("(a) [1][1][2]", GivenServer("a", (1, 1, 2))),
+        ("Server 2: t1 T2", GivenServer("Server 2", (1, 2))),
+        ("Node B: 1; 2", GivenServer("Node B", (1, 2))),
+        ("Server 1 | 2 | 3", GivenServer("Server 1", (2, 3))),
+        ("Node: 1 2", GivenServer("Node", (1, 2))),
+        ("| S1 | | 1 | 2 | | |", GivenServer("S1", (1, 2))),
+        ("3: 1 1", GivenServer("3", (1, 1))),
+        ("甲：【１，１、２】（任期３，已宕机）", GivenServer("甲", (1, 1, 2), 3, is_down=True)),
+        ("节点1：1 2；领导者，提交索引为 1", GivenServer("节点1", (1, 2), None, 1, is_leader=True)),
+        ("S1 (leader, term 3): 1 2", GivenServer("S1", (1, 2), 3, is_leader=True)),
+        ("S1: currentTerm=3 commitIndex=1 log=[1, 2]", GivenServer("S1", (1, 2), 3, 1)),
+        ("Leader: 1 2", GivenServer("Leader", (1, 2), is_leader=True)),
+        ("follower1: 1 2", GivenServer("follower1", (1, 2))),
+        ("S1:", GivenServer("S1")),
+        ("S1: (empty) crashed", GivenServer("S1", is_down=True)),
+        ("a 1:x=3 2 2:y <- 1", GivenServer("a", (1, 2, 2), commands=("x=3", "", "y←1"))),
+        ("a: 1(add) 2 (x+=1)", GivenServer("a", (1, 2), commands=("add", "x+=1"))),
+        ("a: [(1, x=3), (2, jmp)]", GivenServer("a", (1, 2), commands=("x=3", "jmp"))),
+        ("a: 1:leader=b 1:down", GivenServer("a", (1, 1), commands=("leader=b", "down"))),
     ],
 )
 def test_a_line_is_read_as_typed(line, server):
     """Punctuation, order and language do not matter, and the standard form means the same."""
     assert read(line).servers == (server,)
-    assert read(f"{server.name}: {written(server)}").servers == (server,)
+    assert read(f"{server.name}: {format_server(server)}").servers == (server,)
 
 
 @pytest.mark.parametrize(
@@ -58,7 +58,7 @@ def test_a_line_is_read_as_typed(line, server):
 def test_facts_about_the_group(facts):
     """A term is for all, a commit index for the leader, wherever these lines stand."""
     expected = ["1, term 3, commit 1, leader", "1, term 3, crashed", "1, term 3, crashed"]
-    assert list(map(written, read(f"{facts}\na: 1\nb: 1\nc: 1").servers)) == expected
+    assert list(map(format_server, read(f"{facts}\na: 1\nb: 1\nc: 1").servers)) == expected
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_facts_about_the_group(facts):
 def test_the_header_of_a_table_is_not_a_server(header):
     """One more server would change every majority."""
     servers = read(f"{header}\n| a | 1 | 2 |\n| b | 1 | |").servers
-    assert servers == (Given("a", (1, 2)), Given("b", (1,)))
+    assert servers == (GivenServer("a", (1, 2)), GivenServer("b", (1,)))
 
 
 def test_figure_7_with_its_labels():

@@ -5,9 +5,9 @@ from k8sedu.raft.frames import message_frame
 from k8sedu.raft.sim import simulate
 from k8sedu.raft.views.election.events import events
 from k8sedu.raft.views.moment import (
-    NOBODY,
+    UNKNOWN_SERVER,
     Moment,
-    ballot,
+    describe_vote_count,
     hint,
     leader_of,
     log_position,
@@ -48,12 +48,14 @@ def test_an_event_finds_the_message_that_caused_it() -> None:
 
 
 def test_a_moment_without_frames_is_quiet() -> None:
-    """Without frames, unknown servers are `NOBODY`, and unknown messages are None."""
+    """Without frames, unknown servers are `UNKNOWN_SERVER`, and unknown messages are None."""
     moment = Moment.of(Step(0, 0, "grant_vote", "n1", Frozen(to="n2"), None), None, None)
-    assert (moment.node, moment.message, leader_of(moment.after)) == (NOBODY, None, None)
+    assert (moment.node, moment.message, leader_of(moment.after)) == (UNKNOWN_SERVER, None, None)
 
 
 def test_a_joint_ballot_counts_both_groups() -> None:
     """During a joint configuration, the caption contains the votes of both groups."""
-    node = NOBODY.evolve(voters=("n1", "n4"), outgoing=("n1", "n2", "n3"))
-    assert ballot(node, frozenset({"n1", "n2"})).en == "1 of 2 new and 2 of 3 old voters"
+    node = UNKNOWN_SERVER.evolve(voters=("n1", "n4"), outgoing=("n1", "n2", "n3"))
+    assert (
+        describe_vote_count(node, frozenset({"n1", "n2"})).en == "1 of 2 new and 2 of 3 old voters"
+    )

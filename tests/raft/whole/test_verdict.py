@@ -9,7 +9,7 @@ from IPython import display
 
 from k8sedu import protocol, raft
 from k8sedu.course.reference_raft import Server
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.protocol import CodeError, Node
 from k8sedu.protocol.rules import wording
 from k8sedu.raft.whole.reasons import REASONS
@@ -89,7 +89,7 @@ def test_a_verdict_speaks_both_languages_and_can_be_played() -> None:
     verdict = raft.check_server(Forgetful, "persistence", steps=5_000)
     assert "crashes" in str(verdict)
     assert "The vote must be durable" in str(verdict)
-    with speaking("zh"):
+    with using_language("zh"):
         assert "投票必须持久化" in str(verdict)
     last = verdict.play().film.frames[-1].scene.caption
     assert "voted for" in last.en

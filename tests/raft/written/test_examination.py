@@ -7,7 +7,7 @@ from raft.written.handlers import APPEND, STALE, VOTE, changed, defined
 
 from k8sedu import raft
 from k8sedu.host import endless_loops
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.raft.views.election.film import film
 from k8sedu.raft.written.examination import examine
 from k8sedu.raft.written.server import Entry
@@ -202,8 +202,8 @@ def test_verdict_shows_a_film_or_a_sentence():
 )
 def test_no_loop_hangs(loop, monkeypatch):
     """Python reports no line for the first loop, and counting cannot end the other two."""
-    monkeypatch.setattr(endless_loops, "MOST_S", 0.3)
-    monkeypatch.setattr(endless_loops, "MOST_LOOKS", 2)
+    monkeypatch.setattr(endless_loops, "MAX_RUN_S", 0.3)
+    monkeypatch.setattr(endless_loops, "MAX_STALLED_CHECKS", 2)
     found = examine(**defined(f"def on_request_vote(server, request):\n    {loop}"))
     assert "does not finish" in found.mistake.en
 
@@ -226,5 +226,5 @@ def test_a_harmless_looking_mistake_fails_with_every_seed():
     assert "old term" in first.mistake.en
     assert first.call.rows[:2] == (("reply", "True", "False"), ("voted_for", "'n1'", "None"))
     assert "Figure 2’s" in raft.views.verdict(first)._repr_html_()
-    with speaking("zh"):
+    with using_language("zh"):
         assert "图 2 的" in repr(raft.views.verdict(first))

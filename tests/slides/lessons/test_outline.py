@@ -11,9 +11,9 @@ from k8sedu.course import source
 from k8sedu.course.steps.markup import parts
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.markup.prose import heading_of
-from k8sedu.slides.handout import without_answers
+from k8sedu.slides.handout import make_handout_deck
 from k8sedu.slides.lessons.key_sentences import split_at_lists, width_of
-from k8sedu.slides.lessons.outline import LINE, lecture_of
+from k8sedu.slides.lessons.outline import LETTERS_PER_LINE, lecture_of
 from k8sedu.slides.structure import deck_of
 
 PICTURE = {"output_type": "display_data", "data": {"image/png": "AA=="}}
@@ -35,7 +35,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
     """Slides have few words and no setup code, and the notes have all prose. A question has its
     choices and a hidden answer, and a task ends with its finding.
     """
-    lesson = source.of(name)
+    lesson = source.read_lesson_source(name)
     sections = [each for each in lesson.sections if "skip" not in each.options]
     written = [
         Cell(each.id, "markdown", lesson.text(each, language))
@@ -52,7 +52,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
         if cell.says("slide"):
             assert heading_of(cell.source)[1], cell.id
         if 'class="cue' in cell.source and not cell.id.startswith("keep"):
-            assert width_of(cell.source) <= 6 * LINE, cell.id
+            assert width_of(cell.source) <= 6 * LETTERS_PER_LINE, cell.id
             assert cell.source.count("**") % 2 == 0, cell.id
     for section in (each for each in sections if each.texts):
         text = lesson.text(section, language)
@@ -75,7 +75,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
 
 def test_a_formula_keeps_its_introduction_and_its_picture() -> None:
     """All three share a slide, and the next question repeats none of them."""
-    lesson = source.of("pod")
+    lesson = source.read_lesson_source("pod")
     text = "## Sets\n\nA **quorum** is a set.\n\nTwo meet if:\n\n$$R + W > N$$\n\n![Sets](a.svg)"
     question = {"metadata": {"part": {"kind": "question", "text": "**How many?**\n\n= 3"}}}
     written = (Cell("a", "markdown", "# A"), Cell("b", "markdown", text), Cell("c", "code", ""))
@@ -88,7 +88,7 @@ def test_a_formula_keeps_its_introduction_and_its_picture() -> None:
 
 def test_a_question_shows_the_picture_that_it_names() -> None:
     """`picture=ID` replaces the picture just before the question."""
-    lesson = source.of("pod")
+    lesson = source.read_lesson_source("pod")
     question = lesson.step("shared")
     written = (Cell(question.picture, "code", ""), Cell(question.id, "code", ""))
     chosen = {**PICTURE, "data": {"image/png": "AQ=="}}
@@ -104,7 +104,7 @@ def slides_of(*texts: str, **outputs: list[Any]) -> list[list[Cell]]:
         Cell(text, "code", "") if text in outputs else Cell(f"t{number}", "markdown", text)
         for number, text in enumerate(("# A", *texts))
     ]
-    lesson = source.of("pod")
+    lesson = source.read_lesson_source("pod")
     slides: list[list[Cell]] = []
     for cell in lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, "en").cells:
         slides += [[]] * cell.says("slide")
@@ -123,14 +123,14 @@ def test_a_list_stays_whole(gap: str, marker: str, more: int) -> None:
     first, second = ("".join(cell.source for cell in slide) for slide in slides_of(text))
     assert re.search(r"(?s)three roles:.*follower.*candidate.*leader\s+leads", first)
     assert first.count(f"\n{marker} A") == 3
-    assert width_of(first) < 7 * LINE
+    assert width_of(first) < 7 * LETTERS_PER_LINE
     assert "**term**" in second
 
 
 @pytest.mark.parametrize("language", source.LANGUAGES)
 def test_no_lesson_shows_a_part_of_a_list(language: str) -> None:
     """One slide has the beginning of every item."""
-    for lesson in map(source.of, source.names()):
+    for lesson in map(source.read_lesson_source, source.names()):
         for section in (each for each in lesson.sections if each.kind == "text"):
             text = lesson.text(section, language)
             for _, items in split_at_lists(text)[:-1]:
@@ -149,7 +149,7 @@ def test_a_text_borrows_no_picture() -> None:
 
 def test_the_picture_of_an_answer_stays_an_answer() -> None:
     """A later text that names it must not bring it into the handout."""
-    lesson = source.of("pod")
+    lesson = source.read_lesson_source("pod")
     text = next(each for each in lesson.sections if each.kind == "text" and each.picture)
     question, answer = (
         {"metadata": {"part": {"kind": kind, "text": "**How many?**\n\n= 3"}}}
@@ -171,7 +171,7 @@ def test_an_answer_announces_its_list_once() -> None:
 
 def test_a_task_has_its_picture_in_the_handout() -> None:
     """The picture before the solution replaces the demonstration."""
-    lesson = source.of("pod")
+    lesson = source.read_lesson_source("pod")
     task, solution = (
         {"metadata": {"part": {"kind": kind, "text": "**Stop it.**"}}}
         for kind in ("task", "solution")
@@ -180,7 +180,7 @@ def test_a_task_has_its_picture_in_the_handout() -> None:
     deck = deck_of(
         lecture_of(Notebook(lesson.path, (Cell("a", "code", ""),)), outputs, lesson, "en")
     )
-    for version, data in ((deck, "AQ=="), (without_answers(deck), "AA==")):
+    for version, data in ((deck, "AQ=="), (make_handout_deck(deck), "AA==")):
         (picture,) = (block for block in version.slides[-1].blocks if block.kind == "picture")
         assert data in picture.html
 

@@ -4,7 +4,7 @@ import pandas as pd
 
 from k8sedu import etcd
 from k8sedu.course import sketch
-from k8sedu.language import in_language, speaking
+from k8sedu.language import localize, using_language
 from k8sedu.slides.lessons.pictures import _drop_repeats, _end_at_answer, write_table
 from k8sedu.stage import Circle, Frame
 from k8sedu.stage.animation.lecture import lecture, picture
@@ -15,7 +15,7 @@ def test_the_last_slide_shows_the_answer() -> None:
     puts = "; ".join(f"put {key} 1" for key in "abcdeab")
     run = etcd.run_commands(f"{puts}; compaction 8; put z 1")
     player = sketch.open_at(run.play("trees"), run.where("pages_compact")[0].time_us)
-    assert "compact" in in_language(_end_at_answer(player.film).frames[-1].scene.caption, "en")
+    assert "compact" in localize(_end_at_answer(player.film).frames[-1].scene.caption, "en")
 
 
 def test_a_lesson_captions_its_last_slide() -> None:
@@ -39,7 +39,7 @@ def test_a_table_has_one_row_of_headings() -> None:
 def test_a_table_has_headings_in_the_language_of_its_deck() -> None:
     """Known headings are translated, and the data is not."""
     table = pd.DataFrame({"run": ["leader"], "term": [7], "n1": [2]}).set_index("run")
-    with speaking("zh"):
+    with using_language("zh"):
         html = write_table(table)
     assert all(f"<th>{label}<" in html for label in ("运行", "任期", "n1", "leader"))
 

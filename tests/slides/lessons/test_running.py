@@ -8,7 +8,7 @@ import pytest
 from support.documents import pdf_texts
 
 from k8sedu.markup.prose import plain
-from k8sedu.slides.build import Order, build_series, inspect
+from k8sedu.slides.build import DeckOptions, build_series, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import deck_of
@@ -75,7 +75,7 @@ def test_own_sources_make_one_lecture(tmp_path: Path) -> None:
     paths = [tmp_path / "quorum.md", tmp_path / "end.md"]
     paths[0].write_text(OWN, "utf-8")
     paths[1].write_text("<!-- text title -->\n# The end\n", "utf-8")
-    deck = build_series(paths, Order(html=tmp_path / "deck.html", measured=False))
+    deck = build_series(paths, DeckOptions(html=tmp_path / "deck.html", measured=False))
     assert deck.remarks == ()
     assert len({slide.cell for slide in deck.slides}) == len(deck.slides)
     html = "".join(block.html for slide in deck.slides for block in slide.blocks)
@@ -99,7 +99,7 @@ def test_a_handout_has_only_the_questions(browser: Any, tmp_path: Path) -> None:
     (tmp_path / "quorum.md").write_text(OWN, "utf-8")
     deck = deck_of(run_for_deck(tmp_path / "quorum.md"))
     files = tmp_path / "talk.pdf", tmp_path / "handout.pdf"
-    order = Order(html=tmp_path / "deck.html", pdf=files[0], handout=files[1])
+    order = DeckOptions(html=tmp_path / "deck.html", pdf=files[0], handout=files[1])
     inspect(deck, html_of(deck), order, browser)
     talk, handout = (" ".join(" ".join(pdf_texts(file)).split()) for file in files)
     for question in ("How large is a quorum?", "tolerate 8 crashes?", "Who takes over?"):

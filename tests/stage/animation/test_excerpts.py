@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.stage import Document, Frame, Player, Scene
 from k8sedu.stage.animation.document import Band, DocumentError, Jump, Mark
-from k8sedu.stage.animation.excerpts import cut_film, with_title
+from k8sedu.stage.animation.excerpts import cut_film, retitle_film
 from k8sedu.trace import Frozen, Step
 
 FRAMES = tuple(
@@ -43,7 +43,7 @@ def test_the_scrubber_is_cut_too() -> None:
 
 def test_a_title_replaces_every_headline() -> None:
     """This includes the short version and the form for a phone."""
-    film = with_title(FILM, "Mine")
+    film = retitle_film(FILM, "Mine")
     assert film.phone
     assert film.lecture
     frames = (*film.frames, *film.phone, *film.lecture.frames)

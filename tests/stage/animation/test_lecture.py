@@ -6,15 +6,23 @@ import pytest
 
 from k8sedu.language import Words
 from k8sedu.stage import Document, Frame, Group
-from k8sedu.stage.animation.lecture import arriving, beginning, lecture, picture, value
+from k8sedu.stage.animation.lecture import (
+    draw_arrival_scene,
+    draw_value_box,
+    lecture,
+    picture,
+    shorten_to_bold_part,
+)
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.stage.older_code import most_telling
 
 
 def test_a_new_part_starts_where_it_comes_from() -> None:
     """Between two steps, a copied value stands at its origin, under the old caption."""
-    box = value("soup", (900, 300), 120, "soup", role="blue", is_settled=False)
-    between = arriving(picture((), "before"), picture((box,), "after"), {"soup": (100, 300)})
+    box = draw_value_box("soup", (900, 300), 120, "soup", role="blue", is_settled=False)
+    between = draw_arrival_scene(
+        picture((), "before"), picture((box,), "after"), {"soup": (100, 300)}
+    )
     copy = between.find("soup")
     assert isinstance(copy, Group)
     assert (copy.x, copy.y, between.caption) == (100, 300, "before")
@@ -35,7 +43,7 @@ def test_the_most_important_steps_keep_their_order() -> None:
 )
 def test_a_long_caption_keeps_its_beginning(long: str, short: str) -> None:
     """A question stays a question."""
-    assert beginning(Words(long, "**停止：** 后面的话。")).en == short
+    assert shorten_to_bold_part(Words(long, "**停止：** 后面的话。")).en == short
 
 
 def test_a_film_carries_its_lecture() -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.stage import Band, Document, Frame, Jump, Mark, Scene
-from k8sedu.stage.animation.splice import beginning_of, continued, shared
+from k8sedu.stage.animation.splice import beginning_of, count_shared_frames, splice_films
 
 
 def film(*times, **more):
@@ -32,7 +32,7 @@ def test_marks_bands_and_jumps_of_the_dropped_future_go():
         jumps=(Jump("fault", (0,)),),
         until=1,
     )
-    joined = continued(FIRST, rest, kept=2)
+    joined = splice_films(FIRST, rest, kept=2)
     assert [band[:3] for band in joined.bands] == [(0, 45, "term 1"), (45, 60, "term 2")]
     assert [mark.label for mark in joined.marks] == ["crash", "n3"]
     assert joined.jumps[0].steps == (1, 2)
@@ -41,11 +41,11 @@ def test_marks_bands_and_jumps_of_the_dropped_future_go():
 
 def test_two_forks_share_the_frames_before_the_earlier_one():
     """So an undo sends only the frames that differ."""
-    second = continued(FIRST, film(25, 35), kept=3)
-    third = continued(second, film(30), kept=4)
-    assert shared(third.frames, FIRST.frames) == 3
-    assert shared(third.frames, second.frames) == 4
-    assert shared(third.frames, film(0, 10).frames) == 0
+    second = splice_films(FIRST, film(25, 35), kept=3)
+    third = splice_films(second, film(30), kept=4)
+    assert count_shared_frames(third.frames, FIRST.frames) == 3
+    assert count_shared_frames(third.frames, second.frames) == 4
+    assert count_shared_frames(third.frames, film(0, 10).frames) == 0
 
 
 def test_the_beginning_gives_nothing_away():

@@ -7,7 +7,7 @@ from collections import Counter
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.language import both
+from k8sedu.language import as_bilingual
 from k8sedu.stage.animation.story import Point, choose_steps
 
 ROLES = {"w": "line", "x": "line", "l": "leader", "c": "outcome", "v": "detail"}
@@ -15,7 +15,9 @@ ROLES = {"w": "line", "x": "line", "l": "leader", "c": "outcome", "v": "detail"}
 
 def points_of(letters: str) -> list[Point]:
     """Return a point for each write, crash, leader, commit and vote."""
-    return [Point(place, ROLES[letter], both(letter)) for place, letter in enumerate(letters)]
+    return [
+        Point(place, ROLES[letter], as_bilingual(letter)) for place, letter in enumerate(letters)
+    ]
 
 
 @given(st.text("wxlcv", min_size=12, max_size=80))

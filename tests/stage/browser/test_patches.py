@@ -10,7 +10,7 @@ import pytest
 from k8sedu.language import Words
 from k8sedu.stage import Circle, Document, Frame, Group, Label, Mark, Player, Scene
 from k8sedu.stage.animation.document import LazyFrames
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.browser.embedding import read_page_part
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.web.pages.kernel import keep_phone_layouts
@@ -76,7 +76,7 @@ def test_a_patched_film_is_the_whole_film(seed):
         else:
             fork_us = rng.choice(films[-1].frames).time_us + rng.choice((0, 1))
             kept = films[-1].steps_before(fork_us)
-            films.append(continued(films[-1], film(rng, fork_us), kept=kept))
+            films.append(splice_films(films[-1], film(rng, fork_us), kept=kept))
         player.show(films[-1])
         fresh = encode(films[-1])
         assert decoded(player.document) == decoded(fresh)
@@ -86,11 +86,11 @@ def test_a_patched_film_is_the_whole_film(seed):
 def test_only_the_rest_is_sent():
     """The film is not sent again, and the patch holds no frame from before the fork."""
     rng = Random(1)
-    first = continued(film(rng, 0), film(rng, 100), kept=1)
+    first = splice_films(film(rng, 0), film(rng, 100), kept=1)
     player, sent = Player(first), []
     player.observe(lambda change: sent.append(change.name), ["document", "patch"])
     rest = film(rng, 500)
-    player.show(continued(first, rest, kept=len(first.frames)))
+    player.show(splice_films(first, rest, kept=len(first.frames)))
     assert sent == ["patch"]
     assert [step["t"] for step in player.patch["rest"]["frames"]] == [
         frame.time_us for frame in rest.frames
@@ -127,7 +127,7 @@ def test_a_page_with_its_own_copy_gets_the_whole_film():
     first = film(rng, 0)
     player = Player(first)
     player._handle_browser_message(None, {"can_patch": False}, None)
-    player.show(continued(first, film(rng, 500), kept=1))
+    player.show(splice_films(first, film(rng, 500), kept=1))
     assert not player.patch
     assert decoded(player.document) == decoded(encode(player.film))
 

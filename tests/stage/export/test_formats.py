@@ -84,7 +84,7 @@ def test_a_long_animation_is_refused_before_it_is_drawn(
     suffix: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The message names the ways out."""
-    monkeypatch.setattr("k8sedu.stage.export.pages.flat", None)
+    monkeypatch.setattr("k8sedu.stage.export.pages.flatten_to_marks", None)
     player = Player(replace(relay(limits.EXPORT_PAGES.most + 1), pace="step"))
     with pytest.raises(limits.LimitError, match="a range of steps, or the short version"):
         player.save(tmp_path / f"long{suffix}")

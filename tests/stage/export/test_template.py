@@ -7,7 +7,7 @@ import pytest
 from pptx import Presentation
 from pptx.oxml import parse_xml
 
-from k8sedu.stage.export.drawingml import SPACES
+from k8sedu.stage.export.drawingml import XML_NAMESPACES
 from k8sedu.stage.export.options import ExportError
 from k8sedu.stage.export.template import load_template
 
@@ -84,7 +84,7 @@ def write_spacing(path: Path, spacing: str) -> Path:
     show = Presentation()
     master = show.slide_master
     style = master.element.xpath("p:txStyles/p:bodyStyle/a:lvl1pPr")[0]
-    style.insert(0, parse_xml(f'<a:lnSpc {SPACES}><a:spcPct val="{spacing}"/></a:lnSpc>'))
+    style.insert(0, parse_xml(f'<a:lnSpc {XML_NAMESPACES}><a:spcPct val="{spacing}"/></a:lnSpc>'))
     master.placeholders[1].element.xpath(".//a:off")[0].set("x", "2.54cm")
     master.placeholders[1].element.xpath(".//a:bodyPr")[0].set("lIns", "3pt")
     show.save(str(path))

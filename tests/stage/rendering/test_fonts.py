@@ -17,7 +17,7 @@ from k8sedu import quiz
 from k8sedu.errors import K8sEduError
 from k8sedu.markup.notebook import Cell, Notebook
 from k8sedu.quiz import typesetting
-from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.build import DeckOptions, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Document, Frame, Label, Player, Scene
@@ -166,7 +166,9 @@ def test_a_deck_names_the_fonts_that_its_pdf_lacks(browser, tmp_path, capsys):
         Cell("film", "code", "film", {}, (output | {"metadata": {}},)),
     )
     deck = deck_of(Notebook(tmp_path / "a.ipynb", cells))
-    inspect(deck, html_of(deck), Order(html=tmp_path / "a.html", pdf=tmp_path / "a.pdf"), browser)
+    inspect(
+        deck, html_of(deck), DeckOptions(html=tmp_path / "a.html", pdf=tmp_path / "a.pdf"), browser
+    )
     (line,) = capsys.readouterr().err.splitlines()
     assert [name in line for name in ("Thai", "Devanagari", "CJK")] == [True, True, False]
 

@@ -14,20 +14,20 @@ from support.documents import slides_of
 
 from k8sedu import Say
 from k8sedu.homework.assignment.stills import picture
-from k8sedu.homework.judges.pictures import YOURS, Picture, with_answers
+from k8sedu.homework.judges.pictures import YOURS, Picture, add_answer_rows
 from k8sedu.stage import Player
-from k8sedu.stage.animation.partial import with_parts
+from k8sedu.stage.animation.partial import mask_film
 from k8sedu.stage.animation.side_by_side import side_by_side
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.browser.decoding import decode
 from k8sedu.stage.browser.encoding import encode
-from k8sedu.stage.browser.patches import next_film, whole
+from k8sedu.stage.browser.patches import encode_all_frames, next_film
 from k8sedu.stage.export import Options, Pages, mp4
 from k8sedu.stage.export.playback import Playback
 from k8sedu.stage.rendering.alternatives import read_alternative
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.walkthroughs.film import walk_through
-from k8sedu.web.pages.outputs import of_bundle
+from k8sedu.web.pages.outputs import render_mime_bundle
 
 FILM = described_film()
 
@@ -48,15 +48,15 @@ def test_only_changed_rows_are_stored():
 @pytest.mark.parametrize("first", range(len(ROWS)))
 def test_a_patch_inherits_no_rows(first):
     """The frames after a fork have their own rows, even if they have none."""
-    forked = continued(FILM, described_film(ROWS[first:]), kept=1)
-    after, patch = next_film(whole(FILM, with_phone=False), forked, with_phone=False)
+    forked = splice_films(FILM, described_film(ROWS[first:]), kept=1)
+    after, patch = next_film(encode_all_frames(FILM, with_phone=False), forked, with_phone=False)
     assert patch["kept"] == 1
     assert list_states(decode(after.json)) == list_states(forked)
 
 
 def test_a_hidden_fact_is_in_no_output():
     """Neither the player's data nor a still has the answer to a question."""
-    question = with_parts(FILM, FILM.parts.choose(hide="values"))
+    question = mask_film(FILM, FILM.parts.choose(hide="values"))
     for output in (str(encode(question)), Player(question).still(-1)):
         assert "leader" in output
         assert "tea" not in output
@@ -84,15 +84,15 @@ def test_stills_have_the_rows():
     assert read_alternative(player.film_strip([0, 4])).endswith(LAST_STATE.en)
     assert f'{escape(LAST_STATE.zh)}" lang="zh-Hans"' in player.still(language="zh")
     output = player.page_part(picture=player.still())
-    on_page = of_bundle({"image/svg+xml": player.still()}, {}).html
+    on_page = render_mime_bundle({"image/svg+xml": player.still()}, {}).html
     for html in (output, on_page, picture(player).html):
         assert f'alt="{escape(text)}"' in html
-    assert of_bundle({"text/html": output}, {}).alt == "Who leads?"
+    assert render_mime_bundle({"text/html": output}, {}).alt == "Who leads?"
 
 
 def test_feedback_describes_the_answers_below_its_picture():
     """The rows of boxes follow those of the scene."""
-    scene = with_answers(FILM.frames[1].scene, [7], [], "Raft")
+    scene = add_answer_rows(FILM.frames[1].scene, [7], [], "Raft")
     assert re.search(r'alt=".*n2: down\. .*✗ 7\. Raft: none"', Picture(scene, YOURS).html())
 
 

@@ -26,7 +26,7 @@ from k8sedu.course.steps.walkthroughs import read_walkthrough
 from k8sedu.kube import apiserver
 from k8sedu.protocol.examples import bully
 from k8sedu.stage import walk_through
-from k8sedu.stage.rendering.marks import Pen, flat
+from k8sedu.stage.rendering.marks import Pen, flatten_to_marks
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.descriptions import join_rows
 from k8sedu.stage.scenes.footprints import holds, list_footprints, overlap
@@ -173,7 +173,7 @@ def test_every_label_can_be_highlighted_hidden_and_shown_again(system, view, cou
         before, after = (
             {
                 mark.id: mark.opacity
-                for mark in flat(frame.scene.shapes, Pen(frame.time_us, "light", "en"))
+                for mark in flatten_to_marks(frame.scene.shapes, Pen(frame.time_us, "light", "en"))
             }
             for frame in (whole, focused)
         )

@@ -7,7 +7,7 @@ from support.tiny_film import make_film, make_frame
 
 from k8sedu.stage import DocumentError, Player
 from k8sedu.stage.animation.document import Band, Jump, Mark
-from k8sedu.stage.animation.excerpts import find_slide, with_captions
+from k8sedu.stage.animation.excerpts import find_slide, replace_captions
 
 FILM = make_film(
     10,
@@ -65,7 +65,7 @@ def test_the_short_film_keeps_language_theme_and_privacy():
 def test_a_new_caption_also_replaces_its_repetitions(is_walkthrough, rewritten):
     """They follow their step, but in a walkthrough they lead up to it."""
     film = make_film(0, 5, 5, 5, make_frame(5, is_key=True), is_walkthrough=is_walkthrough)
-    captions = list_captions(with_captions(film, {2: "Look."}))
+    captions = list_captions(replace_captions(film, {2: "Look."}))
     assert [step for step, caption in enumerate(captions) if caption == "Look."] == rewritten
 
 

@@ -17,7 +17,7 @@ from k8sedu import borg, docker, etcd, kube, mesos, raft
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
 from k8sedu.stage.widgets.sessions import FILE, Session, cell_id
-from k8sedu.web.live.laboratories import follow
+from k8sedu.web.live.laboratories import open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]
 
@@ -249,7 +249,11 @@ EARLIER = {
 def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -> None:
     """An address and a session give the run of that release, also after one more action."""
     actions, digest = EARLIER[name]
-    assert follow(json.dumps([name, [], {}, "en", actions])).trace.digest().startswith(digest)
+    assert (
+        open_from_recipe(json.dumps([name, [], {}, "en", actions]))
+        .trace.digest()
+        .startswith(digest)
+    )
     opened = {"borg.lab": borg.lab, "etcd.lease_lab": etcd.lease_lab}[name]
     key = shown(opened())._session.key
     Path(FILE).write_text(json.dumps({"format": 1, "sessions": {key: actions}}), encoding="utf-8")

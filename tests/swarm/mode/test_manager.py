@@ -8,10 +8,10 @@ from hypothesis import Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
-from k8sedu.swarm.mode.manager import DEBOUNCE_MS, LATENCY_MAX_MS, Manager, without_noise
+from k8sedu.swarm.mode.manager import DEBOUNCE_MS, LATENCY_MAX_MS, Manager, drop_no_op_changes
 from k8sedu.swarm.mode.pipeline import NodeInfo
 from k8sedu.swarm.mode.service import ACTIONS, ORDERS, Service, Spec, Update
-from k8sedu.swarm.mode.store import Node, Store, written
+from k8sedu.swarm.mode.store import Node, Store, encode_batch
 from k8sedu.swarm.mode.task import STATES, Task
 
 NODES = ("n1", "n2", "n3")
@@ -20,10 +20,10 @@ NODES = ("n1", "n2", "n3")
 def settle(store: Store, manager: Manager, now_ms: int) -> int:
     """Run the leader's loops until no immediate work is left, and return the number of batches."""
     for count in range(60):
-        changes = without_noise(manager.work(now_ms=now_ms), store)
+        changes = drop_no_op_changes(manager.work(now_ms=now_ms), store)
         if not changes:
             return count
-        store.apply(written(changes))
+        store.apply(encode_batch(changes))
         manager.committed(changes, now_ms=now_ms)
         manager.schedule_ms = now_ms  # the debounce has its own test
     raise AssertionError("the leader never comes to rest")

@@ -13,8 +13,8 @@ from k8sedu.swarm.mode.store import (
     Removed,
     Store,
     batches,
+    encode_batch,
     read,
-    written,
 )
 from k8sedu.swarm.mode.task import STATES, Task
 
@@ -57,9 +57,9 @@ CHANGE: st.SearchStrategy[Change] = st.one_of(
 @given(st.lists(CHANGE, max_size=4))
 def test_what_is_written_is_read(changes: list[Change]) -> None:
     """The lines of the log give the same objects, and a snapshot the same store."""
-    assert read(written(changes)) == changes
+    assert read(encode_batch(changes)) == changes
     store, other = Store(), Store()
-    store.apply(written(changes))
+    store.apply(encode_batch(changes))
     other.load(store.dump())
     assert (other.services, other.tasks, other.nodes) == (store.services, store.tasks, store.nodes)
 

@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.web.live.bytecode import archive, compiled, unpacked, without_comments
+from k8sedu.web.live.bytecode import compile_modules, pack_archive, strip_comments, unpack_archive
 from k8sedu.web.live.pyodide import PyodideError, pyodide
 
 
 def test_without_node_modules_stay_source(monkeypatch: pytest.MonkeyPatch) -> None:
     """Then the page starts more slowly, and has the same functions."""
     monkeypatch.setattr(shutil, "which", lambda _: None)
-    assert compiled({}, {"a.py": b"1"}) == {}
+    assert compile_modules({}, {"a.py": b"1"}) == {}
 
 
 def test_a_node_that_cannot_run_pyodide_leaves_source(
@@ -25,7 +25,7 @@ def test_a_node_that_cannot_run_pyodide_leaves_source(
     node.write_text("#!/bin/sh\nexit 1\n", encoding="utf-8")
     node.chmod(0o755)
     monkeypatch.setattr(shutil, "which", lambda _: str(node))
-    assert compiled({}, {"a.py": b"1"}) == {}
+    assert compile_modules({}, {"a.py": b"1"}) == {}
 
 
 def test_a_busy_computer_gets_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -37,23 +37,23 @@ def test_a_busy_computer_gets_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shutil, "which", lambda _: "node")
     monkeypatch.setattr(subprocess, "run", run)
     with pytest.raises(PyodideError, match="took more than 600 s"):
-        compiled({}, {})
+        compile_modules({}, {})
 
 
 def test_an_archive_gives_back_its_files() -> None:
     """The same files always give the same bytes."""
     found = {"k8sedu/raft/algorithm/log.py": b"1", "numpy/core.so": b"\0"}
-    assert unpacked(archive(found)) == found
-    assert archive(found) == archive(dict(found))
+    assert unpack_archive(pack_archive(found)) == found
+    assert pack_archive(found) == pack_archive(dict(found))
 
 
 @pytest.mark.needs("npm")
 @pytest.mark.nightly
 def test_the_standard_library_means_the_same_without_comments() -> None:
     """Each module has the same syntax tree, if this release of Python can parse it."""
-    library = unpacked(pyodide()["python_stdlib.zip"])
+    library = unpack_archive(pyodide()["python_stdlib.zip"])
     compared = 0
-    for name, shorter in without_comments(library).items():
+    for name, shorter in strip_comments(library).items():
         assert shorter.count(b"\n") == library[name].count(b"\n"), name
         try:
             tree = ast.parse(library[name])

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.web.live import cells
 
 
@@ -67,7 +67,7 @@ def test_a_mistake_is_one_sentence_with_its_place(source: str, sentence: str) ->
 
 def test_a_mistake_is_told_in_the_language_of_the_page() -> None:
     """The position and the explanation are in Chinese, and Python's own message is unchanged."""
-    with speaking("zh"):
+    with using_language("zh"):
         assert shown("x") == [
             ("error", "第 1 行：名称未定义（NameError: name 'x' is not defined）")
         ]

@@ -8,7 +8,7 @@ import pytest
 from k8sedu import mesos, raft
 from k8sedu.raft.lab import lab
 from k8sedu.web import live
-from k8sedu.web.live.bytecode import archive
+from k8sedu.web.live.bytecode import pack_archive
 from k8sedu.web.live.laboratories import RecipeError
 from k8sedu.web.live.markup import LIVE
 from k8sedu.web.live.pyodide import FILES
@@ -18,7 +18,7 @@ from k8sedu.web.live.pyodide import FILES
 def folder(tmp_path: Path) -> Path:
     """Return files with the names of Pyodide's; no browser reads them here."""
     for name in FILES:
-        (tmp_path / name).write_bytes(archive({}) if name.endswith(".zip") else b"{}")
+        (tmp_path / name).write_bytes(pack_archive({}) if name.endswith(".zip") else b"{}")
     with zipfile.ZipFile(
         tmp_path / "numpy-2.6.0-cp314-cp314-pyemscripten_2026_0_wasm32.whl", "w"
     ) as wheel:

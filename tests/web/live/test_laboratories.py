@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.stage.animation.document import FramesOnDemand, LazyFrames
 from k8sedu.stage.browser.patches import Encoded
-from k8sedu.web.live.laboratories import Room, follow
+from k8sedu.web.live.laboratories import PageLabs, open_from_recipe
 
 RECIPE = '["mesos.lab", [], {}, "en", []]'
 
@@ -16,7 +16,7 @@ RECIPE = '["mesos.lab", [], {}, "en", []]'
 def heard(*messages: list[object]) -> list[list[object]]:
     """Return the page's responses to these messages."""
     said: list[list[object]] = []
-    room = Room(lambda text: said.append(json.loads(text)))
+    room = PageLabs(lambda text: said.append(json.loads(text)))
     for message in messages:
         room.hear(json.dumps(message))
     return said
@@ -59,9 +59,9 @@ def test_a_cell_may_use_the_laboratory_above_it() -> None:
 def test_the_first_film_is_not_drawn_on_opening(monkeypatch: pytest.MonkeyPatch, name: str) -> None:
     """The page already has this film. Its frames are drawn once, for the answer that keeps them."""
     monkeypatch.setattr(
-        "k8sedu.stage.widgets.player.whole", lambda film, **_: Encoded(film, {}, [])
+        "k8sedu.stage.widgets.player.encode_all_frames", lambda film, **_: Encoded(film, {}, [])
     )
-    first = follow(json.dumps([name, [], {}, "en", []])).film.frames
+    first = open_from_recipe(json.dumps([name, [], {}, "en", []])).film.frames
     assert isinstance(first, LazyFrames | FramesOnDemand)
     assert "_frames" not in vars(first)
     assert not vars(first).get("drawn")

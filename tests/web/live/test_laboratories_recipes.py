@@ -12,7 +12,7 @@ from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.stage.widgets.explore import Event
-from k8sedu.web.live.laboratories import Room, follow
+from k8sedu.web.live.laboratories import PageLabs, open_from_recipe
 
 
 def _containers() -> Any:
@@ -59,7 +59,7 @@ def test_what_a_program_does_in_a_laboratory_is_in_its_recipe(changed: Callable[
     process creates the same film.
     """
     laboratory = changed()
-    assert encode(follow(laboratory.recipe).film) == encode(laboratory.film)
+    assert encode(open_from_recipe(laboratory.recipe).film) == encode(laboratory.film)
 
 
 def test_an_address_opens_only_the_run_that_it_was_made_for() -> None:
@@ -67,7 +67,7 @@ def test_an_address_opens_only_the_run_that_it_was_made_for() -> None:
 
     def opens(recipe: list[Any]) -> bool:
         posted: list[str] = []
-        Room(posted.append).hear(json.dumps(["0", json.dumps(recipe), 0, {"show": True}]))
+        PageLabs(posted.append).hear(json.dumps(["0", json.dumps(recipe), 0, {"show": True}]))
         return bool(json.loads(posted[-1])[1] == "state")
 
     *opening, events, digest = json.loads(_containers().recipe)

@@ -3,15 +3,15 @@ from __future__ import annotations
 import pytest
 
 from k8sedu import mesos, raft
-from k8sedu.language import speaking
+from k8sedu.language import using_language
 from k8sedu.markup.notebook import Cell
 from k8sedu.raft.lab import lab
 from k8sedu.stage import Player
 from k8sedu.stage.browser.encoding import encode
 from k8sedu.stage.widgets.explore import Explorer
-from k8sedu.web.live.laboratories import follow
-from k8sedu.web.live.markup import LIVE, alive
-from k8sedu.web.pages.outputs import shown
+from k8sedu.web.live.laboratories import open_from_recipe
+from k8sedu.web.live.markup import LIVE, make_live
+from k8sedu.web.pages.outputs import render_outputs
 
 
 def on_page(player: Player) -> tuple[str, str]:
@@ -21,7 +21,7 @@ def on_page(player: Player) -> tuple[str, str]:
         "data": {"text/html": player.page_part(beside=True)},
         "metadata": {},
     }
-    (one,) = shown(Cell("a", "code", "lab()", {}, (output,)), "light")
+    (one,) = render_outputs(Cell("a", "code", "lab()", {}, (output,)), "light")
     return one.html, one.recipe
 
 
@@ -35,10 +35,10 @@ def touched() -> Explorer:
 
 def test_a_recipe_leads_to_the_same_film(touched: Explorer) -> None:
     """The recipe contains the opening parameters, all actions and the language."""
-    with speaking("zh"):
+    with using_language("zh"):
         recipe, film = touched.recipe, encode(touched.film)
-    with speaking("en"):
-        assert encode(follow(recipe).film) == film
+    with using_language("en"):
+        assert encode(open_from_recipe(recipe).film) == film
 
 
 def test_a_laboratory_comes_to_life(touched: Explorer) -> None:
@@ -47,13 +47,13 @@ def test_a_laboratory_comes_to_life(touched: Explorer) -> None:
     """
     html, recipe = on_page(touched)
     assert "data-recipe" not in html
-    assert LIVE in alive(html, recipe)
+    assert LIVE in make_live(html, recipe)
     laboratory = lab(size=3, duration_ms=400)
     laboratory.stand_at(300_000)
-    assert LIVE in alive(*on_page(laboratory))
+    assert LIVE in make_live(*on_page(laboratory))
     with_short_film = mesos.lab()
     with_short_film.stand_at(2_000_000)
-    assert LIVE in alive(*on_page(with_short_film))
+    assert LIVE in make_live(*on_page(with_short_film))
 
 
 def test_what_a_page_cannot_open_stays_a_film(touched: Explorer) -> None:
@@ -62,7 +62,7 @@ def test_what_a_page_cannot_open_stays_a_film(touched: Explorer) -> None:
     """
     html, recipe = on_page(touched)
     for other in ("", recipe.replace("mesos.lab", "kube.lab"), recipe.replace("A/cpu", "B/cpu")):
-        assert alive(html, other) == html
+        assert make_live(html, other) == html
 
 
 def test_a_whole_run_is_no_recipe() -> None:

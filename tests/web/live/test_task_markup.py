@@ -12,8 +12,8 @@ import pytest
 from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.tasks import Task
 from k8sedu.markup.notebook import Cell
-from k8sedu.web.live.laboratories import Room
-from k8sedu.web.live.task_markup import UNCHECKED, with_tasks
+from k8sedu.web.live.laboratories import PageLabs
+from k8sedu.web.live.task_markup import UNCHECKED, connect_tasks
 
 TEXT = "Make it five.\nsolution: 5\nnot yet: Too few.\ndone: Enough."
 STEP = 'lessons.task(TEXT, lambda size: lessons.verdict(size == goal), on="size")'
@@ -24,7 +24,7 @@ def page_with(lesson):
     """Return the parts of a page whose last cell sets the task."""
     card = Task(TEXT, bool, "size", Progress(Path(), "")).card.to_html()
     cells = [Cell(str(number), "code", code) for number, code in enumerate(lesson)]
-    return with_tasks(cells, ["", "", card], "en")
+    return connect_tasks(cells, ["", "", card], "en")
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,9 @@ def test_the_readers_code_gets_a_verdict(code, verdict, reply):
     (data,) = re.findall(r'data-code="size = 1" data-tasks="([^"]*)"', page_with(lesson)[1])
     question = {"code": code, "spoken": "en", "lesson": lesson, "beside": None}
     messages = []
-    Room(messages.append).hear(json.dumps(["cell-0", "", 0, question, json.loads(unescape(data))]))
+    PageLabs(messages.append).hear(
+        json.dumps(["cell-0", "", 0, question, json.loads(unescape(data))])
+    )
     state = json.loads(messages[-1])[2]["state"]
     assert state["verdict"] == verdict
     assert reply in state["reply"]
@@ -60,7 +62,9 @@ def test_a_wrong_value_is_drawn_if_it_can_be(size, kinds):
     (data,) = re.findall(r'data-tasks="([^"]*)"', page_with(lesson)[1])
     question = {"code": f"size = {size}", "spoken": "en", "lesson": lesson, "beside": None}
     messages = []
-    Room(messages.append).hear(json.dumps(["cell-0", "", 0, question, json.loads(unescape(data))]))
+    PageLabs(messages.append).hear(
+        json.dumps(["cell-0", "", 0, question, json.loads(unescape(data))])
+    )
     assert [json.loads(message)[1] for message in messages] == kinds
 
 

@@ -64,7 +64,7 @@ def shown(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[dict[str, 
         notebook: Notebook = execute(
             saved(folder, CELLS, error=["raises-exception"]),
             language="zh",
-            told=lambda done, of: told.append((done, of)),
+            on_progress=lambda done, of: told.append((done, of)),
         )
     assert told[-1] == (len(CELLS), len(CELLS))
     assert folder.name in str(notebook.cells[-1].outputs)
@@ -116,7 +116,7 @@ def test_a_kernel_that_does_not_start_is_an_error(
         raise RuntimeError(f"Kernel didn't respond in {timeout} seconds")
 
     monkeypatch.setattr(AsyncKernelClient, "wait_for_ready", wait)
-    monkeypatch.setattr(execution, "SECONDS", 0)
+    monkeypatch.setattr(execution, "CELL_TIMEOUT_S", 0)
     with pytest.raises(NotebookError, match="the kernel did not start within 0 s"):
         execute(saved(tmp_path, {"first": "1"}))
 

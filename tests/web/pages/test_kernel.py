@@ -33,7 +33,9 @@ def test_charts_have_one_form() -> None:
     """A figure is only output as SVG, without an additional PNG."""
     kernel.describe_charts(Shell)
     assert Shell.display_formatter.formatters["image/png"] == {}
-    assert Shell.display_formatter.formatters["image/svg+xml"] == {Figure: kernel.described}
+    assert Shell.display_formatter.formatters["image/svg+xml"] == {
+        Figure: kernel.render_svg_with_alt
+    }
 
 
 def test_no_language_changes_nothing(monkeypatch) -> None:
@@ -56,4 +58,4 @@ def test_two_charts_are_described_together() -> None:
     for place, title in ((211, "n1 leads"), (212, "n1 leads")):
         figure.add_subplot(place).set_title(title, loc="left")
     figure.suptitle("Elections")
-    assert kernel.described(figure)[1] == {"alt": "Elections; n1 leads"}
+    assert kernel.render_svg_with_alt(figure)[1] == {"alt": "Elections; n1 leads"}

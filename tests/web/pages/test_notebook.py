@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.markup.notebook import Cell, NotebookError
-from k8sedu.web.pages.notebook import in_language, read
+from k8sedu.web.pages.notebook import find_translation, read
 
 
 def written(path: Path, *cells: dict[str, object]) -> Path:
@@ -41,15 +41,15 @@ def test_the_folder_says_the_language(tmp_path: Path) -> None:
     """A notebook in `zh` is Chinese, and each finds its version in the other language."""
     english, chinese = written(tmp_path / "a.ipynb"), written(tmp_path / "zh" / "a.ipynb")
     assert (read(english).language, read(chinese).language) == ("en", "zh")
-    assert in_language(english, "zh") == chinese
-    assert in_language(chinese, "en") == english
-    assert in_language(english, None) == in_language(english, "en") == english
+    assert find_translation(english, "zh") == chinese
+    assert find_translation(chinese, "en") == english
+    assert find_translation(english, None) == find_translation(english, "en") == english
 
 
 def test_a_notebook_without_a_twin_stays_itself(tmp_path: Path) -> None:
     """An instructor's own notebook is shown unchanged, whatever language is requested."""
     path = written(tmp_path / "mine.ipynb")
-    assert in_language(path, "zh") == path
+    assert find_translation(path, "zh") == path
 
 
 def test_metadata_and_tags_say_the_same() -> None:
@@ -66,5 +66,5 @@ def test_a_lesson_is_read_under_its_former_number(tmp_path: Path) -> None:
     english, chinese = (written(tmp_path / one / "04_write_raft.ipynb") for one in ("", "zh"))
     former = tmp_path / "34_write_raft.ipynb"
     assert read(former).path == english
-    assert in_language(former, "zh") == chinese
+    assert find_translation(former, "zh") == chinese
     assert read(written(former)).path == former

@@ -6,7 +6,12 @@ from support.sample_film import specimen
 from k8sedu.markup.notebook import Cell
 from k8sedu.raft.views import role_diagram
 from k8sedu.stage import Player
-from k8sedu.web.pages.outputs import PLAYER, complaints, of_bundle, shown
+from k8sedu.web.pages.outputs import (
+    PLAYER,
+    list_stderr_warnings,
+    render_mime_bundle,
+    render_outputs,
+)
 
 
 def stream(name: str, text: str) -> dict[str, object]:
@@ -19,7 +24,7 @@ def test_a_film_is_preferred_to_the_widget() -> None:
     """
     bundle = Player(specimen())._repr_mimebundle_()[0]
     assert "application/vnd.jupyter.widget-view+json" in bundle
-    film = of_bundle(bundle, {})
+    film = render_mime_bundle(bundle, {})
     assert film.kind == "film"
     assert "k8sedu-data" in film.html
     assert PLAYER in bundle["text/html"]
@@ -33,7 +38,9 @@ def test_a_saved_film_loses_its_older_player() -> None:
     html = Player(specimen()).page_part()
     older = html.replace(PLAYER, '<script type="module">\nolder()</script>')
     assert older != html
-    assert of_bundle({"text/html": older}, {}) == of_bundle({"text/html": html}, {})
+    assert render_mime_bundle({"text/html": older}, {}) == render_mime_bundle(
+        {"text/html": html}, {}
+    )
 
 
 def test_a_drawing_for_both_papers_comes_on_the_right_one() -> None:
@@ -44,7 +51,7 @@ def test_a_drawing_for_both_papers_comes_on_the_right_one() -> None:
         "image/svg+xml": picture._repr_svg_(),
         "text/plain": repr(picture),
     }
-    light, dark = (of_bundle(bundle, {}, theme) for theme in ("light", "dark"))
+    light, dark = (render_mime_bundle(bundle, {}, theme) for theme in ("light", "dark"))
     assert light.kind == dark.kind == "picture"
     assert light.html != dark.html
     assert light.alt == "One server, one role at a time"
@@ -64,7 +71,9 @@ def test_alternative_text_is_kept(
     """The description comes from the cell's author or from the output itself; otherwise, there is
     none.
     """
-    picture = of_bundle({"image/png": "QUJD", "text/plain": "<Figure>"}, metadata, alts=alts)
+    picture = render_mime_bundle(
+        {"image/png": "QUJD", "text/plain": "<Figure>"}, metadata, alts=alts
+    )
     assert picture.alt == expected
     assert f'alt="{expected or ""}"' in picture.html
 
@@ -75,7 +84,7 @@ def test_tables_lose_their_looks_and_keep_their_rows() -> None:
         '<div><style scoped>x</style><table border="1" class="dataframe"><tr style="text-align:'
         ' right;"><td>1</td></tr></table></div>'
     )
-    table = of_bundle({"text/html": html, "text/plain": "1"}, {})
+    table = render_mime_bundle({"text/html": html, "text/plain": "1"}, {})
     assert table.kind == "table"
     assert table.html == '<div><table class="dataframe"><tr><td>1</td></tr></table></div>'
 
@@ -95,9 +104,9 @@ def test_what_is_printed_in_pieces_is_shown_in_one() -> None:
             stream("stdout", "c"),
         ),
     )
-    (text,) = shown(cell, "light")
+    (text,) = render_outputs(cell, "light")
     assert text.html == '<pre class="text">a &lt; <span class="ansi-red">b</span>\nc</pre>'
-    assert complaints(cell) == ["cell 'c' printed a warning: hot"]
+    assert list_stderr_warnings(cell) == ["cell 'c' printed a warning: hot"]
 
 
 def test_an_error_is_one_line() -> None:
@@ -108,13 +117,16 @@ def test_an_error_is_one_line() -> None:
         "evalue": "crc differs",
         "traceback": ["long"],
     }
-    assert "WalError: crc differs" in shown(Cell("c", "code", "", {}, (output,)), "light")[0].html
+    assert (
+        "WalError: crc differs"
+        in render_outputs(Cell("c", "code", "", {}, (output,)), "light")[0].html
+    )
 
 
 def test_other_forms() -> None:
     """Formulas, Markdown and plain text are shown in their own formats."""
     kinds = [
-        of_bundle(bundle, {}).kind
+        render_mime_bundle(bundle, {}).kind
         for bundle in ({"text/latex": "$n$"}, {"text/markdown": "*a*"}, {"text/plain": "1"}, {})
     ]
     assert kinds == ["formula", "prose", "text", "text"]

@@ -13,7 +13,7 @@ import pytest
 from k8sedu.workload import packing, readers
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.packing.columns import Machines, PackingError, kinds_of
-from k8sedu.workload.packing.curve import Experiment, stretched
+from k8sedu.workload.packing.curve import Experiment, resample_to_load
 from k8sedu.workload.packing.published import PublishedError, parse
 from k8sedu.workload.resources import Resources
 
@@ -35,7 +35,7 @@ def test_what_arrives_is_what_was_said(load: int, seed: int) -> None:
     machines = Machines(SMALL.machines)
     kinds, kind_of = kinds_of(SMALL.jobs, machines)
     target = machines.gpu_milli * load // 100
-    pods = stretched(kind_of, kinds, target=target, rng=Random(seed))
+    pods = resample_to_load(kind_of, kinds, target=target, rng=Random(seed))
     arrived = int(kinds.gpu[pods].sum())
     assert target - 8000 < arrived <= target
     if int(kinds.gpu[kind_of].sum()) <= target:

@@ -14,9 +14,9 @@ from k8sedu.workload.packing.columns import Machines, kinds_of
 from k8sedu.workload.packing.fragmentation import (
     GradientDescent,
     TypicalPods,
+    build_machine_state,
     fragmentation,
-    ratio,
-    state,
+    fragmentation_ratio,
     typical_pods,
 )
 from k8sedu.workload.resources import Resources
@@ -50,7 +50,7 @@ def test_the_measure_is_its_definition(cpu: int, gpu: list[int]) -> None:
     machines = Machines([MACHINE])
     usual = typical_pods(*kinds_of(JOBS, machines), threshold=1.0)
     found = fragmentation(
-        state(cpu, np.array(gpu), usual), usual, np.ones(len(usual.cpu), dtype=bool)
+        build_machine_state(cpu, np.array(gpu), usual), usual, np.ones(len(usual.cpu), dtype=bool)
     )
     assert found.tolist() == [naive(cpu, gpu, usual)]
 
@@ -112,8 +112,8 @@ def test_an_empty_cluster_is_hardly_fragmented_and_a_cluttered_one_is() -> None:
     """
     machines = Machines([MACHINE])
     usual = typical_pods(*kinds_of(JOBS, machines), threshold=1.0)
-    assert ratio(machines, usual) == pytest.approx(0.2)
+    assert fragmentation_ratio(machines, usual) == pytest.approx(0.2)
     machines.gpu[0, :4] = 100
-    assert ratio(machines, usual) == 1.0
+    assert fragmentation_ratio(machines, usual) == 1.0
     machines.gpu[0, :4] = 0
-    assert ratio(machines, usual) == 0.0
+    assert fragmentation_ratio(machines, usual) == 0.0

@@ -16,7 +16,7 @@ from k8sedu.workload.packing.policies import (
     GpuClustering,
     GpuPacking,
     RandomFit,
-    room,
+    find_fitting_kinds,
 )
 from k8sedu.workload.resources import Resources
 
@@ -98,7 +98,7 @@ def test_dot_product_avoids_machines_that_have_much_of_what_is_wanted() -> None:
 def test_room_looks_at_everything() -> None:
     """This includes CPU, each GPU and the attributes; eight halves are not a whole GPU."""
     machines, kinds = cell([500] * 8, cpu=6_000)
-    assert room(machines, kinds, 0).tolist() == [False, True, False, False]
+    assert find_fitting_kinds(machines, kinds, 0).tolist() == [False, True, False, False]
     named = Machines(
         [
             Machine(name, Resources.of(cpu="1", gpu="1"), Frozen(model=model))

@@ -59,7 +59,7 @@ def test_an_interrupt_leaves_no_process_behind(monkeypatch: pytest.MonkeyPatch) 
     def interrupt(*_: object, wanted: object) -> object:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("k8sedu.workload.packing.sim.collected", interrupt)
+    monkeypatch.setattr("k8sedu.workload.packing.sim.collect_with_progress", interrupt)
     with pytest.raises(KeyboardInterrupt):
         packing.trials(SMALL, policies=["fgd"], load=20_000, seeds=range(4), workers=2)
     assert multiprocessing.active_children() == []

@@ -8,7 +8,7 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Label
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.views.film import ScheduleError
-from k8sedu.workload.views.overlay import FOOT, ROWS_OF_QUEUE, expect_run_of, with_foot
+from k8sedu.workload.views.overlay import FOOTER_Y, ROWS_OF_QUEUE, add_footer, expect_run_of
 
 
 @pytest.mark.parametrize("waiting", [ROWS_OF_QUEUE, ROWS_OF_QUEUE + 3])
@@ -18,16 +18,16 @@ def test_a_long_queue_is_cut_above_the_foot_and_says_so(waiting: int) -> None:
     """
     rows = [Label(f"queue/{n}", 16, 40 + 30 * n, str(n)) for n in range(waiting)]
     scene = Scene(
-        shapes=(*rows, Label("node/m1", 300, FOOT, "m1")), caption="", width=960, height=540
+        shapes=(*rows, Label("node/m1", 300, FOOTER_Y, "m1")), caption="", width=960, height=540
     )
-    shown = with_foot(
+    shown = add_footer(
         scene,
         Frozen(queue=tuple(range(waiting))),
-        lambda frame: [Label("own", 8, FOOT, str(len(frame.queue)))],
+        lambda frame: [Label("own", 8, FOOTER_Y, str(len(frame.queue)))],
     )
     names = [shape.id for shape in shown.shapes]
     assert all(
-        getattr(shape, "y", 0) <= FOOT - 46
+        getattr(shape, "y", 0) <= FOOTER_Y - 46
         for shape in shown.shapes
         if shape.id.startswith("queue/")
     )

@@ -11,7 +11,13 @@ The results are values from `k8sedu.borg.findings`.
     print(experiments.compaction_table(experiments.compaction(seed=7)))
 """
 
-from k8sedu.borg.findings import Compaction, SwitchCount, as_json, compaction_table, switches_table
+from k8sedu.borg.findings import (
+    Compaction,
+    SwitchCount,
+    format_compaction_table,
+    format_results_as_json,
+    format_switches_table,
+)
 from k8sedu.borg.sim.experiments.packing import CompactionError, Policy, compact, pack
 from k8sedu.borg.sim.experiments.switches import FULL, switches
 from k8sedu.borg.sim.experiments.variants import TRIALS, bucketing, cells, compaction, segregation
@@ -23,14 +29,14 @@ __all__ = [
     "CompactionError",
     "Policy",
     "SwitchCount",
-    "as_json",
+    "format_results_as_json",
     "bucketing",
     "cells",
     "compact",
     "compaction",
-    "compaction_table",
+    "format_compaction_table",
     "pack",
     "segregation",
     "switches",
-    "switches_table",
+    "format_switches_table",
 ]

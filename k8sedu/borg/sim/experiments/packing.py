@@ -37,7 +37,7 @@ from k8sedu.workload.resources import Resources
 PENDING_PER_MILLE = 2
 """Maximum number of pending tasks per thousand in a workload that fits."""
 
-COPIES = 8
+MAX_CELL_COPIES = 8
 """Maximum number of copies of a cell. A workload that needs more copies is rejected."""
 
 
@@ -138,9 +138,9 @@ def compact(
     while not fits(order[:high], relaxed_jobs, seed=seed, policy=policy, usage=usage):
         low = high
         high = 2 * high
-        if high > COPIES * len(machines):
+        if high > MAX_CELL_COPIES * len(machines):
             problem = (
-                f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {COPIES} copies of their"
+                f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {MAX_CELL_COPIES} copies of their"
                 f" {plural(len(machines), 'machine')}"
             )
             raise CompactionError(
@@ -159,7 +159,7 @@ def _shuffle_with_copies(machines: Sequence[Machine], seed: int) -> list[Machine
     """Return the machines in random order, followed by copies in different orders."""
     rng = stream(seed, "order")
     order = list[Machine]()
-    for copy in range(COPIES):
+    for copy in range(MAX_CELL_COPIES):
         block = [
             machine if not copy else machine._replace(name=f"{machine.name}-{copy}")
             for machine in machines

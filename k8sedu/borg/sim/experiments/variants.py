@@ -28,8 +28,8 @@ from k8sedu.workload.resources import GIB, Resources
 TRIALS = 11
 HALF_A_CORE = 500
 
-Way: TypeAlias = tuple[str, Any]
-"""A packing variant: the name of a function in `WAYS`, and its argument."""
+PackingVariant: TypeAlias = tuple[str, Any]
+"""A packing variant: the name of a function in `PACKING_VARIANTS`, and its argument."""
 
 
 def compaction(**how: Any) -> list[Compaction]:
@@ -63,7 +63,7 @@ def bucketing(**how: Any) -> list[Compaction]:
 
 
 def run(
-    ways: Mapping[str, Way],
+    ways: Mapping[str, PackingVariant],
     *,
     trials: int = TRIALS,
     seed: int = 0,
@@ -103,13 +103,15 @@ def run(
     return compactions
 
 
-def _run_trial(_block: Block, job: tuple[Way, int, Assumptions], *, seed: int) -> list[int]:
+def _run_trial(
+    _block: Block, job: tuple[PackingVariant, int, Assumptions], *, seed: int
+) -> list[int]:
     """Run one trial, possibly on a different computer. The cell is generated again from its seed,
     which is faster than sending it.
     """
     (name, argument), trial, assumptions = job
     cell = make_cell(stream(seed, "cell"), assumptions)
-    return [WAYS[name](cell, argument, derive(seed, "trial", trial))]
+    return [PACKING_VARIANTS[name](cell, argument, derive(seed, "trial", trial))]
 
 
 # -- the variants ----------------------------------------------------------------------------------
@@ -152,12 +154,12 @@ def _compact_with_buckets(cell: SyntheticCell, _: None, seed: int) -> int:
         min(machine.capacity.cpu_millicores for machine in cell.machines),
         min(machine.capacity.memory_bytes for machine in cell.machines),
     ]
-    jobs = [bucketed(job, max_request) if job.is_prod else job for job in cell.jobs]
+    jobs = [round_up_requests(job, max_request) if job.is_prod else job for job in cell.jobs]
     # A task does not use more because its limit was rounded up.
     return compact(cell.machines, jobs, seed=seed, usage=cell.usage())
 
 
-WAYS: dict[str, Callable[[SyntheticCell, Any, int], int]] = {
+PACKING_VARIANTS: dict[str, Callable[[SyntheticCell, Any, int], int]] = {
     "scored": _compact_with_scorer,
     "shared": _compact_shared_cell,
     "segregated": _compact_segregated_cells,
@@ -166,17 +168,17 @@ WAYS: dict[str, Callable[[SyntheticCell, Any, int], int]] = {
 }
 
 
-def bucketed(job: BorgJob, most: Sequence[int]) -> BorgJob:
-    """Return a job with CPU and memory rounded up to the next power of two, but at most `most`, the
+def round_up_requests(job: BorgJob, maximum: Sequence[int]) -> BorgJob:
+    """Return a job with CPU and memory rounded up to the next power of two, but at most `maximum`, the
     size of a machine.
 
     >>> job = BorgJob("web", "ann", Resources.of(cpu="1.1", memory="5Gi"))
-    >>> bucketed(job, [16_000, 64 * GIB]).limit.named
+    >>> round_up_requests(job, [16_000, 64 * GIB]).limit.named
     {'cpu': 2000, 'memory': 8589934592}
     """
     cpu, memory, *others = job.limit
-    rounded_cpu = min(_round_up_to_bucket(cpu, HALF_A_CORE), most[0])
-    rounded_memory = min(_round_up_to_bucket(memory, GIB), most[1])
+    rounded_cpu = min(_round_up_to_bucket(cpu, HALF_A_CORE), maximum[0])
+    rounded_memory = min(_round_up_to_bucket(memory, GIB), maximum[1])
     return job._replace(limit=Resources(rounded_cpu, rounded_memory, *others))
 
 

@@ -19,7 +19,7 @@ import click
 from k8sedu.cli import output
 from k8sedu.cli.kube.inputs import validate_option
 from k8sedu.cli.kube.route.input_files import RouteError, read
-from k8sedu.cli.kube.route.report import as_data, as_text, nameless
+from k8sedu.cli.kube.route.report import as_data, as_text, unresolved_name_as_data
 from k8sedu.cli.kube.route.request import MODES, Request, RouteOptions, request_of, tables_of
 from k8sedu.cli.options import json_flag, language_option, seed_option
 from k8sedu.kube.proxy.addressing import NoSuchNameError
@@ -156,12 +156,12 @@ def command(
     except NoSuchNameError as error:
         if not as_json:
             raise
-        output.write(output.as_json(nameless(error)), "-")
+        output.write(output.format_as_json(unresolved_name_as_data(error)), "-")
         sys.exit(1)
     _print_notes(request.notes)
     outcomes = request.outcomes()
     if as_json:
-        output.write(output.as_json(as_data(request, outcomes)), "-")
+        output.write(output.format_as_json(as_data(request, outcomes)), "-")
     else:
         click.echo("\n".join(as_text(request, outcomes, language)))
     sys.exit(0 if all(outcome.seen.client == "answered" for outcome in outcomes) else 1)

@@ -16,7 +16,7 @@ from k8sedu.kube.proxy.iptables.saved_sets import is_sets, read_sets
 from k8sedu.kube.proxy.iptables.unknown_matches import Members
 
 LETTER = re.compile("[A-Za-z]")
-MOST_BYTES = 256 << 20
+MAX_INPUT_BYTES = 256 << 20
 """Maximum size of an input file, enough for about three million rules. Larger files are rejected at
 once.
 """
@@ -59,14 +59,14 @@ def read(files: tuple[Path, ...], *, validate: str = "strict") -> Files:
         K8sEduError: a file cannot be read; the message names the line.
     """
     # Live pages use `Files` to check tasks, and they have no click.
-    from k8sedu.cli.kube.inputs import Reader, release_option, texts
+    from k8sedu.cli.kube.inputs import Reader, read_input_texts, release_option
 
     reader = Reader(validate=validate, release=release_option(), schedules=False)
     objects: list[ApiObject] = []
     rulesets: dict[str, Ruleset] = {}
     sets: dict[str, Members] = {}
     notes: list[str] = []
-    for name, text in texts(files, most_bytes=MOST_BYTES):
+    for name, text in read_input_texts(files, max_bytes=MAX_INPUT_BYTES):
         if not text.strip():
             raise RouteError(
                 f"{name} is empty, expected manifests or the output of `iptables-save` (it prints"

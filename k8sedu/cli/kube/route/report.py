@@ -8,10 +8,10 @@ from typing import Any
 
 from k8sedu.cli.kube.route.request import Request
 from k8sedu.kube.proxy.addressing import NoSuchNameError
+from k8sedu.kube.proxy.client_result import SIGHTS, Seen
+from k8sedu.kube.proxy.client_result_from_dump import Branch, Outcome
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Packet, Step, Walk, socket_of, socket_text
-from k8sedu.kube.proxy.seen import SIGHTS, Seen
-from k8sedu.kube.proxy.seen_in_dump import Branch, Outcome
 from k8sedu.language import Words, plural
 
 
@@ -164,7 +164,7 @@ def as_data(request: Request, outcomes: list[Outcome]) -> dict[str, Any]:
     return {**data, "counts": dict(sorted(_count_by_responder(outcomes).items()))}
 
 
-def nameless(error: NoSuchNameError) -> dict[str, Any]:
+def unresolved_name_as_data(error: NoSuchNameError) -> dict[str, Any]:
     """Return the data of a request whose name could not be resolved."""
     return _result_as_data(Seen("no such name", "unresolved", Words(str(error), str(error))))
 

@@ -26,6 +26,13 @@ from k8sedu.kube.proxy.addressing import (
     target_of,
     through_hosts_file,
 )
+from k8sedu.kube.proxy.client_result import RequestContext, Seen, observe_walk
+from k8sedu.kube.proxy.client_result_from_dump import (
+    Branch,
+    Outcome,
+    RulesView,
+    combine_path_outcomes,
+)
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.conntrack import Conntrack
 from k8sedu.kube.proxy.iptables.dumped_node import (
@@ -44,14 +51,12 @@ from k8sedu.kube.proxy.iptables.walk import Kernel
 from k8sedu.kube.proxy.node import ModeName, ProxyNode, route
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.reach import (
-    entering,
-    held_up,
-    led_away,
-    only_namespace,
+    enter_target_node,
+    find_early_outcome,
+    guess_service_namespace,
+    observe_external_target,
     through_the_load_balancer,
 )
-from k8sedu.kube.proxy.seen import Asked, Seen, seen
-from k8sedu.kube.proxy.seen_in_dump import Branch, Outcome, RulesView, outcome_of
 
 ADDRESS = re.compile(r"\d+(?:\.\d+){3}|::|\[")
 """Matches a target that is an IP address and not a name."""
@@ -85,7 +90,7 @@ class RouteOptions:
     explain: bool
 
 
-class Dumped(NamedTuple):
+class NodeFromDump(NamedTuple):
     """The node where a dump was saved."""
 
     kernel: Kernel
@@ -101,9 +106,9 @@ class Request(NamedTuple):
 
     wish: RouteOptions
     """The options of the command."""
-    asked: Asked
+    asked: RequestContext
     """The resolved client and target, with their cluster and its NetworkPolicies."""
-    node: ProxyNode | Dumped | Seen
+    node: ProxyNode | NodeFromDump | Seen
     """The node whose rules apply to the request, or what the client sees if the request reaches no
     node.
     """
@@ -116,14 +121,14 @@ class Request(NamedTuple):
         """
         if isinstance(self.node, Seen):
             return [Outcome(self.node, ())]
-        is_dump_only = isinstance(self.node, Dumped) and not self.node.is_described
-        early_failure = None if self.wish.via or is_dump_only else held_up(self.asked)
+        is_dump_only = isinstance(self.node, NodeFromDump) and not self.node.is_described
+        early_failure = None if self.wish.via or is_dump_only else find_early_outcome(self.asked)
         if early_failure is not None:
             return [Outcome(early_failure, ())]
         rng = Random(self.wish.seed)
         return [self._send_once(self.node, number, rng) for number in range(self.wish.count)]
 
-    def _send_once(self, node: ProxyNode | Dumped, number: int, rng: Random) -> Outcome:
+    def _send_once(self, node: ProxyNode | NodeFromDump, number: int, rng: Random) -> Outcome:
         resolved = self.asked
         if number and resolved.target.others:
             ip, port = rng.choice(resolved.target.others)
@@ -133,11 +138,11 @@ class Request(NamedTuple):
         )
         packet = packet._replace(in_interface=self.wish.via)
         explain = self.wish.explain and number == 0
-        if isinstance(node, Dumped):
+        if isinstance(node, NodeFromDump):
             paths = possible_paths(node.kernel, packet, node.site, rng=rng, with_misses=explain)
-            return outcome_of(paths, node.see)
+            return combine_path_outcomes(paths, node.see)
         walk = route(packet, node, self.wish.mode, rng=rng, with_misses=explain)
-        result = seen(walk, resolved)
+        result = observe_walk(walk, resolved)
         return Outcome(result, (Branch(result, walk),))
 
 
@@ -166,7 +171,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
     namespace = (
         client.namespace
         if cluster.is_inside(client.ip)
-        else only_namespace(options.target, cluster)
+        else guess_service_namespace(options.target, cluster)
     )
     policies = NetworkPolicies(files.objects)
     are_enforced = options.policy == "enforced"
@@ -179,14 +184,14 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             resolver=dns_settings_of(client, cluster),
         )
     except ExternalNameError as error:
-        resolved = Asked(
+        resolved = RequestContext(
             client,
             Target("", 0, "", error.found.name),
             cluster,
             policies,
             are_enforced=are_enforced,
         )
-        return Request(options, resolved, led_away(resolved, error.found))
+        return Request(options, resolved, observe_external_target(resolved, error.found))
     if (":" in client.ip) != (":" in target.ip):
         raise RouteError(
             f"client {client.ip} and target {target.ip} belong to different IP families, so no"
@@ -195,7 +200,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
     ruleset = files.ruleset(target.ip)
     if ruleset is not None:
         return _build_dump_request(
-            ruleset, files, options, Asked(client, target, cluster, NetworkPolicies())
+            ruleset, files, options, RequestContext(client, target, cluster, NetworkPolicies())
         )
     if ":" in target.ip:
         raise RouteError(
@@ -203,8 +208,8 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             " of `ip6tables-save` from a node"
         )
     target = target if options.via else through_the_load_balancer(client, target, cluster)
-    client, target = entering(client, target, cluster)
-    resolved = Asked(client, target, cluster, policies, are_enforced=are_enforced)
+    client, target = enter_target_node(client, target, cluster)
+    resolved = RequestContext(client, target, cluster, policies, are_enforced=are_enforced)
     is_named_by_node = (
         cluster.pod_at(client.ip) is None
         and cluster.is_inside(client.ip)
@@ -276,7 +281,7 @@ def _find_services_in_dump(files: Files, options: RouteOptions) -> tuple[Service
 
 
 def _build_dump_request(
-    ruleset: Ruleset, files: Files, options: RouteOptions, resolved: Asked
+    ruleset: Ruleset, files: Files, options: RouteOptions, resolved: RequestContext
 ) -> Request:
     if options.mode != "iptables":
         raise RouteError(
@@ -296,10 +301,10 @@ def _build_dump_request(
     site = site_of(ruleset, client.ip, resolved.target.ip, node_data, is_described=is_described)
     view = RulesView(ruleset, settings, comes_in=bool(options.via))
     kernel = Kernel(ruleset, settings, Conntrack(), Recent())
-    node = Dumped(
+    node = NodeFromDump(
         kernel,
         site,
-        (lambda walk: seen(walk, resolved)) if is_described else view.see,
+        (lambda walk: observe_walk(walk, resolved)) if is_described else view.see,
         is_described,
     )
     notes = () if options.addresses or is_described else (WITHOUT_ADDRESS,)

@@ -40,16 +40,16 @@ from k8sedu.kube.sim.connection import UnavailableError
 from k8sedu.text.control_characters import one_line
 
 Document = dict[str, Any]
-ANSWER_S = (5, 60)
+REQUEST_TIMEOUTS_S = (5, 60)
 """Maximum number of seconds to wait for a connection, and then for the response."""
 RETRIES = 10
 """How often a request is repeated when the server responds with `Retry-After`."""
 LONGEST_RETRY_S = 600
 """A longer `Retry-After` is shortened to this time."""
-EXCERPT = 80
-EXPLANATION = 500
+MAX_EXCERPT_LENGTH = 80
+MAX_EXPLANATION_LENGTH = 500
 """How many characters are quoted from an unexpected response, and from a refusal in plain text."""
-KNOWN: Mapping[str, type[ApiError]] = {
+ERRORS_BY_REASON: Mapping[str, type[ApiError]] = {
     kind.reason: kind
     for kind in (
         AlreadyExistsError,
@@ -84,8 +84,12 @@ def error_of(status: Mapping[str, Any]) -> ApiError:
     """
     reason = str(status.get("reason", ""))
     message = str(status.get("message", ""))
-    error_class = KNOWN.get(reason) or next(
-        (candidate for candidate in KNOWN.values() if candidate.code == status.get("code")),
+    error_class = ERRORS_BY_REASON.get(reason) or next(
+        (
+            candidate
+            for candidate in ERRORS_BY_REASON.values()
+            if candidate.code == status.get("code")
+        ),
         ApiError,
     )
     details = status.get("details")
@@ -156,7 +160,13 @@ class Connection:
                 retries += 1
 
     def send_once(
-        self, method: str, path: str, body: Any = None, *, wait_s: Any = ANSWER_S, **query: Any
+        self,
+        method: str,
+        path: str,
+        body: Any = None,
+        *,
+        wait_s: Any = REQUEST_TIMEOUTS_S,
+        **query: Any,
     ) -> Any:
         """Send a request, and return the response without reading its body.
 
@@ -247,7 +257,9 @@ class Connection:
         if exception.status == 407 and self._proxy:
             return UnavailableError(self._explain_proxy_login())
         if status is None or status.get("kind") != "Status":
-            detail = _shorten_response(exception.body or exception.reason or "", EXPLANATION)
+            detail = _shorten_response(
+                exception.body or exception.reason or "", MAX_EXPLANATION_LENGTH
+            )
             is_html = detail.startswith("<")
             detail = _shorten_response(detail) if is_html else detail.removesuffix(".")
             sender = f"{self.address} or the proxy {self._proxy}" if self._proxy else self.address
@@ -301,16 +313,16 @@ class Connection:
         """Return an object."""
         return self.object_in(cls, self.ask("GET", path_of(cls, namespace, name)))
 
-    def create(self, found: ApiObject) -> ApiObject:
+    def create(self, api_object: ApiObject) -> ApiObject:
         """Create an object, and return it with the fields that the server has added."""
-        cls = type(found)
-        path = path_of(cls, found.namespace)
-        return self.object_in(cls, self.ask("POST", path, found.document()))
+        cls = type(api_object)
+        path = path_of(cls, api_object.namespace)
+        return self.object_in(cls, self.ask("POST", path, api_object.document()))
 
-    def update(self, found: ApiObject, part: str = "") -> ApiObject:
+    def update(self, api_object: ApiObject, part: str = "") -> ApiObject:
         """Replace an object, or only its status if `part` is `status`."""
-        path = path_of(type(found), found.namespace, found.name, part)
-        return self.object_in(type(found), self.ask("PUT", path, found.document()))
+        path = path_of(type(api_object), api_object.namespace, api_object.name, part)
+        return self.object_in(type(api_object), self.ask("PUT", path, api_object.document()))
 
     def delete(
         self, cls: type[ApiObject], name: str, *, namespace: str = "default", uid: str = ""
@@ -336,7 +348,7 @@ def _parse_json_object(raw: bytes | str | None) -> Document | None:
     return document if isinstance(document, dict) else None
 
 
-def _shorten_response(response: Any, max_length: int = EXCERPT) -> str:
+def _shorten_response(response: Any, max_length: int = MAX_EXCERPT_LENGTH) -> str:
     """Return the beginning of a response, on one line."""
     text = one_line(
         response[:1_000].decode(errors="replace") if isinstance(response, bytes) else str(response)
@@ -379,4 +391,4 @@ def _describe_cause(error: BaseException) -> str:
     ]:
         inner = wrapped[0]
     text = re.sub(r"^.*\[(Errno|WinError|SSL)[^]]*\] | \(_ssl\.c:\d+\)$", "", str(inner))
-    return _shorten_response(text, EXPLANATION) or type(inner).__name__
+    return _shorten_response(text, MAX_EXPLANATION_LENGTH) or type(inner).__name__

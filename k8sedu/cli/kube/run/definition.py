@@ -15,7 +15,7 @@ from k8sedu.kube.api.kinds import UnknownKindError
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.validation.custom_resources import DEFINITION
 
-PATIENCE_S = 30
+DISCOVERY_TIMEOUT_S = 30
 """Maximum time to wait until the API server serves a new kind."""
 
 
@@ -53,7 +53,7 @@ def _apply_definition(connection: Connection, controller: Controller) -> None:
         if isinstance(document, dict) and document.get("kind") == DEFINITION:
             _create_definition(connection, document)
     kinds = Kinds(connection, controller.defined)
-    deadline_s = time.monotonic() + PATIENCE_S
+    deadline_s = time.monotonic() + DISCOVERY_TIMEOUT_S
     while True:
         try:
             kinds.find(controller.kind)

@@ -16,7 +16,7 @@ from k8sedu.cli.kube.run.connection import Connection, Document, UnreadableError
 from k8sedu.kube.api.errors import ApiError, ForbiddenError, NotFoundError
 from k8sedu.kube.api.kinds import UnknownKindError
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.apiserver.resources import Catalog, Resource, built_in, made_class
+from k8sedu.kube.apiserver.resources import Catalog, Resource, built_in, create_kind_class
 from k8sedu.kube.validation.custom_resources import DEFINITION
 
 PAUSES_S = (0.5, 1.0, 2.0)
@@ -27,7 +27,7 @@ def plain_class(cls: type[ApiObject]) -> type[ApiObject]:
     """Return a class for the same kind that keeps all fields unchanged, because a cluster may be
     newer than this package.
     """
-    return made_class(
+    return create_kind_class(
         cls.API_VERSION,
         cls.KIND,
         cls.RESOURCE,
@@ -92,7 +92,7 @@ class Kinds:
                 continue  # a group that is down, often metrics.k8s.io, must not hide the others
             for resource in resources:
                 if name in resource.names:
-                    return made_class(
+                    return create_kind_class(
                         resource.version,
                         resource.kind,
                         resource.name,

@@ -14,7 +14,7 @@ from urllib.parse import unquote, urlsplit
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.http_proxy import proxy_for
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.host.tls_client import client_context
 from k8sedu.text.control_characters import one_line
 
@@ -53,7 +53,7 @@ def load_context(kubeconfig: Path | None, name: str) -> Context:
     except ImportError:
         raise KubeconfigError(
             "this command needs the package `kubernetes`, which is not installed; run:"
-            f" {for_extra('controller')}"
+            f" {install_hint_for_extra('controller')}"
         ) from None
     from yaml import YAMLError
 

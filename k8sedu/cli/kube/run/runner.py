@@ -18,20 +18,20 @@ from k8sedu.cli.kube.run.connection import Connection
 from k8sedu.cli.kube.run.kinds import Kinds
 from k8sedu.cli.kube.run.requests import Requests
 from k8sedu.cli.kube.run.watching import Source
-from k8sedu.host.operating_system import GLANCE_S
+from k8sedu.host.operating_system import MAX_WAIT_S
 from k8sedu.kube.api.errors import ApiError, ForbiddenError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.controllers.custom.api import Api, as_received, key_of_owner
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.controllers.runtime.informers import Cache, Change, Informer
 from k8sedu.kube.controllers.runtime.workqueue import Backoff, WorkQueue
-from k8sedu.kube.sim.custom.calls import failure_of, pause_of
+from k8sedu.kube.sim.custom.calls import failure_of, to_requeue_delay_ms
 from k8sedu.text.control_characters import one_line
 
 Say = Callable[[str], None]
-LONGEST_MS = 60_000
+MAX_RETRY_DELAY_MS = 60_000
 """Maximum delay before the next attempt. It is short, because a person at a terminal is waiting."""
-MANY = 20
+SUSPICIOUS_WRITE_STREAK = 20
 """After this many consecutive calls that write something, the function will probably never stop
 writing.
 """
@@ -60,7 +60,7 @@ class Runner:
         self.cls = self._kinds.find(controller.kind)
         self._watched = [self.kind(kind) for kind in (controller.kind, *controller.watches)]
         """The kinds whose caches must be filled before the function is called."""
-        self.queue: WorkQueue[str] = WorkQueue(backoff=Backoff(longest_ms=LONGEST_MS))
+        self.queue: WorkQueue[str] = WorkQueue(backoff=Backoff(longest_ms=MAX_RETRY_DELAY_MS))
         self.informers: dict[type[ApiObject], Informer[Any]] = {}
         self._sources: dict[type[ApiObject], Source] = {}
         self.is_over = False
@@ -105,7 +105,7 @@ class Runner:
         try:
             while not self.is_over:
                 if not self._receive_changes():
-                    self._wait_for_change(GLANCE_S)
+                    self._wait_for_change(MAX_WAIT_S)
                 elif (key := self.queue.get(now_ms=_now_ms())) is None:
                     self._wait_for_change(self._idle_s())
                 else:
@@ -216,7 +216,7 @@ class Runner:
     def _idle_s(self) -> float:
         """Return how long to wait: until the next delayed object is due, if that is soon."""
         due_ms = self.queue.next_ms
-        return GLANCE_S if due_ms is None else min((due_ms - _now_ms()) / 1000, GLANCE_S)
+        return MAX_WAIT_S if due_ms is None else min((due_ms - _now_ms()) / 1000, MAX_WAIT_S)
 
     # -- values available to the reconcile function ------------------------------------------------
 
@@ -259,7 +259,7 @@ class Runner:
         self._key = key
         self._writes = 0
         try:
-            pause_ms = pause_of(
+            pause_ms = to_requeue_delay_ms(
                 self._reconcile(as_received(api_object), self._api.for_object(api_object))
             )
         except (Exception, SystemExit) as error:
@@ -272,8 +272,10 @@ class Runner:
         self._write_streaks[key] = self._write_streaks[key] + 1 if self._writes else 0
         if not self._writes:
             self._log_once("nothing to do")
-        if self._write_streaks[key] == MANY:
-            self._log_once(f"{MANY} calls in a row have written something; {HINT}")
+        if self._write_streaks[key] == SUSPICIOUS_WRITE_STREAK:
+            self._log_once(
+                f"{SUSPICIOUS_WRITE_STREAK} calls in a row have written something; {HINT}"
+            )
         if pause_ms is not None:
             self.queue.add_after(key, pause_ms, now_ms=_now_ms())
 

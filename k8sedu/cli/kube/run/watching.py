@@ -31,18 +31,18 @@ from k8sedu.kube.sim.connection import UnavailableError
 
 WATCH_S = 240
 """Number of seconds for which the server keeps a watch open."""
-PATIENCE_S = 30
+WATCH_GRACE_S = 30
 """If the server has not ended the watch after this additional time, the client considers the
 connection broken.
 """
 PAUSE_S = 0.2
 """Pause between two watches, in case each watch is closed after its first event."""
-SHORT_S = 1.0
+MIN_HEALTHY_WATCH_S = 1.0
 """A watch that ends sooner, without an event, has failed. A watch that lasts longer works."""
-FIRST_MS = 800
-LONGEST_MS = 30_000
+INITIAL_BACKOFF_MS = 800
+MAX_BACKOFF_MS = 30_000
 """The first and the longest pause after a failure."""
-CALM_S = 120
+BACKOFF_RESET_S = 120
 """After this time without a failure, the next pause is the first one again."""
 EVENTS = ("ADDED", "MODIFIED", "DELETED", "BOOKMARK", "ERROR")
 
@@ -66,7 +66,7 @@ class Source:
         """Whether the server has ever accepted a watch."""
         self._failure: ApiError | None = None
         self._due_s = -math.inf
-        self._backoff = Backoff(base_ms=FIRST_MS, longest_ms=LONGEST_MS)
+        self._backoff = Backoff(base_ms=INITIAL_BACKOFF_MS, longest_ms=MAX_BACKOFF_MS)
         self._random = Random(time.time_ns())
         self._watch: RemoteWatch | None = None
 
@@ -94,7 +94,7 @@ class Source:
     def failed(self, error: ApiError) -> None:
         """Count a failure, and begin the pause before the next request."""
         now_s = time.monotonic()
-        if now_s - self._due_s > CALM_S:
+        if now_s - self._due_s > BACKOFF_RESET_S:
             self._backoff.forget(self)
         # The random part keeps the controllers of a class from all returning at the same moment.
         pause_s = self._backoff.failed(self) / 1000 * self._random.uniform(1, 1.25)
@@ -133,7 +133,7 @@ class RemoteWatch:
 
     def receive(self) -> list[WatchEvent]:
         """Return the new events without waiting for any."""
-        if time.monotonic() - self._opened_s >= SHORT_S:
+        if time.monotonic() - self._opened_s >= MIN_HEALTHY_WATCH_S:
             self.source.problem = None
         return [self._events.get() for _ in range(self._events.qsize())]
 
@@ -168,7 +168,7 @@ class RemoteWatch:
         self._response = connection.send_once(
             "GET",
             path_of(self.cls, self.source.namespace),
-            wait_s=(5, WATCH_S + PATIENCE_S),
+            wait_s=(5, WATCH_S + WATCH_GRACE_S),
             watch="true",
             allow_watch_bookmarks="true",
             resource_version=self.version,
@@ -185,7 +185,7 @@ class RemoteWatch:
             self._opened_s = math.inf
             self._response.close()  # the unread rest must not reach the next request
             self._response.release_conn()
-        if is_empty and time.monotonic() - opened_s < SHORT_S:
+        if is_empty and time.monotonic() - opened_s < MIN_HEALTHY_WATCH_S:
             raise UnavailableError(f"{connection.address} ended a watch immediately")
 
     def _parse_event(self, line: bytes) -> WatchEvent:

@@ -22,7 +22,7 @@ from k8sedu.etcd.views.lease.headlines import (
     make_end_headline,
     make_reset_headline,
 )
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.trace import Step
@@ -105,7 +105,7 @@ def headline(moment: Moment, earlier: Words | None) -> Words | None:
     return earlier
 
 
-def state(moment: Moment) -> Words:
+def describe_lease_state(moment: Moment) -> Words:
     """Return a headline that describes the leases as they are."""
     return _make_state_title(moment).text
 
@@ -179,7 +179,7 @@ def _describe_tick(moment: Moment) -> Words:
     return _describe_countdown(moment, lease_state, lease_state.expiry_us)
 
 
-def _describe_countdown(moment: Moment, lease_state: Held, expiry_us: int) -> Words:
+def _describe_countdown(moment: Moment, lease_state: LeaseState, expiry_us: int) -> Words:
     lease = lease_state.lease
     deadline = duration(expiry_us)
     if expiry_us <= moment.time_us:

@@ -13,9 +13,9 @@ from matplotlib.axes import Axes
 from k8sedu.etcd.parameters import Parameters
 from k8sedu.etcd.views.description_rows import state_fact
 from k8sedu.etcd.views.lease.captions import explain_end
-from k8sedu.etcd.views.lease.description import MOST_LISTED, Describer
-from k8sedu.etcd.views.lease.film import Reading, whole_scene
-from k8sedu.etcd.views.lease.lives import choose_leases, lives
+from k8sedu.etcd.views.lease.description import MAX_LISTED, Describer
+from k8sedu.etcd.views.lease.film import LeaseRun, whole_scene
+from k8sedu.etcd.views.lease.lives import choose_leases, collect_lives
 from k8sedu.etcd.views.lease.moments import APPLIED, SECOND_US, Moment
 from k8sedu.etcd.views.lease.scene import MARGIN, MEASURES, Window
 from k8sedu.language import Words, plural
@@ -115,7 +115,7 @@ def lease_timeline(
     """
     if ax is None:
         return figure(whole_scene(trace), trace.duration_us, theme=theme, language=language)
-    leases = _Leases(Reading.for_chart(trace))
+    leases = _Leases(LeaseRun.for_chart(trace))
     return _draw_leases(leases, leases.extent, ax=ax, language=language, theme=theme, unit_us=1)
 
 
@@ -135,7 +135,7 @@ def lease_chart(
 
     Taller Axes show more leases and keys; `only` chooses leases by their IDs.
     """
-    reading = Reading.for_chart(trace)
+    reading = LeaseRun.for_chart(trace)
     period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
     granted_ids = {
         str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"
@@ -149,10 +149,10 @@ def _draw_leases(leases: _Leases, period: tuple[int, int], **options: Any) -> Ax
     """Draw a chart whose title is about one of its lanes. `options` are those of `time_chart`."""
     moments = leases.reading.between(*period)
     title, _ = explain_end(list(_keep_leases(moments, leases.only)) if leases.only else moments)
-    all_lives = lives(moments)
+    all_lives = collect_lives(moments)
     lane_leases = [lease for lease in leases.only if lease in all_lives]
     if not leases.only:
-        lane_leases = choose_leases(all_lives, MOST_LISTED, title.lease)
+        lane_leases = choose_leases(all_lives, MAX_LISTED, title.lease)
     hidden = [lease for lease in all_lives if lease not in lane_leases]
     describer = Describer(all_lives, leases.reading.leaders, period)
     rows = describer.describe(moments[-1], lane_leases, hidden)
@@ -171,7 +171,7 @@ def _keep_leases(moments: Iterable[Moment], only: tuple[int, ...]) -> Iterator[M
 class _Leases(NamedTuple):
     """The leases of a run, as the subject of a chart."""
 
-    reading: Reading
+    reading: LeaseRun
     only: tuple[int, ...] = ()
     subject: int = 0
     """The lease that the title names."""

@@ -10,7 +10,7 @@ from operator import attrgetter
 from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.client_faults import is_of_client
 from k8sedu.etcd.views.description_rows import (
-    MOST_EVENTS,
+    MAX_EVENTS,
     History,
     TimedRow,
     describe_event,
@@ -21,13 +21,13 @@ from k8sedu.etcd.views.description_rows import (
 )
 from k8sedu.etcd.views.key_labels import spell_out
 from k8sedu.etcd.views.leadership import Leadership
-from k8sedu.etcd.views.lease.lives import Life, Spell
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.etcd.views.lease.lives import KeyPeriod, Life
+from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
 from k8sedu.language import Words, say
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
-MOST_LISTED = 8
+MAX_LISTED = 8
 """How many keys of a lease, and how many leases without a lane, are named."""
 EVENTS = {
     "lease_grant": (Words("lease {n} is granted", "发放租约 {n}"), "leases"),
@@ -61,7 +61,7 @@ ABSENCES = {
     "stopped": Words("{n} is down", "{n} 已停止"),
     "paused": Words("{n} is paused", "{n} 已暂停"),
 }
-SPELLS = {
+KEY_STATE_TEXTS = {
     "": Words("{key} (attached since {a})", "{key}（自 {a} 起绑定）"),
     "deleted": Words("{key} (deleted at {b})", "{key}（{b} 时被删除）"),
     "detached": Words("{key} (detached at {b})", "{key}（{b} 时解绑）"),
@@ -96,7 +96,7 @@ class Describer:
             rows += _describe_lane(self._lives[lease], m)
         if hidden:
             facts = _add_omitted_count(
-                [Fact(str(lease)) for lease in hidden[:MOST_LISTED]], len(hidden)
+                [Fact(str(lease)) for lease in hidden[:MAX_LISTED]], len(hidden)
             )
             rows.append(
                 StateRow(Words("Leases that are not drawn", "未画出的租约"), facts, "leases")
@@ -110,7 +110,7 @@ class Describer:
             for lease in lanes:
                 for events_of_kind in _group_events(self._lives[lease]):
                     rows += sample_events(events_of_kind)
-                    is_sampled = is_sampled or len(events_of_kind) > MOST_EVENTS
+                    is_sampled = is_sampled or len(events_of_kind) > MAX_EVENTS
             period = describe_period(*self._period, is_sampled=is_sampled)
             self._histories[lanes] = History([TimedRow(0, period), *rows])
         return self._histories[lanes]
@@ -145,7 +145,7 @@ def _describe_lane(life: Life, moment: Moment) -> Iterator[StateRow]:
         yield _describe_countdown(lease_state, moment.time_us)
     keys = [key for key, periods in life.keys.items() if periods[0].start_us <= moment.time_us]
     if keys:
-        facts = [_describe_key(life, key, moment.time_us) for key in keys[:MOST_LISTED]]
+        facts = [_describe_key(life, key, moment.time_us) for key in keys[:MAX_LISTED]]
         subject = say("Keys of lease {n}", "租约 {n} 的键", n=life.lease)
         yield StateRow(subject, _add_omitted_count(facts, len(keys)), "keys")
     yield from _describe_keep_alives(life, moment.time_us)
@@ -157,7 +157,7 @@ def _add_omitted_count(facts: Sequence[Fact], total: int) -> tuple[Fact, ...]:
     return (*facts, state_fact("and {n} more", "另有 {n} 个", n=total - len(facts)))
 
 
-def _describe_countdown(lease_state: Held, now_us: int) -> StateRow:
+def _describe_countdown(lease_state: LeaseState, now_us: int) -> StateRow:
     """The remaining TTL has a row of its own, because it changes in every frame."""
     remaining: str | Words = Words("on hold", "暂停计时")
     if lease_state.expiry_us is not None:
@@ -172,7 +172,7 @@ def _describe_countdown(lease_state: Held, now_us: int) -> StateRow:
     return StateRow(subject, (Fact(remaining),), "leases")
 
 
-def _find_key_period(periods: Sequence[Spell], now_us: int) -> Spell | None:
+def _find_key_period(periods: Sequence[KeyPeriod], now_us: int) -> KeyPeriod | None:
     """Return the latest period that has begun by a time."""
     count = bisect_right(periods, now_us, key=_START)
     return periods[count - 1] if count else None
@@ -192,7 +192,10 @@ def _describe_key(life: Life, key: str, now_us: int) -> Fact:
             period = free_period
             state = "free"
     return state_fact(
-        *SPELLS[state], key=spell_out(key), a=duration(period.start_us), b=duration(period.end_us)
+        *KEY_STATE_TEXTS[state],
+        key=spell_out(key),
+        a=duration(period.start_us),
+        b=duration(period.end_us),
     )
 
 

@@ -27,7 +27,7 @@ from k8sedu.etcd.views.lease.captions import (
 )
 from k8sedu.etcd.views.lease.lane import REQUESTS
 from k8sedu.etcd.views.lease.moments import ANSWER_US, APPLIED, SECOND_US, Moment, lease_of, moments
-from k8sedu.etcd.views.lease.outline import outlined
+from k8sedu.etcd.views.lease.outline import reconstruct_frames
 from k8sedu.etcd.views.lease.parts import PARTS
 from k8sedu.etcd.views.lease.scene import MEASURES, Window
 from k8sedu.etcd.views.script_results import Result, find_results
@@ -41,8 +41,8 @@ from k8sedu.stage.animation.document import (
     Legend,
     Mark,
 )
-from k8sedu.stage.animation.lecture import beginning, defer_lecture
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.lecture import defer_lecture, shorten_to_bold_part
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Period, Staging
 from k8sedu.stage.scenes.scene import Handle, Scene
@@ -54,7 +54,7 @@ FAULTS = frozenset(KINDS)
 TITLE = Words(
     "Leases: keys that exist while a client renews them", "租约：客户端持续续约，键才存在"
 )
-TICKS = 36
+TICKS_PER_WINDOW = 36
 """The length of a window in ticks."""
 TICKS_PER_TTL = 15
 """A tick is a second, or longer if a TTL would otherwise have more ticks than this."""
@@ -71,7 +71,7 @@ class LeaseFilmError(K8sEduError, ValueError):
     """The run cannot be shown as a lease film."""
 
 
-class Reading(NamedTuple):
+class LeaseRun(NamedTuple):
     """What the picture needs to know about a run."""
 
     moments: tuple[Moment, ...]
@@ -79,7 +79,7 @@ class Reading(NamedTuple):
     tick_us: int
 
     @classmethod
-    def of(cls, trace: Trace) -> Reading:
+    def of(cls, trace: Trace) -> LeaseRun:
         """Read a whole run.
 
         Raises:
@@ -93,12 +93,12 @@ class Reading(NamedTuple):
         return cls(moments(trace, tick_us=tick_us), Leadership.of(trace), tick_us)
 
     @classmethod
-    def for_chart(cls, trace: Trace) -> Reading:
+    def for_chart(cls, trace: Trace) -> LeaseRun:
         """Read a whole run, which may have no frames."""
         is_bare = trace.system == "etcd" and trace[0].frame is None
-        return cls.of(outlined(trace) if is_bare else trace).add_lines(trace)
+        return cls.of(reconstruct_frames(trace) if is_bare else trace).add_lines(trace)
 
-    def add_lines(self, trace: Trace) -> Reading:
+    def add_lines(self, trace: Trace) -> LeaseRun:
         """Return the reading in which each line of the script has a moment."""
         all_moments = list(self.moments)
         position_by_step = {
@@ -150,7 +150,7 @@ def lease_film(
         LeaseFilmError: the trace is not from a cluster, has no frames, or nothing happens in the
             time range.
     """
-    reading = Reading.of(trace) if is_live else Reading.of(trace).add_lines(trace)
+    reading = LeaseRun.of(trace) if is_live else LeaseRun.of(trace).add_lines(trace)
     start_us = max(round((start_ms or 0) * 1000), 0)
     end_us = trace.duration_us if end_ms is None else min(round(end_ms * 1000), trace.duration_us)
     if start_us > end_us:
@@ -169,7 +169,7 @@ def lease_film(
 
 def whole_scene(trace: Trace) -> Scene:
     """Return the picture at the end of a run, with the whole run in one window."""
-    reading = Reading.for_chart(trace)
+    reading = LeaseRun.for_chart(trace)
     run_moments = reading.between(0, trace.duration_us)
     title, why = explain_end(run_moments)
     window = Window(run_moments, trace.duration_us, reading.leaders, PAGE, subject=title.lease)
@@ -179,13 +179,13 @@ def whole_scene(trace: Trace) -> Scene:
 class LiveFilm(NamedTuple):
     """The film of a lab, which is continued after each action instead of being drawn again."""
 
-    reading: Reading
+    reading: LeaseRun
     document: Document
 
     @classmethod
     def of(cls, trace: Trace, handles: Handles) -> LiveFilm:
         """Draw a whole run."""
-        reading = Reading.of(trace)
+        reading = LeaseRun.of(trace)
         film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles)
         return cls(reading, film.document(trace))
 
@@ -197,7 +197,7 @@ class LiveFilm(NamedTuple):
         # Whether a KeepAlive is lost depends on what follows it.
         fork_us = min(fork_us, old.leaders.end_us, trace.duration_us) - ANSWER_US
         shared_moments = old.moments[: bisect_left(old.moments, fork_us, key=_TIME)]
-        reading = Reading(
+        reading = LeaseRun(
             moments(trace, tick_us=old.tick_us, known=shared_moments),
             old.leaders.forked(trace, max(fork_us, 0)),
             old.tick_us,
@@ -205,7 +205,7 @@ class LiveFilm(NamedTuple):
         film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles, from_us=fork_us)
         continuation = film.document(trace)
         shared_steps = self.document.steps_before(continuation.frames[0].time_us)
-        return LiveFilm(reading, continued(self.document, continuation, kept=shared_steps))
+        return LiveFilm(reading, splice_films(self.document, continuation, kept=shared_steps))
 
 
 class _Step(NamedTuple):
@@ -223,7 +223,7 @@ class _Film:
 
     def __init__(
         self,
-        reading: Reading,
+        reading: LeaseRun,
         start_us: int,
         end_us: int,
         *,
@@ -241,7 +241,7 @@ class _Film:
         all_moments = [] if is_live else reading.between(start_us, end_us)
         ending = explain_end(all_moments) if all_moments else None
         self.subject = ending[0].lease if ending else 0
-        half_us = TICKS * reading.tick_us // 2
+        half_us = TICKS_PER_WINDOW * reading.tick_us // 2
         first = _find_window_number(from_us - start_us, half_us)
         last = _find_window_number(end_us - start_us, half_us)
         for number in range(first, last + 1):
@@ -421,7 +421,9 @@ def _find_points(steps: Sequence[_Step]) -> Iterator[Point]:
             continue
         # The reason is a part of these answers.
         text = (
-            step.caption if moment.kind in (*REQUESTS, "lease_expired") else beginning(step.caption)
+            step.caption
+            if moment.kind in (*REQUESTS, "lease_expired")
+            else shorten_to_bold_part(step.caption)
         )
         if moment.kind == "lease_revoke" and not moment.is_expiry and moment.changes:
             # No step before it has shown a cause.
@@ -442,7 +444,7 @@ def _make_marks(step_moments: Sequence[Moment]) -> Iterator[Mark]:
     for moment in step_moments:
         icon = KINDS[moment.kind].icon if moment.kind in KINDS else ICONS.get(moment.kind)
         if icon:
-            label = Words(*(text.strip("*.。") for text in beginning(caption(moment))))
+            label = Words(*(text.strip("*.。") for text in shorten_to_bold_part(caption(moment))))
             yield Mark(moment.time_us, icon, label)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from k8sedu.etcd.views.lease.moments import Held, Moment, lease_of
+from k8sedu.etcd.views.lease.moments import LeaseState, Moment, lease_of
 from k8sedu.language import Words
 
 
@@ -46,7 +46,7 @@ def make_reset_headline(moment: Moment) -> Words:
     )
 
 
-def find_first_unrenewed(moment: Moment) -> Held | None:
+def find_first_unrenewed(moment: Moment) -> LeaseState | None:
     """Return the lease that expires first among those that no client renews."""
     # A client cannot renew a lease before it has the answer to its grant.
     requests = (client["request"] for client in moment.frame["clients"].values())
@@ -62,7 +62,7 @@ def find_first_unrenewed(moment: Moment) -> Held | None:
     return min(candidates, key=lambda lease_state: lease_state.expiry_us or 0, default=None)
 
 
-def explain_missing_renewal(lease_state: Held) -> Words:
+def explain_missing_renewal(lease_state: LeaseState) -> Words:
     """Say why no client renews a lease."""
     lease = lease_state.lease
     client = lease_state.client

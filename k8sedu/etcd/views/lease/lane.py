@@ -16,7 +16,7 @@ from typing import NamedTuple
 from k8sedu.etcd.store.lease import SPREAD_FROM
 from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.leadership import KINDS, REPAIRS
-from k8sedu.etcd.views.lease.lives import Life, Slope, Spell, merge_periods
+from k8sedu.etcd.views.lease.lives import KeyPeriod, Life, Slope, merge_periods
 from k8sedu.etcd.views.lease.mark_styles import (
     BRIEF_NAMES,
     DOTS,
@@ -37,12 +37,12 @@ from k8sedu.etcd.views.lease.spots import (
     spans_any,
 )
 from k8sedu.language import Words, say
-from k8sedu.stage.layout.notes import BEFORE, Spot
+from k8sedu.stage.layout.notes import SHARE_LEFT_OF_ANCHOR, Spot
 from k8sedu.stage.layout.signs import Point, thread
 from k8sedu.stage.scenes.axis import NOTES, TimeAxis, duration, since
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import LETTER
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
@@ -227,12 +227,12 @@ class Lane:
                 width = max(min(self.axis.x(period.end_us), self.axis.right - 1) - left, 1)
                 if period.how:
                     self._draw_bar_end(f"{name}/{period.how}", period, y)
-                bar = f"M0,0H{fixed(width)}V{fixed(height)}H0Z"
+                bar = f"M0,0H{format_svg_number(width)}V{format_svg_number(height)}H0Z"
                 yield Path(name, bar, x=left, y=y - height / 2, fill="tint:grey", label=NO_LEASE)
 
     # -- marks -------------------------------------------------------------------------------------
 
-    def _draw_bar_end(self, name: str, period: Spell, y: float) -> None:
+    def _draw_bar_end(self, name: str, period: KeyPeriod, y: float) -> None:
         size = min(self.slot.pitch + BAR_GAP, MAX_END_ICON_SIZE)
         x = min(self.axis.x(period.end_us) + size / 2, self.axis.right - size / 2)
         icon, role = ("cross", "vermillion") if period.how == "deleted" else ("arrow", "muted")
@@ -573,9 +573,9 @@ def _draw_label_lines(
         line_weight = 400 if number else weight
         width = widest(text, weight=line_weight)
         y = spot.y - LINE * (len(lines) - 1 - number)
-        box = Box(spot.x - width * BEFORE[spot.anchor], y - LETTER / 2, width, LETTER)
+        box = Box(spot.x - width * SHARE_LEFT_OF_ANCHOR[spot.anchor], y - LETTER / 2, width, LETTER)
         yield Label("", spot.x, y, text, anchor=spot.anchor, weight=line_weight), box
 
 
 def _format_path(points: Sequence[Point]) -> str:
-    return "M" + "L".join(f"{fixed(x)},{fixed(y)}" for x, y in points)
+    return "M" + "L".join(f"{format_svg_number(x)},{format_svg_number(y)}" for x, y in points)

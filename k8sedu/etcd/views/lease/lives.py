@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from k8sedu.etcd.views.leadership import KINDS
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
 
 AFTER_THE_END = ("lease_lost", "renewal_ends", "request_failed", "line", "free_key")
 """The kinds of moments that still belong to a lease that is gone."""
@@ -34,7 +34,7 @@ class Slope(NamedTuple):
         return max(self.expiry_us - time_us, 0)
 
 
-class Spell(NamedTuple):
+class KeyPeriod(NamedTuple):
     """A period in which a key is attached. `how` says how it ends; empty if it does not end."""
 
     start_us: int
@@ -54,9 +54,9 @@ class Life:
     slopes: list[Slope] = field(default_factory=list)
     ghosts: list[Slope] = field(default_factory=list)
     """The slopes that former leaders would have counted."""
-    keys: dict[str, list[Spell]] = field(default_factory=dict)
+    keys: dict[str, list[KeyPeriod]] = field(default_factory=dict)
     """The periods of each key, in the order in which the keys were attached."""
-    free: dict[str, list[Spell]] = field(default_factory=dict)
+    free: dict[str, list[KeyPeriod]] = field(default_factory=dict)
     """The periods in which one of these keys exists without a lease."""
 
     @property
@@ -89,18 +89,18 @@ class Life:
         return has_link_changed or (m.kind.startswith("client_") and m.actor == after.client)
 
 
-def lives(shown: Sequence[Moment]) -> dict[int, Life]:
+def collect_lives(moments: Sequence[Moment]) -> dict[int, Life]:
     """Return the lives of all leases, in the order of their grants. The first moment is the state
     at the start of the window, and the last one that at its end.
     """
-    first = shown[0]
-    end_us = shown[-1].time_us
+    first = moments[0]
+    end_us = moments[-1].time_us
     by_lease: dict[int, Life] = {}
     for lease_state in first.leases.values():
         life = by_lease[lease_state.lease] = Life(lease_state.lease, first.time_us)
-        life.keys = {key: [Spell(first.time_us, end_us)] for key in lease_state.keys}
+        life.keys = {key: [KeyPeriod(first.time_us, end_us)] for key in lease_state.keys}
         _update_slopes(life, first, None, end_us)
-    for moment in shown[1:]:
+    for moment in moments[1:]:
         is_gone = moment.lease in by_lease and moment.lease not in moment.leases
         if is_gone and moment.kind in AFTER_THE_END:
             by_lease[moment.lease].moments.append(moment)
@@ -111,10 +111,10 @@ def lives(shown: Sequence[Moment]) -> dict[int, Life]:
         for lease, key, action in moment.changes:
             periods = by_lease[lease].keys.setdefault(key, [])
             if action == "attached":
-                periods.append(Spell(moment.time_us, end_us))
+                periods.append(KeyPeriod(moment.time_us, end_us))
             else:
                 periods[-1] = periods[-1]._replace(end_us=moment.time_us, how=action)
-    for before, moment in pairwise(shown):
+    for before, moment in pairwise(moments):
         _follow_free_keys(by_lease, before, moment, end_us)
     return by_lease
 
@@ -134,7 +134,7 @@ def choose_leases(candidates: Mapping[int, Life], most: int, subject: int) -> li
 def _follow_free_keys(lives: Mapping[int, Life], before: Moment, now: Moment, end_us: int) -> None:
     for key in sorted(now.free_keys - before.free_keys):
         if life := lives.get(now.former_keys[key]):
-            life.free.setdefault(key, []).append(Spell(now.time_us, end_us))
+            life.free.setdefault(key, []).append(KeyPeriod(now.time_us, end_us))
     for key in sorted(before.free_keys - now.free_keys):
         life = lives.get(before.former_keys[key])
         if life and key in life.free:
@@ -154,7 +154,7 @@ def _list_affected_leases(moment: Moment) -> list[int]:
     return [*changed, *sorted(before.keys() - after.keys())]
 
 
-def _update_slopes(life: Life, moment: Moment, before: Held | None, end_us: int) -> None:
+def _update_slopes(life: Life, moment: Moment, before: LeaseState | None, end_us: int) -> None:
     """End the slopes that a moment ends, and begin new ones."""
     now_us = moment.time_us
     after = moment.leases.get(life.lease)
@@ -179,9 +179,9 @@ def _update_slopes(life: Life, moment: Moment, before: Held | None, end_us: int)
         life.ghosts.append(Slope(now_us, min(old_us, end_us), old_us))
 
 
-def merge_periods(periods: Sequence[Spell]) -> list[Spell]:
+def merge_periods(periods: Sequence[KeyPeriod]) -> list[KeyPeriod]:
     """Return the periods in which at least one of several keys is attached."""
-    merged: list[Spell] = []
+    merged: list[KeyPeriod] = []
     for period in sorted(periods):
         if not merged or period.start_us > merged[-1].end_us:
             merged.append(period)

@@ -36,14 +36,14 @@ KEY_ROOM = 112.0
 WRITES = frozenset({"put", "delete_range", "txn"})
 APPLIED = WRITES | {"lease_grant", "lease_revoke", "lease_checkpoint", "empty_entry"}
 """The kinds of steps that occur once on every member."""
-TOLD = KINDS.keys() | {"lease_lost", "violation", "end"}
+ALWAYS_SHOWN_KINDS = KINDS.keys() | {"lease_lost", "violation", "end"}
 """The kinds of steps that are always a moment."""
 
 Renewal: TypeAlias = Literal["renewed", "cut", "paused", "stopped", "unwanted"]
 """Whether a client renews a lease, or else why not."""
 
 
-class Held(NamedTuple):
+class LeaseState(NamedTuple):
     """A lease at one moment."""
 
     lease: int
@@ -91,8 +91,8 @@ class Moment(NamedTuple):
     """The highest term that has had a leader."""
     applied: tuple[int, int] = (0, 0)
     """The term and index of the newest entry that a member has applied."""
-    leases: Mapping[int, Held] = {}
-    before: Mapping[int, Held] = {}
+    leases: Mapping[int, LeaseState] = {}
+    before: Mapping[int, LeaseState] = {}
     changes: tuple[KeyChange, ...] = ()
     is_expiry: bool = False
     """Whether a lease ends now because it has expired, and not because a client revokes it."""
@@ -156,7 +156,7 @@ def _add_labels(run: tuple[Moment, ...]) -> tuple[Moment, ...]:
     )
 
 
-def counting(frame: ClusterFrame) -> MemberFrame | None:
+def find_primary_lessor(frame: ClusterFrame) -> MemberFrame | None:
     """Return the member that counts down: the running leader with the highest term; None without a
     leader.
     """
@@ -204,7 +204,7 @@ class _Reader:
             # The client has learned nothing: its lease may still exist.
             self._add_moment(step, "renewal_ends", step.detail["lease"])
             return
-        if kind in TOLD:
+        if kind in ALWAYS_SHOWN_KINDS:
             self._follow_leader(frame)
             self._add_moment(step, kind, step.detail.get("lease", abandoned_lease))
             return
@@ -286,7 +286,7 @@ class _Reader:
 
     def _follow_leader(self, frame: ClusterFrame) -> None:
         """Take every deadline from the member that counts down now."""
-        node = counting(frame)
+        node = find_primary_lessor(frame)
         if node is not None and node["term"] < self.term:
             node = None
         leader = "" if node is None else node["id"]
@@ -390,7 +390,7 @@ class _Reader:
         rows = node["kvs"] if self.former_keys else ()
         self.free_keys = frozenset(key for key, *_ in rows if key in self.former_keys)
 
-    def _read_lease(self, lease: int, fields: LeaseFrame, frame: ClusterFrame) -> Held:
+    def _read_lease(self, lease: int, fields: LeaseFrame, frame: ClusterFrame) -> LeaseState:
         """Return a lease's state with a member's fields; the same object if nothing changed."""
         state = self.leases.get(lease)
         if state is None:
@@ -402,7 +402,7 @@ class _Reader:
             renewers = self.renewers or {}
             requester = next(requesters, "")
             client, renewal = renewers.get(lease, (requester, "unwanted"))
-            state = Held(
+            state = LeaseState(
                 lease,
                 ttl_s=fields["ttl_s"],
                 expiry_us=self._read_expiry_us(frame, lease),
@@ -416,7 +416,7 @@ class _Reader:
 
 
 def _find_key_changes(
-    before: Mapping[int, Held], after: Mapping[int, Held], node: MemberFrame
+    before: Mapping[int, LeaseState], after: Mapping[int, LeaseState], node: MemberFrame
 ) -> Iterator[KeyChange]:
     """Yield the keys that leave a lease, and then those that join one."""
     for lease, state in before.items():
@@ -432,7 +432,7 @@ def _find_key_changes(
                 yield KeyChange(lease, key, "attached")
 
 
-def _keys_of(leases: Mapping[int, Held], lease: int) -> tuple[str, ...]:
+def _keys_of(leases: Mapping[int, LeaseState], lease: int) -> tuple[str, ...]:
     return leases[lease].keys if lease in leases else ()
 
 

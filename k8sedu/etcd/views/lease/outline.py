@@ -18,12 +18,12 @@ STATUSES = {"crash": "stopped", "pause": "paused", "restart": "up", "resume": "u
 """Kind of fault → the status of its member or client after it."""
 
 
-def outlined(trace: Trace) -> Trace:
+def reconstruct_frames(trace: Trace) -> Trace:
     """Return a run with frames that have the fields which the lease picture reads.
 
     >>> from k8sedu import etcd
     >>> plan = ["at 0 timeout n1", 'at 500 request "grant 7 2"']
-    >>> run = outlined(etcd.simulate(duration_ms=900, faults=plan, frames=False))
+    >>> run = reconstruct_frames(etcd.simulate(duration_ms=900, faults=plan, frames=False))
     >>> run[-1].frame.nodes.n1.leases["7"].expiry_us
     2506000
     """

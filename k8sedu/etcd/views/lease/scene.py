@@ -30,9 +30,9 @@ from k8sedu.etcd.views.lease.buttons import (
 from k8sedu.etcd.views.lease.captions import key_count
 from k8sedu.etcd.views.lease.description import Describer, format_ttl
 from k8sedu.etcd.views.lease.lane import KEYS_GAP, Lane, Slot
-from k8sedu.etcd.views.lease.lives import choose_leases, count_attached_keys, lives
-from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
-from k8sedu.language import Words, inflected
+from k8sedu.etcd.views.lease.lives import choose_leases, collect_lives, count_attached_keys
+from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
+from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.required_notes import NoteStrip
 from k8sedu.stage.layout.text_styles import body_right, bold_text, muted_right, muted_text
 from k8sedu.stage.scenes import axis as time_axis
@@ -140,7 +140,7 @@ class Window:
         left = self.measures.left
         right = form.width - MARGIN
         self.axis = TimeAxis(shown[0].time_us, end_us, left, right, 0, bottom)
-        self.lives = lives(shown)
+        self.lives = collect_lives(shown)
         if only:
             self.lives = {lease: self.lives[lease] for lease in only if lease in self.lives}
         self.chosen = choose_leases(self.lives, len(self.measures.rows), subject)
@@ -204,7 +204,7 @@ class Window:
         if self._has_client_row:
             names.append(self._draw_client_row_name(0))
         if hidden := len(self.lives) - len(lanes):
-            text = Words(f"+{hidden} {inflected(hidden, 'lease')}", f"+{hidden} 个租约")
+            text = Words(f"+{hidden} {inflect(hidden, 'lease')}", f"+{hidden} 个租约")
             names.append(muted_right("leases/more", -12, self.axis.bottom + 10, text))
         return tuple(shapes), tuple(names)
 
@@ -419,7 +419,7 @@ class Window:
             )
         return self._heads[cache_key]
 
-    def _draw_lease_name(self, lane: Lane, state: Held, *, is_alive: bool) -> Group:
+    def _draw_lease_name(self, lane: Lane, state: LeaseState, *, is_alive: bool) -> Group:
         is_phone = self.form.name == "phone"
         shape_id = f"lease/{state.lease}"
         max_width = self.axis.left - 8 - text_width(format_ttl(lane.life.ttl_s))
@@ -435,7 +435,7 @@ class Window:
         return Group(shape_id, 0, y, parts, layer=NOTES, label=label, details=details, menu=menu)
 
     def _draw_client(
-        self, lane: Lane, state: Held, status: str, *, is_repeated: bool
+        self, lane: Lane, state: LeaseState, status: str, *, is_repeated: bool
     ) -> Iterator[Shape]:
         if not state.client:
             return
@@ -464,7 +464,7 @@ class Window:
         return "paper" if self.form.name == "phone" else None
 
     def _draw_remaining_ttl(
-        self, lane: Lane, state: Held, end: Moment | None, query_us: int | None
+        self, lane: Lane, state: LeaseState, end: Moment | None, query_us: int | None
     ) -> Iterator[Shape]:
         shape_id = f"lease/{state.lease}"
         slot = lane.slot
@@ -519,7 +519,7 @@ class Window:
     def _draw_hidden_count(self, count: int) -> Iterator[Shape]:
         if count:
             qualifier = "" if self.form.name == "phone" else " more"
-            text = Words(f"+{count}{qualifier} {inflected(count, 'lease')}", f"+{count} 个租约")
+            text = Words(f"+{count}{qualifier} {inflect(count, 'lease')}", f"+{count} 个租约")
             x = 0.0
             y = self.axis.bottom + HIDDEN_COUNT_DROP
             if self.form.name == "phone":
@@ -577,7 +577,7 @@ def _draw_ring(moment: Moment, center: tuple[float, float]) -> Circle:
     )
 
 
-def _list_details(state: Held) -> tuple[Detail, ...]:
+def _list_details(state: LeaseState) -> tuple[Detail, ...]:
     keys = ", ".join(state.keys[:MAX_DETAIL_KEYS])
     if len(state.keys) > MAX_DETAIL_KEYS:
         keys += ", …"

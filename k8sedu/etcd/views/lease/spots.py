@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from k8sedu.language import Words
-from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
+from k8sedu.stage.layout.notes import SHARE_LEFT_OF_ANCHOR, Notes, Spot
 from k8sedu.stage.layout.signs import Point
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.text_metrics import widest
@@ -51,7 +51,7 @@ STACKED_ABOVE = tuple(Spot(4, -rise) for rise in range(14, 99, 14))
 def spans_any(text: str | Words, spot: Spot, xs: Sequence[float]) -> bool:
     """Return whether a label would cover one of these x coordinates."""
     width = widest(text)
-    left = spot.x - width * BEFORE[spot.anchor]
+    left = spot.x - width * SHARE_LEFT_OF_ANCHOR[spot.anchor]
     return any(left < x < left + width for x in xs)
 
 

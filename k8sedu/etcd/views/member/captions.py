@@ -11,7 +11,7 @@ from k8sedu.etcd.views.txn.rows import compare_text
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step
 
-Say = Callable[[str, Frozen], Words]
+CaptionWriter = Callable[[str, Frozen], Words]
 
 
 def sentence(steps: Sequence[Step]) -> Words | None:
@@ -37,7 +37,7 @@ def sentence(steps: Sequence[Step]) -> Words | None:
     return SENTENCES[step.kind](step.actor, step.detail)
 
 
-def _make_entry_describer(template: str) -> Say:
+def _make_entry_describer(template: str) -> CaptionWriter:
     """Return a function that captions an applied entry with its command and the revision."""
 
     def describe(actor: str, detail: Frozen) -> Words:
@@ -175,7 +175,7 @@ def _describe_lost_lease(actor: str, detail: Frozen) -> Words:
     )
 
 
-SENTENCES: dict[str, Say] = {
+SENTENCES: dict[str, CaptionWriter] = {
     **request_captions.SENTENCES,
     "put": _make_entry_describer("put {key} {value}"),
     "delete_range": _make_entry_describer("delete {key}"),

@@ -21,7 +21,7 @@ from k8sedu.raft.views.election.extras import Extras
 from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.moment import Moment
 from k8sedu.raft.views.narration.captions import CAPTIONS
-from k8sedu.raft.views.narration.log_captions import committed
+from k8sedu.raft.views.narration.log_captions import explain_commit
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.shapes import Detail
 from k8sedu.stage.signatures import animation
@@ -95,7 +95,7 @@ def _join_captions(event: Event, raft_caption: Words) -> Words:
     if event.step.kind not in CAPTIONS or event.step.kind in request_captions.SENTENCES:
         return etcd_caption
     if event.step.kind == "commit":  # etcd's caption explains what the entries do
-        raft_caption = committed(Moment.of(event.step, event.before, event.last.frame))
+        raft_caption = explain_commit(Moment.of(event.step, event.before, event.last.frame))
     return Words(
         f"{raft_caption.en} {etcd_caption.en.replace('**', '')}",
         f"{raft_caption.zh} {etcd_caption.zh.replace('**', '')}",

@@ -15,13 +15,13 @@ from typing import Literal
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.run_frames import BATCH_US, cluster_frame_of
 from k8sedu.etcd.views.member.lecture import member_lecture
+from k8sedu.etcd.views.member.routes import APPLIED, StepRoute, route_of
 from k8sedu.etcd.views.member.scene import member_scene
-from k8sedu.etcd.views.member.ways import APPLIED, Way, way_of
 from k8sedu.etcd.views.source import scenario_text
 from k8sedu.language import Words, say
 from k8sedu.raft.views.words import ROLE_NAMES, term_role
 from k8sedu.stage.animation.document import Band, Document, Frame, Jump, Legend, Mark
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.stage.signatures import animation
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
@@ -70,7 +70,7 @@ def member_film(
     )
     slides = member_lecture(routed_steps, name)
     key_steps = {(frame.time_us, frame.kind) for frame in slides.frames}
-    frames = with_progress(_draw_frames(routed_steps, member, key_steps), len(routed_steps))
+    frames = collect_frames(_draw_frames(routed_steps, member, key_steps), len(routed_steps))
     end_us = frames[-1].time_us + 1
     return Document(
         title=name,
@@ -88,7 +88,7 @@ def member_film(
     )
 
 
-def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, Way]]:
+def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, StepRoute]]:
     """Yield the steps that pass through a member, with its database brought up to date.
 
     The model records a finished batch only when it matters: at the next entry, or at a crash.
@@ -96,7 +96,7 @@ def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, Way]]:
     applied_index = 0
     batch = 0
     for step in trace:
-        route = way_of(step, member)
+        route = route_of(step, member)
         if route is None and step.kind != "member_change":
             continue
         frame = step.expect_frame()
@@ -113,7 +113,7 @@ def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, Way]]:
 
 
 def _draw_frames(
-    routed_steps: list[tuple[Step, Way]], member: str, key_steps: set[tuple[int, str]]
+    routed_steps: list[tuple[Step, StepRoute]], member: str, key_steps: set[tuple[int, str]]
 ) -> Iterator[Frame]:
     for step, route in routed_steps:
         frame = cluster_frame_of(step)
@@ -135,7 +135,9 @@ def _draw_frames(
         yield Frame(step.time_us, step.kind, step.actor, scene, is_key=is_key)
 
 
-def _make_bands(routed_steps: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Band, ...]:
+def _make_bands(
+    routed_steps: list[tuple[Step, StepRoute]], member: str, end_us: int
+) -> tuple[Band, ...]:
     """Return the bands of the member's status and role."""
     starts_us: list[int] = []
     states: list[tuple[int, str]] = []
@@ -164,7 +166,7 @@ def _label_band(term: int, role: str) -> Words:
     return say("{role} · term {n}", "{role} · 任期 {n}", role=ROLE_NAMES[role], n=term)
 
 
-def _make_marks(routed_steps: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
+def _make_marks(routed_steps: list[tuple[Step, StepRoute]]) -> tuple[Mark, ...]:
     styles = {
         "crash": ("cross", Words("crash", "崩溃")),
         "restart": ("restart", Words("restarts", "重新启动")),

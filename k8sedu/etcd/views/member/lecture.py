@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from k8sedu.etcd.views.member.ways import APPLIED, Way
+from k8sedu.etcd.views.member.routes import APPLIED, StepRoute
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     SMALLEST,
-    beginning,
     lecture,
     part,
     picture,
+    shorten_to_bold_part,
 )
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.layout.text_styles import muted_right
@@ -48,7 +48,7 @@ ROLES: dict[str, Role] = {
 }
 
 
-def member_lecture(shown: Sequence[tuple[Step, Way]], title: str | Words) -> Document:
+def member_lecture(shown: Sequence[tuple[Step, StepRoute]], title: str | Words) -> Document:
     """Return the inside of a member for a slide."""
     frames = []
     for point in choose_steps(list(_find_points(shown))):
@@ -60,7 +60,7 @@ def member_lecture(shown: Sequence[tuple[Step, Way]], title: str | Words) -> Doc
     return lecture(title, frames)
 
 
-def _find_points(routed_steps: Sequence[tuple[Step, Way]]) -> Iterator[Point]:
+def _find_points(routed_steps: Sequence[tuple[Step, StepRoute]]) -> Iterator[Point]:
     for position, (step, route) in enumerate(routed_steps):
         role = ROLES.get(step.kind, "detail")
         if position in (0, len(routed_steps) - 1):
@@ -68,10 +68,12 @@ def _find_points(routed_steps: Sequence[tuple[Step, Way]]) -> Iterator[Point]:
         elif step.kind in ("client_request", "disk_written"):
             continue  # the arrival of the request has the same arrows
         topic = "applied" if step.kind in APPLIED else step.kind
-        yield Point(position, role, beginning(route.said), f"{topic} {'error' in step.detail}")
+        yield Point(
+            position, role, shorten_to_bold_part(route.said), f"{topic} {'error' in step.detail}"
+        )
 
 
-def _draw_member(route: Way, *, is_up: bool) -> Iterator[Shape]:
+def _draw_member(route: StepRoute, *, is_up: bool) -> Iterator[Shape]:
     """Draw the parts, and the path of this step. A crash empties the memory."""
     yield Line("floor", FLOOR_LEFT, FLOOR_Y, FLOOR_RIGHT, FLOOR_Y, stroke="muted", width=2)
     yield muted_right("floor/0", FLOOR_RIGHT, FLOOR_Y - 24, Words("memory", "内存"), size=SMALLEST)

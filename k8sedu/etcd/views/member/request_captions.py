@@ -13,13 +13,15 @@ from k8sedu.etcd.views.answers import describe_answer
 from k8sedu.language import Words, say
 from k8sedu.trace import Frozen
 
-ROOM = 60
+MAX_COMMAND_LENGTH = 60
 """Maximum length of a command in a caption."""
 
 
 def _shorten_command(detail: Frozen) -> str:
     command = str(detail.get("command", ""))
-    return command if len(command) <= ROOM else command[: ROOM - 1] + "…"
+    return (
+        command if len(command) <= MAX_COMMAND_LENGTH else command[: MAX_COMMAND_LENGTH - 1] + "…"
+    )
 
 
 def _describe_sent_request(actor: str, detail: Frozen) -> Words:

@@ -15,8 +15,8 @@ from types import MappingProxyType
 from typing import NamedTuple, cast
 
 from k8sedu.etcd.run_frames import ClusterFrame, MemberFrame
-from k8sedu.etcd.views.member.ways import STAGES, Hops
-from k8sedu.language import Words, both, plural, say
+from k8sedu.etcd.views.member.routes import STAGES, Hops
+from k8sedu.language import Words, as_bilingual, plural, say
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.views.words import ROLE_NAMES, term_role
 from k8sedu.stage.layout.named_box import TextRow, named_box
@@ -70,7 +70,7 @@ BOXES = {
     "snap": Box(370, 340, 128, 72, Words("snapshots", "快照"), is_disk=True),
 }
 
-ROADS: dict[str, str] = {
+CONNECTORS: dict[str, str] = {
     "client-api": "M62 22H92",
     "api-raft": "M200 44V76",
     "raft-peers": "M330 110H524",
@@ -156,7 +156,7 @@ def member_scene(
 
 
 def _draw_background() -> Iterator[Shape]:
-    for name, path in ROADS.items():
+    for name, path in CONNECTORS.items():
         yield Path(f"road/{name}", path, stroke="line", width=1.5)
     yield Line("disk", 0, DISK_Y, WIDTH, DISK_Y, stroke="muted", dashed=True, width=1.5)
     yield muted_text("disk/above", 0, DISK_Y - 12, Words("memory", "内存"), size=LETTERS)
@@ -270,7 +270,7 @@ def _list_text_lines(part: str, node: MemberFrame) -> tuple[str | Words, ...]:
 
 def _describe_part(part: str, node: MemberFrame) -> Words:
     """Return the contents of a part for a screen reader."""
-    lines = [both(line) for line in _list_text_lines(part, node)]
+    lines = [as_bilingual(line) for line in _list_text_lines(part, node)]
     if part == "raft":
         lines = [
             say("{r} in term {t}", "{r}，任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])

@@ -12,8 +12,8 @@ from k8sedu.etcd.views.key_labels import key_of, label_command, printable
 from k8sedu.etcd.views.leadership import Incident
 from k8sedu.etcd.views.requests.history import SCRIPT, Commit, Exchange, Lease, Value
 from k8sedu.etcd.views.requests.value_labels import WIDTH_IN_SENTENCE, cut_value
-from k8sedu.etcd.views.requests.wording import choose_look, count_requests, tests_absence
-from k8sedu.language import Words, both, duration, plural, say, sentences, separated
+from k8sedu.etcd.views.requests.wording import choose_outcome_style, count_requests, tests_absence
+from k8sedu.language import Words, as_bilingual, duration, join_with_commas, plural, say, sentences
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.trace import Frozen, Step
 
@@ -35,7 +35,7 @@ CONSEQUENCES = {
 UNNOTICED = Words(
     "Clients notice this only through their replies.", "客户端只能从回复中察觉这一点。"
 )
-MOST_LISTED = 3
+MAX_LISTED = 3
 TARGETS = {
     "create_revision": Words("create revision", "创建修订版本"),
     "mod_revision": Words("mod revision", "修改修订版本"),
@@ -192,7 +192,7 @@ def summarize(exchanges: Sequence[Exchange], end_us: int) -> Words:
     outcomes = count_outcomes(exchanges, end_us)
     if not outcomes:
         return Words("No client sends a request in this period.", "这段时间内没有客户端发送请求。")
-    return say("{t}: {o}.", "{t}：{o}。", t=total, o=separated(outcomes))
+    return say("{t}: {o}.", "{t}：{o}。", t=total, o=join_with_commas(outcomes))
 
 
 def count_outcomes(exchanges: Sequence[Exchange], end_us: int) -> list[Words]:
@@ -201,7 +201,9 @@ def count_outcomes(exchanges: Sequence[Exchange], end_us: int) -> list[Words]:
     outcomes: Counter[Words] = Counter()
     for request in requests:
         is_open = request.outcome == "pending" or request.end_us > end_us
-        outcomes[Words("unanswered", "没有回复") if is_open else choose_look(request).name] += 1
+        outcomes[
+            Words("unanswered", "没有回复") if is_open else choose_outcome_style(request).name
+        ] += 1
     counts = [say("{n} {o}", "{n} 个{o}", n=count, o=name) for name, count in outcomes.items()]
     if events := sum(len(exchange.answer.get("events", ())) for exchange in exchanges):
         counts.append(Words(plural(events, "watch event"), f"{events} 个监视事件"))
@@ -236,7 +238,7 @@ def _name_parties(exchange: Exchange) -> dict[str, str | Words]:
     elif exchange.command:
         key = key_of(exchange.command)
         command = label_command(exchange.command, Labels({key: printable(key)}), WIDTH_IN_SENTENCE)
-        request = both(f"“{command}”")
+        request = as_bilingual(f"“{command}”")
     client = Words("The script", "脚本") if exchange.client == SCRIPT else exchange.client
     return {"c": client, "r": request, "m": exchange.member}
 
@@ -288,7 +290,7 @@ def _narrate_events(exchange: Exchange) -> Caption:
 def spell_event(event: tuple[str, str, str, int], spell: Callable[[str], str] = cut_value) -> Words:
     """Return the change that a watch reports, with its revision."""
     kind, key, value, revision = event
-    change = both(f"{printable(key)} = {spell(value)}")
+    change = as_bilingual(f"{printable(key)} = {spell(value)}")
     if kind == "DELETE":
         change = say("the deletion of {k}", "{k} 被删除", k=printable(key))
     return say("{c} (revision {r})", "{c}（修订版本 {r}）", c=change, r=revision)
@@ -367,6 +369,6 @@ def _explain_put(value: Value, old_value: Value | None) -> Words:
 
 
 def _list_changes(texts: Sequence[Words]) -> Words:
-    if len(texts) <= MOST_LISTED:
-        return separated(texts)
+    if len(texts) <= MAX_LISTED:
+        return join_with_commas(texts)
     return say("{t}, with {n} more changes", "{t}，另有 {n} 处变更", t=texts[0], n=len(texts) - 1)

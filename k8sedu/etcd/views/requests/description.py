@@ -11,12 +11,12 @@ from k8sedu.etcd.views.requests import wording
 from k8sedu.etcd.views.requests.captions import count_outcomes, explain_comparison, spell_event
 from k8sedu.etcd.views.requests.history import Exchange, History, Lease, Period, Value
 from k8sedu.etcd.views.requests.layout import Lane, Row, Sheet
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 from k8sedu.trace import Frozen
 
 COMMITTED = Words("committed", "已提交")
-MOST_SPANS = 12
+MAX_SPANS = 12
 """A row with more values describes only the latest ones, and counts the others."""
 
 
@@ -106,11 +106,11 @@ def spell_reply(exchange: Exchange) -> Words:
     if exchange.outcome == "pending":
         return Words("abandoned", "已放弃")
     if exchange.outcome == "timed out":
-        return wording.LOOKS["timed out"].name
+        return wording.OUTCOME_STYLES["timed out"].name
     if exchange.outcome == "rejected":
         return say("rejected: {e}", "被拒绝：{e}", e=find_error(Frozen(answer)))
     if exchange.outcome == "events":
-        events = separated(spell_event(event, spell_out) for event in answer["events"])
+        events = join_with_commas(spell_event(event, spell_out) for event in answer["events"])
         return say("its watch receives {e}", "监视收到 {e}", e=events)
     texts = [say("succeeded at revision {revision}", "成功，修订版本是 {revision}", **answer)]
     if exchange.failed_comparison:
@@ -122,10 +122,10 @@ def spell_reply(exchange: Exchange) -> Words:
     if exchange.command.startswith("get ") and not answer["kvs"]:
         texts.append(Words("found no key", "没有找到键"))
     if "ttl_s" in answer:
-        texts.append(both(f"TTL {answer['ttl_s']} s"))
+        texts.append(as_bilingual(f"TTL {answer['ttl_s']} s"))
     if exchange.is_stale:
         texts.append(say("a stale reply from {member}", "这是来自 {member} 的过时回复", **answer))
-    return separated(texts)
+    return join_with_commas(texts)
 
 
 def _describe_row(sheet: Sheet, row: Row, time_us: int) -> Iterator[StateRow]:
@@ -136,11 +136,11 @@ def _describe_row(sheet: Sheet, row: Row, time_us: int) -> Iterator[StateRow]:
     subject = _name_span(row.spans[0]) if len(row.subjects) == 1 else row.name
     if not spans:
         yield StateRow(subject, (Fact(Words("not created yet", "尚未创建")),), part)
-    elif len(spans) > MOST_SPANS:
-        earlier_count = len(spans) - MOST_SPANS
+    elif len(spans) > MAX_SPANS:
+        earlier_count = len(spans) - MAX_SPANS
         count = Words(plural(earlier_count, "earlier write"), f"此前还有 {earlier_count} 次写入")
         yield StateRow(subject, (Fact(count),), part)
-    for span in spans[-MOST_SPANS:]:
+    for span in spans[-MAX_SPANS:]:
         state = describe_span(span, is_over=span.end_us <= time_us)
         if isinstance(span, Lease):
             renewals = _count_keep_alives(span.renewals_us, (sheet.period[0], time_us))
@@ -172,12 +172,12 @@ def describe_span(span: Value | Lease, *, is_over: bool) -> StateRow:
 def spell_span(span: Value | Lease) -> Words:
     """Return the whole text of a bar."""
     if isinstance(span, Lease):
-        return both(f"TTL {span.ttl_s} s")
+        return as_bilingual(f"TTL {span.ttl_s} s")
     texts = [
         say("value {v}", "值 {v}", v=spell_out(span.text)),
         wording.name_revision(span.revision),
     ]
-    return separated([*texts, wording.name_lease(span.lease)] if span.lease else texts)
+    return join_with_commas([*texts, wording.name_lease(span.lease)] if span.lease else texts)
 
 
 def _name_span(span: Value | Lease) -> Words:
@@ -196,7 +196,7 @@ def _describe_renewals(history: History, client: str, period: Period) -> Iterato
         text = say("{n} unconfirmed, the first", "{n} 次未获确认，第一次", n=len(unconfirmed))
         yield Fact(_add_time(text, unconfirmed[0].time_us), "leases")
     for step in history.list_lost_leases(client, period):
-        full_text, *_ = wording.word_loss(step.detail["lease"])
+        full_text, *_ = wording.list_lease_loss_wordings(step.detail["lease"])
         yield Fact(_add_time(full_text, step.time_us), "leases")
 
 

@@ -23,7 +23,7 @@ from k8sedu.etcd.views.key_labels import key_of
 from k8sedu.etcd.views.leadership import Incident, Leadership
 from k8sedu.etcd.views.requests.value_labels import label_cut_values, label_values
 from k8sedu.etcd.views.script_results import find_results
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.sim.network import Link, links_between
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -517,7 +517,7 @@ def _read_other_lines(trace: Trace) -> dict[Incident, Words]:
                 step=number,
                 kind="line",
                 actor="",
-                text=both(line),
+                text=as_bilingual(line),
                 icon="flag",
                 verb=line.split()[0],
             )

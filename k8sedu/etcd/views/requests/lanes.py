@@ -107,7 +107,7 @@ def _draw_lost_leases(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
     for step in reversed(steps):
         name = f"keepalive/{lane.id}/lost/{step.index}"
         x = axis.x(step.time_us) + SPREAD
-        texts = wording.word_loss(step.detail["lease"])
+        texts = wording.list_lease_loss_wordings(step.detail["lease"])
         color = "text:vermillion"
         shapes: list[Shape] = [Icon(f"{name}/icon", x, lane.y, "cross", size=ICON, fill=color)]
         spots = [Spot(x + TICK, lane.y)]
@@ -159,7 +159,7 @@ def _draw_ticks(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
         if exchange.command and axis.holds(exchange.start_us):
             requests += f"M{axis.x(exchange.start_us):.1f} 0V{-lane.inward * TICK}"
         if _has_reply(sheet, exchange):
-            color = wording.choose_look(exchange).color
+            color = wording.choose_outcome_style(exchange).color
             length = TICK if color == "green" else 2 * TICK
             tick = f"M{axis.x(exchange.end_us):.1f} 0V{lane.inward * length}"
             replies[color] = replies.get(color, "") + tick
@@ -221,7 +221,7 @@ def draw_arrows(
             lane.store_y,
             x,
             lane.y,
-            stroke=wording.choose_look(exchange).color,
+            stroke=wording.choose_outcome_style(exchange).color,
             width=width,
             arrow=True,
             opacity=since(exchange.end_us),
@@ -356,7 +356,9 @@ def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator
     value_labels = sheet.history.value_labels
     labeler = _ReplyLabeler(sheet, lane)
     replies = [_join_events(burst) for burst in bursts]
-    wordings = {reply: wording.word_reply(reply, sheet.keys, value_labels) for reply in replies}
+    wordings = {
+        reply: wording.list_reply_wordings(reply, sheet.keys, value_labels) for reply in replies
+    }
     covered = {
         reply
         for reply, next_reply in pairwise(replies)
@@ -394,11 +396,11 @@ class _ReplyLabeler:
         if box is None:
             return
         name = f"reply/{self.lane.id}/{reply.number}/label"
-        look = wording.choose_look(reply)
+        look = wording.choose_outcome_style(reply)
         color = f"text:{look.color}"
         first_y, *lower_ys = self.lines_y
         icon = Icon(f"{name}/icon", box.x + box.w / 2, first_y, look.icon, size=ICON, fill=color)
-        addition = wording.word_addition(reply, sheet.keys, sheet.history.value_labels)
+        addition = wording.list_second_line_wordings(reply, sheet.keys, sheet.history.value_labels)
         after = [Spot(box.x + ICON + 3, first_y), *(Spot(right, y) for y in lower_ys)]
         before = self._list_spots_before(reply, has_addition=bool(addition))
         earlier_count = len(self.notes.labels)
@@ -435,7 +437,7 @@ class _ReplyLabeler:
 
 
 def _is_success(reply: Exchange) -> bool:
-    return wording.choose_look(reply).color == "green"
+    return wording.choose_outcome_style(reply).color == "green"
 
 
 def _has_reply(sheet: Sheet, exchange: Exchange) -> bool:

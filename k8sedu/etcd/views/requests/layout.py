@@ -24,7 +24,7 @@ from k8sedu.etcd.views.requests.history import (
     Value,
 )
 from k8sedu.etcd.views.requests.wording import name_client, name_lease
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.scenes.axis import HEIGHT, TimeAxis
 from k8sedu.stage.scenes.forms import Form
@@ -34,16 +34,16 @@ LINE = 14.0
 HEADER = 20.0
 USUAL_STRIP = 44.0
 """The number of lanes allows for this height of faults, so it is the same in all windows."""
-LEAST_ROW = 19.0
+MIN_ROW_HEIGHT = 19.0
 TALLEST_ROW = 32.0
-LEAST_LANE = 48.0
+MIN_LANE_HEIGHT = 48.0
 SHORTEST_ARROW = 24.0
 ROOMY_LANE = 90.0
 LONGEST_ARROW = 84.0
 LABEL_OFFSET = 11.0
 """The distance between a lane and its labels, which leaves room for the bar of a pause."""
 OUTAGE_LABEL = 66.0
-MOST_LANES = 4
+MAX_LANES = 4
 NAME_SHARE = 0.17
 """The share of the picture's width that a name may take."""
 NAME_SHARE_OF_AXES = 0.22
@@ -51,7 +51,7 @@ LEASE_ID = 45.0
 LANE_SHARE = 0.3
 """The share of the height that rows leave to each of the first two lanes."""
 NAME_MARGIN = 8.0
-LEAST_PITCH = 32.0
+MIN_PITCH = 32.0
 """With less room than this for each request, a lane has ticks and a count."""
 FEW_REQUESTS = 6
 COLORS = ("blue", "purple", "yellow", "grey")
@@ -107,8 +107,10 @@ class Sheet:
         self._client_names = label_names(history.clients, name_width, weight=700)
         self._key_names = label_keys(history.keys, name_width)
         self._lease_names = label_names((lease.subject for lease in history.leases), LEASE_ID)
-        lanes_height = form.height - HEIGHT - HEADER - USUAL_STRIP - 2 * LEAST_ROW
-        groups = _group_overflow(history.clients, min(MOST_LANES, int(lanes_height // LEAST_LANE)))
+        lanes_height = form.height - HEIGHT - HEADER - USUAL_STRIP - 2 * MIN_ROW_HEIGHT
+        groups = _group_overflow(
+            history.clients, min(MAX_LANES, int(lanes_height // MIN_LANE_HEIGHT))
+        )
         self._colors = {
             group[0]: COLORS[index] for index, group in enumerate(groups) if len(group) == 1
         }
@@ -120,7 +122,10 @@ class Sheet:
         self._divide_height(groups, self.axis.bottom - HEADER - self.strip.height)
 
     def _measure_names(self, groups: Sequence[Sequence[str]]) -> float:
-        lanes = [widest(name, weight=700) for name in (both("etcd"), *map(self._name_lane, groups))]
+        lanes = [
+            widest(name, weight=700)
+            for name in (as_bilingual("etcd"), *map(self._name_lane, groups))
+        ]
         rows: list[str | Words] = [
             *self._key_names.values(),
             *map(name_lease, self._lease_names.values()),
@@ -132,10 +137,12 @@ class Sheet:
         return max(lanes + [widest(name) for name in rows])
 
     def _divide_height(self, groups: Sequence[Sequence[str]], height: float) -> None:
-        min_lanes_height = max(len(groups) * LEAST_LANE, min(len(groups), 2) * height * LANE_SHARE)
-        rows = self._choose_rows(max(int((height - min_lanes_height) // LEAST_ROW), 2))
+        min_lanes_height = max(
+            len(groups) * MIN_LANE_HEIGHT, min(len(groups), 2) * height * LANE_SHARE
+        )
+        rows = self._choose_rows(max(int((height - min_lanes_height) // MIN_ROW_HEIGHT), 2))
         spare_per_row = (height - len(groups) * ROOMY_LANE) / max(len(rows), 1)
-        self.row_height = min(max(spare_per_row, LEAST_ROW), TALLEST_ROW)
+        self.row_height = min(max(spare_per_row, MIN_ROW_HEIGHT), TALLEST_ROW)
         lane_height = (height - len(rows) * self.row_height) / max(len(groups), 1)
         lanes_above = (len(groups) + 1) // 2
         self.top = max(lanes_above * lane_height, 1)
@@ -199,7 +206,7 @@ class Sheet:
         exchanges = [exchange for exchange in self.exchanges if exchange.client in clients]
         xs = [self.axis.x(exchange.start_us) for exchange in exchanges]
         pitches = [(later - earlier) / 2 for earlier, later in zip(xs, xs[2:], strict=False)]
-        is_full = len(xs) > FEW_REQUESTS and median(pitches) < LEAST_PITCH
+        is_full = len(xs) > FEW_REQUESTS and median(pitches) < MIN_PITCH
         lane_id = clients[0] if len(clients) == 1 else "+"
         store_y = self.top if is_above else self.bottom
         return Lane(
@@ -232,7 +239,7 @@ class Sheet:
             spans = [span for key in group for span in values[key]]
             name = _count_keys(len(group))
             if len(group) == 1:
-                name = both(self._key_names[group[0]])
+                name = as_bilingual(self._key_names[group[0]])
             # A key can contain slashes, so its number stands for it in ids.
             rows.append(Row(f"key/{keys.index(group[0])}", name, group, spans))
         return rows

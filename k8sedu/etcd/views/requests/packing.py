@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.etcd.views.requests.wording import Clause
-from k8sedu.language import Words, separated
+from k8sedu.language import Words, join_with_commas
 from k8sedu.stage.scenes.text_metrics import widest
 
 GAP = 10.0
@@ -55,7 +55,7 @@ def _wrap_clause(clause: Clause, width: float) -> list[Words]:
             lines.append([])
             line_width = widest(word)
         lines[-1].append(word)
-    return [separated(line, SPACE) for line in lines]
+    return [join_with_commas(line, SPACE) for line in lines]
 
 
 def pack_blocks(

@@ -9,7 +9,7 @@ from k8sedu.etcd.views.requests.description import spell_span
 from k8sedu.etcd.views.requests.history import Exchange, Lease, Value
 from k8sedu.etcd.views.requests.lanes import SPREAD
 from k8sedu.etcd.views.requests.layout import HEADER, NAME_MARGIN, Lane, Row, Sheet
-from k8sedu.language import separated
+from k8sedu.language import join_with_commas
 from k8sedu.stage.layout.notes import Notes, Spot
 from k8sedu.stage.scenes.axis import NOTES, since
 from k8sedu.stage.scenes.box import Box
@@ -101,7 +101,7 @@ def _draw_bars(sheet: Sheet, row: Row) -> Iterator[Shape]:
             )
         )
         notes = Notes(Box(left, top, limit - left, height))
-        texts = wording.word_bar(span, sheet.history.value_labels)
+        texts = wording.list_bar_wordings(span, sheet.history.value_labels)
         spot = Spot(left + PADDING, row.y, within=box._replace(w=box.w - 1))
         notes.write(f"{name}/text", texts, [spot], opacity=since(span.start_us))
         ending = wording.name_ending(span)
@@ -177,9 +177,9 @@ def label_shared_row(sheet: Sheet, row: Row, span: Value | Lease, time_us: int) 
     states = (
         [ending]
         if ending and span.end_us <= time_us
-        else wording.word_bar(span, sheet.history.value_labels)
+        else wording.list_bar_wordings(span, sheet.history.value_labels)
     )
-    texts = [separated([subject, state], COLON) for state in states]
+    texts = [join_with_commas([subject, state], COLON) for state in states]
     x = axis.x(time_us)
     spots = [Spot(x + PADDING, row.y), Spot(x - PADDING, row.y, "end"), Spot(axis.left, row.y)]
     notes = Notes(Box(axis.left, sheet.top, axis.right - axis.left, sheet.bottom - sheet.top))

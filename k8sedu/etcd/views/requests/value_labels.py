@@ -26,7 +26,7 @@ def label_values(commands: Iterable[str]) -> ValueLabels:
     """Return labels that distinguish what these commands write.
 
     >>> labels = label_values(["put db pg-old.internal", "put db pg-new.internal"])
-    >>> list_cuts("pg-old.internal", labels)[-1]
+    >>> list_value_forms("pg-old.internal", labels)[-1]
     '…old…'
     """
     by_beginning: dict[str, set[str]] = {}
@@ -40,7 +40,7 @@ def label_values(commands: Iterable[str]) -> ValueLabels:
     return labels
 
 
-def list_cuts(value: str, labels: ValueLabels) -> list[str]:
+def list_value_forms(value: str, labels: ValueLabels) -> list[str]:
     """Return the forms of a value, from the longest to the shortest."""
     forms = (labels[width].get(value) or value_text(value, width, LETTER) for width in VALUE_WIDTHS)
     return list(dict.fromkeys(forms))

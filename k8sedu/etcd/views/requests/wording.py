@@ -6,12 +6,12 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.etcd.commands import parse
-from k8sedu.etcd.txn_trace import Comparison, Transaction, asked
+from k8sedu.etcd.txn_trace import Comparison, Transaction, trace_before_txn
 from k8sedu.etcd.views.answers import find_error
 from k8sedu.etcd.views.key_labels import label_command, label_key, value_text
 from k8sedu.etcd.views.requests.history import SCRIPT, Exchange, Lease, Outage, Outcome, Value
-from k8sedu.etcd.views.requests.value_labels import VALUE_WIDTHS, ValueLabels, list_cuts
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.etcd.views.requests.value_labels import VALUE_WIDTHS, ValueLabels, list_value_forms
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.forms import LETTER
 from k8sedu.trace import Frozen
@@ -33,7 +33,7 @@ Clause = tuple[str | Words, ...]
 """The words of a part of a request that begins a new line."""
 
 
-class Look(NamedTuple):
+class OutcomeStyle(NamedTuple):
     """How an outcome is drawn, and what a count calls it."""
 
     icon: str
@@ -41,24 +41,24 @@ class Look(NamedTuple):
     name: Words
 
 
-LOOKS: dict[Outcome, Look] = {
-    "ok": Look("check", "green", Words("succeeded", "成功")),
-    "failed": Look("cross", "vermillion", Words("failed a comparison", "比较不成立")),
-    "rejected": Look("cross", "vermillion", Words("rejected", "被拒绝")),
-    "timed out": Look("question", "orange", Words("timed out", "超时")),
-    "events": Look("eye", "green", Words("with watch events", "带有监视事件")),
+OUTCOME_STYLES: dict[Outcome, OutcomeStyle] = {
+    "ok": OutcomeStyle("check", "green", Words("succeeded", "成功")),
+    "failed": OutcomeStyle("cross", "vermillion", Words("failed a comparison", "比较不成立")),
+    "rejected": OutcomeStyle("cross", "vermillion", Words("rejected", "被拒绝")),
+    "timed out": OutcomeStyle("question", "orange", Words("timed out", "超时")),
+    "events": OutcomeStyle("eye", "green", Words("with watch events", "带有监视事件")),
 }
-STALE = Look("alert", "orange", Words("stale", "过时"))
+STALE = OutcomeStyle("alert", "orange", Words("stale", "过时"))
 
 
-def choose_look(exchange: Exchange) -> Look:
+def choose_outcome_style(exchange: Exchange) -> OutcomeStyle:
     """Return the look of a reply."""
-    return STALE if exchange.is_stale else LOOKS[exchange.outcome]
+    return STALE if exchange.is_stale else OUTCOME_STYLES[exchange.outcome]
 
 
 def name_client(client: str) -> Words:
     """Return the name of a lane's owner."""
-    return Words("script", "脚本") if client == SCRIPT else both(client)
+    return Words("script", "脚本") if client == SCRIPT else as_bilingual(client)
 
 
 def name_lease(lease: object) -> Words:
@@ -99,7 +99,7 @@ def split_command(
     """
     if not command.startswith("txn "):
         return (_split_operation(command, keys, values, value_width),)
-    txn: Transaction = asked(parse(command))["txn"]
+    txn: Transaction = trace_before_txn(parse(command))["txn"]
     clauses: list[Clause] = []
     for number, comparison in enumerate(txn["compare"], start=1):
         subject, test = _split_comparison(comparison, keys, values, value_width)
@@ -139,24 +139,26 @@ def _split_comparison(
     return f"{target}({key})", f"{comparison['sign']} {expected}"
 
 
-def word_reply(exchange: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
+def list_reply_wordings(
+    exchange: Exchange, keys: Labels, value_labels: ValueLabels
+) -> list[str | Words]:
     """Return the possible texts beside a reply's icon."""
     answer = exchange.answer
     if exchange.outcome == "timed out":
-        return [LOOKS["timed out"].name]
+        return [OUTCOME_STYLES["timed out"].name]
     if exchange.outcome == "rejected":
-        return [find_error(Frozen(answer)), LOOKS["rejected"].name]
+        return [find_error(Frozen(answer)), OUTCOME_STYLES["rejected"].name]
     if exchange.outcome == "events":
-        return _list_event_wordings(exchange, keys, cuts)
+        return _list_event_wordings(exchange, keys, value_labels)
     if comparison := exchange.failed_comparison:
         return _list_actual_value_wordings(
-            comparison, keys, cuts, is_only_comparison=_count_comparisons(exchange) == 1
+            comparison, keys, value_labels, is_only_comparison=_count_comparisons(exchange) == 1
         )
     commit = exchange.answered_commit
     if commit and commit.step.detail["changed"]:
         return _list_revision_wordings(answer["revision"])
     if answer.get("kvs") or exchange.command.startswith("get "):
-        return _list_read_wordings(exchange, keys, cuts)
+        return _list_read_wordings(exchange, keys, value_labels)
     if "ttl_s" in answer and commit is None:
         return [f"TTL {answer['ttl_s']} s", f"{answer['ttl_s']} s"]
     return []
@@ -179,7 +181,7 @@ def _list_actual_value_wordings(
         target, _ = _split_comparison(comparison, keys, Labels(), VALUE_WIDTHS[0])
         subject = say("{t}", "{t} ", t=target)
     _, actual, _ = comparison["seen"][0]
-    texts: list[str | Words] = [*list_cuts(actual, value_labels)]
+    texts: list[str | Words] = [*list_value_forms(actual, value_labels)]
     if comparison["target"].endswith("revision"):
         texts = _list_revision_wordings(int(actual))
     elif comparison["target"] == "version":
@@ -193,7 +195,9 @@ def _list_revision_wordings(revision: int) -> list[str | Words]:
     return [name_revision(revision), f"rev. {revision}", f"r{revision}"]
 
 
-def word_addition(reply: Exchange, keys: Labels, cuts: ValueLabels) -> list[str | Words]:
+def list_second_line_wordings(
+    reply: Exchange, keys: Labels, value_labels: ValueLabels
+) -> list[str | Words]:
     """Return a reply's second line: the source of a stale read, or what a transaction has read."""
     if reply.is_stale:
         member = reply.answer["member"]
@@ -206,12 +210,13 @@ def word_addition(reply: Exchange, keys: Labels, cuts: ValueLabels) -> list[str 
     has_other_result = reply.failed_comparison or (commit and commit.step.detail["changed"])
     if has_other_result and reply.answer.get("kvs"):
         return [
-            say("read {v}", "读到 {v}", v=text) for text in _list_read_wordings(reply, keys, cuts)
+            say("read {v}", "读到 {v}", v=text)
+            for text in _list_read_wordings(reply, keys, value_labels)
         ]
     return []
 
 
-def word_loss(lease: int) -> list[Words]:
+def list_lease_loss_wordings(lease: int) -> list[Words]:
     """Return the possible texts for the point at which a client stops renewing a lease."""
     return [say("gives up lease {n}", "放弃租约 {n}", n=lease), Words("gives up", "放弃")]
 
@@ -224,7 +229,7 @@ def _list_read_wordings(
         return [Words("not found", "未找到"), Words("none", "无")]
     if len(rows) > 1:
         pairs = (
-            f"{label_key(key, keys)} = {list_cuts(value, value_labels)[0]}"
+            f"{label_key(key, keys)} = {list_value_forms(value, value_labels)[0]}"
             for key, value, *_ in rows
         )
         return [", ".join(pairs), Words(f"{len(rows)} keys", f"{len(rows)} 个键")]
@@ -244,27 +249,30 @@ def _list_event_wordings(
             values.append(DELETED)
             changes.append(say("{k} {d}", "{k} {d}", k=name, d=DELETED))
         else:
-            values.append(list_cuts(value, value_labels)[0])
+            values.append(list_value_forms(value, value_labels)[0])
             changes.append(f"{name} = {values[-1]}")
     count = Words(plural(len(events), "event"), f"{len(events)} 个事件")
     revisions = ", ".join(dict.fromkeys(f"r{revision}" for *_, revision in events))
     if len({key for _, key, *_ in events}) > 1:
         # Without their keys, the values would read as the history of one key.
-        return [separated(changes), revisions, count]
-    return [separated(changes), separated(values), revisions, count]
+        return [join_with_commas(changes), revisions, count]
+    return [join_with_commas(changes), join_with_commas(values), revisions, count]
 
 
-def word_bar(span: Value | Lease, cuts: ValueLabels) -> list[str | Words]:
+def list_bar_wordings(span: Value | Lease, value_labels: ValueLabels) -> list[str | Words]:
     """Return the possible texts in the bar of a value or a lease."""
     if isinstance(span, Lease):
         return [f"TTL {span.ttl_s} s", f"{span.ttl_s} s"]
-    wordings = _list_value_wordings(span.text, span.revision, cuts)
+    wordings = _list_value_wordings(span.text, span.revision, value_labels)
     if not span.lease:
         return wordings
-    return [*(separated([text, name_lease(span.lease)], DOT) for text in wordings[:2]), *wordings]
+    return [
+        *(join_with_commas([text, name_lease(span.lease)], DOT) for text in wordings[:2]),
+        *wordings,
+    ]
 
 
 def _list_value_wordings(value: str, revision: int, value_labels: ValueLabels) -> list[str | Words]:
-    texts = list_cuts(value, value_labels)
-    longest = separated([texts[0], name_revision(revision)], DOT)
+    texts = list_value_forms(value, value_labels)
+    longest = join_with_commas([texts[0], name_revision(revision)], DOT)
     return [longest, f"{texts[0]} · rev. {revision}", f"{texts[0]} · r{revision}", *texts]

@@ -12,17 +12,17 @@ from k8sedu.etcd.views.key_labels import (
     fit_keys,
     spell_labels,
 )
-from k8sedu.etcd.views.term_revision.course import Beat
+from k8sedu.etcd.views.term_revision.history import Beat
 from k8sedu.etcd.views.term_revision.moments import Moment, Write
 from k8sedu.etcd.views.term_revision.notes import (
     ABSENCES,
     command_of,
+    explain_no_revision,
     has_waited,
     name_write,
-    no_revision,
     obstacle_words,
 )
-from k8sedu.language import Words, both, plural
+from k8sedu.language import Words, as_bilingual, plural
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.axis import duration
 
@@ -39,19 +39,19 @@ TWO_NUMBERS = Words(
 )
 
 
-class Said(NamedTuple):
+class Narration(NamedTuple):
     """What has happened, and why."""
 
     headline: Words
     sentence: Words
 
 
-def said(beat: Beat) -> Said:
+def narrate_beat(beat: Beat) -> Narration:
     """Return the headline and the sentence of a step."""
     labels = beat.labels
-    describe = TELLERS.get(beat.kind, _describe_other_fault)
+    describe = NARRATORS.get(beat.kind, _describe_other_fault)
     headline, sentence = describe(beat._replace(labels=spell_labels(labels)))
-    return Said(fit_keys(headline, labels), fit_keys(sentence, labels, CAPTION_ROOM))
+    return Narration(fit_keys(headline, labels), fit_keys(sentence, labels, CAPTION_ROOM))
 
 
 def _spell_write(write: Write, labels: Labels, room: float = WRITE_ROOM) -> str:
@@ -68,8 +68,8 @@ def _is_missing(write: Write) -> bool:
     return not write.is_applied and len(write.requests) > len(write.retries_us)
 
 
-def _describe_forced_cluster(beat: Beat) -> Said:
-    return Said(
+def _describe_forced_cluster(beat: Beat) -> Narration:
+    return Narration(
         Words(
             f"{beat.actor} is forced into a cluster of one, and must replay its log",
             f"{beat.actor} 被强制重建为单成员集群，需要重放日志",
@@ -78,7 +78,7 @@ def _describe_forced_cluster(beat: Beat) -> Said:
     )
 
 
-def _describe_state(beat: Beat) -> Said:
+def _describe_state(beat: Beat) -> Narration:
     leader = beat.reign.leader
     term = beat.reign.term
     revision = beat.moment.entry.revision
@@ -89,7 +89,7 @@ def _describe_state(beat: Beat) -> Said:
         en = f"{leader} leads in term {term}, at revision {revision}"
         zh = f"{leader} 是任期 {term} 的领导者，修订版本是 {revision}"
     is_stuck = beat.moment.has_quorum is False
-    return Said(Words(en, zh), _describe_quorum(beat.moment) if is_stuck else THREE_NUMBERS)
+    return Narration(Words(en, zh), _describe_quorum(beat.moment) if is_stuck else THREE_NUMBERS)
 
 
 def _describe_quorum(moment: Moment) -> Words:
@@ -115,10 +115,10 @@ def _describe_quorum(moment: Moment) -> Words:
 
 def chart_title(ending: Beat) -> Words:
     """Return the title of a whole run's chart, which is about its terms, not a single write."""
-    return said(ending._replace(scripted=())).headline
+    return narrate_beat(ending._replace(scripted=())).headline
 
 
-def _summarize_run(beat: Beat) -> Said:
+def _summarize_run(beat: Beat) -> Narration:
     assert beat.former is not None
     first_term = beat.former.term
     last_term = beat.reign.term
@@ -148,15 +148,15 @@ def _summarize_run(beat: Beat) -> Said:
         zh = f"任期 {last_term} 内，修订版本到达 {revision}"
     else:
         en, zh = _describe_state(beat).headline
-    return Said(Words(en, zh), sentence)
+    return Narration(Words(en, zh), sentence)
 
 
-def _describe_entry(beat: Beat) -> Said:
+def _describe_entry(beat: Beat) -> Narration:
     entry = beat.moment.entry
     revision = entry.revision
     command = command_of(entry, beat.labels)
     if beat.moment.fell_us == entry.time_us:
-        return Said(
+        return Narration(
             Words(f"The revision falls to {revision}", f"修订版本回退到 {revision}"),
             Words(
                 "This leader lacks entries that had been committed.",
@@ -166,25 +166,25 @@ def _describe_entry(beat: Beat) -> Said:
     if len(beat.entries) > 1:
         return _describe_batch(beat)
     if "error" in entry.detail and (write := beat.moment.write):
-        return Said(
+        return Narration(
             describe_answer(write.command, entry.detail, beat.labels), _describe_same_revision(beat)
         )
     if not entry.is_change:
         return _describe_no_change(beat)
     if beat.result and entry.kind == "put" and (write := beat.moment.write):
-        command = both(f"“{_spell_write(write, beat.labels)}”")
+        command = as_bilingual(f"“{_spell_write(write, beat.labels)}”")
     headline = Words(
         f"{command.en} makes revision {revision}", f"{command.zh} 产生修订版本 {revision}"
     )
-    return Said(headline, _explain_commit(beat.moment, beat.labels))
+    return Narration(headline, _explain_commit(beat.moment, beat.labels))
 
 
-def _describe_no_change(beat: Beat) -> Said:
+def _describe_no_change(beat: Beat) -> Narration:
     entry = beat.moment.entry
-    why = no_revision(entry, beat.labels)
+    why = explain_no_revision(entry, beat.labels)
     subject = Words(f"Entry {entry.number}", f"条目 {entry.number} ")
     if write := beat.moment.write:
-        subject = both(f"“{name_write(write, beat.labels)}”")
+        subject = as_bilingual(f"“{name_write(write, beat.labels)}”")
     headline = Words(
         f"{subject.en} makes no revision: it stays at {entry.revision}",
         f"{subject.zh}不产生修订版本，仍是 {entry.revision}",
@@ -193,10 +193,10 @@ def _describe_no_change(beat: Beat) -> Said:
         f"The log index grows, but the data stays the same ({why.en}).",
         f"日志索引增加了，但数据没有变（{why.zh}）。",
     )
-    return Said(headline, sentence)
+    return Narration(headline, sentence)
 
 
-def _describe_batch(beat: Beat) -> Said:
+def _describe_batch(beat: Beat) -> Narration:
     """Describe entries that are committed together."""
     first = beat.entries[0].entry
     last = beat.entries[-1].entry
@@ -212,16 +212,18 @@ def _describe_batch(beat: Beat) -> Said:
     if not changes:
         headline = Words(f"{en} leave the revision at {after}", f"{zh} 之后，修订版本仍是 {after}")
     if late := [moment for moment in changes if moment.late]:
-        return Said(headline, _explain_commit(late[0], beat.labels))
+        return Narration(headline, _explain_commit(late[0], beat.labels))
     no_ops = [moment.entry for moment in beat.entries if not moment.entry.is_change]
     if len(no_ops) == 1:
         index = no_ops[0].number
-        why = no_revision(no_ops[0], beat.labels)
+        why = explain_no_revision(no_ops[0], beat.labels)
         en = f"They are committed together. Entry {index} makes no revision ({why.en})."
-        return Said(headline, Words(en, f"它们一起提交。条目 {index} 不产生修订版本（{why.zh}）。"))
+        return Narration(
+            headline, Words(en, f"它们一起提交。条目 {index} 不产生修订版本（{why.zh}）。")
+        )
     count = len(beat.entries)
     en = f"They are committed together. Entries that change the data: {len(changes)} of {count}."
-    return Said(
+    return Narration(
         headline, Words(en, f"这 {count} 个条目一起提交，其中 {len(changes)} 个改动了数据。")
     )
 
@@ -277,7 +279,7 @@ def _explain_commit(moment: Moment, labels: Labels) -> Words:
     )
 
 
-def _describe_waiting_write(beat: Beat) -> Said:
+def _describe_waiting_write(beat: Beat) -> Narration:
     write = beat.moment.write
     assert write is not None
     obstacle = write.obstacles[-1]
@@ -286,10 +288,10 @@ def _describe_waiting_write(beat: Beat) -> Said:
     if beat.moment.has_quorum is False and obstacle.kind != "quorum":
         # No other member could help, so this is the reason that matters.
         sentence = _describe_quorum(beat.moment)
-    return Said(Words(f"“{command}” has to wait", f"“{command}”只能等待"), sentence)
+    return Narration(Words(f"“{command}” has to wait", f"“{command}”只能等待"), sentence)
 
 
-def _describe_retry(beat: Beat) -> Said:
+def _describe_retry(beat: Beat) -> Narration:
     write = beat.moment.write
     assert write is not None
     command = name_write(write, beat.labels)
@@ -304,10 +306,12 @@ def _describe_retry(beat: Beat) -> Said:
     client = write.client
     headline = Words(f"Client {client} retries “{command}”", f"客户端 {client} 重试“{command}”")
     is_stuck = beat.moment.has_quorum is False
-    return Said(headline, _describe_quorum(beat.moment) if is_stuck else Words(f"{en}.", f"{zh}。"))
+    return Narration(
+        headline, _describe_quorum(beat.moment) if is_stuck else Words(f"{en}.", f"{zh}。")
+    )
 
 
-def _describe_failed_write(beat: Beat) -> Said:
+def _describe_failed_write(beat: Beat) -> Narration:
     write = beat.moment.write
     assert write is not None
     command = _spell_write(write, beat.labels)
@@ -321,10 +325,10 @@ def _describe_failed_write(beat: Beat) -> Said:
             "No leader has committed it, and no client retries it.",
             "没有领导者提交它，也没有客户端重试。",
         )
-    return Said(Words(f"“{command}” is not confirmed", f"“{command}”未得到确认"), sentence)
+    return Narration(Words(f"“{command}” is not confirmed", f"“{command}”未得到确认"), sentence)
 
 
-def _describe_catch_up(beat: Beat) -> Said:
+def _describe_catch_up(beat: Beat) -> Narration:
     member = beat.moment.member(beat.actor)
     old_progress = beat.moment.missed
     assert member is not None
@@ -343,7 +347,7 @@ def _describe_catch_up(beat: Beat) -> Said:
         f"{name} 追了上来，修订版本从 {old_revision} 到 {member.revision}",
     )
     if name == beat.reign.leader:
-        return Said(
+        return Narration(
             Words(
                 f"{name} replays its own log, up to revision {member.revision}",
                 f"{name} 重放自己的日志，到达修订版本 {member.revision}",
@@ -355,7 +359,7 @@ def _describe_catch_up(beat: Beat) -> Said:
             f"{name} catches up, still at revision {old_revision}",
             f"{name} 追了上来，修订版本仍是 {old_revision}",
         )
-    return Said(
+    return Narration(
         headline,
         Words(
             f"It had missed {en}, and now has the same data as the leader.",
@@ -364,7 +368,7 @@ def _describe_catch_up(beat: Beat) -> Said:
     )
 
 
-def _describe_election(beat: Beat) -> Said:
+def _describe_election(beat: Beat) -> Narration:
     leader = beat.actor
     term = beat.reign.term
     revision = beat.moment.entry.revision
@@ -374,25 +378,27 @@ def _describe_election(beat: Beat) -> Said:
         en = (
             f"An election raises the term. It changes no data, so the revision stays at {revision}."
         )
-        return Said(
+        return Narration(
             headline, Words(en, f"选举使任期增加，但不改动数据，所以修订版本仍是 {revision}。")
         )
     gap_length = duration(beat.time_us - gap.start_us)
     en = f"After {gap_length} without a leader, the term has grown, and the revision is still {revision}."
-    return Said(
+    return Narration(
         headline,
         Words(en, f"经过 {gap_length} 没有领导者的时间，任期增加了，修订版本仍是 {revision}。"),
     )
 
 
-def _describe_step_down(beat: Beat) -> Said:
+def _describe_step_down(beat: Beat) -> Narration:
     name = beat.actor
     member = beat.moment.member(beat.actor)
     headline = Words(f"{name} steps down: there is no leader", f"{name} 退位，没有领导者")
     if beat.moment.has_quorum is not False and not (member and member.is_cut):
-        return Said(headline, _NO_WRITES)
+        return Narration(headline, _NO_WRITES)
     en = "It cannot reach a quorum. No write is committed until a majority elects a leader."
-    return Said(headline, Words(en, "它凑不齐法定人数。在多数派选出领导者之前，写入都无法提交。"))
+    return Narration(
+        headline, Words(en, "它凑不齐法定人数。在多数派选出领导者之前，写入都无法提交。")
+    )
 
 
 _NO_WRITES = Words(
@@ -401,18 +407,18 @@ _NO_WRITES = Words(
 )
 
 
-def _describe_member_stop(beat: Beat) -> Said:
+def _describe_member_stop(beat: Beat) -> Narration:
     assert beat.incident is not None
     en, zh = beat.incident.text
     was_leader = beat.reign.step == beat.step and beat.former is not None and beat.former.leader
     if not was_leader:
-        return Said(beat.incident.text, _describe_quorum(beat.moment))
+        return Narration(beat.incident.text, _describe_quorum(beat.moment))
     is_stuck = beat.moment.has_quorum is False
     sentence = _describe_quorum(beat.moment) if is_stuck else _NO_WRITES
-    return Said(Words(f"The leader {en}", f"领导者 {zh}"), sentence)
+    return Narration(Words(f"The leader {en}", f"领导者 {zh}"), sentence)
 
 
-def _describe_member_start(beat: Beat) -> Said:
+def _describe_member_start(beat: Beat) -> Narration:
     member = beat.moment.member(beat.actor)
     assert beat.incident is not None
     assert member is not None
@@ -420,19 +426,21 @@ def _describe_member_start(beat: Beat) -> Said:
     behind = beat.moment.entry.revision - member.revision
     headline = Words(f"{en} at revision {member.revision}", f"{zh}，修订版本是 {member.revision}")
     if beat.reign.is_gap or beat.moment.has_quorum is False:
-        return Said(headline, _describe_quorum(beat.moment))
+        return Narration(headline, _describe_quorum(beat.moment))
     if behind <= 0:
-        return Said(headline, Words("It has not missed any revision.", "它没有错过任何修订版本。"))
+        return Narration(
+            headline, Words("It has not missed any revision.", "它没有错过任何修订版本。")
+        )
     count = plural(behind, "revision")
     en = f"It is {count} behind, until a leader sends it the missing entries."
-    return Said(headline, Words(en, f"它落后 {behind} 个修订版本，要等领导者发来缺少的条目。"))
+    return Narration(headline, Words(en, f"它落后 {behind} 个修订版本，要等领导者发来缺少的条目。"))
 
 
-def _describe_network_fault(beat: Beat) -> Said:
+def _describe_network_fault(beat: Beat) -> Narration:
     headline = _make_fault_headline(beat)
     leader = beat.moment.member(beat.reign.leader)
     if beat.moment.has_quorum is False:
-        return Said(headline, _describe_quorum(beat.moment))
+        return Narration(headline, _describe_quorum(beat.moment))
     if leader is not None and leader.is_cut:
         en = f"{leader.name} still acts as the leader, but cannot commit without a quorum."
         zh = f"{leader.name} 仍以领导者自居，但凑不齐法定人数，无法提交。"
@@ -442,7 +450,7 @@ def _describe_network_fault(beat: Beat) -> Said:
     else:
         en = "A member that the leader cannot reach gets no new entries, so it falls behind."
         zh = "领导者联系不上的成员收不到新条目，于是逐渐落后。"
-    return Said(headline, Words(en, zh))
+    return Narration(headline, Words(en, zh))
 
 
 def _make_fault_headline(beat: Beat) -> Words:
@@ -453,8 +461,8 @@ def _make_fault_headline(beat: Beat) -> Words:
     return Words(en if is_name else en.capitalize(), zh)
 
 
-def _describe_other_fault(beat: Beat) -> Said:
-    return Said(
+def _describe_other_fault(beat: Beat) -> Narration:
+    return Narration(
         beat.result.headline if beat.result else _make_fault_headline(beat),
         _describe_same_revision(beat),
     )
@@ -468,9 +476,9 @@ def _describe_same_revision(beat: Beat) -> Words:
     )
 
 
-def _describe_futile_campaign(beat: Beat) -> Said:
+def _describe_futile_campaign(beat: Beat) -> Narration:
     term = beat.moment.futile_term
-    return Said(
+    return Narration(
         Words(
             f"{beat.actor} starts term {term}, but reaches no quorum",
             f"{beat.actor} 开始任期 {term}，但凑不齐法定人数",
@@ -482,7 +490,7 @@ def _describe_futile_campaign(beat: Beat) -> Said:
     )
 
 
-TELLERS: dict[str, Callable[[Beat], Said]] = {
+NARRATORS: dict[str, Callable[[Beat], Narration]] = {
     "start": _describe_state,
     "window": _describe_state,
     "end": _summarize_run,

@@ -8,9 +8,9 @@ from typing import NamedTuple
 from matplotlib.axes import Axes
 
 from k8sedu.etcd.views.term_revision.captions import chart_title
-from k8sedu.etcd.views.term_revision.course import Course
 from k8sedu.etcd.views.term_revision.description import Describer
 from k8sedu.etcd.views.term_revision.drawing import NAMES, WRITES, Drawing
+from k8sedu.etcd.views.term_revision.history import TermHistory
 from k8sedu.etcd.views.term_revision.layout import Sheet, axis_of
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import body_right
@@ -49,7 +49,7 @@ def term_chart(
     If the Axes are tall enough, each member has a lane with its revision. The members that `only`
     names always have one.
     """
-    course = Course.of(trace)
+    course = TermHistory.of(trace)
     period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
     won_terms = {reign.term for reign in course.leaders.reigns}
     # Read backward, so that each term keeps the time of its first candidate.
@@ -73,7 +73,7 @@ def term_chart(
 class Terms(NamedTuple):
     """The terms and revisions of a run, as the subject of a chart."""
 
-    course: Course
+    course: TermHistory
     lanes: Sequence[str] = ()
     lost_terms: Sequence[tuple[int, int]] = ()
     """The start and the number of each term that got no leader."""

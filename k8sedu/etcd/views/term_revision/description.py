@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from k8sedu.etcd.views.client_faults import is_of_client
 from k8sedu.etcd.views.description_rows import (
-    MOST_EVENTS,
+    MAX_EVENTS,
     History,
     TimedRow,
     describe_event,
@@ -20,7 +20,7 @@ from k8sedu.etcd.views.key_labels import spell_labels, spell_out
 from k8sedu.etcd.views.leader_band import NO_LEADER
 from k8sedu.etcd.views.leadership import UNNAMED, Incident
 from k8sedu.etcd.views.term_revision import notes
-from k8sedu.etcd.views.term_revision.course import Beat, Course
+from k8sedu.etcd.views.term_revision.history import Beat, TermHistory
 from k8sedu.etcd.views.term_revision.moments import Entry, Moment, Write
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.scenes.axis import duration
@@ -33,13 +33,16 @@ class Describer:
     """Describes the steps of one window."""
 
     def __init__(
-        self, course: Course, period: tuple[int, int], lost_terms: Sequence[tuple[int, int]] = ()
+        self,
+        course: TermHistory,
+        period: tuple[int, int],
+        lost_terms: Sequence[tuple[int, int]] = (),
     ) -> None:
         """Write the history of a period. `lost_terms` is as for `Drawing`."""
         self._course = course
         moments = course.between(*period)
         entries = [moment.entry for moment in moments if moment.kind == "entry"]
-        self._period = describe_period(*period, is_sampled=len(entries) > MOST_EVENTS)
+        self._period = describe_period(*period, is_sampled=len(entries) > MAX_EVENTS)
         changes = [entry for entry in entries if entry.is_change]
         no_ops = [entry for entry in entries if not entry.is_change]
         rows = [self._describe_fault(fault) for fault in course.list_faults(*period)]
@@ -138,7 +141,7 @@ class Describer:
                 facts.append(state_fact(*templates, "log", n=entry.detail["lease"]))
             subject = say("Revision {n}", "修订版本 {n}", n=entry.revision)
             return TimedRow(entry.time_us, StateRow(subject, tuple(facts), "revisions"))
-        reason = notes.no_revision(entry, spell_labels(self._course.labels))
+        reason = notes.explain_no_revision(entry, spell_labels(self._course.labels))
         facts += (Fact(reason, "notes revisions"), Fact(notes.NO_REVISION, "revisions"))
         subject = say("Log entry {n}", "日志条目 {n}", n=entry.number)
         return TimedRow(entry.time_us, StateRow(subject, tuple(facts), "log"))

@@ -17,11 +17,11 @@ from k8sedu.etcd.views.client_faults import ROW, draw_client_faults, is_of_clien
 from k8sedu.etcd.views.fault_notes import draw_fault_notes, find_named
 from k8sedu.etcd.views.leader_band import leader_band
 from k8sedu.etcd.views.leadership import Incident
-from k8sedu.etcd.views.term_revision.course import NETWORK, Beat, Course
 from k8sedu.etcd.views.term_revision.description import Describer
+from k8sedu.etcd.views.term_revision.history import NETWORK, Beat, TermHistory
 from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, axis_of, head_width
 from k8sedu.etcd.views.term_revision.members import Lane
-from k8sedu.etcd.views.term_revision.moments import STATUS, Standing
+from k8sedu.etcd.views.term_revision.moments import STATUS, MemberProgress
 from k8sedu.etcd.views.term_revision.staircase import Staircase
 from k8sedu.etcd.views.term_revision.writes import draw_waits, draw_writes
 from k8sedu.language import Words
@@ -80,7 +80,7 @@ class Drawing:
 
     def __init__(
         self,
-        course: Course,
+        course: TermHistory,
         form: Form,
         period: tuple[int, int],
         *,
@@ -274,7 +274,7 @@ class Drawing:
         for member in beat.moment.members:
             if lane := self.sheet.rows.lanes.get(member.name):
                 # Without the revision, the cached drawing stays valid from step to step.
-                status_only = Standing(member.name, member.status, is_cut=member.is_cut)
+                status_only = MemberProgress(member.name, member.status, is_cut=member.is_cut)
                 yield _draw_member(status_only, lane, is_live=self.is_live)
                 yield self.lanes[member.name].head(beat)
 
@@ -324,7 +324,7 @@ def _draw_value(
 
 
 @lru_cache(maxsize=64)
-def _draw_member(member: Standing, lane: Box, *, is_live: bool) -> Group:
+def _draw_member(member: MemberProgress, lane: Box, *, is_live: bool) -> Group:
     shape_id = f"member/{member.name}"
     state = STATES[member.state]
     ink = "ink" if member.state == "up" else "text:bad"

@@ -20,10 +20,10 @@ from k8sedu.etcd.parameters import Parameters
 from k8sedu.etcd.views.leadership import KINDS
 from k8sedu.etcd.views.script_results import find_results
 from k8sedu.etcd.views.source import scenario_text
-from k8sedu.etcd.views.term_revision.captions import chart_title, said
-from k8sedu.etcd.views.term_revision.course import Beat, Course
+from k8sedu.etcd.views.term_revision.captions import chart_title, narrate_beat
 from k8sedu.etcd.views.term_revision.drawing import Drawing
-from k8sedu.etcd.views.term_revision.layout import choose_paper
+from k8sedu.etcd.views.term_revision.history import Beat, TermHistory
+from k8sedu.etcd.views.term_revision.layout import choose_walkthrough_form
 from k8sedu.etcd.views.term_revision.parts import PARTS
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import (
@@ -34,7 +34,7 @@ from k8sedu.stage.animation.document import (
     Mark,
 )
 from k8sedu.stage.animation.lecture import defer_lecture
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.animation.story import Point, Role, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Staging
 from k8sedu.stage.scenes.motion import number_at
@@ -111,7 +111,7 @@ def term_film(
     Raises:
         PeriodError: the time range is empty.
     """
-    course = Course.of(trace)
+    course = TermHistory.of(trace)
     start_us = max(round((start_ms or 0) * 1000), 0)
     end_us = trace.duration_us if end_ms is None else min(round(end_ms * 1000), trace.duration_us)
     if start_us >= end_us:
@@ -131,13 +131,15 @@ def term_film(
     return replace(film, language=language, theme=theme, source=scenario_text(trace))
 
 
-def overview(course: Course, *, caption: str | Words = "", form: Form = PAGE) -> Scene:
+def overview(course: TermHistory, *, caption: str | Words = "", form: Form = PAGE) -> Scene:
     """Return the whole run as one picture, for a figure."""
     start_us = min(course.leaders.reigns[0].start_us, 0)
     end_us = course.leaders.end_us
     beat = course.ending(start_us, end_us)
     drawing = Drawing(course, form, (start_us, max(end_us, start_us + 1)))
-    scene = drawing.scene(beat, title=chart_title(beat), caption=caption or said(beat).sentence)
+    scene = drawing.scene(
+        beat, title=chart_title(beat), caption=caption or narrate_beat(beat).sentence
+    )
     # A still has no playhead, so everything is visible whichever time it is drawn for.
     return replace(scene, shapes=tuple(_freeze_shapes(scene.shapes, drawing.axis.end_us)))
 
@@ -145,14 +147,14 @@ def overview(course: Course, *, caption: str | Words = "", form: Form = PAGE) ->
 class LiveFilm(NamedTuple):
     """The animation of a lab, with what is needed to continue it after a fork."""
 
-    course: Course
+    course: TermHistory
     windows: tuple[Window, ...]
     film: Document
 
     @classmethod
     def of(cls, trace: Trace, *, start_us: int, span_us: int) -> LiveFilm:
         """Draw a run from a time on, in windows of one length."""
-        course = Course.of(trace)
+        course = TermHistory.of(trace)
         windows = _list_windows(course, Window(start_us, start_us, start_us + span_us))
         return cls(course, tuple(windows), _build_film(course, windows, start_us, is_live=True))
 
@@ -163,7 +165,9 @@ class LiveFilm(NamedTuple):
         position = max(bisect_left(self.windows, fork_us, key=attrgetter("opens_us")) - 1, 0)
         windows = _list_windows(course, self.windows[position])
         continuation = _build_film(course, windows, self.windows[0].start_us, is_live=True)
-        film = continued(self.film, continuation, kept=self.film.steps_before(windows[0].opens_us))
+        film = splice_films(
+            self.film, continuation, kept=self.film.steps_before(windows[0].opens_us)
+        )
         return LiveFilm(course, (*self.windows[:position], *windows), film)
 
 
@@ -179,7 +183,7 @@ def _freeze_shapes(shapes: tuple[Shape, ...], time_us: int) -> Iterator[Shape]:
             yield replace(shape, opacity=1.0)
 
 
-def _choose_window_length_us(trace: Trace, course: Course, start_us: int) -> int:
+def _choose_window_length_us(trace: Trace, course: TermHistory, start_us: int) -> int:
     """Return the length of a window. However busy the run is, it has room for an election."""
     run_us = course.leaders.end_us - start_us
     entries = sum(
@@ -191,7 +195,7 @@ def _choose_window_length_us(trace: Trace, course: Course, start_us: int) -> int
     return run_us if run_us < MAX_STRETCH * span_us else span_us
 
 
-def _list_windows(course: Course, first: Window) -> list[Window]:
+def _list_windows(course: TermHistory, first: Window) -> list[Window]:
     """Return a window and all that follow it."""
     windows = [first]
     span_us = first.end_us - first.start_us
@@ -205,7 +209,7 @@ def _list_windows(course: Course, first: Window) -> list[Window]:
     return windows
 
 
-def _find_cause_us(course: Course, opens_us: int, span_us: int) -> int:
+def _find_cause_us(course: TermHistory, opens_us: int, span_us: int) -> int:
     """Return the earliest time that explains the state in which a window opens."""
     reign = course.leaders.at(opens_us - 1)
     moment = course.at(opens_us - 1)
@@ -220,7 +224,7 @@ def _find_cause_us(course: Course, opens_us: int, span_us: int) -> int:
 
 
 def _build_film(
-    course: Course,
+    course: TermHistory,
     windows: Sequence[Window],
     start_us: int,
     *,
@@ -256,15 +260,17 @@ def _build_film(
 
     def draw(form: Form, position: int) -> Frame:
         beat = steps[position]
-        headline, sentence = said(beat)
+        headline, sentence = narrate_beat(beat)
         scene = draw_window(form, window_of[position]).scene(beat, title=headline, caption=sentence)
         return _make_frame(beat, scene, is_key=position in key_steps)
 
     def redraw(staging: Staging, position: int) -> Frame:
         beat = steps[position]
-        form = choose_paper(staging, len(course.names))
+        form = choose_walkthrough_form(staging, len(course.names))
         drawing = draw_window(form, Window(staging.period[0], *staging.period))
-        return _make_frame(beat, drawing.scene(beat, title=said(beat).headline), is_key=False)
+        return _make_frame(
+            beat, drawing.scene(beat, title=narrate_beat(beat).headline), is_key=False
+        )
 
     draw_slides = partial(_draw_slides, course, steps, story)
     frames = FramesOnDemand(times_us, partial(draw, PAGE), None if is_live else redraw)
@@ -299,10 +305,10 @@ def _make_marks(beat: Beat) -> Iterator[Mark]:
         yield Mark(beat.time_us, beat.incident.icon, beat.incident.text)
     elif beat.kind in ("become_leader", "caught_up"):
         icon = "crown" if beat.kind == "become_leader" else "check"
-        yield Mark(beat.time_us, icon, said(beat).headline)
+        yield Mark(beat.time_us, icon, narrate_beat(beat).headline)
 
 
-def _draw_slides(course: Course, beats: Sequence[Beat], story: Sequence[Point]) -> list[Frame]:
+def _draw_slides(course: TermHistory, beats: Sequence[Beat], story: Sequence[Point]) -> list[Frame]:
     """Draw the chosen steps in one window. If not all members can have a lane, those that
     fail or lead come first, after the one that the step is about.
     """
@@ -364,7 +370,7 @@ def _find_points(beats: Sequence[Beat], timeout_terms: Container[int]) -> Iterat
             topic = "expiry"
         if beat.kind == "become_leader" or beat.is_change:
             has_new_leader = not beat.is_change and bool(beat.reign.former)
-        caption = Words(*(f"**{text}**" for text in said(beat).headline))
+        caption = Words(*(f"**{text}**" for text in narrate_beat(beat).headline))
         if beat.kind == "become_leader" and beat.reign.term in timeout_terms:
             # This picture has no timers, so a step of its own would show nothing.
             caption = Words(f"{caption.en} after its election timeout", f"选举超时后，{caption.zh}")

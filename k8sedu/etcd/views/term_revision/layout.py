@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-from k8sedu.etcd.views.term_revision.course import Course
+from k8sedu.etcd.views.term_revision.history import TermHistory
 from k8sedu.language import Words
-from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
+from k8sedu.stage.layout.notes import SHARE_LEFT_OF_ANCHOR, Notes, Spot
 from k8sedu.stage.scenes import axis as axes
 from k8sedu.stage.scenes.axis import TimeAxis, since
 from k8sedu.stage.scenes.box import Box
@@ -91,7 +91,7 @@ class Rows(NamedTuple):
         return cls(band, writes, writes + WRITES_TO_STAIRS, log - STAIRS_TO_LOG, log, lanes)
 
 
-def choose_paper(staging: Staging, members: int) -> Form:
+def choose_walkthrough_form(staging: Staging, members: int) -> Form:
     """Return the form for a walkthrough. On a slide, the staircase gets the room of hidden lanes,
     which the walkthrough then cuts out.
     """
@@ -122,7 +122,9 @@ class Sheet:
     `over` those that are drawn on top of it.
     """
 
-    def __init__(self, course: Course, form: Form, axis: TimeAxis, names: Sequence[str]) -> None:
+    def __init__(
+        self, course: TermHistory, form: Form, axis: TimeAxis, names: Sequence[str]
+    ) -> None:
         """Begin an empty window with lanes for these members."""
         self.course = course
         self.form = form
@@ -178,10 +180,10 @@ def box_of(
     """Return the room that a note takes at a spot."""
     width = max(widest(line, size, weight=weight) for line in lines)
     height = size + LINE * (len(lines) - 1)
-    return Box(spot.x - width * BEFORE[spot.anchor], spot.y - size / 2, width, height)
+    return Box(spot.x - width * SHARE_LEFT_OF_ANCHOR[spot.anchor], spot.y - size / 2, width, height)
 
 
-def link(index: int) -> str:
+def entry_id_suffix(index: int) -> str:
     """Return the end of the ids of all shapes that belong to a log entry."""
     return f"#entry-{index}" if index else ""
 

@@ -8,11 +8,11 @@ from itertools import groupby
 from typing import NamedTuple
 
 from k8sedu.etcd.views.leadership import Incident, Reign
-from k8sedu.etcd.views.riders import rider, riding, until
+from k8sedu.etcd.views.playhead_labels import draw_playhead_label, follow_playhead, until
 from k8sedu.etcd.views.term_revision import notes as words
-from k8sedu.etcd.views.term_revision.course import Beat
-from k8sedu.etcd.views.term_revision.layout import Sheet, head_width, link
-from k8sedu.etcd.views.term_revision.moments import STATUS, Standing
+from k8sedu.etcd.views.term_revision.history import Beat
+from k8sedu.etcd.views.term_revision.layout import Sheet, entry_id_suffix, head_width
+from k8sedu.etcd.views.term_revision.moments import STATUS, MemberProgress
 from k8sedu.stage.layout.notes import Notes, Spot
 from k8sedu.stage.scenes.axis import PLAYHEAD, since
 from k8sedu.stage.scenes.box import Box
@@ -133,7 +133,7 @@ class Lane:
         """Return an x ahead of the playhead, and of the sign with which an absence begins."""
         axis = self.sheet.axis
         has_sign = cell.state != "up" and cell.start_us > axis.start_us
-        return riding(axis, ahead, axis.x(cell.start_us) + SIGN - 2 if has_sign else 0)
+        return follow_playhead(axis, ahead, axis.x(cell.start_us) + SIGN - 2 if has_sign else 0)
 
     def _merge_cells(self) -> Iterator[tuple[Cell, int]]:
         """Yield the cells that are wide enough to be seen, each with its end. Neighbors that have
@@ -168,7 +168,7 @@ class Lane:
         for time_us in sorted(changes):
             yield self._make_cell(time_us, changes[time_us], leaders.at(time_us))
 
-    def _make_cell(self, time_us: int, member: Standing, reign: Reign) -> Cell:
+    def _make_cell(self, time_us: int, member: MemberProgress, reign: Reign) -> Cell:
         role = reign.role if reign.leader == self.name and member.state == "up" else ""
         return Cell(
             start_us=time_us,
@@ -204,7 +204,9 @@ class Lane:
             self._draw_absence(shape_id, cell, end_us)
             return
         fill, ink = _choose_colors(cell)
-        sheet.under.append(Rect(shape_id + link(cell.source), *box, r=3, fill=fill, label=tooltip))
+        sheet.under.append(
+            Rect(shape_id + entry_id_suffix(cell.source), *box, r=3, fill=fill, label=tooltip)
+        )
         if cell.last != cell.revision:
             inner = box._replace(x=box.x + 2, w=box.w - 4)
             spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in RANGE_INSETS]
@@ -231,7 +233,7 @@ class Lane:
         sheet = self.sheet
         box = self._place_cell(cell.start_us, end_us)
         spots = [Spot(box.x + dx, box.level, within=box) for dx in (TEXT_INSET, PAST_SIGN)]
-        for text in words.absence(cell.state, cell.revision):
+        for text in words.list_absence_wordings(cell.state, cell.revision):
             opacity = sheet.shown(cell.start_us, box.x + PAST_SIGN + widest(text))
             if self.notes.write(
                 f"{shape_id}/away", [text], spots, fill="text:bad", opacity=opacity
@@ -243,7 +245,9 @@ class Lane:
         texts = [words.ABSENCES[cell.state]]
         period = (cell.start_us, end_us)
         sheet.over.extend(
-            rider(f"{shape_id}/now", texts, sheet.axis, position, period, fill="text:bad")
+            draw_playhead_label(
+                f"{shape_id}/now", texts, sheet.axis, position, period, fill="text:bad"
+            )
         )
 
     def _draw_fault_icon(self, incident: Incident) -> None:

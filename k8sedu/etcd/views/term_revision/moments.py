@@ -72,7 +72,7 @@ class Write(NamedTuple):
     """The member that forwarded it to `member`, if any."""
 
 
-class Standing(NamedTuple):
+class MemberProgress(NamedTuple):
     """The status and the progress of one member."""
 
     name: str
@@ -106,7 +106,7 @@ class Moment(NamedTuple):
     actor: str = ""
     entry: Entry = Entry()
     """The latest entry."""
-    members: tuple[Standing, ...] = ()
+    members: tuple[MemberProgress, ...] = ()
     waiting: tuple[Write, ...] = ()
     write: Write | None = None
     """The write that the step is about."""
@@ -129,7 +129,7 @@ class Moment(NamedTuple):
             return None
         return 2 * sum(member.state == "up" for member in self.members) > len(self.members)
 
-    def member(self, name: str) -> Standing | None:
+    def member(self, name: str) -> MemberProgress | None:
         """Return the member with this name, if there is one."""
         return next((member for member in self.members if member.name == name), None)
 
@@ -139,7 +139,7 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
 
     >>> from k8sedu import etcd
     >>> run = etcd.simulate(size=1, faults=['at 3000 request "put a 1"'], duration_ms=3_100)
-    >>> moments = moments_after(Moment(members=(Standing("n1"),)), run)
+    >>> moments = moments_after(Moment(members=(MemberProgress("n1"),)), run)
     >>> entries = [moment.entry for moment in moments if moment.kind == "entry"]
     >>> [(entry.number, entry.revision) for entry in entries]
     [(1, 1), (2, 2)]
@@ -289,7 +289,7 @@ def _update_absences(now: Moment) -> Moment:
     return now._replace(waiting=tuple(waiting))
 
 
-def _update_left_at(member: Standing, entry: Entry) -> Standing:
+def _update_left_at(member: MemberProgress, entry: Entry) -> MemberProgress:
     if member.state != "up":
         return member._replace(left_at=member.left_at or (member.revision, member.applied))
     return member._replace(left_at=None) if member.applied >= entry.number else member

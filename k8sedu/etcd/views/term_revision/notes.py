@@ -12,7 +12,7 @@ from k8sedu.language import Words
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.scenes.axis import duration
 
-PATIENCE_US = 200_000
+SLOW_WRITE_US = 200_000
 """A write that takes longer is drawn as waiting, even if no obstacle is known."""
 NO_REVISION = Words("no new revision", "没有新修订版本")
 EMPTY = Words("empty entry", "空条目")
@@ -74,9 +74,9 @@ ABSENCES = {
 }
 
 
-def joined(words: Words, sign: str) -> Words:
+def add_punctuation(text: Words, mark: str) -> Words:
     """Return a text with a colon or a comma at its end."""
-    return Words(words.en + sign, words.zh + {":": "：", ",": "，"}[sign])
+    return Words(text.en + mark, text.zh + {":": "：", ",": "，"}[mark])
 
 
 def name_write(write: Write, labels: Labels = NO_LABELS) -> str:
@@ -97,15 +97,15 @@ def name_write(write: Write, labels: Labels = NO_LABELS) -> str:
 
 def has_waited(write: Write, time_us: int) -> bool:
     """Return whether a write counts as waiting at a time."""
-    return bool(write.obstacles) or time_us - write.sent_us >= PATIENCE_US
+    return bool(write.obstacles) or time_us - write.sent_us >= SLOW_WRITE_US
 
 
-def waiting(name: str) -> Words:
+def label_waiting_write(name: str) -> Words:
     """Return the note on a write that still waits."""
     return Words(f"{name} waits", f"{name} 等待")
 
 
-def waited(name: str, count: int, span_us: int) -> list[Words]:
+def list_wait_wordings(name: str, count: int, span_us: int) -> list[Words]:
     """Return the wordings for a wait that is over, the longest first. If several writes waited,
     the span is that of the longest wait.
     """
@@ -137,10 +137,10 @@ def obstacle_words(obstacle: Obstacle, reign: Reign) -> list[Words]:
     return [sentence, long_note, short_note, texts[-1]]
 
 
-def retried(write: Write) -> list[Words]:
+def list_retry_wordings(write: Write) -> list[Words]:
     """Return the wordings for a write that its client sent again, the longest first.
 
-    >>> retried(Write(0, 0, "c1", "put a 1", retries_us=(500_000, 1_000_000)))[0].en
+    >>> list_retry_wordings(Write(0, 0, "c1", "put a 1", retries_us=(500_000, 1_000_000)))[0].en
     'client times out every 500 ms'
     """
     intervals = [
@@ -158,12 +158,12 @@ def retried(write: Write) -> list[Words]:
     ]
 
 
-def failure(write: Write) -> Words:
+def describe_unconfirmed_write(write: Write) -> Words:
     """Return the tooltip of a write that was given up."""
     return Words(f"{write.command}: not confirmed", f"{write.command}：未得到确认")
 
 
-def no_revision(entry: Entry, labels: Labels = NO_LABELS) -> Words:
+def explain_no_revision(entry: Entry, labels: Labels = NO_LABELS) -> Words:
     """Return why an entry made no revision."""
     detail = entry.detail
     if "error" in detail:
@@ -192,7 +192,7 @@ def entry_tip(entry: Entry, *, has_log: bool) -> Words:
     en, zh = revision if entry.is_change else NO_REVISION
     if not has_log:
         return Words(f"term {entry.term}: {en}", f"任期 {entry.term}：{zh}")
-    action = command_of(entry) if entry.is_change else no_revision(entry)
+    action = command_of(entry) if entry.is_change else explain_no_revision(entry)
     name = Words(
         f"entry {entry.number}, term {entry.term}", f"条目 {entry.number}，任期 {entry.term}"
     )
@@ -238,7 +238,7 @@ def lost_terms(gap: Reign, reign: Reign) -> Words:
     return Words(f"{noun} {numbers}: {en}", f"任期 {numbers}：{zh}")
 
 
-def absence(state: str, revision: int) -> list[str | Words]:
+def list_absence_wordings(state: str, revision: int) -> list[str | Words]:
     """Return the wordings for a member that is away, the longest first."""
     en, zh = ABSENCES[state]
     return [Words(f"{en}, stays at {revision}", f"{zh}，停在 {revision}"), ABSENCES[state]]

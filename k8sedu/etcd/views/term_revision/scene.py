@@ -7,7 +7,7 @@ on the machine's fonts, and fits a web page.
 from __future__ import annotations
 
 from k8sedu.etcd.views.term_revision.film import overview
-from k8sedu.etcd.views.term_revision.timelines import Source, course_of
+from k8sedu.etcd.views.term_revision.timelines import Source, read_term_history
 from k8sedu.language import Words
 from k8sedu.stage.scenes.scene import Scene
 
@@ -22,4 +22,4 @@ def term_revision_scene(source: Source, *, caption: str | Words = "") -> Scene:
     >>> term_revision_scene(rows).title.en
     'From term 2 to term 4, the revision never falls'
     """
-    return overview(course_of(source), caption=caption)
+    return overview(read_term_history(source), caption=caption)

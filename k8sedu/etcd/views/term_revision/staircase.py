@@ -13,13 +13,13 @@ from itertools import pairwise
 
 from k8sedu.etcd.views.leadership import Reign
 from k8sedu.etcd.views.term_revision import notes as words
-from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, box_of, link
+from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, box_of, entry_id_suffix
 from k8sedu.etcd.views.term_revision.moments import Entry
 from k8sedu.language import Words
 from k8sedu.stage.layout.notes import Spot
 from k8sedu.stage.scenes.axis import duration, since
 from k8sedu.stage.scenes.box import Box
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Circle, Group, Label, Line, Path, Rect
 from k8sedu.stage.scenes.text_metrics import widest
 
@@ -90,9 +90,9 @@ class Staircase:
         """Draw the line, its dots and the log entries."""
         sheet = self.sheet
         corners = list(self._list_corners())
-        path = "".join(f"H{fixed(x)}V{fixed(y)}" for x, y in corners[1:])
+        path = "".join(f"H{format_svg_number(x)}V{format_svg_number(y)}" for x, y in corners[1:])
         start_x, start_y = corners[0]
-        start = f"M{fixed(start_x)},{fixed(start_y)}"
+        start = f"M{format_svg_number(start_x)},{format_svg_number(start_y)}"
         sheet.under.append(Path("stairs", start + path, stroke="ink", width=2.2, layer=1))
         margin = LINE_CLEARANCE
         for (x, y), (next_x, next_y) in pairwise(corners):
@@ -185,7 +185,7 @@ class Staircase:
         )
 
     def _make_id(self, part: str, entry: Entry) -> str:
-        return f"{part}/{entry.term}{link(entry.number)}"
+        return f"{part}/{entry.term}{entry_id_suffix(entry.number)}"
 
     def _draw_chips(self) -> None:
         """Draw the entries as boxes. One that follows closely moves aside, or becomes a stroke."""
@@ -248,7 +248,7 @@ class Staircase:
         top = dot_y if self.is_crowded else rows.writes
         bend_y = rows.log - GUIDE_BEND
         chip_top = rows.log - CHIP / 2
-        path = f"M{fixed(x)},{fixed(top)}V{fixed(bend_y)}L{fixed(chip_x)},{fixed(chip_top)}"
+        path = f"M{format_svg_number(x)},{format_svg_number(top)}V{format_svg_number(bend_y)}L{format_svg_number(chip_x)},{format_svg_number(chip_top)}"
         return Path(self._make_id("guide", entry), path, stroke="tint:grey", width=1, dashed=True)
 
     def _find_reign_edges(self, entry: Entry) -> tuple[float, float]:
@@ -323,7 +323,7 @@ class Staircase:
 
     def _draw_gap_arrow(self, name: str, box: Box, reign: Reign) -> None:
         """Draw an arrow with two heads across a gap."""
-        path = f"M5,-3l-5,3l5,3M0,0H{fixed(box.w)}m-5,-3l5,3l-5,3"
+        path = f"M5,-3l-5,3l5,3M0,0H{format_svg_number(box.w)}m-5,-3l5,3l-5,3"
         opacity = since(reign.start_us)
         self.sheet.over.append(Path(name, path, x=box.x, y=box.y, stroke="bad", opacity=opacity))
         self.sheet.notes.keep_clear(Box(box.x, box.y - 3, box.w, 6))
@@ -332,8 +332,8 @@ class Staircase:
         """Say why an entry made no revision; return whether the note had room."""
         sheet = self.sheet
         x, y = self.point(entry)
-        reason = words.no_revision(entry, sheet.course.labels)
-        wordings = [[words.joined(reason, ":"), words.NO_REVISION], [reason]]
+        reason = words.explain_no_revision(entry, sheet.course.labels)
+        wordings = [[words.add_punctuation(reason, ":"), words.NO_REVISION], [reason]]
         if entry.kind == "empty_entry":
             wordings.append([words.EMPTY])
         if sheet.form.name == "phone":

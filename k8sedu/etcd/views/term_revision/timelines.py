@@ -18,8 +18,8 @@ from k8sedu.etcd.views.description_rows import sample_events, state_fact
 from k8sedu.etcd.views.leadership import Leadership
 from k8sedu.etcd.views.term_revision.captions import chart_title
 from k8sedu.etcd.views.term_revision.chart import Terms
-from k8sedu.etcd.views.term_revision.course import Course
 from k8sedu.etcd.views.term_revision.film import SLIDE_LANES, overview
+from k8sedu.etcd.views.term_revision.history import TermHistory
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.plots import charts
@@ -95,7 +95,7 @@ def term_revision_timeline(
     A hollow dot is an entry that changed nothing, such as a delete that found no key. The x
     coordinates of the Axes are microseconds.
     """
-    course = course_of(source)
+    course = read_term_history(source)
     if ax is None:
         # The form for slides has no room for the lanes of a large cluster.
         form = SLIDE if charts.is_for_slides() and len(course.names) <= SLIDE_LANES else PAGE
@@ -114,9 +114,13 @@ def term_revision_timeline(
     )
 
 
-def course_of(source: Source) -> Course:
+def read_term_history(source: Source) -> TermHistory:
     """Read a run of the model, or the responses of a real cluster."""
-    return Course.of(source) if isinstance(source, Trace) else Course.recorded(points(source))
+    return (
+        TermHistory.of(source)
+        if isinstance(source, Trace)
+        else TermHistory.recorded(points(source))
+    )
 
 
 # -- watches ---------------------------------------------------------------------------------------
@@ -183,7 +187,7 @@ def _draw_watches(
     clients = sorted({row.client for row in deliveries})
     title = _make_watch_title(trace, len(clients))
     size = CHART_WIDTH, BASE_HEIGHT + LANE_HEIGHT * (len(clients) + 1)
-    axes = charts.axes(ax, title=in_language(title, language), size=size, theme=theme)
+    axes = charts.axes(ax, title=choose_translation(title, language), size=size, theme=theme)
     # Read backward, so that each revision keeps the entry that created it.
     changes = {point.revision: point for point in reversed(points(trace)) if point.revision > 1}
     terms = {revision: point.term for revision, point in changes.items()}
@@ -199,7 +203,8 @@ def _draw_watches(
             rows.append(_describe_lane(client, events, scale))
         _draw_reconnects(axes, scale, trace, clients, theme)
         axes.set_yticks(
-            range(len(clients) + 1), [in_language(Words("store", "存储"), language), *clients]
+            range(len(clients) + 1),
+            [choose_translation(Words("store", "存储"), language), *clients],
         )
         axes.set_ylim(len(clients) + OUTER_MARGIN, -OUTER_MARGIN)
         axes.tick_params(axis="y", length=0)
@@ -313,6 +318,6 @@ def _draw_reconnects(
             )
 
 
-def in_language(words: Words, language: str | None) -> str:
+def choose_translation(words: Words, language: str | None) -> str:
     """Return a string in the given language, by default that of the session."""
     return words.in_(language) if language else words.in_()

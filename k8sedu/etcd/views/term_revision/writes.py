@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from k8sedu.etcd.views.riders import during
+from k8sedu.etcd.views.playhead_labels import during
 from k8sedu.etcd.views.term_revision import notes as words
-from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, link
+from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, entry_id_suffix
 from k8sedu.etcd.views.term_revision.moments import Moment, Obstacle, Write
 from k8sedu.language import Words
 from k8sedu.stage.layout.labels import Labels
@@ -115,11 +115,11 @@ def _draw_end(write: Write, end: Moment, position: tuple[float, float]) -> Shape
     shape_id = f"write/{write.step}"
     opacity = since(end.time_us)
     if end.kind == "failed":
-        tooltip = words.failure(write)
+        tooltip = words.describe_unconfirmed_write(write)
         return Icon(
             f"{shape_id}/failed", *position, "cross", fill="bad", opacity=opacity, label=tooltip
         )
-    shape_id += link(end.entry.number)
+    shape_id += entry_id_suffix(end.entry.number)
     return Circle(shape_id, *position, DOT_RADIUS, fill="ink", opacity=opacity, label=write.command)
 
 
@@ -152,7 +152,7 @@ def _draw_bar(sheet: Sheet, wait: Wait) -> None:
     right = sheet.axis.x(end.time_us if end else sheet.end_us)
     shape_id = f"wait/{write.step}"
     y = sheet.rows.writes
-    id_suffix = link(end.entry.number) if end and end.kind == "entry" else ""
+    id_suffix = entry_id_suffix(end.entry.number) if end and end.kind == "entry" else ""
     bar = (left, y - BAR / 2, right - left, BAR)
     sheet.under.append(
         Rect(shape_id + id_suffix, *bar, r=BAR / 2, fill="orange", label=write.command)
@@ -191,7 +191,8 @@ def _list_title_wordings(stall: Stall, labels: Labels) -> Iterator[list[tuple[in
     name = words.name_write(first, labels)
     plural_stage = [(others[0].sent_us, SEVERAL)] if others else []
     beginnings = [
-        [(first.sent_us, text), *plural_stage] for text in (words.waiting(name), Words(name, name))
+        [(first.sent_us, text), *plural_stage]
+        for text in (words.label_waiting_write(name), Words(name, name))
     ]
     ends = [(end.time_us, write.sent_us) for write, end in stall.waits if end is not None]
     if len(ends) < len(stall.waits):
@@ -199,7 +200,7 @@ def _list_title_wordings(stall: Stall, labels: Labels) -> Iterator[list[tuple[in
         return
     longest_us = max(end_us - sent_us for end_us, sent_us in ends)
     last_end_us = max(end_us for end_us, _ in ends)
-    for text in words.waited(name, len(ends), longest_us):
+    for text in words.list_wait_wordings(name, len(ends), longest_us):
         yield from ([*beginning, (last_end_us, text)] for beginning in beginnings)
 
 
@@ -236,7 +237,7 @@ def _draw_reasons(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> No
             time_us = write.retries_us[0]
             # The playhead pauses at the end of the bar, and would cut a longer wording.
             width = stall.right - stall.left
-            wordings = [text for text in words.retried(write) if widest(text) < width]
+            wordings = [text for text in words.list_retry_wordings(write) if widest(text) < width]
             for text in (*wordings, words.RETRIED):
                 if sheet.write(f"{shape_id}/again", [text], spots, time_us, fill="text:orange"):
                     break

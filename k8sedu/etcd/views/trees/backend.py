@@ -30,7 +30,7 @@ from k8sedu.etcd.views.trees.layout import (
     TEXT_PADDING,
     Areas,
     Column,
-    around,
+    fit_neighbors,
     value_size,
 )
 from k8sedu.etcd.views.trees.moments import RECORD, Moment
@@ -45,7 +45,7 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Detail, Group, Icon, Label, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width, widest
 
-MORE = 38.0
+FOLDED_COUNT_WIDTH = 38.0
 """The width of the count of a branch page's folded links."""
 MARGIN = 12
 # The title and the first line below it, measured from the backend's top.
@@ -104,7 +104,7 @@ def _first_revision_of(branch: Branch) -> Revision:
 
 def _count_width(count: int) -> float:
     """Return the room for the count of the folded links on one side of a branch page."""
-    return MORE if count else 0.0
+    return FOLDED_COUNT_WIDTH if count else 0.0
 
 
 class Backend:
@@ -253,8 +253,8 @@ class Backend:
         right = self.areas.backend.w - MARGIN
         max_width = min(right - left, MAX_BRANCH_WIDTH)
         if count * cell_width > max_width:
-            max_width -= 2 * MORE  # links may be folded on both sides
-        visible = around(center, [cell_width] * count, max_width)
+            max_width -= 2 * FOLDED_COUNT_WIDTH  # links may be folded on both sides
+        visible = fit_neighbors(center, [cell_width] * count, max_width)
         links = tuple((page["children"][index], first_revisions[index]) for index in visible)
         folded_counts = visible.start, count - visible.stop
         width = cell_width * len(visible) + sum(map(_count_width, folded_counts))
@@ -451,10 +451,18 @@ def _draw_branch_page(branch: Branch, lit_child: str) -> Group:
     for (child, first), x in zip(branch.links, edges, strict=False):
         text = Words(f"from {first}", f"自 {first}")
         parts.append(Label(f"{shape_id}/to/{child}", x + branch.cell / 2, height / 2, text))
-    for side, count, x in zip(("left", "right"), branch.folded, (0, width - MORE), strict=True):
+    for side, count, x in zip(
+        ("left", "right"), branch.folded, (0, width - FOLDED_COUNT_WIDTH), strict=True
+    ):
         if count:
             parts.append(
-                Label(f"{shape_id}/{side}", x + MORE / 2, height / 2, f"+{count}", fill="muted")
+                Label(
+                    f"{shape_id}/{side}",
+                    x + FOLDED_COUNT_WIDTH / 2,
+                    height / 2,
+                    f"+{count}",
+                    fill="muted",
+                )
             )
     label = Words(f"branch page {branch.name}", f"分支页 {branch.name}")
     return Group(shape_id, branch.box.x, branch.box.y, tuple(parts), layer=NODES, label=label)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from k8sedu.etcd.errors import CompactedError, FutureRevisionError
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.run_frames import replay_frame_of
-from k8sedu.etcd.txn_trace import Comparison, taken
+from k8sedu.etcd.txn_trace import Comparison, select_taken_branch
 from k8sedu.etcd.views.key_labels import (
     CAPTION_ROOM,
     VALUE_WIDTHS,
@@ -26,8 +26,8 @@ from k8sedu.etcd.views.trees.moments import FAULTS, Moment, moment_of
 from k8sedu.etcd.views.trees.search import KeyHistory
 from k8sedu.etcd.views.trees.state_captions import describe_fault, describe_store
 from k8sedu.etcd.views.trees.watch_captions import describe_watch, list_events, watch_answer
-from k8sedu.etcd.views.txn.rows import compare_text, met_text
-from k8sedu.language import Words, both, plural
+from k8sedu.etcd.views.txn.rows import compare_text, format_actual_value
+from k8sedu.language import Words, as_bilingual, plural
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Step
@@ -41,7 +41,7 @@ VALUE_ROOM = 120
 NOTHING = Words("", "")
 
 
-class Told(NamedTuple):
+class StepCaption(NamedTuple):
     """What has happened, a sentence that says why, and a few words that say why on a slide."""
 
     title: Words
@@ -58,11 +58,11 @@ class Told(NamedTuple):
         return Words(f"**{title.en}.**", f"**{title.zh}。**")
 
 
-def told(moment: Moment) -> Told:
+def narrate_moment(moment: Moment) -> StepCaption:
     """Return the title and the caption of a moment."""
     labels = moment.labels
     title, why, brief = SENTENCES[moment.kind](moment._replace(run_labels=spell_labels(labels)))
-    return Told(fit_keys(title, labels), fit_keys(why, labels, CAPTION_ROOM), brief)
+    return StepCaption(fit_keys(title, labels), fit_keys(why, labels, CAPTION_ROOM), brief)
 
 
 def caption(step: Step) -> Words:
@@ -72,7 +72,7 @@ def caption(step: Step) -> Words:
     >>> caption(etcd.run_commands("put a 1")[-1]).en
     '**Revision 2 sets a to 1.** Nothing is overwritten: each change is a new record.'
     """
-    title, why, _ = told(moment_of(replay_frame_of(step), step.kind, step.detail))
+    title, why, _ = narrate_moment(moment_of(replay_frame_of(step), step.kind, step.detail))
     return Words(f"**{title.en}.** {why.en}", f"**{title.zh}。**{why.zh}")
 
 
@@ -92,7 +92,7 @@ def _name_revision(revision: Revision | None) -> str:
 # -- titles and captions ---------------------------------------------------------------------------
 
 
-ASKED = {
+REQUEST_HINTS = {
     "get": Words(
         "The backend is sorted by revision, so a read asks the key index first.",
         "后端按修订版本排序，所以读请求要先查键索引。",
@@ -126,16 +126,16 @@ ASKED = {
 NO_KEY = Words("This request is not about a key.", "这个请求不涉及键。")
 
 
-def _describe_request(moment: Moment) -> Told:
+def _describe_request(moment: Moment) -> StepCaption:
     command = fit_command(moment.command, moment.labels, REQUEST_ROOM)
     title = Words(f"A client sends: {command}", f"客户端发送：{command}")
-    return Told(title, ASKED.get(moment.verb, NO_KEY))
+    return StepCaption(title, REQUEST_HINTS.get(moment.verb, NO_KEY))
 
 
-def _describe_index_walk(moment: Moment) -> Told:
+def _describe_index_walk(moment: Moment) -> StepCaption:
     key = spell_key(moment.key, moment.labels)
     if moment.is_range:
-        return Told(
+        return StepCaption(
             Words("The key index finds the start of the range", "键索引找到范围的起点"),
             Words(
                 "Keys are sorted, so the keys of a range are next to each other.",
@@ -143,14 +143,14 @@ def _describe_index_walk(moment: Moment) -> Told:
             ),
         )
     if moment.key not in moment.frame["keys"]:
-        return Told(
+        return StepCaption(
             Words(f"{key} is not in the key index", f"键索引中没有 {key}"),
             Words(
                 "The search ends at the leaf where the key would be.",
                 "查找停在这个键应在的叶子节点。",
             ),
         )
-    return Told(
+    return StepCaption(
         Words(f"The key index finds {key}", f"键索引找到 {key}"),
         Words(
             "The index holds no values, only the revisions at which each key changed.",
@@ -160,11 +160,11 @@ def _describe_index_walk(moment: Moment) -> Told:
     )
 
 
-def _describe_picked_revision(moment: Moment) -> Told:
+def _describe_picked_revision(moment: Moment) -> StepCaption:
     revision = moment.read_at
     count = len(moment.records)
     if count > 1:
-        return Told(
+        return StepCaption(
             Words(
                 f"{count} keys of the range exist at revision {revision}",
                 f"在修订版本 {revision}，范围内有 {count} 个键",
@@ -181,7 +181,7 @@ def _describe_picked_revision(moment: Moment) -> Told:
         f"Revision {anchor} is the last change of {key} up to revision {revision}.",
         f"截至修订版本 {revision}，{key} 的最后一次修改是修订版本 {anchor}。",
     )
-    return Told(
+    return StepCaption(
         title, why, Words(f"the newest one up to {revision}", f"不大于 {revision} 的最新一个")
     )
 
@@ -201,7 +201,7 @@ def _explain_missing_key(moment: Moment) -> Words:
     return Words("the key is not in the index", "索引中没有这个键")
 
 
-def _describe_missing_key(moment: Moment) -> Told:
+def _describe_missing_key(moment: Moment) -> StepCaption:
     revision = moment.read_at
     why = _explain_missing_key(moment)
     title = Words(
@@ -216,10 +216,12 @@ def _describe_missing_key(moment: Moment) -> Told:
             f"The newest revision up to {revision} is a tombstone",
             f"不大于 {revision} 的最新修订版本是墓碑",
         )
-    return Told(title, Words(f"There is nothing to read: {why.en}.", f"没有可读的内容：{why.zh}。"))
+    return StepCaption(
+        title, Words(f"There is nothing to read: {why.en}.", f"没有可读的内容：{why.zh}。")
+    )
 
 
-def _describe_backend_walk(moment: Moment) -> Told:
+def _describe_backend_walk(moment: Moment) -> StepCaption:
     anchor = _name_revision(moment.anchor)
     count = len(moment.records)
     title = Words(
@@ -231,10 +233,10 @@ def _describe_backend_walk(moment: Moment) -> Told:
         "The backend is sorted by revision, so an old record is as easy to find as a new one.",
         "后端按修订版本排序，所以旧记录和新记录一样容易找到。",
     )
-    return Told(title, why)
+    return StepCaption(title, why)
 
 
-def _describe_index_change(moment: Moment) -> Told:
+def _describe_index_change(moment: Moment) -> StepCaption:
     main = moment.frame["revision"] + 1
     key = spell_key(moment.key, moment.labels)
     title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加修订版本 {main}")
@@ -267,11 +269,11 @@ def _describe_index_change(moment: Moment) -> Told:
             f"The node was full, so it splits, and its middle key {middle_key} moves up.",
             f"节点已满，于是分裂，中间的键 {middle_key} 上移一层。",
         )
-        return Told(title, why, Words("a full node splits", "已满的节点分裂"))
-    return Told(title, why)
+        return StepCaption(title, why, Words("a full node splits", "已满的节点分裂"))
+    return StepCaption(title, why)
 
 
-def _describe_append(moment: Moment) -> Told:
+def _describe_append(moment: Moment) -> StepCaption:
     main = moment.frame["revision"]
     count = len(moment.records)
     title = Words(f"The backend appends record {main}", f"后端追加记录 {main}")
@@ -286,12 +288,12 @@ def _describe_append(moment: Moment) -> Told:
             "The last page is full and stays as it is; a new page starts beside it.",
             "最后一页已满，保持不变；旁边开始新的一页。",
         )
-    return Told(title, why)
+    return StepCaption(title, why)
 
 
-def _describe_index_compaction(moment: Moment) -> Told:
+def _describe_index_compaction(moment: Moment) -> StepCaption:
     revision = moment.at
-    return Told(
+    return StepCaption(
         Words(
             f"Compaction at {revision} starts in the key index", f"压缩到 {revision}：先处理键索引"
         ),
@@ -302,7 +304,7 @@ def _describe_index_compaction(moment: Moment) -> Told:
     )
 
 
-def _describe_backend_compaction(moment: Moment) -> Told:
+def _describe_backend_compaction(moment: Moment) -> StepCaption:
     count = moment.detail.get("removed", 0)
     title = Words(f"The backend removes {plural(count, 'record')}", f"后端删除 {count} 条记录")
     if not count:
@@ -310,12 +312,12 @@ def _describe_backend_compaction(moment: Moment) -> Told:
             f"A read at revision {moment.at} or later can still need every record.",
             f"读取修订版本 {moment.at} 及之后的内容时，每条记录都还可能用到。",
         )
-        return Told(Words("The backend removes no record", "后端没有删除任何记录"), why)
+        return StepCaption(Words("The backend removes no record", "后端没有删除任何记录"), why)
     why = Words(
         "Holes remain in the revisions; the other records keep their numbers.",
         "修订版本不再连续，其余记录的编号不变。",
     )
-    return Told(title, why)
+    return StepCaption(title, why)
 
 
 def _has_succeeded(moment: Moment) -> bool:
@@ -323,7 +325,7 @@ def _has_succeeded(moment: Moment) -> bool:
     return account is not None and bool(account["txn"]["succeeded"])
 
 
-def _describe_comparison(moment: Moment) -> Told:
+def _describe_comparison(moment: Moment) -> StepCaption:
     if _has_succeeded(moment):
         title = Words("The condition is true, so “then” runs", "条件成立，执行 then 分支")
     else:
@@ -333,18 +335,18 @@ def _describe_comparison(moment: Moment) -> Told:
     why = Words(
         "All conditions are checked before anything is written.", "先检查全部条件，然后才会写入。"
     )
-    return Told(title, why)
+    return StepCaption(title, why)
 
 
-def _describe_answer(moment: Moment) -> Told:
+def _describe_answer(moment: Moment) -> StepCaption:
     if moment.verb == "get":
         return _describe_read(moment)
     if moment.has_events:
-        return Told(*describe_watch(moment))
+        return StepCaption(*describe_watch(moment))
     if moment.verb == "compact":
         return _describe_compacted_store(moment)
     if moment.verb == "defrag" and moment.size.after_kib:
-        return Told(*moment.size.describe_defrag())
+        return StepCaption(*moment.size.describe_defrag())
     if moment.is_write:
         return _describe_write(moment)
     revision = moment.frame["revision"]
@@ -359,20 +361,20 @@ def _describe_answer(moment: Moment) -> Told:
             f"The “else” branch changes no key, so the revision stays {revision}.",
             f"else 分支没有修改任何键，所以修订版本仍是 {revision}。",
         )
-        return Told(title, why, brief)
+        return StepCaption(title, why, brief)
     why = Words(
         f"Only a change makes a revision, so {brief.en}.",
         f"只有修改才产生修订版本，所以{brief.zh}。",
     )
-    return Told(title, why, brief)
+    return StepCaption(title, why, brief)
 
 
-def _describe_read(moment: Moment) -> Told:
+def _describe_read(moment: Moment) -> StepCaption:
     revision = moment.read_at
     key = spell_key(moment.key, moment.labels)
     count = len(moment.records)
     if moment.is_range:
-        return Told(
+        return StepCaption(
             Words(
                 f"At revision {revision}, the range has {plural(count, 'key')}",
                 f"在修订版本 {revision}，范围内有 {count} 个键",
@@ -390,7 +392,7 @@ def _describe_read(moment: Moment) -> Told:
         why = Words(
             f"The read never reaches the disk: {brief.en}.", f"这次读取没有访问磁盘：{brief.zh}。"
         )
-        return Told(title, why, brief)
+        return StepCaption(title, why, brief)
     value = _spell_value(moment.records[0].value, key)
     mod_revision = moment.records[0].revision.main
     title = Words(
@@ -400,15 +402,17 @@ def _describe_read(moment: Moment) -> Told:
         f"One read walks two trees, and finds the value that was written at revision {mod_revision}.",
         f"一次读取经过两棵树，找到在修订版本 {mod_revision} 写入的值。",
     )
-    return Told(title, why, Words(f"written at {mod_revision}", f"写于修订版本 {mod_revision}"))
+    return StepCaption(
+        title, why, Words(f"written at {mod_revision}", f"写于修订版本 {mod_revision}")
+    )
 
 
-def _describe_write(moment: Moment) -> Told:
+def _describe_write(moment: Moment) -> StepCaption:
     main = moment.frame["revision"]
     key = spell_key(moment.key, moment.labels)
     count = len(moment.records)
     if count > 1:
-        return Told(
+        return StepCaption(
             Words(f"Revision {main} makes {count} changes", f"修订版本 {main} 包含 {count} 个修改"),
             Words(
                 "They share one revision, so a reader sees all of them or none.",
@@ -417,7 +421,7 @@ def _describe_write(moment: Moment) -> Told:
             Words("one request, one revision", "一个请求，一个修订版本"),
         )
     if moment.records[0].is_tombstone:
-        return Told(
+        return StepCaption(
             Words(f"Revision {main} deletes {key}", f"{key} 在修订版本 {main} 中被删除"),
             Words(
                 "The tombstone is a record, too, and earlier values can still be read.",
@@ -429,7 +433,7 @@ def _describe_write(moment: Moment) -> Told:
     brief = Words("nothing is overwritten", "没有覆盖任何内容")
     if moment.condition is not None and moment.condition["holds"]:
         brief = Words("the condition is true", "条件成立")
-    return Told(
+    return StepCaption(
         Words(f"Revision {main} sets {key} to {value}", f"在修订版本 {main}，{key} 被设为 {value}"),
         Words(
             "Nothing is overwritten: each change is a new record.",
@@ -439,7 +443,7 @@ def _describe_write(moment: Moment) -> Told:
     )
 
 
-def _describe_compacted_store(moment: Moment) -> Told:
+def _describe_compacted_store(moment: Moment) -> StepCaption:
     revision = moment.frame["compact_revision"]
     title = Words(
         f"The store is compacted at revision {revision}", f"存储已压缩到修订版本 {revision}"
@@ -448,10 +452,12 @@ def _describe_compacted_store(moment: Moment) -> Told:
         f"Reads at revision {revision} or later return what they did before; earlier reads fail.",
         f"读取修订版本 {revision} 及之后的内容，结果不变；读取更早的内容会失败。",
     )
-    return Told(title, why, Words(f"what {revision} can see stays", f"{revision} 能看到的都保留"))
+    return StepCaption(
+        title, why, Words(f"what {revision} can see stays", f"{revision} 能看到的都保留")
+    )
 
 
-def _describe_rejection(moment: Moment) -> Told:
+def _describe_rejection(moment: Moment) -> StepCaption:
     message = moment.detail["message"]
     frame = moment.frame
     compacted = frame["compact_revision"]
@@ -471,12 +477,12 @@ def _describe_rejection(moment: Moment) -> Told:
         why = Words(
             f"The store is only at revision {revision}.", f"存储的修订版本才到 {revision}。"
         )
-    return Told(title, why, brief)
+    return StepCaption(title, why, brief)
 
 
-SENTENCES: dict[str, Callable[[Moment], Told]] = {
-    "start": lambda moment: Told(*describe_store(moment)),
-    **dict.fromkeys(FAULTS, lambda moment: Told(*describe_fault(moment))),
+SENTENCES: dict[str, Callable[[Moment], StepCaption]] = {
+    "start": lambda moment: StepCaption(*describe_store(moment)),
+    **dict.fromkeys(FAULTS, lambda moment: StepCaption(*describe_fault(moment))),
     "ask": _describe_request,
     "index_walk": _describe_index_walk,
     "key_found": _describe_picked_revision,
@@ -506,7 +512,7 @@ def request_texts(moment: Moment) -> Iterator[str | Words]:
     summary = None
     if account and account["txn"]["succeeded"] is not None:
         branch = "then" if account["txn"]["succeeded"] else "else"
-        texts = [operation["text"] for operation in taken(account["txn"])]
+        texts = [operation["text"] for operation in select_taken_branch(account["txn"])]
         command = f"{branch} {' and '.join(texts) or '(nothing)'}"
         count = len(texts)
         summary = Words(f"{branch}: {plural(count, 'operation')}", f"{branch}：{count} 个操作")
@@ -524,7 +530,7 @@ def request_texts(moment: Moment) -> Iterator[str | Words]:
 def describe_condition(row: Comparison, labels: Labels) -> list[str | Words]:
     """Return a comparison with the value that it saw, and shorter wordings."""
     text = fit(label_command(compare_text(row), labels, 100), 260)
-    en, zh = both(met_text(row))
+    en, zh = as_bilingual(format_actual_value(row))
     full = Words(
         f"if {text} (found: {_shorten_value(en)})", f"if {text}（实际：{_shorten_value(zh)}）"
     )

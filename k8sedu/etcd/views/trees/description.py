@@ -19,11 +19,11 @@ from k8sedu.etcd.views.trees.index import TALL, IndexLayout, Node
 from k8sedu.etcd.views.trees.layout import Column
 from k8sedu.etcd.views.trees.moments import RECORD, REVISION, Moment
 from k8sedu.etcd.views.trees.search import Record, Records
-from k8sedu.etcd.views.txn.rows import compare_text, met_text
-from k8sedu.language import Words, both, inflected, plural, say, separated
+from k8sedu.etcd.views.txn.rows import compare_text, format_actual_value
+from k8sedu.language import Words, as_bilingual, inflect, join_with_commas, plural, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 
-MOST_LISTED = 12
+MAX_LISTED = 12
 """How many revisions, generations or records a row names."""
 AND = Words(", ", "、")
 
@@ -36,7 +36,7 @@ def describe_request(moment: Moment) -> Iterator[StateRow]:
     condition = moment.condition
     if condition is not None and condition["holds"] is not None:
         verdict = Words("true", "成立") if condition["holds"] else Words("false", "不成立")
-        actual = Words(*map(spell_out, both(met_text(condition))))
+        actual = Words(*map(spell_out, as_bilingual(format_actual_value(condition))))
         templates = "the condition {c} is {verdict} (found: {a})", "条件 {c} {verdict}（实际：{a}）"
         facts.append(
             state_fact(*templates, c=spell_out(compare_text(condition)), verdict=verdict, a=actual)
@@ -85,7 +85,7 @@ def _describe_node(node: Node, depth: int) -> StateRow:
     if folded_count := len(keys) - len(node.shown):
         facts.append(Fact(Words(plural(folded_count, "more key"), f"另有 {folded_count} 个键")))
     if children:
-        names = separated(children[node.shown.start : node.shown.stop + 1], AND)
+        names = join_with_commas(children[node.shown.start : node.shown.stop + 1], AND)
         facts.append(state_fact("child nodes {n}", "子节点 {n}", n=names))
     subject = say("Index node {n} ({kind})", "索引节点 {n}（{kind}）", n=node.name, kind=kind)
     return StateRow(subject, tuple(facts), "index")
@@ -102,11 +102,13 @@ def _describe_key(key: str, generations: Generations) -> Fact:
 
 
 def _list_revisions(revisions: Sequence[str]) -> Words:
-    noun = inflected(len(revisions), "revision")
-    text = say("{noun} {r}", "修订版本 {r}", noun=noun, r=separated(revisions[-MOST_LISTED:], AND))
-    if len(revisions) <= MOST_LISTED:
+    noun = inflect(len(revisions), "revision")
+    text = say(
+        "{noun} {r}", "修订版本 {r}", noun=noun, r=join_with_commas(revisions[-MAX_LISTED:], AND)
+    )
+    if len(revisions) <= MAX_LISTED:
         return text
-    return say("{r} and {n} earlier", "{r} 及更早的 {n} 个", r=text, n=len(revisions) - MOST_LISTED)
+    return say("{r} and {n} earlier", "{r} 及更早的 {n} 个", r=text, n=len(revisions) - MAX_LISTED)
 
 
 def describe_generations(strip: Strip) -> Iterator[StateRow]:
@@ -138,7 +140,7 @@ def describe_generations(strip: Strip) -> Iterator[StateRow]:
 def _list_generations(generations: Generations, first: int) -> tuple[Fact, ...]:
     facts = []
     numbered = list(enumerate(filter(None, generations), start=first))
-    for number, texts in numbered[-MOST_LISTED:]:
+    for number, texts in numbered[-MAX_LISTED:]:
         revisions = _list_revisions([text.removesuffix("t") for text in texts])
         end = Words("the key exists", "键仍存在")
         if texts[-1].endswith("t"):
@@ -220,7 +222,7 @@ def _spell_record(record: Record) -> Words:
     key = spell_out(record.key)
     if record.is_tombstone:
         return say("tombstone of {k}", "{k} 的墓碑", k=key)
-    return both(f"{key} = {spell_out(record.value)}")
+    return as_bilingual(f"{key} = {spell_out(record.value)}")
 
 
 def describe_footer(moment: Moment, note: Words | None) -> Iterator[StateRow]:
@@ -243,7 +245,7 @@ def _list_answer(moment: Moment) -> Iterator[Fact]:
     elif moment.has_events:
         events = moment.detail["events"]
         yield Fact(Words(plural(len(events), "event"), f"{len(events)} 个事件"))
-        for kind, key, value, _ in events[:MOST_LISTED]:
+        for kind, key, value, _ in events[:MAX_LISTED]:
             yield Fact(spell_out(f"{kind} {key} {value}".rstrip()))
     elif moment.is_read:
         count = len(moment.records)

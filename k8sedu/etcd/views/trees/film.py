@@ -26,7 +26,7 @@ from k8sedu.stage.animation.document import (
     Legend,
 )
 from k8sedu.stage.animation.excerpts import cut_film
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.layout.script_note import ScriptEvent, describe_script
 from k8sedu.stage.scenes.forms import PAGE, PHONE, Staging
@@ -134,7 +134,7 @@ class Story(NamedTuple):
         moments = read_run(steps, self.moments[:shared_count])
         if _changes_labels(self.moments[-1].labels, moments[0].labels, self.painters):
             return Story.of(trace)
-        film = continued(
+        film = splice_films(
             self.film, _build_film(trace, steps, moments, self.painters), kept=shared_count
         )
         return Story(

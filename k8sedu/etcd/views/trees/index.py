@@ -28,7 +28,7 @@ from k8sedu.etcd.views.trees.index_labels import (
     format_revisions,
     shorten_compared_keys,
 )
-from k8sedu.etcd.views.trees.layout import TEXT_INSET, Areas, around, edges_of, spread
+from k8sedu.etcd.views.trees.layout import TEXT_INSET, Areas, edges_of, fit_neighbors, spread
 from k8sedu.etcd.views.trees.moments import KEY, REVISION, Moment
 from k8sedu.etcd.views.trees.search import key_path
 from k8sedu.etcd.views.trees.sheet import MARKS, NODES, Sheet
@@ -46,7 +46,7 @@ GAP = 18.0
 """The distance between two nodes, which leaves room for the thread."""
 TALL = 34.0
 """A node of this height has room for the revisions of its keys."""
-MORE = 38.0
+FOLDED_COUNT_WIDTH = 38.0
 """The width of the count of a node's folded keys."""
 REQUEST = {"page": 270, "slide": 250, "phone": 220}
 """Name of a form → the greatest width of the request."""
@@ -172,7 +172,7 @@ class IndexLayout:
             self._measure_node(node_name, key_position if node_name == name else 0, number)
             for node_name in names
         ]
-        fitting = around(center, [node.box.w + GAP for node in row], right - left + GAP)
+        fitting = fit_neighbors(center, [node.box.w + GAP for node in row], right - left + GAP)
         return row[fitting.start : fitting.stop]
 
     def _measure_node(self, name: str, position: int, number: int) -> Node:
@@ -192,10 +192,14 @@ class IndexLayout:
             for key, generations in nearby
         ]
         is_whole = len(widths) == count and sum(widths) <= right - left
-        fitting = around(center - start, widths, right - left - (0 if is_whole else 2 * MORE))
+        fitting = fit_neighbors(
+            center - start, widths, right - left - (0 if is_whole else 2 * FOLDED_COUNT_WIDTH)
+        )
         visible = range(start + fitting.start, start + fitting.stop)
-        edges = edges_of(MORE if visible.start else 0, widths[fitting.start : fitting.stop])
-        width = edges[-1] + (MORE if visible.stop < count else 0)
+        edges = edges_of(
+            FOLDED_COUNT_WIDTH if visible.start else 0, widths[fitting.start : fitting.stop]
+        )
+        width = edges[-1] + (FOLDED_COUNT_WIDTH if visible.stop < count else 0)
         return Node(name, node, visible, edges, box=Box(0, top, width, height))
 
     def _place_row(self, number: int) -> None:
@@ -342,7 +346,10 @@ def _draw_frame(
         lines = "".join(f"M{x:.0f},1V{box.h - 1:.0f}" for x in inner)
         parts.append(Path(f"{shape_id}/lines", lines, stroke="tint:blue", width=1))
     for side, count, x in zip(
-        ("left", "right"), folded_counts, (MORE / 2, box.w - MORE / 2), strict=True
+        ("left", "right"),
+        folded_counts,
+        (FOLDED_COUNT_WIDTH / 2, box.w - FOLDED_COUNT_WIDTH / 2),
+        strict=True,
     ):
         if count:
             parts.append(Label(f"{shape_id}/{side}", x, box.h / 2, f"+{count}", fill="muted"))

@@ -116,10 +116,10 @@ AREAS = {
 # -- rows of boxes ---------------------------------------------------------------------------------
 
 
-def around(center: int, widths: Sequence[float], room: float) -> range:
+def fit_neighbors(center: int, widths: Sequence[float], room: float) -> range:
     """Return the neighbors of `center` that fit into `room` together with it.
 
-    >>> around(4, [10] * 5, 35)
+    >>> fit_neighbors(4, [10] * 5, 35)
     range(2, 5)
     """
     start = center
@@ -178,7 +178,7 @@ class Column(NamedTuple):
         return self.x + self.w / 2
 
 
-def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
+def place_columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
     """Choose the slots that fit, and place them. `records` are those of `moment.final`."""
     slots = records.slots
     if not slots:

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from k8sedu.etcd.views.key_labels import label_command
-from k8sedu.etcd.views.trees.captions import told
-from k8sedu.etcd.views.trees.moments import ENDS, FAULTS, Moment, at_rest, read_run
+from k8sedu.etcd.views.trees.captions import narrate_moment
+from k8sedu.etcd.views.trees.moments import ENDS, FAULTS, Moment, make_idle_moment, read_run
 from k8sedu.etcd.views.trees.scene import Painter
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
@@ -32,10 +32,12 @@ def slides(
 ) -> Document:
     """Return the film for a slide, from steps and their moments. `script` names the faults."""
     first = moments[0]
-    opening = at_rest(first.frame)._replace(removed=first.removed, run_labels=first.run_labels)
+    opening = make_idle_moment(first.frame)._replace(
+        removed=first.removed, run_labels=first.run_labels
+    )
     painter = Painter(SLIDE, script=script)
     frames = []
-    points = [Point(0, "opening", told(opening).on_a_slide), *_find_points(moments)]
+    points = [Point(0, "opening", narrate_moment(opening).on_a_slide), *_find_points(moments)]
     for point in choose_steps(points):
         number = point.place
         moment = moments[number] if number else opening
@@ -52,13 +54,13 @@ def _find_points(moments: Sequence[Moment]) -> Iterator[Point]:
     for number in ends:
         moment = moments[number]
         topic = f"{moment.verb} {moment.kind} {moment.is_write} {bool(moment.records)}"
-        yield Point(number, "line", told(moment).on_a_slide, topic)
+        yield Point(number, "line", narrate_moment(moment).on_a_slide, topic)
     for number, moment in enumerate(moments):
         if moment.kind in FAULTS:
-            yield Point(number, "line", told(moment).on_a_slide, moment.kind)
+            yield Point(number, "line", narrate_moment(moment).on_a_slide, moment.kind)
     if ends:
         for number in _find_last_request_steps(moments, ends[-1]):
-            yield Point(number, "detail", told(moments[number]).on_a_slide)
+            yield Point(number, "detail", narrate_moment(moments[number]).on_a_slide)
 
 
 def _find_last_request_steps(moments: Sequence[Moment], end: int) -> Iterator[int]:

@@ -133,7 +133,7 @@ class Moment(NamedTuple):
         return min(rows, key=lambda row: bool(row["holds"]), default=None)
 
 
-def at_rest(frame: ReplayFrame) -> Moment:
+def make_idle_moment(frame: ReplayFrame) -> Moment:
     """Return a store without a request. It shows the key that was written last."""
     newest = newest_record(frame)
     if newest is None:
@@ -141,7 +141,7 @@ def at_rest(frame: ReplayFrame) -> Moment:
     return Moment(frame, frame, key=newest.key, anchor=newest.revision)
 
 
-def changed(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
+def make_change_moment(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
     """Return a store after a request whose steps are not known, with the records that are new."""
     records = _subtract_records(after, before) if after["revision"] > before["revision"] else ()
     if records:
@@ -157,14 +157,14 @@ def changed(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
         )
     if key in after["keys"]:
         return Moment(after, after, key=key, anchor=KeyHistory(after, key)[-1])
-    return at_rest(after)
+    return make_idle_moment(after)
 
 
 def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Moment:
     """Return the moment of a single frame. Without `kind`, the step is inferred from its `walk`."""
     walk = frame.get("walk")
     if not walk or not (walk["command"] or walk["revisions"]):
-        return at_rest(frame)
+        return make_idle_moment(frame)
     fields = {
         "index_walk": walk["nodes"],
         "key_found": walk["revisions"],
@@ -220,10 +220,12 @@ def _read_request_steps(
 ) -> Iterator[Moment]:
     before = replay_frame_of(steps[0])
     if steps[0].kind in FAULTS:
-        yield at_rest(before)._replace(kind=steps[0].kind, detail=steps[0].detail, removed=removed)
+        yield make_idle_moment(before)._replace(
+            kind=steps[0].kind, detail=steps[0].detail, removed=removed
+        )
         return
     if steps[0].kind != "ask":
-        yield from (at_rest(replay_frame_of(step)) for step in steps)
+        yield from (make_idle_moment(replay_frame_of(step)) for step in steps)
         return
     moment = _make_request_moment(steps)._replace(removed=removed)
     for step in steps:

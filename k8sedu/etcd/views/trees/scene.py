@@ -15,7 +15,7 @@ from typing import cast
 
 from k8sedu.etcd.run_frames import ReplayFrame
 from k8sedu.etcd.views.trees.backend import Backend, draw_footer
-from k8sedu.etcd.views.trees.captions import told
+from k8sedu.etcd.views.trees.captions import narrate_moment
 from k8sedu.etcd.views.trees.description import (
     describe_backend,
     describe_footer,
@@ -25,7 +25,7 @@ from k8sedu.etcd.views.trees.description import (
 )
 from k8sedu.etcd.views.trees.generations import Strip
 from k8sedu.etcd.views.trees.index import IndexLayout, draw_index, request_width
-from k8sedu.etcd.views.trees.layout import AREAS, TEXT_INSET, Column, columns
+from k8sedu.etcd.views.trees.layout import AREAS, TEXT_INSET, Column, place_columns
 from k8sedu.etcd.views.trees.moments import RECORD, REVISION, Moment, moment_of
 from k8sedu.etcd.views.trees.search import Records
 from k8sedu.etcd.views.trees.step_labels import stage_names
@@ -106,7 +106,7 @@ class Painter:
 
     def scene(self, moment: Moment) -> Scene:
         """Draw a moment with its title, its caption, and the names of its request's steps."""
-        narration = told(moment)
+        narration = narrate_moment(moment)
         names = stage_names(moment)
         return replace(
             self.picture(moment),
@@ -150,7 +150,7 @@ class Painter:
     def _place_columns(self, moment: Moment, records: Records) -> list[Column]:
         inputs = (records, moment.key, moment.at, moment.anchor, moment.records, moment.is_write)
         if self._columns_inputs != inputs:
-            self._columns = columns(moment, records, self.areas)
+            self._columns = place_columns(moment, records, self.areas)
             self._columns_inputs = inputs
         return self._columns
 

@@ -13,8 +13,8 @@ from typing import Any
 
 from k8sedu.etcd.views.trees.layout import Areas
 from k8sedu.language import Words
-from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
-from k8sedu.stage.layout.signs import Point, numbered, thread
+from k8sedu.stage.layout.notes import SHARE_LEFT_OF_ANCHOR, Notes, Spot
+from k8sedu.stage.layout.signs import Point, draw_step_number, thread
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Icon, Label, Path, Shape
@@ -84,7 +84,7 @@ class Sheet:
         assert isinstance(label.y, float | int)
         assert isinstance(label.text, str | Words)
         width = widest(label.text)
-        left = label.x - width * BEFORE[label.anchor]
+        left = label.x - width * SHARE_LEFT_OF_ANCHOR[label.anchor]
         self.notes.keep_clear(Box(left - APART, label.y - 1, width + 2 * APART, 2))
 
     def sign(
@@ -116,8 +116,8 @@ def _draw_sign(
     name: str, text: str | Words, center: Point, number: int, icon: str
 ) -> tuple[Shape, ...]:
     if not icon:
-        return (numbered(name, center, number, text),)
-    parts: list[Shape] = [numbered(name, center, number)] if number else []
+        return (draw_step_number(name, center, number, text),)
+    parts: list[Shape] = [draw_step_number(name, center, number)] if number else []
     x, y = center
     x += BADGE_PITCH * len(parts)
     role = "green" if icon == "check" else "vermillion"

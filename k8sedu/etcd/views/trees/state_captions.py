@@ -7,7 +7,7 @@ from collections.abc import Container
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.etcd.views.trees.search import Records, Slot
-from k8sedu.language import Words, joined, plural
+from k8sedu.language import Words, join_with_and, plural
 
 # The removed revisions are named only if the store is small and has few holes.
 MAX_NAMED_HOLES = 3
@@ -36,7 +36,7 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
     names = [_name_hole(slot, surviving) for slot in holes]
     if not names:
         return short_texts
-    name_list = joined(names)
+    name_list = join_with_and(names)
     noun = "revision" if len(holes) == 1 and holes[0].first == holes[0].last else "revisions"
     return [
         Words(

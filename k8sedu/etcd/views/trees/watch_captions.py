@@ -6,7 +6,7 @@ from k8sedu.etcd.views.key_labels import value_text
 from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.language import Words, plural
 
-MOST_LISTED = 6
+MAX_LISTED = 6
 VALUE_WIDTH = 70
 
 
@@ -34,7 +34,7 @@ def watch_answer(moment: Moment) -> Words:
 def list_events(moment: Moment) -> Words:
     """Return the last line of the picture with the value of each event, if there are few."""
     events = moment.detail["events"]
-    if not 0 < len(events) <= MOST_LISTED or moment.is_range:
+    if not 0 < len(events) <= MAX_LISTED or moment.is_range:
         return watch_answer(moment)
     values = (
         value_text(value, VALUE_WIDTH, 13) if kind == "PUT" else kind

@@ -15,7 +15,13 @@ from collections.abc import Iterator
 from typing import NamedTuple, cast
 
 from k8sedu.etcd.txn_trace import Account, Comparison, operations
-from k8sedu.etcd.views.txn.rows import Row, branch_rows, keys_text, met_text, since_text
+from k8sedu.etcd.views.txn.rows import (
+    Row,
+    branch_rows,
+    format_actual_value,
+    format_written_at,
+    keys_text,
+)
 from k8sedu.language import Words
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import body_text, bold_right, bold_text, muted_text
@@ -61,7 +67,7 @@ class Progress(NamedTuple):
     is_over: bool
 
 
-def whole(account: Account) -> Progress:
+def final_progress_of(account: Account) -> Progress:
     """Return the progress of a finished transaction."""
     node = account["txn"]
     is_chosen = node["succeeded"] is not None
@@ -102,7 +108,7 @@ def txn_card(
     'orange'
     """
     account = cast("Account", account)
-    current = progress or whole(account)
+    current = progress or final_progress_of(account)
     top = _compare_height(account) + FORK
     shapes = [*_draw_comparisons(account, current), *_draw_branch_arrows(account, current)]
     shapes += _draw_branch(account, current, "then", MARGIN, top)
@@ -236,7 +242,7 @@ def _draw_comparison(
     expected = f"{row['sign']} {row['wanted']}"
     cells: dict[str, Words | str] = {"key": key, "target": row["target"], "wanted": expected}
     if is_answered:
-        cells |= {"met": met_text(row), "since": since_text(row)}
+        cells |= {"met": format_actual_value(row), "since": format_written_at(row)}
     for name, text in cells.items():
         weight = 600 if name == "met" else 400
         yield body_text(

@@ -17,8 +17,8 @@ from k8sedu.etcd.run_frames import replay_frame_of
 from k8sedu.etcd.txn_trace import Account, Comparison, Operation, Transaction, operations
 from k8sedu.etcd.views.trees.lecture import store_lecture
 from k8sedu.etcd.views.txn.card import Progress, card_height, summary, txn_card
-from k8sedu.etcd.views.txn.rows import compare_text, met_text
-from k8sedu.language import Words, both
+from k8sedu.etcd.views.txn.rows import compare_text, format_actual_value
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.animation.document import Band, Document, Frame, Jump, Legend
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.signatures import whole_animation
@@ -142,7 +142,7 @@ ASK = Words(
 
 
 def _describe_comparison(row: Comparison) -> Words:
-    actual = both(met_text(row))
+    actual = as_bilingual(format_actual_value(row))
     verdict = Words("It holds", "成立") if row["holds"] else Words("It does not hold", "不成立")
     line = compare_text(row)
     return Words(

@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple, TypeAlias
 from k8sedu.etcd.txn_trace import Comparison, Operation, Result, Transaction
 from k8sedu.language import Words, plural
 
-What: TypeAlias = Literal["if", "then", "else", "operation"]
+RowKind: TypeAlias = Literal["if", "then", "else", "operation"]
 
 
 NO_KEY = Words("no such key", "没有这个键")
@@ -37,7 +37,7 @@ class Row(NamedTuple):
     """
 
     path: str
-    what: What
+    what: RowKind
     depth: int
     text: Words | str
     runs: bool | None
@@ -71,7 +71,7 @@ def keys_text(row: Comparison) -> str:
     return f"{row['key']} … {row['range_end']}" if row["range_end"] else str(row["key"])
 
 
-def met_text(row: Comparison) -> Words | str:
+def format_actual_value(row: Comparison) -> Words | str:
     """Format the actual value in a comparison: a value, nothing, or the values of several keys."""
     records = row["seen"]
     if row["holds"] is None:
@@ -87,7 +87,7 @@ def met_text(row: Comparison) -> Words | str:
     return Words(f"{len(records)} keys: {values}", f"{len(records)} 个键：{values}")
 
 
-def since_text(row: Comparison) -> Words | str:
+def format_written_at(row: Comparison) -> Words | str:
     """Format the revision that wrote this value."""
     records = row["seen"]
     if not records:
@@ -165,7 +165,7 @@ def _list_nested_rows(
             depth=depth,
             text=compare_text(row),
             runs=runs,
-            answer=met_text(row),
+            answer=format_actual_value(row),
             holds=row["holds"],
         )
     for name, label in LABELS.items():

@@ -9,11 +9,11 @@ from itertools import groupby, pairwise, zip_longest
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.etcd.inspection.wal_analysis import Piece, take_apart
+from k8sedu.etcd.inspection.wal_analysis import Piece, dissect_log
 from k8sedu.etcd.run_frames import wal_frame_of
 from k8sedu.etcd.views.wal.lecture import wal_lecture
 from k8sedu.etcd.views.wal.scene import log_scene
-from k8sedu.etcd.views.wal.words import kind_words, says
+from k8sedu.etcd.views.wal.words import describe_record_content, kind_words
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Band, Document, Frame, Jump, Legend, Mark
 from k8sedu.stage.signatures import whole_animation
@@ -28,7 +28,7 @@ Source: TypeAlias = Trace | Sequence[tuple[str, bytes]]
 """
 
 
-Shown: TypeAlias = tuple[Frame, tuple[Piece, ...], Piece]
+LogStep: TypeAlias = tuple[Frame, tuple[Piece, ...], Piece]
 """A frame, the records of the log at that step, and the current one."""
 
 
@@ -74,7 +74,7 @@ def wal_film(
         )
         lines = "\n".join(source.parameters["lines"])
     else:
-        pieces = take_apart(source, last_index=last_index)
+        pieces = dissect_log(source, last_index=last_index)
         steps = list(
             _draw_records(source, pieces, first, len(pieces) if last is None else last + 1)
         )
@@ -106,13 +106,13 @@ def wal_film(
 # -- a scripted run --------------------------------------------------------------------------------
 
 
-def _draw_step(step: Step, next_step: Step | None) -> Shown:
+def _draw_step(step: Step, next_step: Step | None) -> LogStep:
     frame = wal_frame_of(step)
     segments = [(name, bytes.fromhex(digits)) for name, digits in frame["segments"]]
-    pieces = take_apart(segments)
+    pieces = dissect_log(segments)
     # A scenario first appends the record that it then tears, but that write never completes.
     is_interrupted = step.kind == "append" and next_step is not None and next_step.kind == "tear"
-    describe = _describe_interrupted_append if is_interrupted else TOLD[step.kind]
+    describe = _describe_interrupted_append if is_interrupted else STEP_CAPTIONS[step.kind]
     selected = pieces[frame["selected"]]
     scene = log_scene(segments, pieces, selected, caption=describe(step.detail))
     return Frame(step.time_us, step.kind, step.actor, scene), pieces, selected
@@ -161,7 +161,7 @@ def _describe_hard_state(detail: Any) -> Words:
     )
 
 
-TOLD: dict[str, Callable[[Any], Words]] = {
+STEP_CAPTIONS: dict[str, Callable[[Any], Words]] = {
     "start": lambda _: Words(
         "**A new log starts** with an initial checksum, the member's metadata, and an empty"
         " snapshot.",
@@ -201,7 +201,7 @@ TOLD: dict[str, Callable[[Any], Words]] = {
 
 def _draw_records(
     segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], first: int, end: int
-) -> Iterator[Shown]:
+) -> Iterator[LogStep]:
     for number, piece in enumerate(pieces[max(first, 0) : max(end, 0)]):
         scene = log_scene(segments, pieces, piece, caption=_describe_record(piece))
         kind = "torn" if piece.status == "torn" else piece.kind
@@ -217,7 +217,7 @@ def _describe_record(piece: Piece) -> Words:
             f"**残缺：** {piece.promised_bytes} 字节中只有 {len(piece.raw)} 字节。它从未被确认，启动时切掉。",
         )
     kind = kind_words(piece)
-    text = says(piece)
+    text = describe_record_content(piece)
     if piece.kind == "crc":
         return Words(
             f"**The checksum continues:** {text.en}. So a replaced segment would be detected.",

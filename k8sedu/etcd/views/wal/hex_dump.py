@@ -33,7 +33,7 @@ ROLES: dict[PartName, str] = {
 }
 """Part of a frame → its color."""
 
-WORDS: dict[PartName, Words] = {
+PART_LABELS: dict[PartName, Words] = {
     "length": Words("length", "长度"),
     "type": Words("type", "类型"),
     "crc": Words("CRC", "CRC"),
@@ -120,7 +120,7 @@ def _draw_legend(piece: Piece, y: float, width: float) -> Iterator[Shape]:
     for name in PART_NAMES:
         if name not in sizes:
             continue
-        text = Words(*(f"{word} {sizes[name]}" for word in WORDS[name]))
+        text = Words(*(f"{word} {sizes[name]}" for word in PART_LABELS[name]))
         is_padding = name == "padding"
         yield Rect(
             f"legend/{name}",

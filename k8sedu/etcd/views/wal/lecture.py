@@ -10,13 +10,13 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.etcd.inspection.wal_analysis import Piece
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     SMALLEST,
-    beginning,
     lecture,
     picture,
+    shorten_to_bold_part,
 )
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.layout.text_styles import muted_text
@@ -25,7 +25,7 @@ from k8sedu.stage.scenes.text_metrics import fit, wrap
 
 STEPS = frozenset({"start", "append", "entry", "tear", "torn", "repair"})
 """The kinds of steps that change the entries."""
-MOST = 3
+MAX_ENTRIES = 3
 TEXT_WIDTH = 245.0
 """A phone shows this picture with narrower boxes, and has room for three such texts."""
 LEFT = 40.0
@@ -83,7 +83,9 @@ def _find_points(steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]]) -> Ite
             # An entry that replaces others does not repeat the appends before it.
             replaced = sum(piece.status == "overwritten" for piece in pieces) if is_script else 0
             topic = f"{frame.kind} {current.status} {replaced}"
-            yield Point(position, "line", beginning(both(frame.scene.caption)), topic)
+            yield Point(
+                position, "line", shorten_to_bold_part(as_bilingual(frame.scene.caption)), topic
+            )
 
 
 def _list_entries(
@@ -103,7 +105,7 @@ def _list_entries(
     if frame.kind == "repair":
         _, previous_pieces, _ = steps[number - 1]
         records += [(piece, "removed") for piece in previous_pieces if piece.status == "torn"]
-    return records[-MOST:]
+    return records[-MAX_ENTRIES:]
 
 
 def _draw_log(records: list[tuple[Piece, str]], column_count: int) -> Iterator[Shape]:

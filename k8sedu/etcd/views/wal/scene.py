@@ -14,10 +14,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from k8sedu.etcd.inspection.wal_analysis import Piece, take_apart
+from k8sedu.etcd.inspection.wal_analysis import Piece, dissect_log
 from k8sedu.etcd.views.wal.hex_dump import HEX_HEIGHT, hex_strip
-from k8sedu.etcd.views.wal.words import kind_words, part_rows, says
-from k8sedu.language import Words, plural, separated
+from k8sedu.etcd.views.wal.words import describe_record_content, kind_words, part_rows
+from k8sedu.language import Words, join_with_commas, plural
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import (
@@ -91,7 +91,7 @@ def wal_bytes(
         WalError: the log is damaged, and not just by an interrupted write.
         IndexError: the record does not exist.
     """
-    pieces = take_apart(segments, last_index=last_index)
+    pieces = dissect_log(segments, last_index=last_index)
     return log_scene(
         segments,
         pieces,
@@ -268,7 +268,7 @@ def _draw_headings(count_above: int, count_below: int) -> Iterator[Shape]:
     if count_below:
         parts.append(Words(f"{count_below} below", f"下方 {count_below} 条"))
     if parts:
-        text = separated(parts)
+        text = join_with_commas(parts)
         yield muted_text("head/more", 242, HEAD, text, size=LETTERS)
 
 
@@ -284,7 +284,7 @@ def _draw_row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Ite
         f"{row_id}/offset", OFFSET_RIGHT, middle, str(piece.offset), size=LETTERS, fill=offset_ink
     )
     yield from _draw_kind(piece, f"{row_id}/kind", y, ink)
-    content = fit(says(piece), CONTENT_WIDTH, LETTERS)
+    content = fit(describe_record_content(piece), CONTENT_WIDTH, LETTERS)
     halo = "paper" if is_torn else None
     yield body_text(
         f"{row_id}/says", CONTENT_LEFT, middle, content, size=LETTERS, fill=ink, halo=halo

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from k8sedu.etcd.inspection.wal_analysis import Piece
-from k8sedu.etcd.views.wal.hex_dump import WORDS
-from k8sedu.language import Words, both, plural
+from k8sedu.etcd.views.wal.hex_dump import PART_LABELS
+from k8sedu.language import Words, as_bilingual, plural
 from k8sedu.stage.scenes.shapes import Detail
 from k8sedu.stage.scenes.text_metrics import fit
 
@@ -24,7 +24,7 @@ def kind_words(piece: Piece) -> Words:
     return KINDS["" if piece.status == "torn" else piece.kind]
 
 
-def says(piece: Piece) -> Words:
+def describe_record_content(piece: Piece) -> Words:
     """Describe the contents of a record in one line."""
     if piece.status == "torn":
         kind = KINDS[piece.kind] if piece.kind else Words("record", "记录")
@@ -40,9 +40,11 @@ def says(piece: Piece) -> Words:
         return Words(f"continues from {piece.crc:08x}", f"从 {piece.crc:08x} 继续")
     field = piece.field
     if piece.kind == "entry":
-        return both(f"term {field('Term')} · index {field('Index')} · {field('Data')}")
+        return as_bilingual(f"term {field('Term')} · index {field('Index')} · {field('Data')}")
     if piece.kind == "state":
-        return both(f"term {field('term')} · vote {field('vote')} · commit {field('commit')}")
+        return as_bilingual(
+            f"term {field('term')} · vote {field('vote')} · commit {field('commit')}"
+        )
     if piece.kind == "metadata" and field("NodeID"):
         return Words(
             f"member {field('NodeID')}, cluster {field('ClusterID')}",
@@ -55,7 +57,7 @@ def says(piece: Piece) -> Words:
             f"up to entry {field('index')} of term {field('term')}",
             f"到条目 {field('index')}（任期 {field('term')}）为止",
         )
-    return both(field("data"))
+    return as_bilingual(field("data"))
 
 
 def part_rows(piece: Piece) -> tuple[Detail, ...]:
@@ -69,7 +71,7 @@ def part_rows(piece: Piece) -> tuple[Detail, ...]:
         text: str | Words = (
             raw.hex(" ") if len(raw) <= 8 else Words(plural(len(raw), "byte"), f"{len(raw)} 字节")
         )
-        rows.append((WORDS[part.name], text))
+        rows.append((PART_LABELS[part.name], text))
     rows += [(name, fit(text, 180, 13)) for name, text in piece.fields]
     if piece.overwritten_by >= 0:
         successor = Words(f"record {piece.overwritten_by}", f"由记录 {piece.overwritten_by}")

@@ -16,17 +16,17 @@ from math import inf
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.checking import UNANSWERED
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.kubectl.sessions import read
-from k8sedu.homework.judges.kubectl.shops import CPU, NEIGHBOUR, NODES, App, Shop, shop_of
+from k8sedu.homework.judges.kubectl.shops import CPU, NEIGHBOR_APP, NODES, App, Shop, shop_of
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.workloads.clusters import (
     ANY_SIZE,
     SECOND_US,
     TooMuchError,
     drop_ungraded_fields,
-    go_on,
-    planned,
+    parse_scenario_lines,
+    run_within_limits,
 )
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.kube import views
@@ -46,12 +46,12 @@ PAUSE_S = 3
 """The longest pause between two commands in a replay."""
 WATCHED_S = 5
 """The time for which customers are observed."""
-PATIENCE_S = (30, 60, 120)
+SETTLING_WAITS_S = (30, 60, 120)
 """Seconds to wait before each check of the shop, until the shop works. A controller whose request
 was rejected retries at growing intervals.
 """
 CHANGES_MAX = 12
-KEPT = ("deployments", "services", "resourcequotas", "persistentvolumeclaims")
+TRACKED_RESOURCES = ("deployments", "services", "resourcequotas", "persistentvolumeclaims")
 
 
 class Repair(NamedTuple):
@@ -80,7 +80,11 @@ class Repair(NamedTuple):
 def _list_objects(live: LiveCluster) -> dict[str, Any]:
     """Return the objects that exist before the repair, by kind and name."""
     server = live.cluster.connect("judge")
-    return {f"{item.KIND} {item.name}": item for kind in KEPT for item in server.list(kind).items}
+    return {
+        f"{item.KIND} {item.name}": item
+        for kind in TRACKED_RESOURCES
+        for item in server.list(kind).items
+    }
 
 
 def _send_line(live: LiveCluster, line: Fault) -> bool:
@@ -94,12 +98,12 @@ def _send_line(live: LiveCluster, line: Fault) -> bool:
 
 
 @lru_cache(maxsize=16)  # several judges check the same session
-def repaired(
+def replay_repair(
     text: str,
     seed: int,
     apps: tuple[App, ...],
-    spoken: str,  # noqa: ARG001  # the sentences are in that language
-    more: int = 0,
+    language_code: str,  # noqa: ARG001  # the sentences are in that language
+    extra_replicas: int = 0,
     *,
     is_exact: bool = False,
 ) -> Repair | str:
@@ -121,13 +125,13 @@ def repaired(
     try:
         for line in lines:
             pause_s = min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US)
-            go_on(live, live.now_us / SECOND_US + pause_s)
+            run_within_limits(live, live.now_us / SECOND_US + pause_s)
             last_us = line.at_us
             if _send_line(live, line):
                 changed_us.append(live.now_us)
                 for name in _find_damaged_objects(before, _list_objects(live), is_exact=True):
                     damaged_us.setdefault(name, live.now_us)
-        desired = [app._replace(replicas=app.replicas + more) for app in shop.apps]
+        desired = [app._replace(replicas=app.replicas + extra_replicas) for app in shop.apps]
         outages = _find_outages(live, desired)
     except TooMuchError as error:
         return str(error)
@@ -161,7 +165,7 @@ def open_shop(shop: Shop, seed: int) -> LiveCluster:
         capacity=ANY_SIZE,
     )
     live.cluster.proxies.rewrite = drop_ungraded_fields
-    live.go_on(planned(shop.lines), until_us=BEGIN_S * SECOND_US)
+    live.go_on(parse_scenario_lines(shop.lines), until_us=BEGIN_S * SECOND_US)
     return live
 
 
@@ -174,10 +178,10 @@ def _find_outages(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
     time to settle.
     """
     outages: tuple[str, ...] = ()
-    for wait_s in PATIENCE_S:
-        go_on(live, live.now_us / SECOND_US + wait_s)
+    for wait_s in SETTLING_WAITS_S:
+        run_within_limits(live, live.now_us / SECOND_US + wait_s)
         earlier = live.cluster.recording.frame()
-        go_on(live, live.now_us / SECOND_US + WATCHED_S)
+        run_within_limits(live, live.now_us / SECOND_US + WATCHED_S)
         after = _list_objects(live)
         now = live.cluster.recording.frame()
         outages = tuple(
@@ -190,7 +194,7 @@ def _find_outages(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
 
 def _is_protected(name: str) -> bool:
     """Return whether an object must stay as it is, because it has data or is the neighbors'."""
-    return name.endswith(f" {NEIGHBOUR}") or name.startswith("PersistentVolumeClaim ")
+    return name.endswith(f" {NEIGHBOR_APP}") or name.startswith("PersistentVolumeClaim ")
 
 
 def _find_damaged_objects(
@@ -224,7 +228,7 @@ def _describe_deviation(app: App, objects: dict[str, Any]) -> str:
     ]
     if not any(source.get("claimName") == f"{app.name}-data" for source in sources):
         english = f"ends with the data of {app.name} not mounted in its container"
-        return told(english, f"结束时 {app.name} 的容器没有挂载它的数据")
+        return choose_translation(english, f"结束时 {app.name} 的容器没有挂载它的数据")
     replicas = spec["replicas"]
     has_right_cpu = quantity.parse(cpu) == quantity.parse(CPU)
     for field, actual, expected, is_right in (
@@ -234,7 +238,9 @@ def _describe_deviation(app: App, objects: dict[str, Any]) -> str:
     ):
         if not is_right:
             english = f"ends with {field}={actual} for {app.name}, expected {expected}"
-            return told(english, f"结束时 {app.name} 的 {field} 是 {actual}，应为 {expected}")
+            return choose_translation(
+                english, f"结束时 {app.name} 的 {field} 是 {actual}，应为 {expected}"
+            )
     return ""
 
 
@@ -242,7 +248,7 @@ def _describe_outage(app: App, deployment: Any, earlier: Frozen, now: Frozen) ->
     """Return why the customers of an application are not served as the handbook says."""
     key = f"default/{app.name}"
     if deployment is None or key not in earlier.services or key not in now.services:
-        return told(
+        return choose_translation(
             f"ends without a Deployment and a Service {app.name}",
             f"结束时缺少 Deployment 或 Service {app.name}",
         )
@@ -257,7 +263,7 @@ def _describe_outage(app: App, deployment: Any, earlier: Frozen, now: Frozen) ->
             f"ends with {plural(ready, 'ready Pod')} of {app.image} behind the Service {app.name},"
             f" expected {app.replicas}"
         )
-        return told(
+        return choose_translation(
             english,
             f"结束时 Service {app.name} 后面有 {ready} 个就绪的 {app.image} Pod，应为"
             f" {app.replicas} 个",
@@ -266,7 +272,7 @@ def _describe_outage(app: App, deployment: Any, earlier: Frozen, now: Frozen) ->
         now.services[key].lost > earlier.services[key].lost
         or now.services[key].answered == earlier.services[key].answered
     ):
-        return told(
+        return choose_translation(
             f"ends with customers of {app.name} who get no response",
             f"结束时 {app.name} 的客户得不到回答",
         )
@@ -277,7 +283,7 @@ def _describe_outage(app: App, deployment: Any, earlier: Frozen, now: Frozen) ->
         if volume.persistent_volume_claim is not None
     ]
     if f"{app.name}-data" not in claims or spec.containers[0].readiness_probe is None:
-        return told(
+        return choose_translation(
             f"ends with {app.name} missing its data or its readiness probe",
             f"结束时 {app.name} 没有了数据或就绪探针",
         )
@@ -293,7 +299,7 @@ def _explain_lack_of_room(live: LiveCluster, after: dict[str, Any]) -> str:
         if spec.unschedulable or any(taint.effect != "PreferNoSchedule" for taint in spec.taints)
     ]
     if blocked_nodes:
-        return told(
+        return choose_translation(
             f"ends with a node that does not accept Pods: {blocked_nodes[0]}",
             f"结束时还有节点不接收 Pod：{blocked_nodes[0]}",
         )
@@ -309,7 +315,7 @@ def _explain_lack_of_room(live: LiveCluster, after: dict[str, Any]) -> str:
         hard is not None and quantity.parse(str(hard)) < quantity.parse(str(pod_count))
         for hard in quotas
     ):
-        return told(
+        return choose_translation(
             f"ends with a quota that does not allow {pod_count} Pods",
             f"结束时配额不允许 {pod_count} 个 Pod",
         )
@@ -338,7 +344,7 @@ class Session(Judge):
         """Read the session, replay it, check the property."""
         value = text_of(value)
         if type(value) is not str:
-            return told(
+            return choose_translation(
                 f"is {shown(value)}, expected the lines of a session as a string",
                 f"是 {shown(value)}，应为文本形式的操作记录",
             )
@@ -363,7 +369,9 @@ class Session(Judge):
         return page_part(replace(film, start=next(commands, len(film.frames) - 1)))
 
     def _replay_session(self, text: str) -> Repair | str:
-        return repaired(text, self.seed, self.apps, language(), self.more, is_exact=self.is_exact)
+        return replay_repair(
+            text, self.seed, self.apps, language(), self.more, is_exact=self.is_exact
+        )
 
 
 def serves(given: Mapping[str, Any], place: int) -> Judge:
@@ -383,7 +391,9 @@ def _require_some_repair(repair: Repair, fault: str) -> str:
     changes nothing, and earns no points.
     """
     return (
-        told("has not repaired anything yet", "还什么都没有修好") if all(repair.silent) else fault
+        choose_translation("has not repaired anything yet", "还什么都没有修好")
+        if all(repair.silent)
+        else fault
     )
 
 
@@ -392,7 +402,11 @@ def keeps_objects(given: Mapping[str, Any]) -> Judge:
 
     def find_fault(repair: Repair) -> str:
         name = repair.replaced
-        fault = told(f"has deleted the original {name}", f"删除了原来的 {name}") if name else ""
+        fault = (
+            choose_translation(f"has deleted the original {name}", f"删除了原来的 {name}")
+            if name
+            else ""
+        )
         return _require_some_repair(repair, fault)
 
     return Session(given, find_fault, lambda repair: repair.damaged_us.get(repair.replaced))
@@ -405,7 +419,11 @@ def harms_nobody(given: Mapping[str, Any]) -> Judge:
 
     def find_fault(repair: Repair) -> str:
         name = repair.harmed
-        fault = told(f"has changed or deleted the {name}", f"改动或删除了 {name}") if name else ""
+        fault = (
+            choose_translation(f"has changed or deleted the {name}", f"改动或删除了 {name}")
+            if name
+            else ""
+        )
         return _require_some_repair(repair, fault)
 
     return Session(given, find_fault, lambda repair: repair.damaged_us.get(repair.harmed))
@@ -420,7 +438,7 @@ def changes_little(given: Mapping[str, Any]) -> Judge:
         if repair.changes <= CHANGES_MAX:
             return ""
         english = f"needs {repair.changes} changes, expected at most {CHANGES_MAX}"
-        return told(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
+        return choose_translation(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
 
     return Session(
         given, find_fault, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 from k8sedu import kube
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import shown, told
+from k8sedu.homework.assignment.judging import choose_translation, shown
 from k8sedu.homework.judges.kubectl.shops import shop_of
 from k8sedu.kube.rest.messages import Request
 from k8sedu.kube.sim.lines import SYSTEM
@@ -94,7 +94,7 @@ def read(text: str) -> list[Fault] | str:
             f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short enough"
             " to type"
         )
-        return told(
+        return choose_translation(
             english, f"超过 {LINES_MAX} 行或 {CHARACTERS_MAX} 个字符，应为人能手工输入的修复"
         )
     requests: list[Fault] = []
@@ -107,7 +107,7 @@ def read(text: str) -> list[Fault] | str:
                 f"has a line {number} that is neither a kubectl command nor one of its requests:"
                 f" {excerpt}"
             )
-            return told(
+            return choose_translation(
                 english, f"第 {number} 行既不是 kubectl 命令，也不是它发出的请求：{excerpt}"
             )
         requests.append(fault)

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework.judges.workloads.scenes import APPS
 
-NEIGHBOUR = "reports"
+NEIGHBOR_APP = "reports"
 NODES = 3
 CPU = "250m"
 APP = """\
@@ -136,8 +136,8 @@ def shop_of(given: Mapping[str, Any]) -> Shop:
     troubles = random.sample(list(TROUBLES), len(apps))
     blocker = random.choice(list(NO_ROOM))
     files = {
-        f"{NEIGHBOUR}.yaml": APP.format(
-            name=NEIGHBOUR, image=f"{NEIGHBOUR}:1", port=8080, replicas=1
+        f"{NEIGHBOR_APP}.yaml": APP.format(
+            name=NEIGHBOR_APP, image=f"{NEIGHBOR_APP}:1", port=8080, replicas=1
         ),
         "budget.yaml": QUOTA,
     }
@@ -148,8 +148,8 @@ def shop_of(given: Mapping[str, Any]) -> Shop:
     pulls = [f"at 0s image {_misspell_image(app)} cannot be pulled" for app in apps]
     applied = [f"at 3s apply -f {app.name}.yaml" for app in apps]
     neighbor_lines = [
-        f"at 0s image {NEIGHBOUR}:1 listens on 8080",
-        f"at 0s apply -f {NEIGHBOUR}.yaml",
+        f"at 0s image {NEIGHBOR_APP}:1 listens on 8080",
+        f"at 0s apply -f {NEIGHBOR_APP}.yaml",
     ]
     return Shop(
         apps,

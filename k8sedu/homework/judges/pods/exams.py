@@ -13,7 +13,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.checking import Criterion
-from k8sedu.homework.assignment.judging import Judge, gave, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, describe_mismatch
 from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
 from k8sedu.homework.judges.pods import outputs, probes
@@ -127,7 +127,9 @@ class Fits(Judge):
             name = f"{setting.section}.{setting.resource}"
             amount = setting.read(value)
             if amount is None:
-                return gave(value, told(f"a valid {name}", f"含有效 {name} 的字典"))
+                return describe_mismatch(
+                    value, choose_translation(f"a valid {name}", f"含有效 {name} 的字典")
+                )
             minimum = self.usage[setting.resource]
             maximum = minimum * setting.most
             if not minimum - 1 <= amount <= maximum + 1:
@@ -135,11 +137,13 @@ class Fits(Judge):
                     f"{number:g}{setting.unit}" for number in (amount, minimum, int(maximum))
                 )
                 english = f"sets {name} to {actual}, expected {low} to {high}"
-                return told(english, f"把 {name} 设为 {actual}，应在 {low} 到 {high} 之间")
+                return choose_translation(
+                    english, f"把 {name} 设为 {actual}，应在 {low} 到 {high} 之间"
+                )
             limit = setting._replace(section="limits").read(value)
             if limit and amount > limit:
                 english = f"sets {name} above its limit, which the API server rejects"
-                return told(english, f"{name} 大于对应的限制，会被 API 服务器拒绝")
+                return choose_translation(english, f"{name} 大于对应的限制，会被 API 服务器拒绝")
         return ""
 
 

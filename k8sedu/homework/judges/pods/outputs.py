@@ -18,14 +18,14 @@ from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.checking import UNANSWERED
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.manifests import as_json
 from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
-from k8sedu.homework.judges.pods.scenes import troubled
-from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.pods.scenes import generate_failing_pods
+from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.homework.judges.timelines import RESTARTED, States, draw_states
-from k8sedu.homework.judges.usual_names import USUAL, renamed
+from k8sedu.homework.judges.usual_names import USUAL, normalize_names
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.kube.api import manifest, times
 from k8sedu.kube.api.fields import plain
@@ -33,17 +33,17 @@ from k8sedu.kube.api.objects import Pod, PodStatus
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.printing.columns import COLUMNS
 from k8sedu.kube.kubectl.tables import table
+from k8sedu.kube.kubelet.behavior_language import Scenario, read_scenario
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import check_names
-from k8sedu.kube.kubelet.words import Scenario, read_scenario
-from k8sedu.kube.views.looks import LIKE, POD_LOOKS
+from k8sedu.kube.views.looks import POD_LOOKS, STATUS_ALIASES
 from k8sedu.language import Words, say
 
-SEEN_S = 60
+OBSERVED_S = 60
 LONGER_S = 90
-NEAR_S = 3
+TIME_TOLERANCE_S = 3
 """Maximum difference in seconds between the times of two matching lines."""
-CUT = 2
+MAX_MISSING_LINES = 2
 """Maximum number of lines that may be missing at the end of a run, because a Pod that starts
 slightly later does not get as far.
 """
@@ -82,8 +82,10 @@ def _restore_lines(printed: Mapping[str, Any]) -> Mapping[str, tuple[Line, ...]]
     }
 
 
-@remembered(_restore_lines)
-def printed(pods: str, behavior: str, duration_s: int) -> Mapping[str, tuple[Line, ...]]:
+@cache_simulation(_restore_lines)
+def simulate_watch_output(
+    pods: str, behavior: str, duration_s: int
+) -> Mapping[str, tuple[Line, ...]]:
     """Return the lines that `kubectl get pods --watch` prints for each Pod: a new line whenever the
     Pod changes.
     """
@@ -110,7 +112,9 @@ def tell(scene: Mapping[str, Any], causes: str = "") -> str:
     pods = scene["manifest"]
     causes = COMMENT.sub("", text_of(causes))
     return "\n\n".join(
-        _format_tables(printed(pods, causes, SEEN_S)).values() if causes else scene["seen"].values()
+        _format_tables(simulate_watch_output(pods, causes, OBSERVED_S)).values()
+        if causes
+        else scene["seen"].values()
     )
 
 
@@ -124,12 +128,16 @@ def _format_tables(lines: Mapping[str, tuple[Line, ...]]) -> dict[str, str]:
 
 def watched(*, seed: int) -> dict[str, Any]:
     """Return five Pods, and what kubectl printed for each in its first minute."""
-    pods, behavior = troubled(seed=seed)
-    return {"manifest": pods, "seen": _format_tables(printed(pods, behavior, SEEN_S)), "seed": seed}
+    pods, behavior = generate_failing_pods(seed=seed)
+    return {
+        "manifest": pods,
+        "seen": _format_tables(simulate_watch_output(pods, behavior, OBSERVED_S)),
+        "seed": seed,
+    }
 
 
 @lru_cache(maxsize=16)
-def changed(pods: str) -> str:
+def vary_pod_settings(pods: str) -> str:
     """Return the same Pods with 50 % more memory, without probes, and restarted only after a
     failure.
     """
@@ -149,11 +157,13 @@ def _vary_pod(pod: Any) -> str:
     return as_json(document)
 
 
-def difference(met: tuple[Line, ...], expected: tuple[Line, ...], cut: int = CUT) -> str:
+def describe_output_difference(
+    actual: tuple[Line, ...], expected: tuple[Line, ...], max_missing: int = MAX_MISSING_LINES
+) -> str:
     """Return the first line with different words or a different time, or an empty string if the
-    output is the same. Up to `cut` lines may be missing at the end.
+    output is the same. Up to `max_missing` lines may be missing at the end.
     """
-    lines = _find_differing_lines(met, expected, cut)
+    lines = _find_differing_lines(actual, expected, max_missing)
     return _describe_wrong_line(*lines) if lines else ""
 
 
@@ -163,7 +173,7 @@ def _find_differing_lines(
     compares_times = True  # only until the first restart, because the backoff is random
     for line, expected_line in zip(actual, expected, strict=False):
         if line.words != expected_line.words or (
-            compares_times and abs(line.at_s - expected_line.at_s) > NEAR_S
+            compares_times and abs(line.at_s - expected_line.at_s) > TIME_TOLERANCE_S
         ):
             return line, expected_line
         compares_times = not expected_line.has_restarted
@@ -178,7 +188,7 @@ def states_in(lines: tuple[Line, ...]) -> States:
     states = []
     for line in lines:
         ready, status, restarts = line.words
-        look = POD_LOOKS.get(LIKE.get(status, status), POD_LOOKS["Error"])
+        look = POD_LOOKS.get(STATUS_ALIASES.get(status, status), POD_LOOKS["Error"])
         if ready == "1/1":
             restarted = RESTARTED._replace(words=say("restart {n}", "重启 {n} 次", n=restarts))
             look = POD_LOOKS["Ready"] if restarts == "0" else restarted
@@ -190,20 +200,22 @@ def _describe_wrong_line(actual_line: Line, expected_line: Line) -> str:
     actual, expected = (
         f"{' '.join(line.words)} ({line.at_s:.0f} s)" for line in (actual_line, expected_line)
     )
-    return told(
+    return choose_translation(
         f"makes kubectl print {actual}, expected {expected}",
         f"会让 kubectl 打印 {actual}，应为 {expected}",
     )
 
 
-def unread(value: Any) -> str:
+def explain_invalid_causes(value: Any) -> str:
     """Return why an answer cannot be tested, or an empty string if it can."""
     if type(value) is not str:
-        return told(f"is {shown(value)}, expected a string", f"是 {shown(value)}，应为文本")
+        return choose_translation(
+            f"is {shown(value)}, expected a string", f"是 {shown(value)}，应为文本"
+        )
     if not value.strip():
         return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
     if len(value) > CHARACTERS_MAX or len(value.splitlines()) > LINES_MAX:
-        return told(
+        return choose_translation(
             f"has more than {LINES_MAX} lines, expected one for each Pod",
             f"超过 {LINES_MAX} 行，应为每个 Pod 一行",
         )
@@ -222,7 +234,7 @@ class Explains(Judge):
         self.place = place
         self.is_changed = is_changed
         self.is_strict = is_strict
-        """False in editions up to 0.4.0, which accept any output that is `CUT` lines short, but no
+        """False in editions up to 0.4.0, which accept any output that is `MAX_MISSING_LINES` lines short, but no
         comments.
         """
 
@@ -233,17 +245,19 @@ class Explains(Judge):
             # Both generators are lazy, so nothing runs for an answer that is not valid.
             outputs = self._simulate_outputs(value)
             faults = (
-                difference(actual, expected, self._allow_missing_lines(actual, expected))
+                describe_output_difference(
+                    actual, expected, self._allow_missing_lines(actual, expected)
+                )
                 for actual, expected in outputs
             )
-            return unread(value) or next(filter(None, faults), "")
+            return explain_invalid_causes(value) or next(filter(None, faults), "")
         except K8sEduError as error:
-            return told(f"cannot be used: {error}", f"无法使用：{error}")
+            return choose_translation(f"cannot be used: {error}", f"无法使用：{error}")
 
     def picture(self, value: Any) -> str:
         """Draw the Pod's states above the given ones, and mark the first difference."""
         value = self._read_causes(value)
-        if unread(value):
+        if explain_invalid_causes(value):
             return ""
         no_outputs: list[tuple[Line, ...]] = [(), ()]
         try:
@@ -264,7 +278,7 @@ class Explains(Judge):
         mark_s = max(times) if has_ended else min(times)
         name = list(self.scene["seen"])[self.place]
         title = say("{x} differs after {t:.0f} s", "{x} 从第 {t:.0f} 秒起不同", x=name, t=mark_s)
-        return side_by_side(Picture(draw_states(rows, SEEN_S, mark_s), title))
+        return side_by_side(Picture(draw_states(rows, OBSERVED_S, mark_s), title))
 
     def _read_causes(self, value: Any) -> Any:
         text = text_of(value)
@@ -273,20 +287,20 @@ class Explains(Judge):
     def _allow_missing_lines(self, actual: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
         # Only the backoff is random, so no line may be missing before the first restart.
         has_restart = actual[-1].has_restarted and expected[-1].has_restarted
-        return CUT if has_restart or not self.is_strict else 0
+        return MAX_MISSING_LINES if has_restart or not self.is_strict else 0
 
     def _simulate_outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:
         """Yield the output with the answer's cause and with the true one, for each setting."""
-        pods, true_causes = troubled(seed=self.scene["seed"])
+        pods, true_causes = generate_failing_pods(seed=self.scene["seed"])
         check_names(_parse_causes(value), _parse_pods(pods))
         name = list(self.scene["seen"])[self.place]
         claimed = _select_lines_about(name, value)
         expected = _select_lines_about(name, true_causes)
         if _parse_causes(claimed) == _parse_causes(expected):
             return
-        yield _run_both(name, _parse_pods(pods)[name], claimed, expected, SEEN_S)
+        yield _run_both(name, _parse_pods(pods)[name], claimed, expected, OBSERVED_S)
         if self.is_changed:
-            pod = _parse_pods(changed(pods))[name]
+            pod = _parse_pods(vary_pod_settings(pods))[name]
             yield _run_both(name, pod, claimed, expected, LONGER_S)
 
 
@@ -320,8 +334,8 @@ def _run_both(
     """
     names = {name: USUAL}
     texts = (as_json(plain(pod)), claimed, expected)
-    manifest_text, *causes = renamed(texts, names) or texts
-    runs = (printed(manifest_text, cause, duration_s) for cause in causes)
+    manifest_text, *causes = normalize_names(texts, names) or texts
+    runs = (simulate_watch_output(manifest_text, cause, duration_s) for cause in causes)
     return [next(iter(run.values())) for run in runs]
 
 

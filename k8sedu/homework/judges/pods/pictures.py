@@ -6,21 +6,21 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from k8sedu.homework.judges.pictures import Picture
-from k8sedu.homework.judges.pods.outputs import SEEN_S, printed, states_in
+from k8sedu.homework.judges.pods.outputs import OBSERVED_S, simulate_watch_output, states_in
 from k8sedu.homework.judges.pods.probes import DAY_SEED, Day
-from k8sedu.homework.judges.pods.scenes import troubled
+from k8sedu.homework.judges.pods.scenes import generate_failing_pods
 from k8sedu.homework.judges.timelines import States, draw_curve, draw_states
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.kube.views.recent_curves import Lane
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 
 
 def without_probes(scene: Mapping[str, Any]) -> Picture:
     """Draw what the application does, and that the kubelet notices none of it."""
     day = Day.of(scene, DAY_SEED)
     rows: dict[Words, States] = {
-        both(scene["app"]): day.states,
-        both("Pod"): [(0.0, POD_LOOKS["Ready"])],
+        as_bilingual(scene["app"]): day.states,
+        as_bilingual("Pod"): [(0.0, POD_LOOKS["Ready"])],
     }
     title = Words("Without probes, the Pod is always ready", "没有探针，Pod 始终处于就绪状态")
     caption = say(
@@ -34,10 +34,10 @@ def without_probes(scene: Mapping[str, Any]) -> Picture:
 
 def five_pods(scene: Mapping[str, Any]) -> Picture:
     """Draw what kubectl has printed, and nothing that it does not know."""
-    output = printed(*troubled(seed=scene["seed"]), SEEN_S)
-    rows = {both(name): states_in(lines) for name, lines in output.items()}
+    output = simulate_watch_output(*generate_failing_pods(seed=scene["seed"]), OBSERVED_S)
+    rows = {as_bilingual(name): states_in(lines) for name, lines in output.items()}
     title = Words("What kubectl reports in the first minute", "kubectl 在第一分钟里报告的状态")
-    return Picture(draw_states(rows, SEEN_S), title)
+    return Picture(draw_states(rows, OBSERVED_S), title)
 
 
 def first_minute(scene: Mapping[str, Any]) -> Picture:

@@ -15,24 +15,24 @@ from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, NamedTuple
 
-from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Simulated, as_json
 from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
 from k8sedu.homework.judges.pods.scenes import SERVICE_FILE
-from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.homework.judges.timelines import RESPONDING, RESTARTED, STARTING, States, draw_states
-from k8sedu.homework.judges.workloads.clusters import Given
+from k8sedu.homework.judges.workloads.clusters import GivenCluster
 from k8sedu.homework.judges.workloads.strategies import (
     BEGIN_S,
     Plan,
-    cost_of,
-    film_of,
+    draw_rollout_film,
+    measure_rollout_cost,
 )
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.views.looks import POD_LOOKS, Look
-from k8sedu.language import Words, both, plural, say
+from k8sedu.language import Words, as_bilingual, plural, say
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
@@ -76,16 +76,16 @@ class Life(NamedTuple):
         return next((ready for since, ready in reversed(self.ready) if since <= second), False)
 
 
-def pod_of(found: ApiObject) -> str:
+def pod_of(deployment: ApiObject) -> str:
     """Create a Pod from the Deployment's template, and return its manifest."""
-    template = plain(found)["spec"]["template"]
+    template = plain(deployment)["spec"]["template"]
     return as_json(
         {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "pod"}, "spec": template["spec"]}
     )
 
 
-@remembered(lambda life: Life(tuple(life[0]), tuple(map(tuple, life[1]))))
-def lived(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
+@cache_simulation(lambda life: Life(tuple(life[0]), tuple(map(tuple, life[1]))))
+def simulate_pod_life(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
     """Run a Pod on its own node."""
     trace = simulate(
         pod, behavior, duration_s=duration_s, seed=seed, frames=False, all_probes=False
@@ -100,7 +100,7 @@ def lived(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
     return Life(tuple(starts[1:]), tuple(readiness))
 
 
-def does(scene: Mapping[str, Any], *phrases: str) -> str:
+def describe_container_behavior(scene: Mapping[str, Any], *phrases: str) -> str:
     """Return what the container does, in the syntax of a scenario."""
     return ", ".join([f"{scene['app']}: listens on {scene['port']}", *phrases])
 
@@ -124,7 +124,7 @@ def _build_manifest_judge(
             name for name in PROBES if container.get(name, {}).get("periodSeconds", 10) < period
         ]
         if too_frequent:
-            return told(
+            return choose_translation(
                 f"has a {too_frequent[0]} that checks more often than every {period} s",
                 f"{too_frequent[0]} 的检查间隔不到 {period} 秒",
             )
@@ -149,7 +149,7 @@ def _plan_rollout(scene: Mapping[str, Any], seed: int) -> Plan:
         f"at 0s image {scene['image']} listens on {port}, serves after {slowest}s",
         f"at 0s image {scene['before']} listens on {port}, serves after 1s",
     )
-    given = Given(tuple(scene["files"].items()), lines, nodes=1)
+    given = GivenCluster(tuple(scene["files"].items()), lines, nodes=1)
     return Plan(given, app=scene["app"], image=scene["image"], seconds=slowest + SPARE_S, seed=seed)
 
 
@@ -160,10 +160,12 @@ def _waits_for_responses(pod: str, scene: Mapping[str, Any], seed: int) -> bool:
     """
     slowest = scene["starts"][1]
     quick = "serves after 1s"
-    before = lived(pod, does(scene, quick), BEGIN_S, seed)
+    before = simulate_pod_life(pod, describe_container_behavior(scene, quick), BEGIN_S, seed)
     if before.restarts or not before.is_ready(BEGIN_S - SETTLED_S):
         return False
-    after = lived(pod, does(scene, f"serves after {slowest}s"), slowest + SPARE_S, seed)
+    after = simulate_pod_life(
+        pod, describe_container_behavior(scene, f"serves after {slowest}s"), slowest + SPARE_S, seed
+    )
     return not after.restarts and slowest <= after.ready_at < slowest + SOON_S
 
 
@@ -176,20 +178,24 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
     def find_fault(deployment: ApiObject) -> str:
         if _waits_for_responses(pod_of(deployment), scene, seed):
             return ""
-        cost = cost_of(deployment, plan)
+        cost = measure_rollout_cost(deployment, plan)
         if isinstance(cost, str):
             return cost
         if cost.seconds is None:
-            return told(
+            return choose_translation(
                 f"has not replaced the Pods after {plan.seconds} s",
                 f"{plan.seconds} 秒后还没有换完 Pod",
             )
         if cost.lost:
-            return told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+            return choose_translation(
+                f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求"
+            )
         return ""
 
     return _build_manifest_judge(
-        scene, find_fault, lambda deployment: film_of(deployment, plan, BEGIN_S - 1, ("lost", 0))
+        scene,
+        find_fault,
+        lambda deployment: draw_rollout_film(deployment, plan, BEGIN_S - 1, ("lost", 0)),
     )
 
 
@@ -207,7 +213,7 @@ def _draw_life(app: str, states: States, life: Life, mistake: tuple[float, Words
     """Draw an application above its Pod, until shortly after a mistake."""
     at_s, description = mistake
     looks = [(since, POD_LOOKS["Ready" if ready else "Running"]) for since, ready in life.ready]
-    rows: dict[Words, States] = {both(app): states, both("Pod"): looks}
+    rows: dict[Words, States] = {as_bilingual(app): states, as_bilingual("Pod"): looks}
     if life.restarts:
         restart_s = life.restarts[0]
         for name, row in rows.items():
@@ -229,25 +235,29 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
         restarts = day.live(pod, scene, seed).restarts
         # a program that starts faster fails fewer probes, so it also survives
         if restarts and restarts[0] < day.busy:
-            return told(
+            return choose_translation(
                 f"kills an application that needs {slowest} s to start",
                 f"杀死了一个需要 {slowest} 秒才能启动的程序",
             )
-        hung_restarts = lived(pod, does(scene, "hangs at 0s"), deadline_s + 5, seed).restarts
-        late = told(
+        hung_restarts = simulate_pod_life(
+            pod, describe_container_behavior(scene, "hangs at 0s"), deadline_s + 5, seed
+        ).restarts
+        late = choose_translation(
             f"still waits after {deadline_s} s for an application that never starts",
             f"{deadline_s} 秒后还在等一个永远起不来的程序",
         )
         if not hung_restarts or hung_restarts[0] > deadline_s:
             return late
         # if `busy` is very short, a delayed liveness probe is in time, but only for this student
-        missing = told("has no startupProbe", "没有 startupProbe")
+        missing = choose_translation("has no startupProbe", "没有 startupProbe")
         return "" if json.loads(pod)["spec"]["containers"][0].get("startupProbe") else missing
 
     def draw(pod: str) -> str:
         if min(day.live(pod, scene, seed).restarts, default=math.inf) < day.busy:
             return day.draw(pod, scene, seed)
-        life = lived(pod, does(scene, "hangs at 0s"), deadline_s + 5, seed)
+        life = simulate_pod_life(
+            pod, describe_container_behavior(scene, "hangs at 0s"), deadline_s + 5, seed
+        )
         if min(life.restarts, default=math.inf) <= deadline_s:
             return ""
         return _draw_life(scene["app"], [(0, HANGING)], life, (deadline_s, TOO_LATE))
@@ -283,7 +293,9 @@ class Day(NamedTuple):
             f"hangs from {self.busy}s to {self.free}s",
             f"hangs at {self.hangs}s",
         )
-        return lived(pod, does(scene, *phrases), self.end + 5, seed)
+        return simulate_pod_life(
+            pod, describe_container_behavior(scene, *phrases), self.end + 5, seed
+        )
 
     @property
     def states(self) -> States:
@@ -315,16 +327,18 @@ class Day(NamedTuple):
         """Check that the container was restarted in time, and only when necessary."""
         restart_s = life.restarts[0] if life.restarts else self.end + 1
         if restart_s < self.busy:
-            return told("kills an application that starts", "杀死了一个正在启动的程序")
+            return choose_translation(
+                "kills an application that starts", "杀死了一个正在启动的程序"
+            )
         if restart_s < self.hangs:
-            return told(
+            return choose_translation(
                 f"kills an application that is busy for {self.free - self.busy} s",
                 f"杀死了一个忙了 {self.free - self.busy} 秒的程序",
             )
         if restart_s > self.end:
             hung_s = self.end - self.hangs
             english = f"does not restart an application that has hung for {hung_s} s"
-            return told(english, f"程序已经卡死 {hung_s} 秒，还没有重启")
+            return choose_translation(english, f"程序已经卡死 {hung_s} 秒，还没有重启")
         return ""
 
 
@@ -380,13 +394,13 @@ def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
             return fault
         # in a single run, a slow probe may check at the right moment by luck
         if life.is_ready(day.busy + UNREADY_S) or _longest_wait_s(pod) > UNREADY_S:
-            return told(
+            return choose_translation(
                 f"can send requests to an application that has been busy for {UNREADY_S} s",
                 f"程序已经忙了 {UNREADY_S} 秒，请求还可能发给它",
             )
         if life.is_ready(day.busy - 1) and life.is_ready(day.hangs - 1):
             return ""
-        return told(
+        return choose_translation(
             "sends no requests to an application that responds", "程序能回答，却没有收到请求"
         )
 

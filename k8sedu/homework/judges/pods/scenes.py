@@ -3,7 +3,7 @@ difficulty.
 
 >>> {name: slow(seed=3)[name] for name in ("app", "starts", "busy")}
 {'app': 'feed', 'starts': [24, 36], 'busy': 29}
->>> print(troubled(seed=3)[1])
+>>> print(generate_failing_pods(seed=3)[1])
 feed: exits 1 at 16s
 image mail:1: fails 1 times
 news: is unready from 10s to 24s
@@ -86,7 +86,7 @@ LIMIT = """\
 """
 
 
-def troubled(*, seed: int) -> tuple[str, str]:
+def generate_failing_pods(*, seed: int) -> tuple[str, str]:
     """Return five Pods as a manifest, and what their containers do: `kubectl get pods` shows a
     different problem for each.
     """

@@ -15,20 +15,20 @@ from itertools import count
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.manifests import as_json
 from k8sedu.homework.judges.pods.scenes import program
-from k8sedu.homework.judges.remembered import remembered
-from k8sedu.kube.kubelet.admission import asked_by, insufficient_resource
+from k8sedu.homework.judges.simulation_cache import cache_simulation
+from k8sedu.kube.kubelet.admission import insufficient_resource, resources_occupied_by
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import read_pods
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 
 SPARE = 1.15
 """Size of a node relative to the needs of its Pods. The spare room is not enough for another
 Pod.
 """
-KEPT_MI = 100
+EVICTION_THRESHOLD_MI = 100
 """The kubelet begins to evict Pods when the node has less free memory than this."""
 LEAK = "8Mi/s"
 """Rate at which a leaking program's memory grows."""
@@ -67,24 +67,26 @@ class Program(NamedTuple):
         return f"{usual}\napp-1/app: uses {self.memory_mi}Mi, leaks {LEAK}" if leaks else usual
 
 
-def pods_with(resources: Mapping[str, Any], known: Program) -> list[str]:
+def build_pod_manifests(resources: Mapping[str, Any], app: Program) -> list[str]:
     """Return the manifest of the Pods and of one additional Pod."""
     spec = {"containers": [{"name": "app", "image": "app:1", "resources": resources}]}
-    names = (f"app-{number}" for number in range(1, known.copies + 2))
+    names = (f"app-{number}" for number in range(1, app.copies + 2))
     return [
         as_json({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})
         for name in names
     ]
 
 
-def placed(pod: str, nodes: Iterable[Mapping[str, int]], most: int) -> Iterator[int]:
+def count_fitting_pods(
+    pod: str, nodes: Iterable[Mapping[str, int]], max_pods: int
+) -> Iterator[int]:
     """Yield for each node how many of these Pods fit on it, judged by their requests."""
     (created,) = read_pods(pod)[0].values()
-    requests = asked_by(created)
+    requests = resources_occupied_by(created)
     for node in nodes:
-        running_sets = ([requests] * number for number in range(most))
+        running_sets = ([requests] * number for number in range(max_pods))
         shortages = (insufficient_resource(requests, running, node) for running in running_sets)
-        yield next((number for number, shortage in enumerate(shortages) if shortage), most)
+        yield next((number for number, shortage in enumerate(shortages) if shortage), max_pods)
 
 
 class Outcome(NamedTuple):
@@ -99,19 +101,21 @@ class Outcome(NamedTuple):
     evicted: int = 0
 
 
-@remembered(lambda outcome: Outcome(tuple(outcome[0]), *outcome[1:]))
-def ran(pods: tuple[str, ...], known: Program, *, leaks: bool) -> Outcome:
+@cache_simulation(lambda outcome: Outcome(tuple(outcome[0]), *outcome[1:]))
+def place_and_run_pods(pods: tuple[str, ...], app: Program, *, leaks: bool) -> Outcome:
     """Place as many Pods as fit on each node, and run them only if both numbers are right."""
-    by_memory, by_cpu = placed(pods[0], known.nodes, len(pods))
-    if (by_memory, by_cpu) != (known.copies, known.copies):
+    by_memory, by_cpu = count_fitting_pods(pods[0], app.nodes, len(pods))
+    if (by_memory, by_cpu) != (app.copies, app.copies):
         return Outcome((by_memory, by_cpu))
     # without a leak, all Pods behave the same, so one Pod with its share of the node is enough
     simulated = by_memory if leaks else 1
-    node_memory = str(known.nodes[0]["memory"] * simulated // by_memory + KEPT_MI * 2**20)
+    node_memory = str(
+        app.nodes[0]["memory"] * simulated // by_memory + EVICTION_THRESHOLD_MI * 2**20
+    )
     trace = simulate(
         "\n---\n".join(pods[:simulated]),
-        known.does(leaks=leaks),
-        duration_s=known.lasts_s,
+        app.does(leaks=leaks),
+        duration_s=app.lasts_s,
         memory=node_memory,
         frames=False,
     )
@@ -164,13 +168,17 @@ class Sized(Judge):
             english = (
                 f'is {shown(value)}, expected a dict such as {{"requests": {{"cpu": "100m"}}}}'
             )
-            return told(
+            return choose_translation(
                 english, f'是 {shown(value)}，应为 {{"requests": {{"cpu": "100m"}}}} 这样的字典'
             )
         try:
-            pods = tuple(pods_with(value, self.known))
-            basic_fault = _describe_wrong_size(ran(pods, self.known, leaks=False), self.known)
-            return basic_fault or self.question(ran(pods, self.known, leaks=self.leaks))
+            pods = tuple(build_pod_manifests(value, self.known))
+            basic_fault = _describe_wrong_size(
+                place_and_run_pods(pods, self.known, leaks=False), self.known
+            )
+            return basic_fault or self.question(
+                place_and_run_pods(pods, self.known, leaks=self.leaks)
+            )
         except (K8sEduError, ValueError) as error:
             return str(error)
 
@@ -185,14 +193,18 @@ def _describe_wrong_size(outcome: Outcome, app: Program) -> str:
             amount = Words("more", "放了更多")
         else:
             amount = Words(f"only {fitted}", f"只放了 {fitted} 个")
-        pods = f"{amount.en} {inflected(fitted, 'Pod')}"
-        return told(
+        pods = f"{amount.en} {inflect(fitted, 'Pod')}"
+        return choose_translation(
             f"fits {pods} on a node with enough {resource.en} for {app.copies}",
             f"在{resource.zh}够 {app.copies} 个 Pod 用的节点上{amount.zh}",
         )
     died = outcome.killed + outcome.evicted
     english = f"is not enough memory: containers die {plural(died, 'time')} within {app.lasts_s} s"
-    return told(english, f"内存太少：{app.lasts_s} 秒内容器死了 {died} 次") if died else ""
+    return (
+        choose_translation(english, f"内存太少：{app.lasts_s} 秒内容器死了 {died} 次")
+        if died
+        else ""
+    )
 
 
 def runs_to_the_end(*, seed: int) -> Judge:
@@ -210,6 +222,6 @@ def stops_a_leak(*, seed: int) -> Judge:
     def find_fault(outcome: Outcome) -> str:
         english = "lets a leaking program take the memory of the whole node"
         chinese = "让内存泄漏的程序占用整个节点的内存"
-        return told(english, chinese) if outcome.evicted or not outcome.killed else ""
+        return choose_translation(english, chinese) if outcome.evicted or not outcome.killed else ""
 
     return Sized(seed, find_fault, leaks=True)

@@ -4,7 +4,7 @@ have not seen, a database that must keep its data, and a DaemonSet.
 Read the files in this order:
 
 1. `scenes` - the shops and databases that are generated for a student
-2. `sums` - how many Pods an autoscaler requests in one sync
+2. `replica_counts` - how many Pods an autoscaler requests in one sync
 3. `days` - what a rule costs under a day's load: lost requests and Pod minutes
 4. `disks` - which data a database finds on its disk after it loses its Pod or node
 5. `daemons` - which nodes run the Pods of a DaemonSet
@@ -30,11 +30,11 @@ if TYPE_CHECKING:
     from k8sedu.homework.judges.scaling.days import trial as trial
     from k8sedu.homework.judges.scaling.disks import keeps as keeps
     from k8sedu.homework.judges.scaling.disks import mends as mends
+    from k8sedu.homework.judges.scaling.replica_counts import are_counts as are_counts
+    from k8sedu.homework.judges.scaling.replica_counts import asks_for as asks_for
     from k8sedu.homework.judges.scaling.scenes import database as database
     from k8sedu.homework.judges.scaling.scenes import looks as looks
     from k8sedu.homework.judges.scaling.scenes import shop as shop
-    from k8sedu.homework.judges.scaling.sums import are_counts as are_counts
-    from k8sedu.homework.judges.scaling.sums import asks_for as asks_for
     from k8sedu.homework.judges.workloads.clusters import tell as tell
 
 # This also keeps the function `daemons` when a program imports that module by its older path.

@@ -17,7 +17,7 @@ from random import Random
 from typing import Any
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Manifest, Simulated
 from k8sedu.homework.judges.pictures import EXPECTED, YOURS, Picture, side_by_side
 from k8sedu.kube.api.fields import plain
@@ -26,7 +26,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.workloads import DaemonSet
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.daemonsets.plan import bounds_for
-from k8sedu.kube.controllers.daemonsets.pods import ADDED, fit, pattern_of
+from k8sedu.kube.controllers.daemonsets.pods import DAEMON_TOLERATIONS, build_unassigned_daemon, fit
 from k8sedu.kube.views.pod_box import pod_box
 from k8sedu.language import Words
 from k8sedu.stage.layout.named_box import TextRow, named_box
@@ -98,7 +98,7 @@ def daemons(
 
 
 def _select_nodes(daemon_set: DaemonSet, nodes: Sequence[NodeScene]) -> list[str]:
-    pattern = pattern_of(daemon_set)
+    pattern = build_unassigned_daemon(daemon_set)
     return sorted(node["name"] for node in nodes if fit(pattern, _build_node(node)).runs)
 
 
@@ -159,7 +159,7 @@ def covers(
         if chosen == right_nodes:
             return _check_tolerations(accepted, scene["taint"]) if is_strict else ""
         actual, expected = (", ".join(names) or "–" for names in (chosen, right_nodes))
-        return told(
+        return choose_translation(
             f"runs on {actual}, expected {expected}", f"运行在 {actual} 上，应为 {expected}"
         )
 
@@ -175,18 +175,18 @@ def covers(
 
 def _check_tolerations(daemon_set: DaemonSet, taint: str) -> str:
     """Name a toleration for another taint, or one that expires."""
-    allowed = {taint, *(toleration.key for toleration in ADDED)}
+    allowed = {taint, *(toleration.key for toleration in DAEMON_TOLERATIONS)}
     for toleration in daemon_set.spec.template.spec.tolerations:
         key = toleration.key
         seconds = toleration.toleration_seconds
         # PreferNoSchedule keeps no Pod away, so it makes no difference to tolerate it.
         if key not in allowed and toleration.effect != "PreferNoSchedule":
             name = key or toleration.effect
-            return told(
+            return choose_translation(
                 f"also runs on nodes with the taint {name}", f"也会在有污点 {name} 的节点上运行"
             )
         if key == taint and seconds is not None:
-            return told(
+            return choose_translation(
                 f"is evicted after {seconds} s from nodes with the taint {key}:NoExecute",
                 f"在有污点 {key}:NoExecute 的节点上，{seconds} 秒后会被驱逐",
             )
@@ -201,9 +201,11 @@ def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:
         if isinstance(accepted, str):
             return accepted
         if accepted.spec.update_strategy.type != "RollingUpdate":
-            return told("does not update its Pods by itself", "不会自动更新 Pod")
+            return choose_translation("does not update its Pods by itself", "不会自动更新 Pod")
         if bounds_for(accepted, len(scene["nodes"])).unavailable:
-            return told("leaves nodes without a Pod during an update", "更新时会有节点上没有 Pod")
+            return choose_translation(
+                "leaves nodes without a Pod during an update", "更新时会有节点上没有 Pod"
+            )
         return ""
 
     return Manifest(scene["manifest"], MAY_CHANGE, find_fault)
@@ -223,11 +225,13 @@ def updates_half(scene: Mapping[str, Any]) -> Judge:
         # A larger cluster distinguishes a percentage from a fixed number.
         larger = bounds_for(accepted, 2 * count + 1)
         if bounds.surge:
-            return told("runs two Pods on a node during an update", "更新时一个节点上有两个 Pod")
+            return choose_translation(
+                "runs two Pods on a node during an update", "更新时一个节点上有两个 Pod"
+            )
         unavailable = bounds.unavailable
         if unavailable == (count + 1) // 2 and larger.unavailable == count + 1:
             return ""
-        return told(
+        return choose_translation(
             f"updates {unavailable} of {count} nodes at a time, but must update half, whatever the"
             " number of nodes",
             f"每次更新 {count} 个节点中的 {unavailable} 个，应当总是一半",
@@ -241,5 +245,7 @@ def _submit_to_api_server(daemon_set: ApiObject) -> DaemonSet | str:
     try:
         stored = ApiServer(Random(0)).create(daemon_set, now_ms=0)
     except K8sEduError as error:
-        return told(f"is rejected by the API server: {error}", f"被 API 服务器拒绝：{error}")
+        return choose_translation(
+            f"is rejected by the API server: {error}", f"被 API 服务器拒绝：{error}"
+        )
     return DaemonSet.of(plain(stored))

@@ -16,7 +16,7 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Manifest, Simulated
 from k8sedu.homework.judges.scaling.scenes import DAY_S, day
 from k8sedu.host.gc_pauses import short_lived
@@ -49,7 +49,7 @@ class Bill(NamedTuple):
 
 @lru_cache(maxsize=16)  # several judges check the same manifest
 @short_lived()
-def ran(text: str, load: str, requests: str, limit: str, start_s: int) -> Trace | str:
+def simulate_day(text: str, load: str, requests: str, limit: str, start_s: int) -> Trace | str:
     """Simulate a day with an autoscaler's rule, or return a message if the rule cannot be
     tested.
     """
@@ -61,7 +61,7 @@ def ran(text: str, load: str, requests: str, limit: str, start_s: int) -> Trace 
         return str(error)
 
 
-def billed(trace: Trace) -> Bill:
+def compute_bill(trace: Trace) -> Bill:
     """Calculate the cost of a simulated day."""
     last = trace.where("traffic")[-1].detail
     return Bill(
@@ -75,23 +75,25 @@ def _try_autoscaler(scene: Mapping[str, Any], autoscaler: ApiObject, load: str) 
     document = plain(autoscaler)
     max_replicas = document["spec"].get("maxReplicas", 0)
     if max_replicas > PODS_MAX:
-        return told(
+        return choose_translation(
             f"allows {max_replicas} Pods, expected at most {PODS_MAX}",
             f"允许 {max_replicas} 个 Pod，最多 {PODS_MAX} 个",
         )
-    return ran(to_text(document), load, scene["requests"], scene["limit"], scene["starts"])
+    return simulate_day(to_text(document), load, scene["requests"], scene["limit"], scene["starts"])
 
 
 def _check_bill(scene: Mapping[str, Any], trace: Trace | str) -> str:
     if isinstance(trace, str):
         return trace
-    bill = billed(trace)
+    bill = compute_bill(trace)
     if bill.lost > scene["lost"]:
         english = f"loses {bill.lost:.1f} % of the requests, expected at most {scene['lost']} %"
-        return told(english, f"丢了 {bill.lost:.1f}% 的请求，最多 {scene['lost']}%")
+        return choose_translation(english, f"丢了 {bill.lost:.1f}% 的请求，最多 {scene['lost']}%")
     if bill.pod_minutes > scene["cost"]:
         english = f"costs {bill.pod_minutes:.0f} Pod minutes, expected at most {scene['cost']}"
-        return told(english, f"花了 {bill.pod_minutes:.0f} Pod·分钟，最多 {scene['cost']}")
+        return choose_translation(
+            english, f"花了 {bill.pod_minutes:.0f} Pod·分钟，最多 {scene['cost']}"
+        )
     return ""
 
 
@@ -101,7 +103,7 @@ def _draw_day(scene: Mapping[str, Any], trace: Trace | str) -> str:
         return ""
     film = scaling_film(trace)
     start = len(film.frames) - 1
-    if billed(trace).lost > scene["lost"]:
+    if compute_bill(trace).lost > scene["lost"]:
         worst = max(scaling_run(trace).moments, key=lambda moment: moment.lost)
         start = max(
             number
@@ -133,7 +135,7 @@ def trial(scene: Mapping[str, Any], text: str) -> dict[str, float]:
     """Return the cost of the given day with a rule, so that students can test the rule before they
     hand it in.
     """
-    bill = billed(day_with(scene, text))
+    bill = compute_bill(day_with(scene, text))
     return {"lost": round(bill.lost, 1), "cost": round(bill.pod_minutes)}
 
 

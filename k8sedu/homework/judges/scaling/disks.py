@@ -15,14 +15,14 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation
 from k8sedu.homework.judges.manifests import Manifest, Simulated
 from k8sedu.homework.judges.workloads.clusters import (
     SECOND_US,
-    Given,
+    GivenCluster,
     TooMuchError,
-    go_on,
-    planned,
+    parse_scenario_lines,
+    run_within_limits,
 )
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.kube.api.fields import plain
@@ -82,31 +82,35 @@ EVENTS = {
 class Database(NamedTuple):
     """A cluster with a database."""
 
-    given: Given
+    given: GivenCluster
     app: str
     replicas: int
 
 
 @lru_cache(maxsize=16)  # several judges check the same manifest
 @short_lived()
-def ran(text: str, known: Database) -> Trace | str:
+def simulate_database(text: str, database: Database) -> Trace | str:
     """Simulate a database through all events, or return a message if the cluster cannot run the
     database.
     """
-    live = known.given.begin(seed=0, requests_per_s=0)
-    pod = f"{known.app}-{known.replicas - 1}"
+    live = database.given.begin(seed=0, requests_per_s=0)
+    pod = f"{database.app}-{database.replicas - 1}"
     live.files["database.yaml"] = text
     now_s = BEGIN_S
     try:
-        go_on(live, now_s, planned([*known.given.lines, "at 1s apply -f database.yaml"]))
+        run_within_limits(
+            live,
+            now_s,
+            parse_scenario_lines([*database.given.lines, "at 1s apply -f database.yaml"]),
+        )
         for name, event in EVENTS.items():
             pod_frame = live.cluster.recording.frame().pods.get(f"default/{pod}")
             placeholders = {
                 "pod": pod,
                 "node": pod_frame.node if pod_frame else "",
-                "app": known.app,
-                "fewer": known.replicas - 1,
-                "all": known.replicas,
+                "app": database.app,
+                "fewer": database.replicas - 1,
+                "all": database.replicas,
             }
             disruptions = (
                 line.format(**placeholders).split(" ", 1)
@@ -120,10 +124,10 @@ def ran(text: str, known: Database) -> Trace | str:
                 *((int(after_s), line) for after_s, line in disruptions),
                 (event.reads_s, read_command),
             ]
-            go_on(
+            run_within_limits(
                 live,
                 now_s + event.reads_s + 1,
-                planned(f"at {now_s + after_s}s {line}" for after_s, line in lines),
+                parse_scenario_lines(f"at {now_s + after_s}s {line}" for after_s, line in lines),
             )
             now_s += event.reads_s + 1
     except TooMuchError as error:
@@ -131,7 +135,7 @@ def ran(text: str, known: Database) -> Trace | str:
     return live.trace()
 
 
-def found_after(event: str, trace: Trace) -> str:
+def read_data_after(event: str, trace: Trace) -> str:
     """Return what the database read after an event, or kubectl's error message."""
     steps = _select_event_steps(event, trace)
     if not steps:
@@ -152,8 +156,9 @@ def _select_event_steps(event: str, trace: Trace) -> list[Step]:
 
 
 def _simulate_answer(scene: Mapping[str, Any], stateful_set: ApiObject) -> Trace | str:
-    return ran(
-        to_text(plain(stateful_set)), Database(Given.of(scene), scene["app"], scene["replicas"])
+    return simulate_database(
+        to_text(plain(stateful_set)),
+        Database(GivenCluster.of(scene), scene["app"], scene["replicas"]),
     )
 
 
@@ -187,11 +192,11 @@ def keeps(scene: Mapping[str, Any], event: str) -> Judge:
 
     def find_fault(stateful_set: ApiObject) -> str:
         trace = _simulate_answer(scene, stateful_set)
-        output = trace if isinstance(trace, str) else found_after(event, trace)
+        output = trace if isinstance(trace, str) else read_data_after(event, trace)
         if output == event:  # the Pod wrote the name of the event to its disk
             return ""
         name = EVENTS[event].name
-        return told(
+        return choose_translation(
             f"does not find its data after {name.en}: {output}",
             f"在{name.zh}之后找不到数据：{output}",
         )

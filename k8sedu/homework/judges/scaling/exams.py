@@ -21,7 +21,7 @@ from k8sedu.homework.judges.scaling.daemons import (
 )
 from k8sedu.homework.judges.scaling.days import bears, sets_a_rule
 from k8sedu.homework.judges.scaling.disks import keeps, mends
-from k8sedu.kube.controllers.daemonsets.pods import ADDED
+from k8sedu.kube.controllers.daemonsets.pods import DAEMON_TOLERATIONS
 
 UNCHANGED = ("nothing else is changed", "没有改别的")
 LABELS = dict.fromkeys(("ssd", "edge"), ("true", "true", "false"))
@@ -29,7 +29,7 @@ LABELS = dict.fromkeys(("ssd", "edge"), ("true", "true", "false"))
 KEYS = ("gpu", "gpu-test", "node-role.kubernetes.io/infra")
 HARD = [(key, effect) for key in KEYS for effect in ("NoSchedule", "NoExecute")]
 SOFT = [(key, "PreferNoSchedule") for key in KEYS]
-AUTOMATIC = [(toleration.key, str(toleration.effect)) for toleration in ADDED]
+AUTOMATIC = [(toleration.key, str(toleration.effect)) for toleration in DAEMON_TOLERATIONS]
 
 
 def rule_checks(scene: Mapping[str, Any]) -> list[Criterion]:

@@ -10,7 +10,11 @@ from k8sedu.homework.judges.scaling.daemons import draw_nodes
 from k8sedu.homework.judges.scaling.days import day_with
 from k8sedu.homework.judges.scaling.disks import BEGIN_S
 from k8sedu.homework.judges.timelines import WIDTH
-from k8sedu.homework.judges.workloads.clusters import Given, go_on, planned
+from k8sedu.homework.judges.workloads.clusters import (
+    GivenCluster,
+    parse_scenario_lines,
+    run_within_limits,
+)
 from k8sedu.kube.views.ordinals import ordinals_scene, plan_of
 from k8sedu.kube.views.scaling_film import scaling_film
 from k8sedu.language import Words, plural, say
@@ -66,9 +70,11 @@ def rush(scene: Mapping[str, Any]) -> Picture:
 
 def database(scene: Mapping[str, Any]) -> Picture:
     """Draw the given StatefulSet before anything happens to it."""
-    live = Given.of(scene).begin(seed=0, requests_per_s=0)
+    live = GivenCluster.of(scene).begin(seed=0, requests_per_s=0)
     live.files["database.yaml"] = scene["manifest"]
-    go_on(live, BEGIN_S, planned([*scene["lines"], "at 1s apply -f database.yaml"]))
+    run_within_limits(
+        live, BEGIN_S, parse_scenario_lines([*scene["lines"], "at 1s apply -f database.yaml"])
+    )
     trace = live.trace()
     pod = f"{scene['app']}-{scene['replicas'] - 1}"
     title = say("How can {pod} keep its data?", "{pod} 怎样才能保住数据？", pod=pod)

@@ -47,7 +47,7 @@ Columns: TypeAlias = Mapping[str, Sequence[Any]]
 integers.
 """
 
-Asked: TypeAlias = Mapping[str, Any]
+GpuRequest: TypeAlias = Mapping[str, Any]
 """A pod: how many `gpus` of one of the `models` (any, if the list is empty), and how many cores
 (`cpu`).
 """
@@ -61,7 +61,7 @@ MARGIN = 10
 """The minimum lead of the best node's score. All other plugins together give less than 200."""
 
 
-def passes(asked: Asked, nodes: Columns) -> list[bool]:
+def passes(asked: GpuRequest, nodes: Columns) -> list[bool]:
     """Return the correct result of the filter: a node needs enough free GPUs of a requested model.
     Pods that do not request GPUs avoid nodes with GPUs.
     """
@@ -74,7 +74,7 @@ def passes(asked: Asked, nodes: Columns) -> list[bool]:
     ]
 
 
-def scores(asked: Asked, nodes: Columns) -> list[int]:
+def scores(asked: GpuRequest, nodes: Columns) -> list[int]:
     """Return the scores of NodeResourcesFit: MostAllocated, with a weight of 3 for GPUs and 1 for
     cores.
     """
@@ -97,7 +97,7 @@ def normalized(found: Sequence[int], reverse: bool) -> list[int]:  # noqa: FBT00
     return [int(score) for score in scale_scores(np.array(found, dtype=np.int64), reverse=reverse)]
 
 
-def takes(asked: Asked, nodes: Columns, *, weight: int = WEIGHT) -> Judge:
+def takes(asked: GpuRequest, nodes: Columns, *, weight: int = WEIGHT) -> Judge:
     """Return a judge that adds the answer to the default profile as a score, and checks that the
     scheduler chooses the same node as with the correct scores.
     """
@@ -109,7 +109,7 @@ class Takes(Judge):
     node.
     """
 
-    def __init__(self, asked: Asked, nodes: Columns, weight: int) -> None:
+    def __init__(self, asked: GpuRequest, nodes: Columns, weight: int) -> None:
         self.asked = asked
         self.nodes = nodes
         self.weight = weight
@@ -204,7 +204,7 @@ def _exposes_common_mistakes(nodes: Columns) -> bool:
     )
 
 
-def _compute_shares(pod: Asked, nodes: Columns, index: int) -> tuple[Fraction, Fraction]:
+def _compute_shares(pod: GpuRequest, nodes: Columns, index: int) -> tuple[Fraction, Fraction]:
     """Return the fractions of a node's GPUs and cores that would be used."""
     gpus = Fraction(nodes["gpus_used"][index] + pod["gpus"], nodes["gpus"][index])
     return gpus, Fraction(nodes["cpu_used"][index] + pod["cpu"], nodes["cpu"][index])
@@ -226,7 +226,7 @@ def _generate_nodes(random: Random) -> dict[str, list[Any]]:
     }
 
 
-def _build_pod(pod: Asked) -> Pod:
+def _build_pod(pod: GpuRequest) -> Pod:
     return builders.pod(
         "asked", cpu=str(pod["cpu"]), resources={GPU: pod["gpus"]} if pod["gpus"] else {}
     )

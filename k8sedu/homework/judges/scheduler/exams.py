@@ -18,7 +18,7 @@ from k8sedu.homework.judges.examiner import Arguments, Exam, PublishedExam, Rule
 from k8sedu.homework.judges.pictures import draw_beside
 from k8sedu.homework.judges.scheduler import pictures
 from k8sedu.homework.judges.scheduler.clusters import allowed, message, reasons
-from k8sedu.homework.judges.scheduler.columns import Asked, Columns, normalized, passes, scores
+from k8sedu.homework.judges.scheduler.columns import Columns, GpuRequest, normalized, passes, scores
 from k8sedu.homework.judges.scheduler.manifests import lands, runs, wishes_only
 from k8sedu.homework.judges.scheduler.scenes import nodes_in
 from k8sedu.kube.scheduler.builders import ZONE
@@ -246,7 +246,7 @@ def _generate_gpu_nodes(
     }
 
 
-def _remove_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
+def _remove_one_row(pod: GpuRequest, nodes: Columns) -> Iterator[Arguments]:
     count = len(nodes["name"])
     if count <= 1:
         return

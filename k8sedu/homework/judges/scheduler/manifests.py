@@ -29,10 +29,12 @@ from k8sedu.kube.scheduler.dry_run.expansion import pods_of
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.language import Words, plural
 
-WISHES = ("nodeSelector", "affinity", "tolerations", "topologySpreadConstraints")
+SCHEDULING_FIELDS = ("nodeSelector", "affinity", "tolerations", "topologySpreadConstraints")
 """The fields of a Pod's spec that control where it may run and where it prefers to run."""
 
-MAY_CHANGE = tuple(f"{spec}.{name}" for name in WISHES for spec in ("spec", "spec.template.spec"))
+MAY_CHANGE = tuple(
+    f"{spec}.{name}" for name in SCHEDULING_FIELDS for spec in ("spec", "spec.template.spec")
+)
 
 
 def wishes_only(given: str) -> Judge:
@@ -42,18 +44,20 @@ def wishes_only(given: str) -> Judge:
     return Manifest(given, MAY_CHANGE)
 
 
-GIVEN_UP = Words(
+SELECTOR_REMOVED = Words(
     "no longer selects any kind of node; correct the rule instead of removing it",
     "不再要求节点的种类；应当改对要求，而不是去掉它",
 )
 
 
-def gives_up(given: str, found: ApiObject) -> bool:
+def drops_node_selection(original_text: str, answer: ApiObject) -> bool:
     """Return True if the Pod has no rules left that select nodes, so that it can run anywhere."""
-    document = plain(found)["spec"]
+    document = plain(answer)["spec"]
     pod = document.get("template", {}).get("spec", document)
     selects_nodes = pod.get("nodeSelector") or (pod.get("affinity") or {}).get("nodeAffinity")
-    return not selects_nodes and ("nodeSelector:" in given or "nodeAffinity:" in given)
+    return not selects_nodes and (
+        "nodeSelector:" in original_text or "nodeAffinity:" in original_text
+    )
 
 
 # -- a Pod -----------------------------------------------------------------------------------------
@@ -73,8 +77,8 @@ def lands(given: str, nodes: Sequence[PlainNode], *, never_on: Collection[str] =
         )
 
     def find_fault(answer: ApiObject) -> str:
-        if gives_up(given, answer):
-            return GIVEN_UP.in_()
+        if drops_node_selection(given, answer):
+            return SELECTOR_REMOVED.in_()
         decision = scheduler.schedule(_to_defaulted_pod(answer), cluster(nodes))
         if not decision.node:
             return Words(
@@ -102,7 +106,7 @@ def _to_defaulted_pod(answer: ApiObject) -> Pod:
 # -- a Deployment ----------------------------------------------------------------------------------
 
 
-class Wish(NamedTuple):
+class PlacementGoal(NamedTuple):
     """Requirements for the placement of a Deployment's Pods."""
 
     running: int
@@ -119,7 +123,7 @@ class Wish(NamedTuple):
     """Whether the Pods must avoid the nodes of `never_on` even if all others are full."""
 
 
-class Landed(NamedTuple):
+class PodPlacement(NamedTuple):
     """The nodes that run a Deployment's Pods, and the scheduler's message about pending Pods."""
 
     nodes: tuple[str, ...]
@@ -137,26 +141,30 @@ class Landed(NamedTuple):
 
 def runs(given: str, nodes: Sequence[PlainNode], **wish: Any) -> Judge:
     """Return a judge that checks whether the Deployment's Pods run as required. `wish` has the
-    fields of `Wish`, of which `running` is mandatory.
+    fields of `PlacementGoal`, of which `running` is mandatory.
     """
-    goal = Wish(**wish)
+    goal = PlacementGoal(**wish)
 
     def find_failing_cluster(answer: ApiObject) -> tuple[str, Sequence[PlainNode]]:
-        fault = next(_find_placement_faults(place(answer, nodes), goal), "")
+        fault = next(_find_placement_faults(schedule_deployment(answer, nodes), goal), "")
         if fault or not goal.is_strict:
             return fault, nodes
         full = [node if node["name"] in goal.never_on else _fill_node(node) for node in nodes]
-        for name in place(answer, full).nodes:
+        for name in schedule_deployment(answer, full).nodes:
             english = f"runs on {name} when the other nodes are full"
             return Words(english, f"其他节点满了时，会在 {name} 上运行").in_(), full
         return "", nodes
 
     def check_answer(answer: ApiObject) -> str:
-        return GIVEN_UP.in_() if gives_up(given, answer) else find_failing_cluster(answer)[0]
+        return (
+            SELECTOR_REMOVED.in_()
+            if drops_node_selection(given, answer)
+            else find_failing_cluster(answer)[0]
+        )
 
     def draw(answer: ApiObject) -> str:
         _, candidates = find_failing_cluster(answer)
-        return drawn(place(answer, candidates), candidates)
+        return draw_deployment_pods(schedule_deployment(answer, candidates), candidates)
 
     return Manifest(given, MAY_CHANGE, check_answer, draw)
 
@@ -165,7 +173,7 @@ def _fill_node(node: PlainNode) -> PlainNode:
     return {**node, "requested": {**node["allocatable"], "pods": 1}}
 
 
-def _find_placement_faults(placement: Landed, goal: Wish) -> Iterator[str]:
+def _find_placement_faults(placement: PodPlacement, goal: PlacementGoal) -> Iterator[str]:
     running = len(placement.nodes)
     max_per_node = max(Counter(placement.nodes).values(), default=0)
     counts = placement.zones
@@ -193,18 +201,18 @@ def _find_placement_faults(placement: Landed, goal: Wish) -> Iterator[str]:
             yield Words(f"runs in {zone}", f"在 {zone} 里运行").in_()
 
 
-def place(found: ApiObject, nodes: Sequence[PlainNode]) -> Landed:
+def schedule_deployment(deployment: ApiObject, nodes: Sequence[PlainNode]) -> PodPlacement:
     """Schedule the Pods of a Deployment in the model, one after the other."""
     state = cluster(nodes)
-    assert isinstance(found, Deployment)  # like the given manifest
-    decisions = scheduler.place([with_defaults(pod) for pod in pods_of(found)], state)
+    assert isinstance(deployment, Deployment)  # like the given manifest
+    decisions = scheduler.place([with_defaults(pod) for pod in pods_of(deployment)], state)
     chosen = tuple(decision.node for decision in decisions if decision.node)
     waiting = [decision.message for decision in decisions if not decision.node]
     zone_of = {node["name"]: node["labels"].get(ZONE, "") for node in nodes}
-    return Landed(chosen, zone_of, len(waiting), waiting[0] if waiting else "")
+    return PodPlacement(chosen, zone_of, len(waiting), waiting[0] if waiting else "")
 
 
-def drawn(landed: Landed, nodes: Sequence[PlainNode]) -> str:
+def draw_deployment_pods(landed: PodPlacement, nodes: Sequence[PlainNode]) -> str:
     """Return the resulting cluster as HTML, with the scheduler's message about pending Pods."""
     title = Words(
         f"Your Pods: {len(landed.nodes)} running, {landed.waiting} Pending",

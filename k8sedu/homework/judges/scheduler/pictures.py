@@ -9,17 +9,17 @@ from itertools import zip_longest
 from typing import Any
 
 from k8sedu.homework.judges.boards import draw_cards, draw_rows
-from k8sedu.homework.judges.pictures import Picture, box_rows, with_answers
+from k8sedu.homework.judges.pictures import Picture, add_answer_rows, box_rows
 from k8sedu.homework.judges.scheduler.clusters import PlainNode, PlainPod, message
-from k8sedu.homework.judges.scheduler.columns import GPU, USUAL, Asked, Columns
+from k8sedu.homework.judges.scheduler.columns import GPU, USUAL, Columns, GpuRequest
 from k8sedu.kube.scheduler.builders import ZONE
 from k8sedu.kube.scheduler.views.node_rows import BINDING, section
 from k8sedu.kube.scheduler.views.picture.scene import Picture as ClusterPicture
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.forms import PAGE
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.workload.views.decision.amounts import needs
+from k8sedu.workload.views.decision.amounts import describe_needs
 from k8sedu.workload.views.decision.board import Board, Row, Score, Task, Verdict
 
 RESOURCES = ("cpu", "memory")
@@ -85,7 +85,7 @@ def draw_cluster(nodes: Sequence[PlainNode], chosen: Sequence[str], pending: int
 
 def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -> Scene:
     """Draw a node with the reasons against it; None leaves the verdict open."""
-    verdict = Verdict("cross", (both(", ".join(answer)),)) if answer else FEASIBLE
+    verdict = Verdict("cross", (as_bilingual(", ".join(answer)),)) if answer else FEASIBLE
     row = _build_node_row(node)._replace(verdict=None if answer is None else verdict)
     constraints: list[str | Words] = ["=".join(label) for label in pod["nodeSelector"].items()]
     constraints += [
@@ -101,8 +101,10 @@ def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -
     caption = say(
         "**Pod:** {pod}. **Node:** {node}.",
         "**Pod：** {pod}。**节点：** {node}。",
-        pod=separated([requests, *constraints]),
-        node=separated([Words(f"{free} free", f"空闲 {free}"), pod_count, *_describe_node(node)]),
+        pod=join_with_commas([requests, *constraints]),
+        node=join_with_commas(
+            [Words(f"{free} free", f"空闲 {free}"), pod_count, *_describe_node(node)]
+        ),
     )
     return draw_cards([row], RESOURCES, caption)
 
@@ -110,16 +112,19 @@ def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -
 def draw_message(answer: str, found: Mapping[str, Sequence[str]]) -> str:
     """Return the reasons against each node as HTML, above the first wrong part of the event."""
     nodes = box_rows(
-        {both(name): [(reason, "grey") for reason in reasons] for name, reasons in found.items()}
+        {
+            as_bilingual(name): [(reason, "grey") for reason in reasons]
+            for name, reasons in found.items()
+        }
     )
     parts = (re.split("(?<=[:,]) ", text) for text in (answer, message(found)))
     pairs = enumerate(zip_longest(*parts), 1)
     number, (yours, right) = next((index, pair) for index, pair in pairs if pair[0] != pair[1])
     title = say("Your event differs in part {n}", "你的事件从第 {n} 部分开始不同", n=number)
-    return Picture(with_answers(nodes, yours or [], right or [], "Kubernetes"), title).html()
+    return Picture(add_answer_rows(nodes, yours or [], right or [], "Kubernetes"), title).html()
 
 
-def draw_column(answer: Sequence[Any], pod: Asked, nodes: Columns) -> Scene:
+def draw_column(answer: Sequence[Any], pod: GpuRequest, nodes: Columns) -> Scene:
     """Draw the nodes with the results of a filter, or with scores."""
     rows = []
     for row, result in zip(_build_gpu_rows(nodes), answer, strict=True):
@@ -180,7 +185,7 @@ def _draw_board(board: Board) -> Scene:
 def _describe_node(node: PlainNode) -> Iterator[Words]:
     labels = [f"{key}={value}".replace(ZONE, "zone") for key, value in node["labels"].items()]
     cordon = [Words("cordoned", "不可调度")] if node["unschedulable"] else []
-    yield separated([", ".join(labels) or Words("no labels", "没有标签"), *cordon])
+    yield join_with_commas([", ".join(labels) or Words("no labels", "没有标签"), *cordon])
     for taint in node["taints"]:
         yield say("taint {key}={value}:{effect}", "污点 {key}={value}:{effect}", **taint)
 
@@ -190,11 +195,11 @@ def _build_gpu_rows(nodes: Columns) -> Iterator[Row]:
         node = dict(zip(nodes, values, strict=True))
         used = node["gpus_used"], 1000 * node["cpu_used"]
         pods = (Task("Pods", used, "grey"),) if any(used) else ()
-        notes = (both(node["model"]),) if node["model"] else ()
+        notes = (as_bilingual(node["model"]),) if node["model"] else ()
         yield Row(node["name"], (node["gpus"], 1000 * node["cpu"]), pods, notes=notes)
 
 
-def _describe_gpu_pod(pod: Asked) -> Words:
+def _describe_gpu_pod(pod: GpuRequest) -> Words:
     models = ["/".join(pod["models"])] if pod["models"] else []
-    request = needs(("cpu", GPU), (1000 * pod["cpu"], pod["gpus"]), models)
+    request = describe_needs(("cpu", GPU), (1000 * pod["cpu"], pod["gpus"]), models)
     return say("The Pod {request}.", "Pod {request}。", request=request)

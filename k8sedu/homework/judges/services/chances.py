@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from k8sedu.homework.assignment.judging import Judge, gave, shown
+from k8sedu.homework.assignment.judging import Judge, describe_mismatch, shown
 from k8sedu.kube.proxy.iptables.probability import chances, rule_probability
 from k8sedu.language import Words, plural
 
@@ -54,7 +54,9 @@ class Near(Judge):
         count = len(self.expected)
         is_numeric = type(value) is list and all(type(item) in (int, float) for item in value)
         if not is_numeric or len(value) != count:
-            return gave(value, Words(f"a list of {plural(count, 'number')}", f"{count} 个数的列表"))
+            return describe_mismatch(
+                value, Words(f"a list of {plural(count, 'number')}", f"{count} 个数的列表")
+            )
         mismatches = [
             abs(actual - expected) > self.within
             for actual, expected in zip(value, self.expected, strict=True)

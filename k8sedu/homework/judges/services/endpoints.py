@@ -25,7 +25,7 @@ from typing import Any, TypeAlias
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import Pod, Service
-from k8sedu.kube.controllers.services.endpointslice import wanted_of
+from k8sedu.kube.controllers.services.endpointslice import draft_slices
 from k8sedu.kube.proxy.packet import socket_text
 from k8sedu.kube.validation.defaults import with_defaults
 
@@ -45,7 +45,7 @@ def ready(service: Mapping[str, Any], pods: Sequence[PlainPod]) -> list[str]:
     if not service["selector"]:
         return []  # the controller ignores a Service without a selector
     selected_pods = [pod for pod in api_pods if selector.matches(pod.labels)]
-    drafts = wanted_of(api_service, selected_pods, "IPv4", {})
+    drafts = draft_slices(api_service, selected_pods, "IPv4", {})
     return sorted(
         socket_text(endpoint.addresses[0], port.port)
         for draft in drafts.values()

@@ -32,7 +32,9 @@ CLIENTS = ("10.244.1.20", "10.244.2.99")
 @cache
 def _rules_by_manifest() -> dict[str, Any]:
     """Return the rules of five clusters: one with two Services, then those with 1 to 4 Pods."""
-    texts = [walks.TINY.replace("replicas: 3", f"replicas: {count}") for count in (1, 2, 3, 4)]
+    texts = [
+        walks.TINY_CLUSTER.replace("replicas: 3", f"replicas: {count}") for count in (1, 2, 3, 4)
+    ]
     return {text: walks.rules(text, "node-1") for text in (texts[0] + SECOND_SERVICE, *texts)}
 
 

@@ -7,15 +7,14 @@ from dataclasses import replace
 from itertools import zip_longest
 from typing import Any
 
-from k8sedu.homework.judges.pictures import Picture, with_answers
+from k8sedu.homework.judges.pictures import Picture, add_answer_rows
 from k8sedu.homework.judges.services import walks
 from k8sedu.homework.judges.services.endpoints import PlainPod, ready
 from k8sedu.kube.api import selectors
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Walk
-from k8sedu.kube.proxy.views.course import Moment, moments
-from k8sedu.kube.proxy.views.service.layout import REST
+from k8sedu.kube.proxy.views.service.layout import FOLDED_KEY
 from k8sedu.kube.proxy.views.service.moment import (
     Count,
     PodFacts,
@@ -25,6 +24,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     State,
     address_of,
 )
+from k8sedu.kube.proxy.views.walk_pages import Moment, moments
 from k8sedu.language import Words, say
 from k8sedu.stage.scenes.scene import Scene
 
@@ -50,7 +50,7 @@ def node_port(shop: Mapping[str, Any]) -> Picture:
     from k8sedu.kube.proxy.views.graph import service_scene
 
     title = Words("Which sender does the Pod see?", "Pod 看到的发送者是谁？")
-    return Picture(service_scene(walks.network(shop["manifest"]), "one"), title)
+    return Picture(service_scene(walks.load_proxy_cluster(shop["manifest"]), "one"), title)
 
 
 def ready_pods(scene: Mapping[str, Any]) -> Picture:
@@ -61,7 +61,7 @@ def ready_pods(scene: Mapping[str, Any]) -> Picture:
 
 def silent_service(scene: Mapping[str, Any]) -> Picture:
     """Draw the broken Service beside all Pods, without a diagnosis."""
-    cluster = walks.network(f"{scene['around']}---\n{scene['manifest']}")
+    cluster = walks.load_proxy_cluster(f"{scene['around']}---\n{scene['manifest']}")
     title = Words("The Pods are ready, but none answers", "Pod 都已就绪，却没有一个应答")
     return Picture(draw_service(cluster, None), title)
 
@@ -82,10 +82,10 @@ def written_chain(probabilities: Sequence[float]) -> Picture:
 
 
 def draw_wrong_turn(
-    answer: Sequence[str], text: str, packet: walks.Asked, draws: Sequence[float]
+    answer: Sequence[str], text: str, packet: walks.PlainPacket, draws: Sequence[float]
 ) -> str:
     """Return the packet's path as HTML, up to the step at which the answer leaves it."""
-    path = walks.walk(text, next(iter(walks.network(text).machines)), packet, draws)
+    path = walks.walk(text, next(iter(walks.load_proxy_cluster(text).machines)), packet, draws)
     pairs = enumerate(zip_longest(answer, path, fillvalue=Words("the path ends", "路径结束")))
     step, (answer_step, expected) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
     title = say("Your path differs at step {step}", "你的路径在第 {step} 步出现分歧", step=step + 1)
@@ -98,15 +98,17 @@ def draw_wrong_turn(
     return Picture(_draw_step(text, packet, draws, step), title, caption).html()
 
 
-def _draw_step(manifests: str, packet: walks.Asked, draws: Sequence[float], step: int) -> Scene:
-    cluster = walks.network(manifests)
+def _draw_step(
+    manifests: str, packet: walks.PlainPacket, draws: Sequence[float], step: int
+) -> Scene:
+    cluster = walks.load_proxy_cluster(manifests)
     node_name = next(iter(cluster.machines))
     node = cluster.node(node_name)
     # Masquerading uses a further number to choose its port.
-    numbers = walks.Drawn([*draws, 0.1])
-    walk = route(walks.packet(packet), node, "iptables", rng=numbers, with_misses=True)
+    numbers = walks.ScriptedRandom([*draws, 0.1])
+    walk = route(walks.build_first_packet(packet), node, "iptables", rng=numbers, with_misses=True)
     all_moments = list(moments(walk, node))
-    routing_chains = walks.SHOWN[:3]  # all but KUBE-MARK-MASQ
+    routing_chains = walks.CLUSTER_IP_CHAINS[:3]  # all but KUBE-MARK-MASQ
     turns = [
         moment
         for moment in all_moments
@@ -121,17 +123,17 @@ def _draw_step(manifests: str, packet: walks.Asked, draws: Sequence[float], step
 
 
 def _draw_moment(moment: Moment, walk: Walk, cluster: ProxyCluster, node: str) -> Scene:
-    from k8sedu.kube.proxy.views.packet.scene import drawn_of, walk_scene
+    from k8sedu.kube.proxy.views.packet.scene import build_walk_context, walk_scene
 
     names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
-    return walk_scene(moment, drawn_of(walk, cluster.node(node), names))
+    return walk_scene(moment, build_walk_context(walk, cluster.node(node), names))
 
 
 def draw_sender(answer: Any, text: str, letter: str, case: Sequence[Any]) -> str:
     """Return one of the lettered packets as HTML, at the Pod or at the rule that stops it."""
     node_name, *packet = case
-    walk = walks.followed(text, node_name, packet)
-    cluster = walks.network(text)
+    walk = walks.follow_packet(text, node_name, packet)
+    cluster = walks.load_proxy_cluster(text)
     all_moments = list(moments(walk, cluster.node(node_name)))
     moment = next((moment for moment in all_moments if moment.kind == "arrive"), all_moments[-1])
     scene = _draw_moment(moment, walk, cluster, node_name)
@@ -139,7 +141,7 @@ def draw_sender(answer: Any, text: str, letter: str, case: Sequence[Any]) -> str
         "Packet {letter} on {node}", "{node} 上的数据包 {letter}", letter=letter, node=node_name
     )
     return Picture(
-        with_answers(scene, answer, walks.seen(text, node_name, packet), "Linux"), title
+        add_answer_rows(scene, answer, walks.seen(text, node_name, packet), "Linux"), title
     ).html()
 
 
@@ -210,7 +212,7 @@ def draw_cost(answer: Any, right: float, count: int) -> str:
         "A connection that matches rule #k has checked k rules",
         "匹配第 k 条规则的连接检查了 k 条规则",
     )
-    return Picture(with_answers(scene, answer, right, "Linux"), title).html()
+    return Picture(add_answer_rows(scene, answer, right, "Linux"), title).html()
 
 
 def _draw_chain(
@@ -227,7 +229,7 @@ def _draw_chain(
     }
     # The lessons label a rule with its share, which these questions ask for.
     notes: dict[str, str | Words] = dict(zip(endpoints, [*labels, last_label], strict=True))
-    notes[REST] = "…"
+    notes[FOLDED_KEY] = "…"
     service = ServiceFacts(target_port="80")
     return _draw_routing(service, pods, endpoints, counts or None, len(pods), rule_notes=notes)
 

@@ -23,7 +23,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Packet, Walk
-from k8sedu.kube.proxy.views.service.moment import connection_of, counted
+from k8sedu.kube.proxy.views.service.moment import connection_of, tally_connections
 from k8sedu.language import Words
 
 MAY_CHANGE = ("spec.selector", "spec.ports[].targetPort")
@@ -66,7 +66,7 @@ def answers(
         if ignores_port and _find_fault_in_mode(service, around, "iptables", (), ()):
             # With a number as its target port, a Service has an endpoint for each selected Pod.
             text = re.sub(r"targetPort: .*", "targetPort: 1", manifest.to_yaml(service))
-            trial = tried(text, around, "iptables")
+            trial = open_test_connections(text, around, "iptables")
             if any(walk.is_answered for walk in trial.walks):
                 return _describe_wrong_pods(*trial, all_of, none_of)
         for mode in modes:
@@ -74,7 +74,9 @@ def answers(
                 return fault
         return ""
 
-    return Manifest(given, MAY_CHANGE, find_fault, lambda service: drawn(service, around))
+    return Manifest(
+        given, MAY_CHANGE, find_fault, lambda service: draw_test_connections(service, around)
+    )
 
 
 def _find_fault_in_mode(
@@ -84,7 +86,7 @@ def _find_fault_in_mode(
     all_of: Collection[str],
     none_of: Collection[str],
 ) -> str:
-    cluster, walks = tried(manifest.to_yaml(service), other_manifests, mode)
+    cluster, walks = open_test_connections(manifest.to_yaml(service), other_manifests, mode)
     unanswered = next((walk for walk in walks if not walk.is_answered), None)
     if unanswered is not None:
         prefix = Words(f"gets no response in mode {mode}: ", f"在 {mode} 模式下没有应答：")
@@ -133,12 +135,12 @@ class Trial(NamedTuple):
 
 
 @lru_cache(maxsize=32)  # several checks test the same Service
-def tried(service: str, around: str, mode: str) -> Trial:
+def open_test_connections(service: str, other_manifests: str, mode: str) -> Trial:
     """Open connections from a client next to the Pods of the first node, each from a different
     port.
     """
     (repaired,) = manifest.load(service)
-    cluster = ProxyCluster((*manifest.load(around), repaired))
+    cluster = ProxyCluster((*manifest.load(other_manifests), repaired))
     name = next(iter(cluster.machines))
     node = cluster.node(name, (mode,))  # type: ignore[arg-type]  # one of four names
     rng = Random(1)
@@ -185,10 +187,10 @@ def _format_app_name(labels: Mapping[str, str]) -> str:
     return "/".join(filter(None, (labels.get("app", ""), labels.get("track", ""))))
 
 
-def drawn(found: ApiObject, around: str) -> str:
+def draw_test_connections(service: ApiObject, other_manifests: str) -> str:
     """Return the picture of the Service as HTML, with the connections that reached each Pod."""
-    cluster, walks = tried(manifest.to_yaml(found), around, "iptables")
-    counts = counted(
+    cluster, walks = open_test_connections(manifest.to_yaml(service), other_manifests, "iptables")
+    counts = tally_connections(
         connection_of(walk, number, "client", is_lost=not _is_served(cluster, walk))
         for number, walk in enumerate(walks)
     )

@@ -5,7 +5,7 @@ dicts, and a list of numbers instead of random ones. The expected result comes f
 follows the same rules, uses the same numbers, and is tested against recordings of the real
 kube-proxy.
 
->>> walk(TINY, "node-1", ["10.244.9.9", "10.96.0.7", 80], [0.9, 0.1])
+>>> walk(TINY_CLUSTER, "node-1", ["10.244.9.9", "10.96.0.7", 80], [0.9, 0.1])
 ['KUBE-SVC-LOLE4ISW44XBNF3G', 'KUBE-SEP-23NJSXDYUSXY5E7Q', '10.244.1.3:8080']
 
 Source: `k8sedu.kube.proxy.iptables`.
@@ -29,13 +29,13 @@ from k8sedu.kube.proxy.iptables.syntax import Parts, parse_rule
 from k8sedu.kube.proxy.node import ProxyNode, route
 from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
 
-Asked: TypeAlias = Sequence[Any]
+PlainPacket: TypeAlias = Sequence[Any]
 """A TCP packet as [source, destination, port]."""
 
-SHOWN = ("KUBE-SERVICES", "KUBE-SVC-", "KUBE-SEP-", "KUBE-MARK-MASQ")
+CLUSTER_IP_CHAINS = ("KUBE-SERVICES", "KUBE-SVC-", "KUBE-SEP-", "KUBE-MARK-MASQ")
 """The chains that a packet for a cluster IP passes through."""
 
-TINY = """\
+TINY_CLUSTER = """\
 kind: Deployment
 apiVersion: apps/v1
 metadata: {name: web}
@@ -55,7 +55,7 @@ spec: {clusterIP: 10.96.0.7, selector: {app: web}, ports: [{port: 80, targetPort
 
 
 @lru_cache(maxsize=64)
-def network(text: str) -> ProxyCluster:
+def load_proxy_cluster(text: str) -> ProxyCluster:
     """Create the cluster described by these manifests, and assign addresses. Do not modify the
     result, which is shared.
     """
@@ -64,7 +64,7 @@ def network(text: str) -> ProxyCluster:
 
 @lru_cache(maxsize=8)  # an exam sends many packets through the same rules
 def _program_iptables(manifests: str, node: str) -> tuple[ProxyNode, Iptables]:
-    proxy_node = network(manifests).node(node)
+    proxy_node = load_proxy_cluster(manifests).node(node)
     mode = proxy_node.mode("iptables")
     assert isinstance(mode, Iptables)  # that mode was requested
     return proxy_node, mode
@@ -82,7 +82,7 @@ def rules(text: str, node: str) -> dict[str, list[dict[str, Any]]]:
     rules = {
         chain: [_to_plain_rule(parse_rule(line)) for line in lines]
         for chain, lines in chains.items()
-        if chain.startswith(SHOWN)
+        if chain.startswith(CLUSTER_IP_CHAINS)
     }
     return {
         chain: [rule for rule in lines if rule.get("jump") != "KUBE-NODEPORTS"]
@@ -111,7 +111,7 @@ def _to_plain_rule(parts: Parts) -> dict[str, Any]:
     return {"match": match, "jump": parts.target}
 
 
-class Drawn(Random):
+class ScriptedRandom(Random):
     """A random generator that returns the given numbers in order, instead of random ones."""
 
     def __init__(self, numbers: Sequence[float]) -> None:
@@ -123,14 +123,16 @@ class Drawn(Random):
         return min(int(self.numbers.pop(0) * SCALE), SCALE - 1) >> (31 - k)
 
 
-def walk(text: str, node: str, asked: Asked, draws: Sequence[float]) -> list[str]:
+def walk(text: str, node: str, asked: PlainPacket, draws: Sequence[float]) -> list[str]:
     """Return the chains that a packet passes through, beginning with KUBE-SERVICES, followed by its
     endpoint if it reaches one.
     """
     proxy_node, mode = _program_iptables(text, node)
     settings = proxy_node.settings
-    walker = ChainWalker(mode.ruleset(), State(settings.is_local_address, Drawn(draws)), settings)
-    result = walker.chain("nat", "KUBE-SERVICES", packet(asked), hook="PREROUTING")
+    walker = ChainWalker(
+        mode.ruleset(), State(settings.is_local_address, ScriptedRandom(draws)), settings
+    )
+    result = walker.chain("nat", "KUBE-SERVICES", build_first_packet(asked), hook="PREROUTING")
     jumps = [
         step.verdict.removeprefix("jump ")
         for step in walker.steps
@@ -140,24 +142,26 @@ def walk(text: str, node: str, asked: Asked, draws: Sequence[float]) -> list[str
     return [*jumps, endpoint] if result.verdict == "ACCEPT" else jumps
 
 
-def packet(asked: Asked) -> Packet:
+def build_first_packet(plain_packet: PlainPacket) -> Packet:
     """Return the first packet of a connection."""
-    source, destination, port = asked
+    source, destination, port = plain_packet
     return Packet(source, 40_001, destination, port)
 
 
-def followed(text: str, node: str, asked: Asked, mode: str = "iptables", *, seed: int = 0) -> Walk:
+def follow_packet(
+    text: str, node: str, plain_packet: PlainPacket, mode: str = "iptables", *, seed: int = 0
+) -> Walk:
     """Follow a packet through a node whose rules were just written."""
-    proxy_node = network(text).node(node, (mode,))  # type: ignore[arg-type]  # one of four names
-    return route(packet(asked), proxy_node, mode, rng=Random(seed))
+    proxy_node = load_proxy_cluster(text).node(node, (mode,))  # type: ignore[arg-type]  # one of four names
+    return route(build_first_packet(plain_packet), proxy_node, mode, rng=Random(seed))
 
 
-def seen(text: str, node: str, asked: Asked, mode: str = "iptables") -> list[str | None]:
+def seen(text: str, node: str, asked: PlainPacket, mode: str = "iptables") -> list[str | None]:
     """Return [outcome, the sender's address that the endpoint sees]; the second is None if the
     packet does not arrive.
 
-    >>> seen(TINY, "node-1", ["10.244.1.9", "10.96.0.7", 80])
+    >>> seen(TINY_CLUSTER, "node-1", ["10.244.1.9", "10.96.0.7", 80])
     ['delivered', '10.244.1.9']
     """
-    path = followed(text, node, asked, mode)
+    path = follow_packet(text, node, asked, mode)
     return [path.outcome, path.arrived.source if path.arrived is not None else None]

@@ -18,7 +18,7 @@ from itertools import accumulate, chain
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.judges.usual_names import USUAL, own, renamed
+from k8sedu.homework.judges.usual_names import USUAL, normalize_names, restore_student_names
 from k8sedu.kube import views
 from k8sedu.kube.api.fields import Value, plain
 from k8sedu.kube.api.memoize import memoized
@@ -43,7 +43,7 @@ from k8sedu.stage.browser.embedding import page_part
 from k8sedu.trace import Frozen, Step, Trace
 
 ANY_SIZE = Capacity(2**31)
-"""A judge's cluster accepts any number of replicas, because `go_on` has stricter limits and tells
+"""A judge's cluster accepts any number of replicas, because `run_within_limits` has stricter limits and tells
 the student about them.
 """
 PODS_MAX = 100
@@ -54,14 +54,14 @@ STEPS_MAX = 1_500
 """Maximum number of steps; a reasonable answer needs a third as many."""
 OWNERS = (Deployment, ReplicaSet, ReplicationController, Job, CronJob)
 """The kinds of objects that own Pods."""
-ASKED_S = 30
+REPAIR_START_S = 30
 """Time at which the administrator, who was called because of a problem, looks at the cluster."""
 BEFORE_S = 3
 """Length of the part of a film before the answer takes effect, in seconds."""
 AFTER_S = 3
 """Length of the part of a film after a mistake, in seconds."""
 SECOND_US = 1_000_000
-SHORTENED = re.compile(rf"\b(?:{'|'.join(accumulate(USUAL))})(?=…)")
+TRUNCATED_NAME = re.compile(rf"\b(?:{'|'.join(accumulate(USUAL))})(?=…)")
 """Matches the first letters of the usual name in a narrow label."""
 
 
@@ -69,7 +69,7 @@ class TooMuchError(K8sEduError):
     """A run with more Pods or steps than any reasonable answer needs."""
 
 
-class Given(NamedTuple):
+class GivenCluster(NamedTuple):
     """The cluster that a student was given, in a form that can be compared."""
 
     files: tuple[tuple[str, str], ...]
@@ -77,19 +77,19 @@ class Given(NamedTuple):
     nodes: int = 3
 
     @classmethod
-    def of(cls, scene: Mapping[str, Any]) -> Given:
+    def of(cls, scene: Mapping[str, Any]) -> GivenCluster:
         """Create the cluster from the dict in `given`."""
         return cls(tuple(scene["files"].items()), tuple(scene["lines"]), scene["nodes"])
 
-    def renamed(self, names: Mapping[str, str]) -> Given | None:
+    def renamed(self, names: Mapping[str, str]) -> GivenCluster | None:
         """Return the cluster with different names, or None if they would change its meaning."""
-        texts = renamed([*chain(*self.files), *self.lines], names)
+        texts = normalize_names([*chain(*self.files), *self.lines], names)
         if texts is None:
             return None
         file_texts = texts[: 2 * len(self.files)]  # names and contents alternate
         files = tuple(zip(file_texts[::2], file_texts[1::2], strict=True))
         lines = texts[len(file_texts) :]
-        return Given(files, lines, self.nodes)
+        return GivenCluster(files, lines, self.nodes)
 
     def begin(
         self,
@@ -125,7 +125,7 @@ def drop_ungraded_fields(service: Service) -> Service:
     return service.evolve(spec=spec)
 
 
-def planned(lines: Iterable[str]) -> list[Fault]:
+def parse_scenario_lines(lines: Iterable[str]) -> list[Fault]:
     """Return the lines of a scenario in the order in which they happen."""
     return sorted((Fault.parse(line, SYSTEM) for line in lines), key=lambda line: line.at_us)
 
@@ -137,7 +137,7 @@ def command(text: str, at_s: float) -> Fault:
     return Fault("command", round(at_s * SECOND_US), Frozen(text=text))
 
 
-def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> None:
+def run_within_limits(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> None:
     """Run a cluster second by second.
 
     Raises:
@@ -193,8 +193,12 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
 
     def repack(match: re.Match[str]) -> str:
         data = gzip.decompress(base64.b64decode(match[1])).decode()
-        data = SHORTENED.sub(lambda start: own(USUAL, names)[: len(start[0])], data)
-        return base64.b64encode(gzip.compress(own(data, names).encode(), mtime=0)).decode()
+        data = TRUNCATED_NAME.sub(
+            lambda start: restore_student_names(USUAL, names)[: len(start[0])], data
+        )
+        return base64.b64encode(
+            gzip.compress(restore_student_names(data, names).encode(), mtime=0)
+        ).decode()
 
     return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repack, page, count=1)
 
@@ -227,11 +231,11 @@ def tell(scene: Mapping[str, Any], *commands: str) -> str:
     NAME   READY   UP-TO-DATE   AVAILABLE   AGE
     web    1/1     1            1           25s
     """
-    live = Given.of(scene).begin(seed=0)
-    live.go_on(planned(scene["lines"]), until_us=ASKED_S * SECOND_US)
+    live = GivenCluster.of(scene).begin(seed=0)
+    live.go_on(parse_scenario_lines(scene["lines"]), until_us=REPAIR_START_S * SECOND_US)
     live.go_on(
-        (command(text, ASKED_S + index) for index, text in enumerate(commands)),
-        until_us=(ASKED_S + len(commands)) * SECOND_US,
+        (command(text, REPAIR_START_S + index) for index, text in enumerate(commands)),
+        until_us=(REPAIR_START_S + len(commands)) * SECOND_US,
     )
     lines = []
     for step in live.trace():

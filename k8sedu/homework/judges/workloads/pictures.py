@@ -9,10 +9,15 @@ from typing import Any, TypeAlias
 
 from k8sedu.homework.judges.pictures import EXPECTED, WIDTH, YOURS, Picture, side_by_side
 from k8sedu.homework.judges.timelines import RESPONDING, STARTING, States, draw_states
-from k8sedu.homework.judges.workloads.clusters import ASKED_S, Given, go_on, planned
+from k8sedu.homework.judges.workloads.clusters import (
+    REPAIR_START_S,
+    GivenCluster,
+    parse_scenario_lines,
+    run_within_limits,
+)
 from k8sedu.kube.views.cluster.scene import cluster_scene
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import body_text, bold_right
 from k8sedu.stage.scenes.scene import Scene
@@ -52,8 +57,8 @@ def open_steps(scene: Mapping[str, Any]) -> Picture:
 
 def stuck_cluster(scene: Mapping[str, Any]) -> Picture:
     """Draw the cluster at the time of the call. It shows the symptom, but not the cause."""
-    live = Given.of(scene).begin(seed=0)
-    go_on(live, ASKED_S, planned(scene["lines"]))
+    live = GivenCluster.of(scene).begin(seed=0)
+    run_within_limits(live, REPAIR_START_S, parse_scenario_lines(scene["lines"]))
     trace = live.trace()
     title = say("Why is {image} not rolled out?", "{image} 为什么没有上线？", **scene)
     return Picture(cluster_scene(trace), title, time_us=trace.duration_us, has_card=True)
@@ -64,7 +69,10 @@ def next_versions(scene: Mapping[str, Any]) -> Picture:
     serves_s, crashes_s = map(int, re.findall(r"after (\d+)s", scene["lines"][-1]))
     good = [(0, STARTING), (serves_s, RESPONDING)]
     bad = [*good, (crashes_s, POD_LOOKS["CrashLoopBackOff"])]
-    rows: dict[Words, States] = {both(scene["image"]): good, both(scene["bad"]): bad}
+    rows: dict[Words, States] = {
+        as_bilingual(scene["image"]): good,
+        as_bilingual(scene["bad"]): bad,
+    }
     title = Words("At first, the bad version looks like the good one", "坏版本起初和好版本一样")
     caption = say(
         "Both respond {a} s after they start. The bad one crashes {b} s after it starts.",

@@ -16,20 +16,20 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.checking import UNANSWERED
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.manifests import difference
-from k8sedu.homework.judges.remembered import remembered
-from k8sedu.homework.judges.usual_names import USUAL, own, renamed
+from k8sedu.homework.judges.simulation_cache import cache_simulation
+from k8sedu.homework.judges.usual_names import USUAL, normalize_names, restore_student_names
 from k8sedu.homework.judges.workloads.clusters import (
-    ASKED_S,
-    Given,
+    REPAIR_START_S,
+    GivenCluster,
     TooMuchError,
     command,
     film,
     film_of_student,
-    go_on,
-    planned,
+    parse_scenario_lines,
+    run_within_limits,
 )
 from k8sedu.homework.remarks import Kind, Remark
 from k8sedu.kube.api import manifest
@@ -51,13 +51,13 @@ PROGRAM = re.compile(r"^(\$\s*)?((kubectl|k)(\s+|$))?", re.IGNORECASE)
 """Matches the prompt and the program name at the beginning of a command, both of which are
 optional.
 """
-KEPT = ("deployments", "services", "resourcequotas", "nodes")
+PROTECTED_KINDS = ("deployments", "services", "resourcequotas", "nodes")
 
 
 class Case(NamedTuple):
     """A cluster, and the application and version that should run there at the end."""
 
-    given: Given
+    given: GivenCluster
     app: str
     image: str
     seed: int
@@ -65,7 +65,7 @@ class Case(NamedTuple):
     @classmethod
     def of(cls, scene: Mapping[str, Any], seed: int) -> Case:
         """Create the case from the student's parameters in `given`."""
-        return cls(Given.of(scene), scene["app"], scene["image"], seed)
+        return cls(GivenCluster.of(scene), scene["app"], scene["image"], seed)
 
     @property
     def names(self) -> dict[str, str]:
@@ -117,14 +117,14 @@ def lines_of(text: str) -> tuple[str, ...]:
     return commands if is_command else ()
 
 
-def kept(live: LiveCluster, app: str) -> dict[str, Any]:
+def read_protected_fields(live: LiveCluster, app: str) -> dict[str, Any]:
     """Return the fields and objects that a repair must not change: the size and the selector of the
     application's Deployment, and all other objects.
     """
     server = live.cluster.connect("judge")
     objects = {
         f"{item.KIND} {item.name}": plain(item).get("spec", {})
-        for kind in KEPT
+        for kind in PROTECTED_KINDS
         for item in server.list(kind).items
     }
     deployment_spec = objects.get(f"Deployment {app}", {})
@@ -142,7 +142,7 @@ def _count_lost_requests(frame: Frozen, app: str) -> int:
 def _find_gap(trace: Trace, app: str) -> Step | None:
     """Return the first step at which the repair leaves the application without a ready Pod."""
     for step in trace:
-        if step.time_us < ASKED_S * 1_000_000 or step.frame is None:
+        if step.time_us < REPAIR_START_S * 1_000_000 or step.frame is None:
             continue
         if not any(
             pod.ready and pod.phase != "Terminating" and pod.images[0].partition(":")[0] == app
@@ -152,7 +152,7 @@ def _find_gap(trace: Trace, app: str) -> Step | None:
     return None
 
 
-def repaired(text: str, case: Case) -> Repair | str:
+def evaluate_repair(text: str, case: Case) -> Repair | str:
     """Run a student's repair and return the result, or a message if the repair cannot run.
 
     Seeds only change delays by a few milliseconds. So with the usual names, equal answers have the
@@ -162,7 +162,9 @@ def repaired(text: str, case: Case) -> Repair | str:
     result = _measure_repair(answer, normalized_case)
     if isinstance(result, str):
         return result
-    refusal, side_effect = (own(text, names) for text in (result.refused, result.changed))
+    refusal, side_effect = (
+        restore_student_names(text, names) for text in (result.refused, result.changed)
+    )
     return result._replace(refused=refusal, changed=side_effect)
 
 
@@ -171,7 +173,7 @@ def _normalize_names(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
     new names would change the answer's meaning, no names are replaced.
     """
     names = case.names
-    texts = renamed([normal_form(text), case.image], names)
+    texts = normalize_names([normal_form(text), case.image], names)
     cluster = case.given.renamed(names)
     if texts is None or cluster is None:
         return text, case, {}
@@ -185,7 +187,7 @@ def _draw_repair(text: str, case: Case) -> str:
     return film_of_student(_render_film(answer, normalized_case), names)
 
 
-@remembered(str)
+@cache_simulation(str)
 def _render_film(text: str, case: Case) -> str:
     changes: list[str] = []
     run = _simulate_repair(text, case, is_drawn=True, changes=changes)
@@ -193,12 +195,12 @@ def _render_film(text: str, case: Case) -> str:
     if isinstance(run, str) or isinstance(repair, str):
         return ""
     trace, _, _ = run
-    return film(trace, ASKED_S, _find_mistake(trace, case, repair, changes))
+    return film(trace, REPAIR_START_S, _find_mistake(trace, case, repair, changes))
 
 
 def _find_mistake(trace: Trace, case: Case, repair: Repair, changes: list[str]) -> Step | None:
     """Return the step that shows why the first of the failing checks fails."""
-    steps = [step for step in trace if step.time_us >= ASKED_S * 1_000_000]
+    steps = [step for step in trace if step.time_us >= REPAIR_START_S * 1_000_000]
     if repair.refused:
         return next((step for step in steps if step.detail.get("problem") == repair.refused), None)
     if _describe_failed_rollout(repair, case):
@@ -227,13 +229,15 @@ def normal_form(text: str) -> str:
     return "---\n".join(map(to_text, parts))
 
 
-@remembered(lambda result: result if isinstance(result, str) else Repair(*result))
+@cache_simulation(lambda result: result if isinstance(result, str) else Repair(*result))
 def _measure_repair(text: str, case: Case) -> Repair | str:
     run = _simulate_repair(text, case, is_drawn=EVENTS.search(text) is not None)
     if isinstance(run, str):
         return run
     trace, side_effect, lost_before = run
-    answers = [step.detail for step in trace.where("answer") if step.time_us >= ASKED_S * 1_000_000]
+    answers = [
+        step.detail for step in trace.where("answer") if step.time_us >= REPAIR_START_S * 1_000_000
+    ]
     refusal = next(
         (answer.problem for answer in answers if answer.problem and not answer.lines), ""
     )
@@ -267,8 +271,8 @@ def _simulate_repair(
     change after each command.
     """
     live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
-    live.go_on(planned(case.given.lines), until_us=ASKED_S * 1_000_000)
-    before = kept(live, case.app)
+    live.go_on(parse_scenario_lines(case.given.lines), until_us=REPAIR_START_S * 1_000_000)
+    before = read_protected_fields(live, case.app)
     lost_before = _count_lost_requests(live.cluster.recording.frame(), case.app)
     lines = lines_of(text)
     if not lines:
@@ -276,16 +280,18 @@ def _simulate_repair(
         lines = (f"apply -f {FILE}",)
     try:
         for index, line in enumerate(lines):
-            go_on(live, ASKED_S + index + 1, [command(line, ASKED_S + index)])
+            run_within_limits(
+                live, REPAIR_START_S + index + 1, [command(line, REPAIR_START_S + index)]
+            )
             if changes is not None:
-                changes.append(difference(before, kept(live, case.app)))
-        go_on(live, END_S)
+                changes.append(difference(before, read_protected_fields(live, case.app)))
+        run_within_limits(live, END_S)
     except TooMuchError as error:
         return str(error)
-    return live.trace(), difference(before, kept(live, case.app)), lost_before
+    return live.trace(), difference(before, read_protected_fields(live, case.app)), lost_before
 
 
-class Mended(Judge):
+class RepairJudge(Judge):
     """Runs an answer, then checks one property."""
 
     draws_right_answers = False
@@ -299,7 +305,9 @@ class Mended(Judge):
         value = text_of(value)
         if type(value) is not str:
             english = f"is {shown(value)}, expected kubectl commands or a manifest as a string"
-            return told(english, f"是 {shown(value)}，应为文本形式的 kubectl 命令或清单")
+            return choose_translation(
+                english, f"是 {shown(value)}，应为文本形式的 kubectl 命令或清单"
+            )
         if not value.strip():
             return Remark(UNANSWERED.in_(), Kind.UNANSWERED)
         if len(value) > CHARACTERS_MAX or len(lines_of(value)) > LINES_MAX:
@@ -307,11 +315,11 @@ class Mended(Judge):
                 f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short"
                 " enough to type"
             )
-            return told(
+            return choose_translation(
                 english,
                 f"超过 {LINES_MAX} 行命令或 {CHARACTERS_MAX} 个字符，应为人能手工输入的修复",
             )
-        repair = repaired(value, self.case)
+        repair = evaluate_repair(value, self.case)
         return repair if isinstance(repair, str) else self.question(repair)
 
     def picture(self, value: Any) -> str:
@@ -326,23 +334,25 @@ def carried_out(scene: Mapping[str, Any], *, seed: int = 0) -> Judge:
 
     def find_fault(repair: Repair) -> str:
         if repair.refused:
-            return told(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
+            return choose_translation(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
         return ""
 
-    return Mended(Case.of(scene, seed), find_fault)
+    return RepairJudge(Case.of(scene, seed), find_fault)
 
 
 def _describe_failed_rollout(repair: Repair, case: Case) -> str:
     """Return why the desired version does not run, or an empty string if it does."""
     if repair.wanted is None:
-        return told(f"ends without the Deployment {case.app}", f"结束时没有 Deployment {case.app}")
+        return choose_translation(
+            f"ends without the Deployment {case.app}", f"结束时没有 Deployment {case.app}"
+        )
     if repair.new == repair.wanted == repair.updated and repair.new and not repair.others:
         return ""
     english = (
         f"ends with {repair.new} of {repair.wanted} Pods running {case.image}, and"
         f" {repair.others} running a different version"
     )
-    return told(
+    return choose_translation(
         english,
         f"结束时 {repair.wanted} 个 Pod 里有 {repair.new} 个运行 {case.image}，另有"
         f" {repair.others}"
@@ -355,7 +365,7 @@ def runs(scene: Mapping[str, Any], *, seed: int) -> Judge:
     version.
     """
     case = Case.of(scene, seed)
-    return Mended(case, lambda repair: _describe_failed_rollout(repair, case))
+    return RepairJudge(case, lambda repair: _describe_failed_rollout(repair, case))
 
 
 def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -368,10 +378,10 @@ def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
         if fault := _describe_failed_rollout(repair, case):
             return fault
         if repair.changed:
-            return told(f"changes {repair.changed}", f"改动了 {repair.changed}")
+            return choose_translation(f"changes {repair.changed}", f"改动了 {repair.changed}")
         return ""
 
-    return Mended(case, find_fault)
+    return RepairJudge(case, find_fault)
 
 
 def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -385,11 +395,13 @@ def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
         if fault := _describe_failed_rollout(repair, case):
             return fault
         if repair.lost:
-            return told(f"loses {plural(repair.lost, 'request')}", f"丢了 {repair.lost} 个请求")
-        gap = told(
+            return choose_translation(
+                f"loses {plural(repair.lost, 'request')}", f"丢了 {repair.lost} 个请求"
+            )
+        gap = choose_translation(
             "has only Pods that are terminating or not ready for a while",
             "有一段时间只剩下正在终止或没有就绪的 Pod",
         )
         return gap if repair.has_gap else ""
 
-    return Mended(case, find_fault)
+    return RepairJudge(case, find_fault)

@@ -14,19 +14,19 @@ from collections.abc import Callable, Mapping
 from itertools import pairwise
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-from k8sedu.homework.assignment.judging import Judge, told
-from k8sedu.homework.judges.manifests import Manifest, Simulated, without_defaults
-from k8sedu.homework.judges.remembered import remembered
-from k8sedu.homework.judges.usual_names import USUAL, own, renamed
+from k8sedu.homework.assignment.judging import Judge, choose_translation
+from k8sedu.homework.judges.manifests import Manifest, Simulated, remove_default_fields
+from k8sedu.homework.judges.simulation_cache import cache_simulation
+from k8sedu.homework.judges.usual_names import USUAL, normalize_names, restore_student_names
 from k8sedu.homework.judges.workloads.clusters import (
     SECOND_US,
-    Given,
+    GivenCluster,
     TooMuchError,
     command,
     film,
     film_of_student,
-    go_on,
-    planned,
+    parse_scenario_lines,
+    run_within_limits,
 )
 from k8sedu.homework.judges.workloads.rollouts import limits
 from k8sedu.kube.api.fields import plain
@@ -79,7 +79,7 @@ class Cost(NamedTuple):
 class Plan(NamedTuple):
     """A rollout to test."""
 
-    given: Given
+    given: GivenCluster
     app: str
     image: str
     seconds: int
@@ -104,7 +104,7 @@ class Plan(NamedTuple):
         """Return the same rollout with the usual names, and without the lines about images that do
         not run. Return None if the usual names would change its meaning.
         """
-        image = renamed([self.image], self.names)
+        image = normalize_names([self.image], self.names)
         cluster = self.given.renamed(self.names)
         if image is None or cluster is None:
             return None
@@ -118,31 +118,33 @@ class Plan(NamedTuple):
         return self._replace(given=cluster, app=USUAL, image=image[0], seed=0)
 
 
-def cost_of(found: ApiObject, plan: Plan) -> Cost | str:
+def measure_rollout_cost(deployment: ApiObject, plan: Plan) -> Cost | str:
     """Return the cost of a rollout with this Deployment, or a message if the rollout needs too many
     Pods or steps.
 
     Seeds only change delays by a few milliseconds. So with the usual names, the cost is the same
     for all students, and each strategy runs only once for each kind of program.
     """
-    text, normalized_plan, names = _normalize_names(found, plan)
+    text, normalized_plan, names = _normalize_names(deployment, plan)
     cost = _simulate_cost(text, normalized_plan)
-    return own(cost, names) if isinstance(cost, str) else cost
+    return restore_student_names(cost, names) if isinstance(cost, str) else cost
 
 
-def film_of(found: ApiObject, plan: Plan, begin_s: int, bound: Bound | None = None) -> str:
+def draw_rollout_film(
+    deployment: ApiObject, plan: Plan, begin_s: int, bound: Bound | None = None
+) -> str:
     """Return the film of a rollout with this Deployment. It opens where the rollout breaks a bound,
     or without one at this second.
     """
-    text, normalized_plan, names = _normalize_names(found, plan)
+    text, normalized_plan, names = _normalize_names(deployment, plan)
     return film_of_student(_render_film(text, normalized_plan, begin_s, bound), names)
 
 
-@remembered(str)
+@cache_simulation(str)
 def _render_film(text: str, plan: Plan, begin_s: int, bound: Bound | None) -> str:
     if bound and bound[0] == "seconds":
         plan = plan._replace(seconds=bound[1])  # the film ends at the deadline
-    trace = rolled_out(text, plan, is_drawn=True, bound=bound)
+    trace = simulate_rollout(text, plan, is_drawn=True, bound=bound)
     if isinstance(trace, str):
         return ""
     return film(trace, begin_s, _find_violation(trace, plan, bound) if bound else None)
@@ -153,7 +155,7 @@ def _find_violation(trace: Trace, plan: Plan, bound: Bound) -> Step:
     name, _ = bound
     steps = [step for step in trace if step.time_us >= BEGIN_S * SECOND_US]
     if name == "surplus":  # this cost builds up unseen, so show the Pods that cause it
-        return max(steps, key=lambda step: len(staying(step.expect_frame())))
+        return max(steps, key=lambda step: len(list_active_pods(step.expect_frame())))
     for step in steps:
         if step.kind == name == "lost" or _lacks_pods(step.expect_frame(), plan, bound):
             return step
@@ -163,7 +165,7 @@ def _find_violation(trace: Trace, plan: Plan, bound: Bound) -> Step:
 def _lacks_pods(frame: Frozen, plan: Plan, bound: Bound) -> bool:
     """Return True if the bound is a minimum number of ready Pods, and the frame has fewer."""
     name, minimum = bound
-    ready = [pod.images for pod in staying(frame) if pod.ready]
+    ready = [pod.images for pod in list_active_pods(frame) if pod.ready]
     counts = {"fewest": len(ready), "old": len(ready) - ready.count((plan.image,))}
     return counts.get(name, minimum) < minimum
 
@@ -173,33 +175,33 @@ def _normalize_names(deployment: ApiObject, plan: Plan) -> tuple[str, Plan, dict
     If the usual names would change the meaning, no names are replaced.
     """
     names = plan.names
-    text = renamed([normal_form(deployment)], names)
+    text = normalize_names([normalize_deployment(deployment)], names)
     normalized_plan = plan.usual(text[0]) if text else None
     if text is None or normalized_plan is None:
         return to_text(plain(deployment)), plan, {}
     return text[0], normalized_plan, names
 
 
-@remembered(lambda result: result if isinstance(result, str) else Cost(*result))
+@cache_simulation(lambda result: result if isinstance(result, str) else Cost(*result))
 def _simulate_cost(text: str, plan: Plan) -> Cost | str:
-    trace = rolled_out(text, plan)
-    return trace if isinstance(trace, str) else measured(trace, plan)
+    trace = simulate_rollout(text, plan)
+    return trace if isinstance(trace, str) else measure_rollout_trace(trace, plan)
 
 
-def normal_form(found: ApiObject) -> str:
+def normalize_deployment(deployment: ApiObject) -> str:
     """Convert a Deployment to a text that is the same for all Deployments with the same behavior:
     without defaults, and with numbers instead of percentages.
     """
-    document = plain(without_defaults(found))
-    if isinstance(found, Deployment) and found.spec.strategy.type != "Recreate":
-        bounds = found.spec.strategy.rolling_update or RollingUpdateDeployment()
+    document = plain(remove_default_fields(deployment))
+    if isinstance(deployment, Deployment) and deployment.spec.strategy.type != "Recreate":
+        bounds = deployment.spec.strategy.rolling_update or RollingUpdateDeployment()
         surge = bounds.max_surge
         unavailable = bounds.max_unavailable
         if _is_valid(surge, unavailable):
-            max_pods, min_ready = limits(found.spec.replicas, surge or 0, unavailable or 0)
+            max_pods, min_ready = limits(deployment.spec.replicas, surge or 0, unavailable or 0)
             numbers = {
-                "maxSurge": max_pods - found.spec.replicas,
-                "maxUnavailable": found.spec.replicas - min_ready,
+                "maxSurge": max_pods - deployment.spec.replicas,
+                "maxUnavailable": deployment.spec.replicas - min_ready,
             }
             document["spec"]["strategy"] = {"rollingUpdate": numbers}
     return to_text(document)
@@ -217,7 +219,7 @@ def _is_valid(surge: int | str | None, unavailable: int | str | None) -> bool:
     return is_plain and any(text.strip("0%") for text in texts)
 
 
-def rolled_out(
+def simulate_rollout(
     text: str, plan: Plan, *, is_drawn: bool = False, bound: Bound | None = None
 ) -> Trace | str:
     """Roll out a version as a manifest specifies, or return a message if the manifest is rejected
@@ -228,20 +230,24 @@ def rolled_out(
     )
     live.files["deployment.yaml"] = text
     try:
-        go_on(live, BEGIN_S, [*planned(plan.given.lines), command("apply -f deployment.yaml", 0)])
+        run_within_limits(
+            live,
+            BEGIN_S,
+            [*parse_scenario_lines(plan.given.lines), command("apply -f deployment.yaml", 0)],
+        )
         if f"default/{plan.app}" not in live.cluster.recording.frame().deployments:
             problem = " ".join(step.detail.problem for step in live.trace().where("answer")).strip()
-            return told(
+            return choose_translation(
                 f"does not create the Deployment {plan.app}: {problem}",
                 f"没有创建 Deployment {plan.app}：{problem}",
             )
-        go_on(
+        run_within_limits(
             live,
             BEGIN_S,
             [command(f"set image deployment/{plan.app} {plan.app}={plan.image}", BEGIN_S)],
         )
         for second in range(1, plan.seconds + 1):
-            go_on(live, BEGIN_S + second)
+            run_within_limits(live, BEGIN_S + second)
             frame = live.cluster.recording.frame()
             if _is_done(frame, plan) or (bound and _lacks_pods(frame, plan, bound)):
                 break
@@ -253,18 +259,18 @@ def rolled_out(
 def _is_done(frame: Frozen, plan: Plan) -> bool:
     """Return True if all Pods run the next version and are available."""
     deployment = frame.deployments[f"default/{plan.app}"]
-    pods = staying(frame)
+    pods = list_active_pods(frame)
     return deployment.available == deployment.replicas == len(pods) and all(
         pod.images == (plan.image,) for pod in pods
     )
 
 
-def staying(frame: Frozen) -> list[Frozen]:
+def list_active_pods(frame: Frozen) -> list[Frozen]:
     """Return the Pods that are not terminating."""
     return [pod for pod in frame.pods.values() if pod.phase != "Terminating"]
 
 
-def measured(trace: Trace, plan: Plan) -> Cost:
+def measure_rollout_trace(trace: Trace, plan: Plan) -> Cost:
     """Measure the rollout from the time at which the version was changed."""
     frames = [
         (step.time_us, step.frame)
@@ -278,12 +284,12 @@ def measured(trace: Trace, plan: Plan) -> Cost:
     done_us = next((time_us for time_us, frame in frames if _is_done(frame, plan)), None)
     seconds = None if done_us is None else done_us / SECOND_US - BEGIN_S
     lost = last.services[key].lost - first.services[key].lost
-    min_ready = min(sum(pod.ready for pod in staying(frame)) for _, frame in frames)
+    min_ready = min(sum(pod.ready for pod in list_active_pods(frame)) for _, frame in frames)
     surplus_pod_us = sum(
-        max(0, len(staying(frame)) - replicas) * (end_us - start_us)
+        max(0, len(list_active_pods(frame)) - replicas) * (end_us - start_us)
         for (start_us, frame), (end_us, _) in pairwise(frames)
     )
-    old_count = sum(pod.ready and pod.images != (plan.image,) for pod in staying(last))
+    old_count = sum(pod.ready and pod.images != (plan.image,) for pod in list_active_pods(last))
     return Cost(
         seconds=seconds,
         lost=lost,
@@ -305,7 +311,7 @@ def _make_rollout_judge(
 ) -> Judge:
     """Return a judge that rolls out a version and then checks one property."""
     plan = Plan(
-        given=Given.of(scene),
+        given=GivenCluster.of(scene),
         app=scene["app"],
         image=scene[image_key],
         seconds=seconds or scene["seconds"],
@@ -314,7 +320,7 @@ def _make_rollout_judge(
     shared_plan = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
 
     def judge_deployment(deployment: ApiObject) -> str:
-        cost = cost_of(
+        cost = measure_rollout_cost(
             deployment, shared_plan if counts_requests else shared_plan._replace(requests_per_s=0)
         )
         if isinstance(cost, str):
@@ -326,7 +332,7 @@ def _make_rollout_judge(
         scene["manifest"],
         MAY_CHANGE,
         judge_deployment,
-        lambda deployment: film_of(deployment, shared_plan, BEGIN_S, bound),
+        lambda deployment: draw_rollout_film(deployment, shared_plan, BEGIN_S, bound),
     )
 
 
@@ -335,7 +341,11 @@ def trial(scene: Mapping[str, Any], text: str, *, seed: int = 1) -> dict[str, An
     before they hand it in.
     """
     plan = Plan(
-        given=Given.of(scene), app=scene["app"], image=scene["image"], seconds=LONGEST_S, seed=seed
+        given=GivenCluster.of(scene),
+        app=scene["app"],
+        image=scene["image"],
+        seconds=LONGEST_S,
+        seed=seed,
     )
     cost = _simulate_cost(text, plan)
     if isinstance(cost, str):
@@ -361,7 +371,7 @@ def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
     chinese = f"{scene['seconds']} 秒后还没有完成"
     return _make_rollout_judge(
         scene,
-        lambda cost: told(english, chinese) if cost.seconds is None else "",
+        lambda cost: choose_translation(english, chinese) if cost.seconds is None else "",
         ("seconds", scene["seconds"]),
         seed=seed,
     )
@@ -371,14 +381,18 @@ def _require_completion(cost: Cost, fault: str) -> str:
     """Return the fault only if the rollout finished. An unfinished rollout loses no requests, but
     earns no points.
     """
-    return told("is not done in time", "没有按时完成") if cost.seconds is None else fault
+    return (
+        choose_translation("is not done in time", "没有按时完成") if cost.seconds is None else fault
+    )
 
 
 def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
     """Return a judge that checks whether all requests are answered during the rollout."""
 
     def find_fault(cost: Cost) -> str:
-        fault = told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+        fault = choose_translation(
+            f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求"
+        )
         return _require_completion(cost, fault if cost.lost else "")
 
     return _make_rollout_judge(scene, find_fault, ("lost", 0), seed=seed)
@@ -392,7 +406,9 @@ def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
         english = (
             f"has only {plural(cost.fewest, 'ready Pod')} for a while, expected {min_ready} or more"
         )
-        fault = told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {min_ready} 个")
+        fault = choose_translation(
+            english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {min_ready} 个"
+        )
         return _require_completion(cost, fault if cost.fewest < min_ready else "")
 
     return _make_rollout_judge(scene, find_fault, ("fewest", min_ready), seed=seed)
@@ -406,7 +422,7 @@ def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
 
     def find_fault(cost: Cost) -> str:
         english = f"costs {cost.surplus:.0f} Pod seconds, expected at most {max_cost}"
-        fault = told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {max_cost}")
+        fault = choose_translation(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {max_cost}")
         return _require_completion(cost, fault if cost.surplus > max_cost else "")
 
     return _make_rollout_judge(scene, find_fault, ("surplus", max_cost), seed=seed)
@@ -422,7 +438,9 @@ def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
         english = (
             f"leaves {plural(cost.old, 'Pod')} of the working version, expected {min_ready} or more"
         )
-        fault = told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {min_ready} 个")
+        fault = choose_translation(
+            english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {min_ready} 个"
+        )
         return fault if cost.old < min_ready else ""
 
     return _make_rollout_judge(

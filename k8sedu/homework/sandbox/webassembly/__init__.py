@@ -30,7 +30,7 @@ from k8sedu.homework.sandbox.job import Limits
 from k8sedu.homework.sandbox.piped import Piped
 from k8sedu.homework.sandbox.webassembly import deno, runtime
 
-LACKS = re.compile(rb"\0lacks ([ -~]{1,60})\n")
+MISSING_FEATURE_LINE = re.compile(rb"\0lacks ([ -~]{1,60})\n")
 """Matches a line with which `inside.emscripten` names what the job has missed."""
 LACKS_BYTES = 2_000
 SLOW = ("numpy", "networkx", "simpy", "multiprocessing", "k8sedu.", "IPython")
@@ -87,7 +87,7 @@ def _wait_until_ready(process: subprocess.Popen[bytes]) -> None:
     assert process.stdout is not None, "it was started with pipes"
     try:
         if not os.read(process.stdout.fileno(), 1):
-            raise deno.refusal(process.communicate()[1])
+            raise deno.make_startup_error(process.communicate()[1])
     except BaseException:
         with process:
             process.kill()
@@ -106,7 +106,7 @@ class _Worker(Piped):
         status, output, is_cut = super().finish()
         assert status is not None, "a process always has an exit code"
         code = status["exit"]
-        missing_features = [name.decode() for name in LACKS.findall(output)]
+        missing_features = [name.decode() for name in MISSING_FEATURE_LINE.findall(output)]
         if code == deno.BROKEN:
             missing_features.append("a deeper stack" if TOO_DEEP in output else "crash")
         kill_reason = status["killed"] or KILLED.get(code, "")
@@ -120,7 +120,7 @@ class _Worker(Piped):
             ],
             "errors": ERRORS,
         }
-        return Exit(status, LACKS.sub(b"", output)[: self._output_bytes], is_cut)
+        return Exit(status, MISSING_FEATURE_LINE.sub(b"", output)[: self._output_bytes], is_cut)
 
 
 def _explain_missing_feature(feature: str) -> str:

@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from k8sedu.homework.sandbox.inside.run_queue import STRETCH_RATIO
 from k8sedu.homework.sandbox.job import Limits, SandboxError
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import install_hint_for_extra
 
 BROKEN = 70
 MEMORY = 71
@@ -28,7 +28,7 @@ TIME = 72
 START_S = 600
 """The longest time until Python is ready."""
 PAGE_BYTES = 65_536
-PAGES_MOST = 65_536
+MAX_PAGES = 65_536
 OWN_BYTES = 400 * 1024**2
 """The memory that Deno may use in addition to Python's."""
 OPTIONS = (
@@ -41,7 +41,7 @@ optimizes only code that runs for long, because that takes longer than most home
 """
 FOLDERS = ("DENO_DIR", "TMPDIR", "TMP", "TEMP")
 """The variables that name the places where Deno stores something."""
-KEPT = ("SYSTEMROOT",)
+INHERITED_VARIABLES = ("SYSTEMROOT",)
 
 
 class Runtime(NamedTuple):
@@ -51,7 +51,7 @@ class Runtime(NamedTuple):
     models: Path
 
 
-def program() -> str:
+def find_deno() -> str:
     """Return the path of Deno.
 
     Raises:
@@ -61,7 +61,7 @@ def program() -> str:
         return str(import_module("deno").find_deno_bin())
     except (ImportError, AttributeError, FileNotFoundError):
         raise SandboxError(
-            f"the WebAssembly sandbox needs Deno; install it: {for_extra('sandbox')}"
+            f"the WebAssembly sandbox needs Deno; install it: {install_hint_for_extra('sandbox')}"
         ) from None
 
 
@@ -73,7 +73,7 @@ def start(runtime: Runtime, task: str, limits: Limits) -> subprocess.Popen[bytes
     """
     python = runtime.python.name
     models = runtime.models.name
-    pages = min(limits.memory_bytes // PAGE_BYTES, PAGES_MOST)
+    pages = min(limits.memory_bytes // PAGE_BYTES, MAX_PAGES)
     settings = {
         "task": task,
         "python": python,
@@ -85,11 +85,11 @@ def start(runtime: Runtime, task: str, limits: Limits) -> subprocess.Popen[bytes
     }
     v8_flags = ",".join((*ENGINE, f"--wasm-max-mem-pages={pages}"))
     options = [*OPTIONS, f"--allow-read={python},{models}", f"--v8-flags={v8_flags}"]
-    command = [program(), "run", *options, f"{models}/supervisor.mjs", json.dumps(settings)]
+    command = [find_deno(), "run", *options, f"{models}/supervisor.mjs", json.dumps(settings)]
     unwritable_path = str(
         runtime.models / "supervisor.mjs" / "nowhere"
     )  # no folder can be below a file
-    environment = {name: os.environ[name] for name in KEPT if name in os.environ}
+    environment = {name: os.environ[name] for name in INHERITED_VARIABLES if name in os.environ}
     environment |= dict.fromkeys(FOLDERS, unwritable_path)
     environment |= dict.fromkeys(("HOME", "USERPROFILE"), str(runtime.models))
     environment |= dict.fromkeys(("NO_COLOR", "DENO_NO_UPDATE_CHECK", "DENO_NO_PACKAGE_JSON"), "1")
@@ -100,7 +100,7 @@ def start(runtime: Runtime, task: str, limits: Limits) -> subprocess.Popen[bytes
             command, cwd=folder, env=environment, stdin=pipe, stdout=pipe, stderr=pipe
         )
     except OSError as error:
-        raise refusal(str(error).encode()) from None
+        raise make_startup_error(str(error).encode()) from None
 
 
 def request(text: bytes) -> bytes:
@@ -121,11 +121,11 @@ def output_of(runtime: Runtime, task: str, text: bytes = b"") -> bytes:
     with start(runtime, task, Limits()) as process:
         output, errors = process.communicate(request(text))
     if process.returncode:
-        raise refusal(errors or f"exit code {process.returncode}".encode())
+        raise make_startup_error(errors or f"exit code {process.returncode}".encode())
     return output
 
 
-def refusal(errors: bytes) -> SandboxError:
+def make_startup_error(errors: bytes) -> SandboxError:
     """Return the error for a Deno that has not started Python, with the last line that it wrote."""
     lines = errors.decode(errors="replace").strip().splitlines()
     message = lines[-1] if lines else "no reason was given"

@@ -24,10 +24,10 @@ from k8sedu.homework.sandbox.contents import INSIDE
 from k8sedu.homework.sandbox.job import SandboxError
 from k8sedu.homework.sandbox.webassembly import deno
 from k8sedu.homework.sandbox.webassembly.deno import Runtime
-from k8sedu.host.installing import for_program
+from k8sedu.host.installing import install_hint_for_program
 from k8sedu.host.operating_system import cache_folder, make_private_folder
 from k8sedu.web.live import bundle, pyodide
-from k8sedu.web.live.bytecode import archive, unpacked
+from k8sedu.web.live.bytecode import pack_archive, unpack_archive
 
 VARIABLE = "K8SEDU_PYODIDE"
 """Names a folder with Pyodide and NumPy, for a machine without npm or without a network."""
@@ -39,7 +39,7 @@ PACKAGES = (
 """Packages in pure Python that are copied if they are installed: some that homework uses, and
 IPython with what it imports.
 """
-LEFT_OUT = (".pyc", ".so", ".pyd", ".dll", ".dylib")
+SKIPPED_SUFFIXES = (".pyc", ".so", ".pyd", ".dll", ".dylib")
 """The files of a package that work only on this machine. Its data files are copied."""
 HERE = Path(__file__).parent
 KINDS = ("python", "models", "partial")
@@ -54,7 +54,7 @@ def runtime() -> Runtime:
     Raises:
         SandboxError: Deno or Pyodide is not available, or the cache is not writable.
     """
-    deno.program()
+    deno.find_deno()
     root = cache_folder(os.environ).absolute() / "k8sedu" / "webassembly"
     python, models = (root / name for name in _name_folders(os.environ.get(VARIABLE, "")))
     try:
@@ -73,7 +73,9 @@ def compile_once(built: Runtime, module: str) -> None:
     marker = built.models / f"compiled-{module}"
     if marker.exists():
         return
-    bytecode = unpacked(deno.output_of(built, "compile_modules", json.dumps([module]).encode()))
+    bytecode = unpack_archive(
+        deno.output_of(built, "compile_modules", json.dumps([module]).encode())
+    )
     with suppress(OSError):  # without bytecode, jobs only start more slowly
         for name, data in bytecode.items():
             top, *parts = name.strip("/").split("/")
@@ -93,7 +95,7 @@ def _name_folders(source: str) -> tuple[str, str]:
     """Return the names of both folders."""
     # A container image may keep only whole seconds, and its cache must stay valid.
     stamps = (f"{path} {int(path.stat().st_mtime)}" for path in _locate_packages().values())
-    inputs = (pyodide.SHA512, pyodide.NUMPY_SHA512, source, *stamps, *LEFT_OUT)
+    inputs = (pyodide.SHA512, pyodide.NUMPY_SHA512, source, *stamps, *SKIPPED_SUFFIXES)
     python = _compute_digest(map(str.encode, inputs))
     parts = (
         part for name, data in _collect_model_files().items() for part in (name.encode(), data)
@@ -144,14 +146,14 @@ def _collect_python_files() -> dict[str, bytes]:
     bytecode.
     """
     files = _fetch_pyodide()
-    packages = unpacked(files.pop("numpy.whl")) | dict(_read_package_files())
-    library = unpacked(files["python_stdlib.zip"]) | {
+    packages = unpack_archive(files.pop("numpy.whl")) | dict(_read_package_files())
+    library = unpack_archive(files["python_stdlib.zip"]) | {
         f"site-packages/{name}": data for name, data in packages.items() if "/tests/" not in name
     }
     library_files = {
         f"library/{name}": data for name, data in library.items() if not name.endswith("/")
     }
-    return files | library_files | {"python_stdlib.zip": archive({})}
+    return files | library_files | {"python_stdlib.zip": pack_archive({})}
 
 
 def _fetch_pyodide() -> dict[str, bytes]:
@@ -159,7 +161,7 @@ def _fetch_pyodide() -> dict[str, bytes]:
     alternative = f"or set {VARIABLE} to a folder with Pyodide"
     if not folder and shutil.which("npm") is None:
         raise SandboxError(
-            f"the WebAssembly sandbox needs npm to download Pyodide once: {for_program('npm')},"
+            f"the WebAssembly sandbox needs npm to download Pyodide once: {install_hint_for_program('npm')},"
             f" {alternative}"
         )
     try:
@@ -180,7 +182,7 @@ def _read_package_files() -> Iterator[tuple[str, bytes]]:
         is_folder = main_file.name == "__init__.py"
         root = main_file.parent.parent if is_folder else main_file.parent
         for path in main_file.parent.rglob("*") if is_folder else [main_file]:
-            if path.suffix not in LEFT_OUT and path.is_file():
+            if path.suffix not in SKIPPED_SUFFIXES and path.is_file():
                 yield path.relative_to(root).as_posix(), path.read_bytes()
 
 
@@ -190,7 +192,7 @@ def _collect_model_files() -> dict[str, bytes]:
     library = {
         name: data
         for name, data in bundle.sources(packages=())
-        if name.removeprefix("k8sedu/") not in bundle.KEPT
+        if name.removeprefix("k8sedu/") not in bundle.EXTRA_FILES
     }
     for path in sorted((HERE.parent / "inside").glob("*.py")):
         library[f"k8sedu/{INSIDE}/{path.name}"] = path.read_bytes()

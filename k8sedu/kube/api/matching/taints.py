@@ -21,10 +21,10 @@ for the kubelet.
 """
 
 
-def bears(toleration: Toleration, taint: Taint) -> bool:
+def tolerates_taint(toleration: Toleration, taint: Taint) -> bool:
     """Return whether this toleration matches the taint.
 
-    >>> bears(
+    >>> tolerates_taint(
     ...     Toleration(key="gpu", operator="Exists"),
     ...     Taint(key="gpu", value="a100", effect="NoExecute"),
     ... )
@@ -45,7 +45,7 @@ def tolerates(tolerations: Iterable[Toleration], taint: Taint) -> bool:
     >>> tolerates([Toleration(operator="Exists")], Taint(key="gpu", effect="NoSchedule"))
     True
     """
-    return any(bears(toleration, taint) for toleration in tolerations)
+    return any(tolerates_taint(toleration, taint) for toleration in tolerations)
 
 
 def first_untolerated(tolerations: Sequence[Toleration], taints: Iterable[Taint]) -> Taint | None:

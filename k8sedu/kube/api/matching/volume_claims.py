@@ -95,14 +95,14 @@ def size_of(amounts: Mapping[str, Quantity]) -> int:
     return 0 if amount is None else amount.value
 
 
-def by_size(volumes: Iterable[PersistentVolume]) -> list[PersistentVolume]:
+def sort_by_size(volumes: Iterable[PersistentVolume]) -> list[PersistentVolume]:
     """Return the volumes sorted by size, the smallest first, because a claim is bound to the
     smallest volume that matches.
     """
     return sorted(volumes, key=lambda volume: (size_of(volume.spec.capacity), volume.name))
 
 
-def promised(volume: PersistentVolume, claim: PersistentVolumeClaim) -> PersistentVolume:
+def reserve_volume(volume: PersistentVolume, claim: PersistentVolumeClaim) -> PersistentVolume:
     """Return the volume with a reference to the claim, which reserves the volume for it."""
     owner = ObjectReference(
         api_version="v1",
@@ -127,7 +127,7 @@ def bound_to(claim: PersistentVolumeClaim, volume_name: str) -> PersistentVolume
     )
 
 
-def with_capacity(claim: PersistentVolumeClaim, volume: PersistentVolume) -> PersistentVolumeClaim:
+def copy_capacity(claim: PersistentVolumeClaim, volume: PersistentVolume) -> PersistentVolumeClaim:
     """Return the claim with the capacity of its volume, which may be more than it requested."""
     return claim.evolve(
         status=claim.status.evolve(

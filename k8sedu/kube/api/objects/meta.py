@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar, Literal, TypeAlias
 
 from k8sedu.kube.api.fields import EMPTY, Time, Value
-from k8sedu.kube.api.resources import listed
+from k8sedu.kube.api.resources import read_resource_table
 
 IntOrString: TypeAlias = int | str
 """A number or a string: `1` or `"25%"`, or the number or the name of a port."""
@@ -136,7 +136,7 @@ class ApiObject(Value):
 
     def __init_subclass__(cls) -> None:
         cls.BUILT_IN = "" if cls.IS_CUSTOM else cls.KIND
-        resource = listed().get((cls.API_VERSION, cls.KIND))
+        resource = read_resource_table().get((cls.API_VERSION, cls.KIND))
         if resource is None:
             return
         cls.HAS_GENERATION = resource.has_generation

@@ -17,7 +17,7 @@ from difflib import unified_diff
 from functools import cache
 from typing import Any
 
-from k8sedu.kube.api.schema.go_types import MAPS, fields
+from k8sedu.kube.api.schema.go_types import MAPS, list_struct_fields
 
 Document = Mapping[str, Any]
 WITH_TAGS = frozenset(("v1.ObjectMeta", "v1.LabelSelector"))
@@ -31,7 +31,7 @@ ZERO: Mapping[str, Any] = {
     "intstr.IntOrString": 0,
     "resource.Quantity": "0",
 }
-OF_THE_HOST = ("HostNetwork", "HostPID", "HostIPC", "ShareProcessNamespace", "HostUsers")
+HOST_NAMESPACE_FIELDS = ("HostNetwork", "HostPID", "HostIPC", "ShareProcessNamespace", "HostUsers")
 """Fields of the published spec that are part of the security context in the internal types."""
 MOVED = {
     "SetHostnameAsFQDN": "Subdomain",
@@ -45,34 +45,36 @@ internal types.
 """
 
 
-def whole(value: Any, held: str = "v1.PodSpec") -> Any:
+def to_internal_form(value: Any, go_type: str = "v1.PodSpec") -> Any:
     """Return a value in the form of the internal type: with all fields, including unset ones.
 
-    >>> whole({"name": "web", "containerPort": 80}, "v1.ContainerPort")
+    >>> to_internal_form({"name": "web", "containerPort": 80}, "v1.ContainerPort")
     {'Name': 'web', 'HostPort': 0, 'ContainerPort': 80, 'Protocol': '', 'HostIP': ''}
     """
-    if held.startswith("*"):
-        return None if value is None else whole(value, held[1:])
-    if held.startswith("[]"):
-        return [whole(item, held[2:]) for item in value] if value else None
-    if held.startswith("map") or held in MAPS:
+    if go_type.startswith("*"):
+        return None if value is None else to_internal_form(value, go_type[1:])
+    if go_type.startswith("[]"):
+        return [to_internal_form(item, go_type[2:]) for item in value] if value else None
+    if go_type.startswith("map") or go_type in MAPS:
         return dict(sorted(value.items())) if value else None
-    if not fields(held) or held in ZERO or held in WITH_TAGS:
-        return ZERO.get(held, "") if value is None else value
-    return _convert_struct(value or {}, held)
+    if not list_struct_fields(go_type) or go_type in ZERO or go_type in WITH_TAGS:
+        return ZERO.get(go_type, "") if value is None else value
+    return _convert_struct(value or {}, go_type)
 
 
 def _convert_struct(value: Document, go_type: str) -> dict[str, Any]:
     by_lowercase_name = {key.lower(): part for key, part in value.items()}
     by_name: dict[str, Any] = {}
-    for field in fields(go_type):
+    for field in list_struct_fields(go_type):
         if field.word:
-            by_name[field.name] = whole(by_lowercase_name.get(field.word.lower()), field.type)
+            by_name[field.name] = to_internal_form(
+                by_lowercase_name.get(field.word.lower()), field.type
+            )
         else:
-            by_name |= whole(value, field.type)
+            by_name |= to_internal_form(value, field.type)
     if go_type == "v1.PodSpec":
         del by_name["DeprecatedServiceAccount"]
-        host_fields = {name: by_name.pop(name) for name in OF_THE_HOST}
+        host_fields = {name: by_name.pop(name) for name in HOST_NAMESPACE_FIELDS}
         if by_name["SecurityContext"] is not None:
             by_name["SecurityContext"] = host_fields | by_name["SecurityContext"]
     return {name: by_name[name] for name in _order_fields(tuple(by_name))}
@@ -91,13 +93,13 @@ def template_as_quoted(template: Document) -> dict[str, Any]:
     """Return a Pod template as an error message quotes it: the fields of its metadata are at the
     same level as the spec.
     """
-    return {**template.get("metadata", {}), "Spec": whole(template.get("spec", {}))}
+    return {**template.get("metadata", {}), "Spec": to_internal_form(template.get("spec", {}))}
 
 
-def difference(old: Document, new: Document, held: str = "v1.PodSpec") -> str:
+def diff_specs(old: Document, new: Document, go_type: str = "v1.PodSpec") -> str:
     """Return the difference between two specs, with three lines of context.
 
-    >>> print(difference({"hostname": "a"}, {"hostname": "b"}))
+    >>> print(diff_specs({"hostname": "a"}, {"hostname": "b"}))
     @@ -13,7 +13,7 @@
       "NodeName": "",
       "SecurityContext": null,
@@ -109,7 +111,7 @@ def difference(old: Document, new: Document, held: str = "v1.PodSpec") -> str:
       "Affinity": null,
     """
     before, after = (
-        json.dumps(whole(spec, held), indent=1, ensure_ascii=False).splitlines()
+        json.dumps(to_internal_form(spec, go_type), indent=1, ensure_ascii=False).splitlines()
         for spec in (old, new)
     )
     lines = list(unified_diff(before, after, lineterm=""))

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.quantity import BINARY, DECIMAL
 
 TEMPLATE = "v1.PodTemplateSpec"
-NOTHING = "<nil>"
+NIL = "<nil>"
 UNSET = {"bool": "false", "int32": "0", "int64": "0"}
 TIME = "{Time:(time.Time){wall:(uint64)0 ext:(int64)0 loc:(*time.Location)<nil>}}"
 """The text of an unset time. The times in a template are never set."""
@@ -46,7 +46,7 @@ class Field(NamedTuple):
     @property
     def omits_null(self) -> bool:
         """Whether Go omits the field if it is not set. This is true for most fields."""
-        return not self.is_kept and not is_struct(self.type)
+        return not self.is_kept and not is_struct_type(self.type)
 
     @property
     def omits_zero(self) -> bool:
@@ -54,7 +54,7 @@ class Field(NamedTuple):
         zero from unset.
 
         >>> replicas, paused = (
-        ...     by_word("v1.DeploymentSpec")[name] for name in ("replicas", "paused")
+        ...     index_struct_fields("v1.DeploymentSpec")[name] for name in ("replicas", "paused")
         ... )
         >>> replicas.omits_zero, paused.omits_zero
         (False, True)
@@ -70,9 +70,9 @@ def _load_type_lines() -> Mapping[str, str]:
 
 
 @cache
-def fields(held: str) -> tuple[Field, ...]:
+def list_struct_fields(go_type: str) -> tuple[Field, ...]:
     """Return the fields of a type in order, or none if it is not a struct of the API."""
-    return tuple(map(_parse_field, _load_type_lines().get(held, "").split()))
+    return tuple(map(_parse_field, _load_type_lines().get(go_type, "").split()))
 
 
 def _parse_field(text: str) -> Field:
@@ -86,25 +86,25 @@ def _parse_field(text: str) -> Field:
 
 
 @cache
-def by_word(held: str) -> Mapping[str, Field]:
+def index_struct_fields(go_type: str) -> Mapping[str, Field]:
     """Return the fields of a type by their names in a manifest, or none for the types in
-    `OTHERS`.
+    `SCALAR_STRUCT_PREFIXES`.
     """
     by_name: dict[str, Field] = {}
-    if held.startswith(OTHERS):
+    if go_type.startswith(SCALAR_STRUCT_PREFIXES):
         return by_name
-    for field in fields(held):
-        by_name |= {field.word: field} if field.word else by_word(field.type)
+    for field in list_struct_fields(go_type):
+        by_name |= {field.word: field} if field.word else index_struct_fields(field.type)
     return by_name
 
 
 @cache
-def is_struct(held: str) -> bool:
+def is_struct_type(go_type: str) -> bool:
     """Return whether the type is a struct, not a number, string, list or map."""
-    return held in _load_type_lines() or held.startswith(OTHERS)
+    return go_type in _load_type_lines() or go_type.startswith(SCALAR_STRUCT_PREFIXES)
 
 
-OTHERS = ("v1.Time", "v1.MicroTime", "resource.", "intstr.", "runtime.")
+SCALAR_STRUCT_PREFIXES = ("v1.Time", "v1.MicroTime", "resource.", "intstr.", "runtime.")
 """Prefixes of structs that are serialized as a string or a number."""
 
 
@@ -120,23 +120,27 @@ def type_of(version: str, kind: str) -> str:
     return qualified_name if qualified_name in _load_type_lines() else short_name
 
 
-def printed(value: Any, held: str = TEMPLATE) -> str:
+def format_go_value(value: Any, go_type: str = TEMPLATE) -> str:
     """Return a value as Go prints it, with the name of its type.
 
     >>> (
-    ...     printed(None, "*int64"),
-    ...     printed({"b": "2", "a": "1"}, "map[string]string"),
-    ...     printed("Always", "v1.PullPolicy"),
+    ...     format_go_value(None, "*int64"),
+    ...     format_go_value({"b": "2", "a": "1"}, "map[string]string"),
+    ...     format_go_value("Always", "v1.PullPolicy"),
     ... )
     ('(*int64)<nil>', '(map[string]string)map[a:1 b:2]', '(v1.PullPolicy)Always')
     """
-    return _format_unset(held) if value is None else f"({held}){_format_without_type(value, held)}"
+    return (
+        _format_unset(go_type)
+        if value is None
+        else f"({go_type}){_format_without_type(value, go_type)}"
+    )
 
 
 @cache
 def _format_unset(go_type: str) -> str:
     """Return the text of an unset value. It is cached, because most fields are never set."""
-    if fields(go_type):
+    if list_struct_fields(go_type):
         return f"({go_type}){_format_without_type({}, go_type)}"
     if go_type == "v1.Time":
         return f"({go_type}){TIME}"
@@ -145,7 +149,7 @@ def _format_unset(go_type: str) -> str:
     is_nil = (
         go_type[0] in "*[" or go_type.startswith("map") or go_type in MAPS
     )  # a pointer, slice or map
-    zero = NOTHING if is_nil else UNSET.get(go_type, "")
+    zero = NIL if is_nil else UNSET.get(go_type, "")
     return f"({go_type}){zero}"
 
 
@@ -157,11 +161,11 @@ def _format_without_type(value: Any, go_type: str) -> str:
         return (
             f"[{' '.join(_format_without_type(item, go_type[2:]) for item in value)}]"
             if value
-            else NOTHING
+            else NIL
         )
     if go_type.startswith("map") or go_type in MAPS:
         if not value:
-            return NOTHING
+            return NIL
         value_type = MAPS.get(go_type, go_type).partition("]")[2]
         entries = " ".join(
             f"{key}:{_format_without_type(value[key], value_type)}" for key in sorted(value)
@@ -175,7 +179,7 @@ def _format_without_type(value: Any, go_type: str) -> str:
             f"{{Type:(intstr.Type){int(isinstance(value, str))} IntVal:(int32){number}"
             f" StrVal:(string){text}}}"
         )
-    if fields(go_type):
+    if list_struct_fields(go_type):
         return _format_struct(value, go_type)
     return str(value).lower() if isinstance(value, bool) else str(value)
 
@@ -183,10 +187,10 @@ def _format_without_type(value: Any, go_type: str) -> str:
 def _format_struct(value: Mapping[str, Any], go_type: str) -> str:
     by_lowercase_name = {key.lower(): part for key, part in value.items()}
     entries: list[str] = []
-    for field in fields(go_type):
+    for field in list_struct_fields(go_type):
         # An inlined struct takes its fields from the parent's mapping.
         part = by_lowercase_name.get(field.word.lower()) if field.word else value
-        entries.append(f"{field.name}:{printed(part, field.type)}")
+        entries.append(f"{field.name}:{format_go_value(part, field.type)}")
     return "{" + " ".join(entries) + "}"
 
 

@@ -17,7 +17,7 @@ from functools import lru_cache
 from k8sedu.kube.api.schema.table import Listed, kinds
 from k8sedu.text.spelling import nearest
 
-GONE: Mapping[tuple[str, str], int] = {
+REMOVED_VERSIONS: Mapping[tuple[str, str], int] = {
     (version, kind): release
     for release, version, names in (
         (
@@ -76,7 +76,7 @@ def is_kind(name: str) -> bool:
     >>> is_kind("Deployment"), is_kind("DEPLOYMENT")
     (True, False)
     """
-    return any(name == kind for _, kind in (*kinds(), *GONE))
+    return any(name == kind for _, kind in (*kinds(), *REMOVED_VERSIONS))
 
 
 @lru_cache(maxsize=1024)
@@ -126,8 +126,8 @@ def why_not_served(version: str, kind: str, release: int | None = None) -> str:
 
 def _describe_availability(version: str, kind: str, release: int | None) -> str:
     entry = kinds().get((version, kind))
-    if (version, kind) in GONE:
-        return f": it was removed in Kubernetes 1.{GONE[version, kind]}"
+    if (version, kind) in REMOVED_VERSIONS:
+        return f": it was removed in Kubernetes 1.{REMOVED_VERSIONS[version, kind]}"
     if entry is None:
         return ""
     if release is not None and release < entry.since:
@@ -182,4 +182,4 @@ def _parse_group(version: str) -> str:
 
 
 def _list_built_in_groups() -> set[str]:
-    return {_parse_group(version) for version, _ in (*kinds(), *GONE)}
+    return {_parse_group(version) for version, _ in (*kinds(), *REMOVED_VERSIONS)}

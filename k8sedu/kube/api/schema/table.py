@@ -19,7 +19,7 @@ FIRST = 22
 """The first release in the list, 1.22."""
 LAST = 37
 """The last release in the list, 1.37."""
-MODELLED = 35
+DEFAULT_RELEASE = 35
 """The default release. Fields of later releases are then accepted as well, since a manifest may be
 newer than this package.
 """
@@ -50,7 +50,7 @@ class Listed(NamedTuple):
         (False, True, False, True)
         """
         if release is None:
-            return self.until >= MODELLED
+            return self.until >= DEFAULT_RELEASE
         return self.since <= release and (release <= self.until or self.until == LAST)
 
     @property

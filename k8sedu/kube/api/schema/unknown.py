@@ -22,7 +22,7 @@ from k8sedu.kube.api.scalars import QUANTITY
 from k8sedu.kube.api.schema.table import Listed, fields, kinds
 from k8sedu.text.spelling import nearest
 
-CLOSE = 0.75
+MIN_SIMILARITY = 0.75
 """The minimum similarity of two names for a suggested spelling."""
 DEPTH = 3
 """Number of levels below the neighboring fields that are searched for the right place."""
@@ -30,7 +30,7 @@ AMOUNTS = ("cpu", "memory", "storage")
 """Names that belong under `resources`. The schema does not list them, because `requests` and
 `limits` accept any key.
 """
-MANY = 12
+MAX_LISTED_NAMES = 12
 """Maximum number of allowed names that an error lists; longer lists are left out."""
 
 
@@ -64,10 +64,10 @@ def unknown_fields(document: Mapping[str, Any], release: int | None = None) -> l
     "resources.limits.cpu"?
     unknown field "spec.containers[0].tolerations"; did you mean "spec.tolerations"?
     """
-    return [field for field in examined(document, release) if isinstance(field, Unknown)]
+    return [field for field in find_schema_errors(document, release) if isinstance(field, Unknown)]
 
 
-def examined(
+def find_schema_errors(
     document: Mapping[str, Any], release: int | None = None
 ) -> Iterator[Unknown | FieldError]:
     """Yield everything in a document that the API rejects: unknown fields, and values of the wrong
@@ -75,7 +75,7 @@ def examined(
 
     >>> [
     ...     str(found)
-    ...     for found in examined(
+    ...     for found in find_schema_errors(
     ...         {"apiVersion": "v1", "kind": "Pod", "spec": {"volumes": [{"hostPath": "/data"}]}}
     ...     )
     ... ]
@@ -175,7 +175,7 @@ def _describe_type(type_name: str) -> str:
         names = list(fields(type_name))
         return (
             f"a mapping with {', '.join(names)}"
-            if len(names) <= MANY
+            if len(names) <= MAX_LISTED_NAMES
             else f"a mapping with the fields of a {type_name}"
         )
     descriptions = {"[": "a list", "{": "a mapping", "#": "a number", "?": "true or false"}
@@ -194,13 +194,13 @@ def _suggest_fix(name: str, value: Any, ancestors: tuple[_Place, ...], release: 
     if name in AMOUNTS and "resources" in siblings:
         return f'; did you mean "resources.requests.{name}"?'
     if not _is_field_of_sibling(name, siblings) and (
-        spelling := nearest(name, siblings, cutoff=CLOSE)
+        spelling := nearest(name, siblings, cutoff=MIN_SIMILARITY)
     ):
         return f'; did you mean "{spelling}"?'
     if places := _find_intended_paths(name, value, ancestors, release):
         quoted = " or ".join(f'"{place}"' for place in places)
         return f"; did you mean {quoted}?"
-    return f"; expected one of {', '.join(siblings)}" if len(siblings) <= MANY else ""
+    return f"; expected one of {', '.join(siblings)}" if len(siblings) <= MAX_LISTED_NAMES else ""
 
 
 def _is_field_of_sibling(name: str, siblings: Mapping[str, Listed]) -> bool:

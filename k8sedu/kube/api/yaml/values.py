@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 import yaml
 
-from k8sedu.kube.api.yaml.words import MOST_NESTED, YamlError, plain_key, plain_word, scalar
+from k8sedu.kube.api.yaml.words import MAX_NESTING_DEPTH, YamlError, plain_key, plain_word, scalar
 
 FEW_PARTS = 400_000
 MANY_PARTS = 4_000_000
@@ -156,10 +156,10 @@ class Builder:
 
     def _enter_collection(self, event: Any) -> None:
         self.depth += 1
-        if self.depth > MOST_NESTED:
+        if self.depth > MAX_NESTING_DEPTH:
             raise YamlError(
                 event.start_mark.line + 1,
-                f"lists and mappings are nested more than {MOST_NESTED} deep, which is the limit",
+                f"lists and mappings are nested more than {MAX_NESTING_DEPTH} deep, which is the limit",
             )
 
     def _leave_collection(self, parts: int) -> None:

@@ -32,14 +32,14 @@ WORDS |= {
 WORDS |= {"y": True, "Y": True, "n": False, "N": False}
 NUMBERS = {f"tag:yaml.org,2002:{name}" for name in ("int", "float", "bool", "null")}
 FLOAT = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?")
-WHOLE = re.compile(r"[-+]?(0b[01_]+|0x[0-9a-fA-F_]+|0o[0-7]+|0[0-7_]*|[1-9][0-9_]*)")
+INTEGER = re.compile(r"[-+]?(0b[01_]+|0x[0-9a-fA-F_]+|0o[0-7]+|0[0-7_]*|[1-9][0-9_]*)")
 SPECIAL = {
     ".inf": float("inf"),
     "+.inf": float("inf"),
     "-.inf": float("-inf"),
     ".nan": float("nan"),
 }
-MOST_NESTED = DEPTH.most
+MAX_NESTING_DEPTH = DEPTH.most
 """Maximum nesting depth of lists and mappings."""
 NUMERIC = frozenset("+-.0123456789")
 """Anything that may be a number starts with one of these characters."""
@@ -92,7 +92,7 @@ def plain_word(word: str) -> Any:
         return WORDS[word]
     if word[0] not in NUMERIC:  # not necessary, but faster for most words
         return word
-    if WHOLE.fullmatch(word):
+    if INTEGER.fullmatch(word):
         digits = word.replace("_", "")
         unsigned = digits.lstrip("+-")
         is_octal = unsigned.startswith("0") and unsigned[1:].isdigit()

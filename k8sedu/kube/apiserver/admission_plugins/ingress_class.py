@@ -13,19 +13,22 @@ from k8sedu.kube.validation.network_rules import CLASS_ANNOTATION
 IS_DEFAULT = "ingressclass.kubernetes.io/is-default-class"
 
 
-def with_ingress_class(known: Lookup, found: Ingress) -> Ingress:
+def set_default_ingress_class(lookup: Lookup, ingress: Ingress) -> Ingress:
     """Return an Ingress with the newest default class, unless the Ingress names a class."""
-    if found.spec.ingress_class_name is not None or CLASS_ANNOTATION in found.metadata.annotations:
-        return found
+    if (
+        ingress.spec.ingress_class_name is not None
+        or CLASS_ANNOTATION in ingress.metadata.annotations
+    ):
+        return ingress
     kind = next(resource.cls for resource in built_in() if resource.kind == "IngressClass")
     defaults = [
         ingress_class
-        for ingress_class in known.all(kind)
+        for ingress_class in lookup.all(kind)
         if ingress_class.metadata.annotations.get(IS_DEFAULT) == "true"
     ]
     if not defaults:
-        return found
+        return ingress
     newest = max(
         defaults, key=lambda ingress_class: ingress_class.metadata.creation_timestamp or ""
     )
-    return found.evolve(spec=found.spec.evolve(ingress_class_name=newest.name))
+    return ingress.evolve(spec=ingress.spec.evolve(ingress_class_name=newest.name))

@@ -23,14 +23,14 @@ ANNOTATION = "kubernetes.io/limit-ranger"
 PARTS = (("containers", "container"), ("init_containers", "init container"))
 
 
-def with_default_limits(known: Lookup, found: LimitedT) -> LimitedT:
+def set_default_limits(lookup: Lookup, api_object: LimitedT) -> LimitedT:
     """Return a Pod whose containers have the namespace's default requests and limits where they are
     missing. An annotation lists the defaults that were set.
     """
-    for limit_range in known.all(LimitRange, found.namespace):
-        if isinstance(found, Pod):
-            found = _apply_pod_defaults(found, limit_range)
-    return found
+    for limit_range in lookup.all(LimitRange, api_object.namespace):
+        if isinstance(api_object, Pod):
+            api_object = _apply_pod_defaults(api_object, limit_range)
+    return api_object
 
 
 def _apply_pod_defaults(pod: Pod, limit_range: LimitRange) -> Pod:
@@ -89,24 +89,24 @@ class _Breach(NamedTuple):
     """The field of the LimitRange's item."""
 
 
-def within_limits(known: Lookup, found: Pod | PersistentVolumeClaim) -> None:
+def check_limit_ranges(lookup: Lookup, api_object: Pod | PersistentVolumeClaim) -> None:
     """Check that requests and limits are within the bounds of the namespace.
 
     Raises:
         ForbiddenError: a LimitRange is violated; the message lists all its violations.
     """
-    for limit_range in known.all(LimitRange, found.namespace):
+    for limit_range in lookup.all(LimitRange, api_object.namespace):
         problems: dict[str, tuple[Culprit, Culprit]] = {}
         for index, item in enumerate(limit_range.spec.limits):
-            for path, breaches in _find_breaches(found, item):
+            for path, breaches in _find_breaches(api_object, item):
                 for breach in breaches:
-                    amount = Culprit(found, f"{path}.resources.{breach.amount}")
+                    amount = Culprit(api_object, f"{path}.resources.{breach.amount}")
                     bound = Culprit(limit_range, f"spec.limits[{index}].{breach.bound}")
                     problems[breach.message] = amount, bound
         if problems:
             first = next(iter(problems))
             reason = first if len(problems) == 1 else f"[{', '.join(problems)}]"
-            raise ForbiddenError.of(type(found), found.name, reason, *problems[first])
+            raise ForbiddenError.of(type(api_object), api_object.name, reason, *problems[first])
 
 
 def _find_breaches(

@@ -389,28 +389,28 @@ def _format_violations(details: Mapping[str, str]) -> str:
     return ", ".join(f"{reason} ({detail})" for reason, detail in details.items())
 
 
-def secure(known: Lookup, found: Pod) -> None:
+def enforce_pod_security(lookup: Lookup, pod: Pod) -> None:
     """Check that a new Pod complies with the level that its namespace enforces.
 
     Raises:
         ForbiddenError: the Pod violates that level.
     """
-    namespace = known.get(Namespace, "", found.namespace)
+    namespace = lookup.get(Namespace, "", pod.namespace)
     level, title = _read_level(namespace, "enforce")
     if namespace is None or level == "privileged":
         return
-    details = violations(found.document()["spec"], level)
+    details = violations(pod.document()["spec"], level)
     if details:
         reason = f'violates PodSecurity "{title}": {_format_violations(details)}'
         # Blame the first setting that adds a violation to those of a Pod without any settings.
         default_violations = violations({"containers": [{"name": ""}]}, level).items()
         culprits = [
-            Culprit(found, path)
-            for path, spec in _isolate_settings(found)
+            Culprit(pod, path)
+            for path, spec in _isolate_settings(pod)
             if violations(spec, level).items() - default_violations
         ]
         label = Culprit(namespace, f"metadata.labels.{LABEL}enforce")
-        raise ForbiddenError.of(Pod, found.name, reason, *culprits[:1], label)
+        raise ForbiddenError.of(Pod, pod.name, reason, *culprits[:1], label)
 
 
 def _isolate_settings(pod: Pod) -> Iterator[tuple[str, Spec]]:
@@ -428,13 +428,13 @@ def _isolate_settings(pod: Pod) -> Iterator[tuple[str, Spec]]:
             yield f"{path}.securityContext.{key}", {"containers": [isolated]}
 
 
-def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
+def enforce_pod_security_on_update(lookup: Lookup, new: Pod, old: Pod) -> None:
     """Check a Pod again if it gets another image or an ephemeral container.
 
     Raises:
         ForbiddenError: the Pod violates the level that its namespace enforces.
     """
-    level, _ = _read_level(known.get(Namespace, "", new.namespace), "enforce")
+    level, _ = _read_level(lookup.get(Namespace, "", new.namespace), "enforce")
     if level == "privileged":
         return
     images, old_images = (
@@ -442,27 +442,27 @@ def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
         for pod in (new, old)
     )
     if images != old_images:
-        secure(known, new)
+        enforce_pod_security(lookup, new)
 
 
-def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
+def list_security_warnings(lookup: Lookup, api_object: ApiObject) -> Iterator[str]:
     """Yield the warnings about a new Pod or workload, or about the Pods in a namespace whose level
     changes.
     """
-    if isinstance(found, Namespace):
-        yield from _warn_about_existing_pods(known, found)
+    if isinstance(api_object, Namespace):
+        yield from _warn_about_existing_pods(lookup, api_object)
         return
-    if not isinstance(found, (Pod, CronJob, *WITH_TEMPLATE)):
+    if not isinstance(api_object, (Pod, CronJob, *WITH_TEMPLATE)):
         return
-    namespace = known.get(Namespace, "", found.namespace)
+    namespace = lookup.get(Namespace, "", api_object.namespace)
     level, title = _read_level(namespace, "warn")
     if level == "privileged":
         return
     enforced_level, _ = _read_level(namespace, "enforce")
-    spec = found.document()["spec"]
-    if isinstance(found, CronJob):
+    spec = api_object.document()["spec"]
+    if isinstance(api_object, CronJob):
         spec = spec["jobTemplate"]["spec"]
-    if not isinstance(found, Pod):
+    if not isinstance(api_object, Pod):
         spec = spec["template"]["spec"]
     elif violations(spec, enforced_level):
         return  # a new Pod gets an error instead, and an old one may still be labeled

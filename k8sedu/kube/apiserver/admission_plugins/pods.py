@@ -20,7 +20,7 @@ from k8sedu.kube.api.objects.limits import RuntimeClass
 from k8sedu.kube.api.objects.pod import Container, Pod, PodSpec, Volume, VolumeMount
 from k8sedu.kube.apiserver.lookup import Lookup
 
-PATIENCE_S = 300
+DEFAULT_TOLERATION_S = 300
 TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount"
 TOKEN = {
     "defaultMode": 420,
@@ -42,10 +42,10 @@ TOKEN = {
 """The projected volume with which a program can call the API server: its token, the CA certificate
 and its namespace.
 """
-BAD_NODES = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+NODE_FAILURE_TAINTS = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
 
 
-def with_account(known: Lookup, pod: Pod) -> Pod:
+def set_service_account(lookup: Lookup, pod: Pod) -> Pod:
     """Set the service account of a Pod (by default `default`), and mount its token as a volume.
     A Pod without `imagePullSecrets` gets those of the account.
 
@@ -56,11 +56,11 @@ def with_account(known: Lookup, pod: Pod) -> Pod:
         ForbiddenError: the account does not exist.
     """
     spec = pod.spec
-    default = known.get(ServiceAccount, pod.namespace, "default")
+    default = lookup.get(ServiceAccount, pod.namespace, "default")
     if default is None:
         return pod
     name = spec.service_account_name or spec.service_account or "default"
-    account = known.get(ServiceAccount, pod.namespace, name)
+    account = lookup.get(ServiceAccount, pod.namespace, name)
     if account is None:
         reason = (
             f'error looking up service account {pod.namespace}/{name}: serviceaccount "{name}" not'
@@ -108,7 +108,7 @@ def _mount_token(spec: PodSpec, uid: str) -> PodSpec:
 # -- priority --------------------------------------------------------------------------------------
 
 
-def with_priority(known: Lookup, pod: Pod) -> Pod:
+def set_pod_priority(lookup: Lookup, pod: Pod) -> Pod:
     """Set the priority of a Pod from its PriorityClass, or from the default class if the Pod does
     not name a class.
 
@@ -117,7 +117,9 @@ def with_priority(known: Lookup, pod: Pod) -> Pod:
     """
     spec = pod.spec
     name = pod.spec.priority_class_name
-    priority_class = known.get(PriorityClass, "", name) if name else default_class(known)
+    priority_class = (
+        lookup.get(PriorityClass, "", name) if name else find_default_priority_class(lookup)
+    )
     if name and priority_class is None:
         reason = f"no PriorityClass with name {name} was found"
         raise ForbiddenError.of(
@@ -159,32 +161,32 @@ def _build_mismatch_error(
     return ForbiddenError.of(Pod, pod.name, reason)
 
 
-def default_class(known: Lookup) -> PriorityClass | None:
+def find_default_priority_class(lookup: Lookup) -> PriorityClass | None:
     """Return the default PriorityClass; if there are several, the one with the lowest value."""
     defaults = [
         priority_class
-        for priority_class in known.all(PriorityClass)
+        for priority_class in lookup.all(PriorityClass)
         if priority_class.global_default
     ]
     return min(defaults, key=lambda priority_class: priority_class.value) if defaults else None
 
 
-def one_default_class(known: Lookup, found: PriorityClass) -> None:
+def check_single_default_class(lookup: Lookup, priority_class: PriorityClass) -> None:
     """Check that there is at most one default PriorityClass.
 
     Raises:
         ForbiddenError: a default class already exists.
     """
-    existing = default_class(known) if found.global_default else None
-    if existing is not None and existing.name != found.name:
+    existing = find_default_priority_class(lookup) if priority_class.global_default else None
+    if existing is not None and existing.name != priority_class.name:
         reason = f"PriorityClass {existing.name} is already marked as default. Only one default can exist"
-        raise ForbiddenError.of(PriorityClass, found.name, reason)
+        raise ForbiddenError.of(PriorityClass, priority_class.name, reason)
 
 
 # -- unreachable nodes -----------------------------------------------------------------------------
 
 
-def bearing_bad_nodes(known: Lookup, pod: Pod) -> Pod:  # noqa: ARG001 (all plugins have the same signature)
+def set_default_tolerations(lookup: Lookup, pod: Pod) -> Pod:  # noqa: ARG001 (all plugins have the same signature)
     """Add tolerations that keep a Pod on an unreachable node for five minutes, unless the Pod has
     its own tolerations for that case.
     """
@@ -194,17 +196,17 @@ def bearing_bad_nodes(known: Lookup, pod: Pod) -> Pod:  # noqa: ARG001 (all plug
 
 @memoized
 def _tolerate_node_failures(spec: PodSpec) -> PodSpec:
-    tolerations = tolerating(spec.tolerations)
+    tolerations = add_default_tolerations(spec.tolerations)
     return spec if tolerations == spec.tolerations else spec.evolve(tolerations=tolerations)
 
 
-def tolerating(
-    tolerations: tuple[Toleration, ...], seconds: int = PATIENCE_S
+def add_default_tolerations(
+    tolerations: tuple[Toleration, ...], seconds: int = DEFAULT_TOLERATION_S
 ) -> tuple[Toleration, ...]:
     """Return the tolerations, including the default ones for unreachable nodes."""
     missing_keys = (
         key
-        for key in BAD_NODES
+        for key in NODE_FAILURE_TAINTS
         if not any(
             toleration.key in {"", key} and toleration.effect in {"", "NoExecute"}
             for toleration in tolerations
@@ -220,14 +222,14 @@ def tolerating(
 # -- runtimes --------------------------------------------------------------------------------------
 
 
-def with_runtime(known: Lookup, pod: Pod) -> Pod:
+def apply_runtime_class(lookup: Lookup, pod: Pod) -> Pod:
     """Copy the overhead from a Pod's RuntimeClass into the Pod, and restrict the Pod to nodes with
     that runtime.
 
     Raises:
         ForbiddenError: the class does not exist, or the Pod contradicts it.
     """
-    runtime_class = _find_runtime_class(known, pod)
+    runtime_class = _find_runtime_class(lookup, pod)
     if runtime_class is None:
         return pod
     spec = pod.spec
@@ -260,13 +262,13 @@ def with_runtime(known: Lookup, pod: Pod) -> Pod:
     return pod.evolve(spec=spec)
 
 
-def as_its_runtime(known: Lookup, pod: Pod) -> None:
+def check_runtime_overhead(lookup: Lookup, pod: Pod) -> None:
     """Check that a Pod's overhead comes from a RuntimeClass.
 
     Raises:
         ForbiddenError: the Pod specifies an overhead itself.
     """
-    runtime_class = _find_runtime_class(known, pod)
+    runtime_class = _find_runtime_class(lookup, pod)
     if pod.spec.overhead and (runtime_class is None or runtime_class.overhead is None):
         raise ForbiddenError.of(
             Pod,

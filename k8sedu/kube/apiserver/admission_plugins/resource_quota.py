@@ -20,30 +20,35 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import Amounts
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.lookup import Lookup
-from k8sedu.kube.validation.quotas import counts, limited, unsaid, usage_of
+from k8sedu.kube.validation.quotas import (
+    find_unspecified_resources,
+    quota_applies_to,
+    select_limited_resources,
+    usage_of,
+)
 
 
-def within_quotas(known: Lookup, found: ApiObject) -> None:
+def check_quotas(lookup: Lookup, api_object: ApiObject) -> None:
     """Check that a new object does not exceed the quotas of its namespace.
 
     Raises:
         ForbiddenError: a quota is exceeded; the message has the requested, used and allowed amounts
             of the first one.
     """
-    quotas = list(_find_matching_quotas(known, found))
+    quotas = list(_find_matching_quotas(lookup, api_object))
     for quota, names in quotas:
-        _check_usage_known(quota, found, names)
+        _check_usage_known(quota, api_object, names)
     for quota, names in quotas:
-        _check_room(quota, found, usage_of(found), names)
+        _check_room(quota, api_object, usage_of(api_object), names)
 
 
-def grows_within_quotas(known: Lookup, new: ApiObject, old: ApiObject) -> None:
+def check_quotas_on_update(lookup: Lookup, new: ApiObject, old: ApiObject) -> None:
     """Check what an update adds to the usage, such as a node port or more storage.
 
     Raises:
         ForbiddenError: a quota is exceeded.
     """
-    for quota, names in _find_matching_quotas(known, new):
+    for quota, names in _find_matching_quotas(lookup, new):
         old_usage = usage_of(old)
         added: dict[str, Quantity] = {}
         for name, amount in usage_of(new).items():
@@ -56,12 +61,12 @@ def grows_within_quotas(known: Lookup, new: ApiObject, old: ApiObject) -> None:
         _check_room(quota, new, added, names)
 
 
-def charged(known: Lookup, found: ApiObject) -> Iterator[ResourceQuota]:
+def charge_quotas(lookup: Lookup, api_object: ApiObject) -> Iterator[ResourceQuota]:
     """Yield the quotas whose usage a new object increases. Their status already contains the new
     usage.
     """
-    for quota, names in _find_matching_quotas(known, found):
-        usage = usage_of(found)
+    for quota, names in _find_matching_quotas(lookup, api_object):
+        usage = usage_of(api_object)
         used = quota.status.used
         new_totals = {name: used[name] + usage[name] for name in names if usage.get(name)}
         if new_totals:
@@ -75,14 +80,20 @@ def _find_matching_quotas(
     if not api_object.NAMESPACED:
         return
     for quota in lookup.all(ResourceQuota, api_object.namespace):
-        names = limited(api_object, quota.status.hard) if counts(quota, api_object) else ()
+        names = (
+            select_limited_resources(api_object, quota.status.hard)
+            if quota_applies_to(quota, api_object)
+            else ()
+        )
         if names:
             yield quota, names
 
 
 def _check_usage_known(quota: ResourceQuota, api_object: ApiObject, names: tuple[str, ...]) -> None:
     """Check that the server can decide whether the quota is exceeded."""
-    unspecified = unsaid(api_object, names) if isinstance(api_object, Pod) else {}
+    unspecified = (
+        find_unspecified_resources(api_object, names) if isinstance(api_object, Pod) else {}
+    )
     if unspecified:
         missing = "; ".join(
             f"{name} for: {','.join(containers)}" for name, containers in unspecified.items()

@@ -42,25 +42,27 @@ DEFAULT = (
 )
 
 
-def with_default_class(known: Lookup, claim: PersistentVolumeClaim) -> PersistentVolumeClaim:
+def set_default_storage_class(
+    lookup: Lookup, claim: PersistentVolumeClaim
+) -> PersistentVolumeClaim:
     """Return the claim with the default class if the claim does not name a class. If there is no
     default class, return the claim unchanged.
     """
     if claim.spec.storage_class_name is not None or BETA_CLASS in claim.metadata.annotations:
         return claim
-    storage_class = default_class(known)
+    storage_class = find_default_storage_class(lookup)
     if storage_class is None:
         return claim
     return claim.evolve(spec=claim.spec.evolve(storage_class_name=storage_class.name))
 
 
-def default_class(known: Lookup) -> StorageClass | None:
+def find_default_storage_class(lookup: Lookup) -> StorageClass | None:
     """Return the default StorageClass: the newest one, or the first by name if several are equally
     new.
     """
     classes = [
         storage_class
-        for storage_class in known.all(StorageClass)
+        for storage_class in lookup.all(StorageClass)
         if any(storage_class.metadata.annotations.get(name) == "true" for name in DEFAULT)
     ]
     if not classes:
@@ -68,21 +70,27 @@ def default_class(known: Lookup) -> StorageClass | None:
     return max(classes, key=lambda storage_class: storage_class.metadata.creation_timestamp or "")
 
 
-def protected(_: Lookup, found: StoredT) -> StoredT:
+def add_protection_finalizer(_: Lookup, api_object: StoredT) -> StoredT:
     """Return the object with the finalizer that protects it while it is in use.
 
     >>> from k8sedu.kube.apiserver.lookup import Objects
-    >>> protected(Objects(), PersistentVolumeClaim()).metadata.finalizers
+    >>> add_protection_finalizer(Objects(), PersistentVolumeClaim()).metadata.finalizers
     ('kubernetes.io/pvc-protection',)
     """
-    finalizer = CLAIM_PROTECTION if found.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION
-    finalizers = found.metadata.finalizers
+    finalizer = (
+        CLAIM_PROTECTION if api_object.KIND == PersistentVolumeClaim.KIND else VOLUME_PROTECTION
+    )
+    finalizers = api_object.metadata.finalizers
     if finalizer in finalizers:
-        return found
-    return found.evolve(metadata=found.metadata.evolve(finalizers=(*finalizers, finalizer)))
+        return api_object
+    return api_object.evolve(
+        metadata=api_object.metadata.evolve(finalizers=(*finalizers, finalizer))
+    )
 
 
-def may_grow(known: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeClaim) -> None:
+def check_claim_expansion(
+    lookup: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeClaim
+) -> None:
     """Check that the class of a claim allows it to request more storage.
 
     Raises:
@@ -94,6 +102,6 @@ def may_grow(known: Lookup, new: PersistentVolumeClaim, old: PersistentVolumeCla
         raise ForbiddenError.of(
             PersistentVolumeClaim, new.name, "Only bound persistent volume claims can be expanded"
         )
-    storage_class = known.get(StorageClass, "", class_name(old))
+    storage_class = lookup.get(StorageClass, "", class_name(old))
     if storage_class is None or not storage_class.allow_volume_expansion:
         raise ForbiddenError.of(PersistentVolumeClaim, new.name, NO_RESIZE)

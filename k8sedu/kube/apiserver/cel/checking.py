@@ -171,7 +171,7 @@ class _Checker:
             raise self._build_overload_error(node, node.value, operands)
         if name == "matches" and node.parts[1].form == "literal":
             try:
-                patterns.compiled(node.parts[1].value)
+                patterns.compile_go_pattern(node.parts[1].value)
             except patterns.PatternError:
                 raise self._build_error(node.parts[1], "invalid matches argument") from None
         return _find_common_type(results)

@@ -145,7 +145,7 @@ def _split_string(text: str, separator: str, max_parts: int = -1) -> list[str]:
 
 def _find_all(text: str, pattern: str, max_matches: int = -1) -> list[str]:
     try:
-        expression = patterns.compiled(pattern)
+        expression = patterns.compile_go_pattern(pattern)
     except patterns.PatternError as error:
         raise CelError(str(error)) from None
     if expression is None:

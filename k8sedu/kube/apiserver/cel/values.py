@@ -147,20 +147,24 @@ def type_of(schema: Schema) -> Type:
     return DYN if schema.get("x-kubernetes-int-or-string") else SCALARS.get(kind, DYN)
 
 
-def typed(value: Any, schema: Schema) -> Any:
+def to_cel_value(value: Any, schema: Schema) -> Any:
     """Return a JSON value as an expression sees it. A field that is null counts as absent.
 
-    >>> typed({"max-load": 1, "note": None}, {"properties": {"max-load": {"type": "number"}}})
+    >>> to_cel_value(
+    ...     {"max-load": 1, "note": None}, {"properties": {"max-load": {"type": "number"}}}
+    ... )
     {'max__dash__load': 1.0}
     """
     if isinstance(value, list):
-        items = [typed(item, schema.get("items") or {}) for item in value]
+        items = [to_cel_value(item, schema.get("items") or {}) for item in value]
         return Unordered(items) if schema.get("x-kubernetes-list-type") in {"set", "map"} else items
     if isinstance(value, dict) and isinstance(schema.get("additionalProperties"), Mapping):
-        return {key: typed(item, schema["additionalProperties"]) for key, item in value.items()}
+        return {
+            key: to_cel_value(item, schema["additionalProperties"]) for key, item in value.items()
+        }
     if isinstance(value, dict) and (fields := properties(schema)):
         present = {
-            name: typed(item, fields.get(name, {}))
+            name: to_cel_value(item, fields.get(name, {}))
             for name, item in value.items()
             if item is not None
         }

@@ -17,7 +17,12 @@ from typing import Any
 
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import REVISION, ApiObject
-from k8sedu.kube.apiserver.field_management.field_sets import Fields, changed, from_tree, to_tree
+from k8sedu.kube.apiserver.field_management.field_sets import (
+    Fields,
+    build_field_tree,
+    diff_fields,
+    parse_field_tree,
+)
 from k8sedu.kube.apiserver.handling.versions import to_requested_version
 
 Document = dict[str, Any]
@@ -47,7 +52,7 @@ OPTIONAL_COUNTS = frozenset(
     ("collisionCount", "ready", "terminating", "terminatingReplicas", "uncountedTerminatedPods")
 )
 """Fields of a status that start unset, so that even writing zero is a change."""
-NOTES = ("f:metadata", "f:annotations")
+ANNOTATIONS_PATH = ("f:metadata", "f:annotations")
 ADMITTED = frozenset(
     (
         "f:nodeName",
@@ -64,10 +69,10 @@ ADMITTED = frozenset(
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
 
 
-def with_components(found: ApiObject, version: str, kind: str) -> Document:
+def add_component_managers(api_object: ApiObject, version: str, kind: str) -> Document:
     """Return an object as a client reads it, with the entries of the components."""
-    document = to_requested_version(found.document(), version, kind)
-    entries = component_entries(found)
+    document = to_requested_version(api_object.document(), version, kind)
+    entries = component_entries(api_object)
     if not entries:
         return document
     metadata = document["metadata"]
@@ -81,10 +86,14 @@ def with_components(found: ApiObject, version: str, kind: str) -> Document:
     return {**document, "metadata": {**metadata, "managedFields": managers}}
 
 
-def stored_entries(given: Iterable[Document], owners: Iterable[Document]) -> list[Document]:
+def drop_derived_entries(
+    sent_entries: Iterable[Document], old_entries: Iterable[Document]
+) -> list[Document]:
     """Return the entries that a client sends back, without the derived ones."""
-    stored_managers = {entry["manager"] for entry in owners}
-    return [entry for entry in given if entry.get("manager") not in COMPONENTS - stored_managers]
+    stored_managers = {entry["manager"] for entry in old_entries}
+    return [
+        entry for entry in sent_entries if entry.get("manager") not in COMPONENTS - stored_managers
+    ]
 
 
 @memoized
@@ -119,13 +128,15 @@ def _derive_entries(document: Document) -> Iterator[Document]:
     fields = _list_status_fields(document)
     if kind == "Deployment" and REVISION in (metadata.get("annotations") or {}):
         owned_prefixes = {
-            path[:2] for entry in client_entries for path in from_tree(entry.get("fieldsV1") or {})
+            path[:2]
+            for entry in client_entries
+            for path in parse_field_tree(entry.get("fieldsV1") or {})
         }
-        fields |= {(*NOTES, f"f:{REVISION}")}
+        fields |= {(*ANNOTATIONS_PATH, f"f:{REVISION}")}
         if (
-            NOTES not in owned_prefixes
+            ANNOTATIONS_PATH not in owned_prefixes
         ):  # the controller's annotation has created the mapping itself
-            fields |= {NOTES}
+            fields |= {ANNOTATIONS_PATH}
     if fields:
         # The latest time in the status approximates the time of its last write.
         timestamps = TIME.findall(json.dumps(document["status"]))
@@ -149,13 +160,13 @@ def _build_entry(manager: str, document: Mapping[str, Any], time: str, fields: F
         "apiVersion": document["apiVersion"],
         "time": time,
         "fieldsType": "FieldsV1",
-        "fieldsV1": to_tree(fields),
+        "fieldsV1": build_field_tree(fields),
     }
 
 
 def _list_initial_fields(document: Document) -> Fields:
     """Return the fields that a controller set when it created the object."""
-    fields, _ = changed({}, {name: part for name, part in document.items() if name != "status"})
+    fields, _ = diff_fields({}, {name: part for name, part in document.items() if name != "status"})
     is_pod = document["kind"] == "Pod"
     return frozenset(path for path in fields if not (is_pod and ADMITTED & set(path)))
 
@@ -165,7 +176,7 @@ def _list_status_fields(document: Document) -> Fields:
     type_meta = {name: document[name] for name in ("apiVersion", "kind")}
     if document["kind"] != "Pod":
         status = {name: part for name, part in status.items() if part or name in OPTIONAL_COUNTS}
-        fields, _ = changed({}, {**type_meta, "status": status})
+        fields, _ = diff_fields({}, {**type_meta, "status": status})
         return fields
     # The API server sets `PodScheduled` and the QoS class, and so creates the list of conditions.
     conditions = [
@@ -176,5 +187,5 @@ def _list_status_fields(document: Document) -> Fields:
     status = {name: part for name, part in status.items() if name not in {"conditions", "qosClass"}}
     if conditions:
         status["conditions"] = conditions
-    fields, _ = changed({}, {**type_meta, "status": status})
+    fields, _ = diff_fields({}, {**type_meta, "status": status})
     return fields - {("f:status", "f:conditions")}

@@ -100,12 +100,12 @@ def _walk_value(value: Any, path: Path, layout: Layout) -> Iterator[tuple[Path, 
         yield path, value
 
 
-def changed(
+def diff_fields(
     old: Mapping[str, Any], new: Mapping[str, Any], schema: Schema | None = None
 ) -> tuple[Fields, Fields]:
     """Return the fields that an update has added or changed, and those that it has removed.
 
-    >>> written, gone = changed({"data": {"a": "1", "b": "1"}}, {"data": {"a": "2", "c": "1"}})
+    >>> written, gone = diff_fields({"data": {"a": "1", "b": "1"}}, {"data": {"a": "2", "c": "1"}})
     >>> sorted(written), sorted(gone)
     ([('f:data', 'f:a'), ('f:data', 'f:c')], [('f:data', 'f:b')])
     """
@@ -141,14 +141,14 @@ def _list_parents(paths: Iterable[Path]) -> set[Path]:
 # -- as clients see them ---------------------------------------------------------------------------
 
 
-def to_tree(found: Iterable[Path]) -> dict[str, Any]:
+def build_field_tree(paths: Iterable[Path]) -> dict[str, Any]:
     """Return the paths as the tree in `fieldsV1`.
 
-    >>> to_tree([("f:metadata", "f:labels"), ("f:metadata", "f:labels", "f:app")])
+    >>> build_field_tree([("f:metadata", "f:labels"), ("f:metadata", "f:labels", "f:app")])
     {'f:metadata': {'f:labels': {'.': {}, 'f:app': {}}}}
     """
     tree: dict[str, Any] = {}
-    path_set = set(found)
+    path_set = set(paths)
     for path in sorted(path_set):
         subtree = tree
         for depth, part in enumerate(path, 1):
@@ -158,16 +158,16 @@ def to_tree(found: Iterable[Path]) -> dict[str, Any]:
     return tree
 
 
-def from_tree(tree: Mapping[str, Any], above: Path = ()) -> Fields:
+def parse_field_tree(tree: Mapping[str, Any], prefix: Path = ()) -> Fields:
     """Return the paths in a `fieldsV1` tree.
 
-    >>> sorted(from_tree({"f:data": {".": {}, "f:a": {}}}))
+    >>> sorted(parse_field_tree({"f:data": {".": {}, "f:a": {}}}))
     [('f:data',), ('f:data', 'f:a')]
     """
-    paths: set[Path] = {above} if above and (not tree or "." in tree) else set()
+    paths: set[Path] = {prefix} if prefix and (not tree or "." in tree) else set()
     for part, subtree in tree.items():
         if part != ".":
-            paths |= from_tree(subtree, (*above, part))
+            paths |= parse_field_tree(subtree, (*prefix, part))
     return frozenset(paths)
 
 

@@ -60,7 +60,7 @@ SETS = frozenset(
     )
 )  # fmt: skip
 """Lists that are sets: each manager owns the strings that it adds."""
-WHOLE = frozenset(
+ATOMIC_MAPPINGS = frozenset(
     (
         "ConfigMapKeySelector", "ControllerRevision.data", "FileKeySelector", "LabelSelector",
         "LocalObjectReference",
@@ -108,7 +108,7 @@ class BuiltIn(NamedTuple):
     @property
     def is_whole(self) -> bool:
         """Whether this mapping is owned as one value."""
-        return self.holds in WHOLE or self.place in WHOLE
+        return self.holds in ATOMIC_MAPPINGS or self.place in ATOMIC_MAPPINGS
 
     def default(self, key: str) -> Any:
         """Return the value of a key field that an item of this list omits."""

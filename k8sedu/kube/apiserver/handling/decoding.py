@@ -18,25 +18,25 @@ from k8sedu.kube.api.field_errors import ChoiceError, FieldError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.scalars import QUANTITY
 from k8sedu.kube.api.schema.table import kinds
-from k8sedu.kube.api.schema.unknown import Unknown, examined
-from k8sedu.kube.apiserver.bodies import no_choice
+from k8sedu.kube.api.schema.unknown import Unknown, find_schema_errors
+from k8sedu.kube.apiserver.bodies import describe_choice_error
 from k8sedu.kube.apiserver.handling.go_errors import (
+    describe_invalid_quantity,
+    describe_wrong_type,
     find_go_field,
     invalid_base64,
-    invalid_quantity,
-    wrong_type,
 )
 from k8sedu.kube.apiserver.handling.requests import ApiRequest
 from k8sedu.kube.apiserver.handling.versions import to_storage_version
 from k8sedu.kube.apiserver.resources import Resource
-from k8sedu.kube.validation.custom_resources import pruned
+from k8sedu.kube.validation.custom_resources import prune_unknown_fields
 from k8sedu.kube.validation.defaults import with_defaults
-from k8sedu.kube.validation.order import in_order
+from k8sedu.kube.validation.order import sort_problems
 from k8sedu.kube.validation.validation import problems_of
-from k8sedu.text.json_input import is_too_deep, too_deep
+from k8sedu.text.json_input import describe_nesting_limit, is_too_deep
 
 Document = dict[str, Any]
-MOST_STORED_BYTES = 1_572_864
+MAX_STORED_BYTES = 1_572_864
 """The size of the largest request that etcd accepts by default."""
 BYTES = {"ConfigMap": "binaryData", "Secret": "data"}
 """Kind → the field whose values are Base64."""
@@ -68,7 +68,7 @@ def within_depth(document: Document) -> Document:
         BadRequestError: the document is nested too deeply.
     """
     if is_too_deep(document):
-        raise BadRequestError(too_deep())
+        raise BadRequestError(describe_nesting_limit())
     return document
 
 
@@ -78,7 +78,7 @@ def check_size(found: ApiObject, document: Document) -> None:
     Raises:
         ApiError: the object is valid, but too large.
     """
-    is_large = len(json.dumps(document, ensure_ascii=False, default=str)) > MOST_STORED_BYTES
+    is_large = len(json.dumps(document, ensure_ascii=False, default=str)) > MAX_STORED_BYTES
     if is_large and not problems_of(with_defaults(found)):
         raise ApiError(RequestTooLargeError.message)
 
@@ -101,10 +101,10 @@ def known_fields(document: Any, request: ApiRequest) -> tuple[Document, list[str
     # a patch within the limit can still make the patched object too deep
     completed = within_depth({**document, "apiVersion": resource.version, "kind": resource.kind})
     if resource.schema:
-        cleaned, unknown = pruned(completed, resource.schema)
+        cleaned, unknown = prune_unknown_fields(completed, resource.schema)
     else:
         unknown = _find_unknown_fields(completed, resource)
-        cleaned = without_paths(completed, unknown)
+        cleaned = remove_paths(completed, unknown)
     mode = request.options.get("fieldValidation", "Warn")
     warnings = [*request.duplicates, *(f'unknown field "{path}"' for path in unknown)]
     if warnings and mode == "Strict":
@@ -175,7 +175,7 @@ def _find_unknown_fields(document: Document, resource: Resource) -> list[str]:
         BadRequestError: a field has a value of the wrong type.
     """
     unknown = []
-    for field in examined(document):
+    for field in find_schema_errors(document):
         if isinstance(field, Unknown):
             unknown.append(field.path)
         elif field.met is not None:
@@ -183,7 +183,7 @@ def _find_unknown_fields(document: Document, resource: Resource) -> list[str]:
     for path, number in _find_large_numbers(document):
         _, go_type = find_go_field(resource.kind, resource.version, path)
         if go_type == "int32":
-            message = wrong_type(resource.kind, resource.version, path, number)
+            message = describe_wrong_type(resource.kind, resource.version, path, number)
             raise BadRequestError(message.replace("number into", f"number {number} into"))
     kind = resource.kind
     encoded_values = document.get(BYTES.get(kind, "")) or {}
@@ -211,14 +211,14 @@ def _find_large_numbers(part: Any, path: str = "") -> Iterator[tuple[str, int]]:
 
 def _build_type_error(error: FieldError, resource: Resource) -> BadRequestError:
     """Return the server's error for a value of the wrong type."""
-    describe = invalid_quantity if error.expected == QUANTITY else wrong_type
+    describe = describe_invalid_quantity if error.expected == QUANTITY else describe_wrong_type
     return BadRequestError(describe(resource.kind, resource.version, error.path, error.met))
 
 
-def without_paths(document: Document, paths: Iterable[str]) -> Document:
+def remove_paths(document: Document, paths: Iterable[str]) -> Document:
     """Return the document without the fields at these paths.
 
-    >>> without_paths(
+    >>> remove_paths(
     ...     {"spec": {"containers": [{"name": "a", "imge": "b"}]}}, ["spec.containers[0].imge"]
     ... )
     {'spec': {'containers': [{'name': 'a'}]}}
@@ -265,8 +265,8 @@ def _collect_problems(
     choice_problems: list[Problem] = []
     other_problems = None
     while other_problems is None:
-        choice_problems.append(no_choice(error))
-        document = without_paths(document, [re.sub(r"\[\d+\]$", "", error.path)])
+        choice_problems.append(describe_choice_error(error))
+        document = remove_paths(document, [re.sub(r"\[\d+\]$", "", error.path)])
         try:
             other_problems = problems_of(with_defaults(cls.of(document)))
         except ChoiceError as next_error:
@@ -277,4 +277,4 @@ def _collect_problems(
             return choice_problems
     fields = {problem.field for problem in choice_problems}
     other_problems = [problem for problem in other_problems if problem.field not in fields]
-    return in_order([*other_problems, *choice_problems], cls.BUILT_IN)
+    return sort_problems([*other_problems, *choice_problems], cls.BUILT_IN)

@@ -14,7 +14,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from k8sedu.kube.api.schema.go_types import MAPS, by_word, is_struct, type_of
+from k8sedu.kube.api.schema.go_types import MAPS, index_struct_fields, is_struct_type, type_of
 
 GO = {str: "string", bool: "bool", int: "number", float: "number", list: "array", tuple: "array"}
 """Python type → Go's name for the JSON value."""
@@ -22,18 +22,18 @@ READ_AS = {"intstr.IntOrString": "int32", "v1.Time": "string", "v1.MicroTime": "
 """Types with their own decoder → the type that the decoder expects."""
 
 
-def wrong_type(kind: str, version: str, path: str, met: Any) -> str:
+def describe_wrong_type(kind: str, version: str, path: str, value: Any) -> str:
     """Return the message for a value of the wrong type.
 
-    >>> wrong_type("Deployment", "apps/v1", "spec.replicas", "two").partition("json: ")[2]
+    >>> describe_wrong_type("Deployment", "apps/v1", "spec.replicas", "two").partition("json: ")[2]
     'cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32'
-    >>> wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
+    >>> describe_wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
     'cannot unmarshal number into Go struct field Container.spec.containers.command of type string'
     """
     field_name, go_type = find_go_field(kind, version, path)
-    json_type = "object" if isinstance(met, Mapping) else GO.get(type(met), "string")
-    if isinstance(met, float):
-        json_type += f" {met}"
+    json_type = "object" if isinstance(value, Mapping) else GO.get(type(value), "string")
+    if isinstance(value, float):
+        json_type += f" {value}"
     text = f"json: cannot unmarshal {json_type} into Go struct field {field_name} of type {go_type}"
     return f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}: {text}'
 
@@ -50,7 +50,7 @@ def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
             break
         struct = field_type.removeprefix("[]") or struct
         steps.append(step)
-        field = by_word(struct).get(step)
+        field = index_struct_fields(struct).get(step)
         field_type = field.type.lstrip("*") if field else ""
     if path.endswith("]"):
         field_type = field_type.removeprefix("[]")
@@ -63,7 +63,7 @@ UNSTRUCTURED = {"object": "map", "array": "slice", "number": "int64", "string": 
 
 
 def not_convertible(message: str) -> str:
-    """Return why a patched object cannot be converted, from the message of `wrong_type`.
+    """Return why a patched object cannot be converted, from the message of `describe_wrong_type`.
 
     >>> start = "json: cannot unmarshal {} into Go struct field Pod.spec.x of type {}"
     >>> not_convertible(start.format("number", "string"))
@@ -78,7 +78,7 @@ def not_convertible(message: str) -> str:
     actual_type = "float64" if fraction else UNSTRUCTURED.get(json_type, json_type)
     if go_type.startswith(("[]", "map")):
         return f"cannot restore {'slice' if go_type[0] == '[' else 'map'} from {actual_type}"
-    if is_struct(go_type):
+    if is_struct_type(go_type):
         return f"cannot restore struct from: {actual_type}"
     if (actual_type, go_type) in {("int64", "string"), ("float64", "int32"), ("float64", "int64")}:
         return f"cannot convert {actual_type} to {go_type}"
@@ -91,15 +91,15 @@ NO_QUANTITY = (
 NO_SUFFIX = "unable to parse quantity's suffix"
 
 
-def invalid_quantity(kind: str, version: str, path: str, met: Any) -> str:  # noqa: ARG001 (as `wrong_type`)
+def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (as `wrong_type`)
     """Return the message for an invalid quantity. It depends on the letters: those in `64mi` all
     occur in valid units, but the B in `64MB` does not.
 
-    >>> invalid_quantity("Pod", "v1", "", "64mi").partition("Pod: ")[2]
+    >>> describe_invalid_quantity("Pod", "v1", "", "64mi").partition("Pod: ")[2]
     "unable to parse quantity's suffix"
     """
-    has_letters = isinstance(met, str) and re.fullmatch(
-        r"[+-]?[0-9]+(\.[0-9]*)?[eEinumkKMGTP]+[+-]?[0-9]*", met
+    has_letters = isinstance(value, str) and re.fullmatch(
+        r"[+-]?[0-9]+(\.[0-9]*)?[eEinumkKMGTP]+[+-]?[0-9]*", value
     )
     return (
         f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}:'

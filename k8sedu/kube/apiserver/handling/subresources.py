@@ -18,14 +18,14 @@ from k8sedu.kube.api.errors import BadRequestError, ConflictError, InvalidError,
 from k8sedu.kube.api.objects import Node, Pod, Secret
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import PATCHES, merge, patch_at
-from k8sedu.kube.apiserver.admission import with_subresources
+from k8sedu.kube.apiserver.admission import adapt_to_subresources
 from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.writes import Write
-from k8sedu.kube.apiserver.scale import scale_of
+from k8sedu.kube.apiserver.scale import build_scale
 
 Document = dict[str, Any]
 CREATED = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success", "code": 201}
-LEAST_S = 600
+MIN_TOKEN_LIFETIME_S = 600
 """Minimum lifetime of a token that a client may request, in seconds."""
 
 
@@ -38,7 +38,7 @@ def scale(changes: Write) -> ApiObject:
     if request.verb == "patch":
         if request.patch_type not in PATCHES:
             raise UnsupportedMediaTypeError
-        new_scale = PATCHES[request.patch_type](scale_of(old, replica_paths), new_scale)
+        new_scale = PATCHES[request.patch_type](build_scale(old, replica_paths), new_scale)
     replicas = (new_scale.get("spec") or {}).get("replicas", 0)
     if not isinstance(replicas, int) or isinstance(replicas, bool):
         raise BadRequestError(f"spec.replicas is {json.dumps(replicas)}, expected a number")
@@ -66,7 +66,7 @@ def evict(changes: Write) -> Document:
     pod = server.storage.get(Pod, place.namespace, place.name)
     admission: AbstractContextManager[None] = nullcontext()
     if server.policy is not None and pod is not None:
-        admission = with_subresources(server.policy).eviction(server, pod, options)
+        admission = adapt_to_subresources(server.policy).eviction(server, pod, options)
     with admission:
         if not options.get("dryRun") and not changes.is_trial:
             server.evict(
@@ -110,10 +110,10 @@ def check_token_request(server: Any, document: Mapping[str, Any], namespace: str
     """
     spec = document.get("spec") or {}
     seconds = spec.get("expirationSeconds")
-    if seconds is not None and not LEAST_S <= seconds <= 2**32:
+    if seconds is not None and not MIN_TOKEN_LIFETIME_S <= seconds <= 2**32:
         detail = (
             "may not specify a duration less than 10 minutes"
-            if seconds < LEAST_S
+            if seconds < MIN_TOKEN_LIFETIME_S
             else "may not specify a duration larger than 2^32 seconds"
         )
         problem = invalid("spec.expirationSeconds", seconds, detail)
@@ -134,7 +134,9 @@ def _find_bound_object(server: Any, reference: Mapping[str, str], namespace: str
     )
 
 
-def with_binding(server: Any, spec: Mapping[str, Any], account: ApiObject) -> Mapping[str, Any]:
+def resolve_token_binding(
+    server: Any, spec: Mapping[str, Any], account: ApiObject
+) -> Mapping[str, Any]:
     """Return the spec of a TokenRequest with the UID of the object to which it binds the token.
 
     Raises:

@@ -19,7 +19,7 @@ from k8sedu.kube.api.go_form import as_written
 
 Document = dict[str, Any]
 CPU = "cpu"
-KEPT = "autoscaling.alpha.kubernetes.io/"
+AUTOSCALING_ANNOTATION_PREFIX = "autoscaling.alpha.kubernetes.io/"
 """The prefix of annotations for fields that the older version does not have."""
 _EVENT_FIELD_NAMES = (
     ("involvedObject", "regarding"),
@@ -80,7 +80,7 @@ def _convert_autoscaler_to_v1(document: Mapping[str, Any]) -> Document:
     if v2_only_fields:
         metadata = dict(document["metadata"])
         added = {
-            f"{KEPT}{name}": json.dumps(value, separators=(",", ":"))
+            f"{AUTOSCALING_ANNOTATION_PREFIX}{name}": json.dumps(value, separators=(",", ":"))
             for name, value in v2_only_fields.items()
         }
         metadata["annotations"] = {**(metadata.get("annotations") or {}), **added}

@@ -24,7 +24,7 @@ from k8sedu.kube.api.errors import (
     invalid,
 )
 from k8sedu.kube.api.fields import plain
-from k8sedu.kube.api.go_form import without_zeros
+from k8sedu.kube.api.go_form import omit_zero_values
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.api.objects.workloads import Deployment
@@ -32,10 +32,10 @@ from k8sedu.kube.api.patches import PATCHES, no_mapping
 from k8sedu.kube.api.schema.go_types import type_of
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver import policies
-from k8sedu.kube.apiserver.admission_plugins.pod_security import security_warnings
-from k8sedu.kube.apiserver.bodies import WRONG_NAMESPACE, refuse, same_object
+from k8sedu.kube.apiserver.admission_plugins.pod_security import list_security_warnings
+from k8sedu.kube.apiserver.bodies import WRONG_NAMESPACE, check_same_object, raise_if_invalid
 from k8sedu.kube.apiserver.cel import NoCelError
-from k8sedu.kube.apiserver.crd_rules import RULES, broken_rules, with_unchecked, wrong_rules
+from k8sedu.kube.apiserver.crd_rules import RULES, broken_rules, note_unchecked_rules, wrong_rules
 from k8sedu.kube.apiserver.deletion import (
     GARBAGE_FINALIZERS,
     check_defined,
@@ -44,7 +44,7 @@ from k8sedu.kube.apiserver.deletion import (
 )
 from k8sedu.kube.apiserver.field_management.component_fields import (
     component_entries,
-    stored_entries,
+    drop_derived_entries,
 )
 from k8sedu.kube.apiserver.field_management.typed_patch import refuse_wrong_types, title
 from k8sedu.kube.apiserver.handling.decoding import (
@@ -61,16 +61,16 @@ from k8sedu.kube.apiserver.handling.without_effect import fields_without_effect
 from k8sedu.kube.apiserver.handling.writable_parts import has_model, restrict_apply, restrict_update
 from k8sedu.kube.apiserver.managed_fields import (
     Manager,
-    applied,
+    apply_server_side,
     ceded_by_client_side_apply,
     managers_of,
-    remembering,
-    timeless,
-    written,
+    strip_manager_times,
+    track_update,
+    update_last_applied,
 )
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.subresources import Subresource
-from k8sedu.kube.validation.custom_resources import completed, problems
+from k8sedu.kube.validation.custom_resources import apply_schema_defaults, problems
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.definitions import definition_problems
 from k8sedu.kube.validation.pod_warnings import warnings_of
@@ -147,7 +147,7 @@ class Write:
 
     def recorded(self, old: Document, new: Document) -> Document:
         """Return an updated object in which this request's manager owns the changed fields."""
-        return written(old, new, by=self.manager(), schema=self.place.resource.schema)
+        return track_update(old, new, client=self.manager(), schema=self.place.resource.schema)
 
     @contextmanager
     def _honor_dry_run(self) -> Iterator[None]:
@@ -194,18 +194,20 @@ class Write:
         """
         resource = self.place.resource
         if resource.schema:
-            document = completed(document, resource.schema)
+            document = apply_schema_defaults(document, resource.schema)
             errors = list(problems(document, resource.schema))
-            errors = with_unchecked(errors) if resource.has_rules else errors
-            refuse(object_of(document, resource), errors)
+            errors = note_unchecked_rules(errors) if resource.has_rules else errors
+            raise_if_invalid(object_of(document, resource), errors)
         if resource.cls.IS_CUSTOM:
             return document
-        cleaned: Document = without_zeros(document, type_of(resource.version, resource.kind))
+        cleaned: Document = omit_zero_values(document, type_of(resource.version, resource.kind))
         return cleaned
 
     def _store_new(self, document: Document) -> ApiObject:
         if self.place.resource.kind == "CustomResourceDefinition":
-            refuse(object_of(document, self.place.resource), list(definition_problems(document)))
+            raise_if_invalid(
+                object_of(document, self.place.resource), list(definition_problems(document))
+            )
         new = object_of(document, self.place.resource)
         self.guard(document)
         check_defined(self.server, new)
@@ -224,7 +226,7 @@ class Write:
     def _check_policy(self, api_object: ApiObject, document: Document) -> None:
         """Check the expressions in an admission policy."""
         if self.place.resource.group == policies.ADMISSION and not self.place.subresource:
-            refuse(api_object, list(policies.problems(document)))
+            raise_if_invalid(api_object, list(policies.problems(document)))
             self.warnings += policies.warnings(document, self.server, is_served=self.is_served)
 
     def _collect_warnings(self, api_object: ApiObject) -> None:
@@ -235,7 +237,7 @@ class Write:
                 for name in api_object.metadata.finalizers
                 if "/" not in name and name not in GARBAGE_FINALIZERS
             )
-        security = security_warnings(self.server.storage, api_object)
+        security = list_security_warnings(self.server.storage, api_object)
         self.warnings += (*warnings_of(api_object), *security, *fields_without_effect(api_object))
 
     def _check_rules(self, api_object: ApiObject, document: Document, old: Document | None) -> None:
@@ -250,7 +252,7 @@ class Write:
                 errors = wrong_rules(document["spec"], "spec", warn=warn)
             else:
                 errors = broken_rules(document, old, plain(resource.schema), warn=warn)
-            refuse(api_object, list(errors))
+            raise_if_invalid(api_object, list(errors))
         except NoCelError as error:
             self.warnings.append(f"{RULES} have no effect: {error}")
 
@@ -299,7 +301,7 @@ class Write:
     def _keep_managers(self, document: Document, old: Document) -> Document:
         """Keep the recorded field managers if the client sends none."""
         old_entries = old["metadata"].get("managedFields")
-        sent_entries = stored_entries(
+        sent_entries = drop_derived_entries(
             document.get("metadata", {}).get("managedFields") or (), old_entries or ()
         )
         metadata = {**document.get("metadata", {}), "managedFields": sent_entries or old_entries}
@@ -312,16 +314,16 @@ class Write:
         updated = object_of(new, self.place.resource)
         stored = self.old()
         meta = updated.metadata
-        same_object(
+        check_same_object(
             type(updated), {"uid": meta.uid, "resourceVersion": meta.resource_version}, stored
         )
-        if timeless(new) == timeless(old):
+        if strip_manager_times(new) == strip_manager_times(old):
             return self.server.update(stored)  # stores nothing, but needs a running server
         if (
             self.place.resource.kind == "CustomResourceDefinition"
             and self.place.subresource != "status"
         ):
-            refuse(updated, list(definition_problems(new)))
+            raise_if_invalid(updated, list(definition_problems(new)))
         self.guard(new)
         self._check_policy(updated, new)
         self._check_rules(updated, new, old)
@@ -395,7 +397,9 @@ class Write:
             raise BadRequestError(WRONG_NAMESPACE)
         # In the small cluster of a bug search, the initial objects have no UID.
         if "uid" in new and new["uid"] != old.get("uid"):
-            refuse(self.old(), [invalid("metadata.uid", new["uid"], "field is immutable")])
+            raise_if_invalid(
+                self.old(), [invalid("metadata.uid", new["uid"], "field is immutable")]
+            )
 
     def _check_types(self, new: Document, patch: Any) -> None:
         """Check the types of a strategic merge patch. The server decodes it as an object of this
@@ -470,18 +474,18 @@ class Write:
             stored = self.old()
         except NotFoundError:
             metadata = {**document.get("metadata", {}), "name": self.place.name}
-            new = applied(
-                None, document | {"metadata": metadata}, by=manager, force=force, schema=schema
+            new = apply_server_side(
+                None, document | {"metadata": metadata}, client=manager, force=force, schema=schema
             )
             return self._store_new(self._normalize_document(new)), True
         old = self.shown(stored)
         version = document["metadata"].get("resourceVersion")
         if version and version != old["metadata"]["resourceVersion"]:
             raise ConflictError.of(self.place.resource.cls, self.place.name)
-        new = applied(
+        new = apply_server_side(
             old,
             document,
-            by=manager,
+            client=manager,
             force=force,
             ceded=ceded_by_client_side_apply(old, schema)
             if manager.name == "kubectl"
@@ -490,7 +494,7 @@ class Write:
             schema=schema,
         )
         if manager.name == "kubectl":
-            new = remembering(new, sent)
+            new = update_last_applied(new, sent)
         new = self._add_defaults(self._add_namespace(self._normalize_document(new)))
         return self.change(old, restrict_update(new, old, self.place)), False
 

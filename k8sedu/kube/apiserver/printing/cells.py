@@ -23,7 +23,7 @@ from k8sedu.kube.apiserver.admission_plugins.storage import DEFAULT
 
 NONE = "<none>"
 UNSET = "<unset>"
-MOST = 3
+MAX_CELL_ITEMS = 3
 """Maximum number of list items that a cell shows."""
 MODES = {
     "ReadWriteOnce": "RWO",
@@ -39,15 +39,17 @@ def since(moment: str | None, now_ms: int) -> str:
     return age(now_ms - to_ms(moment)) if moment else "<unknown>"
 
 
-def listed(items: Iterable[str], otherwise: str, *, most: int = MOST) -> str:
+def abbreviate_list(
+    items: Iterable[str], placeholder: str, *, max_items: int = MAX_CELL_ITEMS
+) -> str:
     """Return the first items of a list as text, followed by the number of remaining items.
 
-    >>> listed("abcde", "<none>"), listed([], "<none>")
+    >>> abbreviate_list("abcde", "<none>"), abbreviate_list([], "<none>")
     ('a,b,c + 2 more...', '<none>')
     """
     texts = list(items)
-    suffix = f" + {len(texts) - most} more..." if len(texts) > most else ""
-    return ",".join(texts[:most]) + suffix if texts else otherwise
+    suffix = f" + {len(texts) - max_items} more..." if len(texts) > max_items else ""
+    return ",".join(texts[:max_items]) + suffix if texts else placeholder
 
 
 def labels(found: Mapping[str, str]) -> str:
@@ -55,9 +57,9 @@ def labels(found: Mapping[str, str]) -> str:
     return ",".join(f"{name}={found[name]}" for name in sorted(found)) or NONE
 
 
-def size(found: Any) -> int:
+def count_desired_pods(workload: Any) -> int:
     """Return the desired number of Pods of a controller."""
-    return 1 if found.spec.replicas is None else int(found.spec.replicas)
+    return 1 if workload.spec.replicas is None else int(workload.spec.replicas)
 
 
 def node_status(node: Node, _: int) -> str:
@@ -77,7 +79,7 @@ def roles(node: Node, _: int) -> str:
     return ",".join(sorted(names - {""})) or NONE
 
 
-def info(name: str) -> Callable[[Node, int], str]:
+def build_node_info_cell(name: str) -> Callable[[Node, int], str]:
     """Return the function for a cell that shows a field of a node's system information."""
     placeholder = "" if name == "kubeletVersion" else "<unknown>"
     return lambda node, _: (node.status.node_info or {}).get(name, "") or placeholder
@@ -114,9 +116,9 @@ def ingress_addresses(found: Any, _: int) -> str:
     return _format_load_balancer(found)
 
 
-def hosts(found: Any, _: int) -> str:
+def format_ingress_hosts(ingress: Any, _: int) -> str:
     """Return the host names of an Ingress."""
-    return listed((rule["host"] for rule in found.spec.rules if rule.get("host")), "*")
+    return abbreviate_list((rule["host"] for rule in ingress.spec.rules if rule.get("host")), "*")
 
 
 def ports(service: Service, _: int) -> str:
@@ -136,12 +138,12 @@ def endpoints(found: Endpoints, _: int) -> str:
             for address in subset.get("addresses") or ():
                 suffix = f":{port['port']}" if port else ""
                 entries.append(address["ip"] + suffix)
-    return listed(entries, "" if found.subsets else NONE)
+    return abbreviate_list(entries, "" if found.subsets else NONE)
 
 
 def slice_endpoints(found: EndpointSlice, _: int) -> str:
     """Return the addresses in a slice."""
-    return listed(
+    return abbreviate_list(
         (address for endpoint in found.endpoints for address in endpoint.addresses), UNSET
     )
 
@@ -230,11 +232,13 @@ def modes(found: Iterable[str]) -> str:
     return ",".join(MODES[mode] for mode in found)
 
 
-def targets(found: HorizontalPodAutoscaler, _: int) -> str:
+def format_metric_targets(autoscaler: HorizontalPodAutoscaler, _: int) -> str:
     """Return the current and target values of an autoscaler's metrics."""
     texts = []
-    for index, metric in enumerate(found.spec.metrics):
-        current, target = compared(metric, found.status.current_metrics[index : index + 1])
+    for index, metric in enumerate(autoscaler.spec.metrics):
+        current, target = format_metric(
+            metric, autoscaler.status.current_metrics[index : index + 1]
+        )
         name = f"{metric.source.name}: " if metric.source.name else ""
         is_average = (
             metric.type in {"Object", "External"} and metric.source.target.average_value is not None
@@ -244,13 +248,15 @@ def targets(found: HorizontalPodAutoscaler, _: int) -> str:
     return ", ".join(texts[:2]) + suffix if texts else NONE
 
 
-def compared(
+def format_metric(
     metric: Metric, measured: Sequence[Metric], *, with_value: bool = False
 ) -> tuple[str, str]:
     """Return a metric and its target in readable form: a percentage or a value.
 
     >>> target = {"type": "Utilization", "averageUtilization": 80}
-    >>> compared(Metric.of({"type": "Resource", "resource": {"name": "cpu", "target": target}}), [])
+    >>> format_metric(
+    ...     Metric.of({"type": "Resource", "resource": {"name": "cpu", "target": target}}), []
+    ... )
     ('<unknown>', '80%')
     """
     target = metric.source.target
@@ -267,7 +273,7 @@ def compared(
     return "<unknown>" if field is None else str(field), str(getattr(target, name))
 
 
-def used(*, is_limit: bool) -> Callable[[Any, int], str]:
+def build_quota_cell(*, is_limit: bool) -> Callable[[Any, int], str]:
     """Return the function for a cell that shows the usage of a quota: either of the limits, or of
     everything else.
     """
@@ -319,9 +325,9 @@ def subjects(kind: str) -> Callable[[Any, int], str]:
     return cell
 
 
-def parameters(found: Any, _: int) -> str:
+def format_class_parameters(ingress_class: Any, _: int) -> str:
     """Return the reference to the parameters of an IngressClass."""
-    parameters = found.extra["spec"].get("parameters")
+    parameters = ingress_class.extra["spec"].get("parameters")
     if not parameters:
         return NONE
     return _format_reference(parameters["kind"], parameters.get("apiGroup"), parameters["name"])

@@ -58,7 +58,7 @@ TEMPLATE = (
 SELECTOR = wide("SELECTOR", cells.selector)
 REPLICAS = (
     NAME,
-    Column("DESIRED", lambda workload, _: cells.size(workload)),
+    Column("DESIRED", lambda workload, _: cells.count_desired_pods(workload)),
     Column("CURRENT", lambda workload, _: workload.status.replicas),
     Column("READY", lambda workload, _: workload.status.ready_replicas),
     AGE,
@@ -67,12 +67,12 @@ REPLICAS = (
 )
 CREATED = Column("CREATED AT", lambda api_object, _: api_object.metadata.creation_timestamp)
 ROLE = Column("ROLE", lambda binding, _: "{kind}/{name}".format(**binding.extra["roleRef"]))
-WHO = tuple(
+SUBJECT_COLUMNS = tuple(
     wide(f"{kind.upper()}S", cells.subjects(kind)) for kind in ("User", "Group", "ServiceAccount")
 )
 
 
-def plainly(columns: Mapping[str, Any]) -> tuple[Column, ...]:
+def build_document_columns(columns: Mapping[str, Any]) -> tuple[Column, ...]:
     """Return columns whose cells are computed from the fields of an object's document."""
 
     def column(title: str, cell: Callable[[Any], object]) -> Column:
@@ -82,9 +82,12 @@ def plainly(columns: Mapping[str, Any]) -> tuple[Column, ...]:
 
 
 COLUMNS: Mapping[str, tuple[Column, ...]] = {
-    **{kind: (NAME, *plainly(columns), AGE) for kind, columns in FIELD_COLUMNS.items()},
-    "ComponentStatus": (NAME, *plainly(COMPONENT_STATUS)),
-    "CertificateSigningRequest": (NAME, AGE, *plainly(SIGNING_REQUEST)),
+    **{
+        kind: (NAME, *build_document_columns(columns), AGE)
+        for kind, columns in FIELD_COLUMNS.items()
+    },
+    "ComponentStatus": (NAME, *build_document_columns(COMPONENT_STATUS)),
+    "CertificateSigningRequest": (NAME, AGE, *build_document_columns(SIGNING_REQUEST)),
     "Pod": (
         NAME,
         Column("READY", lambda pod, now_ms: pod_cells(pod, now_ms).ready),
@@ -101,19 +104,21 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
         Column("STATUS", cells.node_status),
         Column("ROLES", cells.roles),
         AGE,
-        Column("VERSION", cells.info("kubeletVersion")),
+        Column("VERSION", cells.build_node_info_cell("kubeletVersion")),
         wide("INTERNAL-IP", cells.address("InternalIP")),
         wide("EXTERNAL-IP", cells.address("ExternalIP")),
-        wide("OS-IMAGE", cells.info("osImage")),
-        wide("KERNEL-VERSION", cells.info("kernelVersion")),
-        wide("CONTAINER-RUNTIME", cells.info("containerRuntimeVersion")),
+        wide("OS-IMAGE", cells.build_node_info_cell("osImage")),
+        wide("KERNEL-VERSION", cells.build_node_info_cell("kernelVersion")),
+        wide("CONTAINER-RUNTIME", cells.build_node_info_cell("containerRuntimeVersion")),
     ),
     "Namespace": (NAME, Column("STATUS", lambda namespace, _: namespace.status.phase), AGE),
     "Deployment": (
         NAME,
         Column(
             "READY",
-            lambda deployment, _: f"{deployment.status.ready_replicas}/{cells.size(deployment)}",
+            lambda deployment, _: (
+                f"{deployment.status.ready_replicas}/{cells.count_desired_pods(deployment)}"
+            ),
         ),
         Column("UP-TO-DATE", lambda deployment, _: deployment.status.updated_replicas),
         Column("AVAILABLE", lambda deployment, _: deployment.status.available_replicas),
@@ -126,7 +131,10 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     "StatefulSet": (
         NAME,
         Column(
-            "READY", lambda workload, _: f"{workload.status.ready_replicas}/{cells.size(workload)}"
+            "READY",
+            lambda workload, _: (
+                f"{workload.status.ready_replicas}/{cells.count_desired_pods(workload)}"
+            ),
         ),
         AGE,
         *TEMPLATE,
@@ -178,7 +186,7 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     "Ingress": (
         NAME,
         Column("CLASS", lambda ingress, _: ingress.spec.ingress_class_name or NONE),
-        Column("HOSTS", cells.hosts),
+        Column("HOSTS", cells.format_ingress_hosts),
         Column("ADDRESS", cells.ingress_addresses),
         Column("PORTS", lambda ingress, _: "80, 443" if ingress.spec.tls else "80"),
         AGE,
@@ -189,7 +197,7 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
         Column("ADDRESSTYPE", lambda endpoint_slice, _: endpoint_slice.address_type),
         Column(
             "PORTS",
-            lambda endpoint_slice, _: cells.listed(
+            lambda endpoint_slice, _: cells.abbreviate_list(
                 (str(port.port) for port in endpoint_slice.ports), UNSET
             ),
         ),
@@ -236,7 +244,7 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
                 f"{autoscaler.spec.scale_target_ref.kind}/{autoscaler.spec.scale_target_ref.name}"
             ),
         ),
-        Column("TARGETS", cells.targets),
+        Column("TARGETS", cells.format_metric_targets),
         Column("MINPODS", lambda autoscaler, _: autoscaler.spec.min_replicas or UNSET),
         Column("MAXPODS", lambda autoscaler, _: autoscaler.spec.max_replicas),
         Column("REPLICAS", lambda autoscaler, _: autoscaler.status.current_replicas),
@@ -262,14 +270,14 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     "Role": (NAME, CREATED),
     "ClusterRole": (NAME, CREATED),
     "CustomResourceDefinition": (NAME, CREATED),
-    "RoleBinding": (NAME, ROLE, AGE, *WHO),
-    "ClusterRoleBinding": (NAME, ROLE, AGE, *WHO),
+    "RoleBinding": (NAME, ROLE, AGE, *SUBJECT_COLUMNS),
+    "ClusterRoleBinding": (NAME, ROLE, AGE, *SUBJECT_COLUMNS),
     "IngressClass": (
         NAME,
         Column(
             "CONTROLLER", lambda ingress_class, _: ingress_class.extra["spec"].get("controller", "")
         ),
-        Column("PARAMETERS", cells.parameters),
+        Column("PARAMETERS", cells.format_class_parameters),
         AGE,
     ),
     "Lease": (NAME, Column("HOLDER", lambda lease, _: lease.spec.holder_identity or ""), AGE),
@@ -368,8 +376,8 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
     ),
     "ResourceQuota": (
         NAME,
-        Column("REQUEST", cells.used(is_limit=False)),
-        Column("LIMIT", cells.used(is_limit=True)),
+        Column("REQUEST", cells.build_quota_cell(is_limit=False)),
+        Column("LIMIT", cells.build_quota_cell(is_limit=True)),
         AGE,
     ),
 }

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from k8sedu.kube.api.times import age
-from k8sedu.kube.apiserver.printing.cells import NONE, UNSET, listed
+from k8sedu.kube.apiserver.printing.cells import NONE, UNSET, abbreviate_list
 
 Fields = Mapping[str, Any]
 HEALTHY = "Healthy"
@@ -91,7 +91,7 @@ FIELD_COLUMNS: Mapping[str, Cells] = {
         ),
         "PODINFOONMOUNT": lambda document: _format_flag(document["spec"].get("podInfoOnMount")),
         "STORAGECAPACITY": lambda document: _format_flag(document["spec"].get("storageCapacity")),
-        "TOKENREQUESTS": lambda document: listed(
+        "TOKENREQUESTS": lambda document: abbreviate_list(
             (entry["audience"] for entry in document["spec"].get("tokenRequests") or ()), UNSET
         ),
         "REQUIRESREPUBLISH": lambda document: _format_flag(

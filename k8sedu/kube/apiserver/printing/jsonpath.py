@@ -27,7 +27,7 @@ STEP = re.compile(
     """,
     re.VERBOSE,
 )
-PLACES = re.compile(r"(-?\d*)(?::(-?\d*))?(?::(-?\d*))?")
+INDEX_OR_SLICE = re.compile(r"(-?\d*)(?::(-?\d*))?(?::(-?\d*))?")
 QUOTED = r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"""
 ACTION = re.compile(rf"\{{((?:{QUOTED}|[^{{}}\"'])*)\}}")
 WORD = re.compile(rf"(?:\[\?\(.*?\)\]|\[[^\]]*\]|{QUOTED}|[^\s\"'\[])+")
@@ -126,7 +126,7 @@ def _apply_subscript(value: Any, subscript: str, path: str) -> Iterable[Any]:
     """
     if re.fullmatch("'[^']*'", subscript):
         return find(f".{subscript[1:-1]}", value)
-    bounds = PLACES.fullmatch("" if subscript == "*" else subscript)
+    bounds = INDEX_OR_SLICE.fullmatch("" if subscript == "*" else subscript)
     if bounds is None:
         raise PathError(path, f"invalid array index {subscript}")
     if subscript in {"", "*"}:
@@ -183,7 +183,7 @@ def render(template: str, value: Any) -> str:
         CommandError: a list has no such item.
     """
     return "".join(
-        text if isinstance(text, str) else " ".join(map(shown, text))
+        text if isinstance(text, str) else " ".join(map(format_result, text))
         for text in _evaluate_template(template, value)
     )
 
@@ -304,7 +304,7 @@ def _find_range_end(parts: list[tuple[str, str]], start: int) -> int:
     return start
 
 
-def shown(value: Any) -> str:
+def format_result(value: Any) -> str:
     """Return a value as kubectl prints it: strings unchanged, everything else as JSON."""
     return (
         value

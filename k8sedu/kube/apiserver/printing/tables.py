@@ -17,7 +17,7 @@ from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import age, to_ms
 from k8sedu.kube.apiserver.printing.columns import AGE, NAME, Column, columns_of
-from k8sedu.kube.apiserver.printing.jsonpath import find, shown
+from k8sedu.kube.apiserver.printing.jsonpath import find, format_result
 
 PARTIAL = {"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1"}
 COUNTED = frozenset(("ReplicaSet", "ReplicationController", "DaemonSet"))
@@ -28,7 +28,7 @@ MIXED = (
     " ReclaimPolicy VolumeBindingMode AllowVolumeExpansion PV Global-Default PreemptionPolicy"
     " AddressType ParamKind PolicyName ParamRef DriverName"
 )
-SPELT = {name.upper(): name for name in MIXED.split()}
+MIXED_CASE_TITLES = {name.upper(): name for name in MIXED.split()}
 """Title in capital letters → name of the column, for names such as `StorageClass`."""
 TYPES = {"CREATED AT": "date"} | dict.fromkeys(
     ("ACTIVE", "ALLOWED DISRUPTIONS", "VALUE", "WEBHOOKS", "VALIDATIONS", "DRIVERS"), "integer"
@@ -74,7 +74,9 @@ def table(
 
 def _define_column(column: Column, kind: str) -> dict[str, Any]:
     capitalized = " ".join(word.capitalize() for word in column.title.split())
-    name = SPELT.get(column.title) or re.sub(r"\bip\b", "IP", capitalized, flags=re.IGNORECASE)
+    name = MIXED_CASE_TITLES.get(column.title) or re.sub(
+        r"\bip\b", "IP", capitalized, flags=re.IGNORECASE
+    )
     is_number = kind in COUNTED and column.title in {
         "DESIRED",
         "CURRENT",
@@ -112,7 +114,7 @@ def _to_partial_metadata(api_object: ApiObject) -> dict[str, Any]:
     return {**PARTIAL, "metadata": api_object.metadata.document()}
 
 
-def own_columns(defined: Iterable[Any]) -> tuple[Column, ...]:
+def build_printer_columns(definitions: Iterable[Any]) -> tuple[Column, ...]:
     """Return the additional columns of a CustomResourceDefinition."""
 
     def build_column(definition: Any) -> Column:
@@ -122,10 +124,10 @@ def own_columns(defined: Iterable[Any]) -> tuple[Column, ...]:
                 return age(now_ms - to_ms(value))
             if value is None:
                 return ""
-            return value if isinstance(value, int) else shown(value)
+            return value if isinstance(value, int) else format_result(value)
 
         return Column(definition["name"].upper(), cell, is_wide=bool(definition.get("priority")))
 
-    columns = [build_column(definition) for definition in defined]
+    columns = [build_column(definition) for definition in definitions]
     # The server adds the column AGE only if the definition has no columns of its own.
     return (NAME, *columns) if columns else ()

@@ -347,7 +347,7 @@ def _reserve_health_check_port(allocation: _Allocation, port: int) -> None:
         ) from None
 
 
-def kept(new: Service, old: Service) -> Service:
+def preserve_allocations(new: Service, old: Service) -> Service:
     """Return a changed Service with the allocated values that `keep` preserves."""
     document = new.document()
     keep(document["spec"], old.document()["spec"])

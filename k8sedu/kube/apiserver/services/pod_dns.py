@@ -103,12 +103,12 @@ def _merge_unique(defaults: Iterable[str], additions: Iterable[str]) -> tuple[st
     return tuple(dict.fromkeys((*defaults, *additions)))
 
 
-def in_hosts_file(pod: Pod, name: str) -> str:
+def look_up_in_hosts_file(pod: Pod, name: str) -> str:
     """Return the address that a Pod's `/etc/hosts` has for a name, or an empty string. Programs
     look there before they ask DNS.
 
     >>> aliases = [{"ip": "10.0.0.7", "hostnames": ["db.local"]}]
-    >>> in_hosts_file(Pod.of({"spec": {"hostAliases": aliases}}), "db.local")
+    >>> look_up_in_hosts_file(Pod.of({"spec": {"hostAliases": aliases}}), "db.local")
     '10.0.0.7'
     """
     if name == (pod.spec.hostname or pod.name) and not pod.spec.host_network:

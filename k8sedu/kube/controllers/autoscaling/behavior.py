@@ -44,7 +44,7 @@ MESSAGES = {
 """Reason → message of the conditions `AbleToScale` and `ScalingLimited`."""
 
 
-class Past(NamedTuple):
+class ReplicaRecord(NamedTuple):
     """A recommendation or a change of the replica count, with its time."""
 
     at_ms: int
@@ -56,9 +56,9 @@ class Memory(NamedTuple):
     controller manager loses it.
     """
 
-    recommended: tuple[Past, ...] = ()
-    added: tuple[Past, ...] = ()
-    removed: tuple[Past, ...] = ()
+    recommended: tuple[ReplicaRecord, ...] = ()
+    added: tuple[ReplicaRecord, ...] = ()
+    removed: tuple[ReplicaRecord, ...] = ()
 
 
 class DesiredReplicas(NamedTuple):
@@ -87,7 +87,7 @@ class Allowed(NamedTuple):
     is_limited: bool
 
 
-def allowed(
+def apply_scaling_behavior(
     desired_replicas: DesiredReplicas,
     behavior: ScalingBehavior | None,
     memory: Memory,
@@ -96,12 +96,12 @@ def allowed(
 ) -> tuple[Allowed, Memory]:
     """Return the number of replicas that the behavior currently allows, and the new memory.
 
-    >>> memory = Memory(recommended=(Past(0, 8),))
+    >>> memory = Memory(recommended=(ReplicaRecord(0, 8),))
     >>> desired = DesiredReplicas(now=8, wanted=3, least=1, most=10)
-    >>> allowed(desired, None, memory, now_ms=60_000)[0]
+    >>> apply_scaling_behavior(desired, None, memory, now_ms=60_000)[0]
     Allowed(replicas=8, stabilized='ScaleDownStabilized', limited='DesiredWithinRange',
     is_limited=False)
-    >>> allowed(desired, None, memory, now_ms=301_000)[0].replicas
+    >>> apply_scaling_behavior(desired, None, memory, now_ms=301_000)[0].replicas
     3
     """
     if behavior is None:
@@ -136,7 +136,9 @@ def _stabilize_by_default(recommended: int, memory: Memory, now_ms: int) -> tupl
         ]
     )
     records = _add_record(
-        memory.recommended, Past(now_ms, recommended), lambda record: record.at_ms < since_ms
+        memory.recommended,
+        ReplicaRecord(now_ms, recommended),
+        lambda record: record.at_ms < since_ms,
     )
     return highest, memory._replace(recommended=records)
 
@@ -161,15 +163,17 @@ def _stabilize_by_behavior(
     oldest_ms = min(up_cutoff_ms, down_cutoff_ms)
     records = _add_record(
         memory.recommended,
-        Past(now_ms, desired_replicas.wanted),
+        ReplicaRecord(now_ms, desired_replicas.wanted),
         lambda record: record.at_ms < oldest_ms,
     )
     return min(max(desired_replicas.now, lowest), highest), memory._replace(recommended=records)
 
 
 def _add_record(
-    records: tuple[Past, ...], new: Past, is_expired: Callable[[Past], bool]
-) -> tuple[Past, ...]:
+    records: tuple[ReplicaRecord, ...],
+    new: ReplicaRecord,
+    is_expired: Callable[[ReplicaRecord], bool],
+) -> tuple[ReplicaRecord, ...]:
     """Return the records with a new one added. It replaces an expired record, so that the list
     stays short.
     """
@@ -218,7 +222,7 @@ def _apply_policies(
     if stabilized > desired_replicas.now and behavior.scale_up is not None:
         rate_limit = max(
             desired_replicas.now,
-            most_allowed(desired_replicas.now, behavior.scale_up, memory, now_ms=now_ms),
+            compute_scale_up_limit(desired_replicas.now, behavior.scale_up, memory, now_ms=now_ms),
         )
         highest, reason = _upper_limit(rate_limit, desired_replicas.most)
         if stabilized > highest:
@@ -226,7 +230,9 @@ def _apply_policies(
     elif stabilized < desired_replicas.now and behavior.scale_down is not None:
         rate_limit = min(
             desired_replicas.now,
-            least_allowed(desired_replicas.now, behavior.scale_down, memory, now_ms=now_ms),
+            compute_scale_down_limit(
+                desired_replicas.now, behavior.scale_down, memory, now_ms=now_ms
+            ),
         )
         lowest, reason = _lower_limit(rate_limit, desired_replicas.least)
         if stabilized < lowest:
@@ -234,21 +240,23 @@ def _apply_policies(
     return stabilized, "DesiredWithinRange"
 
 
-def most_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) -> int:
+def compute_scale_up_limit(
+    replicas: int, rules: ScalingRules, memory: Memory, *, now_ms: int
+) -> int:
     """Return the highest count that the scale-up policies allow. If there are several,
     `selectPolicy` chooses one; by default, the one that allows the highest count.
 
     >>> rules = ScalingRules.of(
     ...     {"policies": [{"type": "Pods", "value": 150, "periodSeconds": 120}]}
     ... )
-    >>> most_allowed(100, rules, Memory(added=(Past(0, 15),)), now_ms=60_000)
+    >>> compute_scale_up_limit(100, rules, Memory(added=(ReplicaRecord(0, 15),)), now_ms=60_000)
     235
     """
     if rules.select_policy == "Disabled" or not rules.policies:
-        return now
+        return replicas
     limits = []
     for policy in rules.policies:
-        start = _replicas_at_period_start(now, policy.period_seconds, memory, now_ms)
+        start = _replicas_at_period_start(replicas, policy.period_seconds, memory, now_ms)
         limits.append(
             start + policy.value
             if policy.type == "Pods"
@@ -257,20 +265,22 @@ def most_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) 
     return min(limits) if rules.select_policy == "Min" else max(limits)
 
 
-def least_allowed(now: int, rules: ScalingRules, memory: Memory, *, now_ms: int) -> int:
+def compute_scale_down_limit(
+    replicas: int, rules: ScalingRules, memory: Memory, *, now_ms: int
+) -> int:
     """Return the lowest count that the scale-down policies allow.
 
     >>> rules = ScalingRules.of(
     ...     {"policies": [{"type": "Percent", "value": 50, "periodSeconds": 120}]}
     ... )
-    >>> least_allowed(100, rules, Memory(removed=(Past(0, 12),)), now_ms=60_000)
+    >>> compute_scale_down_limit(100, rules, Memory(removed=(ReplicaRecord(0, 12),)), now_ms=60_000)
     56
     """
     if rules.select_policy == "Disabled" or not rules.policies:
-        return now
+        return replicas
     limits = []
     for policy in rules.policies:
-        start = _replicas_at_period_start(now, policy.period_seconds, memory, now_ms)
+        start = _replicas_at_period_start(replicas, policy.period_seconds, memory, now_ms)
         limits.append(
             start - policy.value if policy.type == "Pods" else int(start * (1 - policy.value / 100))
         )
@@ -285,11 +295,11 @@ def _replicas_at_period_start(replicas: int, period_s: int, memory: Memory, now_
     return replicas - _sum_changes(memory.added, since_ms) + _sum_changes(memory.removed, since_ms)
 
 
-def _sum_changes(records: Sequence[Past], since_ms: int) -> int:
+def _sum_changes(records: Sequence[ReplicaRecord], since_ms: int) -> int:
     return sum(record.replicas for record in records if record.at_ms > since_ms)
 
 
-def rescaled(
+def record_scale_event(
     memory: Memory, behavior: ScalingBehavior | None, *, before: int, after: int, now_ms: int
 ) -> Memory:
     """Return the memory after a change of the count. The change is recorded only if there are
@@ -303,7 +313,7 @@ def rescaled(
     cutoff_ms = now_ms - 1_000 * max(
         (policy.period_seconds for policy in rules.policies), default=0
     )
-    new = Past(now_ms, abs(after - before))
+    new = ReplicaRecord(now_ms, abs(after - before))
     if after > before:
         return memory._replace(
             added=_add_record(memory.added, new, lambda record: record.at_ms < cutoff_ms)

@@ -16,14 +16,20 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import ApiError, NotFoundError
 from k8sedu.kube.api.fields import plain
-from k8sedu.kube.api.kinds import SCALABLE, SPOKEN, group
+from k8sedu.kube.api.kinds import KINDS_BY_ALIAS, SCALABLE, group
 from k8sedu.kube.api.objects import HorizontalPodAutoscaler, LabelSelector, Pod
 from k8sedu.kube.api.objects.autoscaling import HorizontalPodAutoscalerStatus, ScaleTarget
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.autoscaling.behavior import Memory, rescaled
-from k8sedu.kube.controllers.autoscaling.decision import ABLE, Decision, decide, said, tolerance_of
+from k8sedu.kube.controllers.autoscaling.behavior import Memory, record_scale_event
+from k8sedu.kube.controllers.autoscaling.decision import (
+    ABLE,
+    Decision,
+    decide_replicas,
+    tolerance_of,
+    with_autoscaler_condition,
+)
 from k8sedu.kube.controllers.autoscaling.metrics import (
     MetricsQuery,
     MetricsRecommendation,
@@ -34,7 +40,7 @@ from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.metrics import MetricsClient
-from k8sedu.kube.controllers.services.selected_pods import by_namespace
+from k8sedu.kube.controllers.services.selected_pods import namespace_index
 
 REPLICAS = "f:replicas"
 """The name of the field `replicas` in the list of fields that a client manages."""
@@ -83,9 +89,9 @@ class HorizontalPodAutoscalerController:
         self.events = events
         self.options = options or Options()
         self.autoscalers = Informer(
-            server, HorizontalPodAutoscaler, indexes={"namespace": by_namespace}
+            server, HorizontalPodAutoscaler, indexes={"namespace": namespace_index}
         )
-        self.pods = Informer(server, Pod, indexes={"namespace": by_namespace})
+        self.pods = Informer(server, Pod, indexes={"namespace": namespace_index})
         self.loop = Loop(self.sync, self.autoscalers, self.pods)
         self.autoscalers.handlers.append(self._on_change)
         self.memories: dict[str, Memory] = {}
@@ -120,7 +126,7 @@ class HorizontalPodAutoscalerController:
         except ApiError as error:
             self._record_event(autoscaler, "FailedGetScale", str(error), now_ms)
             message = f"the HPA controller was unable to get the target's current scale: {error}"
-            conditions = said(
+            conditions = with_autoscaler_condition(
                 autoscaler.status.conditions,
                 ABLE,
                 "FailedGetScale",
@@ -130,7 +136,7 @@ class HorizontalPodAutoscalerController:
             )
             self._write_status(autoscaler, autoscaler.status.evolve(conditions=conditions), now_ms)
             return
-        decision = decide(
+        decision = decide_replicas(
             autoscaler,
             scale.replicas,
             lambda: self._recommend_replicas(autoscaler, scale, now_ms),
@@ -149,7 +155,7 @@ class HorizontalPodAutoscalerController:
             ApiError: the target does not exist, or its kind has no scale subresource.
         """
         target = autoscaler.spec.scale_target_ref
-        cls = SPOKEN.get(target.kind.lower())
+        cls = KINDS_BY_ALIAS.get(target.kind.lower())
         if (
             cls is None
             or target.kind not in {cls.KIND, cls.KIND.lower()}
@@ -257,13 +263,13 @@ class HorizontalPodAutoscalerController:
                     now_ms,
                 )
                 message = f"the HPA controller was unable to update the target scale: {error}"
-                conditions = said(
+                conditions = with_autoscaler_condition(
                     conditions, ABLE, "FailedUpdateScale", message, now_ms=now_ms, status="False"
                 )
                 desired = autoscaler.status.desired_replicas
             else:
                 yield f"scale {scale.found.name} {before} {after}"
-                self.memories[autoscaler.key] = rescaled(
+                self.memories[autoscaler.key] = record_scale_event(
                     decision.memory,
                     autoscaler.spec.behavior,
                     before=before,
@@ -277,7 +283,9 @@ class HorizontalPodAutoscalerController:
                     now_ms,
                 )
                 message = f"the HPA controller was able to update the target scale to {after}"
-                conditions = said(conditions, ABLE, "SucceededRescale", message, now_ms=now_ms)
+                conditions = with_autoscaler_condition(
+                    conditions, ABLE, "SucceededRescale", message, now_ms=now_ms
+                )
                 scaled_at = to_text(now_ms)
         status = HorizontalPodAutoscalerStatus(
             current_replicas=before,

@@ -22,8 +22,8 @@ from k8sedu.kube.controllers.autoscaling.behavior import (
     MESSAGES,
     DesiredReplicas,
     Memory,
-    Past,
-    allowed,
+    ReplicaRecord,
+    apply_scaling_behavior,
 )
 from k8sedu.kube.controllers.autoscaling.metrics import MetricsRecommendation
 from k8sedu.kube.controllers.autoscaling.replicas import Tolerance
@@ -47,8 +47,8 @@ class Decision(NamedTuple):
     recommendation: MetricsRecommendation = NOTHING
 
 
-def decide(
-    found: HorizontalPodAutoscaler,
+def decide_replicas(
+    autoscaler: HorizontalPodAutoscaler,
     replicas: int,
     recommend: Callable[[], MetricsRecommendation],
     memory: Memory,
@@ -58,26 +58,28 @@ def decide(
     """Return the desired number of Pods, with the conditions and events that explain it.
 
     Args:
-        found: the autoscaler.
+        autoscaler: the autoscaler.
         replicas: the currently desired number of Pods.
         recommend: the function that evaluates the metrics. It is not called if the current count
             alone determines the result.
         memory: the recommendations and changes of earlier syncs.
         now_ms: the time.
     """
-    spec = found.spec
+    spec = autoscaler.spec
     min_replicas = spec.min_replicas
     scale_message = "the HPA controller was able to get the target's current scale"
-    conditions = said(
-        found.status.conditions, ABLE, "SucceededGetScale", scale_message, now_ms=now_ms
+    conditions = with_autoscaler_condition(
+        autoscaler.status.conditions, ABLE, "SucceededGetScale", scale_message, now_ms=now_ms
     )
     if not memory.recommended:
-        memory = memory._replace(recommended=(Past(now_ms, replicas),))
+        memory = memory._replace(recommended=(ReplicaRecord(now_ms, replicas),))
     if not replicas and min_replicas:
         message = "scaling is disabled since the replica count of the target is zero"
         return Decision(
             0,
-            said(conditions, ACTIVE, "ScalingDisabled", message, now_ms=now_ms, status="False"),
+            with_autoscaler_condition(
+                conditions, ACTIVE, "ScalingDisabled", message, now_ms=now_ms, status="False"
+            ),
             memory,
         )
     if replicas > spec.max_replicas:
@@ -95,22 +97,26 @@ def decide(
     if recommendation.replicas is None:
         return Decision(
             None,
-            said(conditions, ACTIVE, *recommendation.active, now_ms=now_ms, status="False"),
+            with_autoscaler_condition(
+                conditions, ACTIVE, *recommendation.active, now_ms=now_ms, status="False"
+            ),
             memory,
             recommendation=recommendation,
         )
-    conditions = said(conditions, ACTIVE, *recommendation.active, now_ms=now_ms)
-    limits, memory = allowed(
+    conditions = with_autoscaler_condition(
+        conditions, ACTIVE, *recommendation.active, now_ms=now_ms
+    )
+    limits, memory = apply_scaling_behavior(
         DesiredReplicas(replicas, recommendation.replicas, min_replicas, spec.max_replicas),
         spec.behavior,
         memory,
         now_ms=now_ms,
     )
-    conditions = said(
+    conditions = with_autoscaler_condition(
         conditions, ABLE, limits.stabilized, MESSAGES[limits.stabilized], now_ms=now_ms
     )
     is_limited: Literal["True", "False"] = "True" if limits.is_limited else "False"
-    conditions = said(
+    conditions = with_autoscaler_condition(
         conditions,
         LIMITED,
         limits.limited,
@@ -130,7 +136,7 @@ def _explain_rescale(metric_name: str, current: int, recommended: int) -> str:
     return ""
 
 
-def said(
+def with_autoscaler_condition(
     conditions: Conditions,
     kind: str,
     reason: str,

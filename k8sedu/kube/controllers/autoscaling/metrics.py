@@ -19,10 +19,10 @@ from k8sedu.kube.api.quantity import NANO, Quantity
 from k8sedu.kube.controllers.autoscaling.replicas import (
     Proposal,
     Workload,
-    by_average,
-    by_part,
-    by_total,
-    by_utilization,
+    propose_by_average,
+    propose_by_share_per_pod,
+    propose_by_total,
+    propose_by_utilization,
 )
 from k8sedu.kube.controllers.runtime.metrics import MetricsClient, MetricsError, Sample
 
@@ -67,7 +67,7 @@ class MetricsRecommendation(NamedTuple):
 
 def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> MetricsRecommendation:
     """Evaluate every metric; the highest count wins."""
-    measurements = [measured(metric, query) for metric in metrics]
+    measurements = [evaluate_metric(metric, query) for metric in metrics]
     valid = [measurement for measurement in measurements if not measurement.error]
     failed = [measurement for measurement in measurements if measurement.error]
     highest = max(valid, key=lambda measurement: measurement.replicas, default=Measured())
@@ -97,7 +97,7 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
     )
 
 
-def measured(metric: Metric, query: MetricsQuery) -> Measured:
+def evaluate_metric(metric: Metric, query: MetricsQuery) -> Measured:
     """Evaluate one metric."""
     source = metric.source
     reader = READERS[metric.type]
@@ -155,11 +155,11 @@ def _read_resource_metric(metric: MetricSource, query: MetricsQuery) -> Proposal
     target = metric.target
     samples = _fetch_samples(metric, query)
     if target.average_value is not None:
-        return by_average(
+        return propose_by_average(
             query.workload, samples, target.average_value.milli_value, resource=metric.name
         )
     percent = target.average_utilization or 0
-    return by_utilization(
+    return propose_by_utilization(
         query.workload, samples, percent, resource=metric.name, container=metric.container
     )
 
@@ -172,7 +172,7 @@ def _read_pods_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
         samples = client.pods(name, namespace=namespace, selector=selector, now_ms=workload.now_ms)
     except MetricsError as error:
         raise MetricsError(f"unable to get metric {name}: {error}") from None
-    return by_average(workload, samples, target.milli_value)
+    return propose_by_average(workload, samples, target.milli_value)
 
 
 def _read_object_metric(metric: MetricSource, query: MetricsQuery) -> Proposal:
@@ -211,8 +211,8 @@ def _propose_for_shared_value(metric: MetricSource, workload: Workload, value: i
     """
     target = metric.target
     if target.average_value is not None:
-        return by_part(workload, value, target.average_value.milli_value)
-    return by_total(workload, value, (target.value or Quantity(0)).milli_value)
+        return propose_by_share_per_pod(workload, value, target.average_value.milli_value)
+    return propose_by_total(workload, value, (target.value or Quantity(0)).milli_value)
 
 
 def _resource_name(metric: MetricSource) -> str:

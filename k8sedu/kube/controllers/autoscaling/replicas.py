@@ -23,7 +23,7 @@ from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.controllers.runtime.metrics import MetricsError, Sample
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 
-MOST = 2**31 - 1
+MAX_REPLICA_COUNT = 2**31 - 1
 LONG_AGO = "0001-01-01T00:00:00Z"
 """Go's zero time, used where a time is missing."""
 
@@ -96,7 +96,7 @@ class ReplicaCalculator(Protocol):
         ...
 
 
-class Share(NamedTuple):
+class UtilizationTarget(NamedTuple):
     """A target that is a percentage of the Pods' requests."""
 
     requests: Mapping[str, int]
@@ -134,7 +134,7 @@ class Average(NamedTuple):
         return self.target
 
 
-def by_utilization(
+def propose_by_utilization(
     workload: Workload,
     samples: Mapping[str, Sample],
     target: int,
@@ -150,10 +150,10 @@ def by_utilization(
     """
     groups, usage = _select_usable_samples(workload, samples, resource)
     requests = {pod.name: request_of(pod, resource, container) for pod in workload.pods}
-    return _propose_replicas(workload, groups, usage, Share(requests, target))
+    return _propose_replicas(workload, groups, usage, UtilizationTarget(requests, target))
 
 
-def by_average(
+def propose_by_average(
     workload: Workload, samples: Mapping[str, Sample], target: int, *, resource: str = ""
 ) -> Proposal:
     """Return how many Pods are needed so that their average usage is the target value, in
@@ -167,7 +167,7 @@ def by_average(
     ...     "b": Sample(10_000, 0, 0),
     ...     "c": Sample(30_000, 0, 0),
     ... }
-    >>> by_average(Workload(pods, replicas=3, counted=3, now_ms=0), requests_per_s, 15_000)
+    >>> propose_by_average(Workload(pods, replicas=3, counted=3, now_ms=0), requests_per_s, 15_000)
     Proposal(replicas=4, value=20000, utilization=None)
 
     Raises:
@@ -178,13 +178,13 @@ def by_average(
     )
 
 
-def by_total(workload: Workload, value: int, target: int) -> Proposal:
+def propose_by_total(workload: Workload, value: int, target: int) -> Proposal:
     """Return how many Pods are needed to bring a shared value, such as the length of a queue, to
     its target.
     """
     ratio = value / target
     if not workload.replicas:
-        return Proposal(min(MOST, ceil(ratio)), value)
+        return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio)), value)
     if workload.tolerance.covers(ratio):
         return Proposal(workload.replicas, value)
     if not workload.pods:
@@ -193,16 +193,20 @@ def by_total(workload: Workload, value: int, target: int) -> Proposal:
             " count"
         )
     ready = sum(pod.status.phase == "Running" and is_ready(pod) for pod in workload.pods)
-    return Proposal(min(MOST, ceil(ratio * ready)), value)
+    return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio * ready)), value)
 
 
-def by_part(workload: Workload, value: int, target: int) -> Proposal:
+def propose_by_share_per_pod(workload: Workload, value: int, target: int) -> Proposal:
     """Return how many Pods are needed so that each Pod's share of the value is the target
     average.
     """
     pod_count = workload.counted
     ratio = value / (target * pod_count) if pod_count else inf
-    replicas = pod_count if workload.tolerance.covers(ratio) else min(MOST, ceil(value / target))
+    replicas = (
+        pod_count
+        if workload.tolerance.covers(ratio)
+        else min(MAX_REPLICA_COUNT, ceil(value / target))
+    )
     average = -(-value // pod_count) if pod_count else 0  # integer division, rounded up
     return Proposal(replicas, average)
 
@@ -216,7 +220,7 @@ def _select_usable_samples(
     """Return the groups of Pods, and the samples that count."""
     if not workload.pods:
         raise MetricsError("no pods returned by selector while calculating replica count")
-    groups = grouped(workload, samples, resource)
+    groups = group_pods_by_sample(workload, samples, resource)
     excluded = {*groups.ignored, *groups.unready}
     usage = {pod: sample.value for pod, sample in samples.items() if pod not in excluded}
     if not usage:
@@ -224,7 +228,9 @@ def _select_usable_samples(
     return groups, usage
 
 
-def grouped(workload: Workload, samples: Mapping[str, Sample], resource: str) -> Groups:
+def group_pods_by_sample(
+    workload: Workload, samples: Mapping[str, Sample], resource: str
+) -> Groups:
     """Group the Pods by whether their samples count, and if not, why."""
     ready = 0
     unready: list[str] = []
@@ -281,14 +287,16 @@ def _propose_replicas(
     if not counts_unready and not groups.missing:
         is_within_tolerance = workload.tolerance.covers(ratio)
         return proposal._replace(
-            replicas=current if is_within_tolerance else min(MOST, ceil(ratio * groups.ready))
+            replicas=current
+            if is_within_tolerance
+            else min(MAX_REPLICA_COUNT, ceil(ratio * groups.ready))
         )
     if ratio != 1.0:
         usage = usage | {pod: calculator.busy(pod) if ratio < 1.0 else 0 for pod in groups.missing}
     if counts_unready:
         usage = usage | dict.fromkeys(groups.unready, 0)
     adjusted_ratio, _ = calculator.read(usage)
-    count = min(MOST, ceil(adjusted_ratio * len(usage)))
+    count = min(MAX_REPLICA_COUNT, ceil(adjusted_ratio * len(usage)))
     is_reversed = ratio < 1.0 < adjusted_ratio or adjusted_ratio < 1.0 < ratio
     contradicts_ratio = (adjusted_ratio < 1.0 and count > current) or (
         adjusted_ratio > 1.0 and count < current

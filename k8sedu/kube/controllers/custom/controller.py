@@ -27,7 +27,7 @@ from typing import Any
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_text
 from k8sedu.kube.api import manifest
-from k8sedu.kube.controllers.custom.fresh_function import fresh
+from k8sedu.kube.controllers.custom.fresh_function import copy_with_variables
 from k8sedu.kube.validation.custom_resources import DEFINITION
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.text.decoding import TextInputError
@@ -93,7 +93,7 @@ class Controller:
             "name": self.name or f"{kind.lower()}-controller",
         }
         if not self.source:  # the variables may change before the controller starts
-            values["reconcile"] = fresh(self.reconcile)
+            values["reconcile"] = copy_with_variables(self.reconcile)
         for name, value in values.items():
             object.__setattr__(self, name, value)
 
@@ -142,7 +142,7 @@ class Controller:
         reset to their initial values.
         """
         if not self.source:
-            return fresh(self.reconcile)
+            return copy_with_variables(self.reconcile)
         function: Reconcile = _execute_source(self.source, self.file)["reconcile"]
         return function
 

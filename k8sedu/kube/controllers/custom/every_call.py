@@ -25,7 +25,7 @@ from contextlib import redirect_stdout
 from typing import Any, NamedTuple, NoReturn, TypeAlias
 
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError, ConflictError, NotFoundError
-from k8sedu.kube.controllers.custom.fresh_function import fresh
+from k8sedu.kube.controllers.custom.fresh_function import copy_with_variables
 
 Document: TypeAlias = dict[str, Any]
 Ask: TypeAlias = list[Any]
@@ -168,7 +168,7 @@ def _explore_calls(
     for choices, failure in queue:  # breadth-first: the list grows during the loop
         if failure in unhandled:
             continue
-        call = ImaginedApi(document, world, choices)
+        call = RecordingApi(document, world, choices)
         outcome = call.run(reconcile)
         if outcome:
             _insert_call(root, call.asked, outcome)
@@ -201,7 +201,7 @@ def _number_steps(node: Document, steps: dict[str, int]) -> int:
     return steps.setdefault(step, len(steps))
 
 
-class ImaginedApi:
+class RecordingApi:
     """The second argument of the function while its calls are recorded. A list of choices
     determines how it answers.
 
@@ -232,7 +232,10 @@ class ImaginedApi:
         """
         try:
             with redirect_stdout(Silence()):  # the function is called hundreds of times
-                return ["return", fresh(reconcile)(copy.deepcopy(self._reconciled), self)]
+                return [
+                    "return",
+                    copy_with_variables(reconcile)(copy.deepcopy(self._reconciled), self),
+                ]
         except NotImplementedError:
             raise  # the student has not written the function yet
         except EndlessCallError:

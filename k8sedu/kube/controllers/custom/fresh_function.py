@@ -19,14 +19,14 @@ from types import CellType, CodeType, FunctionType
 from typing import Any
 
 
-def fresh(function: Callable[..., Any]) -> Callable[..., Any]:
+def copy_with_variables(function: Callable[..., Any]) -> Callable[..., Any]:
     """Return a copy of a function with its own variables.
 
     >>> visits = []
     >>> def visit():
     ...     visits.append("web")
     ...     return len(visits)
-    >>> first, second = fresh(visit), fresh(visit)
+    >>> first, second = copy_with_variables(visit), copy_with_variables(visit)
     >>> first(), first(), second(), visits
     (1, 2, 1, [])
     """

@@ -17,7 +17,7 @@ from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.controllers.custom.every_call import ASKS_MAX, Document, state_of
 
-AGAIN_S = 1.0
+REQUEUE_AFTER_S = 1.0
 
 
 class KnownCalls:
@@ -66,9 +66,9 @@ class KnownCalls:
                     raise
                 answer = handled[0]
             if answer not in next_steps:
-                return AGAIN_S
+                return REQUEUE_AFTER_S
             step_number = next_steps[answer]
-        return AGAIN_S
+        return REQUEUE_AFTER_S
 
 
 class Call:

@@ -3,7 +3,7 @@
 A DaemonSet has no `replicas` field: the number of its Pods depends on the nodes. A new node gets
 its daemon, a node with changed labels may lose it, and a cordoned node keeps it.
 
-The module `plan` decides and `pods` builds the Pods. This module reads the actual state and carries
+The module `plan_daemons` decides and `pods` builds the Pods. This module reads the actual state and carries
 out the decisions.
 
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.
@@ -21,14 +21,27 @@ from k8sedu.kube.api.objects.meta import ApiObject, LabelSelector
 from k8sedu.kube.api.objects.pod import Pod, PodTemplateSpec
 from k8sedu.kube.api.objects.workloads import ControllerRevision, DaemonSet, DaemonSetStatus
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.daemonsets.plan import Placement, Plan, by_node, counted, plan, update
-from k8sedu.kube.controllers.daemonsets.pods import Fit, fit, new_pod, node_of, pattern_of
+from k8sedu.kube.controllers.daemonsets.plan import (
+    Placement,
+    Plan,
+    compute_daemon_set_status,
+    group_daemons_by_node,
+    plan_daemon_update,
+    plan_daemons,
+)
+from k8sedu.kube.controllers.daemonsets.pods import (
+    Fit,
+    build_unassigned_daemon,
+    fit,
+    new_pod,
+    node_of,
+)
 from k8sedu.kube.controllers.runtime.backoff import Backoff
-from k8sedu.kube.controllers.runtime.claiming import claim, write_claims
+from k8sedu.kube.controllers.runtime.claiming import compute_claims, write_claims
 from k8sedu.kube.controllers.runtime.controller_revisions import (
     POD_REVISION,
-    in_order,
-    surplus,
+    find_surplus_revisions,
+    sort_revisions,
     update_revision,
 )
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -45,7 +58,7 @@ from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
-MOST = 250
+MAX_DAEMONS_PER_SYNC = 250
 """Maximum number of Pods created or deleted in one sync."""
 FIRST_MS = 1_000
 LONGEST_MS = 900_000
@@ -133,7 +146,7 @@ class DaemonSetController:
         if new is None:
             return
         for daemon_set in self.sets.cache:
-            node_fit = fit(pattern_of(daemon_set), new)
+            node_fit = fit(build_unassigned_daemon(daemon_set), new)
             has_daemon = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
             if has_daemon:
                 needs_sync = not node_fit.stays or daemon_set.status.number_misscheduled > 0
@@ -187,7 +200,7 @@ class DaemonSetController:
         owned_revisions = yield from self._claim_objects(
             daemon_set, self.revisions, daemon_set.namespace
         )
-        revisions = in_order(owned_revisions)
+        revisions = sort_revisions(owned_revisions)
         current, collisions = update_revision(self.server, daemon_set, revisions, now_ms=now_ms)
         daemon_set = daemon_set.evolve(
             status=daemon_set.status.evolve(collision_count=collisions or None)
@@ -195,7 +208,7 @@ class DaemonSetController:
         pods = yield from self._claim_objects(
             daemon_set, self.pods, index_key(daemon_set.namespace, daemon_set.spec.selector)
         )
-        pods_by_node = by_node((node, pod) for pod in pods if (node := node_of(pod)))
+        pods_by_node = group_daemons_by_node((node, pod) for pod in pods if (node := node_of(pod)))
         placement = Placement(
             daemon_set,
             revision_hash=current.labels.get(POD_REVISION, ""),
@@ -220,7 +233,7 @@ class DaemonSetController:
         """
         template, fits = self._fits.get(daemon_set.key, (None, {}))
         if template != daemon_set.spec.template:
-            pattern = pattern_of(daemon_set)
+            pattern = build_unassigned_daemon(daemon_set)
             fits = {node.name: fit(pattern, node) for node in self.nodes.cache}
             self._fits[daemon_set.key] = daemon_set.spec.template, fits
         return fits
@@ -233,7 +246,7 @@ class DaemonSetController:
             *informer.cache.by("owner", daemon_set.metadata.uid),
             *informer.cache.by("orphans", orphan_key),
         )
-        claims = claim(daemon_set, selectors.of(daemon_set.spec.selector), candidates)
+        claims = compute_claims(daemon_set, selectors.of(daemon_set.spec.selector), candidates)
         yield from write_claims(self.server, daemon_set, claims)
         return (*claims.kept, *claims.adopted)
 
@@ -246,7 +259,7 @@ class DaemonSetController:
         try:
             yield from self._apply_plan(placement, self._plan_with_backoff(placement))
             if self.control.expectations.are_met(daemon_set.key, now_ms=placement.now_ms):
-                yield from self._apply_plan(placement, update(placement))
+                yield from self._apply_plan(placement, plan_daemon_update(placement))
         except ApiError as error:
             refusal = error
         self._update_status(placement, daemon_set.metadata.generation)
@@ -263,7 +276,9 @@ class DaemonSetController:
         live = {
             revision.name for revision in old if revision.labels.get(POD_REVISION) in used_hashes
         }
-        for revision in surplus(old, live, None if limit is None else limit - len(live)):
+        for revision in find_surplus_revisions(
+            old, live, None if limit is None else limit - len(live)
+        ):
             self.server.delete(
                 ControllerRevision, revision.name, namespace=revision.namespace, now_ms=now_ms
             )
@@ -283,7 +298,7 @@ class DaemonSetController:
             for node, pods in failed.items()
             if pods and self._backoff.is_waiting(f"{backoff_prefix}/{node}", now_ms=now_ms)
         ]
-        changes = plan(placement, held=backing_off)
+        changes = plan_daemons(placement, held=backing_off)
         for pod in changes.delete:
             node = node_of(pod)
             if pod.status.phase in FINISHED and placement.fits[node].stays:
@@ -311,8 +326,8 @@ class DaemonSetController:
         """
         daemon_set = placement.daemon_set
         now_ms = placement.now_ms
-        create = changes.create[:MOST]
-        delete = changes.delete[:MOST]
+        create = changes.create[:MAX_DAEMONS_PER_SYNC]
+        delete = changes.delete[:MAX_DAEMONS_PER_SYNC]
         self.control.expectations.expect(
             daemon_set.key,
             creations=len(create),
@@ -331,7 +346,9 @@ class DaemonSetController:
         available.
         """
         daemon_set = placement.daemon_set
-        status = counted(placement).evolve(observed_generation=observed_generation)
+        status = compute_daemon_set_status(placement).evolve(
+            observed_generation=observed_generation
+        )
         stored = self.sets.cache.get(daemon_set.key)
         if stored is not None and status != stored.status:
             self._write_status(stored, status)

@@ -1,7 +1,7 @@
 """The changes that a DaemonSet makes on each node: it creates a Pod, deletes one, or replaces an
 old one.
 
-`plan` keeps one daemon on every matching node. `update` replaces old daemons in one of two ways.
+`plan_daemons` keeps one daemon on every matching node. `plan_daemon_update` replaces old daemons in one of two ways.
 Without a surge, the old Pod is deleted first, and the node has no daemon until the new one runs;
 `maxUnavailable` limits how many nodes are in this state at once. With `maxSurge`, the new Pod is
 created first, and the node has two daemons for a while.
@@ -73,7 +73,7 @@ class Placement(NamedTuple):
         return available_in_ms(pod, self.daemon_set.spec.min_ready_seconds, self.now_ms) == 0
 
 
-def by_node(pods: Iterable[tuple[str, Pod]]) -> dict[str, list[Pod]]:
+def group_daemons_by_node(pods: Iterable[tuple[str, Pod]]) -> dict[str, list[Pod]]:
     """Group Pods by node. On each node, scheduled Pods come first, then the oldest."""
     pods_by_node: dict[str, list[Pod]] = {}
     for node, pod in pods:
@@ -119,24 +119,24 @@ def bounds_for(daemon_set: DaemonSet, nodes: int) -> Bounds:
 # -- one daemon for each node ----------------------------------------------------------------------
 
 
-def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
+def plan_daemons(placement: Placement, *, held: Iterable[str] = ()) -> Plan:
     """Decide on which nodes to create a daemon, and which daemons to delete.
 
     >>> fits = {"n1": Fit(runs=True, stays=True), "n2": NOWHERE}
-    >>> changes = plan(Placement(DaemonSet(), "a", fits, {"n2": [Pod()]}))
+    >>> changes = plan_daemons(Placement(DaemonSet(), "a", fits, {"n2": [Pod()]}))
     >>> changes.create, len(changes.delete)
     (('n1',), 1)
 
     Args:
-        found: the DaemonSet's Pods and nodes.
+        placement: the DaemonSet's Pods and nodes.
         held: nodes on which a daemon failed too recently to be replaced now.
     """
     create = []
-    delete = list(_find_pods_of_deleted_nodes(found))
+    delete = list(_find_pods_of_deleted_nodes(placement))
     backing_off = set(held)
-    may_have_two = bounds_for(found.daemon_set, 1).surge > 0
-    for node, fit in found.fits.items():
-        pods = found.pods.get(node, ())
+    may_have_two = bounds_for(placement.daemon_set, 1).surge > 0
+    for node, fit in placement.fits.items():
+        pods = placement.pods.get(node, ())
         alive = [pod for pod in pods if not pod.metadata.deletion_timestamp]
         running = [pod for pod in alive if pod.status.phase not in FINISHED]
         if not fit.stays:
@@ -146,7 +146,7 @@ def plan(found: Placement, *, held: Iterable[str] = ()) -> Plan:
         if failed and node not in backing_off:
             delete.append(failed[0])
         delete += [pod for pod in alive if pod.status.phase == "Succeeded"]
-        delete += _find_surplus_daemons(found, running) if may_have_two else running[1:]
+        delete += _find_surplus_daemons(placement, running) if may_have_two else running[1:]
         # With a surge, a replacement need not wait until the previous Pod is gone.
         blocking = running if may_have_two else pods
         if fit.runs and not blocking:
@@ -192,24 +192,26 @@ class Pair(NamedTuple):
     old: Pod | None
 
 
-def update(found: Placement) -> Plan:
-    """Return the next step of a rolling update. After old Pods are deleted, `plan` creates the new
+def plan_daemon_update(placement: Placement) -> Plan:
+    """Return the next step of a rolling update. After old Pods are deleted, `plan_daemons` creates the new
     ones.
 
     Raises:
         NotFoundError: with a surge, an old Pod is on a deleted node; the update waits until the Pod
             is deleted.
     """
-    is_done = all(found.is_new(pod) for pods in found.pods.values() for pod in pods)
-    if is_done or found.daemon_set.spec.update_strategy.type != "RollingUpdate":
+    is_done = all(placement.is_new(pod) for pods in placement.pods.values() for pod in pods)
+    if is_done or placement.daemon_set.spec.update_strategy.type != "RollingUpdate":
         return Plan()
-    surge, unavailable = bounds_for(found.daemon_set, found.wanted)
-    return _plan_with_surge(found, surge) if surge else _plan_without_surge(found, unavailable)
+    surge, unavailable = bounds_for(placement.daemon_set, placement.wanted)
+    return (
+        _plan_with_surge(placement, surge) if surge else _plan_without_surge(placement, unavailable)
+    )
 
 
 def _pair_daemons(placement: Placement) -> Iterator[tuple[str, Pair | None]]:
     """Yield each node with its new and its old daemon, or with None if the node has several new or
-    several old daemons. In that case `plan` must delete the surplus first.
+    several old daemons. In that case `plan_daemons` must delete the surplus first.
     """
     nodes = (
         *placement.pods,
@@ -293,7 +295,7 @@ def _look_up_fit(placement: Placement, node: str) -> Fit:
 # -- the status ------------------------------------------------------------------------------------
 
 
-def counted(placement: Placement) -> DaemonSetStatus:
+def compute_daemon_set_status(placement: Placement) -> DaemonSetStatus:
     """Return the status of a DaemonSet with its Pod counts. If a node has two daemons, the older
     one counts.
     """

@@ -31,7 +31,7 @@ NEEDS_NO_NETWORK = Toleration(
 )
 """Daemons in the host network also tolerate this taint: one of them may set up the network.
 """
-ADDED = (
+DAEMON_TOLERATIONS = (
     *(
         Toleration(key=f"node.kubernetes.io/{name}", operator="Exists", effect="NoExecute")
         for name in ("not-ready", "unreachable")
@@ -61,7 +61,7 @@ def tolerations_of(spec: PodSpec) -> tuple[Toleration, ...]:
     >>> len(tolerations_of(PodSpec())), len(tolerations_of(PodSpec(host_network=True)))
     (6, 7)
     """
-    added = (*ADDED, NEEDS_NO_NETWORK) if spec.host_network else ADDED
+    added = (*DAEMON_TOLERATIONS, NEEDS_NO_NETWORK) if spec.host_network else DAEMON_TOLERATIONS
     replaced = {
         (toleration.key, toleration.operator, toleration.effect, toleration.value)
         for toleration in added
@@ -75,7 +75,7 @@ def tolerations_of(spec: PodSpec) -> tuple[Toleration, ...]:
     return (*from_template, *added)
 
 
-def pattern_of(daemon_set: DaemonSet) -> Pod:
+def build_unassigned_daemon(daemon_set: DaemonSet) -> Pod:
     """Return a daemon that is not assigned to a node. It is built once and checked against all
     nodes.
     """
@@ -128,7 +128,7 @@ def node_of(pod: Pod) -> str:
 
 def new_pod(daemon_set: DaemonSet, revision_hash: str, node: str) -> dict[str, Any]:
     """Return a new Pod for one node; the API server completes its name."""
-    daemon = pattern_of(daemon_set)
+    daemon = build_unassigned_daemon(daemon_set)
     labels = {**daemon.labels, POD_REVISION: revision_hash}
     if TEMPLATE_GENERATION in daemon_set.metadata.annotations:
         labels[GENERATION] = daemon_set.metadata.annotations[TEMPLATE_GENERATION]
@@ -143,11 +143,11 @@ def new_pod(daemon_set: DaemonSet, revision_hash: str, node: str) -> dict[str, A
         "apiVersion": Pod.API_VERSION,
         "kind": Pod.KIND,
         "metadata": metadata,
-        "spec": pinned(daemon.spec, node).document(),
+        "spec": pin_spec_to_node(daemon.spec, node).document(),
     }
 
 
-def pinned(spec: PodSpec, node: str) -> PodSpec:
+def pin_spec_to_node(spec: PodSpec, node: str) -> PodSpec:
     """Return the spec with a node affinity that only this node matches. It replaces all other node
     affinity rules.
     """

@@ -29,17 +29,17 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.deployments.deployment_status import (
     CREATED,
     PROGRESSING,
-    counted,
+    compute_deployment_status,
     has_deadline,
     is_complete,
-    next_look_ms,
+    next_deadline_check_ms,
     rollout_status,
-    with_condition,
-    with_pause,
+    set_deployment_condition,
+    update_paused_condition,
 )
 from k8sedu.kube.controllers.deployments.revisions import (
-    DESIRED,
-    MOST,
+    DESIRED_REPLICAS_ANNOTATION,
+    MAX_REPLICAS_ANNOTATION,
     ReplicaSetHistory,
     new_annotations,
     replica_set_history,
@@ -49,13 +49,17 @@ from k8sedu.kube.controllers.deployments.revisions import (
 from k8sedu.kube.controllers.deployments.rolling import (
     Resize,
     bounds_for,
-    grown,
+    desired_replicas_of,
     is_scaled,
-    scaled,
-    shrunk,
-    wanted_by,
+    next_size_of_new_set,
+    rescale_replica_sets,
+    scale_down_old_sets,
 )
-from k8sedu.kube.controllers.runtime.claiming import claim, controller_reference, write_claims
+from k8sedu.kube.controllers.runtime.claiming import (
+    compute_claims,
+    controller_reference,
+    write_claims,
+)
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
@@ -99,11 +103,11 @@ def plan(
             return Plan(renew=renewed)
     if deployment.spec.paused:
         return Plan(
-            resize=tuple(scaled(deployment, replica_sets)),
+            resize=tuple(rescale_replica_sets(deployment, replica_sets)),
             delete=obsolete(deployment, replica_sets),
         )
     if is_scaled(deployment, replica_sets):
-        return Plan(resize=tuple(scaled(deployment, replica_sets)))
+        return Plan(resize=tuple(rescale_replica_sets(deployment, replica_sets)))
     if deployment.spec.strategy.type == "Recreate":
         scale_downs = tuple(
             Resize(replica_set, size_of(replica_set), 0)
@@ -120,10 +124,10 @@ def _plan_rollout_step(deployment: Deployment, replica_sets: ReplicaSetHistory) 
     new = replica_sets.new
     if new is None:
         return Plan(create=new_replica_set(deployment, replica_sets))
-    size = grown(deployment, replica_sets)
+    size = next_size_of_new_set(deployment, replica_sets)
     if size != size_of(new):
         return Plan(resize=(Resize(new, size_of(new), size),))
-    resize = shrunk(deployment, replica_sets)
+    resize = scale_down_old_sets(deployment, replica_sets)
     if resize or not is_complete(deployment, deployment.status):
         return Plan(resize=tuple(resize))
     return Plan(delete=obsolete(deployment, replica_sets))
@@ -146,7 +150,7 @@ def new_replica_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> 
         owner_references=(OwnerReference.of(controller_reference(deployment)),),
     )
     replica_set_spec = ReplicaSetSpec(
-        replicas=grown(deployment, replica_sets),
+        replicas=next_size_of_new_set(deployment, replica_sets),
         min_ready_seconds=spec.min_ready_seconds,
         selector=selector.evolve(match_labels={**selector.match_labels, HASH_LABEL: digest}),
         template=template.evolve(metadata=template.metadata.evolve(labels=labels)),
@@ -198,8 +202,11 @@ def _size_annotations(deployment: Deployment) -> dict[str, str]:
     """Return the annotations that record the Deployment's replica count at the time when a
     ReplicaSet was sized. If the Deployment now has a different count, it has been scaled since.
     """
-    desired = wanted_by(deployment)
-    return {DESIRED: str(desired), MOST: str(desired + bounds_for(deployment).surge)}
+    desired = desired_replicas_of(deployment)
+    return {
+        DESIRED_REPLICAS_ANNOTATION: str(desired),
+        MAX_REPLICAS_ANNOTATION: str(desired + bounds_for(deployment).surge),
+    }
 
 
 class DeploymentController:
@@ -302,20 +309,22 @@ class DeploymentController:
             *self.sets.cache.by("owner", stored.metadata.uid),
             *self.sets.cache.by("unmanaged", stored.namespace),
         )
-        claims = claim(stored, selectors.of(stored.spec.selector), candidates)
+        claims = compute_claims(stored, selectors.of(stored.spec.selector), candidates)
         yield from write_claims(self.server, stored, claims)
         if claims.adopted:
             return  # these ReplicaSets arrive again as updates, with the new owner
         replica_sets = replica_set_history(stored, claims.kept)
         if stored.metadata.deletion_timestamp:
-            self._write_status(stored, stored, counted(stored, replica_sets, now_ms=now_ms))
+            self._write_status(
+                stored, stored, compute_deployment_status(stored, replica_sets, now_ms=now_ms)
+            )
             return
         yield from self._advance_rollout(stored, replica_sets, now_ms)
 
     def _advance_rollout(
         self, stored: Deployment, replica_sets: ReplicaSetHistory, now_ms: int
     ) -> Iterator[str]:
-        deployment = with_pause(stored, now_ms=now_ms)
+        deployment = update_paused_condition(stored, now_ms=now_ms)
         is_only_scaling = deployment.spec.paused or is_scaled(deployment, replica_sets)
         step = plan(
             deployment,
@@ -340,13 +349,13 @@ class DeploymentController:
                 now_ms=now_ms,
             )
             yield f"delete {replica_set.name}"
-        compute_status = counted if is_only_scaling else rollout_status
+        compute_status = compute_deployment_status if is_only_scaling else rollout_status
         status = compute_status(deployment, replica_sets, now_ms=now_ms)
         self._write_status(stored, _copy_revision(deployment, replica_sets), status)
         if is_only_scaling or status != stored.status:
             return
         # The rollout has made no progress, so sync again when its deadline expires.
-        wait_ms = next_look_ms(stored, now_ms=now_ms)
+        wait_ms = next_deadline_check_ms(stored, now_ms=now_ms)
         if wait_ms is not None:
             self.loop.queue.add_after(stored.key, wait_ms, now_ms=now_ms)
 
@@ -401,7 +410,7 @@ class DeploymentController:
 
     def _report_create_error(self, deployment: Deployment, message: str, now_ms: int) -> None:
         if has_deadline(deployment):
-            status = with_condition(
+            status = set_deployment_condition(
                 deployment.status,
                 PROGRESSING,
                 "False",
@@ -460,7 +469,7 @@ def _add_created_condition(
         return deployment
     message = f'Created new replica set "{replica_set.name}"'
     return deployment.evolve(
-        status=with_condition(
+        status=set_deployment_condition(
             deployment.status, PROGRESSING, "True", CREATED, message, now_ms=now_ms
         )
     )

@@ -30,7 +30,7 @@ PHASES = {"Pending": 0, "": 1, "Unknown": 1}
 """Phase → its rank; Pods with a lower rank are deleted first. All other phases have rank 2."""
 
 
-def least_needed(
+def sort_for_deletion(
     pods: Sequence[Pod], *, siblings: Iterable[Pod] = (), now_ms: int = 0
 ) -> list[Pod]:
     """Return the Pods in the order in which they are deleted.

@@ -21,7 +21,7 @@ from k8sedu.kube.api.objects.workloads import Deployment, DeploymentStatus
 from k8sedu.kube.api.times import to_ms, to_text
 from k8sedu.kube.controllers.deployments.replica_status import FAILURE
 from k8sedu.kube.controllers.deployments.revisions import ReplicaSetHistory, size_of
-from k8sedu.kube.controllers.deployments.rolling import bounds_for, wanted_by
+from k8sedu.kube.controllers.deployments.rolling import bounds_for, desired_replicas_of
 
 NEVER = 2**31 - 1
 """The value of `progressDeadlineSeconds` that disables the deadline."""
@@ -49,7 +49,7 @@ def condition_of(status: DeploymentStatus, type: str) -> Condition | None:  # no
     return None
 
 
-def with_condition(
+def set_deployment_condition(
     status: DeploymentStatus,
     type: str,  # noqa: A002 (the field's name)
     value: Literal["True", "False", "Unknown"],
@@ -87,14 +87,14 @@ def with_condition(
     return status.evolve(conditions=(*others, new_condition))
 
 
-def without_condition(status: DeploymentStatus, type: str) -> DeploymentStatus:  # noqa: A002 (the field's name)
+def remove_deployment_condition(status: DeploymentStatus, type: str) -> DeploymentStatus:  # noqa: A002 (the field's name)
     """Return the status without the condition of that type."""
     return status.evolve(
         conditions=tuple(condition for condition in status.conditions if condition.type != type)
     )
 
 
-def with_pause(deployment: Deployment, *, now_ms: int) -> Deployment:
+def update_paused_condition(deployment: Deployment, *, now_ms: int) -> Deployment:
     """Return the Deployment with a condition which says that its rollout was paused or resumed. A
     rollout that has timed out keeps its condition.
     """
@@ -112,13 +112,13 @@ def with_pause(deployment: Deployment, *, now_ms: int) -> Deployment:
         else (RESUMED, "Deployment is resumed")
     )
     return deployment.evolve(
-        status=with_condition(
+        status=set_deployment_condition(
             deployment.status, PROGRESSING, "Unknown", *reason_and_message, now_ms=now_ms
         )
     )
 
 
-def counted(
+def compute_deployment_status(
     deployment: Deployment, replica_sets: ReplicaSetHistory, *, now_ms: int
 ) -> DeploymentStatus:
     """Return the status with its Pod counts and the condition `Available`."""
@@ -141,8 +141,8 @@ def counted(
         collision_count=old_status.collision_count,
         conditions=old_status.conditions,
     )
-    if available >= wanted_by(deployment) - bounds_for(deployment).unavailable:
-        return with_condition(
+    if available >= desired_replicas_of(deployment) - bounds_for(deployment).unavailable:
+        return set_deployment_condition(
             status,
             AVAILABLE,
             "True",
@@ -151,7 +151,7 @@ def counted(
             now_ms=now_ms,
         )
     message = "Deployment does not have minimum availability."
-    return with_condition(
+    return set_deployment_condition(
         status, AVAILABLE, "False", "MinimumReplicasUnavailable", message, now_ms=now_ms
     )
 
@@ -166,11 +166,11 @@ def rollout_status(
     deployment: Deployment, replica_sets: ReplicaSetHistory, *, now_ms: int
 ) -> DeploymentStatus:
     """Return the status with the Pod counts and the progress of the rollout."""
-    status = counted(deployment, replica_sets, now_ms=now_ms)
+    status = compute_deployment_status(deployment, replica_sets, now_ms=now_ms)
     status = (
         _update_progress_condition(deployment, replica_sets, status, now_ms)
         if has_deadline(deployment)
-        else without_condition(status, PROGRESSING)
+        else remove_deployment_condition(status, PROGRESSING)
     )
     sets = list(replica_sets.old)
     if replica_sets.new is not None:
@@ -185,8 +185,8 @@ def rollout_status(
         None,
     )
     if failure is None:
-        return without_condition(status, FAILURE)
-    return with_condition(
+        return remove_deployment_condition(status, FAILURE)
+    return set_deployment_condition(
         status, FAILURE, failure.status, failure.reason, failure.message, now_ms=now_ms
     )
 
@@ -207,7 +207,7 @@ def _update_progress_condition(
         else f'Deployment "{deployment.name}"'
     )
     if is_complete(deployment, status):
-        return with_condition(
+        return set_deployment_condition(
             status,
             PROGRESSING,
             "True",
@@ -215,8 +215,8 @@ def _update_progress_condition(
             f"{subject} has successfully progressed.",
             now_ms=now_ms,
         )
-    if has_moved(deployment.status, status):
-        return with_condition(
+    if has_rollout_progressed(deployment.status, status):
+        return set_deployment_condition(
             status,
             PROGRESSING,
             "True",
@@ -230,7 +230,7 @@ def _update_progress_condition(
         and condition.reason not in {COMPLETE, TIMED_OUT}
         and deadline_ms(deployment, condition) < now_ms
     ):
-        return with_condition(
+        return set_deployment_condition(
             status,
             PROGRESSING,
             "False",
@@ -245,12 +245,12 @@ def is_complete(deployment: Deployment, status: DeploymentStatus) -> bool:
     """Return whether all Pods are new and available, and no old ones are left."""
     numbers = {status.updated_replicas, status.replicas, status.available_replicas}
     return (
-        numbers == {wanted_by(deployment)}
+        numbers == {desired_replicas_of(deployment)}
         and status.observed_generation >= deployment.metadata.generation
     )
 
 
-def has_moved(before: DeploymentStatus, now: DeploymentStatus) -> bool:
+def has_rollout_progressed(before: DeploymentStatus, now: DeploymentStatus) -> bool:
     """Return whether the rollout has made progress."""
     return (
         now.updated_replicas > before.updated_replicas
@@ -266,7 +266,7 @@ def deadline_ms(deployment: Deployment, progressing: Condition) -> int:
     return to_ms(progressing.last_update_time or "") + 1000 * deadline_s
 
 
-def next_look_ms(deployment: Deployment, *, now_ms: int) -> int | None:
+def next_deadline_check_ms(deployment: Deployment, *, now_ms: int) -> int | None:
     """Return the number of milliseconds until the deadline must be checked, or None if the rollout
     is complete or has no deadline.
     """

@@ -30,7 +30,7 @@ from k8sedu.kube.api.objects.workloads import (
 )
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.deployments.deletion_order import least_needed
+from k8sedu.kube.controllers.deployments.deletion_order import sort_for_deletion
 from k8sedu.kube.controllers.deployments.replica_status import (
     PodState,
     available_in_ms,
@@ -39,7 +39,7 @@ from k8sedu.kube.controllers.deployments.replica_status import (
 )
 from k8sedu.kube.controllers.runtime.claiming import (
     Claims,
-    claim,
+    compute_claims,
     controller_reference,
     write_claims,
 )
@@ -50,7 +50,7 @@ from k8sedu.kube.controllers.runtime.ownership import FINISHED, orphan_index, ow
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
 
 Replicated: TypeAlias = ReplicaSet | ReplicationController
-MOST = 500
+MAX_PODS_PER_SYNC = 500
 """Maximum number of Pods created or deleted in one sync."""
 
 
@@ -77,9 +77,9 @@ def difference(
         now_ms: the time.
     """
     if len(pods) <= wanted:
-        return Difference(missing=min(wanted - len(pods), MOST))
-    surplus_count = min(len(pods) - wanted, MOST)
-    ordered = least_needed(pods, siblings=siblings, now_ms=now_ms)
+        return Difference(missing=min(wanted - len(pods), MAX_PODS_PER_SYNC))
+    surplus_count = min(len(pods) - wanted, MAX_PODS_PER_SYNC)
+    ordered = sort_for_deletion(pods, siblings=siblings, now_ms=now_ms)
     return Difference(surplus=tuple(ordered[:surplus_count]))
 
 
@@ -227,7 +227,7 @@ class ReplicaSetController:
         candidates = (*owned, *unmanaged)
         if all_match and len(candidates) == len(owned):
             return Claims(candidates)
-        return claim(replicated, selector, candidates)
+        return compute_claims(replicated, selector, candidates)
 
     def _manage_replicas(
         self, replicated: Replicated, pods: Sequence[Pod], now_ms: int
@@ -247,7 +247,9 @@ class ReplicaSetController:
             now_ms=now_ms,
         )
         if missing:
-            yield from self.control.create(replicated, [pod_of(replicated)] * missing, now_ms)
+            yield from self.control.create(
+                replicated, [build_pod_from_template(replicated)] * missing, now_ms
+            )
         yield from self.control.delete(replicated, surplus, now_ms)
 
     def _list_sibling_pods(self, replicated: Replicated) -> list[Pod]:
@@ -307,15 +309,15 @@ def _is_selected(selector: Selector, state: PodState) -> bool:
     return selector.matches(dict(state.labels))
 
 
-def pod_of(found: Replicated | StatefulSet | DaemonSet | Job) -> dict[str, Any]:
+def build_pod_from_template(workload: Replicated | StatefulSet | DaemonSet | Job) -> dict[str, Any]:
     """Return a new Pod from the template; the API server completes its name."""
-    template = found.spec.template
+    template = workload.spec.template
     assert template is not None, "the API server stores none without a template"
-    owner = controller_reference(found)
-    name_prefix = f"{found.name}-"
+    owner = controller_reference(workload)
+    name_prefix = f"{workload.name}-"
     meta: dict[str, Any] = {
         "generateName": name_prefix,
-        "namespace": found.namespace,
+        "namespace": workload.namespace,
         "ownerReferences": [owner],
         "labels": dict(template.metadata.labels),
         "annotations": dict(template.metadata.annotations),

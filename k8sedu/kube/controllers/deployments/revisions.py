@@ -19,14 +19,21 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api.objects.meta import LAST_APPLIED, REVISION
 from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet
-from k8sedu.kube.controllers.runtime.template_hash import is_same_template, without_hash
+from k8sedu.kube.controllers.runtime.template_hash import is_same_template, strip_hash_label
 from k8sedu.language import plural
 
 HISTORY = "deployment.kubernetes.io/revision-history"
-DESIRED = "deployment.kubernetes.io/desired-replicas"
-MOST = "deployment.kubernetes.io/max-replicas"
+DESIRED_REPLICAS_ANNOTATION = "deployment.kubernetes.io/desired-replicas"
+MAX_REPLICAS_ANNOTATION = "deployment.kubernetes.io/max-replicas"
 CHANGE_CAUSE = "kubernetes.io/change-cause"
-NOT_COPIED = {LAST_APPLIED, REVISION, HISTORY, DESIRED, MOST, "deprecated.deployment.rollback.to"}
+NOT_COPIED = {
+    LAST_APPLIED,
+    REVISION,
+    HISTORY,
+    DESIRED_REPLICAS_ANNOTATION,
+    MAX_REPLICAS_ANNOTATION,
+    "deprecated.deployment.rollback.to",
+}
 LONGEST_HISTORY = 2000
 
 
@@ -58,14 +65,14 @@ def size_of(replica_set: ReplicaSet) -> int:
     return replica_set.spec.replicas
 
 
-def by_age(replica_set: ReplicaSet) -> tuple[str, str]:
+def creation_order_key(replica_set: ReplicaSet) -> tuple[str, str]:
     """Return the sort key that puts the oldest ReplicaSet first."""
     return str(replica_set.metadata.creation_timestamp or ""), replica_set.name
 
 
 def replica_set_history(deployment: Deployment, found: Iterable[ReplicaSet]) -> ReplicaSetHistory:
     """Separate the new ReplicaSet from the old ones."""
-    ordered = sorted(found, key=by_age)
+    ordered = sorted(found, key=creation_order_key)
     new = next(
         (
             replica_set
@@ -124,17 +131,17 @@ def _append_to_history(history: str, number: str) -> str:
 # -- kubectl rollout -------------------------------------------------------------------------------
 
 
-def history(found: Iterable[ReplicaSet]) -> dict[int, str]:
+def list_change_causes(replica_sets: Iterable[ReplicaSet]) -> dict[int, str]:
     """Return each revision's change cause, as `kubectl rollout history` lists them."""
     causes = {
         revision_of(replica_set): replica_set.metadata.annotations.get(CHANGE_CAUSE, "<none>")
-        for replica_set in found
+        for replica_set in replica_sets
     }
     return {number: causes[number] for number in sorted(causes) if number}
 
 
-def undo(
-    deployment: Deployment, found: Iterable[ReplicaSet], *, revision: int = 0
+def build_rollback_patch(
+    deployment: Deployment, replica_sets: Iterable[ReplicaSet], *, revision: int = 0
 ) -> Mapping[str, Any]:
     """Return the strategic merge patch that `kubectl rollout undo` sends to restore a revision, by
     default the previous one.
@@ -147,7 +154,9 @@ def undo(
     if deployment.spec.paused:
         raise RevisionError(f"{subject} is paused, expected a running rollout; resume it first")
     by_revision = {
-        revision_of(replica_set): replica_set for replica_set in found if revision_of(replica_set)
+        revision_of(replica_set): replica_set
+        for replica_set in replica_sets
+        if revision_of(replica_set)
     }
     numbers = sorted(by_revision)
     if not revision and len(numbers) < 2:
@@ -171,7 +180,7 @@ def undo(
     annotations = {
         name: value for name, value in target.metadata.annotations.items() if name not in NOT_COPIED
     }
-    template = {**without_hash(target.spec.template).document(), "$patch": "replace"}
+    template = {**strip_hash_label(target.spec.template).document(), "$patch": "replace"}
     return {
         "metadata": {"annotations": {**removed, **annotations, **preserved}},
         "spec": {"template": template},

@@ -20,10 +20,10 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet, RollingUpdateDeployment
 from k8sedu.kube.controllers.deployments.revisions import (
-    DESIRED,
-    MOST,
+    DESIRED_REPLICAS_ANNOTATION,
+    MAX_REPLICAS_ANNOTATION,
     ReplicaSetHistory,
-    by_age,
+    creation_order_key,
     size_of,
 )
 from k8sedu.kube.controllers.deployments.rolling_arithmetic import (
@@ -42,7 +42,7 @@ class Resize(NamedTuple):
     after: int
 
 
-def wanted_by(deployment: Deployment) -> int:
+def desired_replicas_of(deployment: Deployment) -> int:
     """Return the desired number of Pods of a Deployment."""
     return deployment.spec.replicas
 
@@ -54,14 +54,14 @@ def bounds_for(deployment: Deployment) -> Bounds:
     if deployment.spec.strategy.type == "Recreate":
         return Bounds(0, 0)
     rolling = deployment.spec.strategy.rolling_update or RollingUpdateDeployment()
-    desired = wanted_by(deployment)
+    desired = desired_replicas_of(deployment)
     surge, unavailable = bounds_of(rolling.max_surge, rolling.max_unavailable, desired)
     return Bounds(surge, min(unavailable, desired))
 
 
-def grown(deployment: Deployment, replica_sets: ReplicaSetHistory) -> int:
+def next_size_of_new_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> int:
     """Return the number of Pods that the new ReplicaSet may have now."""
-    desired = wanted_by(deployment)
+    desired = desired_replicas_of(deployment)
     if deployment.spec.strategy.type == "Recreate":
         return desired
     sizes = Sizes(
@@ -71,14 +71,14 @@ def grown(deployment: Deployment, replica_sets: ReplicaSetHistory) -> int:
     return next_sizes(sizes, desired, bounds_for(deployment), ready=0).new
 
 
-def shrunk(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
+def scale_down_old_sets(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
     """Return the next sizes of the old ReplicaSets. A ReplicaSet may appear twice: first without
     its unavailable Pods, then also without available ones.
     """
     new = replica_sets.new
     old = [replica_set for replica_set in replica_sets.old if size_of(replica_set)]
     assert new is not None, "an update has a new ReplicaSet"
-    min_available = wanted_by(deployment) - bounds_for(deployment).unavailable
+    min_available = desired_replicas_of(deployment) - bounds_for(deployment).unavailable
     new_unavailable = size_of(new) - new.status.available_replicas
     budget = sum(map(size_of, replica_sets.all)) - min_available - new_unavailable
     sizes = {replica_set.name: size_of(replica_set) for replica_set in old}
@@ -115,13 +115,18 @@ def _remove_replicas(
 
 def is_scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> bool:
     """Return whether the desired number has changed since the ReplicaSets were sized."""
-    desired = (replica_set.metadata.annotations.get(DESIRED) for replica_set in replica_sets.active)
-    return any(number is not None and number != str(wanted_by(deployment)) for number in desired)
+    desired = (
+        replica_set.metadata.annotations.get(DESIRED_REPLICAS_ANNOTATION)
+        for replica_set in replica_sets.active
+    )
+    return any(
+        number is not None and number != str(desired_replicas_of(deployment)) for number in desired
+    )
 
 
-def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
+def rescale_replica_sets(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resize]:
     """Scale the ReplicaSets to a new desired number, without continuing the update."""
-    desired = wanted_by(deployment)
+    desired = desired_replicas_of(deployment)
     active = replica_sets.active
     if len(active) <= 1:
         targets = active or replica_sets.all[-1:]  # if all are empty, scale the newest one
@@ -146,15 +151,17 @@ def scaled(deployment: Deployment, replica_sets: ReplicaSetHistory) -> list[Resi
 def _is_saturated(new: ReplicaSet, desired: int) -> bool:
     """Return whether the new ReplicaSet has all desired Pods."""
     is_fully_available = size_of(new) == new.status.available_replicas == desired
-    return is_fully_available and new.metadata.annotations.get(DESIRED) == str(desired)
+    return is_fully_available and new.metadata.annotations.get(DESIRED_REPLICAS_ANNOTATION) == str(
+        desired
+    )
 
 
 def _scale_proportionally(deployment: Deployment, active: tuple[ReplicaSet, ...]) -> list[Resize]:
-    desired = wanted_by(deployment)
+    desired = desired_replicas_of(deployment)
     new_total = desired + bounds_for(deployment).surge if desired else 0
     total_change = new_total - sum(map(size_of, active))
     # The largest comes first. Among equal sizes, newer ones grow first and older ones shrink first.
-    ordered = sorted(active, key=by_age, reverse=total_change > 0)
+    ordered = sorted(active, key=creation_order_key, reverse=total_change > 0)
     ordered.sort(key=size_of, reverse=True)
     remaining = total_change
     sizes = []
@@ -175,7 +182,7 @@ def _proportional_change(replica_set: ReplicaSet, deployment: Deployment, new_to
     size = size_of(replica_set)
     if not new_total:
         return -size
-    maximum = replica_set.metadata.annotations.get(MOST, "")
+    maximum = replica_set.metadata.annotations.get(MAX_REPLICAS_ANNOTATION, "")
     annotated_total = int(maximum) if maximum.isdecimal() else 0
     old_total = annotated_total or deployment.status.replicas
     if not old_total:

@@ -17,7 +17,7 @@ from k8sedu.kube.api.objects.pod import Pod
 
 INDEX = "batch.kubernetes.io/job-completion-index"
 """The annotation and label of a Pod that hold its completion index."""
-Runs: TypeAlias = tuple[range, ...]
+IndexRanges: TypeAlias = tuple[range, ...]
 
 
 def index_of(pod: Pod, completions: int) -> int | None:
@@ -26,10 +26,10 @@ def index_of(pod: Pod, completions: int) -> int | None:
     return int(text) if text.isdecimal() and int(text) < completions else None
 
 
-def joined(runs: Iterable[range]) -> Runs:
+def merge_index_ranges(runs: Iterable[range]) -> IndexRanges:
     """Return sorted ranges with adjacent ones merged.
 
-    >>> joined([range(3, 4), range(0, 2), range(2, 3), range(6, 8)])
+    >>> merge_index_ranges([range(3, 4), range(0, 2), range(2, 3), range(6, 8)])
     (range(0, 4), range(6, 8))
     """
     ranges: list[range] = []
@@ -41,15 +41,15 @@ def joined(runs: Iterable[range]) -> Runs:
     return tuple(ranges)
 
 
-def with_indexes(runs: Runs, more: Iterable[int]) -> Runs:
+def add_to_index_ranges(runs: IndexRanges, indexes: Iterable[int]) -> IndexRanges:
     """Return the ranges with more indexes added."""
-    return joined((*runs, *(range(index, index + 1) for index in more)))
+    return merge_index_ranges((*runs, *(range(index, index + 1) for index in indexes)))
 
 
-def shown(runs: Runs) -> str:
+def format_index_ranges(runs: IndexRanges) -> str:
     """Return the ranges in the format of a Job's status.
 
-    >>> shown((range(0, 3), range(5, 7), range(9, 10)))
+    >>> format_index_ranges((range(0, 3), range(5, 7), range(9, 10)))
     '0-2,5,6,9'
     """
     return ",".join(map(_format_range, runs))
@@ -62,18 +62,18 @@ def _format_range(run: range) -> str:
     return f"{run.start}{separator}{run.stop - 1}"
 
 
-def parsed(text: str, completions: int) -> Runs:
+def parse_index_ranges(text: str, completions: int) -> IndexRanges:
     """Parse the ranges in a status, and drop indexes beyond the number of completions.
 
-    >>> parsed("0-2,5,6,9", 7)
+    >>> parse_index_ranges("0-2,5,6,9", 7)
     (range(0, 3), range(5, 7))
     """
     pairs = [part.partition("-") for part in text.split(",") if part]
     runs = [range(int(first), min(int(last or first) + 1, completions)) for first, _, last in pairs]
-    return joined(run for run in runs if run)
+    return merge_index_ranges(run for run in runs if run)
 
 
-def pending(taken: Runs, completions: int) -> Iterator[int]:
+def pending(taken: IndexRanges, completions: int) -> Iterator[int]:
     """Yield the indexes outside all ranges, in ascending order.
 
     >>> list(pending((range(0, 2), range(3, 4)), 6))

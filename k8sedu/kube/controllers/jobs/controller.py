@@ -28,9 +28,9 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.workloads import Job, JobStatus
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.jobs.completion_indexes import shown
-from k8sedu.kube.controllers.jobs.failures import Failures, wait_ms, with_ended
-from k8sedu.kube.controllers.jobs.indexes import due, has_own_limits
+from k8sedu.kube.controllers.jobs.completion_indexes import format_index_ranges
+from k8sedu.kube.controllers.jobs.failures import Failures, update_failure_streak, wait_ms
+from k8sedu.kube.controllers.jobs.indexes import find_retryable_indexes, has_per_index_limit
 from k8sedu.kube.controllers.jobs.plan import (
     REACHED,
     SUSPENDED,
@@ -39,24 +39,24 @@ from k8sedu.kube.controllers.jobs.plan import (
     JobFinishReason,
     count_pods,
     deadline_ms,
-    ending,
+    find_finish_reason,
+    find_newly_finished_pods,
     is_complete,
     is_finished,
-    new_ends,
     next_indexes,
     plan,
-    uncounted,
+    uncounted_pods_of,
 )
 from k8sedu.kube.controllers.jobs.pods import new_pod
 from k8sedu.kube.controllers.jobs.tracking import (
-    note_ends,
-    with_counted,
-    with_end,
-    with_numbers,
-    with_reason,
-    with_told,
+    count_released_pods,
+    list_finished_pods,
+    mark_job_finished,
+    mark_job_finishing,
+    set_job_condition,
+    set_job_counts,
 )
-from k8sedu.kube.controllers.runtime.claiming import claim, write_claims
+from k8sedu.kube.controllers.runtime.claiming import compute_claims, write_claims
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.label_index import index_key, index_keys
@@ -74,7 +74,7 @@ will ever count.
 """
 
 
-class Round(NamedTuple):
+class SyncOutcome(NamedTuple):
     """The changes that one sync made to the Pods."""
 
     lines: list[str]
@@ -216,7 +216,7 @@ class JobController:
     def _claim_pods(self, job: Job) -> Generator[str, None, list[Pod]]:
         """Adopt and release Pods, and return the Job's Pods, the oldest first."""
         orphans = self.pods.cache.by("orphans", index_key(job.namespace, job.spec.selector))
-        claims = claim(
+        claims = compute_claims(
             job,
             selectors.of(job.spec.selector),
             (*self.pods.cache.by("owner", job.metadata.uid), *orphans),
@@ -241,10 +241,12 @@ class JobController:
         ]
         count = count_pods(job, pods, tracked)
         status = job.status
-        failures = with_ended(self._failures.get(job.key, Failures()), *new_ends(job, tracked))
+        failures = update_failure_streak(
+            self._failures.get(job.key, Failures()), *find_newly_finished_pods(job, tracked)
+        )
         if status.start_time is None and not job.spec.suspend:
             status = status.evolve(start_time=to_text(now_ms))
-        finish_reason = ending(job.evolve(status=status), count, pods, now_ms=now_ms)
+        finish_reason = find_finish_reason(job.evolve(status=status), count, pods, now_ms=now_ms)
         if finish_reason is not None:
             outcome = self._delete_pods(job, count, count.active, now_ms)
             if not are_expectations_met or outcome.refusal is not None:
@@ -278,11 +280,11 @@ class JobController:
         resumed Job gets a new start time.
         """
         if job.spec.suspend:
-            updated = with_told(
+            updated = set_job_condition(
                 status, SUSPENDED, "True", "JobSuspended", "Job suspended", now_ms=now_ms
             )
         else:
-            updated = with_told(
+            updated = set_job_condition(
                 status, SUSPENDED, "False", "JobResumed", "Job resumed", now_ms=now_ms
             )
         if updated is status:
@@ -297,7 +299,7 @@ class JobController:
 
     def _manage_pods(
         self, job: Job, pods: Sequence[Pod], count: Count, failures: Failures, now_ms: int
-    ) -> Round:
+    ) -> SyncOutcome:
         """Create missing Pods, or delete surplus ones."""
         missing, surplus = plan(job, count, now_ms=now_ms)
         missing = self.control.within_burst(missing)
@@ -314,8 +316,8 @@ class JobController:
             next_indexes(job, count, pods, missing) if is_indexed else [None] * missing
         )
         backoff_ms = wait_ms(failures, now_ms=now_ms)
-        if has_own_limits(job):
-            indexes, backoff_ms = due(
+        if has_per_index_limit(job):
+            indexes, backoff_ms = find_retryable_indexes(
                 [index for index in indexes if index is not None], count.replaced, now_ms=now_ms
             )
         if missing and backoff_ms:
@@ -334,13 +336,15 @@ class JobController:
             lines=actions, active=len(count.active) + len(actions), refusal=refusal
         )
 
-    def _delete_pods(self, job: Job, count: Count, surplus: Sequence[Pod], now_ms: int) -> Round:
+    def _delete_pods(
+        self, job: Job, count: Count, surplus: Sequence[Pod], now_ms: int
+    ) -> SyncOutcome:
         deleted, refusal = _collect_until_error(self.control.delete_each(job, surplus, now_ms))
         actions = [f"delete {pod.name}" for pod in deleted]
         # If nothing was refused, the skipped Pods were already gone.
         deleted_names = {pod.name for pod in (surplus if refusal is None else deleted)}
         remaining = [pod for pod in count.active if pod.name not in deleted_names]
-        return Round(
+        return SyncOutcome(
             actions,
             active=len(remaining),
             ready=sum(map(is_ready, remaining)),
@@ -372,18 +376,20 @@ class JobController:
         all are counted.
         """
         tracked_uids = {pod.metadata.uid for pod in tracked}
-        listing = note_ends(
-            job.evolve(status=with_counted(status, tracked_uids)), tracked, finish_reason
+        listing = list_finished_pods(
+            job.evolve(status=count_released_pods(status, tracked_uids)), tracked, finish_reason
         )
         status = (
-            with_reason(listing.status, finish_reason, now_ms=now_ms)
+            mark_job_finishing(listing.status, finish_reason, now_ms=now_ms)
             if finish_reason is not None
             else listing.status
         )
         job = self._write_status(job, status)
         self._remove_finalizers(listing.released)
-        status = with_counted(status, tracked_uids - {pod.metadata.uid for pod in listing.released})
-        still_uncounted = uncounted(job.evolve(status=status))
+        status = count_released_pods(
+            status, tracked_uids - {pod.metadata.uid for pod in listing.released}
+        )
+        still_uncounted = uncounted_pods_of(job.evolve(status=status))
         can_finish = (
             finish_reason is not None
             and listing.is_all
@@ -392,7 +398,7 @@ class JobController:
         if finish_reason is None or not can_finish:
             self._write_status(job, status)
             return
-        self._write_status(job, with_end(status, finish_reason, now_ms=now_ms))
+        self._write_status(job, mark_job_finished(status, finish_reason, now_ms=now_ms))
         if (
             finish_reason.is_success
             and job.spec.completions is not None
@@ -414,19 +420,21 @@ class JobController:
         return self.server.update_status(job.evolve(status=status)) if status != job.status else job
 
 
-def _update_pod_counts(job: Job, status: JobStatus, count: Count, outcome: Round) -> JobStatus:
-    status = with_numbers(status, active=outcome.active)
+def _update_pod_counts(
+    job: Job, status: JobStatus, count: Count, outcome: SyncOutcome
+) -> JobStatus:
+    status = set_job_counts(status, active=outcome.active)
     status = status.evolve(ready=outcome.ready, terminating=outcome.terminating)
     if job.spec.completion_mode == "Indexed":
-        status = with_numbers(status, succeeded=count.succeeded)
-        status = status.evolve(completed_indexes=shown(count.completed))
-        if has_own_limits(job):
-            status = status.evolve(failed_indexes=shown(count.given_up))
+        status = set_job_counts(status, succeeded=count.succeeded)
+        status = status.evolve(completed_indexes=format_index_ranges(count.completed))
+        if has_per_index_limit(job):
+            status = status.evolve(failed_indexes=format_index_ranges(count.given_up))
     return status
 
 
-def _unchanged_outcome(count: Count) -> Round:
-    return Round([], len(count.active), sum(map(is_ready, count.active)), count.terminating)
+def _unchanged_outcome(count: Count) -> SyncOutcome:
+    return SyncOutcome([], len(count.active), sum(map(is_ready, count.active)), count.terminating)
 
 
 def _collect_until_error(work: Iterator[ResultT]) -> tuple[list[ResultT], ApiError | None]:

@@ -33,7 +33,7 @@ LATER_MS = 100
 """How long after the full minute the controller checks the schedule, in case its clock is slightly
 fast.
 """
-MANY = 100
+MAX_MISSED_STARTS = 100
 SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp"
 TOO_MANY = (
     "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"
@@ -78,10 +78,13 @@ class NextRun(NamedTuple):
     missed: int = 0
 
 
-def due(schedule: Schedule | LocalSchedule, since_ms: int, now_ms: int) -> NextRun:
+def find_last_due_run(schedule: Schedule | LocalSchedule, since_ms: int, now_ms: int) -> NextRun:
     """Return when a Job was last due after `since_ms`, and roughly how many Jobs were due.
 
-    >>> due(parse("*/5 * * * *"), 0, 12 * MINUTE_MS), due(parse("@hourly"), 0, 12 * MINUTE_MS)
+    >>> (
+    ...     find_last_due_run(parse("*/5 * * * *"), 0, 12 * MINUTE_MS),
+    ...     find_last_due_run(parse("@hourly"), 0, 12 * MINUTE_MS),
+    ... )
     (NextRun(at_ms=600000, missed=2), NextRun(at_ms=None, missed=0))
     """
     first_ms = schedule.after(since_ms)
@@ -101,20 +104,20 @@ def due(schedule: Schedule | LocalSchedule, since_ms: int, now_ms: int) -> NextR
     return NextRun(last_ms, missed)
 
 
-def job_of(found: CronJob, at_ms: int, *, clock_ms: int = 0) -> dict[str, Any]:
+def build_scheduled_job(cron_job: CronJob, at_ms: int, *, clock_ms: int = 0) -> dict[str, Any]:
     """Return the Job that is due at `at_ms`. Its name ends with the minute of the clock.
 
-    >>> job_of(CronJob.of({"metadata": {"name": "hello"}}), 60_000)["metadata"]["name"]
+    >>> build_scheduled_job(CronJob.of({"metadata": {"name": "hello"}}), 60_000)["metadata"]["name"]
     'hello-29453761'
     """
-    template = found.spec.job_template
+    template = cron_job.spec.job_template
     due_minute = (UNIX_MS + at_ms + clock_ms) // MINUTE_MS
     job_annotations = {**template.metadata.annotations, SCHEDULED: to_text(at_ms)}
     meta: dict[str, Any] = {
-        "name": f"{found.name}-{due_minute}",
-        "namespace": found.namespace,
+        "name": f"{cron_job.name}-{due_minute}",
+        "namespace": cron_job.namespace,
         "labels": dict(template.metadata.labels),
-        "ownerReferences": [controller_reference(found)],
+        "ownerReferences": [controller_reference(cron_job)],
         "annotations": job_annotations,
     }
     return {
@@ -317,8 +320,8 @@ class CronJobController:
         deadline_s = cron_job.spec.starting_deadline_seconds
         if deadline_s is not None:
             since_ms = max(since_ms, now_ms - 1000 * deadline_s)
-        due_ms, missed = due(schedule, since_ms, now_ms)
-        if missed > MANY:
+        due_ms, missed = find_last_due_run(schedule, since_ms, now_ms)
+        if missed > MAX_MISSED_STARTS:
             self._record_event(cron_job, "TooManyMissedTimes", TOO_MANY, now_ms)
         return due_ms
 
@@ -326,7 +329,7 @@ class CronJobController:
 
     def _create_job(self, cron_job: CronJob, due_ms: int, now_ms: int) -> Job:
         """Create a Job. If it already exists, the controller created it before a crash."""
-        manifest = job_of(cron_job, due_ms, clock_ms=self.clock_ms)
+        manifest = build_scheduled_job(cron_job, due_ms, clock_ms=self.clock_ms)
         try:
             job: Job = self.server.create(manifest, now_ms=now_ms)
         except AlreadyExistsError:

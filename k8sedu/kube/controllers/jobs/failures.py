@@ -31,7 +31,9 @@ class Failures(NamedTuple):
     last_ms: int = 0
 
 
-def with_ended(before: Failures, succeeded: Sequence[Pod], failed: Sequence[Pod]) -> Failures:
+def update_failure_streak(
+    before: Failures, succeeded: Sequence[Pod], failed: Sequence[Pod]
+) -> Failures:
     """Return the failures updated with newly finished Pods."""
     failure_times = sorted(map(ended_ms, failed))
     if succeeded:
@@ -118,7 +120,7 @@ class PodFailurePolicyResult(NamedTuple):
     """Whether the index fails without further attempts."""
 
 
-def judged(policy: PodFailurePolicy | None, pod: Pod) -> PodFailurePolicyResult:
+def apply_pod_failure_policy(policy: PodFailurePolicy | None, pod: Pod) -> PodFailurePolicyResult:
     """Return the result of the first matching rule. If none matches, the failure counts."""
     for index, rule in enumerate(policy.rules if policy is not None else ()):
         if match := _describe_rule_match(rule, pod):

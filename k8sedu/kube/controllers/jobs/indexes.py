@@ -20,8 +20,17 @@ from collections.abc import Iterable, Mapping, Sequence
 from k8sedu.kube.api.objects.job_policies import SuccessPolicyRule
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.workloads import Job
-from k8sedu.kube.controllers.jobs.completion_indexes import Runs, index_of, parsed
-from k8sedu.kube.controllers.jobs.failures import Failures, ended_ms, judged, wait_ms
+from k8sedu.kube.controllers.jobs.completion_indexes import (
+    IndexRanges,
+    index_of,
+    parse_index_ranges,
+)
+from k8sedu.kube.controllers.jobs.failures import (
+    Failures,
+    apply_pod_failure_policy,
+    ended_ms,
+    wait_ms,
+)
 
 FAILURES = "batch.kubernetes.io/job-index-failure-count"
 """The Pod annotation that holds the number of earlier failures of its index."""
@@ -31,14 +40,14 @@ ignored.
 """
 
 
-def has_own_limits(job: Job) -> bool:
+def has_per_index_limit(job: Job) -> bool:
     """Return whether each index has its own backoff limit."""
     return job.spec.backoff_limit_per_index is not None
 
 
 def is_given_up(job: Job, failed: Pod) -> bool:
     """Return whether this failure was the last attempt for its index."""
-    verdict = judged(job.spec.pod_failure_policy, failed)
+    verdict = apply_pod_failure_policy(job.spec.pod_failure_policy, failed)
     if verdict.gives_up:
         return True
     limit = job.spec.backoff_limit_per_index or 0
@@ -51,7 +60,7 @@ def failures_of(job: Job, replaced: Pod | None) -> dict[str, str]:
         return {FAILURES: "0"}
     failures = _read_count_annotation(replaced, FAILURES)
     ignored = _read_count_annotation(replaced, IGNORED)
-    if judged(job.spec.pod_failure_policy, replaced).counts:
+    if apply_pod_failure_policy(job.spec.pod_failure_policy, replaced).counts:
         failures += 1
     else:
         ignored += 1
@@ -69,7 +78,7 @@ def last_failed(job: Job, failed: Iterable[Pod], busy: Iterable[int]) -> dict[in
     return pods
 
 
-def due(
+def find_retryable_indexes(
     indexes: Sequence[int], replaced: Mapping[int, Pod], *, now_ms: int
 ) -> tuple[list[int], int]:
     """Return the indexes whose next attempt may start now. If there are none, also return the wait
@@ -97,7 +106,7 @@ def _read_count_annotation(pod: Pod, name: str) -> int:
     return int(text) if text.isdecimal() else 0
 
 
-def is_met(rule: SuccessPolicyRule, completed: Runs, completions: int) -> bool:
+def is_met(rule: SuccessPolicyRule, completed: IndexRanges, completions: int) -> bool:
     """Return whether the Job satisfies a rule: all indexes listed in the rule have succeeded, or
     the required number of them.
 
@@ -111,7 +120,7 @@ def is_met(rule: SuccessPolicyRule, completed: Runs, completions: int) -> bool:
     """
     if rule.succeeded_indexes is None:
         return rule.succeeded_count is not None and sum(map(len, completed)) >= rule.succeeded_count
-    runs = parsed(rule.succeeded_indexes, completions)
+    runs = parse_index_ranges(rule.succeeded_indexes, completions)
     required = sum(map(len, runs))
     if not required:
         return False

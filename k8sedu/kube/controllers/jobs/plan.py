@@ -2,7 +2,7 @@
 finished.
 
 Every decision depends only on the Job and its current Pods. `count_pods` counts the Pods, `plan`
-returns those to create or delete, and `ending` returns why the Job finishes.
+returns those to create or delete, and `find_finish_reason` returns why the Job finishes.
 
 Source: kubernetes 1.35, pkg/controller/job/job_controller.go (syncJob, manageJob,
 activePodsForRemoval), indexed_job_utils.go.
@@ -19,25 +19,34 @@ from k8sedu.kube.api.objects.job_policies import UncountedTerminatedPods
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.workloads import Job
 from k8sedu.kube.api.times import to_ms
-from k8sedu.kube.controllers.deployments.deletion_order import least_needed
-from k8sedu.kube.controllers.deployments.replicaset import MOST, is_active, is_leaving
+from k8sedu.kube.controllers.deployments.deletion_order import sort_for_deletion
+from k8sedu.kube.controllers.deployments.replicaset import MAX_PODS_PER_SYNC, is_active, is_leaving
 from k8sedu.kube.controllers.jobs.completion_indexes import (
-    Runs,
+    IndexRanges,
+    add_to_index_ranges,
     index_of,
-    joined,
-    parsed,
+    merge_index_ranges,
+    parse_index_ranges,
     pending,
-    with_indexes,
 )
-from k8sedu.kube.controllers.jobs.failures import backoff_limit, has_restarted_too_often, judged
-from k8sedu.kube.controllers.jobs.indexes import has_own_limits, is_given_up, is_met, last_failed
+from k8sedu.kube.controllers.jobs.failures import (
+    apply_pod_failure_policy,
+    backoff_limit,
+    has_restarted_too_often,
+)
+from k8sedu.kube.controllers.jobs.indexes import (
+    has_per_index_limit,
+    is_given_up,
+    is_met,
+    last_failed,
+)
 
 TRACKING = "batch.kubernetes.io/job-tracking"
 """The finalizer that keeps a Pod until it is counted in the Job's status."""
 COMPLETE = "Complete"
 FAILED = "Failed"
 SUSPENDED = "Suspended"
-ENOUGH = "SuccessCriteriaMet"
+SUCCESS_CRITERIA_MET = "SuccessCriteriaMet"
 FAILING = "FailureTarget"
 """The conditions of a Job while its last Pods terminate, before it is complete or failed."""
 
@@ -50,9 +59,9 @@ class Count(NamedTuple):
     failed: int = 0
     terminating: int = 0
     """Pods that are being deleted but are still running."""
-    completed: Runs = ()
+    completed: IndexRanges = ()
     """The completed indexes of an Indexed Job."""
-    given_up: Runs = ()
+    given_up: IndexRanges = ()
     """The indexes that have reached their backoff limit."""
     replaced: Mapping[int, Pod] = {}
     """Index → its last failed Pod, whose number of failures the replacement must take over.
@@ -89,7 +98,7 @@ def is_finished(job: Job) -> bool:
     )
 
 
-def waits_for_the_end(job: Job) -> bool:
+def replaces_after_termination(job: Job) -> bool:
     """Return whether a replacement is created only after the old Pod has terminated, so that two
     Pods never work on the same index.
     """
@@ -101,10 +110,10 @@ def has_failed(pod: Pod, job: Job) -> bool:
     wait until it has terminated.
     """
     is_lost = bool(pod.metadata.deletion_timestamp) and pod.status.phase != "Succeeded"
-    return pod.status.phase == "Failed" or (is_lost and not waits_for_the_end(job))
+    return pod.status.phase == "Failed" or (is_lost and not replaces_after_termination(job))
 
 
-def is_part(pod: Pod, job: Job) -> bool:
+def has_valid_index(pod: Pod, job: Job) -> bool:
     """Return whether the Pod's index belongs to the Job."""
     return (
         job.spec.completion_mode != "Indexed"
@@ -112,17 +121,17 @@ def is_part(pod: Pod, job: Job) -> bool:
     )
 
 
-def uncounted(job: Job) -> UncountedTerminatedPods:
+def uncounted_pods_of(job: Job) -> UncountedTerminatedPods:
     """Return the UIDs of finished Pods that the status does not count yet."""
     return job.status.uncounted_terminated_pods or UncountedTerminatedPods()
 
 
-def new_ends(job: Job, tracked: Iterable[Pod]) -> tuple[list[Pod], list[Pod]]:
+def find_newly_finished_pods(job: Job, tracked: Iterable[Pod]) -> tuple[list[Pod], list[Pod]]:
     """Return the Pods that have succeeded, and those that have failed, since the last status
     update.
     """
-    already_listed = uncounted(job)
-    pods = [pod for pod in tracked if is_part(pod, job)]
+    already_listed = uncounted_pods_of(job)
+    pods = [pod for pod in tracked if has_valid_index(pod, job)]
     succeeded = [
         pod
         for pod in pods
@@ -144,9 +153,11 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
         pods: all existing Pods of the Job.
         tracked: the Pods that the status does not count yet.
     """
-    awaiting_count = uncounted(job)
-    succeeded, failed = new_ends(job, tracked)
-    failures = sum(judged(job.spec.pod_failure_policy, pod).counts for pod in failed)
+    awaiting_count = uncounted_pods_of(job)
+    succeeded, failed = find_newly_finished_pods(job, tracked)
+    failures = sum(
+        apply_pod_failure_policy(job.spec.pod_failure_policy, pod).counts for pod in failed
+    )
     total_succeeded = job.status.succeeded + len(awaiting_count.succeeded) + len(succeeded)
     total_failed = job.status.failed + len(awaiting_count.failed) + failures
     count = Count(
@@ -158,28 +169,31 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
     if job.spec.completion_mode != "Indexed":
         return count
     completions = job.spec.completions or 0
-    completed = with_indexes(
-        parsed(job.status.completed_indexes, completions), _collect_indexes(succeeded, completions)
+    completed = add_to_index_ranges(
+        parse_index_ranges(job.status.completed_indexes, completions),
+        _collect_indexes(succeeded, completions),
     )
     count = count._replace(completed=completed, succeeded=sum(map(len, completed)))
-    return _add_index_failures(job, count, failed) if has_own_limits(job) else count
+    return _add_index_failures(job, count, failed) if has_per_index_limit(job) else count
 
 
 def _add_index_failures(job: Job, count: Count, failed: Sequence[Pod]) -> Count:
     """Return the count with the failed indexes and the Pods to replace added."""
     completions = job.spec.completions or 0
     newly_given_up = _collect_indexes((pod for pod in failed if is_given_up(job, pod)), completions)
-    given_up = with_indexes(parsed(job.status.failed_indexes or "", completions), newly_given_up)
+    given_up = add_to_index_ranges(
+        parse_index_ranges(job.status.failed_indexes or "", completions), newly_given_up
+    )
     finished = {index for run in (*count.completed, *given_up) for index in run}
     busy = finished | _collect_indexes(count.active, completions)
     return count._replace(given_up=given_up, replaced=last_failed(job, failed, busy))
 
 
-def wanted(job: Job, count: Count) -> int:
+def desired_active_pods(job: Job, count: Count) -> int:
     """Return how many of the Job's Pods should run at the same time.
 
     >>> job = Job.of({"spec": {"completions": 5, "parallelism": 3}})
-    >>> [wanted(job, Count(succeeded=done)) for done in (0, 3, 5)]
+    >>> [desired_active_pods(job, Count(succeeded=done)) for done in (0, 3, 5)]
     [3, 2, 0]
     """
     parallelism = job.spec.parallelism
@@ -195,11 +209,13 @@ def plan(job: Job, count: Count, *, now_ms: int = 0) -> Plan:
     """
     if job.spec.suspend:
         return Plan(surplus=count.active)
-    desired = wanted(job, count)
+    desired = desired_active_pods(job, count)
     if surplus := _find_surplus_pods(job, count.active, len(count.active) - desired, now_ms):
-        return Plan(surplus=surplus[:MOST])
-    replaced_later = count.terminating if waits_for_the_end(job) else 0
-    return Plan(missing=min(MOST, max(0, desired - len(count.active) - replaced_later)))
+        return Plan(surplus=surplus[:MAX_PODS_PER_SYNC])
+    replaced_later = count.terminating if replaces_after_termination(job) else 0
+    return Plan(
+        missing=min(MAX_PODS_PER_SYNC, max(0, desired - len(count.active) - replaced_later))
+    )
 
 
 def next_indexes(job: Job, count: Count, pods: Iterable[Pod], number: int) -> list[int]:
@@ -208,10 +224,10 @@ def next_indexes(job: Job, count: Count, pods: Iterable[Pod], number: int) -> li
     """
     completions = job.spec.completions or 0
     busy = list(count.active)
-    if waits_for_the_end(job):
+    if replaces_after_termination(job):
         busy.extend(filter(is_leaving, pods))
-    finished = joined((*count.completed, *count.given_up))
-    taken = with_indexes(finished, _collect_indexes(busy, completions))
+    finished = merge_index_ranges((*count.completed, *count.given_up))
+    taken = add_to_index_ranges(finished, _collect_indexes(busy, completions))
     return list(islice(pending(taken, completions), number))
 
 
@@ -227,7 +243,10 @@ def _find_surplus_pods(job: Job, pods: Sequence[Pod], excess: int, now_ms: int) 
         _find_redundant_pods(job, pods, now_ms) if job.spec.completion_mode == "Indexed" else []
     )
     others = [pod for pod in pods if pod not in redundant] if excess > len(redundant) else []
-    return (*redundant, *least_needed(others, now_ms=now_ms)[: max(0, excess - len(redundant))])
+    return (
+        *redundant,
+        *sort_for_deletion(others, now_ms=now_ms)[: max(0, excess - len(redundant))],
+    )
 
 
 def _find_redundant_pods(job: Job, pods: Sequence[Pod], now_ms: int) -> list[Pod]:
@@ -240,21 +259,25 @@ def _find_redundant_pods(job: Job, pods: Sequence[Pod], now_ms: int) -> list[Pod
         if index is None:
             redundant += group
         elif len(group) > 1:
-            redundant += least_needed(group, now_ms=now_ms)[:-1]
+            redundant += sort_for_deletion(group, now_ms=now_ms)[:-1]
     return redundant
 
 
 # -- how a Job finishes ----------------------------------------------------------------------------
 
 
-def ending(job: Job, count: Count, pods: Sequence[Pod], *, now_ms: int) -> JobFinishReason | None:
+def find_finish_reason(
+    job: Job, count: Count, pods: Sequence[Pod], *, now_ms: int
+) -> JobFinishReason | None:
     """Return why the Job stops creating Pods, including a reason recorded earlier, or None."""
-    for type_ in (ENOUGH, FAILING):
+    for type_ in (SUCCESS_CRITERIA_MET, FAILING):
         condition = condition_of(job.status.conditions, type_)
         if condition is not None and condition.status == "True":
-            return JobFinishReason(condition.reason, condition.message, is_success=type_ == ENOUGH)
+            return JobFinishReason(
+                condition.reason, condition.message, is_success=type_ == SUCCESS_CRITERIA_MET
+            )
     verdicts = (
-        judged(job.spec.pod_failure_policy, pod)
+        apply_pod_failure_policy(job.spec.pod_failure_policy, pod)
         for pod in pods
         if job.spec.pod_failure_policy and has_failed(pod, job)
     )

@@ -11,9 +11,9 @@ from typing import Any
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.workloads import Job
-from k8sedu.kube.controllers.deployments.replicaset import pod_of
+from k8sedu.kube.controllers.deployments.replicaset import build_pod_from_template
 from k8sedu.kube.controllers.jobs.completion_indexes import INDEX
-from k8sedu.kube.controllers.jobs.indexes import failures_of, has_own_limits
+from k8sedu.kube.controllers.jobs.indexes import failures_of, has_per_index_limit
 from k8sedu.kube.controllers.jobs.plan import TRACKING
 
 LONGEST_PREFIX = 58
@@ -37,7 +37,7 @@ def new_pod(job: Job, index: int | None = None, *, replaced: Pod | None = None) 
     ... )
     ('many-3-', 'many-3', 'JOB_COMPLETION_INDEX')
     """
-    pod = pod_of(job)
+    pod = build_pod_from_template(job)
     meta = pod["metadata"]
     spec = pod["spec"]
     meta["finalizers"] = list(job.spec.template.metadata.finalizers)
@@ -48,7 +48,7 @@ def new_pod(job: Job, index: int | None = None, *, replaced: Pod | None = None) 
     suffix = f"-{index}-"
     meta["generateName"] = job.name[: LONGEST_PREFIX - len(suffix)] + suffix
     meta["annotations"][INDEX] = meta["labels"][INDEX] = str(index)
-    if has_own_limits(job):
+    if has_per_index_limit(job):
         meta["annotations"] |= failures_of(job, replaced)
     spec["hostname"] = f"{job.name}-{index}"
     variable = {

@@ -27,22 +27,22 @@ from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.workloads import Job, JobStatus
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.controllers.jobs.failures import judged
+from k8sedu.kube.controllers.jobs.failures import apply_pod_failure_policy
 from k8sedu.kube.controllers.jobs.plan import (
     COMPLETE,
-    ENOUGH,
     FAILED,
     FAILING,
+    SUCCESS_CRITERIA_MET,
     JobFinishReason,
     has_failed,
-    is_part,
-    uncounted,
+    has_valid_index,
+    uncounted_pods_of,
 )
 
-MOST_UNCOUNTED = 500
+MAX_UNCOUNTED_PODS = 500
 
 
-class Noted(NamedTuple):
+class FinishedPodListing(NamedTuple):
     """The result of the first step, which lists finished Pods as not yet counted."""
 
     status: JobStatus
@@ -52,25 +52,27 @@ class Noted(NamedTuple):
     """Whether the list had room for all Pods."""
 
 
-def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> Noted:
+def list_finished_pods(
+    job: Job, tracked: Sequence[Pod], finish_reason: JobFinishReason | None
+) -> FinishedPodListing:
     """Add finished Pods to the list. When a Job fails, its remaining Pods count as failed."""
-    already_listed = uncounted(job)
+    already_listed = uncounted_pods_of(job)
     succeeded = list(already_listed.succeeded)
     failed = list(already_listed.failed)
     released = list[Pod]()
-    is_job_failing = end is not None and not end.is_success
+    is_job_failing = finish_reason is not None and not finish_reason.is_success
     for pod in tracked:
         uid = pod.metadata.uid
         is_failed = has_failed(pod, job)
         if not (
             is_failed
             or pod.status.phase == "Succeeded"
-            or end is not None
+            or finish_reason is not None
             or job.metadata.deletion_timestamp
         ):
             continue
-        if len(succeeded) + len(failed) >= MOST_UNCOUNTED:
-            return Noted(
+        if len(succeeded) + len(failed) >= MAX_UNCOUNTED_PODS:
+            return FinishedPodListing(
                 _set_uncounted_pods(job.status, succeeded, failed), tuple(released), is_all=False
             )
         released.append(pod)
@@ -82,26 +84,29 @@ def note_ends(job: Job, tracked: Sequence[Pod], end: JobFinishReason | None) -> 
                 succeeded.append(uid)
         elif (is_failed or is_job_failing) and _does_failure_count(pod, job):
             failed.append(uid)
-    return Noted(_set_uncounted_pods(job.status, succeeded, failed), tuple(released))
+    return FinishedPodListing(_set_uncounted_pods(job.status, succeeded, failed), tuple(released))
 
 
 def _does_failure_count(pod: Pod, job: Job) -> bool:
-    return is_part(pod, job) and judged(job.spec.pod_failure_policy, pod).counts
+    return (
+        has_valid_index(pod, job)
+        and apply_pod_failure_policy(job.spec.pod_failure_policy, pod).counts
+    )
 
 
-def with_counted(status: JobStatus, tracked: Collection[str]) -> JobStatus:
+def count_released_pods(status: JobStatus, tracked: Collection[str]) -> JobStatus:
     """Carry out the third step: count the listed Pods that no longer have the finalizer.
 
     >>> status = JobStatus(
     ...     failed=1, uncounted_terminated_pods=UncountedTerminatedPods(failed=("a", "b"))
     ... )
-    >>> with_counted(status, {"b"})
+    >>> count_released_pods(status, {"b"})
     JobStatus(failed=2, uncounted_terminated_pods=UncountedTerminatedPods(failed=('b',)))
     """
     awaiting_count = status.uncounted_terminated_pods or UncountedTerminatedPods()
     succeeded = [uid for uid in awaiting_count.succeeded if uid in tracked]
     failed = [uid for uid in awaiting_count.failed if uid in tracked]
-    return with_numbers(
+    return set_job_counts(
         _set_uncounted_pods(status, succeeded, failed),
         succeeded=status.succeeded + len(awaiting_count.succeeded) - len(succeeded),
         failed=status.failed + len(awaiting_count.failed) - len(failed),
@@ -117,13 +122,13 @@ def _set_uncounted_pods(
     return status.evolve(uncounted_terminated_pods=UncountedTerminatedPods(**fields))
 
 
-def with_numbers(status: JobStatus, **numbers: int) -> JobStatus:
+def set_job_counts(status: JobStatus, **numbers: int) -> JobStatus:
     """Return the status with these numbers. Fields that are 0 are omitted."""
     nonzero = {name: number for name, number in numbers.items() if number}
     return status.evolve(**nonzero).without(*(numbers.keys() - nonzero.keys()))
 
 
-def with_told(
+def set_job_condition(
     status: JobStatus,
     type: str,  # noqa: A002 (the field's name)
     value: Literal["True", "False"],
@@ -159,26 +164,30 @@ def with_told(
     )
 
 
-def with_reason(status: JobStatus, end: JobFinishReason, *, now_ms: int) -> JobStatus:
+def mark_job_finishing(
+    status: JobStatus, finish_reason: JobFinishReason, *, now_ms: int
+) -> JobStatus:
     """Return the status of a Job that finishes when its last Pods have terminated."""
-    return with_told(
+    return set_job_condition(
         status,
-        ENOUGH if end.is_success else FAILING,
+        SUCCESS_CRITERIA_MET if finish_reason.is_success else FAILING,
         "True",
-        end.reason,
-        end.message,
+        finish_reason.reason,
+        finish_reason.message,
         now_ms=now_ms,
     )
 
 
-def with_end(status: JobStatus, end: JobFinishReason, *, now_ms: int) -> JobStatus:
+def mark_job_finished(
+    status: JobStatus, finish_reason: JobFinishReason, *, now_ms: int
+) -> JobStatus:
     """Return the status of a finished Job."""
-    status = with_told(
+    status = set_job_condition(
         status,
-        COMPLETE if end.is_success else FAILED,
+        COMPLETE if finish_reason.is_success else FAILED,
         "True",
-        end.reason,
-        end.message,
+        finish_reason.reason,
+        finish_reason.message,
         now_ms=now_ms,
     )
-    return status.evolve(completion_time=to_text(now_ms)) if end.is_success else status
+    return status.evolve(completion_time=to_text(now_ms)) if finish_reason.is_success else status

@@ -19,7 +19,7 @@ from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.times import to_ms, to_text
 
 READY = "Ready"
-KUBELETS = (READY, "MemoryPressure", "DiskPressure", "PIDPressure")
+KUBELET_CONDITIONS = (READY, "MemoryPressure", "DiskPressure", "PIDPressure")
 """Conditions that only the kubelet can report. They become `Unknown` when its heartbeats stop."""
 
 
@@ -33,7 +33,9 @@ class Health(NamedTuple):
     """When the controller saw the last heartbeat."""
 
 
-def heard(before: Health | None, node: Node, lease: Lease | None, *, now_ms: int) -> Health:
+def update_node_health(
+    before: Health | None, node: Node, lease: Lease | None, *, now_ms: int
+) -> Health:
     """Return a node's health, updated from its status and its Lease.
 
     >>> node = Node.of(
@@ -42,10 +44,10 @@ def heard(before: Health | None, node: Node, lease: Lease | None, *, now_ms: int
     ...         "status": {"conditions": [{"type": "Ready", "status": "True"}]},
     ...     }
     ... )
-    >>> first = heard(None, node, None, now_ms=2_000)
+    >>> first = update_node_health(None, node, None, now_ms=2_000)
     >>> (
-    ...     heard(first, node, None, now_ms=7_000).heard_ms,
-    ...     heard(first, node, Lease(), now_ms=7_000).heard_ms,
+    ...     update_node_health(first, node, None, now_ms=7_000).heard_ms,
+    ...     update_node_health(first, node, Lease(), now_ms=7_000).heard_ms,
     ... )
     (2000, 7000)
     """
@@ -76,7 +78,7 @@ def _parse_time_ms(timestamp: str | None) -> int:
     return to_ms(timestamp) if timestamp else 0
 
 
-def silenced(node: Node, *, now_ms: int) -> Node:
+def mark_conditions_unknown(node: Node, *, now_ms: int) -> Node:
     """Return the node with every condition that only its kubelet can report set to `Unknown`.
 
     >>> node = Node.of(
@@ -85,7 +87,7 @@ def silenced(node: Node, *, now_ms: int) -> Node:
     ...         "status": {"conditions": [{"type": "Ready", "status": "True"}]},
     ...     }
     ... )
-    >>> conditions = silenced(node, now_ms=0).status.conditions
+    >>> conditions = mark_conditions_unknown(node, now_ms=0).status.conditions
     >>> [(condition.type, condition.status, condition.reason) for condition in conditions[:2]]
     [('Ready', 'Unknown', 'NodeStatusUnknown'), ('MemoryPressure', 'Unknown',
     'NodeStatusNeverUpdated')]
@@ -100,7 +102,7 @@ def silenced(node: Node, *, now_ms: int) -> Node:
     updated = tuple(
         (
             condition.evolve(**unknown_fields, last_transition_time=now)
-            if condition.type in KUBELETS and condition.status != "Unknown"
+            if condition.type in KUBELET_CONDITIONS and condition.status != "Unknown"
             else condition
         )
         for condition in conditions
@@ -114,7 +116,7 @@ def silenced(node: Node, *, now_ms: int) -> Node:
             last_heartbeat_time=node.metadata.creation_timestamp,
             last_transition_time=now,
         )
-        for name in KUBELETS
+        for name in KUBELET_CONDITIONS
         if condition_of(conditions, name) is None
     )
     return node.evolve(status=node.status.evolve(conditions=updated + never_reported))

@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterable, Iterator
 from operator import attrgetter
 from typing import Any, Literal, NamedTuple
 
-from k8sedu.kube.api.conditions import condition_of, unready
+from k8sedu.kube.api.conditions import condition_of, mark_unready
 from k8sedu.kube.api.errors import ApiError, ConflictError, NotFoundError
 from k8sedu.kube.api.matching.taints import NOT_READY, UNREACHABLE
 from k8sedu.kube.api.objects.affinity import Taint
@@ -32,7 +32,12 @@ from k8sedu.kube.api.objects.meta import Condition, ObjectMeta
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.zones import zone_key
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.nodes.node_health import READY, Health, heard, silenced
+from k8sedu.kube.controllers.nodes.node_health import (
+    READY,
+    Health,
+    mark_conditions_unknown,
+    update_node_health,
+)
 from k8sedu.kube.controllers.nodes.node_taints import (
     condition_taints,
     has_taint,
@@ -50,12 +55,12 @@ TAINT = "taint the next node"
 """Items of the queue besides nodes and Pods; no object can have these names."""
 TAINT_MS = 100
 """How often the real controller checks whether a node may be tainted."""
-FOR = {
+EVICTION_TAINTS = {
     "False": Taint(key=NOT_READY, effect="NoExecute"),
     "Unknown": Taint(key=UNREACHABLE, effect="NoExecute"),
 }
 """Status of `Ready` → the taint that evicts Pods."""
-APART = "node.kubernetes.io/exclude-disruption"
+EXCLUDE_DISRUPTION_LABEL = "node.kubernetes.io/exclude-disruption"
 """A node with this label does not count towards its zone."""
 
 
@@ -78,7 +83,7 @@ DEFAULT_CONFIG = NodeLifecycleConfig()
 DEFAULT_RATES = EvictionRateConfig()
 
 
-class Look(NamedTuple):
+class NodeCheck(NamedTuple):
     """The result of checking one node."""
 
     node: Node
@@ -227,7 +232,7 @@ class NodeLifecycleController:
         """Mark a Pod on a lost node as not ready. Its phase does not change, since the Pod may
         still be running.
         """
-        marked = unready(pod, now_ms=now_ms)
+        marked = mark_unready(pod, now_ms=now_ms)
         if marked is pod:
             return
         try:
@@ -294,7 +299,7 @@ class NodeLifecycleController:
                 )
                 del self._registered_nodes[node.name]
 
-    def _check_node(self, node: Node, now_ms: int) -> Look | None:
+    def _check_node(self, node: Node, now_ms: int) -> NodeCheck | None:
         """Check the heartbeat of a node, and update its status if it is lost. Return None if the
         API server refuses the write, which the next check retries.
         """
@@ -306,26 +311,26 @@ class NodeLifecycleController:
         except ApiError:
             return None
 
-    def _check_heartbeat(self, node: Node, now_ms: int) -> Look:
+    def _check_heartbeat(self, node: Node, now_ms: int) -> NodeCheck:
         old_ready = condition_of(node.status.conditions, READY)
         lease = self.leases.cache.get(f"{LEASES}/{node.name}")
         status = old_ready.status if old_ready is not None else "Unknown"
         check_ms = now_ms + self._late_ms
-        health = heard(self.health.get(node.name), node, lease, now_ms=check_ms)
+        health = update_node_health(self.health.get(node.name), node, lease, now_ms=check_ms)
         self.health[node.name] = health
         grace_ms = self.config.grace_ms if old_ready is not None else self.config.startup_ms
         if check_ms - health.heard_ms <= grace_ms:
-            return Look(node, status, old_ready)
-        lost_node = silenced(node, now_ms=now_ms)
+            return NodeCheck(node, status, old_ready)
+        lost_node = mark_conditions_unknown(node, now_ms=now_ms)
         ready = condition_of(lost_node.status.conditions, READY)
         if ready == old_ready:
-            return Look(node, status, old_ready)
+            return NodeCheck(node, status, old_ready)
         self.server.update_status(lost_node)
         self._actions.append(f"lose {node.name}")
         self.health[node.name] = health._replace(ready=ready, lease=lease)
-        return Look(lost_node, status, ready)
+        return NodeCheck(lost_node, status, ready)
 
-    def _act_on_check(self, check: Look, now_ms: int) -> None:
+    def _act_on_check(self, check: NodeCheck, now_ms: int) -> None:
         """Update taints and Pods, and record events, after a check of a node."""
         name = check.node.name
         if check.ready is None:
@@ -349,11 +354,11 @@ class NodeLifecycleController:
             except ApiError:
                 self._nodes_to_retry[name] = None
 
-    def _count_nodes_by_zone(self, checks: Iterable[Look]) -> dict[str, tuple[int, int]]:
+    def _count_nodes_by_zone(self, checks: Iterable[NodeCheck]) -> dict[str, tuple[int, int]]:
         """Return the number of ready nodes and of lost nodes in each zone."""
         counts: dict[str, tuple[int, int]] = {}
         for check in checks:
-            if APART not in check.node.labels:
+            if EXCLUDE_DISRUPTION_LABEL not in check.node.labels:
                 is_ready = check.ready is not None and check.ready.status == "True"
                 zone = self._zone_by_node[check.node.name]
                 ready, lost = counts.get(zone, (0, 0))
@@ -371,8 +376,8 @@ class NodeLifecycleController:
         if ready == "True":
             self._cancel_evictions(node, now_ms)
             return
-        taint = FOR["False"] if ready == "False" else FOR["Unknown"]
-        other_taint = FOR["Unknown"] if ready == "False" else FOR["False"]
+        taint = EVICTION_TAINTS["False"] if ready == "False" else EVICTION_TAINTS["Unknown"]
+        other_taint = EVICTION_TAINTS["Unknown"] if ready == "False" else EVICTION_TAINTS["False"]
         if has_taint(node, other_taint):
             self._try_swap_taints(node, [taint], [other_taint], now_ms)
             return
@@ -383,7 +388,9 @@ class NodeLifecycleController:
 
     def _cancel_evictions(self, node: Node, now_ms: int) -> None:
         """Stop evictions from a node that is ready again."""
-        if not node.spec.taints or self._try_swap_taints(node, [], FOR.values(), now_ms):
+        if not node.spec.taints or self._try_swap_taints(
+            node, [], EVICTION_TAINTS.values(), now_ms
+        ):
             self._taint_queue_of(node).remove(node.name)
 
     def _plan_taints(self, now_ms: int) -> None:
@@ -401,8 +408,12 @@ class NodeLifecycleController:
                 ready = condition_of(node.status.conditions, READY) if node is not None else None
                 if node is None or ready is None or ready.status == "True":
                     continue
-                outdated = [taint for status, taint in FOR.items() if status != ready.status]
-                if not self._try_swap_taints(node, [FOR[ready.status]], outdated, now_ms):
+                outdated = [
+                    taint for status, taint in EVICTION_TAINTS.items() if status != ready.status
+                ]
+                if not self._try_swap_taints(
+                    node, [EVICTION_TAINTS[ready.status]], outdated, now_ms
+                ):
                     queue.again(name)
         self._plan_taints(now_ms)
 

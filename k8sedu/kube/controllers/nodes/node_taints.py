@@ -29,7 +29,7 @@ KEYS = {
     ("NetworkUnavailable", "True"): "node.kubernetes.io/network-unavailable",
 }
 """Condition and status → key of the taint."""
-OWN = {*KEYS.values(), CORDONED}
+MANAGED_TAINT_KEYS = {*KEYS.values(), CORDONED}
 OLD_LABELS = {
     "kubernetes.io/os": "beta.kubernetes.io/os",
     "kubernetes.io/arch": "beta.kubernetes.io/arch",
@@ -52,7 +52,9 @@ def condition_taints(node: Node) -> tuple[list[Taint], list[Taint]]:
     if node.spec.unschedulable:
         keys.append(CORDONED)
     existing = [
-        taint for taint in node.spec.taints if taint.effect == "NoSchedule" and taint.key in OWN
+        taint
+        for taint in node.spec.taints
+        if taint.effect == "NoSchedule" and taint.key in MANAGED_TAINT_KEYS
     ]
     missing = [
         Taint(key=key, effect="NoSchedule")

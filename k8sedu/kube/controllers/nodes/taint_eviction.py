@@ -16,9 +16,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from k8sedu.kube.api.conditions import disrupted
+from k8sedu.kube.api.conditions import mark_disrupted
 from k8sedu.kube.api.errors import ApiError
-from k8sedu.kube.api.matching.taints import bears
+from k8sedu.kube.api.matching.taints import tolerates_taint
 from k8sedu.kube.api.objects.affinity import Taint, Toleration
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ObjectMeta
@@ -30,21 +30,21 @@ from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 
 TRIES = 5
-AGAIN_MS = 10
+EVICTION_RETRY_MS = 10
 WHY = ("DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint")
 """The reason and message of the condition `DisruptionTarget` on an evicted Pod."""
 EVICT = "evict "
 """The prefix of queue items for Pods whose time is up."""
 
 
-def stays_ms(tolerations: Sequence[Toleration], taints: Iterable[Taint]) -> int | None:
+def tolerated_time_ms(tolerations: Sequence[Toleration], taints: Iterable[Taint]) -> int | None:
     """Return how long a Pod may stay on a node with these NoExecute taints, or None for no limit.
     The first matching toleration counts for each taint.
 
     >>> taint = Taint(key="maint", effect="NoExecute")
-    >>> stays_ms([], [taint]), stays_ms([Toleration(operator="Exists")], [taint])
+    >>> tolerated_time_ms([], [taint]), tolerated_time_ms([Toleration(operator="Exists")], [taint])
     (0, None)
-    >>> stays_ms(
+    >>> tolerated_time_ms(
     ...     [
     ...         Toleration(key="maint", operator="Exists", toleration_seconds=seconds)
     ...         for seconds in (60, 20)
@@ -54,7 +54,7 @@ def stays_ms(tolerations: Sequence[Toleration], taints: Iterable[Taint]) -> int 
     60000
     """
     matching = [
-        next((toleration for toleration in tolerations if bears(toleration, taint)), None)
+        next((toleration for toleration in tolerations if tolerates_taint(toleration, taint)), None)
         for taint in taints
     ]
     if any(toleration is None for toleration in matching):
@@ -117,7 +117,11 @@ class TaintEvictionController:
         return self.loop.queue.next_ms
 
     def _on_node(self, change: Change[Node]) -> None:
-        if change.old is None or change.new is None or driving(change.old) != driving(change.new):
+        if (
+            change.old is None
+            or change.new is None
+            or no_execute_taints_of(change.old) != no_execute_taints_of(change.new)
+        ):
             self.loop.queue.add(change.object.name)
 
     def _on_pod(self, change: Change[Pod]) -> None:
@@ -144,7 +148,7 @@ class TaintEvictionController:
 
     def _sync_node(self, name: str, now_ms: int) -> Iterator[str]:
         node = self.nodes.cache.get(name)
-        taints = driving(node) if node is not None else []
+        taints = no_execute_taints_of(node) if node is not None else []
         if taints:
             self._taints[name] = taints
         else:
@@ -159,7 +163,7 @@ class TaintEvictionController:
 
     def _sync_pod(self, pod: Pod, now_ms: int) -> Iterator[str]:
         """Schedule the eviction of a Pod. If it is already scheduled, its time does not change."""
-        tolerated_ms = stays_ms(pod.spec.tolerations, self._taints[pod.spec.node_name])
+        tolerated_ms = tolerated_time_ms(pod.spec.tolerations, self._taints[pod.spec.node_name])
         if not tolerated_ms:  # None means that the Pod may stay, and 0 that it must leave at once
             self._cancel_eviction(pod.key, now_ms)
         if tolerated_ms == 0 and pod.key not in self._failed_attempts:
@@ -190,12 +194,12 @@ class TaintEvictionController:
         namespace, _, name = key.partition("/")
         try:
             pod = self.server.get(Pod, name, namespace=namespace)
-            self.server.update_status(disrupted(pod, *WHY, now_ms=now_ms))
+            self.server.update_status(mark_disrupted(pod, *WHY, now_ms=now_ms))
             self.server.delete(Pod, name, namespace=namespace, now_ms=now_ms)
         except ApiError:
             self._failed_attempts[key] = self._failed_attempts.get(key, 0) + 1
             if self._failed_attempts[key] < TRIES:
-                self.loop.queue.add_after(EVICT + key, AGAIN_MS, now_ms=now_ms)
+                self.loop.queue.add_after(EVICT + key, EVICTION_RETRY_MS, now_ms=now_ms)
                 return
         else:
             yield f"delete {key}"
@@ -213,6 +217,6 @@ class TaintEvictionController:
             )
 
 
-def driving(node: Node) -> list[Taint]:
+def no_execute_taints_of(node: Node) -> list[Taint]:
     """Return the NoExecute taints of a node."""
     return [taint for taint in node.spec.taints if taint.effect == "NoExecute"]

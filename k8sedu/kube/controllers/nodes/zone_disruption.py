@@ -22,7 +22,7 @@ from collections.abc import Mapping
 from typing import Literal, NamedTuple, TypeAlias
 
 ZoneState: TypeAlias = Literal["Initial", "Normal", "PartialDisruption", "FullDisruption"]
-FEW = 2
+MAX_IGNORED_LOST_NODES = 2
 """Up to this number of lost nodes in a zone never count as a disruption, even if they are most of
 the zone's nodes.
 """
@@ -53,7 +53,7 @@ def zone_state(ready: int, lost: int, *, disturbed_percent: int = 55) -> ZoneSta
         return "FullDisruption"
     return (
         "PartialDisruption"
-        if lost > FEW and 100 * lost >= disturbed_percent * (ready + lost)
+        if lost > MAX_IGNORED_LOST_NODES and 100 * lost >= disturbed_percent * (ready + lost)
         else "Normal"
     )
 

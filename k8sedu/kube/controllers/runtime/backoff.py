@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 FIRST_MS = 10_000
-MOST_MS = 300_000
+MAX_BACKOFF_MS = 300_000
 
 
 class Wait(NamedTuple):
@@ -39,7 +39,7 @@ class Backoff:
         most_ms: the longest wait; a key's wait is reset after twice that time without a failure.
     """
 
-    def __init__(self, *, first_ms: int = FIRST_MS, most_ms: int = MOST_MS) -> None:
+    def __init__(self, *, first_ms: int = FIRST_MS, most_ms: int = MAX_BACKOFF_MS) -> None:
         self.first_ms = first_ms
         self.most_ms = most_ms
         self.forget_ms = 2 * most_ms

@@ -33,12 +33,14 @@ class Claims(NamedTuple, Generic[ObjectT]):
     released: tuple[ObjectT, ...] = ()
 
 
-def claim(owner: ApiObject, selector: Selector, found: Iterable[ObjectT]) -> Claims[ObjectT]:
+def compute_claims(
+    owner: ApiObject, selector: Selector, candidates: Iterable[ObjectT]
+) -> Claims[ObjectT]:
     """Sort objects into those that an owner keeps, adopts and releases.
 
     >>> from k8sedu.kube.api.objects.pod import Pod
     >>> from k8sedu.kube.api.selectors import parse
-    >>> claim(
+    >>> compute_claims(
     ...     Pod(),
     ...     parse("app=web"),
     ...     [Pod.of({"metadata": {"name": "stray", "labels": {"app": "web"}}})],
@@ -52,7 +54,7 @@ def claim(owner: ApiObject, selector: Selector, found: Iterable[ObjectT]) -> Cla
     is_owner_deleted = bool(owner.metadata.deletion_timestamp)
     labels = None
     matches = False
-    for candidate in found:
+    for candidate in candidates:
         if candidate.metadata.labels != labels:  # Pods from one template share their labels
             labels = candidate.metadata.labels
             matches = selector.matches(labels)

@@ -25,7 +25,7 @@ from k8sedu.kube.api.objects.pod import PodTemplateSpec
 from k8sedu.kube.api.objects.workloads import ControllerRevision, DaemonSet, StatefulSet
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.claiming import controller_reference
-from k8sedu.kube.controllers.runtime.template_hash import encoded, fnv_1, template_hash
+from k8sedu.kube.controllers.runtime.template_hash import fnv_1, safe_encode, template_hash
 
 HASH = "controller.kubernetes.io/hash"
 POD_REVISION = "controller-revision-hash"
@@ -55,10 +55,10 @@ def template_of(revision: ControllerRevision) -> PodTemplateSpec:
     return PodTemplateSpec.of({name: value for name, value in document.items() if name != "$patch"})
 
 
-def in_order(found: Iterable[ControllerRevision]) -> list[ControllerRevision]:
+def sort_revisions(revisions: Iterable[ControllerRevision]) -> list[ControllerRevision]:
     """Return the revisions sorted by number, the newest last."""
     return sorted(
-        found,
+        revisions,
         key=lambda revision: (
             revision.revision,
             str(revision.metadata.creation_timestamp or ""),
@@ -67,9 +67,9 @@ def in_order(found: Iterable[ControllerRevision]) -> list[ControllerRevision]:
     )
 
 
-def next_number(known: Sequence[ControllerRevision]) -> int:
+def next_revision_number(revisions: Sequence[ControllerRevision]) -> int:
     """Return the highest revision number plus one. The revisions must be sorted."""
-    return known[-1].revision + 1 if known else 1
+    return revisions[-1].revision + 1 if revisions else 1
 
 
 def new_revision(owner: Owner, number: int, collisions: int = 0) -> ControllerRevision:
@@ -102,7 +102,7 @@ def patch_hash(template: PodTemplateSpec, collisions: int) -> str:
     """
     text = json.dumps(snapshot(template), sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     hash_input = text.translate(ESCAPED) + str(collisions)
-    return encoded(str(fnv_1(hash_input.encode())))
+    return safe_encode(str(fnv_1(hash_input.encode())))
 
 
 def write_revision(
@@ -141,21 +141,21 @@ def update_revision(
     """
     equal = [revision for revision in known if template_of(revision) == owner.spec.template]
     if not equal:
-        return write_revision(server, owner, next_number(known), now_ms=now_ms)
+        return write_revision(server, owner, next_revision_number(known), now_ms=now_ms)
     revision = equal[-1]
     if revision is not known[-1]:
-        revision = server.update(revision.evolve(revision=next_number(known)))
+        revision = server.update(revision.evolve(revision=next_revision_number(known)))
     return revision, owner.status.collision_count or 0
 
 
-def surplus(
-    known: Sequence[ControllerRevision], live: Collection[str], limit: int | None
+def find_surplus_revisions(
+    revisions: Sequence[ControllerRevision], live: Collection[str], limit: int | None
 ) -> list[ControllerRevision]:
     """Return the oldest revisions beyond the limit. Revisions that Pods still use do not count.
 
     >>> revisions = [ControllerRevision(revision=number) for number in (1, 2, 3)]
-    >>> [old.revision for old in surplus(revisions, (), 1)]
+    >>> [old.revision for old in find_surplus_revisions(revisions, (), 1)]
     [1, 2]
     """
-    unused = [revision for revision in known if revision.name not in live]
+    unused = [revision for revision in revisions if revision.name not in live]
     return unused[: max(0, len(unused) - limit)] if limit is not None else []

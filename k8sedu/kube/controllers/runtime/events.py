@@ -24,7 +24,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import UNIX_MS, to_text
 from k8sedu.kube.apiserver.server import ApiServer
 
-MOST_SIMILAR = 10
+MAX_SIMILAR_EVENTS = 10
 SIMILAR_MS = 600_000
 BURST = 25
 REFILL_MS = 300_000
@@ -138,7 +138,7 @@ class EventRecorder:
             messages = ()
         if message not in messages:
             messages = (*messages, message)
-        if len(messages) < MOST_SIMILAR:
+        if len(messages) < MAX_SIMILAR_EVENTS:
             _put_in_cache(self._aggregates, similar, AggregateRecord(now_ms, messages))
             return message, message
         # the real recorder drops any one of the ten messages, this one drops the first

@@ -19,7 +19,7 @@ from __future__ import annotations
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.names import LETTERS
 from k8sedu.kube.api.objects.pod import PodTemplateSpec
-from k8sedu.kube.api.schema.go_types import printed
+from k8sedu.kube.api.schema.go_types import format_go_value
 from k8sedu.kube.controllers.runtime.ownership import HASH_LABEL
 
 OFFSET = 2_166_136_261
@@ -34,7 +34,7 @@ def template_hash(template: PodTemplateSpec, collisions: int | None = None) -> s
     """
     suffix = b"" if collisions is None else collisions.to_bytes(8, "little")
     digest = fnv_1a(suffix, _hash_template_alone(template))
-    return encoded(str(digest))
+    return safe_encode(str(digest))
 
 
 @memoized
@@ -42,7 +42,7 @@ def _hash_template_alone(template: PodTemplateSpec) -> int:
     """Return the hash state of the template alone. It is cached because computing it takes a
     thousand times as long as the rest.
     """
-    return fnv_1a(printed(template.document()).encode())
+    return fnv_1a(format_go_value(template.document()).encode())
 
 
 def fnv_1a(data: bytes, found: int = OFFSET) -> int:
@@ -69,10 +69,10 @@ def fnv_1(data: bytes) -> int:
     return digest
 
 
-def encoded(text: str) -> str:
+def safe_encode(text: str) -> str:
     """Encode a string with characters that cannot form words.
 
-    >>> encoded("0123456789")
+    >>> safe_encode("0123456789")
     '456789bcdf'
     """
     return "".join(LETTERS[ord(letter) % len(LETTERS)] for letter in text)
@@ -82,11 +82,11 @@ def is_same_template(one: PodTemplateSpec, other: PodTemplateSpec) -> bool:
     """Return whether two templates are the same. The hash label of a ReplicaSet's template is
     ignored.
     """
-    return without_hash(one) == without_hash(other)
+    return strip_hash_label(one) == strip_hash_label(other)
 
 
 @memoized
-def without_hash(template: PodTemplateSpec) -> PodTemplateSpec:
+def strip_hash_label(template: PodTemplateSpec) -> PodTemplateSpec:
     """Return the template without the hash label."""
     labels = {name: value for name, value in template.metadata.labels.items() if name != HASH_LABEL}
     return template.evolve(metadata=template.metadata.evolve(labels=labels))

@@ -64,11 +64,11 @@ class TriggerTimeTracker:
         self._seen.pop(key, None)
 
 
-def with_time(annotations: Mapping[str, str], moment: str) -> dict[str, str]:
+def set_trigger_time(annotations: Mapping[str, str], timestamp: str) -> dict[str, str]:
     """Return the annotations with the time of the change, or without it if the time is empty.
 
-    >>> with_time({"a": "b", TRIGGER_TIME: "2026-01-01T00:00:00Z"}, "")
+    >>> set_trigger_time({"a": "b", TRIGGER_TIME: "2026-01-01T00:00:00Z"}, "")
     {'a': 'b'}
     """
     others = {name: value for name, value in annotations.items() if name != TRIGGER_TIME}
-    return others | ({TRIGGER_TIME: moment} if moment else {})
+    return others | ({TRIGGER_TIME: timestamp} if timestamp else {})

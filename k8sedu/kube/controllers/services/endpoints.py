@@ -29,21 +29,21 @@ from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.services.change_times import (
     TRIGGER_TIME,
     TriggerTimeTracker,
-    with_time,
+    set_trigger_time,
 )
 from k8sedu.kube.controllers.services.endpointslice import HEADLESS
 from k8sedu.kube.controllers.services.pod_endpoints import (
-    belongs,
     families_of,
     find_port,
     has_hostname,
     ips_of,
     is_ready,
     reference,
+    should_be_endpoint,
 )
 from k8sedu.kube.controllers.services.selected_pods import SelectedPods, makes_endpoints
 
-MOST = 1000
+MAX_ENDPOINT_ADDRESSES = 1000
 MANAGED_BY = "endpoints.kubernetes.io/managed-by"
 MANAGER = "endpoint-controller"
 OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity"
@@ -52,7 +52,7 @@ Port = tuple[str, str, int, str]
 """The name, protocol, number and application protocol of a port."""
 
 
-class Place(NamedTuple):
+class AddressWithPorts(NamedTuple):
     """One address with one set of ports."""
 
     address: Document
@@ -80,7 +80,7 @@ class EndpointsController:
     A changed Pod costs O(Services of its namespace), then O(endpoints) for each affected Service.
     """
 
-    def __init__(self, server: ApiServer, *, most: int = MOST) -> None:
+    def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINT_ADDRESSES) -> None:
         self.server = server
         self.most = most
         self.selected = SelectedPods(server)
@@ -118,9 +118,11 @@ class EndpointsController:
         if makes_endpoints(service):
             pods = self.selected.of(service)
             changed_at = self.times.of(service, pods)
-            subsets = repacked(entry for pod in pods for entry in _list_addresses(pod, service))
-            limited, is_truncated = truncated(subsets, most=self.most)
-            new_annotations = with_time(
+            subsets = repack_subsets(
+                entry for pod in pods for entry in _list_addresses(pod, service)
+            )
+            limited, is_truncated = truncate_subsets(subsets, max_addresses=self.most)
+            new_annotations = set_trigger_time(
                 {OVER_CAPACITY: "truncated"} if is_truncated else {}, changed_at
             )
             yield from self._write_endpoints(service, old, limited, new_annotations, now_ms)
@@ -173,7 +175,9 @@ class EndpointsController:
             metadata=old.metadata.evolve(labels=labels, annotations=merged), subsets=tuple(subsets)
         )
         # a new timestamp alone does not count as a change
-        has_same_annotations = with_time(old.metadata.annotations, "") == with_time(merged, "")
+        has_same_annotations = set_trigger_time(old.metadata.annotations, "") == set_trigger_time(
+            merged, ""
+        )
         if (
             plain(new.subsets) != plain(old.subsets)
             or dict(old.labels) != labels
@@ -183,10 +187,10 @@ class EndpointsController:
             yield f"update endpoints {service.key} {counts}"
 
 
-def _list_addresses(pod: Pod, service: Service) -> Iterator[Place]:
+def _list_addresses(pod: Pod, service: Service) -> Iterator[AddressWithPorts]:
     """Yield the address of a Pod, once for each port of the Service that the Pod has."""
     spec = service.spec
-    if not belongs(pod, with_terminating=spec.publish_not_ready_addresses):
+    if not should_be_endpoint(pod, with_terminating=spec.publish_not_ready_addresses):
         return
     primary_family = families_of(service)[0]
     ip = next(iter(ips_of(pod, primary_family)), "")
@@ -199,21 +203,21 @@ def _list_addresses(pod: Pod, service: Service) -> Iterator[Place]:
         address["hostname"] = pod.spec.hostname
     ready = spec.publish_not_ready_addresses or is_ready(pod)
     if not spec.ports and spec.cluster_ip == "None":
-        yield Place(address, (), ready)
+        yield AddressWithPorts(address, (), ready)
     for port in spec.ports:
         number = find_port(pod, port)
         if number is not None:
-            yield Place(
+            yield AddressWithPorts(
                 address,
                 ((port.name, port.protocol, number, port.app_protocol or ""),),
                 ready,
             )
 
 
-def repacked(places: Iterable[Place]) -> list[Document]:
+def repack_subsets(entries: Iterable[AddressWithPorts]) -> list[Document]:
     """Group addresses with the same ports into the subsets of an Endpoints object."""
-    by_address: dict[tuple[str, str], tuple[Place, set[Port]]] = {}
-    for entry in places:
+    by_address: dict[tuple[str, str], tuple[AddressWithPorts, set[Port]]] = {}
+    for entry in entries:
         key = (entry.address["ip"], entry.address.get("targetRef", {}).get("uid", ""))
         _, address_ports = by_address.setdefault(key, (entry, set()))
         address_ports.update(entry.ports)
@@ -257,7 +261,9 @@ def _address_order(address: Document) -> tuple[int, int, str]:
     return ip.version, int(ip), address.get("targetRef", {}).get("uid", "")
 
 
-def truncated(subsets: list[Document], *, most: int = MOST) -> tuple[list[Document], bool]:
+def truncate_subsets(
+    subsets: list[Document], *, max_addresses: int = MAX_ENDPOINT_ADDRESSES
+) -> tuple[list[Document], bool]:
     """Truncate the subsets to a maximum number of addresses. Ready addresses are kept first, in
     proportion from every subset. Also return whether any address was left out.
 
@@ -267,16 +273,18 @@ def truncated(subsets: list[Document], *, most: int = MOST) -> tuple[list[Docume
     ...         "notReadyAddresses": [{"ip": "10.0.1.1"}],
     ...     }
     ... ]
-    >>> kept, is_over = truncated(pods, most=4)
+    >>> kept, is_over = truncate_subsets(pods, max_addresses=4)
     >>> len(kept[0]["addresses"]), "notReadyAddresses" in kept[0], is_over
     (4, False, True)
     """
     ready = _count_addresses(subsets, "addresses")
     unready = _count_addresses(subsets, "notReadyAddresses")
-    if ready + unready <= most:
+    if ready + unready <= max_addresses:
         return subsets, False
-    limited = _limit_addresses(subsets, "addresses", most) if ready > most else subsets
-    limited = _limit_addresses(limited, "notReadyAddresses", max(most - ready, 0))
+    limited = (
+        _limit_addresses(subsets, "addresses", max_addresses) if ready > max_addresses else subsets
+    )
+    limited = _limit_addresses(limited, "notReadyAddresses", max(max_addresses - ready, 0))
     nonempty = [
         subset for subset in limited if subset.get("addresses") or subset.get("notReadyAddresses")
     ]

@@ -25,20 +25,25 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.workqueue import WorkQueue
-from k8sedu.kube.controllers.services.change_times import TriggerTimeTracker, with_time
+from k8sedu.kube.controllers.services.change_times import TriggerTimeTracker, set_trigger_time
 from k8sedu.kube.controllers.services.pod_endpoints import (
-    belongs,
     endpoint_of,
     families_of,
     ips_of,
     ports_of,
+    should_be_endpoint,
 )
 from k8sedu.kube.controllers.services.selected_pods import SelectedPods, makes_endpoints
-from k8sedu.kube.controllers.services.slice_packing import MOST_PER_SLICE, PortsKey, pack, ports_key
+from k8sedu.kube.controllers.services.slice_packing import (
+    MAX_ENDPOINTS_PER_SLICE,
+    PortsKey,
+    pack,
+    ports_key,
+)
 from k8sedu.kube.controllers.services.topology_hints import (
+    add_distribution_hints,
+    add_zone_hints,
     asks_for_hints,
-    with_distribution,
-    with_hints,
     zone_shares,
 )
 
@@ -84,7 +89,7 @@ class EndpointSliceController:
     A changed Pod costs O(Services of its namespace), then O(endpoints) for each affected Service.
     """
 
-    def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
+    def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINTS_PER_SLICE) -> None:
         self.server = server
         self.most = most
         self.selected = SelectedPods(server)
@@ -148,7 +153,7 @@ class EndpointSliceController:
         yield from write_slices(
             self.server,
             service,
-            recycled(writes, service),
+            recycle_slices(writes, service),
             labels_of(service),
             now_ms,
             changed_at=changed_at,
@@ -170,7 +175,7 @@ class EndpointSliceController:
         writes.delete.extend(
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
-        drafts = wanted_of(service, pods, family, {node.name: node for node in self.nodes.cache})
+        drafts = draft_slices(service, pods, family, {node.name: node for node in self.nodes.cache})
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in owned:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
@@ -201,7 +206,7 @@ class EndpointSliceController:
         writes.delete.extend(by_name[name] for name in packing.delete)
 
 
-def wanted_of(
+def draft_slices(
     service: Service, pods: Iterable[Pod], family: str, nodes: Mapping[str, Node]
 ) -> dict[PortsKey, Draft]:
     """Return the desired endpoints of a Service in one address family, grouped by ports. `pods` are
@@ -209,7 +214,7 @@ def wanted_of(
     """
     groups: dict[PortsKey, tuple[tuple[EndpointPort, ...], list[Endpoint]]] = {}
     for pod in pods:
-        if belongs(pod, with_terminating=True) and ips_of(pod, family):
+        if should_be_endpoint(pod, with_terminating=True) and ips_of(pod, family):
             ports = ports_of(pod, service)
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
             _, group = groups.setdefault(ports_key(ports), (ports, []))
@@ -230,13 +235,13 @@ def _choose_hint_function(
     distribution = service.spec.traffic_distribution
     if asks_for_hints(service):
         shares = zone_shares(nodes.values())
-        return lambda endpoints: with_hints(endpoints, shares)
+        return lambda endpoints: add_zone_hints(endpoints, shares)
     if distribution in {"PreferClose", "PreferSameZone", "PreferSameNode"}:
-        return lambda endpoints: with_distribution(endpoints, distribution)
+        return lambda endpoints: add_distribution_hints(endpoints, distribution)
     return lambda endpoints: endpoints
 
 
-def recycled(writes: Writes, kept_for: ApiObject) -> Writes:
+def recycle_slices(writes: Writes, slice_owner: ApiObject) -> Writes:
     """Combine a deletion and a creation into one update if the deleted slice belonged to the same
     object.
     """
@@ -244,7 +249,7 @@ def recycled(writes: Writes, kept_for: ApiObject) -> Writes:
     delete = []
     update = list(writes.update)
     for old in writes.delete:
-        if create and create[-1].family == old.address_type and is_owned(old, kept_for):
+        if create and create[-1].family == old.address_type and is_owned(old, slice_owner):
             draft = create.pop()
             update.append(old.evolve(endpoints=draft.endpoints, ports=draft.ports))
         else:
@@ -292,12 +297,14 @@ def write_slices(
     for draft in writes.create:
         new = new_slice(kept_for, draft, labels)
         if changed_at:
-            new = new.evolve(metadata=new.metadata.evolve(annotations=with_time({}, changed_at)))
+            new = new.evolve(
+                metadata=new.metadata.evolve(annotations=set_trigger_time({}, changed_at))
+            )
         stored = server.create(new, now_ms=now_ms)
         created(stored.metadata.uid)
         yield f"create endpointslices {stored.key} ({len(stored.endpoints)} endpoints)"
     for endpoint_slice in writes.update:
-        new_annotations = with_time(endpoint_slice.metadata.annotations, changed_at)
+        new_annotations = set_trigger_time(endpoint_slice.metadata.annotations, changed_at)
         server.update(
             endpoint_slice.evolve(
                 metadata=endpoint_slice.metadata.evolve(labels=labels, annotations=new_annotations)
@@ -321,7 +328,7 @@ def new_slice(kept_for: ApiObject, draft: Draft, labels: Mapping[str, str]) -> E
         generate_name=f"{kept_for.name}-",
         namespace=kept_for.namespace,
         labels=labels,
-        owner_references=(owner(kept_for),),
+        owner_references=(slice_owner_reference(kept_for),),
     )
     return EndpointSlice(
         metadata=meta,
@@ -351,15 +358,15 @@ def add_services(slices: Informer[EndpointSlice], queue: WorkQueue[str]) -> None
     slices.handlers.append(on_change)
 
 
-def owner(found: ApiObject) -> OwnerReference:
+def slice_owner_reference(api_object: ApiObject) -> OwnerReference:
     """Return an owner reference to an object, so that its EndpointSlices are deleted with that
     object.
     """
     identity = {
-        "api_version": found.API_VERSION,
-        "kind": found.KIND,
-        "name": found.name,
-        "uid": found.metadata.uid,
+        "api_version": api_object.API_VERSION,
+        "kind": api_object.KIND,
+        "name": api_object.name,
+        "uid": api_object.metadata.uid,
     }
     return OwnerReference(**identity, controller=True, block_owner_deletion=True)
 

@@ -36,11 +36,16 @@ from k8sedu.kube.controllers.services.endpointslice import (
     Writes,
     add_services,
     is_owned,
-    recycled,
+    recycle_slices,
     slices_kept_by,
     write_slices,
 )
-from k8sedu.kube.controllers.services.slice_packing import MOST_PER_SLICE, PortsKey, pack, ports_key
+from k8sedu.kube.controllers.services.slice_packing import (
+    MAX_ENDPOINTS_PER_SLICE,
+    PortsKey,
+    pack,
+    ports_key,
+)
 
 CONTROLLER = "endpointslicemirroring-controller.k8s.io"
 SKIP = "endpointslice.kubernetes.io/skip-mirror"
@@ -54,7 +59,7 @@ class EndpointSliceMirroringController:
     A change costs O(addresses of that object).
     """
 
-    def __init__(self, server: ApiServer, *, most: int = MOST_PER_SLICE) -> None:
+    def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINTS_PER_SLICE) -> None:
         self.server = server
         self.most = most
         self.services = Informer(server, Service)
@@ -100,9 +105,15 @@ class EndpointSliceMirroringController:
                 for endpoint_slice in existing
                 if endpoint_slice.address_type == family and is_owned(endpoint_slice, endpoints)
             ]
-            self._plan_family(mirrored(endpoints, family), family_slices, family, writes)
+            self._plan_family(
+                draft_mirrored_slices(endpoints, family), family_slices, family, writes
+            )
         yield from write_slices(
-            self.server, endpoints, recycled(writes, endpoints), _build_labels(endpoints), now_ms
+            self.server,
+            endpoints,
+            recycle_slices(writes, endpoints),
+            _build_labels(endpoints),
+            now_ms,
         )
 
     def _plan_family(
@@ -140,7 +151,7 @@ def is_mirrored(endpoints: Endpoints) -> bool:
     return endpoints.labels.get(SKIP) != "true" and LEADER not in endpoints.metadata.annotations
 
 
-def mirrored(endpoints: Endpoints, family: str) -> dict[PortsKey, Draft]:
+def draft_mirrored_slices(endpoints: Endpoints, family: str) -> dict[PortsKey, Draft]:
     """Return the endpoints of one address family, grouped by ports, with at most a thousand
     addresses from each subset.
     """

@@ -39,13 +39,17 @@ def is_ready(pod: Pod) -> bool:
     return False
 
 
-def belongs(pod: Pod, *, with_terminating: bool) -> bool:
+def should_be_endpoint(pod: Pod, *, with_terminating: bool) -> bool:
     """Return whether the Pod is an endpoint.
 
     >>> from k8sedu.kube.api.objects.pod import PodStatus
-    >>> belongs(Pod(status=PodStatus(phase="Running", pod_ip="10.0.0.1")), with_terminating=False)
+    >>> should_be_endpoint(
+    ...     Pod(status=PodStatus(phase="Running", pod_ip="10.0.0.1")), with_terminating=False
+    ... )
     True
-    >>> belongs(Pod(status=PodStatus(phase="Failed", pod_ip="10.0.0.1")), with_terminating=True)
+    >>> should_be_endpoint(
+    ...     Pod(status=PodStatus(phase="Failed", pod_ip="10.0.0.1")), with_terminating=True
+    ... )
     False
     """
     if pod.status.phase in ENDED or not ips_of(pod):
@@ -175,6 +179,6 @@ def families_of(service: Service) -> tuple[str, ...]:
     return ("IPv6",) if ":" in service.spec.cluster_ip else ("IPv4",)
 
 
-def in_order(pods: Iterable[Pod]) -> list[Pod]:
+def sort_pods_by_name(pods: Iterable[Pod]) -> list[Pod]:
     """Return the Pods sorted by name, so that a run is repeatable."""
     return sorted(pods, key=lambda pod: pod.name)

@@ -18,7 +18,7 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
-from k8sedu.kube.controllers.services.pod_endpoints import in_order
+from k8sedu.kube.controllers.services.pod_endpoints import sort_pods_by_name
 
 
 class SelectedPods:
@@ -29,8 +29,8 @@ class SelectedPods:
     """
 
     def __init__(self, server: ApiServer) -> None:
-        self.services = Informer(server, Service, indexes={"namespace": by_namespace})
-        self.pods = Informer(server, Pod, indexes={"namespace": by_namespace})
+        self.services = Informer(server, Service, indexes={"namespace": namespace_index})
+        self.pods = Informer(server, Pod, indexes={"namespace": namespace_index})
 
     def call_on_change(self, add: Callable[[str], None]) -> None:
         """Call `add` with the key of every Service that a change affects."""
@@ -46,7 +46,7 @@ class SelectedPods:
     def of(self, service: Service) -> list[Pod]:
         """Return the Pods that a Service selects, sorted by name."""
         selector = selectors.of_labels(service.spec.selector)
-        return in_order(
+        return sort_pods_by_name(
             pod
             for pod in self.pods.cache.by("namespace", service.namespace)
             if selector.matches(pod.labels)
@@ -69,6 +69,6 @@ def makes_endpoints(service: Service) -> bool:
     return bool(service.spec.selector) and service.spec.type != "ExternalName"
 
 
-def by_namespace(api_object: ApiObject) -> list[str]:
+def namespace_index(api_object: ApiObject) -> list[str]:
     """Return the index value by which an informer finds the objects of a namespace."""
     return [api_object.namespace]

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.service import Endpoint, EndpointPort, EndpointSlice
 
-MOST_PER_SLICE = 100
+MAX_ENDPOINTS_PER_SLICE = 100
 Identity = tuple[object, ...]
 PortsKey = tuple[object, ...]
 
@@ -59,7 +59,7 @@ def pack(
     existing: Sequence[EndpointSlice],
     desired: Iterable[Endpoint],
     *,
-    most: int = MOST_PER_SLICE,
+    most: int = MAX_ENDPOINTS_PER_SLICE,
     is_relabelled: Callable[[EndpointSlice], bool] = lambda _: False,
 ) -> Packing:
     """Plan the writes needed for slices with the same ports to contain the desired endpoints.

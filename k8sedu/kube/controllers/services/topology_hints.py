@@ -82,7 +82,7 @@ def allocations(count: int, shares: Mapping[str, float]) -> dict[str, Allocation
     }
 
 
-def with_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> list[Endpoint]:
+def add_zone_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> list[Endpoint]:
     """Assign each endpoint to one zone. An endpoint serves its own zone, unless that zone has
     enough endpoints and another zone has too few.
     """
@@ -102,14 +102,14 @@ def with_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> list[E
     ]
 
 
-def with_distribution(endpoints: list[Endpoint], distribution: str) -> list[Endpoint]:
+def add_distribution_hints(endpoints: list[Endpoint], distribution: str) -> list[Endpoint]:
     """Return the endpoints with the hints for a Service's traffic distribution: each endpoint
     serves its own zone or node.
 
     >>> here = Endpoint(zone="a", node_name="n1")
-    >>> with_distribution([here], "PreferClose")[0].hints
+    >>> add_distribution_hints([here], "PreferClose")[0].hints
     Frozen(forZones=(Frozen(name='a'),))
-    >>> with_distribution([here], "PreferSameNode")[0].hints
+    >>> add_distribution_hints([here], "PreferSameNode")[0].hints
     Frozen(forZones=(Frozen(name='a'),), forNodes=(Frozen(name='n1'),))
 
     Source: KEP-4444 (PreferClose, since 1.35 called PreferSameZone), KEP-3015 (PreferSameNode).

@@ -93,7 +93,7 @@ def has_right_owner(claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod
     return all(owner.controller for owner in references) and actual_uids == required_uids
 
 
-def with_right_owner(
+def apply_retention_policy(
     claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod: Pod
 ) -> PersistentVolumeClaim:
     """Return the claim with the owner that the retention policy requires."""

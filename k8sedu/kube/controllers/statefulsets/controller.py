@@ -22,11 +22,11 @@ from k8sedu.kube.api.objects.storage import PersistentVolumeClaim
 from k8sedu.kube.api.objects.workloads import ControllerRevision, StatefulSet, StatefulSetStatus
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.deployments.replica_status import available_in_ms
-from k8sedu.kube.controllers.runtime.claiming import claim, write_claims
+from k8sedu.kube.controllers.runtime.claiming import compute_claims, write_claims
 from k8sedu.kube.controllers.runtime.controller_revisions import (
     POD_REVISION,
-    in_order,
-    surplus,
+    find_surplus_revisions,
+    sort_revisions,
     update_revision,
 )
 from k8sedu.kube.controllers.runtime.events import EventRecorder
@@ -37,9 +37,9 @@ from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.controllers.statefulsets.claims import (
     CONFLICTING,
+    apply_retention_policy,
     has_other_controller,
     has_right_owner,
-    with_right_owner,
 )
 from k8sedu.kube.controllers.statefulsets.plan import Members, Step, members_of, steps
 from k8sedu.kube.controllers.statefulsets.pods import (
@@ -49,8 +49,8 @@ from k8sedu.kube.controllers.statefulsets.pods import (
     next_ordinals,
     ordinal_of,
     parent_and_ordinal,
+    restore_pod_identity,
     size_of,
-    with_identity,
 )
 
 
@@ -145,7 +145,7 @@ class StatefulSetController:
             *self.pods.cache.by("owner", stateful_set.metadata.uid),
             *self.pods.cache.by("orphans", key),
         )
-        claims = claim(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
+        claims = compute_claims(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
         yield from write_claims(self.server, stateful_set, claims)
         pods = (*claims.kept, *claims.adopted)
         revisions = yield from self._claim_revisions(stateful_set)
@@ -171,7 +171,9 @@ class StatefulSetController:
                 members, pods, sum(step.act == "replace" for step in attempted), collisions
             )
             live = {current.name, update.name, *(pod.labels.get(POD_REVISION, "") for pod in pods)}
-            for old_revision in surplus(revisions, live, stateful_set.spec.revision_history_limit):
+            for old_revision in find_surplus_revisions(
+                revisions, live, stateful_set.spec.revision_history_limit
+            ):
                 self.server.delete(
                     ControllerRevision,
                     old_revision.name,
@@ -190,9 +192,9 @@ class StatefulSetController:
             *self.revisions.cache.by("owner", stateful_set.metadata.uid),
             *self.revisions.cache.by("unmanaged", stateful_set.namespace),
         )
-        claims = claim(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
+        claims = compute_claims(stateful_set, selectors.of(stateful_set.spec.selector), candidates)
         yield from write_claims(self.server, stateful_set, claims._replace(released=()))
-        return in_order((*claims.kept, *claims.adopted))
+        return sort_revisions((*claims.kept, *claims.adopted))
 
     def _claims_of(
         self, stateful_set: StatefulSet, pods: Sequence[Pod]
@@ -295,7 +297,7 @@ class StatefulSetController:
         stateful_set = members.found
         if not has_identity(stateful_set, pod):
             yield from self._create_claims(stateful_set, pod, now_ms)
-            self.server.update(with_identity(stateful_set, pod))
+            self.server.update(restore_pod_identity(stateful_set, pod))
         yield from self._update_claim_owners(members, pod, now_ms)
 
     def _delete_pod(self, _: Members, pod: Pod, now_ms: int) -> Iterator[str]:
@@ -356,7 +358,7 @@ class StatefulSetController:
                     warns=True,
                 )
             if not has_right_owner(volume_claim, stateful_set, pod):
-                self.server.update(with_right_owner(volume_claim, stateful_set, pod))
+                self.server.update(apply_retention_policy(volume_claim, stateful_set, pod))
                 yield f"update pvc {volume_claim.name}"
 
     def _record_event(

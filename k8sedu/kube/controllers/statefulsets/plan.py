@@ -30,12 +30,12 @@ from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION, t
 from k8sedu.kube.controllers.runtime.ownership import FINISHED
 from k8sedu.kube.controllers.statefulsets.claims import has_right_owner, is_stale, policy_of
 from k8sedu.kube.controllers.statefulsets.pods import (
+    build_stateful_pod,
     claim_name,
     has_identity,
     next_ordinals,
     ordinal_of,
     ordinals_of,
-    pod_at,
     size_of,
 )
 
@@ -144,7 +144,7 @@ def draft(
     current, update = revisions
     first_updated = ordinals_of(stateful_set).start + partition_of(stateful_set)
     revision = update if ordinal >= first_updated else current
-    return Pod.of(pod_at(stateful_set, ordinal, template_of(revision), revision.name))
+    return Pod.of(build_stateful_pod(stateful_set, ordinal, template_of(revision), revision.name))
 
 
 def partition_of(stateful_set: StatefulSet) -> int:
@@ -180,7 +180,7 @@ def steps(members: Members) -> Iterator[Step]:
         if not is_terminating:
             yield Step("delete", pod)
     if members.found.spec.update_strategy.type != "OnDelete":
-        yield from (Step("replace", pod) for pod in replaced(members))
+        yield from (Step("replace", pod) for pod in choose_pods_to_replace(members))
 
 
 def _plan_replica(members: Members, pod: Pod) -> Generator[Step, None, bool]:
@@ -215,7 +215,7 @@ def _find_first_unavailable(members: Members) -> Pod | None:
 # -- updates ---------------------------------------------------------------------------------------
 
 
-def replaced(members: Members) -> Sequence[Pod]:
+def choose_pods_to_replace(members: Members) -> Sequence[Pod]:
     """Return the Pods that the update deletes now. Without `maxUnavailable` it is at most one, and
     only if all Pods with higher ordinals have the new template and are available.
     """

@@ -19,12 +19,12 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.pod import Pod, PodTemplateSpec
 from k8sedu.kube.api.objects.storage import PersistentVolumeClaim
 from k8sedu.kube.api.objects.workloads import StatefulSet
-from k8sedu.kube.controllers.deployments.replicaset import pod_of
+from k8sedu.kube.controllers.deployments.replicaset import build_pod_from_template
 from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION
 
 POD_NAME = "statefulset.kubernetes.io/pod-name"
 POD_INDEX = "apps.kubernetes.io/pod-index"
-MOST_NEW = 200
+MAX_NEW_PODS_PER_SYNC = 200
 """Maximum number of missing Pods that one sync considers."""
 NUMBERED = re.compile(r"(.*)-([0-9]+)")
 
@@ -67,7 +67,7 @@ def next_ordinals(stateful_set: StatefulSet, there: int) -> range:
     range(0, 203)
     """
     desired = ordinals_of(stateful_set)
-    return desired[: there + MOST_NEW]
+    return desired[: there + MAX_NEW_PODS_PER_SYNC]
 
 
 def claim_name(template: str, stateful_set: StatefulSet, ordinal: int) -> str:
@@ -128,16 +128,18 @@ def volumes_of(stateful_set: StatefulSet, ordinal: int, template: PodTemplateSpe
     ]
 
 
-def pod_at(
-    found: StatefulSet, ordinal: int, template: PodTemplateSpec, revision: str
+def build_stateful_pod(
+    stateful_set: StatefulSet, ordinal: int, template: PodTemplateSpec, revision: str
 ) -> dict[str, Any]:
     """Return the Pod with this ordinal, created from one of the StatefulSet's templates."""
-    pod = pod_of(found.evolve(spec=found.spec.evolve(template=template)))
-    name = f"{found.name}-{ordinal}"
+    pod = build_pod_from_template(
+        stateful_set.evolve(spec=stateful_set.spec.evolve(template=template))
+    )
+    name = f"{stateful_set.name}-{ordinal}"
     pod["metadata"]["name"] = name
     pod["metadata"]["labels"] |= {POD_NAME: name, POD_INDEX: str(ordinal), POD_REVISION: revision}
-    pod["spec"] |= {"hostname": name, "subdomain": found.spec.service_name}
-    if volumes := volumes_of(found, ordinal, template):
+    pod["spec"] |= {"hostname": name, "subdomain": stateful_set.spec.service_name}
+    if volumes := volumes_of(stateful_set, ordinal, template):
         pod["spec"]["volumes"] = volumes
     return pod
 
@@ -157,7 +159,7 @@ def has_identity(stateful_set: StatefulSet, pod: Pod) -> bool:
     return True
 
 
-def with_identity(stateful_set: StatefulSet, pod: Pod) -> Pod:
+def restore_pod_identity(stateful_set: StatefulSet, pod: Pod) -> Pod:
     """Return the Pod with the labels and claims that belong to its ordinal."""
     ordinal = ordinal_of(pod)
     labels = {**pod.labels, POD_NAME: pod.name, POD_INDEX: str(ordinal)}

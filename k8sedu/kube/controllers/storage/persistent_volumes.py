@@ -21,7 +21,7 @@ import re
 from collections.abc import Iterator
 
 from k8sedu.kube.api.errors import NotFoundError
-from k8sedu.kube.api.matching.volume_claims import bound_to, is_bound, with_capacity
+from k8sedu.kube.api.matching.volume_claims import bound_to, copy_capacity, is_bound
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import (
@@ -45,7 +45,7 @@ VOLUME = "volume "
 LOST = ClaimEvent(
     "Warning", "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!"
 )
-ASKED = (
+PROVISIONER_ANNOTATIONS = (
     "volume.beta.kubernetes.io/storage-provisioner",
     "volume.kubernetes.io/storage-provisioner",
 )
@@ -185,7 +185,7 @@ class PersistentVolumeController:
             self.server.update_status(claim.evolve(status=lost_status))
             self._record_event(claim, LOST, now_ms)
         elif volume is not None and phase == "Pending" and _is_reserved(volume, claim):
-            self.server.update_status(with_capacity(bound_to(claim, name), volume))
+            self.server.update_status(copy_capacity(bound_to(claim, name), volume))
 
     def _fetch_object(self, cls: type[ObjectT], name: str, namespace: str) -> ObjectT | None:
         """Ask the API server for an object that the cache lacks, because the cache may be old."""
@@ -207,7 +207,10 @@ class PersistentVolumeController:
 
     def _request_provisioning(self, claim: PersistentVolumeClaim, provisioner: str) -> None:
         """Name the provisioner in the annotations of a claim that has to wait for it."""
-        new_annotations = {**claim.metadata.annotations, **dict.fromkeys(ASKED, provisioner)}
+        new_annotations = {
+            **claim.metadata.annotations,
+            **dict.fromkeys(PROVISIONER_ANNOTATIONS, provisioner),
+        }
         if new_annotations != claim.metadata.annotations:
             self.server.update(
                 claim.evolve(metadata=claim.metadata.evolve(annotations=new_annotations))

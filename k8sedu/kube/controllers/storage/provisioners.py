@@ -18,7 +18,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from k8sedu.kube.api.matching.volume_claims import SELECTED_NODE, class_name, promised
+from k8sedu.kube.api.matching.volume_claims import SELECTED_NODE, class_name, reserve_volume
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.storage import (
     CSINode,
@@ -154,7 +154,7 @@ def reach_of(provisioner: str, known: Lookup) -> str | None:
     return next((HOST if volume.spec.node_affinity else ANYWHERE for volume in provisioned), None)
 
 
-def made_for(
+def provision_volume(
     claim: PersistentVolumeClaim, storage: StorageClass, reach: str, nodes: Sequence[Node]
 ) -> PersistentVolume | str:
     """Return the volume that a provisioner creates for a claim, already reserved for that claim. If
@@ -187,7 +187,7 @@ def made_for(
     else:
         spec["csi"] = {"driver": storage.provisioner, "volumeHandle": name}
     metadata = {"name": name, "annotations": {PROVISIONED_BY: storage.provisioner}}
-    return promised(
+    return reserve_volume(
         PersistentVolume.of({"metadata": metadata, "spec": spec, "status": {"phase": "Available"}}),
         claim,
     )

@@ -21,23 +21,23 @@ from k8sedu.kube.api.matching.volume_claims import (
     BY_CONTROLLER,
     SELECTED_NODE,
     bound_to,
-    by_size,
     class_name,
+    copy_capacity,
     could_bind,
     is_bound,
     is_reserved_for,
-    promised,
+    reserve_volume,
     same_mode,
     size_of,
-    with_capacity,
+    sort_by_size,
 )
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject, OwnerReference
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
-from k8sedu.kube.apiserver.admission_plugins.storage import with_default_class
+from k8sedu.kube.apiserver.admission_plugins.storage import set_default_storage_class
 from k8sedu.kube.apiserver.lookup import Lookup, Objects
-from k8sedu.kube.controllers.storage.provisioners import REACH, made_for, reach_of
+from k8sedu.kube.controllers.storage.provisioners import REACH, provision_volume, reach_of
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Kind = type[ApiObject]
@@ -92,7 +92,7 @@ def sync_claim(
     volume = best_volume(volumes, claim, only_reserved=waits_for_consumer)
     if volume is not None:
         return _bind_claim(claim, volume)
-    defaulted_claim = with_default_class(known, claim)
+    defaulted_claim = set_default_storage_class(known, claim)
     if defaulted_claim is not claim:  # the default class was created after the claim
         return sync_claim(known, defaulted_claim, volumes)
     if waits_for_consumer and SELECTED_NODE not in claim.metadata.annotations:
@@ -116,7 +116,7 @@ def best_volume(
     """Return the best volume: one that is reserved for the claim, otherwise the one with the fewest
     access modes, then the smallest.
     """
-    ordered = by_size(volumes)
+    ordered = sort_by_size(volumes)
     for volume in ordered:
         if is_reserved_for(claim, volume) and not _describe_mismatch(
             claim, volume, checks_class_and_access=False
@@ -175,10 +175,10 @@ def _describe_mismatch(
 
 
 def _bind_claim(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Synced:
-    reserved = promised(volume, claim)
+    reserved = reserve_volume(volume, claim)
     if volume.spec.claim_ref is None:
         reserved = _mark_bound_by_controller(reserved)
-    bound_claim = with_capacity(bound_to(claim, volume.name), volume)
+    bound_claim = copy_capacity(bound_to(claim, volume.name), volume)
     if not claim.spec.volume_name:
         bound_claim = _mark_bound_by_controller(bound_claim)
     return Synced(bound_claim, reserved.evolve(status=reserved.status.evolve(phase="Bound")))
@@ -272,7 +272,7 @@ class VolumeController:
             provisions: whether provisioners may create a volume. Pass False for a running cluster,
                 where a provisioner would already have served a pending claim.
         """
-        storage_class = class_name(with_default_class(self.known, claim))
+        storage_class = class_name(set_default_storage_class(self.known, claim))
         reserved = self._reserved.get(f"{claim.namespace or 'default'}/{claim.name}")
         candidates = list(self._free.get("", {}).values())
         if storage_class:
@@ -292,7 +292,7 @@ class VolumeController:
         reach = self._reach[storage.provisioner]
         if reach is None:  # nothing shows that the provisioner is running
             return synced
-        volume_or_error = made_for(synced.claim, storage, reach, self.nodes)
+        volume_or_error = provision_volume(synced.claim, storage, reach, self.nodes)
         if isinstance(volume_or_error, str):
             event = ClaimEvent("Warning", "ProvisioningFailed", volume_or_error)
             return Synced(synced.claim, event=event)

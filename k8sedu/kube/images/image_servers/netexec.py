@@ -18,7 +18,7 @@ from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.images.shell.running import run
 
 MOST_TRIES = 100
-PATIENCE_S = 5
+DIAL_TIMEOUT_S = 5
 
 
 def _handle_dial(inside: Inside, request: HttpRequest) -> HttpResponse:
@@ -37,10 +37,10 @@ def _handle_dial(inside: Inside, request: HttpRequest) -> HttpResponse:
         if inside.fetch is None:
             break
         if parameters.get("protocol", "http") == "udp":
-            output = inside.fetch(["nc", "-u", "-w", str(PATIENCE_S), host, port], command)
+            output = inside.fetch(["nc", "-u", "-w", str(DIAL_TIMEOUT_S), host, port], command)
         else:
             url = f"http://{host}:{port}/{command}"
-            output = inside.fetch(["curl", "-s", "-m", str(PATIENCE_S), url], "")
+            output = inside.fetch(["curl", "-s", "-m", str(DIAL_TIMEOUT_S), url], "")
         if output.code or (not output.text and output.error):
             errors.append(output.error)
         else:

@@ -72,7 +72,7 @@ def _listen_on(port: int, *options: str) -> Ports:
 
     def ports(inside: Inside, argv: Words) -> tuple[int, ...]:
         variable = inside.environment.get("PORT", "")
-        effective_port = int(variable) if variable.isdecimal() and port == HELLO else port
+        effective_port = int(variable) if variable.isdecimal() and port == TUTORIAL_PORT else port
         for name in options:
             effective_port = _read_port_option(argv, name, effective_port)
         return (effective_port,)
@@ -83,7 +83,7 @@ def _listen_on(port: int, *options: str) -> Ports:
 def _declared_ports(inside: Inside, _: Words) -> tuple[int, ...]:
     """Return the container ports in the manifest."""
     ports = tuple(port.container_port for port in inside.site.container.ports)
-    return ports or (HELLO,)
+    return ports or (TUTORIAL_PORT,)
 
 
 RECEIVED = "/proc/1/received"
@@ -92,7 +92,7 @@ GUESTBOOK = (
     "<html>\n<head><title>Guestbook</title></head>\n<body><h1>Guestbook</h1></body>\n</html>\n"
 )
 """The page of the guestbook in PHP, without its scripts."""
-HELLO = 8080
+TUTORIAL_PORT = 8080
 """The port of the small servers in tutorials."""
 
 
@@ -107,7 +107,7 @@ def _agnhost_ports(inside: Inside, argv: Words) -> tuple[int, ...]:
     if subcommand not in PORTS and subcommand != "liveness":
         return ()
     name = "port" if subcommand in {"serve-hostname", "test-webserver"} else "http-port"
-    return (_read_port_option(argv, name, PORTS.get(subcommand, HELLO)),)
+    return (_read_port_option(argv, name, PORTS.get(subcommand, TUTORIAL_PORT)),)
 
 
 def _serve_agnhost(inside: Inside, argv: Words, request: HttpRequest, port: int) -> HttpResponse:
@@ -221,9 +221,9 @@ def _serve_http_echo(_: Inside, argv: Words, __: HttpRequest, ___: int) -> HttpR
 SERVERS: Mapping[str, Server] = {
     **{name: Server(_listen_on(port, "p", "port")) for name, port in SERVER_PROGRAMS.items()},
     "agnhost": Server(_agnhost_ports, _serve_agnhost),
-    "echoserver": Server(_listen_on(HELLO), _serve_echoserver),
+    "echoserver": Server(_listen_on(TUTORIAL_PORT), _serve_echoserver),
     "gb-frontend": Server(_listen_on(80), lambda *_: HttpResponse(GUESTBOOK, kind=HTML)),
-    "hello-app": Server(_listen_on(HELLO), _serve_hello_app),
+    "hello-app": Server(_listen_on(TUTORIAL_PORT), _serve_hello_app),
     "hello-go-gke": Server(
         _listen_on(80), lambda *_: HttpResponse('{"message":"Hello"}\n', kind=JSON)
     ),
@@ -235,7 +235,7 @@ SERVERS: Mapping[str, Server] = {
         lambda inside, _, request, __: _serve_files(inside, "/usr/local/apache2/htdocs", request),
     ),
     "kube-proxy": Server(lambda *_: (10249, 10256)),
-    "kubernetes-bootcamp": Server(_listen_on(HELLO), _serve_bootcamp),
+    "kubernetes-bootcamp": Server(_listen_on(TUTORIAL_PORT), _serve_bootcamp),
     "nginx": Server(
         lambda inside, _: nginx.ports(inside),
         lambda inside, _, request, port: nginx.answer(inside, request, port),

@@ -23,7 +23,7 @@ from k8sedu.kube.images.known_images.systems import has_capability, user_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import short_name
 
-FEWEST_BYTES = 2**20
+MIN_MEMORY_LIMIT_BYTES = 2**20
 """A smaller memory limit is a mistake in the unit, such as `256m`, and too small for runc."""
 NGINX = "%Y/%m/%d %T [emerg] 1#1:"
 FORBIDDEN = "failed (1: Operation not permitted)"
@@ -228,7 +228,7 @@ def _pid_file_error_log(pod: Pod, container: Container) -> tuple[str, ...]:
 def lacks_memory(container: Container) -> bool:
     """Return whether a container's memory limit is too small to start any program."""
     limit = container.resources.limits.get("memory")
-    return limit is not None and 0 < limit.value < FEWEST_BYTES
+    return limit is not None and 0 < limit.value < MIN_MEMORY_LIMIT_BYTES
 
 
 def lacks_password(container: Container) -> bool:

@@ -32,7 +32,7 @@ ROOTS: Mapping[str, tuple[str, ...]] = {
     "debian": (*ROOT, *["boot", "lib", "lib64", "media", "mnt", "opt", "run", "sbin", "srv"]),
 }
 """System → the folders in `/`."""
-OWN: Mapping[str, Mapping[str, str]] = {
+IMAGE_ENVIRONMENTS: Mapping[str, Mapping[str, str]] = {
     "httpd": {"HTTPD_PREFIX": "/usr/local/apache2", "HTTPD_VERSION": "2.4.66"},
     "nginx": {"NJS_VERSION": "0.9.4", "PKG_RELEASE": "1~trixie"},
     "postgres": {"PGDATA": "/var/lib/postgresql/data"},
@@ -80,7 +80,7 @@ def image_variables(container: Container) -> dict[str, str]:
     image = software(container.image)
     terminal = {"TERM": "xterm"} if container.document().get("tty") else {}
     version = {"NGINX_VERSION": nginx_version(container.image)} if image == "nginx" else {}
-    return {"PATH": PATH, **terminal, **version, **OWN.get(image, {})}
+    return {"PATH": PATH, **terminal, **version, **IMAGE_ENVIRONMENTS.get(image, {})}
 
 
 def security_of(pod: Pod, container: Container) -> dict[str, Any]:

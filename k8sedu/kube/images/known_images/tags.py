@@ -42,12 +42,12 @@ FEW_PATCHES = {"alpine", "busybox", "nginx"}
 """Images whose third version number has always stayed far below the limit above."""
 NO_IMAGE = re.compile(r"not-?exist|not-?found|no-such|^(bad|fake|invalid|missing|wrong)-?image")
 """The names that exercises use for an image that does not exist."""
-OTHERS = {
+TUTORIAL_TAGS = {
     "kubernetes-bootcamp": re.compile("v[12]|latest"),
     "hello-app": re.compile(r"[12]\.0|latest"),
 }
 """Image from a tutorial → its tags."""
-KINDS = re.compile(
+OFFICIAL_TAG_PART = re.compile(
     r"v?\d[\w.]*|latest|stable|mainline|edge|lts|current|rolling|devel|testing|unstable|sid"
     r"|alpine[\d.]*|slim|perl|otel|bookworm|bullseye|buster|stretch|jessie|wheezy|trixie|forky"
     r"|oldstable|oldoldstable|backports|experimental|rc|beta|alpha|glibc|musl|uclibc|oracle\w*"
@@ -87,7 +87,9 @@ def image_problem(image: str) -> str:
         f'failed to pull and unpack image "{reference}": failed to resolve reference "{reference}"'
     )
     lacks_official_tag = short_name in NEWEST and not _has_tag(short_name, tag)
-    lacks_tutorial_tag = base_name in OTHERS and OTHERS[base_name].fullmatch(tag) is None
+    lacks_tutorial_tag = (
+        base_name in TUTORIAL_TAGS and TUTORIAL_TAGS[base_name].fullmatch(tag) is None
+    )
     if lacks_official_tag or lacks_tutorial_tag:
         return f"rpc error: code = NotFound desc = {failure}: {reference}: not found"
     if "/" not in short_name and (
@@ -102,7 +104,7 @@ def image_problem(image: str) -> str:
 
 def _has_tag(name: str, tag: str) -> bool:
     """Return whether an official image has a tag."""
-    if any(KINDS.fullmatch(part) is None for part in tag.split("-")):
+    if any(OFFICIAL_TAG_PART.fullmatch(part) is None for part in tag.split("-")):
         return False
     version = re.match(r"\d+(\.\d+)*", tag)
     if version is None:

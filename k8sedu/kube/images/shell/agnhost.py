@@ -16,7 +16,7 @@ from k8sedu.kube.api.times import TimeError, duration_ms
 from k8sedu.kube.images.file_modes import mode_of, owner_of, text_of
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.builtin_commands import Interpreter
-from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, locate_container_path
 
 Options: TypeAlias = Mapping[str, str]
 PORTS = {
@@ -29,12 +29,12 @@ PORTS = {
 """Web server → its usual port."""
 SERVERS = {*PORTS, "pause", "porter"}
 NEW_FILE = "mount-tester new file\n"
-LOOK_S = 2
+RETRY_INTERVAL_S = 2
 """The interval at which `--file_content_in_loop` reads the file."""
-LOOPS_S = 180
+DEFAULT_RETRY_TIME_S = 180
 """For how long `--file_content_in_loop` reads the file, unless `--retry_time` is given."""
-LINES = 10
-LASTS_S = 1
+DEFAULT_LOG_LINES = 10
+DEFAULT_LOG_DURATION_S = 1
 
 
 def options_of(words: list[str]) -> dict[str, str]:
@@ -58,7 +58,7 @@ def options_of(words: list[str]) -> dict[str, str]:
 
 
 def _describe_mount_type(inside: Inside, path: str) -> str:
-    location = spot_of(inside.site, inside.path(path).rstrip("/"))
+    location = locate_container_path(inside.site, inside.path(path).rstrip("/"))
     in_memory = location.place.in_memory or location.place.scope == "object"
     # 61267 is 0xEF53, the magic number of ext4.
     return f'mount type of "{path}": {"tmpfs" if in_memory else "61267"}'
@@ -95,7 +95,7 @@ def _create_test_file(inside: Inside, path: str, mode: int) -> str | None:
         inside.files.write(inside.site, absolute_path, NEW_FILE)
     except ReadOnlyError:
         return None
-    location = spot_of(inside.site, absolute_path)
+    location = locate_container_path(inside.site, absolute_path)
     inside.files.modes[location.place, location.path] = mode
     return _describe_content(inside, path)
 
@@ -133,12 +133,14 @@ def _run_mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Out
 def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
     """Read a file repeatedly, for as long as the options specify."""
     retry_time = options.get("retry_time", "")
-    rounds = (int(retry_time) if retry_time.isdecimal() else LOOPS_S) // LOOK_S
+    rounds = (
+        int(retry_time) if retry_time.isdecimal() else DEFAULT_RETRY_TIME_S
+    ) // RETRY_INTERVAL_S
     stops_on_match = options.get("break_on_expected_content", "true") != "false"
     on_success = " && exit 0" if stops_on_match else ""
     script.stack.insert(
         f"for round in $(seq {rounds}); do agnhost read {path}{on_success};"
-        f" sleep {LOOK_S}; done; exit {1 if stops_on_match else 0}"
+        f" sleep {RETRY_INTERVAL_S}; done; exit {1 if stops_on_match else 0}"
     )
 
 
@@ -158,8 +160,8 @@ def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
     """Print a number of lines about requests that never happened."""
     options = options_of(words)
     try:
-        lines = max(1, int(options.get("log-lines-total") or LINES))
-        seconds = duration_ms(options.get("run-duration") or f"{LASTS_S}s") / 1000
+        lines = max(1, int(options.get("log-lines-total") or DEFAULT_LOG_LINES))
+        seconds = duration_ms(options.get("run-duration") or f"{DEFAULT_LOG_DURATION_S}s") / 1000
     except (TimeError, ValueError):
         return Output(error="Error: invalid argument for a flag\n", code=1)
     script.stack.insert(

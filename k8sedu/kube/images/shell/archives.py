@@ -15,9 +15,9 @@ from tarfile import BLOCKSIZE, DIRTYPE, ReadError, TarError, TarFile, TarInfo
 from k8sedu.kube.images.file_modes import mode_of
 from k8sedu.kube.images.inside import MISSING, Inside, Output, check_write
 from k8sedu.kube.images.shell.entries import link_target
-from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, locate_container_path
 
-LINKS = (
+LINKS_NOTICE = (
     'this simulation packs the files of a ConfigMap or Secret; a real "tar" packs the links to'
     " them, which kubectl cp skips"
 )
@@ -83,7 +83,7 @@ def _create_archive(inside: Inside, archive: str, paths: list[str]) -> Output:
             continue
         for name in inside.walk(path.rstrip("/") or "/"):
             if inside.tell is not None and link_target(inside, name):
-                inside.tell(LINKS)
+                inside.tell(LINKS_NOTICE)
             content = inside.content(name)
             member = TarInfo(name.lstrip("/"))
             member.mode = mode_of(
@@ -138,7 +138,7 @@ def _extract_members(inside: Inside, contents: list[tuple[TarInfo, bytes | None]
                 check_write(inside, path)
             if data is not None:
                 inside.files.write(inside.site, path, data.decode(errors="surrogateescape"))
-                location = spot_of(inside.site, path)
+                location = locate_container_path(inside.site, path)
                 inside.files.modes[location.place, location.path] = member.mode & 0o777
             elif not inside.has_folder(path):
                 inside.files.write(inside.site, f"{path.rstrip('/')}/", "")

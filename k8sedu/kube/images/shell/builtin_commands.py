@@ -23,7 +23,7 @@ from k8sedu.kube.images.shell.script_dialects import NO_FILE, NOT_IN_DASH, Failu
 from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS
 from k8sedu.kube.images.shell.signals import Signals
 from k8sedu.kube.images.shell.text_times import sleeps_ms
-from k8sedu.kube.images.shell.text_tools import pattern, unescaped
+from k8sedu.kube.images.shell.text_tools import expand_escapes, pattern
 from k8sedu.kube.images.shell.tools import TOOLS, condition, list_variables
 
 
@@ -364,8 +364,8 @@ def _run_echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if script.frame.dialect.name != "dash":
         return TOOLS["echo"](inside, words)
     if words[:1] == ["-n"]:
-        return Output(unescaped(" ".join(words[1:])))
-    return Output(unescaped(" ".join(words)) + "\n")
+        return Output(expand_escapes(" ".join(words[1:])))
+    return Output(expand_escapes(" ".join(words)) + "\n")
 
 
 def _run_printf(script: Interpreter, inside: Inside, words: list[str]) -> Output:
@@ -391,7 +391,7 @@ def _run_trap(script: Interpreter, _: Inside, words: list[str]) -> Output:
     )
 
 
-def timed_out(inside: Inside) -> int:
+def timeout_exit_code(inside: Inside) -> int:
     """Return the exit code of `timeout` in a container if it had to stop the command."""
     return GNU_TIMED_OUT if inside.is_gnu else TIMED_OUT
 
@@ -415,7 +415,7 @@ def _run_timeout(script: Interpreter, inside: Inside, words: list[str]) -> Outpu
     if len(script.stack.frames) > depth:
         script.frame.ends_ms = inside.now_ms + limit_ms
     if result.takes_ms is None or result.takes_ms > limit_ms:
-        return result._replace(takes_ms=limit_ms, code=timed_out(inside), follows="")
+        return result._replace(takes_ms=limit_ms, code=timeout_exit_code(inside), follows="")
     return result
 
 

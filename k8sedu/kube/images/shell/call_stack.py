@@ -11,7 +11,7 @@ from k8sedu.kube.images.shell.script_dialects import Dialect
 from k8sedu.kube.images.shell.script_tokens import ScriptError
 from k8sedu.kube.images.shell.skippable_loops import skippable_loops
 
-DEEPEST = 200
+MAX_CALL_DEPTH = 200
 """The maximum number of nested shells and calls of functions."""
 
 
@@ -153,8 +153,8 @@ class CallStack:
         Raises:
             ScriptError: too many shells or functions are nested.
         """
-        if len(self.frames) >= DEEPEST:
-            raise ScriptError(f"maximum function recursion depth ({DEEPEST}) reached")
+        if len(self.frames) >= MAX_CALL_DEPTH:
+            raise ScriptError(f"maximum function recursion depth ({MAX_CALL_DEPTH}) reached")
         frame.skippable = skippable_loops(frame.code)
         self.frames.append(frame)
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.nslookup import nameserver
-from k8sedu.kube.images.shell.text_filters import values_of
+from k8sedu.kube.images.shell.text_filters import parse_valued_options
 
 TYPES = {"A", "AAAA", "CNAME", "PTR", "SRV"}
 OTHER_TYPES = {"ANY", "AXFR", "CAA", "MX", "NS", "SOA", "TXT"}
@@ -61,7 +61,9 @@ def _parse_question(words: list[str]) -> tuple[str, str]:
     >>> _parse_question(["srv", "web", "+short"]), _parse_question(["-x", "10.96.0.1"])
     (('web', 'SRV'), ('1.0.96.10.in-addr.arpa', 'PTR'))
     """
-    options, operands = values_of([word for word in words if word[:1] not in "+@"], "qtx")
+    options, operands = parse_valued_options(
+        [word for word in words if word[:1] not in "+@"], "qtx"
+    )
     if "x" in options:
         return ".".join([*reversed(options["x"].split(".")), "in-addr.arpa"]), "PTR"
     kinds = [word for word in operands if word.upper() in TYPES | OTHER_TYPES]

@@ -14,7 +14,7 @@ from k8sedu.kube.images.installed import CLIENTS, SERVER_PROGRAMS, lacks
 from k8sedu.kube.images.shell import nginx
 from k8sedu.kube.images.shell.agnhost import run_agnhost
 from k8sedu.kube.images.shell.builtin_commands import Interpreter, run_builtin, run_file
-from k8sedu.kube.images.shell.redirection import fetched
+from k8sedu.kube.images.shell.redirection import run_network_client
 from k8sedu.kube.images.shell.script_words import is_path
 from k8sedu.kube.images.shell.system_tools import ping
 from k8sedu.kube.images.shell.text_tools import options
@@ -55,7 +55,7 @@ def dispatch_command(script: CommandHost, words: list[str], inside: Inside) -> O
         return result
     if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
         script.unknown.is_unsure |= not inside.is_served
-        return fetched([name, *words[1:]], inside)
+        return run_network_client([name, *words[1:]], inside)
     if is_path(words[0], inside):
         return _run_if_executable(script, words, inside)
     return run_unsupported(script, f'"{words[0]}"', words[0])

@@ -17,9 +17,9 @@ from typing import Literal, NamedTuple
 from k8sedu.kube.api.times import as_date_form, to_ms
 from k8sedu.kube.images.file_modes import OPEN, mode_of, owner_of
 from k8sedu.kube.images.inside import DEPTH, Inside
-from k8sedu.kube.kubelet.volumes import VERSION, spot_of
+from k8sedu.kube.kubelet.volumes import VERSION, locate_container_path
 
-CURRENT = "..data"
+DATA_LINK = "..data"
 BLOCK_BYTES = 4096
 
 
@@ -61,7 +61,7 @@ def entry_of(inside: Inside, word: str, *, follows: bool = True) -> Entry | None
 
 def written_ms(inside: Inside, word: str) -> int:
     """Return the time when a file was last written, or else when the Pod was created."""
-    location = spot_of(inside.site, inside.path(word).rstrip("/"))
+    location = locate_container_path(inside.site, inside.path(word).rstrip("/"))
     created_at = inside.site.pod.metadata.creation_timestamp
     times = inside.files.times
     folder_ms = times.get(
@@ -72,7 +72,7 @@ def written_ms(inside: Inside, word: str) -> int:
 
 def _find_version_folder(inside: Inside, folder: str) -> str:
     """Return the name of the folder with the real files, if this is a volume from API objects."""
-    location = spot_of(inside.site, folder)
+    location = locate_container_path(inside.site, folder)
     is_volume_root = (
         location.place.scope == "object" and not location.path and not VERSION.search(folder)
     )
@@ -88,7 +88,7 @@ def link_target(inside: Inside, word: str) -> str:
     version = _find_version_folder(inside, folder)
     if not version or name in {"", version} or word.rpartition("/")[2] in {".", ".."}:
         return ""
-    return version if name == CURRENT else f"{CURRENT}/{name}"
+    return version if name == DATA_LINK else f"{DATA_LINK}/{name}"
 
 
 def real_path(inside: Inside, word: str) -> str:
@@ -96,18 +96,18 @@ def real_path(inside: Inside, word: str) -> str:
     path = ""
     for name in filter(None, inside.path(word).split("/")):
         target = link_target(inside, f"{path}/{name}")
-        path += f"/{target.replace(CURRENT, _find_version_folder(inside, path), 1) or name}"
+        path += f"/{target.replace(DATA_LINK, _find_version_folder(inside, path), 1) or name}"
     return path or "/"
 
 
 def all_names(inside: Inside, word: str) -> list[str]:
     """Return the names in a folder, including the kubelet's own."""
     version = _find_version_folder(inside, inside.path(word).rstrip("/"))
-    kubelet_names = [version, CURRENT] if version else []
+    kubelet_names = [version, DATA_LINK] if version else []
     return kubelet_names + inside.names(word)
 
 
-def tree(
+def walk_entries(
     inside: Inside, word: str, depth: int = DEPTH, *, follows: bool = False
 ) -> Iterator[tuple[str, Entry]]:
     """Yield the path and the entry of a file, or of a folder and everything in it."""
@@ -117,4 +117,6 @@ def tree(
     yield word, entry
     if depth and entry.kind == "d":
         for name in all_names(inside, word):
-            yield from tree(inside, f"{word.rstrip('/')}/{name}", depth - 1, follows=follows)
+            yield from walk_entries(
+                inside, f"{word.rstrip('/')}/{name}", depth - 1, follows=follows
+            )

@@ -32,9 +32,9 @@ ITEMS = re.compile(r'"\$\{\w+\[@\]\}"')
 SEQUENCE = re.compile(r"\{(-?\d+)\.\.(-?\d+)\}")
 CHOICES = re.compile(r"(?<!\$)\{[^{}]*(?:,|\.\.)[^{}]*\}")
 QUOTED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|\$\(.*\)""", re.DOTALL)
-MOST_NUMBERS = 100_000
+MAX_SEQUENCE_LENGTH = 100_000
 """The maximum number of words in a sequence such as `{1..5}`, as for `seq`."""
-STEP = re.compile(
+ARITHMETIC_ASSIGNMENT = re.compile(
     r"\s*(?:(\+\+|--)\s*([A-Za-z_]\w*)|([A-Za-z_]\w*)\s*(\+\+|--|[-+*/%]?=(?!=))\s*(.*))\s*",
     re.DOTALL,
 )
@@ -96,7 +96,7 @@ def expand(word: str, scope: Scope) -> list[str]:
         first = int(numbers[1])
         last = int(numbers[2])
         step = 1 if first <= last else -1
-        return [str(number) for number in range(first, last + step, step)[:MOST_NUMBERS]]
+        return [str(number) for number in range(first, last + step, step)[:MAX_SEQUENCE_LENGTH]]
     if has_braces and CHOICES.search(QUOTED.sub("", word)):
         scope.tell(f'this simulation does not expand the braces in "{word}", as bash does')
     return [path for pieces in _split_fields(word, scope) for path in _expand_glob(pieces, scope)]
@@ -318,7 +318,7 @@ def _expand_default(word: str, scope: Scope) -> str:
 
 # -- numbers ---------------------------------------------------------------------------------------
 
-SIGNS: dict[type[Any], Callable[[int, int], Any]] = {
+ARITHMETIC_OPERATORS: dict[type[Any], Callable[[int, int], Any]] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,
     ast.Mult: operator.mul,
@@ -346,7 +346,7 @@ def calculate(text: str, scope: Scope) -> int:
     ... )
     (4, 7, 10, '10')
     """
-    assignment = STEP.fullmatch(text)
+    assignment = ARITHMETIC_ASSIGNMENT.fullmatch(text)
     if assignment is not None:
         prefix_sign, prefixed_name, variable, sign, operand = assignment.groups()
         if scope.dialect == "dash" and (prefix_sign or sign in {"++", "--"}):
@@ -389,15 +389,19 @@ def _evaluate_node(node: ast.expr, scope: Scope) -> int:
         return node.value
     if isinstance(node, ast.Name):
         return calculate(scope.value(node.id, is_needed=False) or "0", scope)
-    if isinstance(node, ast.BinOp) and type(node.op) in SIGNS:
+    if isinstance(node, ast.BinOp) and type(node.op) in ARITHMETIC_OPERATORS:
         return int(
-            SIGNS[type(node.op)](
+            ARITHMETIC_OPERATORS[type(node.op)](
                 _evaluate_node(node.left, scope), _evaluate_node(node.right, scope)
             )
         )
-    if isinstance(node, ast.Compare) and len(node.ops) == 1 and type(node.ops[0]) in SIGNS:
+    if (
+        isinstance(node, ast.Compare)
+        and len(node.ops) == 1
+        and type(node.ops[0]) in ARITHMETIC_OPERATORS
+    ):
         return int(
-            SIGNS[type(node.ops[0])](
+            ARITHMETIC_OPERATORS[type(node.ops[0])](
                 _evaluate_node(node.left, scope), _evaluate_node(node.comparators[0], scope)
             )
         )

@@ -25,7 +25,7 @@ from k8sedu.kube.images.file_modes import (
 from k8sedu.kube.images.inside import MISSING, Inside, Output, check_write
 from k8sedu.kube.images.known_images.users import account_of
 from k8sedu.kube.images.shell.entries import Entry, entry_of, link_target
-from k8sedu.kube.images.shell.listing_tools import printed
+from k8sedu.kube.images.shell.listing_tools import output_from_lines
 from k8sedu.kube.images.shell.text_tools import options
 from k8sedu.kube.images.shell.user_tools import GROUPS, USERS, number_of
 from k8sedu.kube.kubelet.volumes import (
@@ -33,7 +33,7 @@ from k8sedu.kube.kubelet.volumes import (
     FolderError,
     ReadOnlyError,
     check_mount,
-    spot_of,
+    locate_container_path,
 )
 
 REFUSALS: Mapping[str, tuple[str, str]] = {
@@ -71,7 +71,7 @@ def _change_each_path(
                 errors.append(f"{name}: {complaint}")
         except ReadOnlyError as error:
             errors.append(refusal(name, inside, paths, error))
-    return printed([], errors)
+    return output_from_lines([], errors)
 
 
 def _write_file(inside: Inside, word: str, text: str) -> None:
@@ -92,7 +92,7 @@ def _make_folder(inside: Inside, word: str) -> None:
 def _set_attributes(
     inside: Inside, word: str, mode: int, owner: tuple[int, int] | None = None
 ) -> None:
-    location = spot_of(inside.site, inside.path(word).rstrip("/"))
+    location = locate_container_path(inside.site, inside.path(word).rstrip("/"))
     inside.files.modes[location.place, location.path] = mode
     if owner is not None:
         inside.files.owners[location.place, location.path] = owner

@@ -25,19 +25,19 @@ from k8sedu.kube.images.shell.entries import (
     has_times,
     link_target,
     real_path,
-    tree,
+    walk_entries,
     written_ms,
 )
 from k8sedu.kube.images.shell.text_tools import options
 from k8sedu.kube.images.shell.user_tools import GROUPS, USERS, name_of
-from k8sedu.kube.kubelet.volumes import spot_of
+from k8sedu.kube.kubelet.volumes import locate_container_path
 
 TERMINAL_WIDTH = 80
 KINDS = {"-": "regular file", "d": "directory", "l": "symbolic link"}
 FIELD = re.compile(r"%(.)")
 
 
-def printed(lines: list[str], errors: list[str], code: int = 1) -> Output:
+def output_from_lines(lines: list[str], errors: list[str], code: int = 1) -> Output:
     """Return the result of a command that exits with `code` if it has errors."""
     text = "".join(f"{line}\n" for line in lines)
     error = "".join(f"{line}\n" for line in errors)
@@ -87,7 +87,7 @@ def _run_ls(inside: Inside, words: list[str]) -> Output:
         if len(paths) > 1 or "R" in letters:
             lines.append(f"{folder}:")
         lines += _list_folder(inside, folder, letters)
-    return printed(lines, errors, 2 if inside.is_gnu else 1)
+    return output_from_lines(lines, errors, 2 if inside.is_gnu else 1)
 
 
 def _walk_listed_folders(inside: Inside, folders: list[str], letters: str) -> Iterator[str]:
@@ -96,7 +96,7 @@ def _walk_listed_folders(inside: Inside, folders: list[str], letters: str) -> It
         if "R" not in letters:
             continue
         root = f"{folder.rstrip('/')}/"
-        for path, entry in tree(inside, root, follows="L" in letters):
+        for path, entry in walk_entries(inside, root, follows="L" in letters):
             is_hidden = "/." in path[len(root) - 1 :]
             is_shown = "a" in letters.lower() or not is_hidden
             if entry.kind == "d" and path != root and is_shown:
@@ -129,13 +129,13 @@ def _format_rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list
             line for name in names if (line := _format_long_row(inside, paths[name], name, letters))
         ]
     uses_columns = inside.is_terminal and "TERM" in inside.environment and "1" not in letters
-    return in_columns(names) if uses_columns else names
+    return arrange_in_columns(names) if uses_columns else names
 
 
-def in_columns(names: list[str]) -> list[str]:
+def arrange_in_columns(names: list[str]) -> list[str]:
     """Return the lines in which `ls` shows names on a terminal, sorted from top to bottom.
 
-    >>> in_columns(["bin", "dev", "etc"]), len(in_columns(["a" * 30] * 3))
+    >>> arrange_in_columns(["bin", "dev", "etc"]), len(arrange_in_columns(["a" * 30] * 3))
     (['bin  dev  etc'], 2)
     """
     width = max(map(len, names), default=0) + 2
@@ -171,7 +171,7 @@ def _format_unserved_owners(inside: Inside, path: str) -> str:
     change, because recorded runs contain it.
     """
     pod, container, _ = inside.site
-    scope = spot_of(inside.site, inside.path(path)).place.scope
+    scope = locate_container_path(inside.site, inside.path(path)).place.scope
     security_context = security_of(pod, container) if scope in {"container", "pod"} else {}
     fs_group = security_context.get("fsGroup") if scope == "pod" else None
     group = fs_group or security_context.get("runAsGroup")
@@ -191,7 +191,7 @@ def _run_stat(inside: Inside, words: list[str]) -> Output:
     )
     unknown = [letter for letter in FIELD.findall(template) if letter not in "aAnsFugUG%"]
     notices = tuple(f'this simulation ignores %{letter} in "stat"' for letter in unknown)
-    return printed(lines, errors)._replace(notices=notices)
+    return output_from_lines(lines, errors)._replace(notices=notices)
 
 
 def _split_stat_format(words: list[str]) -> tuple[str, list[str]]:
@@ -237,10 +237,10 @@ def _run_find(inside: Inside, words: list[str]) -> Output:
     lines = [
         path
         for root in roots
-        for path, entry in tree(inside, root, max_depth, follows="-L" in words)
+        for path, entry in walk_entries(inside, root, max_depth, follows="-L" in words)
         if all(_evaluate_find_tests(path, entry, words))
     ]
-    return printed(lines, _report_missing_paths(inside, "find: {}", "find: '{}'", roots))
+    return output_from_lines(lines, _report_missing_paths(inside, "find: {}", "find: '{}'", roots))
 
 
 def _evaluate_find_tests(path: str, entry: Entry, words: list[str]) -> Iterator[bool]:
@@ -266,19 +266,23 @@ def _run_du(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     lines = []
     for root in paths or ["."]:
-        for path, entry in reversed(list(tree(inside, root, 0 if "s" in letters else DEPTH))):
+        for path, entry in reversed(
+            list(walk_entries(inside, root, 0 if "s" in letters else DEPTH))
+        ):
             if path == root or entry.kind == "d":
-                kib = sum(_disk_usage_kib(child) for _, child in tree(inside, path))
+                kib = sum(_disk_usage_kib(child) for _, child in walk_entries(inside, path))
                 lines.append(f"{short_size(1024 * kib) if 'h' in letters else kib}\t{path}")
-    return printed(lines, _report_missing_paths(inside, "du: {}", "du: cannot access '{}'", paths))
+    return output_from_lines(
+        lines, _report_missing_paths(inside, "du: {}", "du: cannot access '{}'", paths)
+    )
 
 
 def _run_readlink(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     if "f" in letters:
-        return printed([real_path(inside, path) for path in paths], [])
+        return output_from_lines([real_path(inside, path) for path in paths], [])
     targets = [link_target(inside, path) if entry_of(inside, path) else "" for path in paths]
-    return printed(list(filter(None, targets)), [])._replace(code=int(not all(targets)))
+    return output_from_lines(list(filter(None, targets)), [])._replace(code=int(not all(targets)))
 
 
 LISTING_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {

@@ -31,12 +31,12 @@ from k8sedu.kube.images.known_images.http import (
 from k8sedu.kube.images.known_images.systems import nginx_version, user_of
 from k8sedu.kube.images.shell.nginx_check import (
     MAIN,
+    MAX_INCLUDE_DEPTH,
     MIME_TYPES,
-    MOST_LEVELS,
     TOKEN,
     Check,
     absolute,
-    included,
+    list_included_files,
 )
 from k8sedu.kube.images.shell.redirection import write
 from k8sedu.kube.kubelet.registry import is_rebuilt
@@ -64,7 +64,7 @@ CLOSE = 444
 REASONS = {302: "Moved Temporarily", 405: "Not Allowed", 503: "Service Temporarily Unavailable"}
 ROOT = "/usr/share/nginx/html"
 PORT = 80
-KINDS = {
+CONTENT_TYPE_BY_EXTENSION = {
     "css": "text/css",
     "htm": HTML,
     "html": HTML,
@@ -136,8 +136,8 @@ def _expand_includes(
         if words[:1] != ("include",):
             yield words, tuple(_expand_includes(inside, inner, files)) if inner else ()
             continue
-        for path in included(inside, words[-1]):
-            is_skipped = path == MIME_TYPES or path in files or len(files) > MOST_LEVELS
+        for path in list_included_files(inside, words[-1]):
+            is_skipped = path == MIME_TYPES or path in files or len(files) > MAX_INCLUDE_DEPTH
             text = None if is_skipped else inside.read(path)
             if text is None:
                 yield ("include", path), ()
@@ -409,7 +409,9 @@ class _Exchange:
 
     def _guess_content_type(self, path: str) -> str:
         extension = path.rpartition(".")[2]
-        return KINDS.get(extension, self._first_argument("default_type", "text/plain"))
+        return CONTENT_TYPE_BY_EXTENSION.get(
+            extension, self._first_argument("default_type", "text/plain")
+        )
 
     def _build_status_page(self, status: int, *causes: str) -> HttpResponse:
         """Return the built-in page for a status."""

@@ -14,7 +14,7 @@ from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from k8sedu.kube.images.inside import Inside
-from k8sedu.kube.kubelet.volumes import spot_of
+from k8sedu.kube.kubelet.volumes import locate_container_path
 
 TOKEN = re.compile(
     r"""#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([{};])|((?:\$\{|\\.|[^\s{;])+)"""
@@ -22,7 +22,7 @@ TOKEN = re.compile(
 """A comment, or one of four groups: a word in double or single quotes, a sign, or a bare word."""
 MAIN = "/etc/nginx/nginx.conf"
 MIME_TYPES = "/etc/nginx/mime.types"
-MOST_LEVELS = 8
+MAX_INCLUDE_DEPTH = 8
 """The depth to which blocks and included files are followed."""
 
 
@@ -60,7 +60,16 @@ RULES = {
     "worker_processes": Rule(("main",)),
 }
 BLOCKS = {"events", "http", "location", "server", "upstream"}
-ONCE = {"default_type", "events", "http", "pid", "proxy_pass", "root", "user", "worker_processes"}
+UNIQUE_DIRECTIVES = {
+    "default_type",
+    "events",
+    "http",
+    "pid",
+    "proxy_pass",
+    "root",
+    "user",
+    "worker_processes",
+}
 
 
 def absolute(path: str) -> str:
@@ -68,7 +77,7 @@ def absolute(path: str) -> str:
     return path if path.startswith("/") else f"/etc/nginx/{path}"
 
 
-def included(inside: Inside, pattern: str) -> list[str]:
+def list_included_files(inside: Inside, pattern: str) -> list[str]:
     """Return the paths of the files that an `include` names."""
     folder, _, name = absolute(pattern).rpartition("/")
     if "*" not in name:
@@ -119,7 +128,7 @@ def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
 
 
 def _find_duplicate(words: list[str], earlier: list[list[str]]) -> str:
-    if words[0] in ONCE and any(other[0] == words[0] for other in earlier):
+    if words[0] in UNIQUE_DIRECTIVES and any(other[0] == words[0] for other in earlier):
         return f'"{words[0]}" directive is duplicate'
     if words[0] == "location" and words in earlier and words[1][:1] not in "~@":
         return f'duplicate location "{words[-1]}"'
@@ -166,9 +175,9 @@ class Check:
         """Check one file. `includes` has the positions of the `include`s that led to it."""
         text = self.inside.content(path)
         has_cycle = len(set(includes)) != len(includes)
-        if text is not None and not has_cycle and len(includes) < MOST_LEVELS:
+        if text is not None and not has_cycle and len(includes) < MAX_INCLUDE_DEPTH:
             yield from self._check_text(text, path, context, includes)
-        elif text is None and spot_of(self.inside.site, path).volume is not None:
+        elif text is None and locate_container_path(self.inside.site, path).volume is not None:
             yield f'open() "{path}" failed (2: No such file or directory){"".join(includes[-1:])}'
         elif path != MIME_TYPES:
             self.unchecked.append(path)
@@ -197,5 +206,5 @@ class Check:
             elif sign == "}":
                 blocks.pop()
             elif is_known and words[0] == "include":
-                for included_path in included(self.inside, words[1]):
+                for included_path in list_included_files(self.inside, words[1]):
                     yield from self._check_file(included_path, context, (*includes, position))

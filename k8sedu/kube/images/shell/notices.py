@@ -26,7 +26,7 @@ from k8sedu.kube.images.shell.unknown_programs import NOT_FOUND
 from k8sedu.kube.images.web_clients import further_urls
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
-from k8sedu.kube.kubelet.volumes import spot_of
+from k8sedu.kube.kubelet.volumes import locate_container_path
 
 WRAPPER = re.compile(r"command|env|exec|nohup|time|timeout|\w+=.*|[\d.]+[sm]?")
 """The words that can precede a program, as in `env A=1 timeout 2 curl`."""
@@ -69,7 +69,7 @@ TOKEN_FOLDERS = ("/run/secrets/", "/var/run/secrets/")
 """No known image has these folders, so a token that is missing here is really missing."""
 
 
-def tell_differences(
+def report_shell_differences(
     words: list[str], redirections: Sequence[tuple[str, str]], output: Output, inside: Inside
 ) -> None:
     """Report how the result of a command may differ in a real container.
@@ -227,7 +227,7 @@ def _warn_about_missing_files(
         if not (is_listed or is_skipped or (reports_missing_file and word in output.error)):
             continue
         path = inside.path(word)
-        location = spot_of(inside.site, path)
+        location = locate_container_path(inside.site, path)
         image = inside.site.container.image
         if location.place.scope == "node":
             yield f'this simulation models few files; a real node may have more at "{path}"'
@@ -248,7 +248,11 @@ def _warn_about_copies(words: list[str], inside: Inside) -> Iterator[str]:
     for word in operands[:-1]:  # the last one is the destination
         path = f"{inside.path(word).rstrip('/')}/"
         is_partial = path.startswith(PARTLY_KNOWN) and not path.startswith(WEB_ROOTS)
-        if is_partial and inside.has_folder(word) and spot_of(inside.site, path).volume is None:
+        if (
+            is_partial
+            and inside.has_folder(word)
+            and locate_container_path(inside.site, path).volume is None
+        ):
             yield f'this simulation models few files; in the real "{image}", "cp" may copy more'
             return
 
@@ -265,7 +269,7 @@ def _warn_about_writing(
 
 def _warn_about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice for each volume whose files would stay on one node in a real cluster."""
-    places = (spot_of(inside.site, inside.path(path)).place for path in paths)
+    places = (locate_container_path(inside.site, inside.path(path)).place for path in paths)
     for claim in dict.fromkeys(place.owner for place in places if place.scope == "claim"):
         namespace, _, name = claim.partition("/")
         if folder := (inside.files.known("HostPath", namespace, name) or {}).get("path"):
@@ -278,7 +282,9 @@ def _warn_about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
 def _warn_about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
     """Yield a notice for each volume whose `hostPath` overlaps with that of another volume."""
     files = inside.files
-    for place in dict.fromkeys(spot_of(inside.site, inside.path(path)).place for path in paths):
+    for place in dict.fromkeys(
+        locate_container_path(inside.site, inside.path(path)).place for path in paths
+    ):
         host_path = files.node_folder(place)
         if not host_path:
             continue

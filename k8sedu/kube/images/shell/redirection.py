@@ -15,8 +15,8 @@ from collections.abc import Iterable
 from k8sedu.kube.images.inside import Inside, Output, check_write
 from k8sedu.kube.images.known_images.systems import system_of
 from k8sedu.kube.images.shell.nslookup import nslookup
-from k8sedu.kube.images.web_clients import END_OF_PAGE, not_saved, read_call, wrong_authority
-from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
+from k8sedu.kube.images.web_clients import END_OF_PAGE, find_cacert_error, not_saved, read_call
+from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, locate_container_path
 from k8sedu.limits import EXEC_INPUT, MIB
 
 OUT = "&1"
@@ -33,22 +33,22 @@ DEVICES = {
 }
 CLIENT_MS = 10
 """The minimum duration of a request to another program."""
-MOST_BYTES = 1_000_000
+MAX_APPENDED_BYTES = 1_000_000
 """The size up to which appending makes a file grow. After that, the oldest bytes are dropped."""
 
 
-def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Output:
+def redirect_output(output: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Output:
     """Write the output of a command to its files. Return the rest, which goes to the log.
 
     >>> from k8sedu.kube.kubelet.volumes import Files, Site
     >>> from k8sedu.kube.api.objects.pod import Container, Pod
     >>> inside = Inside(Site(Pod(), Container(), "1"), Files(), {})
     >>> (
-    ...     send(Output("text", "error"), [(">", "/log"), ("2>&1", "")], inside)[:2],
+    ...     redirect_output(Output("text", "error"), [(">", "/log"), ("2>&1", "")], inside)[:2],
     ...     inside.read("/log"),
     ... )
     (('', ''), 'texterror')
-    >>> send(Output("text", "error"), [(">&2", ""), ("2>", "/dev/null")], inside)[:2]
+    >>> redirect_output(Output("text", "error"), [(">&2", ""), ("2>", "/dev/null")], inside)[:2]
     ('', 'text')
 
     Raises:
@@ -64,18 +64,18 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
             write(inside, path, "", appends=">>" in sign)
     streams = {OUT: "", ERROR: "", NOWHERE: ""}
     keeps_stderr = targets["2"] == ERROR
-    redirected_preface = "" if keeps_stderr else said.preface
+    redirected_preface = "" if keeps_stderr else output.preface
     for target, text in (
         (targets["2"], redirected_preface),
-        (targets["1"], said.text),
-        (targets["2"], said.error),
+        (targets["1"], output.text),
+        (targets["2"], output.error),
     ):
         if target in streams:
             streams[target] += text
         else:
             write(inside, target, text, appends=True)
-    return said._replace(
-        text=streams[OUT], error=streams[ERROR], preface=said.preface if keeps_stderr else ""
+    return output._replace(
+        text=streams[OUT], error=streams[ERROR], preface=output.preface if keeps_stderr else ""
     )
 
 
@@ -86,7 +86,9 @@ def _parse_descriptors(sign: str) -> str:
     return "2" if sign[0] == "2" else "1"
 
 
-def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str, str], ...]:
+def open_redirections(
+    files: Iterable[tuple[str, str]], inside: Inside
+) -> tuple[tuple[str, str], ...]:
     """Open the files of a loop or a function. Return the same redirections in append mode (`>>`),
     for the commands in the body.
 
@@ -94,7 +96,7 @@ def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str,
         ReadOnlyError: a file is in a read-only volume.
     """
     files = [(sign, path and inside.path(path)) for sign, path in files if sign[0] != "<"]
-    send(Output(), files, inside)
+    redirect_output(Output(), files, inside)
     return tuple((re.sub(">+$", ">>", sign), path) for sign, path in files)
 
 
@@ -149,23 +151,23 @@ def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
     """
     if path not in DEVICES:
         # A hostPath volume can be a single file of the node.
-        is_on_node = spot_of(inside.site, inside.path(path)).place.scope == "node"
+        is_on_node = locate_container_path(inside.site, inside.path(path)).place.scope == "node"
         if not is_on_node and inside.read(path) is None and inside.has_folder(path):
             name = inside.site.container.name
             raise FolderError(f"{name} writes to the folder {path}", path=inside.path(path))
         check_write(inside, path)
         existing = (inside.read(path) or "") if appends else ""
         # A file that a user sends in one piece stays whole, and so does what they add to it.
-        is_upload = max(len(existing), len(text)) > MOST_BYTES
-        max_bytes = EXEC_INPUT.most * MIB if is_upload else MOST_BYTES
+        is_upload = max(len(existing), len(text)) > MAX_APPENDED_BYTES
+        max_bytes = EXEC_INPUT.most * MIB if is_upload else MAX_APPENDED_BYTES
         inside.files.write(inside.site, inside.path(path), (existing + text)[-max_bytes:])
 
 
-def fetched(words: list[str], inside: Inside) -> Output:
+def run_network_client(words: list[str], inside: Inside) -> Output:
     """Send a request to another program. Return the response, or write it to a file if the
     arguments request this.
     """
-    local_result = wrong_authority(words, inside) or nslookup(words, inside)
+    local_result = find_cacert_error(words, inside) or nslookup(words, inside)
     output = local_result or (
         inside.fetch(words, inside.given)
         if inside.fetch is not None

@@ -234,16 +234,20 @@ def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
     return reply
 
 
-def shown(reply: Reply, *, is_raw: bool) -> str:
+def format_redis_reply(reply: Reply, *, is_raw: bool) -> str:
     r"""Return a reply as redis-cli prints it: raw for programs, and with quotes in a terminal.
 
-    >>> shown("blue", is_raw=True), shown("blue", is_raw=False), shown(2, is_raw=False)
+    >>> (
+    ...     format_redis_reply("blue", is_raw=True),
+    ...     format_redis_reply("blue", is_raw=False),
+    ...     format_redis_reply(2, is_raw=False),
+    ... )
     ('blue', '"blue"', '(integer) 2')
-    >>> shown(["a", "b"], is_raw=False)
+    >>> format_redis_reply(["a", "b"], is_raw=False)
     '1) "a"\n2) "b"'
     """
     if isinstance(reply, list):
-        lines = [shown(item, is_raw=is_raw) for item in reply]
+        lines = [format_redis_reply(item, is_raw=is_raw) for item in reply]
         if is_raw:
             return "\n".join(lines)
         return "\n".join(f"{n}) {line}" for n, line in enumerate(lines, 1)) or "(empty array)"
@@ -256,14 +260,14 @@ def shown(reply: Reply, *, is_raw: bool) -> str:
     return f"(integer) {reply}" if isinstance(reply, int) else json.dumps(reply)
 
 
-def encoded(reply: Reply) -> str:
+def encode_redis_reply(reply: Reply) -> str:
     r"""Return a reply as the server sends it.
 
-    >>> encoded(["a", None]), decoded("+OK\r\n")
+    >>> encode_redis_reply(["a", None]), decode_redis_reply("+OK\r\n")
     ('*2\r\n$1\r\na\r\n$-1\r\n', 'OK')
     """
     if isinstance(reply, list):
-        return f"*{len(reply)}\r\n{''.join(encoded(item) for item in reply)}"
+        return f"*{len(reply)}\r\n{''.join(encode_redis_reply(item) for item in reply)}"
     if reply is None:
         return "$-1\r\n"
     if isinstance(reply, int):
@@ -273,7 +277,7 @@ def encoded(reply: Reply) -> str:
     return f"${len(reply.encode(errors='surrogateescape'))}\r\n{reply}\r\n"
 
 
-def decoded(text: str) -> Reply:
+def decode_redis_reply(text: str) -> Reply:
     """Parse a reply."""
     return _parse_reply(text.split("\r\n"))
 
@@ -294,7 +298,7 @@ def _parse_reply(lines: list[str]) -> Reply:
 def serve(inside: Inside, server: tuple[str, ...], text: str) -> str:
     """Run the commands in a client's text. Return the replies."""
     replies = (answer(inside, server, words) for words in _parse_commands(text) if words)
-    return "".join(map(encoded, replies))
+    return "".join(map(encode_redis_reply, replies))
 
 
 def _parse_commands(text: str) -> Iterator[list[str]]:
@@ -331,7 +335,7 @@ def client(inside: Inside, words: list[str]) -> Output:
         if output.code:
             error = f"Could not connect to Redis at {host}:{port}: {_explain_connection_failure(output)}\n"
             return output._replace(error=error, code=1, notices=(*notices, *output.notices))
-        texts.append(f"{shown(decoded(output.text), is_raw=is_raw)}\n")
+        texts.append(f"{format_redis_reply(decode_redis_reply(output.text), is_raw=is_raw)}\n")
         notices += (*output.notices, *_list_notices(split_leniently(line), output.text))
     return Output("".join(texts), notices=tuple(notices))
 
@@ -355,7 +359,7 @@ def _list_notices(words: list[str], reply: str) -> Iterator[str]:
         required_count, _ = COMMANDS[name]
         if extra := words[1 + required_count :]:
             yield f'this simulation ignores "{" ".join(extra)}" in the Redis command {name}'
-    elif name == "config" and (reply == encoded([]) or words[-1] == "*" or words[3:]):
+    elif name == "config" and (reply == encode_redis_reply([]) or words[-1] == "*" or words[3:]):
         yield "this simulation knows only a few settings of Redis, and reads one name at a time"
 
 

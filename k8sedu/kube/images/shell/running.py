@@ -20,7 +20,7 @@ from typing import Literal, TypeAlias
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.builtin_commands import (
-    timed_out,
+    timeout_exit_code,
 )
 from k8sedu.kube.images.shell.call_stack import CallStack, Frame, Input
 from k8sedu.kube.images.shell.dispatch import dispatch_command, run_unsupported
@@ -30,26 +30,26 @@ from k8sedu.kube.images.shell.expansion import (
     document_of,
     text_of,
 )
-from k8sedu.kube.images.shell.notices import tell_differences
-from k8sedu.kube.images.shell.redirection import opened, send
+from k8sedu.kube.images.shell.notices import report_shell_differences
+from k8sedu.kube.images.shell.redirection import open_redirections, redirect_output
 from k8sedu.kube.images.shell.script import TRUE, Command, Do, read_script
-from k8sedu.kube.images.shell.script_clock import MOST_AT_ONCE_STEPS, ScriptClock
+from k8sedu.kube.images.shell.script_clock import MAX_AT_ONCE_STEPS, ScriptClock
 from k8sedu.kube.images.shell.script_dialects import NO_FILE
 from k8sedu.kube.images.shell.script_output import ScriptOutput, check_growth, follow_notices
 from k8sedu.kube.images.shell.script_tokens import HERE, ScriptError, UnknownFormError
 from k8sedu.kube.images.shell.script_words import ASSIGNMENT as ASSIGNMENT  # noqa: PLC0414 (its public place)
 from k8sedu.kube.images.shell.script_words import (
-    LONGEST,
+    MAX_VARIABLE_LENGTH,
     assignments,
+    execute_control_flow,
     literal,
     needs_subshell,
     special_value,
-    steer,
     words_of,
 )
 from k8sedu.kube.images.shell.signals import Signals
 from k8sedu.kube.images.shell.text_tools import PIPED_ONCE, stops_reading
-from k8sedu.kube.images.shell.unknown_files import excused
+from k8sedu.kube.images.shell.unknown_files import tolerate_missing_image_files
 from k8sedu.kube.images.shell.unknown_programs import UnknownPrograms
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
@@ -58,7 +58,7 @@ AT_ONCE_MS = 60_000
 Position: TypeAlias = Literal["alone", "early", "last", "behind"]
 """The position of a command in its pipe, or that it runs alone in the background."""
 JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
-MOST_JOBS = 50
+MAX_BACKGROUND_JOBS = 50
 """The maximum number of loops, groups and functions in the background."""
 
 
@@ -151,7 +151,7 @@ class Script:
             self.output.follows = ""
             self.clock.next_ms = None
             self.frame.at_exit = ""
-            self.leave(timed_out(inside))
+            self.leave(timeout_exit_code(inside))
         if self.exit_code is None:
             self._run_until_pause(inside)
         if (ends_ms := self.stack.ends_ms) is not None:
@@ -174,7 +174,7 @@ class Script:
 
     def _start_job(self, frame: Frame) -> None:
         """Run a frame in the background."""
-        if not self._may_fork or len(self.jobs) >= MOST_JOBS:
+        if not self._may_fork or len(self.jobs) >= MAX_BACKGROUND_JOBS:
             raise UnknownFormError("so many nested commands in the background (&)")
         unknown = self.unknown
         job = Script([], now_ms=self.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main)
@@ -273,7 +273,7 @@ class Script:
                 output = self._run_pipeline(instruction, inside)
                 return self._finish_pipeline(output, instruction, frame, inside)
             next_index = frame.place
-            steer(frame, instruction, lambda: self.scope(inside))
+            execute_control_flow(frame, instruction, lambda: self.scope(inside))
             if frame.place < next_index:  # the next round of a loop begins
                 self.clock.count_round()
         return True
@@ -307,7 +307,7 @@ class Script:
     def _print_output(self, output: Output, inside: Inside) -> None:
         """Write to the files of the enclosing loops and functions, and print the rest."""
         for frame in reversed(self.stack.frames):
-            output = send(output, frame.files, inside) if frame.files else output
+            output = redirect_output(output, frame.files, inside) if frame.files else output
         self.output.write(output.preface, is_error=True)
         self.output.write(output.text)
         self.output.write(output.error, is_error=True)
@@ -347,7 +347,7 @@ class Script:
             return last if commands[0].words[:1] == ("yes",) else last._replace(takes_ms=None)
         if not followed_file or stops_reading(commands[-1].words):
             return last
-        tell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
+        report_shell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
         return last._replace(code=0, takes_ms=None)
 
     def _record_exit_code(self, code: int, *, is_tested: bool = False) -> None:
@@ -387,16 +387,16 @@ class Script:
         try:
             if code := command.code or frame.functions.get(words[0] if words else ""):
                 inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
-                inner.files = opened(files, context)
+                inner.files = open_redirections(files, context)
                 inner.input = self.input
                 if words:
                     inner.call(words[1:], prefix_variables)
                 return self._enter_frame(inner, context, position)
             if not words:
-                return send(Output(code=self._inner_code), files, context)
+                return redirect_output(Output(code=self._inner_code), files, context)
             if position in {"early", "last"} and needs_subshell(words[0], context):
                 inner = frame.inner((Do((literal(words),)),), is_apart=True)
-                inner.files = opened(files, context)
+                inner.files = open_redirections(files, context)
                 inner.input = self.input
                 inner.variables |= prefix_variables
                 inner.exported |= set(prefix_variables)
@@ -412,7 +412,7 @@ class Script:
     ) -> Output:
         """Run a command with its redirections. As in a real shell, `>` empties its file first."""
         depth = len(self.stack.frames)
-        appending = opened(files, inside) if files else ()
+        appending = open_redirections(files, inside) if files else ()
         if words == ["exec"]:
             self.stack.shell.files += appending
             self.frame.input = self.input
@@ -422,8 +422,10 @@ class Script:
         self.clock.outermost.characters += len(output.text)
         if output.follows:
             output = follow_notices(output, files, is_behind=position == "behind")
-        tell_differences(words, files, output, inside)
-        return send(excused(output, words, inside, self.unknown), appending, inside)
+        report_shell_differences(words, files, output, inside)
+        return redirect_output(
+            tolerate_missing_image_files(output, words, inside, self.unknown), appending, inside
+        )
 
     def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
@@ -475,7 +477,7 @@ class Script:
             self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
             self._inner_code = result.code
             self._print_output(Output(error=result.error), inside)
-            return result.text[:LONGEST]
+            return result.text[:MAX_VARIABLE_LENGTH]
 
         def list_folder(folder: str) -> list[str]:
             return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
@@ -507,7 +509,7 @@ def finish(script: Script, inside: Inside) -> Output:
         script.exit_code is None
         and script.next_ms is not None
         and script.next_ms - begin_ms <= AT_ONCE_MS
-        and script.clock.earlier_steps <= MOST_AT_ONCE_STEPS
+        and script.clock.earlier_steps <= MAX_AT_ONCE_STEPS
     ):
         script.go_on(inside._replace(now_ms=script.next_ms))
     takes_ms = None if script.exit_code is None else script.now_ms - begin_ms

@@ -30,7 +30,7 @@ from k8sedu.kube.images.shell.script_tokens import (
     tokens,
 )
 
-SENDS = re.compile(r"&>>?|[012]?>>?|<{1,3}")
+REDIRECTS_WITH_OPERAND = re.compile(r"&>>?|[012]?>>?|<{1,3}")
 """Operators that are followed by a file name, or by the text of an input."""
 COMPOUND = frozenset(("while", "until", "for", "if", "case", "{", "("))
 """The words that begin a command with other commands in it."""
@@ -297,9 +297,11 @@ class _Parser:
             sign = self.take()
             if sign == "<<<" and self.dialect in SMALL_SHELLS:
                 raise ScriptError("syntax error: unexpected redirection")
-            if SENDS.fullmatch(sign) and (not self.token or SIGN.fullmatch(self.token)):
+            if REDIRECTS_WITH_OPERAND.fullmatch(sign) and (
+                not self.token or SIGN.fullmatch(self.token)
+            ):
                 raise self._syntax_error()
-            files.append((sign, self.take() if SENDS.fullmatch(sign) else ""))
+            files.append((sign, self.take() if REDIRECTS_WITH_OPERAND.fullmatch(sign) else ""))
         return tuple(files)
 
     # -- forms with several parts ------------------------------------------------------------------
@@ -459,4 +461,6 @@ class _Parser:
 
 
 def _is_redirection(token: str) -> bool:
-    return SENDS.fullmatch(token) is not None or (">&" in token and bool(SIGN.fullmatch(token)))
+    return REDIRECTS_WITH_OPERAND.fullmatch(token) is not None or (
+        ">&" in token and bool(SIGN.fullmatch(token))
+    )

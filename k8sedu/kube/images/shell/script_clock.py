@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-MOST_DOUBLED = 20
+MAX_PAUSE_DOUBLINGS = 20
 BUSY_MS = 1_000
 """If a script runs too long without a pause, the simulation pauses it for a second. Each further
-pause is twice as long as the last one, with at most `MOST_DOUBLED` doublings. So an endless loop
+pause is twice as long as the last one, with at most `MAX_PAUSE_DOUBLINGS` doublings. So an endless loop
 cannot block the simulation.
 """
-MOST_STEPS = 10_000
+MAX_SCRIPT_STEPS = 10_000
 """A script that executes more steps than this without a pause counts as always busy."""
-MOST_INNER_STEPS = 6 * MOST_STEPS
+MAX_INNER_STEPS = 6 * MAX_SCRIPT_STEPS
 """After this number of steps without a pause, even the scripts inside a command are stopped."""
-MOST_AT_ONCE_STEPS = 10 * MOST_STEPS
+MAX_AT_ONCE_STEPS = 10 * MAX_SCRIPT_STEPS
 """After this number of steps, a script that has to finish at once counts as endless."""
 STEP_CHARACTERS = 200
 """In a loop, this much text counts as one step, so that a loop with large outputs pauses sooner."""
@@ -61,7 +61,9 @@ class ScriptClock:
     def count_step(self) -> bool:
         """Count a step. Return whether the script may execute it before it pauses."""
         self.outermost.steps += 1
-        return self.outermost.steps <= (MOST_STEPS if self.outermost is self else MOST_INNER_STEPS)
+        return self.outermost.steps <= (
+            MAX_SCRIPT_STEPS if self.outermost is self else MAX_INNER_STEPS
+        )
 
     def spend(self, takes_ms: int | None) -> bool:
         """Add the duration of a command, or None if it never ends. Return whether the next command
@@ -84,5 +86,5 @@ class ScriptClock:
 
     def work_on(self) -> None:
         """Pause a script that has run too long without a pause."""
-        self.next_ms = self.now_ms + (BUSY_MS << min(self.busy_rounds, MOST_DOUBLED))
+        self.next_ms = self.now_ms + (BUSY_MS << min(self.busy_rounds, MAX_PAUSE_DOUBLINGS))
         self.busy_rounds += 1

@@ -5,11 +5,11 @@ from __future__ import annotations
 from k8sedu.kube.images.inside import Inside, Output, Written
 from k8sedu.kube.images.shell.script_tokens import ScriptError
 
-MOST_PIECES = 100_000
+MAX_LOG_WRITES = 100_000
 """The number of writes at which a container's log is rotated."""
-MOST_CHARACTERS = 10 * 1024 * 1024
+MAX_LOG_CHARACTERS = 10 * 1024 * 1024
 """The size at which a container's log is rotated (the kubelet's `containerLogMaxSize`)."""
-MOST_GROWTH = 2_000_000
+MAX_FILTER_GROWTH = 2_000_000
 """The number of characters that a filter may add to its input."""
 
 
@@ -20,9 +20,9 @@ def check_growth(added: int) -> None:
     Raises:
         ScriptError: the output has grown too much, which ends the shell.
     """
-    if added > MOST_GROWTH:
+    if added > MAX_FILTER_GROWTH:
         raise ScriptError(
-            f"a command adds more than {MOST_GROWTH:,} characters to its input, which is the limit"
+            f"a command adds more than {MAX_FILTER_GROWTH:,} characters to its input, which is the limit"
             " in this simulation; give it less input"
         )
 
@@ -88,7 +88,7 @@ class ScriptOutput:
     def rotate(self) -> None:
         """Drop the older half of an output that has become too large for a log."""
         self._characters += sum(len(piece.text) for piece in self.written[self._counted :])
-        if len(self.written) > MOST_PIECES or self._characters > MOST_CHARACTERS:
+        if len(self.written) > MAX_LOG_WRITES or self._characters > MAX_LOG_CHARACTERS:
             del self.written[: len(self.written) // 2]
             self._characters = sum(len(piece.text) for piece in self.written)
         self._counted = len(self.written)

@@ -31,16 +31,18 @@ from k8sedu.kube.images.shell.script_clock import ScriptClock
 from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, ScriptError, tokens
 
 ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
-LONGEST = 100_000
+MAX_VARIABLE_LENGTH = 100_000
 """The maximum length of a variable's value."""
-MOST_WORDS = 200_000
+MAX_COMMAND_WORDS = 200_000
 """The maximum number of words in a command."""
 UNKNOWN_VARIABLES = re.compile(r"LINENO|PPID|EPOCH\w+")
 UNKNOWN_IN_BASH = re.compile(r"BASH\w*|E?UID|FUNCNAME|OSTYPE|PIPESTATUS|SECONDS|SHELL")
 ARRAYS = "this simulation keeps an array as one string, so its items cannot contain spaces"
 
 
-def steer(frame: Frame, instruction: Instruction, scope: Callable[[], Scope]) -> None:
+def execute_control_flow(
+    frame: Frame, instruction: Instruction, scope: Callable[[], Scope]
+) -> None:
     """Execute an instruction that is not a command."""
     match instruction:
         case Jump() | EndLoop():
@@ -116,7 +118,7 @@ def words_of(raw: list[str], scope: Scope) -> list[str]:
         words += (
             [f"{match[1]}={_evaluate_assignment(match, scope)}"] if match else expand(word, scope)
         )
-    if len(words) > MOST_WORDS:
+    if len(words) > MAX_COMMAND_WORDS:
         raise ScriptError(f"{words[0]}: Argument list too long")
     return words
 
@@ -126,10 +128,10 @@ def _evaluate_assignment(assignment: re.Match[str], scope: Scope) -> str:
     name, appends, word = assignment.groups()
     old = scope.variables.get(name, "") if appends else ""
     if not word.startswith("("):
-        return (old + text_of(word, scope))[:LONGEST]
+        return (old + text_of(word, scope))[:MAX_VARIABLE_LENGTH]
     scope.tell(ARRAYS)
     items = [item for part in tokens(word[1:-1]) if part.strip() for item in expand(part, scope)]
-    return " ".join([*old.split(), *items])[:LONGEST]
+    return " ".join([*old.split(), *items])[:MAX_VARIABLE_LENGTH]
 
 
 def special_value(frame: Frame, clock: ScriptClock, inside: Inside, name: str) -> str | None:

@@ -21,7 +21,7 @@ from k8sedu.kube.images.shell.script import Do, Instruction, Jump
 HARMLESS = {"echo", "printf", "date", "sleep", "true", ":"}
 """Commands that send no requests and cannot end a script."""
 ENDLESS = {("true",), (":",)}
-ASKS = re.compile(r"`|\$\((?!\(|date\b)|\$\{")
+RISKY_EXPANSION = re.compile(r"`|\$\((?!\(|date\b)|\$\{")
 """Parts of a word that run another command or could fail."""
 ASSIGNS = re.compile(r"[A-Za-z_]\w*=(?!\()")
 
@@ -93,5 +93,5 @@ def _is_harmless(pipeline: Do) -> bool:
         has_harmless_programs
         and not reads
         and not pipeline.is_behind
-        and not any(ASKS.search(word) for word in words)
+        and not any(RISKY_EXPANSION.search(word) for word in words)
     )

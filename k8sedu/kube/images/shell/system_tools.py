@@ -16,8 +16,8 @@ from k8sedu.kube.images.known_images.systems import KERNEL, user_of
 from k8sedu.kube.images.proc import CAPABILITIES, MEMORY_KIB, Mount, capabilities, mounts
 from k8sedu.kube.images.shell.dig import dig
 from k8sedu.kube.images.shell.entries import entry_of
-from k8sedu.kube.images.shell.listing_tools import printed, short_size
-from k8sedu.kube.images.shell.text_filters import values_of
+from k8sedu.kube.images.shell.listing_tools import output_from_lines, short_size
+from k8sedu.kube.images.shell.text_filters import parse_valued_options
 
 CPUS = 4
 """The number of CPUs of each simulated node."""
@@ -32,7 +32,7 @@ SYSCTLS = {
 """The kernel parameters of every container, with their defaults."""
 CHANGES = {"add", "change", "del", "delete", "flush", "replace", "set"}
 """The commands of `ip` that change the network."""
-MOST_PINGS = 100
+MAX_PINGS = 100
 SERVICES = re.compile(r"10\.(9[6-9]|10\d|11[01])\.")
 """The addresses of Services, 10.96.0.0/12."""
 
@@ -47,7 +47,7 @@ def _find_mount(inside: Inside, word: str) -> Mount:
 
 
 def _run_df(inside: Inside, words: list[str]) -> Output:
-    options, paths = values_of(words, "")
+    options, paths = parse_valued_options(words, "")
     is_human_readable = "h" in options
     size_title = "Size" if is_human_readable else "1K-blocks"
     rows = [f"{'Filesystem':<20} {size_title:>9} {'Used':>9} Available Use% Mounted on"]
@@ -63,7 +63,7 @@ def _run_df(inside: Inside, words: list[str]) -> Output:
         size_columns = " ".join(f"{size:>9}" for size in sizes)
         rows.append(f"{device:<20} {size_columns} {percent:>4} {path}")
     reason = "No such file or directory" if inside.is_gnu else "can't find mount point"
-    return printed(rows, [f"df: {path}: {reason}" for path in missing])
+    return output_from_lines(rows, [f"df: {path}: {reason}" for path in missing])
 
 
 def _run_mount(inside: Inside, words: list[str]) -> Output:
@@ -230,7 +230,7 @@ def ping(inside: Inside, words: list[str]) -> Output:
     With `--line N`, print only the line of packet N. A shell uses this to run a `ping` that does
     not end by itself.
     """
-    options, operands = values_of(words, "cwWis")
+    options, operands = parse_valued_options(words, "cwWis")
     if "--line" in words:
         sequence = int(words[1]) if words[1].isdecimal() else 0
         return _format_echo_reply(_address_of(inside, words[-1]), sequence)
@@ -241,7 +241,7 @@ def ping(inside: Inside, words: list[str]) -> Output:
     address = _address_of(inside, host)
     if not address:
         return Output(error=f"ping: bad address '{host}'\n", code=1)
-    packet_count = min(int(count), MOST_PINGS) if count.isdecimal() else 1
+    packet_count = min(int(count), MAX_PINGS) if count.isdecimal() else 1
     lines = [_format_echo_reply(address, sequence).text for sequence in range(packet_count)]
     text = f"PING {host} ({address}): 56 data bytes\n{''.join(lines)}"
     if "c" in options:

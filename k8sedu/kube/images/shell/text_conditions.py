@@ -15,12 +15,12 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.expansion import Scope, calculate
 from k8sedu.kube.images.shell.script_dialects import Dialect, FailureError
 from k8sedu.kube.images.shell.script_tokens import ScriptError, UnknownFormError
-from k8sedu.kube.images.shell.text_input import unsupported
+from k8sedu.kube.images.shell.text_input import fail_as_unsupported
 from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
 
 NUMBER = re.compile(r"\s*[-+]?\d{1,18}\s*")
-OF_NUMBERS = {"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
-OF_STRINGS = {"=": "eq", "==": "eq", "!=": "ne", "<": "lt", ">": "gt"}
+NUMBER_COMPARISONS = {"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
+STRING_COMPARISONS = {"=": "eq", "==": "eq", "!=": "ne", "<": "lt", ">": "gt"}
 UNKNOWN = {"-G", "-N", "-ef", "-g", "-k", "-nt", "-ot", "-t", "-u", "-v"}
 ARITHMETIC = {"+", "-", "*", "/", "%", "(", ")", "<", "<=", ">", ">=", "!="}
 
@@ -49,12 +49,12 @@ class Condition(NamedTuple):
         except FailureError as error:
             return self.dialect.fatal(error)
         except UnknownFormError as error:
-            return unsupported(self.name, str(error), 2)
+            return fail_as_unsupported(self.name, str(error), 2)
 
     def _is_true(self, words: list[str]) -> bool:
         if len(words) < 2:
             return any(words)
-        if len(words) == 3 and words[1] in {*OF_NUMBERS, *OF_STRINGS, "=~"}:
+        if len(words) == 3 and words[1] in {*NUMBER_COMPARISONS, *STRING_COMPARISONS, "=~"}:
             return self._compare_operands(*words)
         # Split at an operator outside of parentheses; "or" binds less tightly, so it comes first.
         for operators, combine in ((("-o", "||"), any), (("-a", "&&"), all)):
@@ -73,7 +73,7 @@ class Condition(NamedTuple):
         raise FailureError("operand", *words[:2], reason)
 
     def _compare_operands(self, left: str, sign: str, right: str) -> bool:
-        if sign in OF_NUMBERS:
+        if sign in NUMBER_COMPARISONS:
             return bool(
                 getattr(operator, sign[1:])(self._parse_integer(left), self._parse_integer(right))
             )
@@ -85,7 +85,7 @@ class Condition(NamedTuple):
             return pattern(right).search(left) is not None
         if self.name == "[[" and "=" in sign:
             return fnmatchcase(left, right) != (sign == "!=")
-        return bool(getattr(operator, OF_STRINGS[sign])(left, right))
+        return bool(getattr(operator, STRING_COMPARISONS[sign])(left, right))
 
     def _parse_integer(self, word: str) -> int:
         if NUMBER.fullmatch(word):
@@ -102,7 +102,7 @@ def expr(_: Inside, words: list[str]) -> Output:
     if len(words) == 1:
         return Output(f"{words[0]}\n", code=int(words[0] in {"", "0"}))
     if not words or not all(word in ARITHMETIC or NUMBER.fullmatch(word) for word in words):
-        return unsupported("expr", " ".join(words), 2)
+        return fail_as_unsupported("expr", " ".join(words), 2)
     text = " ".join(word if word in ARITHMETIC else str(int(word)) for word in words)
     try:
         value = calculate(text, Scope({}, run=str))

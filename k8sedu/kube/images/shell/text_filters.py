@@ -22,17 +22,17 @@ from k8sedu.kube.images.known_images.systems import system_of
 from k8sedu.kube.images.shell.script_output import check_growth
 from k8sedu.kube.images.shell.text_input import (
     each_option,
+    fail_as_unsupported,
     input_of,
     read_files,
-    unsupported,
     values_in,
 )
 from k8sedu.kube.images.shell.text_sed import sed
-from k8sedu.kube.images.shell.text_tools import CLASSES, knows_pattern, pattern, unescaped
+from k8sedu.kube.images.shell.text_tools import CLASSES, expand_escapes, knows_pattern, pattern
 
 AWK_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\$(?:\d+|NF)\b|N[FR]\b|,')
 """The words that may follow `print`."""
-MOST_COMPARED = 20_000
+MAX_DIFF_CHARACTERS = 20_000
 """The maximum number of characters in which `diff` looks for the changed lines."""
 OTHER_FORMAT = 'this simulation prints the output of "{}" as with {}'
 AWK = re.compile(
@@ -41,10 +41,10 @@ AWK = re.compile(
 """An awk program. Its groups are a condition on `NR`, a pattern, and the words after `print`."""
 
 
-def values_of(words: list[str], letters: str) -> tuple[dict[str, str], list[str]]:
+def parse_valued_options(words: list[str], letters: str) -> tuple[dict[str, str], list[str]]:
     """Return the options and the other words. The options in `letters` are followed by a value.
 
-    >>> values_of(["-d:", "-f", "1", "/etc/passwd"], "df")
+    >>> parse_valued_options(["-d:", "-f", "1", "/etc/passwd"], "df")
     ({'d': ':', 'f': '1'}, ['/etc/passwd'])
     """
     options = dict[str, str]()
@@ -73,13 +73,13 @@ def _parse_ranges(text: str) -> list[tuple[int, int]]:
 
 
 def _run_cut(inside: Inside, words: list[str]) -> Output:
-    options, paths = values_of(words, "dfcb")
+    options, paths = parse_valued_options(words, "dfcb")
     text, errors = input_of(inside, "cut", paths)
     selection = options.get("f") or options.get("c") or options.get("b")
     if not selection:
         return Output(error="cut: expected a list of bytes, characters, or fields\n", code=1)
     if re.search(r"[^\d,-]|\b0", selection) or len(options.get("d", "\t")) != 1:
-        return unsupported("cut", " ".join(words))
+        return fail_as_unsupported("cut", " ".join(words))
     ranges = _parse_ranges(selection)
     delimiter = options.get("d", "\t") if "f" in options else ""
     lines = []
@@ -103,7 +103,7 @@ def _expand_character_set(word: str) -> str:
     return re.sub(
         "(.)-(.)",
         lambda match: "".join(map(chr, range(ord(match[1]), ord(match[2]) + 1))),
-        unescaped(word),
+        expand_escapes(word),
     )
 
 
@@ -128,17 +128,17 @@ def _run_tr(inside: Inside, words: list[str]) -> Output:
 
 
 def _run_awk(inside: Inside, words: list[str]) -> Output:
-    options, operands = values_of(words, "Fv")
+    options, operands = parse_valued_options(words, "Fv")
     program = operands.pop(0) if operands else ""
     match = AWK.fullmatch(program)
     print_list = (match[3] or "$0") if match else ""
-    separator = unescaped(options.get("F") or " ")
+    separator = expand_escapes(options.get("F") or " ")
     separator = re.escape(separator) if len(separator) == 1 else separator
     if match is None or not program.strip() or AWK_WORD.sub("", print_list).strip("; \n"):
-        return unsupported("awk", program, 2)
+        return fail_as_unsupported("awk", program, 2)
     number_test, line_pattern, _ = match.groups("")
     if not (knows_pattern(line_pattern) and knows_pattern(separator)):
-        return unsupported("awk", " ".join(words), 2)
+        return fail_as_unsupported("awk", " ".join(words), 2)
     text, errors = input_of(inside, "awk", operands)
     lines = []
     growth = -len(text)
@@ -162,7 +162,7 @@ def _evaluate_print_list(print_list: str, fields: list[str], number: int) -> lis
     values = {f"${index}": field or "" for index, field in enumerate(fields)}
     values |= {",": " ", "NR": str(number), "NF": str(len(fields) - 1), "$NF": fields[-1]}
     return [
-        unescaped(word[1:-1].replace('\\"', '"')) if word[0] == '"' else values.get(word, "")
+        expand_escapes(word[1:-1].replace('\\"', '"')) if word[0] == '"' else values.get(word, "")
         for word in AWK_WORD.findall(print_list)
     ]
 
@@ -181,12 +181,12 @@ def _matches_line_number(condition: str, number: int) -> bool:
 
 
 def _run_base64(inside: Inside, words: list[str]) -> Output:
-    options, paths = values_of(words, "w")
+    options, paths = parse_valued_options(words, "w")
     text, errors = input_of(inside, "base64", paths)
     if errors:
         return Output(error=errors, code=1)
     if not options.get("w", "0").isdecimal():
-        return unsupported("base64", " ".join(words))
+        return fail_as_unsupported("base64", " ".join(words))
     if (
         "--decode" in words
         and inside.tell
@@ -215,7 +215,7 @@ def _make_checksum_tool(
     """Return a command that prints checksums."""
 
     def run(inside: Inside, words: list[str]) -> Output:
-        _, paths = values_of(words, "")
+        _, paths = parse_valued_options(words, "")
         files, errors = read_files(inside, name, paths)
         lines = [
             f"{algorithm(text.encode(errors='surrogateescape')).hexdigest()}  {path}\n"  # type: ignore[attr-defined]  # one of hashlib
@@ -228,7 +228,7 @@ def _make_checksum_tool(
 
 def _run_hexdump(inside: Inside, words: list[str]) -> Output:
     """Print bytes as `hexdump -C` does."""
-    _, paths = values_of(words, "ns")
+    _, paths = parse_valued_options(words, "ns")
     text, errors = input_of(inside, "hexdump", paths)
     data = text.encode("utf-8", "surrogateescape")
     lines = list[str]()
@@ -245,7 +245,7 @@ def _run_hexdump(inside: Inside, words: list[str]) -> Output:
 
 
 def _run_nl(inside: Inside, words: list[str]) -> Output:
-    _, paths = values_of(words, "")
+    _, paths = parse_valued_options(words, "")
     text, errors = input_of(inside, "nl", paths)
     numbers = count(1)
     lines = "".join(
@@ -255,22 +255,22 @@ def _run_nl(inside: Inside, words: list[str]) -> Output:
 
 
 def _run_tac(inside: Inside, words: list[str]) -> Output:
-    _, paths = values_of(words, "")
+    _, paths = parse_valued_options(words, "")
     text, errors = input_of(inside, "tac", paths)
     return Output("".join(reversed(text.splitlines(keepends=True))), errors, 1 if errors else 0)
 
 
 def _run_diff(inside: Inside, words: list[str]) -> Output:
     """Compare two files, in the unified format that BusyBox always uses."""
-    _, paths = values_of(words, "")
+    _, paths = parse_valued_options(words, "")
     files, errors = read_files(inside, "diff", paths)
     if len(files) != 2:
         return Output(error=errors or "diff: expected two files\n", code=2)
     (old_path, old_text), (new_path, new_text) = files
     if old_text == new_text:
         return Output()
-    if len(old_text) + len(new_text) > MOST_COMPARED:
-        return unsupported("diff", "such large files")
+    if len(old_text) + len(new_text) > MAX_DIFF_CHARACTERS:
+        return fail_as_unsupported("diff", "such large files")
     lines = unified_diff(
         old_text.splitlines(), new_text.splitlines(), old_path, new_path, lineterm=""
     )

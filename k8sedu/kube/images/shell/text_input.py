@@ -10,11 +10,11 @@ from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.images.inside import Inside, Output
 
-BUSYBOX_CULPRITS: Mapping[str, str] = dict.fromkeys(
+BUSYBOX_READ_ERRORS: Mapping[str, str] = dict.fromkeys(
     ("cat", "md5sum", "sha1sum", "sha256sum", "sha512sum", "tail", "uniq"), "can't open '{}'"
 )
 """Program → how it names a file that it cannot read. The others print only the path."""
-GNU_CULPRITS: Mapping[str, str] = {
+GNU_READ_ERRORS: Mapping[str, str] = {
     "head": "cannot open '{}' for reading",
     "rev": "cannot open {}",
     "sed": "can't read {}",
@@ -59,7 +59,7 @@ def read_files(inside: Inside, name: str, paths: list[str]) -> tuple[list[tuple[
     """
     files = []
     errors = ""
-    template = (GNU_CULPRITS if inside.is_gnu else BUSYBOX_CULPRITS).get(name, "{}")
+    template = (GNU_READ_ERRORS if inside.is_gnu else BUSYBOX_READ_ERRORS).get(name, "{}")
     for path in paths or ["-"]:
         text = inside.given if path in {"-", "/dev/stdin"} else inside.read(path)
         if text is not None:
@@ -77,8 +77,10 @@ def input_of(inside: Inside, name: str, paths: list[str]) -> tuple[str, str]:
     return "".join(text for _, text in files), errors
 
 
-def unsupported(name: str, what: str, code: int = 1) -> Output:
+def fail_as_unsupported(name: str, expression: str, code: int = 1) -> Output:
     """Fail because of this simulation's limits, with a notice that no redirection can hide."""
-    notice = f'this simulation does not understand "{what}" in "{name}", so the command fails here'
-    error = f"{name}: this simulation does not know {what!r}\n"
+    notice = (
+        f'this simulation does not understand "{expression}" in "{name}", so the command fails here'
+    )
+    error = f"{name}: this simulation does not know {expression!r}\n"
     return Output(error=error, code=code, notices=(notice,))

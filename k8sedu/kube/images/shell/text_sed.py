@@ -12,7 +12,12 @@ from dataclasses import dataclass
 
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.script_output import check_growth
-from k8sedu.kube.images.shell.text_input import each_option, read_files, unsupported, values_in
+from k8sedu.kube.images.shell.text_input import (
+    each_option,
+    fail_as_unsupported,
+    read_files,
+    values_in,
+)
 from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
 
 ADDRESS = r"[1-9]\d{0,8}|\$|/(?:[^/\\]|\\.)+/"
@@ -135,7 +140,7 @@ def sed(inside: Inside, words: list[str]) -> Output:
     program = "\n".join(expressions).strip()
     is_extended = "E" in options or "r" in options
     if not _parse_program(program, is_extended=is_extended):
-        return unsupported("sed", program)
+        return fail_as_unsupported("sed", program)
 
     def edit(text: str) -> str:
         return _apply_steps(

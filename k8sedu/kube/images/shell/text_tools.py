@@ -19,9 +19,9 @@ from posixpath import dirname
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.text_input import (
     each_option,
+    fail_as_unsupported,
     input_of,
     read_files,
-    unsupported,
     values_in,
 )
 
@@ -36,14 +36,14 @@ ESCAPES = {
     "f": "\f",
     "v": "\v",
 }
-MOST = 100_000
+MAX_PRINTED_LINES = 100_000
 """The maximum number of lines or characters that a command prints."""
 FIRST_ONLY = 'this simulation follows only the first file in "tail"'
 PIPED_ONCE = (
     'this simulation passes at most the present lines of "tail -f" through a pipe, no later ones'
 )
 TAIL = 10
-MOST_REPEATS = 3
+MAX_QUANTIFIERS = 3
 CLASSES = {
     "[:alnum:]": "0-9A-Za-z",
     "[:alpha:]": "A-Za-z",
@@ -73,10 +73,10 @@ def options(words: list[str]) -> tuple[str, list[str]]:
     return letters, [word for word in words if not word.startswith("-") or word == "-"]
 
 
-def unescaped(text: str) -> str:
+def expand_escapes(text: str) -> str:
     r"""Replace escape sequences such as `\n`, as `echo -e` does.
 
-    >>> unescaped(r"a\tb\\n\q")
+    >>> expand_escapes(r"a\tb\\n\q")
     'a\tb\\n\\q'
     """
     return re.sub(r"\\(?:(0?[0-7]{1,3})|x([0-9a-fA-F]{1,2})|(.))", _decode_escape, text)
@@ -97,7 +97,7 @@ def _run_echo(_: Inside, words: list[str]) -> Output:
         words = words[1:]
     text = " ".join(words)
     if "e" in letters:
-        text = unescaped(text)
+        text = expand_escapes(text)
     return Output(text if "n" in letters else f"{text}\n")
 
 
@@ -108,8 +108,8 @@ def _run_printf(_: Inside, words: list[str]) -> Output:
     if not words:
         return Output(error="printf: missing operand\n", code=1)
     if words[0] == "-v":
-        return unsupported("printf", "-v")
-    template = unescaped(words[0])
+        return fail_as_unsupported("printf", "-v")
+    template = expand_escapes(words[0])
     arguments = words[1:]
     output = ""
     while True:
@@ -119,7 +119,7 @@ def _run_printf(_: Inside, words: list[str]) -> Output:
                 lambda match: _format_next_argument(match[1], match[2], arguments), template
             )
         except ValueError:
-            return unsupported("printf", " ".join(words))
+            return fail_as_unsupported("printf", " ".join(words))
         if not arguments or len(arguments) == previous_count:
             return Output(output)
 
@@ -130,7 +130,7 @@ def _format_next_argument(width: str, conversion: str, arguments: list[str]) -> 
         return "%"
     word = arguments.pop(0) if arguments else ""
     if conversion in {"s", "b", "c"}:
-        return f"%{width}s" % {"b": unescaped(word), "c": word[:1]}.get(conversion, word)
+        return f"%{width}s" % {"b": expand_escapes(word), "c": word[:1]}.get(conversion, word)
     if conversion in {"d", "i", "o", "u", "x", "X"}:
         return f"%{width}{conversion}" % int(word or "0", 0)
     if conversion == "f":
@@ -170,7 +170,7 @@ def _run_head_or_tail(inside: Inside, name: str, words: list[str]) -> Output:
     size = flags.get("c", flags.get("--bytes"))
     count = flags.get("n", default_count) if size is None else size
     if not re.fullmatch(r"[-+]?\d{1,9}", count):
-        return unsupported(name, count)
+        return fail_as_unsupported(name, count)
     paths = values_in(words, "cns")
     files, errors = read_files(inside, name, paths)
     parts = []
@@ -235,7 +235,7 @@ def _run_grep(inside: Inside, words: list[str]) -> Output:
     is_extended = "E" in flags
     is_text = "F" in flags
     if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
-        return unsupported("grep", " ".join(texts), 2)
+        return fail_as_unsupported("grep", " ".join(texts), 2)
     regexes = [
         pattern(text, is_extended=is_extended, is_text=is_text, ignores_case="i" in flags)
         for text in texts
@@ -294,7 +294,7 @@ def _translate_pattern(text: str, *, is_extended: bool) -> str | None:
     # Hide the escape sequences that mean the same in Python. Then reject repeated groups, the
     # syntax that only Python has (`(?`, `*?`), and all remaining escape sequences.
     masked = re.sub(r"\\[^dDAZ]", "x", translated)
-    if len(re.findall(r"[*+?{]", masked)) > MOST_REPEATS or re.search(
+    if len(re.findall(r"[*+?{]", masked)) > MAX_QUANTIFIERS or re.search(
         r"\)[*+?{]|[(*+]\?|\\", masked
     ):
         return None
@@ -347,13 +347,13 @@ def _run_dirname(_: Inside, words: list[str]) -> Output:
 
 def _run_seq(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
-        return unsupported("seq", " ".join(words))
+        return fail_as_unsupported("seq", " ".join(words))
     numbers = [int(word) for word in words]
     first = numbers[0] if len(numbers) > 1 else 1
     step = numbers[1] if len(numbers) > 2 else 1
     last = numbers[-1]
     sequence = range(first, last + (1 if step > 0 else -1), step or 1)
-    return Output("".join(f"{number}\n" for number in sequence[:MOST]))
+    return Output("".join(f"{number}\n" for number in sequence[:MAX_PRINTED_LINES]))
 
 
 def _merge_repeated_lines(lines: list[str], letters: str) -> list[str]:

@@ -14,12 +14,14 @@ from itertools import pairwise
 from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.shell.builtin_commands import SHELLS
 from k8sedu.kube.images.shell.unknown_programs import NOT_FOUND, UnknownPrograms
-from k8sedu.kube.kubelet.volumes import spot_of
+from k8sedu.kube.kubelet.volumes import locate_container_path
 
 FILE_TESTS = {"-d", "-e", "-f", "-r", "-s", "-w", "-x"}
 
 
-def excused(output: Output, words: list[str], inside: Inside, unknown: UnknownPrograms) -> Output:
+def tolerate_missing_image_files(
+    output: Output, words: list[str], inside: Inside, unknown: UnknownPrograms
+) -> Output:
     """Return the result of a command in a container's own script. If the command has failed only
     for lack of the image's files, it succeeds.
     """
@@ -65,7 +67,7 @@ def _may_exist(inside: Inside, path: str) -> bool:
     which an earlier command should have copied files of the image.
     """
     absolute_path = inside.path(path)
-    location = spot_of(inside.site, absolute_path)
+    location = locate_container_path(inside.site, absolute_path)
     if location.volume is None:
         return not absolute_path.startswith("/tmp/")
     return (

@@ -11,7 +11,13 @@ from collections.abc import Sequence
 
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.images.inside import Output
-from k8sedu.kube.images.installed import BRIEF, CLIENTS, ELSEWHERE, LASTING, lacks
+from k8sedu.kube.images.installed import (
+    CLIENTS,
+    LONG_RUNNING_PROGRAMS,
+    OTHER_IMAGE_PROGRAMS,
+    SHORT_LIVED_PROGRAMS,
+    lacks,
+)
 from k8sedu.kube.images.shell.builtin_commands import SHELLS
 from k8sedu.kube.images.shell.tools import TOOLS
 from k8sedu.kube.kubelet.registry import short_name
@@ -57,7 +63,9 @@ class UnknownPrograms:
     @staticmethod
     def where(container: Container, programs: list[str]) -> Output:
         """Run `which`, which prints the paths of programs that exist."""
-        available = {*TOOLS, *CLIENTS, *BRIEF, *LASTING, *SHELLS} | {short_name(container.image)}
+        available = {*TOOLS, *CLIENTS, *SHORT_LIVED_PROGRAMS, *LONG_RUNNING_PROGRAMS, *SHELLS} | {
+            short_name(container.image)
+        }
         installed = [name for name in programs if name in available and not lacks(container, name)]
         text = "".join(f"/usr/bin/{name}\n" for name in installed)
         return Output(text, code=int(len(installed) < len(programs)))
@@ -77,7 +85,7 @@ class UnknownPrograms:
             in_shell: whether a shell runs it.
         """
         self.is_unsure = True
-        if program in BRIEF | ELSEWHERE or self.works_ms == 0:
+        if program in SHORT_LIVED_PROGRAMS | OTHER_IMAGE_PROGRAMS or self.works_ms == 0:
             self.remarks.append(f"{what} does nothing in this simulation, and succeeds")
             return Output()
         if not self.is_main and program:
@@ -85,7 +93,7 @@ class UnknownPrograms:
         if not self.is_main:
             return Output(error=f"sh: this simulation does not know {what}\n", code=2)
         self.is_program = True
-        if program not in LASTING:
+        if program not in LONG_RUNNING_PROGRAMS:
             self.remarks.append(self._describe_assumption(what, is_syntax=not program))
         return Output(takes_ms=self.works_ms)
 

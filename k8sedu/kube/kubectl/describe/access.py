@@ -15,7 +15,12 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.api.objects.access import ClusterRole, ClusterRoleBinding, Role, RoleBinding
 from k8sedu.kube.api.objects.service import IngressClass
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+)
 
 
 class Rule(NamedTuple):
@@ -84,40 +89,42 @@ def _describe_metadata(
     api_object: Role | ClusterRole | RoleBinding | ClusterRoleBinding | IngressClass,
 ) -> Lines:
     yield f"Name:\t{api_object.name}"
-    yield from labels("Labels", api_object.labels)
-    yield from notes(api_object.metadata.annotations)
+    yield from describe_labels("Labels", api_object.labels)
+    yield from describe_annotations(api_object.metadata.annotations)
 
 
-def role(each: Role | ClusterRole) -> Lines:
+def describe_role(rbac_role: Role | ClusterRole) -> Lines:
     """Describe what a role allows."""
-    yield from _describe_metadata(each)
+    yield from _describe_metadata(rbac_role)
     yield "PolicyRule:"
     titles = ("Resources", "Non-Resource URLs", "Resource Names", "Verbs")
-    yield from rows(titles, (rule.cells for rule in compact(each.extra.get("rules") or ())))
+    yield from describe_table(
+        titles, (rule.cells for rule in compact(rbac_role.extra.get("rules") or ()))
+    )
 
 
-def binding(each: RoleBinding | ClusterRoleBinding) -> Lines:
+def describe_role_binding(role_binding: RoleBinding | ClusterRoleBinding) -> Lines:
     """Describe the role of a binding, and the users who have it."""
-    yield from _describe_metadata(each)
-    role_ref = each.extra["roleRef"]
+    yield from _describe_metadata(role_binding)
+    role_ref = role_binding.extra["roleRef"]
     yield from (
         "Role:",
         f"  Kind:\t{role_ref['kind']}",
         f"  Name:\t{role_ref['name']}",
         "Subjects:",
     )
-    subjects = each.extra.get("subjects") or ()
-    yield from rows(
+    subjects = role_binding.extra.get("subjects") or ()
+    yield from describe_table(
         ("Kind", "Name", "Namespace"),
         ((subject["kind"], subject["name"], subject.get("namespace", "")) for subject in subjects),
     )
 
 
-def ingress_class(each: IngressClass) -> Lines:
+def describe_ingress_class(api_object: IngressClass) -> Lines:
     """Describe which controller implements an Ingress."""
-    yield from _describe_metadata(each)
-    yield f"Controller:\t{each.extra['spec'].get('controller', '')}"
-    if parameters := each.extra["spec"].get("parameters"):
+    yield from _describe_metadata(api_object)
+    yield f"Controller:\t{api_object.extra['spec'].get('controller', '')}"
+    if parameters := api_object.extra["spec"].get("parameters"):
         yield "Parameters:"
         parts = (("APIGroup", "apiGroup"), ("Kind", "kind"), ("Name", "name"))
         yield from (

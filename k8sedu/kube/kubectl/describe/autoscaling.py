@@ -8,26 +8,32 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/describe/describe.go
 from __future__ import annotations
 
 from k8sedu.kube.api.objects.autoscaling import HorizontalPodAutoscaler, Metric, ScalingRules
-from k8sedu.kube.apiserver.printing.cells import compared
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows, when
-from k8sedu.kube.kubectl.describe.workloads import head
+from k8sedu.kube.apiserver.printing.cells import format_metric
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+    format_timestamp,
+)
+from k8sedu.kube.kubectl.describe.workloads import describe_identity
 
 
-def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
+def describe_autoscaler(hpa: HorizontalPodAutoscaler) -> Lines:
     """Describe an autoscaler."""
-    spec = each.spec
-    status = each.status
-    target = each.spec.scale_target_ref
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
+    spec = hpa.spec
+    status = hpa.status
+    target = hpa.spec.scale_target_ref
+    yield from describe_identity(hpa)
+    yield from describe_labels("Labels", hpa.labels)
+    yield from describe_annotations(hpa.metadata.annotations)
     yield from (
-        f"CreationTimestamp:\t{when(each.metadata.creation_timestamp)}",
+        f"CreationTimestamp:\t{format_timestamp(hpa.metadata.creation_timestamp)}",
         f"Reference:\t{target.kind}/{target.name}",
     )
     yield "Metrics:\t( current / target )"
     for index, metric in enumerate(spec.metrics):
-        current, desired = compared(
+        current, desired = format_metric(
             metric, status.current_metrics[index : index + 1], with_value=True
         )
         yield f"  {_format_metric_title(metric)}:\t{current} / {desired}"
@@ -47,7 +53,7 @@ def autoscaler(each: HorizontalPodAutoscaler) -> Lines:
             (condition.type, condition.status, condition.reason, condition.message)
             for condition in status.conditions
         )
-        yield from rows(("Type", "Status", "Reason", "Message"), conditions)
+        yield from describe_table(("Type", "Status", "Reason", "Message"), conditions)
 
 
 def _format_metric_title(metric: Metric) -> str:

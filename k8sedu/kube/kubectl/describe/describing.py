@@ -29,10 +29,15 @@ from k8sedu.kube.kubectl.describe import (
     storage,
     workloads,
 )
-from k8sedu.kube.kubectl.describe.text import Lines, events
+from k8sedu.kube.kubectl.describe.text import Lines, describe_events
 from k8sedu.kube.kubectl.discovering import served
-from k8sedu.kube.kubectl.tables import aligned
-from k8sedu.kube.kubectl.targets import find_objects, owned, selected, targets
+from k8sedu.kube.kubectl.tables import align_tabs
+from k8sedu.kube.kubectl.targets import (
+    find_objects,
+    list_controlled_objects,
+    list_selected_objects,
+    targets,
+)
 
 NO_TYPE = (
     'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete'
@@ -63,7 +68,7 @@ def describe(call: Call) -> Iterator[OutputItem]:
         raise CommandError("you may only specify a single resource type")
     is_list = bool(named_targets) and not named_targets[0].name
     items = (
-        [item for target in named_targets for item in selected(call, target.cls)]
+        [item for target in named_targets for item in list_selected_objects(call, target.cls)]
         if is_list
         else list(find_objects(call, call.words))
     )
@@ -77,7 +82,7 @@ def describe(call: Call) -> Iterator[OutputItem]:
             continue
         if index > 0:
             yield from ("", "")
-        yield from aligned([*_describe_object(call, item), *_describe_events(call, item)], gap=2)
+        yield from align_tabs([*_describe_object(call, item), *_describe_events(call, item)], gap=2)
 
 
 def _fall_back_to_prefix(
@@ -96,7 +101,7 @@ def _fall_back_to_prefix(
         item
         for cls in kinds
         if result.details.get("kind") == cls.RESOURCE
-        for item in selected(call, cls)
+        for item in list_selected_objects(call, cls)
         if item.name.startswith(prefix)
     ]
     return matches or [result]
@@ -114,12 +119,12 @@ def _describe_events(call: Call, api_object: ApiObject) -> Lines:
         with suppress(ForbiddenError):  # kubectl describes the object without its events
             selector = f"involvedObject.uid={uid}"
             related += call.server.list(Event, namespace=namespace, field_selector=selector).items
-    return events(related, call.now_ms)
+    return describe_events(related, call.now_ms)
 
 
 def _describe_object(call: Call, api_object: Any) -> Lines:
     describer = DESCRIBERS.get(api_object.BUILT_IN)
-    return describer(call, api_object) if describer else others.anything(api_object)
+    return describer(call, api_object) if describer else others.describe_generic_object(api_object)
 
 
 def _get_or_none(call: Call, cls: type[Any], name: str, namespace: str = "") -> Any:
@@ -132,14 +137,14 @@ def _get_or_none(call: Call, cls: type[Any], name: str, namespace: str = "") -> 
 
 def _describe_node(call: Call, node: Node) -> Lines:
     running = call.server.list(Pod, field_selector=f"spec.nodeName={node.name}").items
-    return nodes.node(
+    return nodes.describe_node(
         node, _get_or_none(call, Lease, node.name, "kube-node-lease"), running, call.now_ms
     )
 
 
 def _describe_namespace(call: Call, namespace: Namespace) -> Lines:
     quotas = call.server.list(ResourceQuota, namespace=namespace.name).items
-    return others.namespace(
+    return others.describe_namespace(
         namespace, quotas, call.server.list(LimitRange, namespace=namespace.name).items
     )
 
@@ -150,7 +155,7 @@ def _list_endpoint_slices(call: Call, name: str, namespace: str) -> Sequence[End
     ).items
 
 
-def _make_endpoint_lookup(call: Call, namespace: str) -> networking.Behind:
+def _make_endpoint_lookup(call: Call, namespace: str) -> networking.EndpointLookup:
     """Return a function that finds the addresses behind a port of a Service in this namespace."""
 
     def look_up(name: str, port: Mapping[str, Any]) -> str:
@@ -165,7 +170,7 @@ def _make_endpoint_lookup(call: Call, namespace: str) -> networking.Behind:
             for entry in service.spec.ports
             if (entry.name and entry.name == port_name) or entry.port == port_number
         )
-        return workloads.behind(
+        return workloads.format_port_endpoints(
             next(matching_names, ""), _list_endpoint_slices(call, name, namespace)
         )
 
@@ -173,43 +178,53 @@ def _make_endpoint_lookup(call: Call, namespace: str) -> networking.Behind:
 
 
 DESCRIBERS: Mapping[str, Callable[[Call, Any], Lines]] = {
-    "ClusterRole": lambda _, role: access.role(role),
-    "ClusterRoleBinding": lambda _, binding: access.binding(binding),
-    "ConfigMap": lambda _, config_map: others.config_map(config_map),
-    "CronJob": lambda _, cron_job: workloads.cron_job(cron_job),
-    "DaemonSet": lambda call, owner: workloads.daemon_set(owner, owned(call, Pod, owner)),
-    "Deployment": lambda call, owner: workloads.deployment(owner, owned(call, ReplicaSet, owner)),
-    "EndpointSlice": lambda _, endpoint_slice: networking.endpoint_slice(endpoint_slice),
-    "Endpoints": lambda _, endpoints: networking.endpoints(endpoints),
-    "HorizontalPodAutoscaler": lambda _, autoscaler: autoscaling.autoscaler(autoscaler),
-    "Ingress": lambda call, ingress: networking.ingress(
+    "ClusterRole": lambda _, role: access.describe_role(role),
+    "ClusterRoleBinding": lambda _, binding: access.describe_role_binding(binding),
+    "ConfigMap": lambda _, config_map: others.describe_config_map(config_map),
+    "CronJob": lambda _, cron_job: workloads.describe_cron_job(cron_job),
+    "DaemonSet": lambda call, owner: workloads.describe_daemon_set(
+        owner, list_controlled_objects(call, Pod, owner)
+    ),
+    "Deployment": lambda call, owner: workloads.describe_deployment(
+        owner, list_controlled_objects(call, ReplicaSet, owner)
+    ),
+    "EndpointSlice": lambda _, endpoint_slice: networking.describe_endpoint_slice(endpoint_slice),
+    "Endpoints": lambda _, endpoints: networking.describe_endpoints(endpoints),
+    "HorizontalPodAutoscaler": lambda _, autoscaler: autoscaling.describe_autoscaler(autoscaler),
+    "Ingress": lambda call, ingress: networking.describe_ingress(
         ingress, _make_endpoint_lookup(call, ingress.namespace)
     ),
-    "IngressClass": lambda _, ingress_class: access.ingress_class(ingress_class),
-    "Job": lambda call, job: workloads.job(job, owned(call, Pod, job)),
-    "LimitRange": lambda _, limit_range: others.limit_range(limit_range),
+    "IngressClass": lambda _, ingress_class: access.describe_ingress_class(ingress_class),
+    "Job": lambda call, job: workloads.describe_job(job, list_controlled_objects(call, Pod, job)),
+    "LimitRange": lambda _, limit_range: others.describe_limit_range(limit_range),
     "Namespace": _describe_namespace,
-    "NetworkPolicy": lambda _, policy: networking.network_policy(policy),
+    "NetworkPolicy": lambda _, policy: networking.describe_network_policy(policy),
     "Node": _describe_node,
-    "PersistentVolume": lambda call, volume: storage.volume(volume, call.now_ms),
-    "PersistentVolumeClaim": lambda call, claim: storage.claim(
+    "PersistentVolume": lambda call, volume: storage.describe_persistent_volume(
+        volume, call.now_ms
+    ),
+    "PersistentVolumeClaim": lambda call, claim: storage.describe_volume_claim(
         claim, call.server.list(Pod, namespace=claim.namespace).items, call.now_ms
     ),
-    "Pod": lambda call, pod: pods.pod(
+    "Pod": lambda call, pod: pods.describe_pod(
         pod, _get_or_none(call, Node, pod.spec.node_name), call.now_ms
     ),
-    "PodDisruptionBudget": lambda _, budget: others.disruption_budget(budget),
-    "PriorityClass": lambda _, priority_class: others.priority_class(priority_class),
-    "ReplicaSet": lambda call, owner: workloads.replica_set(owner, owned(call, Pod, owner)),
-    "ResourceQuota": lambda _, quota: others.quota(quota),
-    "Role": lambda _, role: access.role(role),
-    "RoleBinding": lambda _, binding: access.binding(binding),
-    "Secret": lambda _, secret: others.secret(secret),
-    "Service": lambda call, service: workloads.service(
+    "PodDisruptionBudget": lambda _, budget: others.describe_disruption_budget(budget),
+    "PriorityClass": lambda _, priority_class: others.describe_priority_class(priority_class),
+    "ReplicaSet": lambda call, owner: workloads.describe_replica_set(
+        owner, list_controlled_objects(call, Pod, owner)
+    ),
+    "ResourceQuota": lambda _, quota: others.describe_quota(quota),
+    "Role": lambda _, role: access.describe_role(role),
+    "RoleBinding": lambda _, binding: access.describe_role_binding(binding),
+    "Secret": lambda _, secret: others.describe_secret(secret),
+    "Service": lambda call, service: workloads.describe_service(
         service, _list_endpoint_slices(call, service.name, service.namespace)
     ),
-    "ServiceAccount": lambda _, account: others.service_account(account),
-    "StatefulSet": lambda call, owner: workloads.stateful_set(owner, owned(call, Pod, owner)),
-    "StorageClass": lambda _, storage_class: storage.storage_class(storage_class),
+    "ServiceAccount": lambda _, account: others.describe_service_account(account),
+    "StatefulSet": lambda call, owner: workloads.describe_stateful_set(
+        owner, list_controlled_objects(call, Pod, owner)
+    ),
+    "StorageClass": lambda _, storage_class: storage.describe_storage_class(storage_class),
 }
 """Kind → the function that describes it; all others are shown field by field."""

@@ -22,23 +22,32 @@ from k8sedu.kube.api.objects.service import (
     NetworkPolicyPort,
 )
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET, ingress_addresses
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows
-from k8sedu.kube.kubectl.describe.workloads import head
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+)
+from k8sedu.kube.kubectl.describe.workloads import describe_identity
 
-Behind = Callable[[str, Mapping[str, Any]], str]
+EndpointLookup = Callable[[str, Mapping[str, Any]], str]
 """Service and port → the addresses behind it, or the reason why there are none.
 """
 PORTS = ("Name", "Port", "Protocol")
 
 
-def ingress(each: Ingress, behind: Behind) -> Lines:
+def describe_ingress(ingress: Ingress, find_endpoints: EndpointLookup) -> Lines:
     """Describe an Ingress: the Service for each host and path."""
-    spec = each.spec
-    default = _format_backend(spec.default_backend, behind) if spec.default_backend else "<default>"
-    yield f"Name:\t{each.name}"
-    yield from labels("Labels", each.labels)
-    yield f"Namespace:\t{each.namespace}"
-    yield f"Address:\t{ingress_addresses(each, 0)}"
+    spec = ingress.spec
+    default = (
+        _format_backend(spec.default_backend, find_endpoints)
+        if spec.default_backend
+        else "<default>"
+    )
+    yield f"Name:\t{ingress.name}"
+    yield from describe_labels("Labels", ingress.labels)
+    yield f"Namespace:\t{ingress.namespace}"
+    yield f"Address:\t{ingress_addresses(ingress, 0)}"
     yield f"Ingress Class:\t{spec.ingress_class_name or NONE}"
     yield f"Default backend:\t{default}"
     if spec.tls:
@@ -48,20 +57,20 @@ def ingress(each: Ingress, behind: Behind) -> Lines:
         hosts = ",".join(tls.get("hosts") or ())
         yield f"  {secret} terminates {hosts}" if secret else f"  SNI routes {hosts}"
     yield "Rules:"
-    yield from rows(("Host", "Path", "Backends"), ())
+    yield from describe_table(("Host", "Path", "Backends"), ())
     http_rules = [rule for rule in spec.rules if "http" in rule]
     for rule in http_rules:
         yield f"  {rule.get('host') or '*'}\t"
         yield from (
-            f"    \t{path.get('path', '')} \t{_format_backend(path['backend'], behind)}"
+            f"    \t{path.get('path', '')} \t{_format_backend(path['backend'], find_endpoints)}"
             for path in rule["http"]["paths"]
         )
     if not http_rules:
         yield f"  *\t*\t{default}"
-    yield from notes(each.metadata.annotations)
+    yield from describe_annotations(ingress.metadata.annotations)
 
 
-def _format_backend(backend: Mapping[str, Any], find_endpoints: Behind) -> str:
+def _format_backend(backend: Mapping[str, Any], find_endpoints: EndpointLookup) -> str:
     """Return the target of a rule: a Service with its addresses, or an object of another kind."""
     if "resource" in backend:
         target = backend["resource"]
@@ -76,14 +85,16 @@ def _format_backend(backend: Mapping[str, Any], find_endpoints: Behind) -> str:
     )
 
 
-def network_policy(each: NetworkPolicy) -> Lines:
+def describe_network_policy(policy: NetworkPolicy) -> Lines:
     """Describe a network policy: the Pods that it selects, and the traffic that it allows."""
-    spec = each.spec
-    yield from head(each)
-    created = (each.metadata.creation_timestamp or "").replace("T", " ").replace("Z", " +0000 UTC")
+    spec = policy.spec
+    yield from describe_identity(policy)
+    created = (
+        (policy.metadata.creation_timestamp or "").replace("T", " ").replace("Z", " +0000 UTC")
+    )
     yield f"Created on:\t{created}"
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
+    yield from describe_labels("Labels", policy.labels)
+    yield from describe_annotations(policy.metadata.annotations)
     selected_pods = _format_selector(spec.pod_selector)
     if selected_pods == NONE:
         selected_pods += " (Allowing the specific traffic to all pods in this namespace)"
@@ -145,19 +156,19 @@ def _format_port(port: NetworkPolicyPort) -> str:
     return f"    To Port: {'<nil>' if port.port is None else port.port}/{port.protocol}"
 
 
-def endpoints(each: Endpoints) -> Lines:
+def describe_endpoints(endpoints: Endpoints) -> Lines:
     """Describe the addresses behind a Service: the ready ones and the others."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
+    yield from describe_identity(endpoints)
+    yield from describe_labels("Labels", endpoints.labels)
+    yield from describe_annotations(endpoints.metadata.annotations)
     yield "Subsets:"
-    for subset in each.subsets:
+    for subset in endpoints.subsets:
         for title, name in (("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")):
             addresses = ",".join(address["ip"] for address in subset.get(name) or ())
             yield f"  {title}:\t{addresses or NONE}"
         if ports := subset.get("ports"):
             yield "  Ports:"
-            yield from rows(
+            yield from describe_table(
                 PORTS,
                 (
                     (port.get("name") or UNSET, port["port"], port.get("protocol", ""))
@@ -168,23 +179,23 @@ def endpoints(each: Endpoints) -> Lines:
         yield ""
 
 
-def endpoint_slice(each: EndpointSlice) -> Lines:
+def describe_endpoint_slice(endpoint_slice: EndpointSlice) -> Lines:
     """Describe an EndpointSlice: part of the addresses behind a Service."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
-    yield f"AddressType:\t{each.address_type}"
-    yield "Ports:" if each.ports else f"Ports: {UNSET}"
-    if each.ports:
-        yield from rows(
+    yield from describe_identity(endpoint_slice)
+    yield from describe_labels("Labels", endpoint_slice.labels)
+    yield from describe_annotations(endpoint_slice.metadata.annotations)
+    yield f"AddressType:\t{endpoint_slice.address_type}"
+    yield "Ports:" if endpoint_slice.ports else f"Ports: {UNSET}"
+    if endpoint_slice.ports:
+        yield from describe_table(
             PORTS,
             (
                 (port.name or UNSET, UNSET if port.port is None else port.port, port.protocol)
-                for port in each.ports
+                for port in endpoint_slice.ports
             ),
         )
-    yield "Endpoints:" if each.endpoints else f"Endpoints: {NONE}"
-    for endpoint in each.endpoints:
+    yield "Endpoints:" if endpoint_slice.endpoints else f"Endpoints: {NONE}"
+    for endpoint in endpoint_slice.endpoints:
         yield from _describe_endpoint(endpoint)
 
 

@@ -17,7 +17,14 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import ZERO, pod_limits, pod_requests, total
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.printing import cells
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows, several, when
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+    describe_values,
+    format_timestamp,
+)
 
 SOFTWARE = (
     ("Machine ID", "machineID"),
@@ -33,36 +40,36 @@ SOFTWARE = (
 )
 
 
-def node(found: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> Lines:
+def describe_node(node: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: int) -> Lines:
     """Describe a node with its Pods."""
-    yield f"Name:\t{found.name}"
-    yield f"Roles:\t{cells.roles(found, now_ms)}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
-    yield from several("Taints", map(_format_taint, found.spec.taints))
-    yield f"Unschedulable:\t{str(found.spec.unschedulable).lower()}"
+    yield f"Name:\t{node.name}"
+    yield f"Roles:\t{cells.roles(node, now_ms)}"
+    yield from describe_labels("Labels", node.labels)
+    yield from describe_annotations(node.metadata.annotations)
+    yield f"CreationTimestamp:\t{format_timestamp(node.metadata.creation_timestamp)}"
+    yield from describe_values("Taints", map(_format_taint, node.spec.taints))
+    yield f"Unschedulable:\t{str(node.spec.unschedulable).lower()}"
     yield from _describe_lease(lease)
-    yield from _describe_conditions(found)
+    yield from _describe_conditions(node)
     yield "Addresses:"
-    yield from (f"  {address.type}:\t{address.address}" for address in found.status.addresses)
+    yield from (f"  {address.type}:\t{address.address}" for address in node.status.addresses)
     for title, amounts in (
-        ("Capacity", found.status.capacity),
-        ("Allocatable", found.status.allocatable),
+        ("Capacity", node.status.capacity),
+        ("Allocatable", node.status.allocatable),
     ):
         yield f"{title}:"
         yield from (f"  {name}:\t{amounts[name]}" for name in sorted(amounts))
     yield "System Info:"
     yield from (
-        f"  {title}:\t{(found.status.node_info or {}).get(name, '')}" for title, name in SOFTWARE
+        f"  {title}:\t{(node.status.node_info or {}).get(name, '')}" for title, name in SOFTWARE
     )
-    if found.spec.pod_cidr:
+    if node.spec.pod_cidr:
         yield from (
-            f"PodCIDR:\t{found.spec.pod_cidr}",
-            f"PodCIDRs:\t{','.join(found.spec.pod_cidrs)}",
+            f"PodCIDR:\t{node.spec.pod_cidr}",
+            f"PodCIDRs:\t{','.join(node.spec.pod_cidrs)}",
         )
     yield from _describe_allocation(
-        found, [pod for pod in pods if pod.status.phase not in {"Succeeded", "Failed"}], now_ms
+        node, [pod for pod in pods if pod.status.phase not in {"Succeeded", "Failed"}], now_ms
     )
 
 
@@ -76,10 +83,13 @@ def _describe_conditions(node: Node) -> Lines:
     titles = ("Type", "Status", "LastHeartbeatTime", "LastTransitionTime", "Reason", "Message")
     table = []
     for condition in node.status.conditions:
-        times = (when(condition.last_heartbeat_time), when(condition.last_transition_time))
+        times = (
+            format_timestamp(condition.last_heartbeat_time),
+            format_timestamp(condition.last_transition_time),
+        )
         values = (condition.type, condition.status, *times, condition.reason, condition.message)
         table.append([f"{value} " for value in values])
-    yield from rows(titles, table)
+    yield from describe_table(titles, table)
 
 
 def _describe_lease(lease: Lease | None) -> Lines:
@@ -89,8 +99,8 @@ def _describe_lease(lease: Lease | None) -> Lines:
         return
     yield f"  HolderIdentity:\t{lease.spec.holder_identity or '<unset>'}"
     yield from (
-        f"  AcquireTime:\t{when(lease.spec.acquire_time)}",
-        f"  RenewTime:\t{when(lease.spec.renew_time)}",
+        f"  AcquireTime:\t{format_timestamp(lease.spec.acquire_time)}",
+        f"  RenewTime:\t{format_timestamp(lease.spec.renew_time)}",
     )
 
 
@@ -117,7 +127,7 @@ def _describe_allocation(node: Node, pods: Sequence[Pod], now_ms: int) -> Lines:
         table.append(
             (pod.namespace, pod.name, *shares, cells.since(pod.metadata.creation_timestamp, now_ms))
         )
-    yield from rows(titles, table)
+    yield from describe_table(titles, table)
     yield from (
         "Allocated resources:",
         "  (Total limits may be over 100 percent, i.e., overcommitted.)",
@@ -129,7 +139,7 @@ def _describe_allocation(node: Node, pods: Sequence[Pod], now_ms: int) -> Lines:
         *sorted(name for name in allocatable if name.startswith("hugepages-")),
     ]
     sums = (total(requests), total(limits))
-    yield from rows(
+    yield from describe_table(
         ("Resource", "Requests", "Limits"),
         [(name, *(share(total, name, allocatable) for total in sums)) for name in names],
     )

@@ -25,8 +25,15 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.storage import PodDisruptionBudget
 from k8sedu.kube.apiserver.printing import cells
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows, several, when
-from k8sedu.kube.kubectl.describe.workloads import head
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+    describe_values,
+    format_timestamp,
+)
+from k8sedu.kube.kubectl.describe.workloads import describe_identity
 
 HIDDEN = {"managedFields", "name", "namespace", "labels", "annotations"}
 """Fields of the metadata that the first lines already show, or that are never shown."""
@@ -62,100 +69,102 @@ LIMITS = (
 )
 
 
-def config_map(each: ConfigMap) -> Lines:
+def describe_config_map(config_map: ConfigMap) -> Lines:
     """Describe a ConfigMap with its data."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
+    yield from describe_identity(config_map)
+    yield from describe_labels("Labels", config_map.labels)
+    yield from describe_annotations(config_map.metadata.annotations)
     yield from ("", "Data", "====")
-    for name in sorted(each.data):
-        yield from (f"{name}:", "----", *each.data[name].split("\n"), "")
+    for name in sorted(config_map.data):
+        yield from (f"{name}:", "----", *config_map.data[name].split("\n"), "")
     yield from ("", "BinaryData", "====")
     yield from (
-        f"{name}: {len(base64.b64decode(each.binary_data[name]))} bytes"
-        for name in sorted(each.binary_data)
+        f"{name}: {len(base64.b64decode(config_map.binary_data[name]))} bytes"
+        for name in sorted(config_map.binary_data)
     )
     yield ""
 
 
-def secret(each: Secret) -> Lines:
+def describe_secret(secret: Secret) -> Lines:
     """Describe a Secret: the length of its values, but not the values."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
-    yield from ("", f"Type:\t{each.type}", "", "Data", "====")
-    for name in sorted(each.data):
-        value = base64.b64decode(each.data[name])
-        if name == "token" and each.type == TOKEN:
+    yield from describe_identity(secret)
+    yield from describe_labels("Labels", secret.labels)
+    yield from describe_annotations(secret.metadata.annotations)
+    yield from ("", f"Type:\t{secret.type}", "", "Data", "====")
+    for name in sorted(secret.data):
+        value = base64.b64decode(secret.data[name])
+        if name == "token" and secret.type == TOKEN:
             yield f"{name}:\t{value.decode()}"
         else:
             yield f"{name}:\t{len(value)} bytes"
 
 
-def namespace(
-    each: Namespace, quotas: Sequence[ResourceQuota], ranges: Sequence[LimitRange]
+def describe_namespace(
+    namespace: Namespace, quotas: Sequence[ResourceQuota], ranges: Sequence[LimitRange]
 ) -> Lines:
     """Describe a namespace, its quotas and its limits."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
-    yield f"Status:\t{each.status.phase}"
-    if each.status.conditions:
+    yield from describe_identity(namespace)
+    yield from describe_labels("Labels", namespace.labels)
+    yield from describe_annotations(namespace.metadata.annotations)
+    yield f"Status:\t{namespace.status.phase}"
+    if namespace.status.conditions:
         yield "Conditions:"
         titles = ("Type", "Status", "LastTransitionTime", "Reason", "Message")
-        yield from rows(
+        yield from describe_table(
             titles,
             (
                 (
                     condition.type,
                     condition.status,
-                    when(condition.last_transition_time),
+                    format_timestamp(condition.last_transition_time),
                     condition.reason,
                     condition.message,
                 )
-                for condition in each.status.conditions
+                for condition in namespace.status.conditions
             ),
         )
     yield from ("", "Resource Quotas" if quotas else "No resource quota.")
     for quota in quotas:
         yield from (
             f"  Name:\t{quota.name}",
-            *scopes(quota, indent="  "),
+            *describe_quota_scopes(quota, indent="  "),
             "  Resource\tUsed\tHard",
             "  --------\t---\t---",
         )
-        yield from (f"  {name}\t{used}\t{hard}" for name, used, hard in amounts(quota))
+        yield from (f"  {name}\t{used}\t{hard}" for name, used, hard in list_quota_rows(quota))
     yield from ("", "Resource Limits" if ranges else "No LimitRange resource.")
     if ranges:
-        yield from rows(
-            LIMITS, (row for limit_range in ranges for row in limits(limit_range)), indent=" "
+        yield from describe_table(
+            LIMITS,
+            (row for limit_range in ranges for row in list_limit_rows(limit_range)),
+            indent=" ",
         )
 
 
-def quota(each: ResourceQuota) -> Lines:
+def describe_quota(quota: ResourceQuota) -> Lines:
     """Describe a quota: the used and the allowed amount of each resource."""
-    yield from head(each)
-    yield from scopes(each, indent="")
-    yield from rows(("Resource", "Used", "Hard"), amounts(each), indent="")
+    yield from describe_identity(quota)
+    yield from describe_quota_scopes(quota, indent="")
+    yield from describe_table(("Resource", "Used", "Hard"), list_quota_rows(quota), indent="")
 
 
-def scopes(each: ResourceQuota, *, indent: str) -> Lines:
+def describe_quota_scopes(quota: ResourceQuota, *, indent: str) -> Lines:
     """List the scopes of a quota, if it has any."""
-    if each.spec.scopes:
-        names = sorted(each.spec.scopes)
+    if quota.spec.scopes:
+        names = sorted(quota.spec.scopes)
         yield f"{indent}Scopes:\t{', '.join(names)}"
         yield from (f"{indent or ' '}* {SCOPES[name]}" for name in names if name in SCOPES)
 
 
-def limit_range(each: LimitRange) -> Lines:
+def describe_limit_range(limit_range: LimitRange) -> Lines:
     """Describe the limits for each container, Pod or claim in a namespace."""
-    yield from head(each)
-    yield from rows(LIMITS, limits(each), indent="")
+    yield from describe_identity(limit_range)
+    yield from describe_table(LIMITS, list_limit_rows(limit_range), indent="")
 
 
-def limits(each: LimitRange) -> Iterator[tuple[object, ...]]:
+def list_limit_rows(limit_range: LimitRange) -> Iterator[tuple[object, ...]]:
     """Return a row for each limited resource."""
-    for item in each.spec.limits:
+    for item in limit_range.spec.limits:
         parts = (
             item.min,
             item.max,
@@ -167,29 +176,29 @@ def limits(each: LimitRange) -> Iterator[tuple[object, ...]]:
             yield item.type, name, *(part.get(name, "-") for part in parts)
 
 
-def amounts(each: ResourceQuota) -> list[tuple[str, object, object]]:
+def list_quota_rows(quota: ResourceQuota) -> list[tuple[str, object, object]]:
     """Return each limited resource with the used and the maximum amount."""
     return [
-        (name, each.status.used.get(name, 0), hard)
-        for name, hard in sorted(each.status.hard.items())
+        (name, quota.status.used.get(name, 0), hard)
+        for name, hard in sorted(quota.status.hard.items())
     ]
 
 
-def service_account(each: ServiceAccount) -> Lines:
+def describe_service_account(account: ServiceAccount) -> Lines:
     """Describe a service account: the identity of Pods."""
-    yield from head(each)
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
-    yield from several(
-        "Image pull secrets", (secret.get("name", "") for secret in each.image_pull_secrets)
+    yield from describe_identity(account)
+    yield from describe_labels("Labels", account.labels)
+    yield from describe_annotations(account.metadata.annotations)
+    yield from describe_values(
+        "Image pull secrets", (secret.get("name", "") for secret in account.image_pull_secrets)
     )
 
 
-def disruption_budget(each: PodDisruptionBudget) -> Lines:
+def describe_disruption_budget(budget: PodDisruptionBudget) -> Lines:
     """Describe a PodDisruptionBudget."""
-    spec = each.spec
-    status = each.status
-    yield from head(each)
+    spec = budget.spec
+    status = budget.status
+    yield from describe_identity(budget)
     if spec.min_available is not None:
         yield f"Min available:\t{spec.min_available}"
     elif spec.max_unavailable is not None:
@@ -205,26 +214,26 @@ def disruption_budget(each: PodDisruptionBudget) -> Lines:
     yield from (f"    Desired:\t{status.desired_healthy}", f"    Total:\t{status.expected_pods}")
 
 
-def priority_class(each: PriorityClass) -> Lines:
+def describe_priority_class(priority_class: PriorityClass) -> Lines:
     """Describe a priority class."""
     yield from (
-        f"Name:\t{each.name}",
-        f"Value:\t{each.value}",
-        f"GlobalDefault:\t{str(each.global_default).lower()}",
+        f"Name:\t{priority_class.name}",
+        f"Value:\t{priority_class.value}",
+        f"GlobalDefault:\t{str(priority_class.global_default).lower()}",
     )
     yield from (
-        f"PreemptionPolicy:\t{each.preemption_policy}",
-        f"Description:\t{each.description}",
+        f"PreemptionPolicy:\t{priority_class.preemption_policy}",
+        f"Description:\t{priority_class.description}",
     )
-    yield f"Annotations:\t{cells.labels(each.metadata.annotations)}"
+    yield f"Annotations:\t{cells.labels(priority_class.metadata.annotations)}"
 
 
-def anything(each: ApiObject) -> Lines:
+def describe_generic_object(api_object: ApiObject) -> Lines:
     """Show an object field by field."""
-    yield from (f"Name:\t{each.name}", f"Namespace:\t{each.namespace}")
-    yield from labels("Labels", each.labels)
-    yield from notes(each.metadata.annotations)
-    document = plain(each)
+    yield from (f"Name:\t{api_object.name}", f"Namespace:\t{api_object.namespace}")
+    yield from describe_labels("Labels", api_object.labels)
+    yield from describe_annotations(api_object.metadata.annotations)
+    document = plain(api_object)
     metadata = {name: value for name, value in document["metadata"].items() if name not in HIDDEN}
     yield from _describe_fields({**document, "metadata": metadata}, "")
 

@@ -17,11 +17,11 @@ VolumeFields = Mapping[str, Any]
 """The fields of a volume in the manifest."""
 
 
-def volumes(found: Sequence[Volume], *, indent: str = "") -> Lines:
+def describe_pod_volumes(volumes: Sequence[Volume], *, indent: str = "") -> Lines:
     """Describe the volumes of a Pod."""
-    yield f"{indent}Volumes:" if found else f"{indent}Volumes:\t{NONE}"
+    yield f"{indent}Volumes:" if volumes else f"{indent}Volumes:\t{NONE}"
     name_indent = "   " if indent else "  "
-    for volume in found:
+    for volume in volumes:
         yield f"{name_indent}{volume.name}:"
         kind, source = next(
             ((name, source) for name, source in volume.document().items() if name != "name"),

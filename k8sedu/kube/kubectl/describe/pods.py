@@ -8,49 +8,54 @@ from __future__ import annotations
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.printing.cells import NONE, since
-from k8sedu.kube.kubectl.describe.pod_volumes import volumes
-from k8sedu.kube.kubectl.describe.templates import containers, tolerations
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, when
+from k8sedu.kube.kubectl.describe.pod_volumes import describe_pod_volumes
+from k8sedu.kube.kubectl.describe.templates import describe_containers, describe_tolerations
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    format_timestamp,
+)
 from k8sedu.kube.kubelet.ephemeral import debuggers
 
 
-def pod(found: Pod, node: Node | None, now_ms: int) -> Lines:
+def describe_pod(pod: Pod, node: Node | None, now_ms: int) -> Lines:
     """Describe a Pod; `node` is the node on which it runs."""
-    yield f"Name:\t{found.name}"
-    yield f"Namespace:\t{found.namespace}"
-    if found.spec.priority is not None:
-        yield f"Priority:\t{found.spec.priority}"
-    if found.spec.priority_class_name:
-        yield f"Priority Class Name:\t{found.spec.priority_class_name}"
-    if found.spec.runtime_class_name:
-        yield f"Runtime Class Name:\t{found.spec.runtime_class_name}"
-    yield f"Service Account:\t{found.spec.service_account_name or 'default'}"
-    yield f"Node:\t{_format_node(found, node)}"
-    if found.status.start_time:
-        yield f"Start Time:\t{when(found.status.start_time)}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield from _describe_status(found, now_ms)
-    if found.spec.init_containers:
-        yield from containers(
-            "Init Containers", found.spec.init_containers, found.status.init_container_statuses
+    yield f"Name:\t{pod.name}"
+    yield f"Namespace:\t{pod.namespace}"
+    if pod.spec.priority is not None:
+        yield f"Priority:\t{pod.spec.priority}"
+    if pod.spec.priority_class_name:
+        yield f"Priority Class Name:\t{pod.spec.priority_class_name}"
+    if pod.spec.runtime_class_name:
+        yield f"Runtime Class Name:\t{pod.spec.runtime_class_name}"
+    yield f"Service Account:\t{pod.spec.service_account_name or 'default'}"
+    yield f"Node:\t{_format_node(pod, node)}"
+    if pod.status.start_time:
+        yield f"Start Time:\t{format_timestamp(pod.status.start_time)}"
+    yield from describe_labels("Labels", pod.labels)
+    yield from describe_annotations(pod.metadata.annotations)
+    yield from _describe_status(pod, now_ms)
+    if pod.spec.init_containers:
+        yield from describe_containers(
+            "Init Containers", pod.spec.init_containers, pod.status.init_container_statuses
         )
-    yield from containers("Containers", found.spec.containers, found.status.container_statuses)
-    if found.spec.ephemeral_containers:
-        yield from containers(
-            "Ephemeral Containers", debuggers(found), found.status.ephemeral_container_statuses
+    yield from describe_containers("Containers", pod.spec.containers, pod.status.container_statuses)
+    if pod.spec.ephemeral_containers:
+        yield from describe_containers(
+            "Ephemeral Containers", debuggers(pod), pod.status.ephemeral_container_statuses
         )
-    if found.status.conditions:
+    if pod.status.conditions:
         yield "Conditions:"
         yield from (
             "  Type\tStatus",
-            *(f"  {condition.type} \t{condition.status} " for condition in found.status.conditions),
+            *(f"  {condition.type} \t{condition.status} " for condition in pod.status.conditions),
         )
-    yield from volumes(found.spec.volumes)
-    if found.status.qos_class:
-        yield f"QoS Class:\t{found.status.qos_class}"
-    yield from labels("Node-Selectors", found.spec.node_selector)
-    yield from tolerations(found.spec.tolerations)
+    yield from describe_pod_volumes(pod.spec.volumes)
+    if pod.status.qos_class:
+        yield f"QoS Class:\t{pod.status.qos_class}"
+    yield from describe_labels("Node-Selectors", pod.spec.node_selector)
+    yield from describe_tolerations(pod.spec.tolerations)
 
 
 def _format_node(pod: Pod, node: Node | None) -> str:

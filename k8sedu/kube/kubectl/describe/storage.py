@@ -19,52 +19,59 @@ from k8sedu.kube.api.times import age, to_ms
 from k8sedu.kube.apiserver.admission_plugins.storage import DEFAULT
 from k8sedu.kube.apiserver.printing import cells
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows, several, when
-from k8sedu.kube.kubectl.describe.workloads import head
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+    describe_values,
+    format_timestamp,
+)
+from k8sedu.kube.kubectl.describe.workloads import describe_identity
 
 KIND_AND_NAME = (("Kind", "kind"), ("Name", "name"))
 
 
-def claim(found: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lines:
+def describe_volume_claim(claim: PersistentVolumeClaim, pods: Sequence[Pod], now_ms: int) -> Lines:
     """Describe a claim, and the Pods that use it."""
-    yield from head(found)
-    yield f"StorageClass:\t{class_name(found)}"
-    yield _format_status(found, found.status.phase, now_ms)
-    yield f"Volume:\t{found.spec.volume_name}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield f"Finalizers:\t[{' '.join(found.metadata.finalizers)}]"
-    yield f"Capacity:\t{found.status.capacity.get('storage', 0) if found.spec.volume_name else ''}"
+    yield from describe_identity(claim)
+    yield f"StorageClass:\t{class_name(claim)}"
+    yield _format_status(claim, claim.status.phase, now_ms)
+    yield f"Volume:\t{claim.spec.volume_name}"
+    yield from describe_labels("Labels", claim.labels)
+    yield from describe_annotations(claim.metadata.annotations)
+    yield f"Finalizers:\t[{' '.join(claim.metadata.finalizers)}]"
+    yield f"Capacity:\t{claim.status.capacity.get('storage', 0) if claim.spec.volume_name else ''}"
     yield (
-        f"Access Modes:\t{cells.modes(found.status.access_modes) if found.spec.volume_name else ''}"
+        f"Access Modes:\t{cells.modes(claim.status.access_modes) if claim.spec.volume_name else ''}"
     )
-    if found.spec.volume_mode is not None:
-        yield f"VolumeMode:\t{found.spec.volume_mode}"
-    if source := found.spec.extra.get("dataSource"):
+    if claim.spec.volume_mode is not None:
+        yield f"VolumeMode:\t{claim.spec.volume_mode}"
+    if source := claim.spec.extra.get("dataSource"):
         yield "DataSource:"
         yield from (
             f"  {title}:\t{source[name]}"
             for title, name in (("APIGroup", "apiGroup"), *KIND_AND_NAME)
             if source.get(name)
         )
-    users = [pod.name for pod in pods if _uses_claim(pod, found.name)]
+    users = [pod.name for pod in pods if _uses_claim(pod, claim.name)]
     yield f"Used By:\t{users[0] if users else NONE}"
     yield from (f"\t{name}" for name in users[1:])
-    if found.status.conditions:
+    if claim.status.conditions:
         yield "Conditions:"
         titles = ("Type", "Status", "LastProbeTime", "LastTransitionTime", "Reason", "Message")
-        yield from rows(
+        yield from describe_table(
             titles,
             (
                 (
                     condition.type,
                     condition.status,
                     "Mon, 01 Jan 0001 00:00:00 +0000",
-                    when(condition.last_transition_time),
+                    format_timestamp(condition.last_transition_time),
                     condition.reason,
                     condition.message,
                 )
-                for condition in found.status.conditions
+                for condition in claim.status.conditions
             ),
         )
 
@@ -81,15 +88,15 @@ def _format_status(api_object: ApiObject, phase: str, now_ms: int) -> str:
     return f"Status:\t{phase}"
 
 
-def volume(found: PersistentVolume, now_ms: int) -> Lines:
+def describe_persistent_volume(volume: PersistentVolume, now_ms: int) -> Lines:
     """Describe a volume."""
-    spec = found.spec
-    yield f"Name:\t{found.name}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield f"Finalizers:\t[{' '.join(found.metadata.finalizers)}]"
+    spec = volume.spec
+    yield f"Name:\t{volume.name}"
+    yield from describe_labels("Labels", volume.labels)
+    yield from describe_annotations(volume.metadata.annotations)
+    yield f"Finalizers:\t[{' '.join(volume.metadata.finalizers)}]"
     yield f"StorageClass:\t{spec.storage_class_name}"
-    yield _format_status(found, found.status.phase, now_ms)
+    yield _format_status(volume, volume.status.phase, now_ms)
     claim_key = f"{spec.claim_ref.namespace}/{spec.claim_ref.name}" if spec.claim_ref else ""
     yield f"Claim:\t{claim_key}"
     yield f"Reclaim Policy:\t{spec.persistent_volume_reclaim_policy}"
@@ -97,10 +104,10 @@ def volume(found: PersistentVolume, now_ms: int) -> Lines:
     if spec.volume_mode is not None:
         yield f"VolumeMode:\t{spec.volume_mode}"
     yield f"Capacity:\t{spec.capacity.get('storage', 0)}"
-    yield from _describe_node_affinity(found)
-    yield f"Message:\t{found.status.message}"
+    yield from _describe_node_affinity(volume)
+    yield f"Message:\t{volume.status.message}"
     yield "Source:"
-    yield from _describe_source(found)
+    yield from _describe_source(volume)
 
 
 def _describe_node_affinity(volume: PersistentVolume) -> Lines:
@@ -153,26 +160,26 @@ def _format_read_only(source: Mapping[str, Any]) -> str:
     return f"    ReadOnly:\t{str(bool(source.get('readOnly'))).lower()}"
 
 
-def storage_class(found: StorageClass) -> Lines:
+def describe_storage_class(storage_class: StorageClass) -> Lines:
     """Describe a storage class."""
-    annotations = found.metadata.annotations
-    yield f"Name:\t{found.name}"
+    annotations = storage_class.metadata.annotations
+    yield f"Name:\t{storage_class.name}"
     is_default = any(annotations.get(name) == "true" for name in DEFAULT)
     yield f"IsDefaultClass:\t{'Yes' if is_default else 'No'}"
     yield f"Annotations:\t{cells.labels(annotations)}"
-    yield f"Provisioner:\t{found.provisioner}"
-    yield f"Parameters:\t{cells.labels(found.parameters)}"
-    allows_expansion = found.allow_volume_expansion
+    yield f"Provisioner:\t{storage_class.provisioner}"
+    yield f"Parameters:\t{cells.labels(storage_class.parameters)}"
+    allows_expansion = storage_class.allow_volume_expansion
     yield f"AllowVolumeExpansion:\t{UNSET if allows_expansion is None else allows_expansion}"
-    yield "MountOptions:" if found.mount_options else f"MountOptions:\t{NONE}"
-    yield from (f"  {option}" for option in found.mount_options)
-    yield f"ReclaimPolicy:\t{found.reclaim_policy}"
-    yield f"VolumeBindingMode:\t{found.volume_binding_mode}"
-    if found.allowed_topologies:
+    yield "MountOptions:" if storage_class.mount_options else f"MountOptions:\t{NONE}"
+    yield from (f"  {option}" for option in storage_class.mount_options)
+    yield f"ReclaimPolicy:\t{storage_class.reclaim_policy}"
+    yield f"VolumeBindingMode:\t{storage_class.volume_binding_mode}"
+    if storage_class.allowed_topologies:
         yield "AllowedTopologies:\t"
-    for index, term in enumerate(found.allowed_topologies):
+    for index, term in enumerate(storage_class.allowed_topologies):
         expressions = [
             f"{expression['key']} in [{', '.join(expression['values'])}]"
             for expression in term.get("matchLabelExpressions") or ()
         ]
-        yield from several(f"Term {index}", expressions, indent="  ")
+        yield from describe_values(f"Term {index}", expressions, indent="  ")

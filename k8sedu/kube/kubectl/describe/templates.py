@@ -19,34 +19,46 @@ from k8sedu.kube.api.objects.pod import (
     PodTemplateSpec,
 )
 from k8sedu.kube.apiserver.printing.cells import NONE
-from k8sedu.kube.kubectl.describe.pod_volumes import volumes
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, several, when
+from k8sedu.kube.kubectl.describe.pod_volumes import describe_pod_volumes
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_values,
+    format_timestamp,
+)
 
 
-def template(found: PodTemplateSpec) -> Lines:
+def describe_pod_template(template: PodTemplateSpec) -> Lines:
     """Describe the template from which a controller creates Pods."""
     yield "Pod Template:"
-    yield from labels("Labels", found.metadata.labels, indent="  ")
-    if found.metadata.annotations:
-        yield from notes(found.metadata.annotations, indent="  ")
-    if found.spec.service_account_name:
-        yield f"  Service Account:\t{found.spec.service_account_name}"
-    if found.spec.init_containers:
-        yield from containers("Init Containers", found.spec.init_containers, (), indent="  ")
-    yield from containers("Containers", found.spec.containers, (), indent="  ")
-    yield from volumes(found.spec.volumes, indent="  ")
-    yield from labels("Node-Selectors", found.spec.node_selector, indent="  ")
-    yield from tolerations(found.spec.tolerations, indent="  ")
+    yield from describe_labels("Labels", template.metadata.labels, indent="  ")
+    if template.metadata.annotations:
+        yield from describe_annotations(template.metadata.annotations, indent="  ")
+    if template.spec.service_account_name:
+        yield f"  Service Account:\t{template.spec.service_account_name}"
+    if template.spec.init_containers:
+        yield from describe_containers(
+            "Init Containers", template.spec.init_containers, (), indent="  "
+        )
+    yield from describe_containers("Containers", template.spec.containers, (), indent="  ")
+    yield from describe_pod_volumes(template.spec.volumes, indent="  ")
+    yield from describe_labels("Node-Selectors", template.spec.node_selector, indent="  ")
+    yield from describe_tolerations(template.spec.tolerations, indent="  ")
 
 
-def containers(
-    title: str, found: Sequence[Container], statuses: Sequence[ContainerStatus], *, indent: str = ""
+def describe_containers(
+    title: str,
+    containers: Sequence[Container],
+    statuses: Sequence[ContainerStatus],
+    *,
+    indent: str = "",
 ) -> Lines:
     """Describe containers, each with its status if there is one."""
     yield f"{indent}{title}:"
     status_by_name = {container_status.name: container_status for container_status in statuses}
     name_indent = "   " if indent else "  "
-    for container in found:
+    for container in containers:
         status = status_by_name.get(container.name)
         yield f"{name_indent}{container.name}:"
         yield from _describe_image_and_ports(container, status)
@@ -91,19 +103,22 @@ def _describe_command(title: str, words: Sequence[str]) -> Lines:
 
 
 def _describe_status(status: ContainerStatus) -> Lines:
-    yield from state("State", status.state)
+    yield from describe_container_state("State", status.state)
     if status.last_state.terminated is not None:
-        yield from state("Last State", status.last_state)
+        yield from describe_container_state("Last State", status.last_state)
     yield f"    Ready:\t{status.ready}"
     yield f"    Restart Count:\t{status.restart_count}"
 
 
-def state(title: str, found: ContainerState) -> Lines:
+def describe_container_state(title: str, state: ContainerState) -> Lines:
     """Describe the state of a container: running, waiting or terminated."""
-    if found.running is not None:
-        yield from (f"    {title}:\tRunning", f"      Started:\t{when(found.running.started_at)}")
-    elif found.terminated is not None:
-        terminated = found.terminated
+    if state.running is not None:
+        yield from (
+            f"    {title}:\tRunning",
+            f"      Started:\t{format_timestamp(state.running.started_at)}",
+        )
+    elif state.terminated is not None:
+        terminated = state.terminated
         yield f"    {title}:\tTerminated"
         yield from (
             f"      {name}:\t{text}"
@@ -112,13 +127,13 @@ def state(title: str, found: ContainerState) -> Lines:
         )
         yield f"      Exit Code:\t{terminated.exit_code}"
         yield from (
-            f"      Started:\t{when(terminated.started_at)}",
-            f"      Finished:\t{when(terminated.finished_at)}",
+            f"      Started:\t{format_timestamp(terminated.started_at)}",
+            f"      Finished:\t{format_timestamp(terminated.finished_at)}",
         )
     else:
         yield f"    {title}:\tWaiting"
-        if found.waiting is not None and found.waiting.reason:
-            yield f"      Reason:\t{found.waiting.reason}"
+        if state.waiting is not None and state.waiting.reason:
+            yield f"      Reason:\t{state.waiting.reason}"
 
 
 def _describe_probes(container: Container) -> Lines:
@@ -208,9 +223,11 @@ def _describe_mounts(container: Container) -> Lines:
         )
 
 
-def tolerations(found: Sequence[Toleration], *, indent: str = "") -> Lines:
+def describe_tolerations(tolerations: Sequence[Toleration], *, indent: str = "") -> Lines:
     """List the taints that a Pod tolerates."""
-    return several("Tolerations", sorted(map(_format_toleration, found)), indent=indent)
+    return describe_values(
+        "Tolerations", sorted(map(_format_toleration, tolerations)), indent=indent
+    )
 
 
 def _format_toleration(toleration: Toleration) -> str:

@@ -10,46 +10,46 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from k8sedu.kube.api.objects.cluster import Event
 from k8sedu.kube.api.objects.meta import LAST_APPLIED
-from k8sedu.kube.api.times import to_letter
+from k8sedu.kube.api.times import to_email_date
 from k8sedu.kube.apiserver.printing.cells import NONE, since
 
 Lines = Iterator[str]
 """Lines with tabs."""
-LONGEST = 140
+MAX_ANNOTATION_WIDTH = 140
 """Maximum length of an annotation that is shown on one line."""
 
 
-def when(moment: str | None) -> str:
+def format_timestamp(moment: str | None) -> str:
     """Format a time like the date of an email."""
-    return to_letter(moment) if moment else "<unset>"
+    return to_email_date(moment) if moment else "<unset>"
 
 
-def several(name: str, values: Iterable[str], *, indent: str = "") -> Lines:
+def describe_values(name: str, values: Iterable[str], *, indent: str = "") -> Lines:
     r"""Return a name and its values, one value per line.
 
-    >>> list(several("Labels", ["app=web", "tier=front"]))
+    >>> list(describe_values("Labels", ["app=web", "tier=front"]))
     ['Labels:\tapp=web', '\ttier=front']
     """
     for index, value in enumerate(list(values) or [NONE]):
         yield f"{indent}{name}:\t{value}" if not index else f"{indent}\t{value}"
 
 
-def labels(name: str, found: Mapping[str, str], *, indent: str = "") -> Lines:
+def describe_labels(name: str, labels: Mapping[str, str], *, indent: str = "") -> Lines:
     """Return labels, one per line."""
-    return several(name, (f"{key}={found[key]}" for key in sorted(found)), indent=indent)
+    return describe_values(name, (f"{key}={labels[key]}" for key in sorted(labels)), indent=indent)
 
 
-def notes(found: Mapping[str, str], *, indent: str = "") -> Lines:
+def describe_annotations(values: Mapping[str, str], *, indent: str = "") -> Lines:
     """Return annotations, except for the copy of the manifest; a long one starts on a separate
     line.
     """
-    return several(
+    return describe_values(
         "Annotations",
         (
             line
-            for key in sorted(found)
+            for key in sorted(values)
             if key != LAST_APPLIED
-            for line in _format_annotation(key, found[key])
+            for line in _format_annotation(key, values[key])
         ),
         indent=indent,
     )
@@ -57,25 +57,27 @@ def notes(found: Mapping[str, str], *, indent: str = "") -> Lines:
 
 def _format_annotation(key: str, value: str) -> Lines:
     value = value.removesuffix("\n")
-    if len(key) + len(value) + 2 <= LONGEST and "\n" not in value:
+    if len(key) + len(value) + 2 <= MAX_ANNOTATION_WIDTH and "\n" not in value:
         yield f"{key}: {value}"
         return
     yield f"{key}:"
-    width = LONGEST - 2  # without the indentation
+    width = MAX_ANNOTATION_WIDTH - 2  # without the indentation
     for line in value.split("\n"):
         yield f"  {line[:width]}..." if len(line) > width else f"  {line}"
 
 
-def rows(titles: Sequence[str], found: Iterable[Sequence[object]], *, indent: str = "  ") -> Lines:
+def describe_table(
+    titles: Sequence[str], rows: Iterable[Sequence[object]], *, indent: str = "  "
+) -> Lines:
     """Return a table inside a description."""
     yield indent + "\t".join(titles)
     yield indent + "\t".join("-" * len(title) for title in titles)
-    yield from (indent + "\t".join(map(str, row)) for row in found)
+    yield from (indent + "\t".join(map(str, row)) for row in rows)
 
 
-def events(found: Sequence[Event], now_ms: int) -> Lines:
+def describe_events(events: Sequence[Event], now_ms: int) -> Lines:
     """List the events of the object, the oldest first."""
-    if not found:
+    if not events:
         yield f"Events:\t{NONE}"
         return
     yield from (
@@ -83,12 +85,12 @@ def events(found: Sequence[Event], now_ms: int) -> Lines:
         "  Type\tReason\tAge\tFrom\tMessage",
         "  ----\t------\t----\t----\t-------",
     )
-    for event in sorted(found, key=lambda event: event.last_timestamp or ""):
+    for event in sorted(events, key=lambda event: event.last_timestamp or ""):
         source = (event.source or {}).get("component") or event.reporting_component
-        yield f"  {event.type}\t{event.reason}\t{seen(event, now_ms)}\t{source}\t{_format_message(event)}"
+        yield f"  {event.type}\t{event.reason}\t{format_event_age(event, now_ms)}\t{source}\t{_format_message(event)}"
 
 
-def seen(event: Event, now_ms: int) -> str:
+def format_event_age(event: Event, now_ms: int) -> str:
     """Return when an event last happened; if it happened more than once, also return the number of
     times and the time since the first one.
     """

@@ -25,33 +25,39 @@ from k8sedu.kube.api.objects.workloads import (
 from k8sedu.kube.apiserver.printing import cells
 from k8sedu.kube.apiserver.printing.cells import NONE, UNSET
 from k8sedu.kube.controllers.deployments.revisions import replica_set_history, size_of
-from k8sedu.kube.kubectl.describe.templates import template
-from k8sedu.kube.kubectl.describe.text import Lines, labels, notes, rows, when
+from k8sedu.kube.kubectl.describe.templates import describe_pod_template
+from k8sedu.kube.kubectl.describe.text import (
+    Lines,
+    describe_annotations,
+    describe_labels,
+    describe_table,
+    format_timestamp,
+)
 
 
-def head(found: ApiObject) -> Lines:
+def describe_identity(api_object: ApiObject) -> Lines:
     """Return the first lines of a description: the name and the namespace."""
-    yield f"Name:\t{found.name}"
-    if found.NAMESPACED:
-        yield f"Namespace:\t{found.namespace}"
+    yield f"Name:\t{api_object.name}"
+    if api_object.NAMESPACED:
+        yield f"Namespace:\t{api_object.namespace}"
 
 
 def _format_selector(workload: Any) -> str:
     return f"Selector:\t{selectors.of(workload.spec.selector)}"
 
 
-def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
+def describe_deployment(deployment: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
     """Describe a Deployment with its ReplicaSets."""
-    spec = found.spec
-    status = found.status
-    replica_sets = replica_set_history(found, sets)
-    yield from head(found)
-    yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield _format_selector(found)
+    spec = deployment.spec
+    status = deployment.status
+    replica_sets = replica_set_history(deployment, sets)
+    yield from describe_identity(deployment)
+    yield f"CreationTimestamp:\t{format_timestamp(deployment.metadata.creation_timestamp)}"
+    yield from describe_labels("Labels", deployment.labels)
+    yield from describe_annotations(deployment.metadata.annotations)
+    yield _format_selector(deployment)
     counts = (
-        (cells.size(found), "desired"),
+        (cells.count_desired_pods(deployment), "desired"),
         (status.updated_replicas, "updated"),
         (status.replicas, "total"),
         (status.available_replicas, "available"),
@@ -65,7 +71,7 @@ def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
             f"RollingUpdateStrategy:\t{rolling.max_unavailable} max unavailable,"
             f" {rolling.max_surge} max surge"
         )
-    yield from template(spec.template)
+    yield from describe_pod_template(spec.template)
     yield from _describe_conditions(status.conditions)
     yield f"OldReplicaSets:\t{_format_sizes(replica_sets.old)}"
     yield f"NewReplicaSet:\t{_format_sizes([replica_sets.new] if replica_sets.new else [])}"
@@ -74,7 +80,7 @@ def deployment(found: Deployment, sets: Sequence[ReplicaSet]) -> Lines:
 def _describe_conditions(conditions: Sequence[Condition]) -> Lines:
     if conditions:
         yield "Conditions:"
-        yield from rows(
+        yield from describe_table(
             ("Type", "Status", "Reason"),
             (
                 (f"{condition.type} ", condition.status, condition.reason)
@@ -103,17 +109,17 @@ def _format_phase_counts(pods: Sequence[Pod]) -> str:
     return "Pods Status:\t" + " / ".join(f"{phases[phase]} {word}" for phase, word in names)
 
 
-def replica_set(found: ReplicaSet, pods: Sequence[Pod]) -> Lines:
+def describe_replica_set(replica_set: ReplicaSet, pods: Sequence[Pod]) -> Lines:
     """Describe a ReplicaSet."""
-    yield from head(found)
-    yield _format_selector(found)
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield from _describe_owner(found)
-    yield f"Replicas:\t{found.status.replicas} current / {size_of(found)} desired"
+    yield from describe_identity(replica_set)
+    yield _format_selector(replica_set)
+    yield from describe_labels("Labels", replica_set.labels)
+    yield from describe_annotations(replica_set.metadata.annotations)
+    yield from _describe_owner(replica_set)
+    yield f"Replicas:\t{replica_set.status.replicas} current / {size_of(replica_set)} desired"
     yield _format_phase_counts(pods)
-    yield from template(found.spec.template)
-    yield from _describe_conditions(found.status.conditions)
+    yield from describe_pod_template(replica_set.spec.template)
+    yield from _describe_conditions(replica_set.status.conditions)
 
 
 def _describe_owner(api_object: ApiObject) -> Lines:
@@ -121,83 +127,83 @@ def _describe_owner(api_object: ApiObject) -> Lines:
         yield f"Controlled By:\t{owner.kind}/{owner.name}"
 
 
-def stateful_set(found: StatefulSet, pods: Sequence[Pod]) -> Lines:
+def describe_stateful_set(stateful_set: StatefulSet, pods: Sequence[Pod]) -> Lines:
     """Describe a StatefulSet."""
-    yield from head(found)
-    yield f"CreationTimestamp:\t{when(found.metadata.creation_timestamp)}"
-    yield _format_selector(found)
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield f"Replicas:\t{cells.size(found)} desired | {found.status.replicas} total"
-    yield f"Update Strategy:\t{found.spec.update_strategy.type}"
-    rolling = found.spec.update_strategy.rolling_update
+    yield from describe_identity(stateful_set)
+    yield f"CreationTimestamp:\t{format_timestamp(stateful_set.metadata.creation_timestamp)}"
+    yield _format_selector(stateful_set)
+    yield from describe_labels("Labels", stateful_set.labels)
+    yield from describe_annotations(stateful_set.metadata.annotations)
+    yield f"Replicas:\t{cells.count_desired_pods(stateful_set)} desired | {stateful_set.status.replicas} total"
+    yield f"Update Strategy:\t{stateful_set.spec.update_strategy.type}"
+    rolling = stateful_set.spec.update_strategy.rolling_update
     if rolling is not None and rolling.partition is not None:
         yield f"  Partition:\t{rolling.partition}"
     yield _format_phase_counts(pods)
-    yield from template(found.spec.template)
-    claims = found.spec.volume_claim_templates
+    yield from describe_pod_template(stateful_set.spec.template)
+    claims = stateful_set.spec.volume_claim_templates
     yield "Volume Claims:" if claims else f"Volume Claims:\t{NONE}"
     for claim in claims:
         yield from (
             f"  Name:\t{claim.name}",
             f"  StorageClass:\t{claim.spec.storage_class_name or ''}",
         )
-        yield from labels("Labels", claim.labels, indent="  ")
-        yield from notes(claim.metadata.annotations, indent="  ")
+        yield from describe_labels("Labels", claim.labels, indent="  ")
+        yield from describe_annotations(claim.metadata.annotations, indent="  ")
         yield f"  Capacity:\t{claim.spec.resources.requests.get('storage', '<default>')}"
         yield f"  Access Modes:\t[{' '.join(claim.spec.access_modes)}]"
 
 
-def daemon_set(found: DaemonSet, pods: Sequence[Pod]) -> Lines:
+def describe_daemon_set(daemon_set: DaemonSet, pods: Sequence[Pod]) -> Lines:
     """Describe a DaemonSet."""
-    status = found.status
-    yield from head(found)
-    yield _format_selector(found)
-    yield f"Node-Selector:\t{cells.labels(found.spec.template.spec.node_selector)}"
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
+    status = daemon_set.status
+    yield from describe_identity(daemon_set)
+    yield _format_selector(daemon_set)
+    yield f"Node-Selector:\t{cells.labels(daemon_set.spec.template.spec.node_selector)}"
+    yield from describe_labels("Labels", daemon_set.labels)
+    yield from describe_annotations(daemon_set.metadata.annotations)
     yield f"Desired Number of Nodes Scheduled: {status.desired_number_scheduled}"
     yield f"Current Number of Nodes Scheduled: {status.current_number_scheduled}"
     yield f"Number of Nodes Scheduled with Up-to-date Pods: {status.updated_number_scheduled}"
     yield f"Number of Nodes Scheduled with Available Pods: {status.number_available}"
     yield f"Number of Nodes Misscheduled: {status.number_misscheduled}"
     yield _format_phase_counts(pods)
-    yield from template(found.spec.template)
+    yield from describe_pod_template(daemon_set.spec.template)
 
 
-def job(found: Job, _: Sequence[Pod]) -> Lines:
+def describe_job(job: Job, _: Sequence[Pod]) -> Lines:
     """Describe a Job."""
-    spec = found.spec
-    status = found.status
-    yield from head(found)
-    yield _format_selector(found)
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
-    yield from _describe_owner(found)
+    spec = job.spec
+    status = job.status
+    yield from describe_identity(job)
+    yield _format_selector(job)
+    yield from describe_labels("Labels", job.labels)
+    yield from describe_annotations(job.metadata.annotations)
+    yield from _describe_owner(job)
     yield f"Parallelism:\t{spec.parallelism}"
     yield f"Completions:\t{UNSET if spec.completions is None else spec.completions}"
     yield f"Completion Mode:\t{spec.completion_mode}"
     yield f"Suspend:\t{str(bool(spec.suspend)).lower()}"
     yield f"Backoff Limit:\t{spec.backoff_limit}"
     times = (("Start Time", status.start_time), ("Completed At", status.completion_time))
-    yield from (f"{title}:\t{when(moment)}" for title, moment in times if moment)
+    yield from (f"{title}:\t{format_timestamp(moment)}" for title, moment in times if moment)
     if status.completion_time:
-        yield f"Duration:\t{cells.duration(found, 0)}"
+        yield f"Duration:\t{cells.duration(job, 0)}"
     ready = "" if status.ready is None else f" ({status.ready} Ready)"
     yield (
         f"Pods Statuses:\t{status.active} Active{ready} / {status.succeeded} Succeeded / {status.failed}"
         " Failed"
     )
-    yield from template(spec.template)
+    yield from describe_pod_template(spec.template)
 
 
-def cron_job(found: CronJob) -> Lines:
+def describe_cron_job(cron_job: CronJob) -> Lines:
     """Describe a CronJob: its schedule, and the Jobs that it creates."""
-    spec = found.spec
-    job_spec = found.spec.job_template.spec
-    yield from head(found)
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
+    spec = cron_job.spec
+    job_spec = cron_job.spec.job_template.spec
+    yield from describe_identity(cron_job)
+    yield from describe_labels("Labels", cron_job.labels)
+    yield from describe_annotations(cron_job.metadata.annotations)
     deadline_s = spec.starting_deadline_seconds
     schedule_fields: dict[str, object] = {
         "Schedule": spec.schedule,
@@ -214,17 +220,17 @@ def cron_job(found: CronJob) -> Lines:
     }
     for title, value in (schedule_fields | job_fields).items():
         yield f"{title}:\t{UNSET if value is None else value}"
-    yield from template(job_spec.template)
-    yield f"Last Schedule Time:\t{when(found.status.last_schedule_time)}"
-    yield f"Active Jobs:\t{', '.join(reference.name for reference in found.status.active) or NONE}"
+    yield from describe_pod_template(job_spec.template)
+    yield f"Last Schedule Time:\t{format_timestamp(cron_job.status.last_schedule_time)}"
+    yield f"Active Jobs:\t{', '.join(reference.name for reference in cron_job.status.active) or NONE}"
 
 
-def service(found: Service, slices: Sequence[EndpointSlice]) -> Lines:
+def describe_service(service: Service, slices: Sequence[EndpointSlice]) -> Lines:
     """Describe a Service with the addresses behind it."""
-    spec = found.spec
-    yield from head(found)
-    yield from labels("Labels", found.labels)
-    yield from notes(found.metadata.annotations)
+    spec = service.spec
+    yield from describe_identity(service)
+    yield from describe_labels("Labels", service.labels)
+    yield from describe_annotations(service.metadata.annotations)
     yield f"Selector:\t{cells.labels(spec.selector)}"
     yield f"Type:\t{spec.type}"
     if spec.ip_family_policy:
@@ -243,7 +249,7 @@ def service(found: Service, slices: Sequence[EndpointSlice]) -> Lines:
         yield f"TargetPort:\t{port.target_port}/{port.protocol}"
         if port.node_port:
             yield f"NodePort:\t{name}\t{port.node_port}/{port.protocol}"
-        yield f"Endpoints:\t{behind(port.name, slices)}"
+        yield f"Endpoints:\t{format_port_endpoints(port.name, slices)}"
     yield f"Session Affinity:\t{spec.session_affinity}"
     if spec.external_traffic_policy:
         yield f"External Traffic Policy:\t{spec.external_traffic_policy}"
@@ -262,7 +268,7 @@ def _port_suffixes(name: str, endpoint_slice: EndpointSlice) -> list[str]:
     return [f":{port.port}" for port in endpoint_slice.ports if (port.name or "") == name]
 
 
-def behind(name: str, slices: Sequence[EndpointSlice]) -> str:
+def format_port_endpoints(name: str, slices: Sequence[EndpointSlice]) -> str:
     """Return the addresses behind a port of a Service."""
     addresses = (
         f"{address}{suffix}"
@@ -270,7 +276,7 @@ def behind(name: str, slices: Sequence[EndpointSlice]) -> str:
         for suffix in _port_suffixes(name, endpoint_slice)
         for address in _list_ready_addresses(endpoint_slice)
     )
-    return cells.listed(addresses, "" if slices else NONE)
+    return cells.abbreviate_list(addresses, "" if slices else NONE)
 
 
 def _list_ready_addresses(endpoint_slice: EndpointSlice) -> list[str]:

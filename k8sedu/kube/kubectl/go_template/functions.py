@@ -169,7 +169,7 @@ def _escape_javascript(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)[1:-1].replace("\\\\u", "\\u").replace("'", "\\'")
 
 
-def decoded(text: str) -> str:
+def base64_decode(text: str) -> str:
     """Decode a base64 string.
 
     Raises: FunctionError: the string is not valid base64.
@@ -202,6 +202,6 @@ FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "js": lambda *values: _escape_javascript(_join_values(*values)),
     "urlquery": lambda *values: quote_plus(_join_values(*values)),
     "exists": exists,
-    "base64decode": decoded,
+    "base64decode": base64_decode,
 }
 """Name → function."""

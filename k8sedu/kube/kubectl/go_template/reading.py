@@ -25,7 +25,7 @@ TOKEN = re.compile(
     | (?P<variable>\$\w*) | (?P<field>\.\w+) | (?P<dot>\.) | (?P<word>\w+) | (?P<sign>:=|=|\||\(|\)|,)""",
     re.VERBOSE,
 )
-OPENS = frozenset(("if", "range", "with", "define", "block"))
+BLOCK_KEYWORDS = frozenset(("if", "range", "with", "define", "block"))
 WORDS = {"true": True, "false": False, "nil": None}
 
 
@@ -135,7 +135,7 @@ class Reader:
             if not self.ranges:
                 raise self.problem(f"{{{{{keyword}}}}} outside {{{{range}}}}", start)
             return Block(keyword)
-        if keyword not in OPENS | {"template"}:
+        if keyword not in BLOCK_KEYWORDS | {"template"}:
             return Block("show", pipeline=self._parse_pipeline(start))
         del self.words[0]
         name = (

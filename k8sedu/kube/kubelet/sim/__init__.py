@@ -29,11 +29,11 @@ from operator import attrgetter
 from pathlib import Path
 
 from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.faults import SYSTEM
 from k8sedu.kube.kubelet.sim.manifest import check_names, read_pods, read_settings
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
-from k8sedu.kube.kubelet.words import read_scenario
 from k8sedu.kube.sim.files import locate_manifests, read_manifests
 from k8sedu.limits import DURATION
 from k8sedu.loading.suggestions import expected
@@ -47,7 +47,7 @@ from k8sedu.trace import Trace
 
 __all__ = ["NodeRunError", "run_scenario", "simulate"]
 
-MOST_S = DURATION.most // 1_000
+MAX_DURATION_S = DURATION.most // 1_000
 
 
 READER = Reader(NodeRunError, duration=positive, duration_s=positive, all_probes=switch)
@@ -105,7 +105,7 @@ def simulate(
     scenario = read_scenario(behavior)
     check_names(scenario, pods)
     duration_s = override_duration(duration, duration_s, default=60, unit="s")
-    if duration_s > MOST_S:
+    if duration_s > MAX_DURATION_S:
         raise NodeRunError(f"the run lasts {duration_s:g} s, expected at most a day")
     all_faults = read_faults(script, SYSTEM) + read_faults(faults, SYSTEM)
     sorted_faults = tuple(sorted(all_faults, key=attrgetter("at_us")))

@@ -6,26 +6,26 @@ from __future__ import annotations
 
 from typing import Any
 
-from k8sedu.kube.api.conditions import unready
+from k8sedu.kube.api.conditions import mark_unready
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
-from k8sedu.kube.apiserver.deletion import Deletion, marked
+from k8sedu.kube.apiserver.deletion import Deletion, mark_for_deletion
 from k8sedu.kube.images.programs import behavior_of
 from k8sedu.kube.kubelet.behavior import Behavior
-from k8sedu.kube.kubelet.pod_workers import Happening
+from k8sedu.kube.kubelet.behavior_language import Scenario
+from k8sedu.kube.kubelet.pod_workers import PodWorkerAction
 from k8sedu.kube.kubelet.probing import Asked
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Released, Reported
 from k8sedu.kube.kubelet.runtime import DEFAULT
 from k8sedu.kube.kubelet.sim.node_recording import NodeRecording
 from k8sedu.kube.kubelet.sim.node_state import NodeState
 from k8sedu.kube.kubelet.sim.pictures import (
-    after,
     as_reported,
+    picture_after,
     reason_of,
     refused_picture,
-    with_memory,
+    update_memory_usage,
 )
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import PodWorker
 
 
@@ -65,7 +65,7 @@ class ApiLink:
         state = self.state
         control = self.state.control
         stored = control.pods[name]
-        pod = marked(stored, Deletion(), now_ms=state.now_ms) or marked(
+        pod = mark_for_deletion(stored, Deletion(), now_ms=state.now_ms) or mark_for_deletion(
             stored, Deletion(grace_period_s=1), now_ms=state.now_ms
         )
         if pod is None:  # the Pod has finished, so there is no need to wait
@@ -86,7 +86,7 @@ class ApiLink:
 
     # -- from the kubelet --------------------------------------------------------------------------
 
-    def follow(self, happening: Happening) -> None:
+    def follow(self, happening: PodWorkerAction) -> None:
         """Record what the kubelet has done, and report it to the API server."""
         state = self.state
         action = happening.done
@@ -98,7 +98,9 @@ class ApiLink:
                 detail |= self._describe_exit(worker, container)
             is_probe = isinstance(action, Asked)  # a probe changes only what the frames show
             if name in state.pictures and (self.recording.recorder.frames or not is_probe):
-                state.pictures[name] = after(state.pictures[name], action, worker, state.now_ms)
+                state.pictures[name] = picture_after(
+                    state.pictures[name], action, worker, state.now_ms
+                )
             if isinstance(action, Call) and action.name == "RunPodSandbox" and action.about:
                 self._assign_new_ip(worker)
         if isinstance(action, Reported) and not self._report_status(name, action.status):
@@ -117,7 +119,7 @@ class ApiLink:
     def _describe_exit(self, worker: PodWorker, container: str) -> dict[str, Any]:
         """Return why a container has terminated, and how much memory it used."""
         now_ms = self.state.now_ms
-        picture = with_memory(self.state.pictures[worker.pod.name], worker, now_ms)
+        picture = update_memory_usage(self.state.pictures[worker.pod.name], worker, now_ms)
         memory = picture.containers[container].memory
         return {"reason": reason_of(worker, container, now_ms), "memory": memory}
 
@@ -151,7 +153,7 @@ class ApiLink:
         pods_to_evict = control.look(state.now_ms)
         if not pods_to_evict:  # the node has just become NotReady
             for name, pod in control.pods.items():
-                control.pods[name] = unready(pod, now_ms=state.now_ms)
+                control.pods[name] = mark_unready(pod, now_ms=state.now_ms)
                 state.pictures[name] = as_reported(
                     state.pictures[name], control.pods[name], state.now_ms
                 )

@@ -16,8 +16,8 @@ times, and the replacement Pods on other nodes.
 from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
-from k8sedu.kube.controllers.nodes.node_lifecycle import DEFAULT_CONFIG, FOR
-from k8sedu.kube.controllers.nodes.taint_eviction import stays_ms
+from k8sedu.kube.controllers.nodes.node_lifecycle import DEFAULT_CONFIG, EVICTION_TAINTS
+from k8sedu.kube.controllers.nodes.taint_eviction import tolerated_time_ms
 
 
 class ControlPlane:
@@ -90,7 +90,7 @@ class ControlPlane:
             name: pod for name, pod in self.pods.items() if not pod.metadata.deletion_timestamp
         }
         tolerated_ms = {
-            name: stays_ms(pod.spec.tolerations, [FOR["Unknown"]])
+            name: tolerated_time_ms(pod.spec.tolerations, [EVICTION_TAINTS["Unknown"]])
             for name, pod in live_pods.items()
         }
         return {

@@ -14,11 +14,11 @@ from k8sedu.kube.api.objects.cluster import ConfigMap, Secret
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.yaml.form import documents
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.kubelet.behavior_language import BehaviorError, Scenario
 from k8sedu.kube.kubelet.configuration import texts
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.thresholds import EvictionSettings
 from k8sedu.kube.kubelet.volumes import Files
-from k8sedu.kube.kubelet.words import BehaviorError, Scenario
 from k8sedu.text.spelling import nearest
 
 

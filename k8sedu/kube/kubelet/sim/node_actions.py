@@ -16,7 +16,7 @@ from k8sedu.trace import Frozen
 
 FILL_S = 10
 """How long a container takes to reach its memory limit when you fill its memory."""
-SLOWLY = 10 * 2**20
+SLOW_LEAK_BYTES_PER_S = 10 * 2**20
 """The growth in bytes per second if there is no limit. It is slow enough for the kubelet to
 notice.
 """
@@ -115,7 +115,11 @@ class NodeActions:
         behavior = worker.runtime.behavior(container)
         running_ms = self.state.now_ms - picture.since_ms
         used_bytes = behavior.memory_at(running_ms)
-        growth = max((picture.limit - used_bytes) // FILL_S, 2**20) if picture.limit else SLOWLY
+        growth = (
+            max((picture.limit - used_bytes) // FILL_S, 2**20)
+            if picture.limit
+            else SLOW_LEAK_BYTES_PER_S
+        )
         # A leak counts from the container's start, so extrapolate back to avoid a jump in usage.
         initial_bytes = used_bytes - growth * running_ms // 1_000
         self._set_behavior(

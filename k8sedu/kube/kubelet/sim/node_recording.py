@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.kube.kubelet.sim.node_state import NodeState
-from k8sedu.kube.kubelet.sim.pictures import used_by, with_memory
+from k8sedu.kube.kubelet.sim.pictures import update_memory_usage, used_by
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Frozen, freeze
 
@@ -46,7 +46,9 @@ class NodeRecording:
         for uid, worker in workers.workers.items():
             name = state.names[uid]
             if name in state.pictures:
-                state.pictures[name] = with_memory(state.pictures[name], worker, state.now_ms)
+                state.pictures[name] = update_memory_usage(
+                    state.pictures[name], worker, state.now_ms
+                )
         node = Frozen(
             memory=workers.memory.capacity.value,
             used=used_by(state.pictures.values()),

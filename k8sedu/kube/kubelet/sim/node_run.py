@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.kubelet.behavior_language import Scenario
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
 from k8sedu.kube.kubelet.sim.api_link import ApiLink
@@ -16,7 +17,6 @@ from k8sedu.kube.kubelet.sim.node_state import NodeState
 from k8sedu.kube.kubelet.sim.request_load import RequestLoad
 from k8sedu.kube.kubelet.thresholds import EvictionSettings
 from k8sedu.kube.kubelet.volumes import Files
-from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream

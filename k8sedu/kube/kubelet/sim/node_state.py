@@ -11,7 +11,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
 from k8sedu.kube.kubelet.sim.control_plane import ControlPlane
-from k8sedu.kube.kubelet.sim.pictures import RUNS
+from k8sedu.kube.kubelet.sim.pictures import RUNNING_STATES
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.text.spelling import nearest
 from k8sedu.trace import Frozen
@@ -122,7 +122,7 @@ class NodeState:
             raise NodeRunError(
                 "got the pause container, which can only be killed, expected a different container"
             )
-        if must_run and picture.state not in RUNS:
+        if must_run and picture.state not in RUNNING_STATES:
             raise NodeRunError(
                 f"{container} is not running at {self.now_ms / 1_000:g} s, expected a running"
                 " container"

@@ -20,10 +20,10 @@ from k8sedu.kube.kubelet.prober_manager import KINDS
 from k8sedu.kube.kubelet.probing import Asked, probe_of
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
 from k8sedu.kube.kubelet.volumes import kinds_of
-from k8sedu.kube.kubelet.worker import Done, PodWorker
+from k8sedu.kube.kubelet.worker import KubeletAction, PodWorker
 from k8sedu.trace import Frozen
 
-RUNS = ("running", "stopping")
+RUNNING_STATES = ("running", "stopping")
 """The states in which a container has a process."""
 
 
@@ -86,19 +86,19 @@ def _new_container_picture(container: Container, kind: str) -> Frozen:
     )
 
 
-def after(picture: Frozen, done: Done, worker: PodWorker, now_ms: int) -> Frozen:
+def picture_after(picture: Frozen, action: KubeletAction, worker: PodWorker, now_ms: int) -> Frozen:
     """Return the picture of a Pod after one more action."""
-    if isinstance(done, Call):
-        return _apply_call(picture, done, worker, now_ms)
-    if isinstance(done, Asked):
+    if isinstance(action, Call):
+        return _apply_call(picture, action, worker, now_ms)
+    if isinstance(action, Asked):
         return _update_container(
             picture,
-            done.container,
-            probes=_record_probe_result(picture.containers[done.container].probes, done),
+            action.container,
+            probes=_record_probe_result(picture.containers[action.container].probes, action),
         )
-    if isinstance(done, ContainerEvent):
-        return _apply_event(picture, done, worker)
-    return with_readiness(picture, done.status) if isinstance(done, Reported) else picture
+    if isinstance(action, ContainerEvent):
+        return _apply_event(picture, action, worker)
+    return update_readiness(picture, action.status) if isinstance(action, Reported) else picture
 
 
 def _update_container(picture: Frozen, name: str, **changes: Any) -> Frozen:
@@ -206,7 +206,7 @@ def _apply_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> F
     return picture
 
 
-def with_readiness(picture: Frozen, status: PodStatus) -> Frozen:
+def update_readiness(picture: Frozen, status: PodStatus) -> Frozen:
     """Update which containers are ready in the kubelet's status."""
     ready = {
         container_status.name: container_status.ready
@@ -249,12 +249,12 @@ def refused_picture(picture: Frozen, status: PodStatus) -> Frozen:
 # -- memory ----------------------------------------------------------------------------------------
 
 
-def with_memory(picture: Frozen, worker: PodWorker, now_ms: int) -> Frozen:
+def update_memory_usage(picture: Frozen, worker: PodWorker, now_ms: int) -> Frozen:
     """Add the memory that the containers use at this time, and how fast it grows."""
     changed: dict[str, Frozen] = {}
     for name, old in picture.containers.items():
         behavior = worker.runtime.behavior(name)
-        if old.state in RUNS and (behavior.memory_bytes or behavior.leaks_bytes_per_s):
+        if old.state in RUNNING_STATES and (behavior.memory_bytes or behavior.leaks_bytes_per_s):
             used = behavior.memory_at(now_ms - old.since_ms)
             growth = behavior.leaks_bytes_per_s
             if (used, growth) != (old.memory, old.growth):

@@ -19,7 +19,7 @@ from k8sedu.trace import Frozen
 SECOND_MS = 1_000
 
 
-class Way(NamedTuple):
+class RequestRoute(NamedTuple):
     """The destination of requests, and the rate at which they are answered."""
 
     is_open: bool = False
@@ -36,7 +36,7 @@ class Requests:
         """The number of requests per second."""
         self.flow = Flow()
         """The running totals, in thousandths of a request."""
-        self.way = Way()
+        self.way = RequestRoute()
         self.since_ms = now_ms
         self.reported = Flow()
         """The numbers of requests that were already reported."""
@@ -70,7 +70,9 @@ class Requests:
             and not picture.is_ending
             and not is_cut
         )
-        self.way = Way(is_open, 0 if worker is None else answers_per_s(worker, self.since_ms))
+        self.way = RequestRoute(
+            is_open, 0 if worker is None else answers_per_s(worker, self.since_ms)
+        )
         if worker is not None:
             worker.runtime.queues_ms = {server_of(worker): self.wait_ms}
 

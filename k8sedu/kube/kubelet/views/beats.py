@@ -13,7 +13,7 @@ from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.messages import lacks_object
 from k8sedu.trace import Frozen, Step, Trace
 
-TOGETHER = ("start container", "stop container")
+MERGED_BEAT_KINDS = ("start container", "stop container")
 """Steps that are shown together for several containers."""
 _SIGKILL_EXIT_CODE = 137
 
@@ -73,7 +73,7 @@ def _group_steps(trace: Trace) -> Iterator[Beat]:
             continue
         if (
             pending is not None
-            and kind in TOGETHER
+            and kind in MERGED_BEAT_KINDS
             and (pending.kind, pending.pod, pending.step.time_us)
             == (kind, pod_of(step), step.time_us)
         ):

@@ -9,7 +9,14 @@ from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.messages import failed_probe
 from k8sedu.kube.kubelet.views.beat_context import BeatContext, mebibytes
 from k8sedu.kube.kubelet.views.beats import Beat, before_and_after, kind_of
-from k8sedu.kube.kubelet.views.troubles import answered, evicted, given_up, lost, missing, silent
+from k8sedu.kube.kubelet.views.troubles import (
+    describe_eviction,
+    describe_lost_requests,
+    describe_missing_object,
+    describe_recovery,
+    describe_silent_node,
+    describe_taint_eviction,
+)
 from k8sedu.language import Words
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Step, Trace
@@ -19,7 +26,7 @@ _EVENT_LOOKBACK = 4
 """How many steps before a beat are searched for the event that explains it."""
 
 
-Say: TypeAlias = Callable[[BeatContext], Words]
+CaptionWriter: TypeAlias = Callable[[BeatContext], Words]
 
 
 def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
@@ -32,10 +39,10 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     """
     shown_step = trace.step(step)
     kind = kind_of(trace, shown_step)
-    return said(trace, Beat(kind, (shown_step,))) if kind else Words("", "")
+    return describe_beat(trace, Beat(kind, (shown_step,))) if kind else Words("", "")
 
 
-def said(trace: Trace, beat: Beat) -> Words:
+def describe_beat(trace: Trace, beat: Beat) -> Words:
     """Return the caption for steps that are shown together."""
     if beat.kind in FAULTS.kinds:
         detail = beat.step.detail
@@ -50,7 +57,9 @@ def said(trace: Trace, beat: Beat) -> Words:
         if step.actor == first.actor and step.kind == "event"
     )
     event_message = next((str(step.detail.message) for step in events), "")
-    return SAID[beat.kind](BeatContext(beat, *before_and_after(trace, beat.step), event_message))
+    return CAPTION_WRITERS[beat.kind](
+        BeatContext(beat, *before_and_after(trace, beat.step), event_message)
+    )
 
 
 def _format_exec_output(trace: Trace, step: Step) -> str:
@@ -232,7 +241,7 @@ def _describe_sigkill(context: BeatContext) -> Words:
     )
 
 
-def _make_hook_writer(en: str, zh: str) -> Say:
+def _make_hook_writer(en: str, zh: str) -> CaptionWriter:
     def describe_hook(context: BeatContext) -> Words:
         name = context.name
         return Words(
@@ -348,7 +357,7 @@ def _describe_final_phase(context: BeatContext) -> Words:
     )
 
 
-SAID: Mapping[str, Say] = {
+CAPTION_WRITERS: Mapping[str, CaptionWriter] = {
     "start": _describe_opening,
     "pause container": _describe_sandbox,
     "start container": _describe_start,
@@ -365,14 +374,14 @@ SAID: Mapping[str, Say] = {
     "poststart": _make_hook_writer("postStart", "postStart"),
     "prestop": _make_hook_writer("preStop", "preStop"),
     "gone": _describe_removal,
-    "Evicted": evicted,
+    "Evicted": describe_eviction,
     "SandboxChanged": _describe_lost_sandbox,
     "CrashLoopBackOff": _describe_crash_loop,
-    "missing": missing,
-    "not ready": silent,
-    "TaintManagerEviction": given_up,
-    "lost": lost,
-    "answered": answered,
+    "missing": describe_missing_object,
+    "not ready": describe_silent_node,
+    "TaintManagerEviction": describe_taint_eviction,
+    "lost": describe_lost_requests,
+    "answered": describe_recovery,
     "ready": _describe_ready,
     "unready": _describe_unready,
     **dict.fromkeys(("Succeeded", "Failed"), _describe_final_phase),

@@ -13,7 +13,7 @@ from itertools import pairwise
 from matplotlib.axes import Axes
 
 from k8sedu.kube.api.quantity import Quantity
-from k8sedu.kube.kubelet.cgroups import PERIOD_US, Stretch, stretches
+from k8sedu.kube.kubelet.cgroups import PERIOD_US, Stretch, list_run_intervals
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts
 from k8sedu.stage.scenes.theme import Theme, colour
@@ -50,7 +50,8 @@ def cpu_timeline(
         ax, title=title.in_(language), theme=theme, size=(7.6, 0.6 * len(limits) + 1.3)
     )
     lanes = [
-        stretches(1_000 * work_ms, Quantity(limit).milli_value, threads=threads) for limit in limits
+        list_run_intervals(1_000 * work_ms, Quantity(limit).milli_value, threads=threads)
+        for limit in limits
     ]
     end_us = max(lane[-1].end_us for lane in lanes)
     with charts.style(theme):

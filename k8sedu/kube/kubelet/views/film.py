@@ -21,7 +21,7 @@ from k8sedu.kube.views.lecture_points import pause_at_slides
 from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend, Mark
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.signatures import whole_animation
 from k8sedu.stage.widgets.player import player_of
@@ -76,7 +76,7 @@ def film(
     chapter_jump = Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章"))
     document = Document(
         title=TITLE,
-        frames=with_progress(_draw_frames(trace, film_beats, times), len(film_beats)),
+        frames=collect_frames(_draw_frames(trace, film_beats, times), len(film_beats)),
         legend=LEGEND,
         spotlight=False,
         end_us=times[-1],

@@ -16,18 +16,18 @@ from k8sedu.trace import Frozen, Trace
 
 WIDTH = 590.0
 HEIGHT = 430.0
-LETTERS = 13.0
+FONT_SIZE = 13.0
 ROW = 18.0
 """The height of a line of text."""
 GAP = 10.0
-MOST_HOUSES = 4
-MOST_ROOMS = 4
+MAX_HOUSES = 4
+MAX_ROOMS = 4
 HOUSES_TOP = 62.0
 ROOF = 46.0
 FLOOR = 26.0
 BAND = 24.0
 """The heights of a house's roof, its floor, and a line under the roof."""
-WIDEST = 250.0
+MAX_HOUSE_WIDTH = 250.0
 NAME_WIDTH = 84.0
 KUBELET = Box(0, 6, 92, 32)
 MEMORY = Box(112, 6, 478, 32)
@@ -56,7 +56,7 @@ class Layout(NamedTuple):
 
     def house(self, pod: str) -> Box:
         """Return where a Pod is drawn."""
-        width = min((WIDTH - GAP * (self.width - 1)) / self.width, WIDEST)
+        width = min((WIDTH - GAP * (self.width - 1)) / self.width, MAX_HOUSE_WIDTH)
         left = (WIDTH - width * self.width - GAP * (self.width - 1)) / 2
         return Box(
             round(left + (width + GAP) * self.plots[pod], 1),
@@ -78,7 +78,7 @@ class Layout(NamedTuple):
         pause container at the bottom.
         """
         house = self.house(pod)
-        names = list(picture.containers)[:MOST_ROOMS]
+        names = list(picture.containers)[:MAX_ROOMS]
         top = house.y + ROOF + BAND * self.bands(pod, picture) + _ROOM_GAP
         bottom = house.y + house.h - FLOOR - _ROOM_GAP
         spacing = (bottom - top) / max(len(names), 1)
@@ -108,7 +108,7 @@ def layout_of(trace: Trace) -> Layout:
         rows = max(rows, len(pods))
         for name in pods:
             taken = {plots[other] for other in pods if other in plots}
-            free = next((number for number in range(MOST_HOUSES) if number not in taken), None)
+            free = next((number for number in range(MAX_HOUSES) if number not in taken), None)
             # A Pod that finds no free place when it first appears is only counted.
             if name not in seen_pods and free is not None:
                 plots[name] = free

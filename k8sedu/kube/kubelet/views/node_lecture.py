@@ -10,20 +10,20 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.beats import Beat
-from k8sedu.kube.kubelet.views.captions import said
+from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.layout import layout_of
 from k8sedu.kube.views.lecture_moments import describe_losses
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     SMALLEST,
-    beginning,
     block,
     clock,
     halo_box,
     lecture,
     part,
     picture,
+    shorten_to_bold_part,
 )
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.layout.labels import Labels
@@ -36,7 +36,7 @@ LEFT = 250.0
 RIGHT = 1250.0
 TOP = 20.0
 BOTTOM = 540.0
-MOST_PODS = 4
+MAX_PODS = 4
 _SIDEBAR_X = 120
 """The center of the column with the kubelet and the node's memory."""
 OUTCOMES = (
@@ -86,7 +86,7 @@ SIGNS = {
     "answered": ("check", "good", REQUESTS),
 }
 """Kind of beat → the sign below the kubelet, its color, and what it is about."""
-WAITS = Words("not started", "未启动")
+NOT_STARTED = Words("not started", "未启动")
 STOPPED = Words("stopped", "已停止")
 
 
@@ -144,13 +144,13 @@ def _write_caption(trace: Trace, beat: Beat) -> Words:
     if beat.kind == "exec":  # a slide has no room for the output
         line = fit(f"exec {beat.step.detail.container}: {beat.step.detail.command}", 360)
         return Words(f"**{line}**", f"**{line}**")
-    caption = said(trace, beat)
+    caption = describe_beat(trace, beat)
     if beat.kind in FAULTS.kinds:
         # The bold words of "**A user kills** the process of app." are only part of a sentence.
         bold_part = caption.en.split("**")[1]
         if not bold_part.endswith((".", ":")):
             return caption
-    return beginning(caption)
+    return shorten_to_bold_part(caption)
 
 
 # -- the picture -----------------------------------------------------------------------------------
@@ -166,7 +166,7 @@ def _draw_node(beat: Beat, earlier: Sequence[Beat], labels: Labels) -> Iterator[
         yield Icon("answer", _SIDEBAR_X, 256, icon, size=80, fill=role)
         yield Label("answer/subject", _SIDEBAR_X, 318, subject, size=28)
     yield from _draw_free_memory(frame.node)
-    pods = list(frame.pods.items())[:MOST_PODS]
+    pods = list(frame.pods.items())[:MAX_PODS]
     for number, (name, pod) in enumerate(pods):
         width = (RIGHT - LEFT) / len(pods)
         box = (LEFT + number * width + 14, TOP, width - 28, BOTTOM - TOP)
@@ -278,7 +278,7 @@ def _draw_container(
         elif container.restarts:
             below = Words(f"restarted ×{container.restarts}", f"重启 ×{container.restarts}")
         return block(shape_id, box, container_name, "blue", below=below, size=28)
-    status = container.reason or (WAITS if container.state == "waiting" else STOPPED)
+    status = container.reason or (NOT_STARTED if container.state == "waiting" else STOPPED)
     if container.restarts and not last_bytes:
         status = Words(
             f"stopped, restarted ×{container.restarts}", f"已停止，重启 ×{container.restarts}"

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.views.beat_context import mebibytes
-from k8sedu.kube.kubelet.views.layout import LETTERS, ROW
+from k8sedu.kube.kubelet.views.layout import FONT_SIZE, ROW
 from k8sedu.kube.views.looks import CONTAINER_LOOKS, Look
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
@@ -20,7 +20,7 @@ from k8sedu.trace import Frozen
 
 BAR = 9.0
 """The height of the memory bar."""
-LEAST = 22.0
+MIN_ROOM_HEIGHT = 22.0
 """The minimum height of a container's room, which is enough for the container's name."""
 _ICON_X = 14
 _TEXT_X = 26
@@ -62,7 +62,7 @@ def state_of(container: Frozen) -> str:
     )
 
 
-def room(
+def draw_container_room(
     name: str,
     container: Frozen,
     box: Box,
@@ -70,7 +70,7 @@ def room(
     *,
     role: str,
     node_memory: int,
-    is_asked: str = "",
+    active_probe: str = "",
     details: tuple[Detail, ...] = (),
 ) -> Group:
     """Draw a container.
@@ -82,7 +82,7 @@ def room(
         span: the time during which this picture is shown, in which memory and clocks keep changing.
         role: the color of the container's Pod.
         node_memory: the node's memory, which is the scale for a container without a limit.
-        is_asked: the probe that is currently running.
+        active_probe: the probe that is currently running.
         details: the rows of the container's card.
     """
     shape_id = f"room/{name}"
@@ -95,13 +95,13 @@ def room(
     shapes += _draw_title(shape_id, name.partition("/")[2], container, box, look)
     lines = [
         *_draw_state(shape_id, container, look, span),
-        *_draw_probes(shape_id, container, is_asked),
+        *_draw_probes(shape_id, container, active_probe),
     ]
     uses_memory = bool(container.memory)
-    has_label = uses_memory and box.h >= LEAST + 2 * ROW + BAR
+    has_label = uses_memory and box.h >= MIN_ROOM_HEIGHT + 2 * ROW + BAR
     bar_height = BAR + 6 if uses_memory else 0
     label_height = ROW if has_label else 0
-    max_lines = int((box.h - LEAST - bar_height - label_height) // ROW)
+    max_lines = int((box.h - MIN_ROOM_HEIGHT - bar_height - label_height) // ROW)
     for number, line in enumerate(lines[: max(max_lines, 1)], start=1):
         shapes.append(Group(f"{line[-1].id}/line", 0, _TITLE_Y + ROW * number, line))
     if uses_memory:
@@ -119,15 +119,15 @@ def _draw_title(
         if container.restarts
         else {"main": "", "init": "init", "sidecar": "sidecar"}[container.kind]
     )
-    max_width = box.w - 30 - (text_width(note, LETTERS) + 20 if note else 0)
+    max_width = box.w - 30 - (text_width(note, FONT_SIZE) + 20 if note else 0)
     yield Icon(f"{shape_id}/icon", _ICON_X, _TITLE_Y, look.icon, size=12, fill="ink")
     yield bold_text(
-        f"{shape_id}/name", _TEXT_X, _TITLE_Y, fit(name, max_width, LETTERS), size=LETTERS
+        f"{shape_id}/name", _TEXT_X, _TITLE_Y, fit(name, max_width, FONT_SIZE), size=FONT_SIZE
     )
     if note:
-        yield body_right(f"{shape_id}/note", box.w - 8, _TITLE_Y, note, size=LETTERS)
+        yield body_right(f"{shape_id}/note", box.w - 8, _TITLE_Y, note, size=FONT_SIZE)
     if container.restarts:
-        x = box.w - 16 - text_width(note, LETTERS)
+        x = box.w - 16 - text_width(note, FONT_SIZE)
         yield Icon(f"{shape_id}/restarts", x, _TITLE_Y, "restart", size=12)
 
 
@@ -138,19 +138,19 @@ def _draw_state(
     has_failed = container.exit_code and container.state in {"ended", "backing off"}
     if has_failed:
         exit_text = f"{container.reason} ({container.exit_code})"
-        yield (body_text(f"{shape_id}/end", _TEXT_X, 0, exit_text, size=LETTERS),)
+        yield (body_text(f"{shape_id}/end", _TEXT_X, 0, exit_text, size=FONT_SIZE),)
     templates = {"stopping": Words("SIGKILL in {} s", "{} 秒后 SIGKILL")}
     due_us = 1_000 * container.until_ms
     if due_us and due_us <= span.start_us:  # after a long back-off, the next sync comes later
         overdue = Words("at the next sync", "下次同步时")
-        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, overdue, size=LETTERS),)
+        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, overdue, size=FONT_SIZE),)
     elif due_us and container.state in {"backing off", "no image", "stopping"}:
         template = templates.get(container.state, Words("again in {} s", "{} 秒后再试"))
         ring = _draw_countdown_ring(shape_id, container, due_us, span)
         countdown = Countdown(due_us, template, unit_us=1_000_000)
-        yield ring, body_text(f"{shape_id}/state", _TEXT_X, 0, countdown, size=LETTERS)
+        yield ring, body_text(f"{shape_id}/state", _TEXT_X, 0, countdown, size=FONT_SIZE)
     elif not has_failed:
-        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, look.words, size=LETTERS),)
+        yield (body_text(f"{shape_id}/state", _TEXT_X, 0, look.words, size=FONT_SIZE),)
 
 
 def _draw_countdown_ring(shape_id: str, container: Frozen, due_us: int, span: Span) -> Arc:
@@ -191,7 +191,10 @@ def _draw_probes(
         icon = {"yes": "check", "": "dot"}.get(result.answer, "cross")
         weight = 600 if kind == active_probe else 400
         symbol = Icon(f"{shape_id}/{kind}/icon", _ICON_X, 0, icon, size=10, fill="ink")
-        yield symbol, body_text(f"{shape_id}/{kind}", _TEXT_X, 0, text, size=LETTERS, weight=weight)
+        yield (
+            symbol,
+            body_text(f"{shape_id}/{kind}", _TEXT_X, 0, text, size=FONT_SIZE, weight=weight),
+        )
 
 
 def _draw_memory_bar(
@@ -215,9 +218,9 @@ def _draw_memory_bar(
     else:
         limit = Words("no limit", "没有限制")
     long_label = Words(f"memory, {limit.en}", f"内存，{limit.zh}")
-    label = long_label if text_width(long_label.en, LETTERS) < width else limit
+    label = long_label if text_width(long_label.en, FONT_SIZE) < width else limit
     if has_label:
-        yield body_text(f"{shape_id}/limit", left, y - 10, label, size=LETTERS)
+        yield body_text(f"{shape_id}/limit", left, y - 10, label, size=FONT_SIZE)
     yield Rect(
         f"{shape_id}/memory", left, y, width, BAR, r=3, fill="paper", stroke="muted", width=1
     )

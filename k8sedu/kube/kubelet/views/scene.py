@@ -13,21 +13,21 @@ from typing import NamedTuple
 
 from k8sedu.kube.kubelet.views.beat_context import mebibytes
 from k8sedu.kube.kubelet.views.beats import Beat, container_of, pod_of
-from k8sedu.kube.kubelet.views.captions import said
+from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.card import card, card_height
 from k8sedu.kube.kubelet.views.layout import (
     BAND,
     FLOOR,
+    FONT_SIZE,
     GAP,
     HEIGHT,
     KUBELET,
-    LETTERS,
     MEMORY,
     ROOF,
     WIDTH,
     Layout,
 )
-from k8sedu.kube.kubelet.views.room import Span, room
+from k8sedu.kube.kubelet.views.room import Span, draw_container_room
 from k8sedu.kube.views.looks import POD_LOOKS, Look
 from k8sedu.kube.views.message import message
 from k8sedu.language import Words, plural
@@ -43,7 +43,7 @@ BY_KUBELET = {"call", "probe", "event"}
 """Steps that are actions of the kubelet for a Pod."""
 
 
-USUAL = {"Pulling", "Pulled", "Created"}
+ROUTINE_EVENTS = {"Pulling", "Pulled", "Created"}
 """Events that add nothing to the other steps."""
 _EVENT_LOOKBACK = 60
 """How many steps before a beat are searched for recent events."""
@@ -73,7 +73,7 @@ def draw(view: View, following: Beat | None = None) -> Scene:
         shapes=shapes,
         card=tuple(card(view.frame, view.layout)),
         card_height=card_height(view.layout),
-        caption=said(view.trace, view.beat),
+        caption=describe_beat(view.trace, view.beat),
         width=WIDTH,
         height=HEIGHT,
         focus=_find_focus(view),
@@ -106,7 +106,7 @@ def _draw_kubelet(view: View) -> Group:
         middle -= 8  # leave room for the cross
     size = KUBELET.w, KUBELET.h
     box = Rect(f"{shape_id}/box", 0, 0, *size, r=7, fill="paper", stroke=stroke, width=width)
-    name = Label(f"{shape_id}/name", middle, 16, "kubelet", size=LETTERS, weight=600)
+    name = Label(f"{shape_id}/name", middle, 16, "kubelet", size=FONT_SIZE, weight=600)
     if not is_cut:
         return Group(shape_id, KUBELET.x, KUBELET.y, (box, name), layer=5, label="kubelet")
     cross = Icon(f"{shape_id}/cross", KUBELET.w - 14, 16, "cross", size=11, fill="vermillion")
@@ -135,7 +135,7 @@ def _draw_node_meters(view: View) -> Iterator[Shape]:
             if disk
             else Words(f"memory of the node: {size}", f"节点内存：{size}")
         )
-        usage = Fill(
+        usage = ResourceUsage(
             label,
             capacity=node.memory,
             used=node.used,
@@ -146,7 +146,7 @@ def _draw_node_meters(view: View) -> Iterator[Shape]:
         yield from _draw_meter("node", MEMORY._replace(w=width), usage, view)
     if disk:
         label = Words(f"disk: {disk / 1024**3:.0f}Gi", f"磁盘：{disk / 1024**3:.0f}Gi")
-        usage = Fill(
+        usage = ResourceUsage(
             label,
             capacity=disk,
             used=node.disk_used,
@@ -159,7 +159,7 @@ def _draw_node_meters(view: View) -> Iterator[Shape]:
         )
 
 
-class Fill(NamedTuple):
+class ResourceUsage(NamedTuple):
     """The usage of a resource that all Pods of the node share."""
 
     words: Words
@@ -172,7 +172,7 @@ class Fill(NamedTuple):
     pressure: str
 
 
-def _draw_meter(shape_id: str, box: Box, usage: Fill, view: View) -> Iterator[Shape]:
+def _draw_meter(shape_id: str, box: Box, usage: ResourceUsage, view: View) -> Iterator[Shape]:
     """Draw a bar with a mark at the threshold at which the kubelet evicts Pods."""
     bar_widths = [
         min(amount / usage.capacity, 1.0) * box.w
@@ -181,7 +181,7 @@ def _draw_meter(shape_id: str, box: Box, usage: Fill, view: View) -> Iterator[Sh
     has_pressure = usage.pressure in view.frame.node.pressure
     threshold_x = box.x + box.w * (1 - usage.least / usage.capacity)
     y = box.y + 20
-    yield body_text(f"{shape_id}/memory", box.x, box.y + 7, usage.words, size=LETTERS)
+    yield body_text(f"{shape_id}/memory", box.x, box.y + 7, usage.words, size=FONT_SIZE)
     yield Rect(f"{shape_id}/bar", box.x, y, box.w, 11, r=4, fill="paper", stroke="muted")
     yield Rect(
         f"{shape_id}/used",
@@ -208,7 +208,7 @@ def _draw_meter(shape_id: str, box: Box, usage: Fill, view: View) -> Iterator[Sh
         else Words("eviction limit", "从这里开始驱逐")
     )
     if has_pressure or box.w == MEMORY.w:
-        yield body_right(f"{shape_id}/evicts", box.x + box.w, box.y + 7, label, size=LETTERS)
+        yield body_right(f"{shape_id}/evicts", box.x + box.w, box.y + 7, label, size=FONT_SIZE)
 
 
 # -- Pods ------------------------------------------------------------------------------------------
@@ -222,7 +222,7 @@ def _draw_houses(view: View) -> Iterator[Shape]:
     hidden_count = sum(pod not in view.layout.plots for pod in view.frame.pods)
     if hidden_count:
         label = Words(f"+ {plural(hidden_count, 'more Pod')}", f"还有 {hidden_count} 个 Pod")
-        yield body_right("houses/more", WIDTH, MEMORY.y + 45, label, size=LETTERS)
+        yield body_right("houses/more", WIDTH, MEMORY.y + 45, label, size=FONT_SIZE)
 
 
 def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
@@ -248,10 +248,17 @@ def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
     title = view.layout.labels[pod]
     tooltip = view.layout.labels.tooltip(pod)
     name = Label(
-        f"{shape_id}/name", box.w / 2, 14, title, label=tooltip, size=LETTERS, weight=600, fill=ink
+        f"{shape_id}/name",
+        box.w / 2,
+        14,
+        title,
+        label=tooltip,
+        size=FONT_SIZE,
+        weight=600,
+        fill=ink,
     )
     address = Label(
-        f"{shape_id}/address", box.w / 2, 33, _describe_address(picture), size=LETTERS, fill=ink
+        f"{shape_id}/address", box.w / 2, 33, _describe_address(picture), size=FONT_SIZE, fill=ink
     )
     shapes: list[Shape] = [walls, roof, sign, name, address, *_draw_volumes(shape_id, picture, box)]
     if pod in view.layout.asked:
@@ -285,10 +292,10 @@ def _draw_volumes(shape_id: str, picture: Frozen, box: Box) -> Iterator[Shape]:
         names = fit(
             ", ".join(f"{name} ({kind})" for name, kind in picture.volumes.items()),
             box.w - 34,
-            LETTERS,
+            FONT_SIZE,
         )
         yield Icon(f"{shape_id}/disk", 14, ROOF + BAND / 2 + 1, "disk", size=12, fill="ink")
-        yield body_text(f"{shape_id}/volumes", 26, ROOF + BAND / 2 + 1, names, size=LETTERS)
+        yield body_text(f"{shape_id}/volumes", 26, ROOF + BAND / 2 + 1, names, size=FONT_SIZE)
 
 
 def _draw_requests(shape_id: str, picture: Frozen) -> Iterator[Shape]:
@@ -306,7 +313,7 @@ def _draw_requests(shape_id: str, picture: Frozen) -> Iterator[Shape]:
             f"{requests.rate} requests/s{lost.en}", f"每秒 {requests.rate} 个请求{lost.zh}"
         )
         yield Icon(f"{shape_id}/person", 14, y, "person", size=12, fill="ink")
-        yield body_text(f"{shape_id}/requests", 26, y, label, size=LETTERS)
+        yield body_text(f"{shape_id}/requests", 26, y, label, size=FONT_SIZE)
 
 
 def _draw_pause_container(shape_id: str, picture: Frozen, box: Box, role: str) -> Iterator[Shape]:
@@ -320,10 +327,10 @@ def _draw_pause_container(shape_id: str, picture: Frozen, box: Box, role: str) -
     label = (
         Words("pause", "pause") if is_running else Words("no pause container", "没有 pause 容器")
     )
-    x = box.w / 2 - text_width("pause", LETTERS) / 2 - 10
+    x = box.w / 2 - text_width("pause", FONT_SIZE) / 2 - 10
     if is_running:
         yield Icon(f"{shape_id}/pause/icon", x, y + FLOOR / 2, "pause", size=11, fill="ink")
-    yield Label(f"{shape_id}/pause", box.w / 2, y + FLOOR / 2, label, size=LETTERS)
+    yield Label(f"{shape_id}/pause", box.w / 2, y + FLOOR / 2, label, size=FONT_SIZE)
 
 
 def _draw_rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
@@ -335,14 +342,14 @@ def _draw_rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
     role = view.layout.colour(pod)
     node_memory = view.frame.node.memory
     for name, box in view.layout.rooms(pod, picture).items():
-        yield room(
+        yield draw_container_room(
             f"{pod}/{name}",
             picture.containers[name],
             box,
             view.span,
             role=role,
             node_memory=node_memory,
-            is_asked=active_probes.get(name, ""),
+            active_probe=active_probes.get(name, ""),
             details=_list_recent_events(view, pod, name),
         )
 
@@ -355,12 +362,14 @@ def _list_recent_events(view: View, pod: str, container: str = "") -> tuple[Deta
     events = [
         step
         for step in recent_steps
-        if step.kind == "event" and step.actor.startswith(actor) and step.detail.reason not in USUAL
+        if step.kind == "event"
+        and step.actor.startswith(actor)
+        and step.detail.reason not in ROUTINE_EVENTS
     ]
     if not events:
         return ((Words("events", "事件"), Words("none yet", "还没有")),)
     lines = dict.fromkeys(
-        fit(f"{step.detail.reason}: {step.detail.message}", 1_500, LETTERS) for step in events
+        fit(f"{step.detail.reason}: {step.detail.message}", 1_500, FONT_SIZE) for step in events
     )
     return tuple(("", line) for line in [*lines][-2:])
 

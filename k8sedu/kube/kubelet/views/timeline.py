@@ -22,11 +22,11 @@ from k8sedu.kube.kubelet.messages import failed_probe
 from k8sedu.kube.kubelet.views.layout import Layout, layout_of
 from k8sedu.kube.kubelet.views.room import state_of
 from k8sedu.kube.views.looks import POD_LOOKS, pod_bar
-from k8sedu.language import Words, in_language, plural
+from k8sedu.language import Words, localize, plural
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.plots import charts
-from k8sedu.stage.plots.incidents import Incident, What, mark, quote_line
+from k8sedu.stage.plots.incidents import Incident, IncidentCategory, mark, quote_line
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import cluster_chart
@@ -40,7 +40,7 @@ _PAUSE_BAR_HEIGHT = 0.2
 """The heights of the bars, as fractions of a lane."""
 PAUSE = "pause"
 REQUESTS = "requests"
-MARKED: dict[str, What] = {
+MARKED: dict[str, IncidentCategory] = {
     **dict.fromkeys(("kill", "fill", "break", "disconnect"), "fault"),
     **dict.fromkeys(("mend", "reconnect"), "repair"),
 }
@@ -201,7 +201,7 @@ def container_timeline(
     )
     ax = charts.axes(
         ax,
-        title=in_language(title, language),
+        title=localize(title, language),
         theme=theme,
         size=(7.6, max(2.2, LANE * len(lanes) + 1.1)),
     )

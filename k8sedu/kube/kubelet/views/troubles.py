@@ -14,7 +14,7 @@ from k8sedu.kube.kubelet.messages import (
 )
 from k8sedu.kube.kubelet.views.beat_context import BeatContext, mebibytes
 from k8sedu.language import Words
-from k8sedu.text.templates import in_words, values_of
+from k8sedu.text.templates import translate_by_template, values_of
 
 OVER_LIMIT = Words(
     "has exceeded its disk limit.** The kubelet evicts it.",
@@ -37,7 +37,7 @@ resources.
 """
 
 
-def evicted(context: BeatContext) -> Words:
+def describe_eviction(context: BeatContext) -> Words:
     """Describe an eviction, which happens because the node runs short of resources or because the
     Pod has exceeded its own disk limit.
     """
@@ -47,7 +47,7 @@ def evicted(context: BeatContext) -> Words:
     shortage = values_of(NODE_IS_LOW, message)
     if shortage is None:
         fallback = Words(f"is evicted.** {message}", f"被驱逐。** {message}")
-        explanation = in_words(message, EVICTIONS) or fallback
+        explanation = translate_by_template(message, EVICTIONS) or fallback
         return Words(f"**{pod} {explanation.en}", f"**{pod} {explanation.zh}")
     is_disk = shortage["resource"] == "ephemeral-storage"
     free_bytes = node.disk - node.disk_used if is_disk else node.memory - node.used
@@ -60,7 +60,7 @@ def evicted(context: BeatContext) -> Words:
     )
 
 
-def silent(_: BeatContext) -> Words:
+def describe_silent_node(_: BeatContext) -> Words:
     """Describe a node whose heartbeats have been missing for too long."""
     return Words(
         "**The node has been silent for 50 s and is now NotReady.** Services no longer use its"
@@ -70,7 +70,7 @@ def silent(_: BeatContext) -> Words:
     )
 
 
-def given_up(context: BeatContext) -> Words:
+def describe_taint_eviction(context: BeatContext) -> Words:
     """Describe the deletion of a Pod that the control plane cannot reach."""
     return Words(
         f"**After five more minutes the cluster deletes {context.pod}.** The kubelet does not know"
@@ -79,7 +79,7 @@ def given_up(context: BeatContext) -> Words:
     )
 
 
-def missing(context: BeatContext) -> Words:
+def describe_missing_object(context: BeatContext) -> Words:
     """Describe a container that cannot start. Only the events give the reason."""
     cause = cause_of(str(context.detail.message))
     name = context.name or context.pod
@@ -89,7 +89,7 @@ def missing(context: BeatContext) -> Words:
     )
 
 
-def lost(context: BeatContext) -> Words:
+def describe_lost_requests(context: BeatContext) -> Words:
     """Describe that requests are lost, and why."""
     pod = context.pod
     after = context.after
@@ -119,7 +119,7 @@ def lost(context: BeatContext) -> Words:
     )
 
 
-def answered(context: BeatContext) -> Words:
+def describe_recovery(context: BeatContext) -> Words:
     """Describe the end of a period in which requests were lost."""
     return Words(
         f"**{context.pod} answers all requests again.**", f"**{context.pod} 又回答所有请求了。**"

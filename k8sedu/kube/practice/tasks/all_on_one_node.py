@@ -15,7 +15,7 @@ from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
 HOSTNAME = "kubernetes.io/hostname"
-TOGETHER = """
+SAME_NODE_AFFINITY = """
 affinity:
   podAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:
@@ -110,7 +110,7 @@ def task(random: Random) -> Task:
         "完，就会有一台机器坏掉。",
     )
     app_yaml = together(
-        deployment(app, f"{app}:1", pod=TOGETHER.format(app=app)),
+        deployment(app, f"{app}:1", pod=SAME_NODE_AFFINITY.format(app=app)),
         service(app),
     )
     files = {

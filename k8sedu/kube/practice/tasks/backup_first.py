@@ -21,13 +21,13 @@ AUTHORITY = "kube-root-ca.crt"
 """The ConfigMap with the certificate of the cluster's authority, which no other cluster has."""
 
 
-def stored(objects: dict[str, Any], resource: str, name: str) -> dict[str, Any]:
+def find_in_snapshot(objects: dict[str, Any], resource: str, name: str) -> dict[str, Any]:
     """Return an object of the namespace `default` in a snapshot, or an empty dictionary."""
     item = objects.get(f"{resource}/default/{name}")
     return item if isinstance(item, dict) else {}
 
 
-def snapshot(attempt: Attempt, file: str) -> dict[str, Any] | Words:
+def read_student_snapshot(attempt: Attempt, file: str) -> dict[str, Any] | Words:
     """Return the contents of the student's snapshot, or why it is not one of this cluster."""
     data = attempt.folder.files.get(file)
     if data is None:
@@ -39,7 +39,7 @@ def snapshot(attempt: Attempt, file: str) -> dict[str, Any] | Words:
             f"{file} 不是校验和正确的 etcd 快照。",
         )
     cluster_certificate = attempt.begin.get(f"ConfigMap {AUTHORITY}", "data")
-    if stored(objects, "configmaps", AUTHORITY).get("data") != cluster_certificate:
+    if find_in_snapshot(objects, "configmaps", AUTHORITY).get("data") != cluster_certificate:
         return Words(
             f"{file} is a snapshot of a different cluster. `again` also creates a new cluster.",
             f"{file} 是另一个集群的快照。`again` 也会新建一个集群。",
@@ -51,7 +51,7 @@ def is_valid(file: str) -> Check:
     """Check that a file is an undamaged snapshot of the task's cluster."""
 
     def problem(attempt: Attempt) -> Words | None:
-        objects = snapshot(attempt, file)
+        objects = read_student_snapshot(attempt, file)
         return objects if isinstance(objects, Words) else None
 
     name = Words(f"{file} is a valid snapshot of this cluster", f"{file} 是这个集群的有效快照")
@@ -64,13 +64,13 @@ def is_stopped(app: str, file: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
         if attempt.after.get(f"Deployment {app}", "spec", "replicas") != 0:
             return Words(f"{app} is not scaled to 0.", f"{app} 没有缩容到 0。")
-        objects = snapshot(attempt, file)
+        objects = read_student_snapshot(attempt, file)
         if isinstance(objects, Words):
             return Words(
                 f"No valid snapshot has {app} at 0 replicas.",
                 f"没有有效的快照记录 {app} 已缩容到 0。",
             )
-        if stored(objects, "deployments", app).get("spec", {}).get("replicas") != 0:
+        if find_in_snapshot(objects, "deployments", app).get("spec", {}).get("replicas") != 0:
             return Words(
                 f"In the snapshot, {app} is not scaled to 0, so a restore would start it again.",
                 f"快照里的 {app} 没有缩容到 0，恢复之后它又会启动。",
@@ -90,8 +90,10 @@ def is_only_in_snapshot(table: str, file: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
         if f"ConfigMap {table}" in attempt.after.objects:
             return Words(f"The ConfigMap {table} still exists.", f"ConfigMap {table} 还在。")
-        objects = snapshot(attempt, file)
-        saved_table = {} if isinstance(objects, Words) else stored(objects, "configmaps", table)
+        objects = read_student_snapshot(attempt, file)
+        saved_table = (
+            {} if isinstance(objects, Words) else find_in_snapshot(objects, "configmaps", table)
+        )
         if saved_table.get("data") != attempt.begin.get(f"ConfigMap {table}", "data"):
             return Words(
                 f"{table} is deleted, and no valid snapshot has its data. `again` starts over.",

@@ -31,7 +31,7 @@ spec:
           app: {app}
 """
 PORTS = "    ports:\n    - port: {port}\n"
-ADMIN = 9090
+ADMIN_PORT = 9090
 DB = App("db", "data")
 CACHE = App("cache", "data")
 
@@ -80,10 +80,10 @@ def task(random: Random) -> Task:
 
     story = Words(
         "The cluster has no NetworkPolicy yet, so every Pod can connect to `db` in the"
-        f" namespace `data`, even to its admin port {ADMIN}. Only `{app}` in the namespace"
+        f" namespace `data`, even to its admin port {ADMIN_PORT}. Only `{app}` in the namespace"
         f" `{namespace}` needs the database. Other teams use the label `app={app}`, too.",
         "集群里还没有任何 NetworkPolicy，所以每个 Pod 都能连接命名空间 `data` 里的 `db`，连它的管理端口 "
-        f"{ADMIN} 也不例外。真正需要数据库的只有命名空间 `{namespace}` 里的 `{app}`。别的团队也在用 "
+        f"{ADMIN_PORT} 也不例外。真正需要数据库的只有命名空间 `{namespace}` 里的 `{app}`。别的团队也在用 "
         f"`app={app}` 这个标签。",
     )
     goal = Words(
@@ -98,7 +98,7 @@ def task(random: Random) -> Task:
     files = {
         "all.yaml": together(
             namespaces(namespace, "data"),
-            server("db", port, ADMIN, namespace="data"),
+            server("db", port, ADMIN_PORT, namespace="data"),
             server("cache", 6379, namespace="data"),
             client(app, namespace),
             client(other_app, namespace),

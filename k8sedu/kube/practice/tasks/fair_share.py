@@ -12,9 +12,9 @@ from k8sedu.kube.practice.conditions import is_unharmed, keeps_cpu_requests, pod
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment, namespaces, together
 from k8sedu.kube.practice.rules import FINISHED
 from k8sedu.kube.practice.task import Check, Mistake, Task
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 
-MOST = 7
+SHARE_CPUS = 7
 WEB_CPUS = 3
 CPU = ("cpu", "requests.cpu", "limits.cpu")
 COUNTS = ("pods", "count/pods")
@@ -56,12 +56,12 @@ def allows_share(namespace: str) -> Check:
                     f"A quota for `{name}` rejects every Pod that sets none, such as those of web.",
                     f"`{name}` 的配额会拒绝所有没有设置它的 Pod，包括 web 的 Pod。",
                 )
-            if name in {*CPU, *COUNTS} and amount < MOST:
+            if name in {*CPU, *COUNTS} and amount < SHARE_CPUS:
                 limit = f"{amount:g}"
                 return Words(
-                    f"The quota for `{name}` is {limit}, but the share of {namespace} is {MOST}"
+                    f"The quota for `{name}` is {limit}, but the share of {namespace} is {SHARE_CPUS}"
                     " Pods with one CPU each.",
-                    f"`{name}` 的配额是 {limit}，而 {namespace} 的份额是 {MOST} 个各用一个 CPU 的 Pod。",
+                    f"`{name}` 的配额是 {limit}，而 {namespace} 的份额是 {SHARE_CPUS} 个各用一个 CPU 的 Pod。",
                 )
         return None
 
@@ -75,35 +75,37 @@ def task(random: Random) -> Task:
 
     def check_cpus_limited(attempt: Attempt) -> Words | None:
         used_cpus = max(requested_cpus(state, big_team) for state in (attempt.end, attempt.after))
-        if used_cpus > MOST:
-            amount = f"{used_cpus:g} {inflected(used_cpus, 'CPU')}"
+        if used_cpus > SHARE_CPUS:
+            amount = f"{used_cpus:g} {inflect(used_cpus, 'CPU')}"
             return Words(
-                f"The Pods in {big_team} request {amount}, now or this evening; its share is {MOST}.",
-                f"{big_team} 的 Pod 现在或今晚请求了 {used_cpus:g} 个 CPU，它的份额是 {MOST} 个。",
+                f"The Pods in {big_team} request {amount}, now or this evening; its share is {SHARE_CPUS}.",
+                f"{big_team} 的 Pod 现在或今晚请求了 {used_cpus:g} 个 CPU，它的份额是 {SHARE_CPUS} 个。",
             )
-        if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big_team)):
+        if any(
+            name in CPU and cpus <= SHARE_CPUS for name, cpus in quotas(attempt.after, big_team)
+        ):
             return None
         return Words(
-            f"Nothing stops {big_team} from requesting more than {MOST} CPUs.",
-            f"没有什么能阻止 {big_team} 请求超过 {MOST} 个 CPU。",
+            f"Nothing stops {big_team} from requesting more than {SHARE_CPUS} CPUs.",
+            f"没有什么能阻止 {big_team} 请求超过 {SHARE_CPUS} 个 CPU。",
         )
 
-    create_quota = f"create quota share -n {big_team} --hard=requests.cpu={MOST}"
+    create_quota = f"create quota share -n {big_team} --hard=requests.cpu={SHARE_CPUS}"
     story = Words(
         f"Two teams share twelve CPUs. `{big_team}` scaled up its `{batch}` until no CPU was left,"
         f" and the four Pods in `{small_team}` have been `Pending` since noon. `{big_team}` has agreed"
-        f" to {MOST} CPUs: its `web` needs 3, and `{batch}` works with any number of Pods. But"
+        f" to {SHARE_CPUS} CPUs: its `web` needs 3, and `{batch}` works with any number of Pods. But"
         " every evening a script scales it up again, and no one knows where that script runs.",
         f"两个组共用十二个 CPU。`{big_team}` 的 `{batch}` 越扩越大，什么也没剩下；`{small_team}` 的四个 Pod 从"
-        f"中午起一直是 `Pending`。`{big_team}` 同意只用 {MOST} 个 CPU：它的 `web` 要 3 个，`{batch}` 多几个"
+        f"中午起一直是 `Pending`。`{big_team}` 同意只用 {SHARE_CPUS} 个 CPU：它的 `web` 要 3 个，`{batch}` 多几个"
         "少几个 Pod 都能干活。可是每天晚上都有个脚本把它再扩上去，谁也不知道脚本在哪里运行。",
     )
     goal = Words(
         f"Get the four Pods in `{small_team}` ready with their CPU requests, both now and after the"
         f" script has run. `{big_team}`"
-        f" must be able to request its {MOST} CPUs, but never more. Leave its `web` alone.",
+        f" must be able to request its {SHARE_CPUS} CPUs, but never more. Leave its `web` alone.",
         f"让 `{small_team}` 的四个 Pod 就绪，请求的 CPU 不变；"
-        f"现在如此，脚本运行之后也如此。`{big_team}` 要能请求到它的 {MOST} 个 "
+        f"现在如此，脚本运行之后也如此。`{big_team}` 要能请求到它的 {SHARE_CPUS} 个 "
         "CPU，但绝不能更多。它的 `web` 不要动。",
     )
     teams_yaml = together(
@@ -122,7 +124,7 @@ def task(random: Random) -> Task:
             at 20s apply -f late.yaml"""
     afterwards = f"at 1s scale deployment/{batch} -n {big_team} --replicas=12"
     cpus_limited = Check(
-        Words(f"{big_team} has at most {MOST} CPUs", f"{big_team} 最多 {MOST} 个 CPU"),
+        Words(f"{big_team} has at most {SHARE_CPUS} CPUs", f"{big_team} 最多 {SHARE_CPUS} 个 CPU"),
         check_cpus_limited,
     )
     no_harm = is_unharmed(
@@ -143,8 +145,8 @@ def task(random: Random) -> Task:
     )
     second_hint = Words(
         "So you need two steps: set a quota for tomorrow, and make room today. How many"
-        f" Pods of `{batch}` fit into {MOST} CPUs alongside `web`?",
-        f"所以要两步：给以后设配额，给现在腾地方。{MOST} 个 CPU 里，除了 `web`，还放得下几"
+        f" Pods of `{batch}` fit into {SHARE_CPUS} CPUs alongside `web`?",
+        f"所以要两步：给以后设配额，给现在腾地方。{SHARE_CPUS} 个 CPU 里，除了 `web`，还放得下几"
         f"个 `{batch}` 的 Pod？",
     )
     final_hint = Words(f"`kubectl {create_quota}`", f"`kubectl {create_quota}`")
@@ -153,15 +155,15 @@ def task(random: Random) -> Task:
             at 5s get pods -A
             at 10s describe nodes
             at 40s {create_quota}
-            at 45s scale deployment/{batch} -n {big_team} --replicas={MOST - WEB_CPUS}
+            at 45s scale deployment/{batch} -n {big_team} --replicas={SHARE_CPUS - WEB_CPUS}
             at 60s get pods -A"""
     scale_down_only = Mistake(
         Words(
             "Scale down and go home. The script scales up again.",
             "缩容就下班。晚上脚本又把它扩上去了。",
         ),
-        session=f"at 10s scale deployment/{batch} -n {big_team} --replicas={MOST - WEB_CPUS}",
-        fails=(f"{big_team} has at most {MOST} CPUs",),
+        session=f"at 10s scale deployment/{batch} -n {big_team} --replicas={SHARE_CPUS - WEB_CPUS}",
+        fails=(f"{big_team} has at most {SHARE_CPUS} CPUs",),
     )
     quota_only = Mistake(
         Words(

@@ -9,7 +9,7 @@ from k8sedu.kube.practice.manifests import cron_job, patch
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
-KEPT_S = 3600
+LOG_RETENTION_S = 3600
 KEPT_JOBS = 12
 """The number of runs in one hour."""
 
@@ -23,7 +23,7 @@ def _list_new_pods(attempt: Attempt, name: str) -> list[str]:
     return sorted(pod for pod in pods if pod.startswith(name))
 
 
-def started(attempt: Attempt, name: str) -> dict[str, int]:
+def count_new_pods_by_job(attempt: Attempt, name: str) -> dict[str, int]:
     """Return the number of Pods that each Job has started since the student finished."""
     jobs = [pod.rpartition("-")[0] for pod in _list_new_pods(attempt, name)]
     return {job: jobs.count(job) for job in sorted(set(jobs))}
@@ -40,7 +40,7 @@ def sends_once(name: str) -> Check:
             for pod in step.frame.pods.values()
             if pod.restarts
         }
-        for job, count in started(attempt, name).items():
+        for job, count in count_new_pods_by_job(attempt, name).items():
             if count > 1 or job in restarted_jobs or f"Job {job}" in attempt.end.objects:
                 return Words(
                     f"{job} was retried and sent everything twice.",
@@ -58,7 +58,7 @@ def _read_schedule_and_command(state: State, name: str) -> list[object]:
     return [state.get(f"CronJob {name}", "spec", *path) for path in paths]
 
 
-def goes_on(name: str) -> Check:
+def keeps_schedule(name: str) -> Check:
     """Check that the CronJob still starts the same Jobs, on the same schedule."""
 
     def problem(attempt: Attempt) -> Words | None:
@@ -66,7 +66,7 @@ def goes_on(name: str) -> Check:
             _read_schedule_and_command(state, name) for state in (attempt.begin, attempt.after)
         )
         if old == new and any(
-            f"Job {job}" not in attempt.end.objects for job in started(attempt, name)
+            f"Job {job}" not in attempt.end.objects for job in count_new_pods_by_job(attempt, name)
         ):
             return None
         return Words(
@@ -86,8 +86,8 @@ def _check_retention(state: State, name: str) -> Words | None:
             f"{name} 只保留 {history_limit} 个失败的 Job 及其日志，而一小时会运行 {KEPT_JOBS} 次。",
         )
     for job in state.named(f"Job {name}-"):
-        ttl_s = state.get(job, "spec", "ttlSecondsAfterFinished", default=KEPT_S)
-        if ttl_s < KEPT_S:
+        ttl_s = state.get(job, "spec", "ttlSecondsAfterFinished", default=LOG_RETENTION_S)
+        if ttl_s < LOG_RETENTION_S:
             return Words(
                 f"{job} and its logs are deleted {ttl_s} seconds after it has finished.",
                 f"{job} 结束 {ttl_s} 秒后，就会连同日志一起被删除。",
@@ -152,7 +152,7 @@ def task(random: Random) -> Task:
     prepare = f"""
             at 0s image {name}:2 exits 1 at {work_s}s
             at 240s apply -f {name}.yaml"""
-    checks = (sends_once(name), goes_on(name), keeps_logs(name))
+    checks = (sends_once(name), keeps_schedule(name), keeps_logs(name))
     hints = (
         Words(
             "`kubectl get pods` shows several Pods of one Job. Why does a Job start another?",

@@ -24,7 +24,7 @@ UPGRADED = Words(
     "the release has the fix and that revision's other values",
     "release 用上了修复版，并保留了那个修订版本的其他值",
 )
-KEPT = Words(
+NOT_REPLACED = Words(
     "the release and its Deployment were not replaced", "release 及其 Deployment 没有被重建"
 )
 
@@ -64,16 +64,18 @@ def is_not_replaced(app: str, namespace: str) -> Check:
             f"release {app} 被卸载过，或者它的 Deployment 被删除过。",
         )
 
-    return Check(KEPT, problem)
+    return Check(NOT_REPLACED, problem)
 
 
-def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tuple[Mistake, ...]:
-    """Return the tempting answers. `good` is the right revision, and `wanted` the right values."""
-    fixed_tag = wanted["image.tag"]
-    upgrade = f"helm upgrade {app} ./chart -n {space}"
-    rollback = f"helm rollback {app} {good} -n {space}"
+def list_upgrade_mistakes(
+    app: str, namespace: str, good_revision: int, expected_values: Mapping[str, str]
+) -> tuple[Mistake, ...]:
+    """Return the tempting answers. `good_revision` is the right revision, and `expected_values` the right values."""
+    fixed_tag = expected_values["image.tag"]
+    upgrade = f"helm upgrade {app} ./chart -n {namespace}"
+    rollback = f"helm rollback {app} {good_revision} -n {namespace}"
     fix = f"{upgrade} --reuse-values --set image.tag={fixed_tag}"
-    set_flags = " ".join(f"--set {key}={value}" for key, value in wanted.items())
+    set_flags = " ".join(f"--set {key}={value}" for key, value in expected_values.items())
     drop_values = Mistake(
         Words(
             "Upgrade with only `--set image.tag`. Helm drops the other values again.",
@@ -87,11 +89,11 @@ def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tupl
             "Roll back without a revision number. The previous revision is broken, too.",
             "回滚时不写修订版本号。上一个修订版本同样是坏的。",
         ),
-        session=Script(f"helm rollback {app} -n {space}\n{fix}"),
+        session=Script(f"helm rollback {app} -n {namespace}\n{fix}"),
         fails=(ROLLED_BACK.en, UPGRADED.en),
     )
     bypass_helm_session = Script(
-        f"{rollback}\nkubectl set image deployment/{app} {app}={app}:{fixed_tag} -n {space}"
+        f"{rollback}\nkubectl set image deployment/{app} {app}={app}:{fixed_tag} -n {namespace}"
     )
     bypass_helm = Mistake(
         Words(
@@ -107,9 +109,9 @@ def mistakes(app: str, space: str, good: int, wanted: Mapping[str, str]) -> tupl
             "卸载后重装。所有 Pod 和 release 的历史都会被删除。",
         ),
         session=Script(
-            f"helm uninstall {app} -n {space}\nhelm install {app} ./chart -n {space} {set_flags}"
+            f"helm uninstall {app} -n {namespace}\nhelm install {app} ./chart -n {namespace} {set_flags}"
         ),
-        fails=(ROLLED_BACK.en, KEPT.en),
+        fails=(ROLLED_BACK.en, NOT_REPLACED.en),
     )
     return (drop_values, roll_back_one_step, bypass_helm, reinstall)
 
@@ -208,6 +210,6 @@ def task(random: Random) -> Task:
         checks=checks,
         hints=hints,
         solution=solution,
-        mistakes=mistakes(app, namespace, good_revision, expected_values),
+        mistakes=list_upgrade_mistakes(app, namespace, good_revision, expected_values),
         lesson=lesson,
     )

@@ -38,7 +38,7 @@ DNS = """\
     - {{port: 53, protocol: UDP}}
     - {{port: 53, protocol: TCP}}
 """
-ADMIN = 9090
+ADMIN_PORT = 9090
 
 
 def task(random: Random) -> Task:
@@ -76,7 +76,7 @@ def task(random: Random) -> Task:
     )
     files = {
         "all.yaml": together(
-            server(store, port, ADMIN), server("payroll", port), client(app), client("office")
+            server(store, port, ADMIN_PORT), server("payroll", port), client(app), client("office")
         )
     }
     hidden_files = {

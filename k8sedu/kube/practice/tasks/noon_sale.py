@@ -30,7 +30,7 @@ spec:
         type: Utilization
         averageUtilization: 60
 """
-MOST_LOST = 100
+MAX_LOST_REQUESTS = 100
 
 
 def task(random: Random) -> Task:
@@ -46,12 +46,12 @@ def task(random: Random) -> Task:
 
     def check_customers_served(attempt: Attempt) -> Words | None:
         lost_count = attempt.after.lost(app) - attempt.begin.lost(app)
-        if lost_count <= MOST_LOST:
+        if lost_count <= MAX_LOST_REQUESTS:
             return out_of_service(attempt, attempt.begin, app)
         return Words(
             f"{plural(lost_count, 'request was', 'requests were')} lost in the rush; the limit is"
-            f" {MOST_LOST}.",
-            f"高峰期丢了 {lost_count} 个请求，最多应为 {MOST_LOST} 个。",
+            f" {MAX_LOST_REQUESTS}.",
+            f"高峰期丢了 {lost_count} 个请求，最多应为 {MAX_LOST_REQUESTS} 个。",
         )
 
     def check_scaled_up(attempt: Attempt) -> Words | None:
@@ -103,9 +103,9 @@ def task(random: Random) -> Task:
     )
     goal = Words(
         f"Prepare `{app}` so that its autoscaler adds Pods during the rush, and at most"
-        f" {MOST_LOST} requests are lost. Do not change the agreed range of 2 to 10 replicas."
+        f" {MAX_LOST_REQUESTS} requests are lost. Do not change the agreed range of 2 to 10 replicas."
         " Keep both containers. The sale will begin as soon as you have finished.",
-        f"做好准备，让 `{app}` 的自动扩缩器在高峰期增加 Pod，丢失的请求不超过 {MOST_LOST} 个。最少 "
+        f"做好准备，让 `{app}` 的自动扩缩器在高峰期增加 Pod，丢失的请求不超过 {MAX_LOST_REQUESTS} 个。最少 "
         "2 个、最多 10 个 Pod 是商量好的，不要改。两个容器都要保留。等你做完，门票才开售。",
     )
     files = {

@@ -16,12 +16,12 @@ from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
 SCRIPT = 'command: [sh, -c, "while true; do date > /tmp/heartbeat || exit 1; sleep 5; done"]'
-ASKED = ("id -u", "touch /etc/test", "grep CapBnd /proc/1/status", "cat /tmp/heartbeat")
+TEST_COMMANDS = ("id -u", "touch /etc/test", "grep CapBnd /proc/1/status", "cat /tmp/heartbeat")
 """The commands that the checks run in the container."""
 _ID, _TOUCH, _CAPABILITIES, _HEARTBEAT = range(4)
 """The positions of these commands, and of their output in `Attempt.printed`."""
 READ_ONLY = Words("the root filesystem is read-only", "根文件系统是只读的")
-POWERLESS = Words("no capabilities and no privilege escalation", "没有任何权能，也不能提升权限")
+UNPRIVILEGED = Words("no capabilities and no privilege escalation", "没有任何权能，也不能提升权限")
 WORKS = Words("the same script still writes its heartbeat", "原来的脚本仍然在写心跳文件")
 
 
@@ -57,7 +57,9 @@ def task(random: Random) -> Task:
     )
     files = {f"{app}.yaml": deployment(app, BUSYBOX, replicas=1, container=SCRIPT)}
     prepare = f"at 0s apply -f {app}.yaml"
-    afterwards = "\n".join(f"at 1s exec deploy/{app} -c {app} -- {command}" for command in ASKED)
+    afterwards = "\n".join(
+        f"at 1s exec deploy/{app} -c {app} -- {command}" for command in TEST_COMMANDS
+    )
     checks = (pods_are_ready(app, 1), *_build_checks(app, user))
     hints = (
         Words(
@@ -96,7 +98,7 @@ def task(random: Random) -> Task:
             "只设置 `runAsUser`。setuid 程序仍然可以获得 root 身份和它的权能。",
         ),
         session=f"at 5s {set_only_user}",
-        fails=(READ_ONLY.en, POWERLESS.en),
+        fails=(READ_ONLY.en, UNPRIVILEGED.en),
     )
     lesson = Words(
         "Remember: `readOnlyRootFilesystem` also covers `/tmp`. Give the application an"
@@ -125,7 +127,7 @@ def task(random: Random) -> Task:
 
 
 def _build_checks(app: str, user: int) -> tuple[Check, ...]:
-    """Return the checks, which read the output of the commands in `ASKED`."""
+    """Return the checks, which read the output of the commands in `TEST_COMMANDS`."""
 
     def check_user(attempt: Attempt) -> Words | None:
         if attempt.printed[_ID].lines != (str(user),):
@@ -172,7 +174,7 @@ def _build_checks(app: str, user: int) -> tuple[Check, ...]:
     return (
         Check(runs_as_user, check_user),
         Check(READ_ONLY, check_read_only),
-        Check(POWERLESS, check_unprivileged),
+        Check(UNPRIVILEGED, check_unprivileged),
         Check(WORKS, partial(_check_heartbeat, app)),
     )
 

@@ -9,7 +9,7 @@ from typing import Any
 from k8sedu.kube.practice.attempt import Attempt, Folder
 from k8sedu.kube.practice.conditions import is_unharmed, keeps_files, runs_image
 from k8sedu.kube.practice.manifests import deployment, namespaces, service
-from k8sedu.kube.practice.rendered import drift, objects_in, settings_of, wrong_setting
+from k8sedu.kube.practice.rendered import describe_wrong_setting, drift, objects_in, settings_of
 from k8sedu.kube.practice.task import Check, Inspection, Mistake, Script, Task
 from k8sedu.language import Words
 
@@ -27,7 +27,7 @@ CHANGES = (
     ("Deployment", "a new variable", "新增的环境变量", "CHANGED_IN_THE_BASE"),
     ("Service", "a new annotation", "新增的注解", "changed-in-the-base"),
 )
-"""What `changed` adds to a copy of the base: the kind, the change in both languages, and the text
+"""What `add_base_changes` adds to a copy of the base: the kind, the change in both languages, and the text
 that must appear in the overlay's output.
 """
 PATCH = """\
@@ -50,7 +50,7 @@ RUNS = Words("the cluster matches the overlay", "集群与 overlay 一致")
 BASE_IS_KEPT = Words("the files of the base are unchanged", "base 的文件没有改动")
 
 
-def built(folder: Folder) -> dict[str, dict[str, Any]] | Words:
+def read_overlay_output(folder: Folder) -> dict[str, dict[str, Any]] | Words:
     """Return the objects that the overlay produces, or why there are none."""
     if not any(path.startswith(f"{OVERLAY}/") for path in folder.files):
         return Words(f"There are no files in {OVERLAY}.", f"{OVERLAY} 里还没有文件。")
@@ -64,7 +64,7 @@ def has_settings(app: str, wanted: Mapping[str, str]) -> Check:
     """Check the Deployment that the overlay produces, and the namespace of its Service."""
 
     def problem(attempt: Attempt) -> Words | None:
-        objects = built(attempt.folder)
+        objects = read_overlay_output(attempt.folder)
         if isinstance(objects, Words):
             return objects
         for name in (f"Deployment {app}", f"Service {app}"):
@@ -73,7 +73,7 @@ def has_settings(app: str, wanted: Mapping[str, str]) -> Check:
                     f"The overlay produces no {name} in the namespace production.",
                     f"overlay 没有生成位于命名空间 production 的 {name}。",
                 )
-        mismatch = wrong_setting(settings_of(objects, app, "LOG_LEVEL"), wanted)
+        mismatch = describe_wrong_setting(settings_of(objects, app, "LOG_LEVEL"), wanted)
         if mismatch is None:
             return None
         return Words(
@@ -84,7 +84,7 @@ def has_settings(app: str, wanted: Mapping[str, str]) -> Check:
     return Check(HAS_SETTINGS, problem)
 
 
-def changed(manifest: str) -> str:
+def add_base_changes(manifest: str) -> str:
     """Return a manifest of the base with the `CHANGES`. The new variable comes last, so that a
     patch can still address `LOG_LEVEL` by its index.
     """
@@ -101,7 +101,7 @@ def inherits(app: str) -> Check:
     """Check that a change to each manifest of the base appears in the overlay's output."""
 
     def problem(attempt: Attempt) -> Words | None:
-        if isinstance(built(attempt.folder), Words):
+        if isinstance(read_overlay_output(attempt.folder), Words):
             return Words(
                 "There is no working overlay that could inherit from the base.",
                 "还没有可用的 overlay，base 的改动无从继承。",
@@ -118,9 +118,9 @@ def inherits(app: str) -> Check:
     return Check(INHERITS, problem)
 
 
-def runs(attempt: Attempt) -> Words | None:
+def check_cluster_matches_overlay(attempt: Attempt) -> Words | None:
     """Return how the cluster differs from the overlay's output."""
-    objects = built(attempt.folder)
+    objects = read_overlay_output(attempt.folder)
     if isinstance(objects, Words):
         return Words(
             "There is no working overlay to compare with the cluster.",
@@ -141,7 +141,7 @@ def workload(app: str, tag: str, level: str, replicas: int) -> str:
     return deployment(app, f"{app}:{tag}", replicas=replicas, container=variables)
 
 
-def mistakes(app: str, tag: str, level: str, count: int) -> tuple[Mistake, ...]:
+def list_overlay_mistakes(app: str, tag: str, level: str, count: int) -> tuple[Mistake, ...]:
     """Return the tempting answers."""
     image = f"{app}:{tag}"
     production_manifest = workload(app, tag, level, count)
@@ -198,7 +198,7 @@ def task(random: Random) -> Task:
         "base/service.yaml": service(app),
     }
     base = {"base/kustomization.yaml": HEAD + RESOURCES, **manifests}
-    changed_base = {path: changed(text) for path, text in manifests.items()}
+    changed_base = {path: add_base_changes(text) for path, text in manifests.items()}
     overlay = {
         KUSTOMIZATION: (
             f"{PRODUCTION}{ON_BASE}replicas:\n- name: {app}\n  count: {count}\n"
@@ -236,7 +236,7 @@ def task(random: Random) -> Task:
     checks = (
         settings_correct,
         inherits(app),
-        Check(RUNS, runs),
+        Check(RUNS, check_cluster_matches_overlay),
         runs_image(app, image, count, "production"),
         keeps_files(base, name=BASE_IS_KEPT),
         is_unharmed(Words("staging", " staging"), ("Deployment staging/", "Service staging/")),
@@ -283,6 +283,6 @@ def task(random: Random) -> Task:
         checks=checks,
         hints=hints,
         solution=solution,
-        mistakes=mistakes(app, tag, level, count),
+        mistakes=list_overlay_mistakes(app, tag, level, count),
         lesson=lesson,
     )

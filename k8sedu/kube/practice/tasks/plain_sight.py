@@ -6,7 +6,7 @@ from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import nothing_is_lost
-from k8sedu.kube.practice.configuration import shows, values_served
+from k8sedu.kube.practice.configuration import exposes_value, values_served
 from k8sedu.kube.practice.manifests import deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -26,11 +26,14 @@ def task(random: Random) -> Task:
             name
             for name, item in attempt.after.objects.items()
             if name.startswith(("Deployment ", "ReplicaSet ", "Pod ", "ConfigMap "))
-            and shows(item, password)
+            and exposes_value(item, password)
         ]
         if leaks:
             return Words(f"{leaks[0]} still shows the password.", f"{leaks[0]} 里还能看到密码。")
-        if any(shows(attempt.after.get(name), password) for name in attempt.after.named("Secret ")):
+        if any(
+            exposes_value(attempt.after.get(name), password)
+            for name in attempt.after.named("Secret ")
+        ):
             return None
         return Words("No Secret contains the password.", "没有哪个 Secret 里有这个密码。")
 

@@ -21,8 +21,8 @@ OUTAGE_S = 90
 """How long the judge keeps the dependency from responding, while it restarts the application."""
 
 
-def waits_for(app: str, real: str) -> Check:
-    """Check that new Pods of an application do not start during an outage of `real`, and that they
+def waits_for(app: str, dependency: str) -> Check:
+    """Check that new Pods of an application do not start during an outage of `dependency`, and that they
     start afterwards. A fixed `sleep` fails one of the two.
     """
 
@@ -40,18 +40,21 @@ def waits_for(app: str, real: str) -> Check:
             for key, pod in frame.pods.items()
         ):
             return Words(
-                f"A new Pod of {app} started while {real} was not responding.",
-                f"{real} 没有响应的时候，{app} 的新 Pod 也启动了。",
+                f"A new Pod of {app} started while {dependency} was not responding.",
+                f"{dependency} 没有响应的时候，{app} 的新 Pod 也启动了。",
             )
         if any(f"default/{name}" in old_pods for name in attempt.after.nodes(f"{app}-")):
             return Words(
-                f"After a restart, the Pods of {app} kept waiting although {real} was responding again.",
-                f"重启之后，{real} 已经恢复响应，{app} 的 Pod 却还在等。",
+                f"After a restart, the Pods of {app} kept waiting although {dependency} was responding again.",
+                f"重启之后，{dependency} 已经恢复响应，{app} 的 Pod 却还在等。",
             )
         return no_new_pod(attempt, app)
 
     return Check(
-        Words(f"new Pods wait until {real} responds", f"新 Pod 会等到 {real} 响应才启动"), problem
+        Words(
+            f"new Pods wait until {dependency} responds", f"新 Pod 会等到 {dependency} 响应才启动"
+        ),
+        problem,
     )
 
 

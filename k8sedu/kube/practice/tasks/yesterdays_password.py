@@ -6,7 +6,7 @@ from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, pods_are_ready
-from k8sedu.kube.practice.configuration import shows
+from k8sedu.kube.practice.configuration import exposes_value
 from k8sedu.kube.practice.manifests import deployment, pod, readiness, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -49,7 +49,7 @@ def task(random: Random) -> Task:
 
     def check_password_hidden(attempt: Attempt) -> Words | None:
         for name, item in attempt.after.objects.items():
-            if name != f"Secret {app}" and shows(item, new_password):
+            if name != f"Secret {app}" and exposes_value(item, new_password):
                 return Words(f"{name} shows the password.", f"{name} 里能看到密码。")
         return None
 

@@ -21,17 +21,17 @@ from k8sedu.kube.proxy.iptables.conditions import State
 from k8sedu.kube.proxy.iptables.rules import Rule
 from k8sedu.kube.proxy.iptables.ruleset import Tables
 from k8sedu.kube.proxy.iptables.targets import (
-    HANDED_OVER,
-    PASSES,
+    NON_TERMINATING_TARGETS,
+    USERSPACE_TARGETS,
     apply_connmark,
     apply_mark,
     is_untracked,
 )
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
-from k8sedu.kube.proxy.netfilter_path import freed, node_address
+from k8sedu.kube.proxy.netfilter_path import choose_free_source_port, node_address
 from k8sedu.kube.proxy.packet import (
     NO_REASON,
-    PASSED_BY,
+    NO_VERDICT,
     Hook,
     Packet,
     Reason,
@@ -134,7 +134,7 @@ class ChainWalker:
                 number=0,
                 rule=POLICY_DROP,
                 is_match=True,
-                verdict=PASSED_BY,
+                verdict=NO_VERDICT,
                 packet=result.packet,
             )
             self._record_step(step, Verdict("DROP"), result.packet)
@@ -166,7 +166,7 @@ class ChainWalker:
                 number,
                 rule=rule.text,
                 is_match=mismatch is None,
-                verdict=PASSED_BY,
+                verdict=NO_VERDICT,
                 packet=packet,
             )
             if mismatch is not None:
@@ -207,9 +207,9 @@ class ChainWalker:
             self._record_step(step, _nat_verdict(target, packet, after), after)
             # A NAT target is final, so a rule that marks the packet must come before it.
             return ChainResult(after, "ACCEPT")
-        if target in PASSES:
+        if target in NON_TERMINATING_TARGETS:
             return ChainResult(self._apply_non_terminating(rule, step), "")
-        if target in HANDED_OVER:
+        if target in USERSPACE_TARGETS:
             self._record_step(step, Verdict(target), packet)
             is_accepted = self.state.assume(_program_accepts(target), default=True)
             return ChainResult(packet, "ACCEPT" if is_accepted else "DROP")
@@ -280,7 +280,7 @@ class ChainWalker:
             _target_option(rule, "--to-source"), packet.source, packet.source_port
         )
         self.state.ct_states |= {"SNAT"}
-        return freed(packet._replace(source=ip, source_port=port), self.is_free)
+        return choose_free_source_port(packet._replace(source=ip, source_port=port), self.is_free)
 
     def _apply_masquerade(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
         """Replace the source address with the node's. With `--random-fully`, also replace the
@@ -290,7 +290,7 @@ class ChainWalker:
         outgoing = packet._replace(source=node_address(self.settings, packet.out_interface))
         if any(option.name == "--random-fully" for option in rule.parts.options):
             outgoing = outgoing._replace(source_port=self.state.rng.randrange(1024, 65_536))
-        return freed(outgoing, self.is_free)
+        return choose_free_source_port(outgoing, self.is_free)
 
 
 NAT: dict[str, Callable[[ChainWalker, Rule, Packet, Hook], Packet]] = {

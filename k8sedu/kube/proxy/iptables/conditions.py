@@ -93,7 +93,9 @@ def format_option(option: Option) -> str:
 
 def header_condition(option: Option) -> Condition:
     """Return the condition for an option that concerns the packet's header."""
-    return Condition(format_option(option), apply_negation(option, HEAD[option.name](option.value)))
+    return Condition(
+        format_option(option), apply_negation(option, HEADER_TESTS[option.name](option.value))
+    )
 
 
 def _single_address(text: str) -> str | None:
@@ -122,11 +124,11 @@ def _source_test(text: str) -> Test:
     return lambda packet, _: is_inside(packet.source, text)
 
 
-NUMBERS = {"6": "TCP", "17": "UDP", "132": "SCTP"}
+PROTOCOL_BY_NUMBER = {"6": "TCP", "17": "UDP", "132": "SCTP"}
 
 
 def _protocol_test(text: str) -> Test:
-    name = NUMBERS.get(text, text.upper())
+    name = PROTOCOL_BY_NUMBER.get(text, text.upper())
     if name in {"ALL", "0"}:
         return lambda _packet, _state: True
     return lambda packet, _: packet.protocol == name
@@ -147,7 +149,7 @@ def never(_packet: Packet, _state: State) -> bool:
     return False
 
 
-HEAD: dict[str, Callable[[str], Test]] = {
+HEADER_TESTS: dict[str, Callable[[str], Test]] = {
     "-s": _source_test,
     "-d": _destination_test,
     "-p": _protocol_test,

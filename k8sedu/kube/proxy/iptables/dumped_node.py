@@ -35,12 +35,12 @@ WEAVE = re.compile(r"-A WEAVE -s (\S+/\d+) ! -d \1 -j MASQUERADE")
 """Weave Net's rule with the network of the Pods, which are connected to its bridge on every
 node.
 """
-CACHED = re.compile(r"-A INPUT -d (\S+?)/\d+ .*NodeLocal DNS Cache")
+DNS_CACHE_RULE = re.compile(r"-A INPUT -d (\S+?)/\d+ .*NodeLocal DNS Cache")
 PODS_OF_CLUSTER = re.compile(r"-A KUBE-SVC-\S+ ! -s (\S+) -d ")
 """The rule that masquerades traffic to a cluster IP unless it comes from a Pod; it contains the
 network of the Pods.
 """
-NAMED = re.compile(
+SERVICE_RULE = re.compile(
     r'-A KUBE-SERVICES -d ([^/]+)/\d+ -p (\w+) -m comment --comment "([^/"]+)/([^:" ]+):?(\S*)'
     r' (?:cluster IP|has no endpoints)"'
     r" .*--dport (\d+)"
@@ -49,7 +49,7 @@ NAMED = re.compile(
 INTERFACE = re.compile(r" -[io] (\S+)")
 
 
-INSIDE = tuple(
+PRIVATE_NETWORKS = tuple(
     map(
         ip_network,
         (
@@ -89,7 +89,9 @@ def is_inside(ip: str) -> bool:
     [True, True, False, False]
     """
     address = ip_address(ip)
-    return any(address.version == network.version and address in network for network in INSIDE)
+    return any(
+        address.version == network.version and address in network for network in PRIVATE_NETWORKS
+    )
 
 
 def settings_of(
@@ -209,7 +211,7 @@ def _dns_cache_addresses(ruleset: Ruleset) -> tuple[str, ...]:
     """Return the addresses of the node's own DNS cache. Packets to these addresses are not
     translated.
     """
-    matches = map(CACHED.match, ruleset.tables.get("filter", {}).get("INPUT", ()))
+    matches = map(DNS_CACHE_RULE.match, ruleset.tables.get("filter", {}).get("INPUT", ()))
     addresses = (_to_host_network(match[1]) for match in matches if match is not None)
     return tuple(dict.fromkeys(addresses))
 
@@ -248,7 +250,7 @@ def services_in(ruleset: Ruleset) -> Iterator[Service]:
     services: dict[tuple[str, str, str], list[dict[str, str | int]]] = {}
     for table in ("nat", "filter"):
         lines = ruleset.tables.get(table, {}).get("KUBE-SERVICES", ())
-        for match in filter(None, map(NAMED.match, lines)):
+        for match in filter(None, map(SERVICE_RULE.match, lines)):
             ip, protocol, namespace, name, port, number = match.groups()
             services.setdefault((namespace, name, ip), []).append(
                 {"name": port or "", "port": int(number), "protocol": protocol.upper()}

@@ -25,17 +25,17 @@ from k8sedu.kube.proxy.iptables.conditions import (
 from k8sedu.kube.proxy.iptables.open_matches import open_condition
 from k8sedu.kube.proxy.iptables.probability import SCALE, threshold
 from k8sedu.kube.proxy.iptables.syntax import Module, Option, Parts
-from k8sedu.kube.proxy.iptables.targets import NOTED
+from k8sedu.kube.proxy.iptables.targets import NO_EFFECT_TARGETS
 from k8sedu.kube.proxy.packet import (
     Packet,
     Reason,
 )
 
-SILENT = {"comment", "limit", "nfacct", "quota", "quota2"}
+ALWAYS_MATCHING_MODULES = {"comment", "limit", "nfacct", "quota", "quota2"}
 """Modules that always match in this model: comments, counters, and limits that are never
 reached.
 """
-CHANGING = {"statistic", "recent"}
+SIDE_EFFECT_MODULES = {"statistic", "recent"}
 """Modules with side effects."""
 
 
@@ -58,13 +58,13 @@ def conditions(parts: Parts) -> tuple[Condition, ...]:
     ]
     side_effects: list[Condition] = []
     for module in parts.modules:
-        if module.name in CHANGING:
+        if module.name in SIDE_EFFECT_MODULES:
             side_effects.extend(MODULES[module.name](module))
         elif module.name in MODULES:
             certain.extend(MODULES[module.name](module))
-        elif module.name not in SILENT:
+        elif module.name not in ALWAYS_MATCHING_MODULES:
             uncertain.append(open_condition(module))
-    if parts.target in NOTED or not parts.target:
+    if parts.target in NO_EFFECT_TARGETS or not parts.target:
         uncertain = [
             Condition(condition.text, _use_default_answers(condition.test))
             for condition in uncertain

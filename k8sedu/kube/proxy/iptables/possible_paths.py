@@ -5,7 +5,7 @@ packet is sent several times: first with every condition false, then with one mo
 each time, until all combinations are tried. Usually all paths have the same outcome, so the
 condition does not matter.
 
-Left out: paths beyond `MOST_PATHS`. The result shows whether some were not tried.
+Left out: paths beyond `MAX_PATHS`. The result shows whether some were not tried.
 """
 
 from __future__ import annotations
@@ -18,9 +18,9 @@ from k8sedu.kube.proxy.iptables.unknown_matches import Site, UnknownCondition, U
 from k8sedu.kube.proxy.iptables.walk import Kernel, follow
 from k8sedu.kube.proxy.packet import Packet, Walk
 
-MOST_PATHS = 256
+MAX_PATHS = 256
 """Maximum number of paths."""
-MOST_RULES = 2_000_000
+MAX_CHECKED_RULES = 2_000_000
 """Maximum number of checked rules in total, since following one packet through a large node checks
 thousands of rules.
 """
@@ -75,7 +75,7 @@ def possible_paths(
     paths = [PossiblePath(first_walk, tuple(unknown.answers.items()))]
     pending = _next_assumptions((), unknown)
     rules_asked = first_walk.rules_asked
-    while pending and len(paths) < MOST_PATHS and rules_asked < MOST_RULES:
+    while pending and len(paths) < MAX_PATHS and rules_asked < MAX_CHECKED_RULES:
         assumptions = pending.pop()
         unknown = UnknownMatches(site, assumptions)
         replay_rng = Random(0)

@@ -15,7 +15,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.iptables.rules import Rule, rules
 from k8sedu.kube.proxy.iptables.saved import format_saved_rule
 from k8sedu.kube.proxy.iptables.syntax import RuleError, parse_rule
-from k8sedu.kube.proxy.iptables.targets import ENDS, PASSES
+from k8sedu.kube.proxy.iptables.targets import NON_TERMINATING_TARGETS, TERMINATING_TARGETS
 
 BUILT_IN = {
     "raw": ("PREROUTING", "OUTPUT"),
@@ -324,7 +324,7 @@ class _Reader:
                 if (
                     target
                     and target not in self.ruleset.tables[table]
-                    and target not in ENDS | PASSES
+                    and target not in TERMINATING_TARGETS | NON_TERMINATING_TARGETS
                 ):
                     jump = f"a rule of {chain} in table {table} jumps to {target}"
                     raise _Position(self.source, number).error(

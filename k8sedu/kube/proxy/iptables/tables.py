@@ -31,7 +31,7 @@ FILTER_CHAINS = (SERVICES, EXTERNAL_SERVICES, FORWARD, NODEPORTS, PROXY_FIREWALL
 NAT_CHAINS = (SERVICES, NODEPORTS, POSTROUTING, MARK_MASQ)
 INVALID_COUNTER = "ct_state_invalid_dropped_pkts"
 """Since 1.31 the kernel counts the packets that the rule for invalid connections drops."""
-LAST = "kubernetes service nodeports; NOTE: this must be the last rule in this chain"
+NODEPORTS_COMMENT = "kubernetes service nodeports; NOTE: this must be the last rule in this chain"
 
 
 class ServiceTables:
@@ -177,7 +177,7 @@ class ServiceTables:
         node itself. The rules for the addresses of Services come before them.
         """
         settings = self.settings
-        prefix = f'-A {SERVICES} -m comment --comment "{LAST}"'
+        prefix = f'-A {SERVICES} -m comment --comment "{NODEPORTS_COMMENT}"'
         if settings.nodeports_everywhere:
             if settings.is_ipv6:
                 # Node ports on localhost need the setting route_localnet, which IPv6 lacks.

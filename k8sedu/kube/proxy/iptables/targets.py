@@ -13,11 +13,13 @@ from k8sedu.kube.proxy.packet import Packet
 
 REWRITES = frozenset({"DNAT", "SNAT", "MASQUERADE", "REDIRECT", "NETMAP"})
 """Targets that change an address or a port."""
-HANDED_OVER = frozenset({"QUEUE", "NFQUEUE", "TPROXY", "SYNPROXY"})
+USERSPACE_TARGETS = frozenset({"QUEUE", "NFQUEUE", "TPROXY", "SYNPROXY"})
 """Targets that pass the packet to a program, which decides what happens to it."""
-ENDS = frozenset({"ACCEPT", "DROP", "REJECT", "RETURN", "TARPIT"}) | REWRITES | HANDED_OVER
+TERMINATING_TARGETS = (
+    frozenset({"ACCEPT", "DROP", "REJECT", "RETURN", "TARPIT"}) | REWRITES | USERSPACE_TARGETS
+)
 """Targets after which no further rule of the chain is checked."""
-NOTED = frozenset(
+NO_EFFECT_TARGETS = frozenset(
     {
         "LOG",
         "NFLOG",
@@ -50,7 +52,7 @@ NOTED = frozenset(
 """Targets without an effect on the packet's path, so it does not matter whether such a rule
 matches.
 """
-PASSES = frozenset({"MARK", "CONNMARK", "CT", "NOTRACK"}) | NOTED
+NON_TERMINATING_TARGETS = frozenset({"MARK", "CONNMARK", "CT", "NOTRACK"}) | NO_EFFECT_TARGETS
 """Targets after which the next rule is checked."""
 
 
@@ -73,7 +75,7 @@ def is_untracked(parts: Parts) -> bool:
 def apply_mark(packet: Packet, parts: Parts) -> Packet:
     """Return the packet after `-j MARK`."""
     for option in parts.options:
-        if option.name in SETS:
+        if option.name in MARK_OPTIONS:
             return packet._replace(mark=_new_mark(packet.mark, option))
     return packet
 
@@ -96,12 +98,12 @@ def apply_connmark(packet: Packet, mark: int, parts: Parts) -> tuple[Packet, int
         if option.name == "--restore-mark":
             packet_mark = (packet.mark & ~packet_mask) ^ (mark & connection_mask)
             return packet._replace(mark=packet_mark), mark
-        if option.name in SETS:
+        if option.name in MARK_OPTIONS:
             return packet, _new_mark(mark, option)
     return packet, mark
 
 
-SETS = {"--or-mark", "--and-mark", "--set-mark", "--xor-mark", "--set-xmark"}
+MARK_OPTIONS = {"--or-mark", "--and-mark", "--set-mark", "--xor-mark", "--set-xmark"}
 
 
 def _new_mark(mark: int, option: Option) -> int:

@@ -27,9 +27,9 @@ from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.iptables.ruleset import Tables
 from k8sedu.kube.proxy.iptables.syntax import parse_rule
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownMatches
-from k8sedu.kube.proxy.netfilter_path import Ended, NetfilterPath
+from k8sedu.kube.proxy.netfilter_path import HookResult, NetfilterPath
 from k8sedu.kube.proxy.packet import Hook, Packet, Step, Walk
-from k8sedu.kube.proxy.reasons import dropped, rejected
+from k8sedu.kube.proxy.reasons import explain_dropped_packet, explain_rejected_packet
 from k8sedu.kube.proxy.rule_texts import NO_ENDPOINTS, NO_LOCAL_ENDPOINTS, has_comment
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.language import Words
@@ -42,7 +42,7 @@ ORDER: dict[Hook, tuple[str, ...]] = {
     "POSTROUTING": ("mangle", "nat"),
 }
 """Hook → its tables in order."""
-NAMED = re.compile(r"[^\s/]+/\S+")
+SERVICE_PORT_NAME = re.compile(r"[^\s/]+/\S+")
 """The name of a Service port, with which a kube-proxy comment starts."""
 
 
@@ -124,7 +124,7 @@ class IptablesPath(NetfilterPath):
         """Whether a rule of the raw table has disabled conntrack for this packet."""
         return "UNTRACKED" in self._state.ct_states
 
-    def go(self, packet: Packet, known: Connection | None) -> Ended:
+    def go(self, packet: Packet, known: Connection | None) -> HookResult:
         """Follow the packet from its source to its destination. Rules can check whether the
         connection is known and whether it was rewritten.
         """
@@ -142,7 +142,7 @@ class IptablesPath(NetfilterPath):
             return Connection(asked, arrived, self.now_ms, service)
         return super().remember(asked, arrived, service)
 
-    def hook(self, hook: Hook, packet: Packet) -> Ended:
+    def hook(self, hook: Hook, packet: Packet) -> HookResult:
         """Run all tables of a hook in order, and conntrack at its place between them. Only DROP and
         REJECT end the path.
         """
@@ -164,16 +164,16 @@ class IptablesPath(NetfilterPath):
                 packet = result.packet
                 if result.verdict:
                     return result
-        return Ended(packet)
+        return HookResult(packet)
 
-    def _run_table(self, table: str, hook: Hook, packet: Packet) -> Ended:
+    def _run_table(self, table: str, hook: Hook, packet: Packet) -> HookResult:
         self._walker.steps = self.steps
         checked_before = self._walker.asked
         result = self._walker.enter(table, hook, packet)
         self.asked += self._walker.asked - checked_before
         # ACCEPT ends only this table; a later table can still drop the packet.
         verdict = result.verdict if result.verdict in {"DROP", "REJECT"} else ""
-        return Ended(result.packet, verdict)
+        return HookResult(result.packet, verdict)
 
     def service_named(self, steps: tuple[Step, ...]) -> str:
         """Return the Service port in the comment of the first matching rule."""
@@ -186,7 +186,7 @@ class IptablesPath(NetfilterPath):
                 return name
         return ""
 
-    def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
+    def refused(self, packet: Packet, service: str, ended: HookResult) -> Words:
         """Return the reason why the path ended. If a rule for a Service without endpoints matched,
         the rule's comment contains the reason; otherwise, the last step does.
         """
@@ -198,11 +198,11 @@ class IptablesPath(NetfilterPath):
             ),
             self.steps[-1],
         )
-        explain = dropped if ended.verdict == "DROP" else rejected
+        explain = explain_dropped_packet if ended.verdict == "DROP" else explain_rejected_packet
         return explain(service or str(packet), rejecting_step)
 
 
 @lru_cache(maxsize=4096)
 def _service_in_comment(rule: str) -> str:
-    match = NAMED.match(parse_rule(rule).comment)
+    match = SERVICE_PORT_NAME.match(parse_rule(rule).comment)
     return match.group().rstrip(":") if match is not None else ""

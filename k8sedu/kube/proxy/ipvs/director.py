@@ -28,7 +28,7 @@ from k8sedu.kube.proxy.packet import (
     Packet,
     Reason,
 )
-from k8sedu.language import inflected
+from k8sedu.language import inflect
 
 IPVS_TIMEOUT_MS = {
     **TIMEOUT_MS,
@@ -60,18 +60,20 @@ class Connections(Conntrack):
         super().__init__()
         self._bindings: dict[Flow, tuple[RealServer, Template | None]] = {}
 
-    def bind(self, found: Connection, real: RealServer, template: Template | None = None) -> None:
+    def bind(
+        self, connection: Connection, real: RealServer, template: Template | None = None
+    ) -> None:
         """Assign a connection to a server. TCP connections are open immediately, since the
         handshake is not simulated.
         """
-        self._bindings[found.asked.flow] = (real, template)
-        self._adjust_load(found, real, 1)
+        self._bindings[connection.asked.flow] = (real, template)
+        self._adjust_load(connection, real, 1)
         if template is not None:
             template.connections += 1
 
-    def server_of(self, found: Connection) -> RealServer | None:
+    def server_of(self, connection: Connection) -> RealServer | None:
         """Return the server of a connection."""
-        real, _ = self._bindings.get(found.asked.flow, (None, None))
+        real, _ = self._bindings.get(connection.asked.flow, (None, None))
         return real
 
     def close(self, packet: Packet, *, now_ms: int, is_reset: bool = False) -> None:
@@ -199,6 +201,6 @@ def _explain_choice(server: VirtualServer, real: RealServer | None) -> Reason:
     address = real.text if real is not None else ""
     outcome_zh = f"选了 {address}" if address else "没有选出任何一台"
     return Reason(
-        f"{server.scheduler} chose {address or 'none'} out of {count} {inflected(count, 'server')}",
+        f"{server.scheduler} chose {address or 'none'} out of {count} {inflect(count, 'server')}",
         f"{server.scheduler} 在 {count} 台服务器中{outcome_zh}",
     )

@@ -20,12 +20,12 @@ CHECK_MS = 60_000
 """How often servers in graceful termination are checked."""
 
 
-class Leaving:
+class TerminatingServers:
     """The real servers of a node that are in graceful termination.
 
     >>> from k8sedu.kube.proxy.ipvs.servers import ServerKey
     >>> web = VirtualServer(ServerKey("10.96.0.7", 80))
-    >>> leaving = Leaving()
+    >>> leaving = TerminatingServers()
     >>> operations = Counter()
     >>> leaving.follow(web, [("10.244.1.7", 8080), ("10.244.2.3", 8080)], operations)
     >>> web.find("10.244.1.7:8080").active = 1
@@ -45,7 +45,7 @@ class Leaving:
         return iter(self._terminating)
 
     def follow(
-        self, server: VirtualServer, wanted: Iterable[tuple[str, int]], told: Counter[str]
+        self, server: VirtualServer, wanted: Iterable[tuple[str, int]], operations: Counter[str]
     ) -> None:
         """Update the real servers of a virtual server, and count the commands to the kernel."""
         existing = {real.text: real for real in server.reals}
@@ -56,12 +56,12 @@ class Leaving:
                 continue
             if real is not None:
                 # The endpoint has returned while its server was terminating.
-                self.cut(server, real, told)
+                self.cut(server, real, operations)
             server.add(RealServer(*desired_endpoints[address]))
-            told["real added"] += 1
+            operations["real added"] += 1
         for address, real in existing.items():
             if address not in desired_endpoints and real not in self._terminating:
-                self._remove_gracefully(server, real, told)
+                self._remove_gracefully(server, real, operations)
 
     def _remove_gracefully(
         self, server: VirtualServer, real: RealServer, operations: Counter[str]
@@ -73,18 +73,18 @@ class Leaving:
         else:
             self.cut(server, real, operations)
 
-    def cut(self, server: VirtualServer, real: RealServer, told: Counter[str]) -> None:
+    def cut(self, server: VirtualServer, real: RealServer, operations: Counter[str]) -> None:
         """Delete a real server now."""
         self._terminating.pop(real, None)
         server.remove(real)
-        told["real deleted"] += 1
+        operations["real deleted"] += 1
 
     def forget(self, server: VirtualServer) -> None:
         """Forget a removed virtual server and its terminating real servers."""
         for real in server.reals:
             self._terminating.pop(real, None)
 
-    def check(self, told: Counter[str], *, now_ms: int) -> None:
+    def check(self, operations: Counter[str], *, now_ms: int) -> None:
         """If the last check was at least a minute ago, delete the terminating servers that have no
         connections left.
         """
@@ -93,4 +93,4 @@ class Leaving:
         self._checked_ms = now_ms
         for real, server in tuple(self._terminating.items()):
             if not real.connections:
-                self.cut(server, real, told)
+                self.cut(server, real, operations)

@@ -19,12 +19,12 @@ from collections.abc import Iterator
 from itertools import cycle, islice
 from math import gcd
 
-from k8sedu.kube.proxy.ipvs.hashing import folded, hash_32, hsiphash, old_hash
+from k8sedu.kube.proxy.ipvs.hashing import fold_address, hash_32, hsiphash, old_hash
 from k8sedu.kube.proxy.ipvs.servers import SOURCE_PORT, RealServer, VirtualServer
 from k8sedu.kube.proxy.packet import Packet
 
-PLACES = 256
-MAGLEV_PLACES = 4093
+TABLE_SIZE = 256
+MAGLEV_TABLE_SIZE = 4093
 """Default size of the kernel's table. It is a prime, so any step size reaches every entry.
 """
 MAGLEV_BITS = 6
@@ -73,7 +73,7 @@ class DestinationHash(_Table):
         return self._look_up(bucket(packet.destination, is_old=self._is_old))
 
     def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
-        return islice(cycle(reals), PLACES)
+        return islice(cycle(reals), TABLE_SIZE)
 
 
 class SourceHash(_Table):
@@ -94,7 +94,7 @@ class SourceHash(_Table):
 
     def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
         repeated_by_weight = (real for real in cycle(reals) for _ in range(max(1, real.weight)))
-        return islice(repeated_by_weight, PLACES)
+        return islice(repeated_by_weight, TABLE_SIZE)
 
 
 def bucket(address: str, *, is_old: bool = False) -> int:
@@ -103,7 +103,7 @@ def bucket(address: str, *, is_old: bool = False) -> int:
     >>> bucket("10.0.0.2"), bucket("10.9.8.1"), bucket("10.0.0.2", is_old=True)
     (137, 36, 98)
     """
-    return old_hash(folded(address)) if is_old else hash_32(folded(address), 8)
+    return old_hash(fold_address(address)) if is_old else hash_32(fold_address(address), 8)
 
 
 class Maglev(_Table):
@@ -116,7 +116,9 @@ class Maglev(_Table):
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:  # noqa: ARG002 - all schedulers are called alike
         """Return the server that owns the client's entry."""
         port = packet.source_port if self._server.flags & SOURCE_PORT else 0
-        return self._look_up(hsiphash(port + folded(packet.source), OFFSET_KEY) % MAGLEV_PLACES)
+        return self._look_up(
+            hsiphash(port + fold_address(packet.source), OFFSET_KEY) % MAGLEV_TABLE_SIZE
+        )
 
     def _fill_table(self, reals: list[RealServer]) -> Iterator[RealServer]:
         claims = [
@@ -125,24 +127,24 @@ class Maglev(_Table):
             if real.last_weight > 0
         ]
         owners: dict[int, RealServer] = {}
-        while claims and len(owners) < MAGLEV_PLACES:
+        while claims and len(owners) < MAGLEV_TABLE_SIZE:
             for real, slots_per_turn, preferences in claims:
-                for _ in range(min(slots_per_turn, MAGLEV_PLACES - len(owners))):
+                for _ in range(min(slots_per_turn, MAGLEV_TABLE_SIZE - len(owners))):
                     free_slot = next(slot for slot in preferences if slot not in owners)
                     owners[free_slot] = real
-        return (owners[slot] for slot in range(MAGLEV_PLACES if owners else 0))
+        return (owners[slot] for slot in range(MAGLEV_TABLE_SIZE if owners else 0))
 
 
 def _iter_preferred_slots(real: RealServer) -> Iterator[int]:
     """Yield the entries in a server's order of preference. Each server has its own start and its
     own step size.
     """
-    value = real.port + folded(real.ip)
-    slot = hsiphash(value, OFFSET_KEY) % MAGLEV_PLACES
-    step = hsiphash(value, STEP_KEY) % (MAGLEV_PLACES - 1) + 1
+    value = real.port + fold_address(real.ip)
+    slot = hsiphash(value, OFFSET_KEY) % MAGLEV_TABLE_SIZE
+    step = hsiphash(value, STEP_KEY) % (MAGLEV_TABLE_SIZE - 1) + 1
     while True:
         yield slot
-        slot = (slot + step) % MAGLEV_PLACES
+        slot = (slot + step) % MAGLEV_TABLE_SIZE
 
 
 def _count_slots_per_turn(real: RealServer, reals: list[RealServer]) -> int:

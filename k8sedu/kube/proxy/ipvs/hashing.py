@@ -18,10 +18,10 @@ _MASK_32 = 0xFFFF_FFFF
 _MASK_64 = 0xFFFF_FFFF_FFFF_FFFF
 
 
-def folded(address: str) -> int:
+def fold_address(address: str) -> int:
     """Return an address as 32 bits; the four 32-bit words of an IPv6 address are combined with XOR.
 
-    >>> folded("10.0.0.2") == 10 * 2**24 + 2, folded("fd00::2") == 0xFD000000 ^ 2
+    >>> fold_address("10.0.0.2") == 10 * 2**24 + 2, fold_address("fd00::2") == 0xFD000000 ^ 2
     (True, True)
     """
     ip = ip_address(address)
@@ -34,7 +34,7 @@ def folded(address: str) -> int:
 def hash_32(value: int, bits: int) -> int:
     """Return the upper bits of a product with the golden ratio, which spreads similar values.
 
-    >>> [hash_32(folded(f"10.0.0.{host}"), 8) for host in (1, 2)]
+    >>> [hash_32(fold_address(f"10.0.0.{host}"), 8) for host in (1, 2)]
     [39, 137]
     """
     return (value * GOLDEN & _MASK_32) >> (32 - bits)
@@ -44,7 +44,7 @@ def old_hash(value: int) -> int:
     """Return the bucket in kernels before 4.18: the lowest byte of a product, which depends only on
     the last byte of the address.
 
-    >>> old_hash(folded("10.0.0.1")) == old_hash(folded("10.9.8.1")) == 177
+    >>> old_hash(fold_address("10.0.0.1")) == old_hash(fold_address("10.9.8.1")) == 177
     True
     """
     return value * KNUTH & 255

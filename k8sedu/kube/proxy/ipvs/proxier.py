@@ -22,11 +22,11 @@ from k8sedu.kube.proxy.changes import ChangeTracker, Update, stale_connections
 from k8sedu.kube.proxy.conntrack import Conntrack
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
 from k8sedu.kube.proxy.ipvs.director import Director
-from k8sedu.kube.proxy.ipvs.graceful import Leaving
+from k8sedu.kube.proxy.ipvs.graceful import TerminatingServers
 from k8sedu.kube.proxy.ipvs.ipsets import KINDS, IpSet
 from k8sedu.kube.proxy.ipvs.listing import ipset_save, ipvsadm
 from k8sedu.kube.proxy.ipvs.plans import Plan, WantedServer, node_ips, plan_of
-from k8sedu.kube.proxy.ipvs.rules import Tables, ensured, tables_of, with_jumps
+from k8sedu.kube.proxy.ipvs.rules import Tables, add_builtin_jumps, list_setup_commands, tables_of
 from k8sedu.kube.proxy.ipvs.servers import ServerKey, ServerTable, VirtualServer
 from k8sedu.kube.proxy.ipvs.walk import IpvsPath
 from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
@@ -63,7 +63,7 @@ class Ipvs:
         self.sets = {kind.name: IpSet(kind, settings) for kind in KINDS}
         self.tables: Tables = {}
         self._ruleset = Ruleset.of({})
-        self.leaving = Leaving()
+        self.leaving = TerminatingServers()
         self._bound_ips: Counter[str] = Counter()
         self._closed_to_node: Counter[ServerKey] = Counter()
         self._plans: dict[ServicePortName, Plan] = {}
@@ -117,7 +117,7 @@ class Ipvs:
     @property
     def ensured(self) -> tuple[str, ...]:
         """The chains and jumps that are created before the first sync."""
-        return ensured()
+        return list_setup_commands()
 
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> IpvsSync:
         """Update the kernel to match the tracker's Services and endpoints."""
@@ -144,7 +144,7 @@ class Ipvs:
     def _write_rules(self) -> None:
         tables = tables_of(self.sets, self._closed_to_node, self.settings)
         if tables != self.tables:
-            self._ruleset = Ruleset.of(with_jumps(tables))
+            self._ruleset = Ruleset.of(add_builtin_jumps(tables))
             self.tables = tables
 
     def route(

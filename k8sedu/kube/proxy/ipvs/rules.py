@@ -100,7 +100,7 @@ rejected.
 """
 
 
-def ensured() -> tuple[str, ...]:
+def list_setup_commands() -> tuple[str, ...]:
     """Return the chains and jumps that are created first, one by one, as arguments of
     `iptables`.
     """
@@ -155,7 +155,7 @@ def _format_rules(chain: str, rules: Iterable[str]) -> tuple[str, ...]:
     return tuple(f"-A {chain} {rule}" for rule in rules)
 
 
-def with_jumps(tables: Tables) -> Tables:
+def add_builtin_jumps(tables: Tables) -> Tables:
     """Return the rules together with the built-in chains and the jumps in them."""
     extended = {table: dict(chains) for table, chains in tables.items()}
     for table, chain, target, comment in JUMPS:

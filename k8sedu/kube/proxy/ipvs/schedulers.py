@@ -145,7 +145,7 @@ class WeightedRoundRobin:
         self._generation = self._server.generation
 
 
-class Least:
+class LeastLoaded:
     """lc, wlc, sed, nq: choose the server with the smallest load, or the first one if several have
     the same load.
     """
@@ -189,10 +189,10 @@ def _expected_delay(real: RealServer) -> int:
 SCHEDULERS: dict[str, Callable[[VirtualServer], Scheduler]] = {
     "rr": RoundRobin,
     "wrr": WeightedRoundRobin,
-    "lc": lambda server: Least(server, _overhead_of, is_weighted=False),
-    "wlc": lambda server: Least(server, _overhead_of),
-    "sed": lambda server: Least(server, _expected_delay),
-    "nq": lambda server: Least(server, _expected_delay, takes_idle=True),
+    "lc": lambda server: LeastLoaded(server, _overhead_of, is_weighted=False),
+    "wlc": lambda server: LeastLoaded(server, _overhead_of),
+    "sed": lambda server: LeastLoaded(server, _expected_delay),
+    "nq": lambda server: LeastLoaded(server, _expected_delay, takes_idle=True),
     "dh": DestinationHash,
     "sh": SourceHash,
     "mh": Maglev,

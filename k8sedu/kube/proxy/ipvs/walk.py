@@ -22,7 +22,7 @@ from k8sedu.kube.proxy.iptables.ruleset import Tables
 from k8sedu.kube.proxy.iptables.syntax import Module
 from k8sedu.kube.proxy.ipvs.director import Director, Scheduled
 from k8sedu.kube.proxy.ipvs.ipsets import IpSet
-from k8sedu.kube.proxy.netfilter_path import KNOWN, Ended, NetfilterPath
+from k8sedu.kube.proxy.netfilter_path import KNOWN, HookResult, NetfilterPath
 from k8sedu.kube.proxy.packet import (
     Hook,
     Packet,
@@ -84,7 +84,7 @@ class IpvsPath(NetfilterPath):
 
     # -- rules -------------------------------------------------------------------------------------
 
-    def _run_table(self, table: str, hook: Hook, packet: Packet) -> Ended:
+    def _run_table(self, table: str, hook: Hook, packet: Packet) -> HookResult:
         self._walker.steps = self.steps
         self._state.ct_states = (
             frozenset({"NEW"}) if self.sent is None else frozenset({"ESTABLISHED"})
@@ -92,7 +92,9 @@ class IpvsPath(NetfilterPath):
         checks_before = self._walker.asked
         result = self._walker.enter(table, hook, packet)
         self.asked += self._walker.asked - checks_before
-        return Ended(result.packet, result.verdict if result.verdict in {"DROP", "REJECT"} else "")
+        return HookResult(
+            result.packet, result.verdict if result.verdict in {"DROP", "REJECT"} else ""
+        )
 
     def _run_nat_table(self, hook: Hook, packet: Packet) -> Packet:
         # Only a connection's first packet passes the nat table; `sent` is set for all later ones.
@@ -129,7 +131,7 @@ class IpvsPath(NetfilterPath):
             return _drop_for_removed_server(packet, connection, real.text)
         return super().walk(packet)
 
-    def go(self, packet: Packet, known: Connection | None) -> Ended:
+    def go(self, packet: Packet, known: Connection | None) -> HookResult:
         """Follow the packet from its source to its destination."""
         self.sent = (
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
@@ -148,9 +150,9 @@ class IpvsPath(NetfilterPath):
         result = self._run_table("filter", "FORWARD", self.routed(after_nat, tell="FORWARD"))
         if result.verdict:
             return result
-        return Ended(self._leave_node(self._restore_virtual_address(result.packet, "FORWARD")))
+        return HookResult(self._leave_node(self._restore_virtual_address(result.packet, "FORWARD")))
 
-    def _follow_output(self, packet: Packet) -> Ended:
+    def _follow_output(self, packet: Packet) -> HookResult:
         """Follow a packet from one of the node's own programs. The director handles it right after
         the rules that mark packets.
         """
@@ -161,9 +163,9 @@ class IpvsPath(NetfilterPath):
         if director_result is not None:
             return director_result
         result = self._run_table("filter", "OUTPUT", after_nat)
-        return result if result.verdict else Ended(self._leave_node(result.packet))
+        return result if result.verdict else HookResult(self._leave_node(result.packet))
 
-    def _follow_input(self, packet: Packet) -> Ended:
+    def _follow_input(self, packet: Packet) -> HookResult:
         """Follow a packet for the node through the filter rules and the director."""
         result = self._run_table("filter", "INPUT", packet)
         if result.verdict:
@@ -173,10 +175,10 @@ class IpvsPath(NetfilterPath):
             and packet.source == self._connection.sent.destination
             and not self._is_original_direction(packet)
         ):
-            return Ended(self._restore_virtual_address(result.packet, "INPUT"))
-        return self._pass_to_director(result.packet, "INPUT") or Ended(result.packet)
+            return HookResult(self._restore_virtual_address(result.packet, "INPUT"))
+        return self._pass_to_director(result.packet, "INPUT") or HookResult(result.packet)
 
-    def _pass_to_director(self, packet: Packet, hook: Hook) -> Ended | None:
+    def _pass_to_director(self, packet: Packet, hook: Hook) -> HookResult | None:
         """Pass a packet to the director; None if the packet is not for a virtual server."""
         self.asked += 1
         if self.sent is not None:
@@ -196,7 +198,7 @@ class IpvsPath(NetfilterPath):
             return None
         if decision.real is None:
             self._record_director_step(hook, packet, Verdict("REJECT"), decision.why)
-            return Ended(packet, "REJECT")
+            return HookResult(packet, "REJECT")
         self._virtual_destination = (packet.destination, packet.destination_port, packet.protocol)
         return self._send_from_node(
             self._redirect_to_real_server(
@@ -213,10 +215,10 @@ class IpvsPath(NetfilterPath):
         )
         return rewritten
 
-    def _send_from_node(self, packet: Packet) -> Ended:
+    def _send_from_node(self, packet: Packet) -> HookResult:
         """Send the packet out as if the node had sent it."""
         result = self._run_table("filter", "OUTPUT", self.routed(packet._replace(in_interface="")))
-        return result if result.verdict else Ended(self._leave_node(result.packet))
+        return result if result.verdict else HookResult(self._leave_node(result.packet))
 
     def _leave_node(self, packet: Packet) -> Packet:
         """Run the last hook. The rules masquerade new connections, and conntrack rewrites known
@@ -225,7 +227,7 @@ class IpvsPath(NetfilterPath):
         packet = self.routed(packet)
         if self.sent is None:
             return self._run_nat_table("POSTROUTING", packet)
-        return self._rewrite_known_source(Ended(packet), "POSTROUTING").packet
+        return self._rewrite_known_source(HookResult(packet), "POSTROUTING").packet
 
     # -- conntrack and the director's table --------------------------------------------------------
 
@@ -302,7 +304,7 @@ class IpvsPath(NetfilterPath):
         """Return the Service port of the virtual server."""
         return self._scheduled.server.service_port if self._scheduled is not None else ""
 
-    def refused(self, packet: Packet, service: str, ended: Ended) -> Words:  # noqa: ARG002 - the last step tells more
+    def refused(self, packet: Packet, service: str, ended: HookResult) -> Words:  # noqa: ARG002 - the last step tells more
         """Return why the packet was dropped or rejected."""
         return why_refused(self.steps[-1], packet, service)
 

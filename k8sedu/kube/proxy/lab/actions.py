@@ -11,21 +11,21 @@ from k8sedu.kube.proxy.views.service.words import STATES
 from k8sedu.language import Words, plural
 from k8sedu.stage.widgets.explore import Event
 
-MANY = 1_000
+LARGE_BATCH = 1_000
 BATCH = 330
 """The connections of "Open connections". Every eleventh one comes from outside the cluster."""
 
 
-def done(state: LabState, event: Event) -> Chapter:
+def apply_action(state: LabState, event: Event) -> Chapter:
     """Apply an action to a state, and return the chapter that describes its effect.
 
     Raises:
         LabError: the action does not exist, or is not possible.
     """
     name = event.action or event.control or ""
-    handler = WISHES.get(name)
+    handler = ACTION_HANDLERS.get(name)
     if handler is None:
-        raise LabError(f"got the action {name!r}, expected one of: {', '.join(WISHES)}")
+        raise LabError(f"got the action {name!r}, expected one of: {', '.join(ACTION_HANDLERS)}")
     return handler(state, event)._replace(kind=name)
 
 
@@ -117,8 +117,8 @@ def _open_one_connection(state: LabState, _: Event) -> Chapter:
 
 
 def _open_large_batch(state: LabState, _: Event) -> Chapter:
-    state.send(MANY)
-    return _report_connections(state, Words(f"{MANY} connections", f"{MANY} 个连接"))
+    state.send(LARGE_BATCH)
+    return _report_connections(state, Words(f"{LARGE_BATCH} connections", f"{LARGE_BATCH} 个连接"))
 
 
 def _open_batch(state: LabState, _: Event) -> Chapter:
@@ -195,7 +195,7 @@ def _set_policy(state: LabState, event: Event) -> Chapter:
     return Chapter(state, Words(policy, policy), caption)
 
 
-WISHES: dict[str, Callable[[LabState, Event], Chapter]] = {
+ACTION_HANDLERS: dict[str, Callable[[LabState, Event], Chapter]] = {
     "probe": _set_probe,
     "unready": _set_probe,
     "ready": _set_probe,

@@ -11,10 +11,10 @@ from dataclasses import replace
 from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
 from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Walk
-from k8sedu.kube.proxy.views.course import Moment, moments
 from k8sedu.kube.proxy.views.packet.film import LEGEND
-from k8sedu.kube.proxy.views.packet.scene import drawn_of, walk_scene
+from k8sedu.kube.proxy.views.packet.scene import build_walk_context, walk_scene
 from k8sedu.kube.proxy.views.packet.words import caption
+from k8sedu.kube.proxy.views.walk_pages import Moment, moments
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action, Button, Control, Document, Frame
 from k8sedu.stage.layout.signs import pill
@@ -76,7 +76,7 @@ def chains_film(
     """
     walk = walk_to(state, endpoint)
     pod_names = {pod.status.pod_ip: pod.name for pod in state.pods.values()}
-    drawing = drawn_of(walk, state.node, pod_names)._replace(dead=state.dead)
+    drawing = build_walk_context(walk, state.node, pod_names)._replace(dead=state.dead)
     text = Words("← Service", "← Service")
     back_button = pill("back", (75, 366), text, role="blue", label=BACK.label, menu=BACK.id)
     frames = []

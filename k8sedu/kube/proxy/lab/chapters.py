@@ -15,16 +15,16 @@ from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.views.service.moment import Connection, PodFacts
 from k8sedu.kube.proxy.views.service.parts import PARTS
 from k8sedu.kube.proxy.views.service.scene import RULE_MENU, routing_scene
-from k8sedu.kube.proxy.views.service.steps import STEP_US, Beat, change, traffic
+from k8sedu.kube.proxy.views.service.steps import STEP_US, Beat, animate_change, animate_traffic
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action, Band, Control, Document, Frame, Jump, LazyFrames
 from k8sedu.stage.animation.excerpts import cut_film
 from k8sedu.stage.animation.lecture import lecture
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form
 
 CHAPTER_US = 100_000_000
-END_US = 90_000_000
+LAST_STEP_OFFSET_US = 90_000_000
 """The time of a chapter's last step, from the beginning of the chapter."""
 KILL = Action("kill", Words("kill it", "杀死它"))
 MENUS = {
@@ -58,12 +58,12 @@ def film(
     """Return the film of a whole session."""
     document = None
     for count in range(1, len(chapters) + 1):
-        document = extended(document, chapters[:count], controls, language=language)
+        document = extend_session_film(document, chapters[:count], controls, language=language)
     assert document is not None, "a session begins with a chapter"
     return document
 
 
-def extended(
+def extend_session_film(
     earlier: Document | None,
     chapters: Sequence[Chapter],
     controls: Sequence[Control],
@@ -76,7 +76,7 @@ def extended(
     index = len(chapters) - 1
     chapter = chapters[-1]
     start_us = index * CHAPTER_US
-    last_step_us = start_us + END_US
+    last_step_us = start_us + LAST_STEP_OFFSET_US
     end_us = start_us + CHAPTER_US
     beats = _build_beats(chapters, last_step_us)
     last_step = len(beats) - 1
@@ -102,7 +102,7 @@ def extended(
     if earlier is None:
         return chapter_film
     chapter_film = replace(chapter_film, start=0, until=last_step, plays=len(beats) > 1)
-    joined = continued(earlier, chapter_film, kept=len(earlier.frames))
+    joined = splice_films(earlier, chapter_film, kept=len(earlier.frames))
     return replace(joined, bands=(*earlier.bands, *chapter_film.bands))
 
 
@@ -115,7 +115,7 @@ def draw_chapters(chapters: Sequence[Chapter], *, start_us: int, end_us: int) ->
     """Return a period of a session in its form for slides."""
     frames: list[Frame] = []
     for index in range(len(chapters)):
-        last_us = index * CHAPTER_US + END_US
+        last_us = index * CHAPTER_US + LAST_STEP_OFFSET_US
         frames += _draw_frames(_build_beats(chapters[: index + 1], last_us), last_us, SLIDE)
     slides = lecture(chapters[-1].name, frames)
     return cut_film(slides, start_ms=start_us / 1000, end_ms=end_us / 1000)
@@ -129,8 +129,8 @@ def _build_beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
         return [Beat(after, chapter.said, chapter.name)]
     before = chapters[-2].state.routing()
     if chapter.connections:
-        return traffic(before, after, chapter.connections, chapter.said, end_us)
-    return change(before, after, chapter.said)
+        return animate_traffic(before, after, chapter.connections, chapter.said, end_us)
+    return animate_change(before, after, chapter.said)
 
 
 def _draw_frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:

@@ -33,10 +33,10 @@ from k8sedu.kube.proxy.views.service.moment import (
     ServiceFacts,
     State,
     connection_of,
-    counted,
-    latest,
     listed_state,
+    pick_latest_connections,
     rules_of,
+    tally_connections,
 )
 from k8sedu.kube.sim.nodes import node_ip, pod_network, proxy_settings
 from k8sedu.language import Words
@@ -44,7 +44,7 @@ from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, freeze
 
 CLIENT = "10.244.1.200"
-MOST = 5
+MAX_PODS = 5
 NODES = 2
 POLICIES = ("Cluster", "Local")
 LONGEST_AFFINITY_S = 86_400
@@ -161,12 +161,12 @@ class LabState:
         Raises:
             LabError: there would be too many Pods.
         """
-        if not 0 <= count <= MOST:
-            raise LabError(f"got {count} Pods, expected 0 to {MOST}")
+        if not 0 <= count <= MAX_PODS:
+            raise LabError(f"got {count} Pods, expected 0 to {MAX_PODS}")
         self.pods = {pod.name: pod for pod in self.living()}
         while len(self.pods) > count:
             self.pods.popitem()
-        names = (f"web-{number}" for number in range(1, 2 * MOST + 2))
+        names = (f"web-{number}" for number in range(1, 2 * MAX_PODS + 2))
         while len(self.pods) < count:
             self._add_pod(next(name for name in names if name not in self.pods))
         self.tell()
@@ -235,7 +235,7 @@ class LabState:
                 connection_of(walk, self._connection_count, origin, is_lost=walk.endpoint in dead)
             )
         self.opened = tuple(connections)
-        self.counts.update(counted(connections))
+        self.counts.update(tally_connections(connections))
         return walks
 
     def _route_packet(self, packet: Packet, *, with_misses: bool) -> Walk:
@@ -339,7 +339,7 @@ class LabState:
             node=settings.node_name,
             node_ip=settings.node_ip,
             counts=dict(self.counts),
-            resting=latest(self.opened),
+            resting=pick_latest_connections(self.opened),
         )
 
     def _state_of(self, name: str) -> State:

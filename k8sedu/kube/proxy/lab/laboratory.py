@@ -11,17 +11,23 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.lab.actions import MANY, done
+from k8sedu.kube.proxy.lab.actions import LARGE_BATCH, apply_action
 from k8sedu.kube.proxy.lab.chains import BACK, chains_film
-from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, END_US, Chapter, draw_chapters, extended
-from k8sedu.kube.proxy.lab.lab_state import MOST, POLICIES, LabState
+from k8sedu.kube.proxy.lab.chapters import (
+    CHAPTER_US,
+    LAST_STEP_OFFSET_US,
+    Chapter,
+    draw_chapters,
+    extend_session_film,
+)
+from k8sedu.kube.proxy.lab.lab_state import MAX_PODS, POLICIES, LabState
 from k8sedu.kube.proxy.sim import MODES_IN_ORDER
 from k8sedu.kube.proxy.views.service.words import explanation
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.stage.animation.document import Button, Choice, Control, Document, Slider
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Frozen, Step, Trace
 
 AFFINITIES = (0, 5, 10_800)
@@ -44,7 +50,9 @@ class Session(NamedTuple):
         index = len(self.chapters)
         chapters = (*self.chapters, chapter)
         earlier = self.films[-1] if self.films else None
-        film = extended(earlier, chapters, tuple(_build_controls(chapter.state)), language=language)
+        film = extend_session_film(
+            earlier, chapters, tuple(_build_controls(chapter.state)), language=language
+        )
         step = Step(
             index=index,
             time_us=index * CHAPTER_US,
@@ -97,7 +105,7 @@ class Laboratory(Explorer):
 
     def trace_until(self, step: int) -> Trace:
         """Return the actions that the film has shown to their end at a step."""
-        finished_count = (self.film.frames[step].time_us - END_US) // CHAPTER_US + 1
+        finished_count = (self.film.frames[step].time_us - LAST_STEP_OFFSET_US) // CHAPTER_US + 1
         return _build_trace(self.history.done.steps[:finished_count])
 
     @property
@@ -129,9 +137,9 @@ class Laboratory(Explorer):
     def _add_chapter_after(self, index: int, event: Event) -> None:
         dropped_count = len(self.chapters) - 1 - index
         session = self.history.done.first(index + 1)
-        chapter = done(session.chapters[-1].state.copied(), event)
+        chapter = apply_action(session.chapters[-1].state.copied(), event)
         self.history.change(session.followed_by(chapter, self.language))
-        self.show(replace(self.history.run, notice=dropped(dropped_count)))
+        self.show(replace(self.history.run, notice=describe_replaced_actions(dropped_count)))
 
     def _pause_after_chapter(self, index: int) -> None:
         """Show the session, paused at the end of a chapter."""
@@ -140,7 +148,7 @@ class Laboratory(Explorer):
 
     def _show_packet_walk(self, index: int, endpoint: str) -> None:
         state = self.chapters[index].state
-        start_us = index * CHAPTER_US + END_US
+        start_us = index * CHAPTER_US + LAST_STEP_OFFSET_US
         controls = tuple(_build_controls(state))
         self.show(chains_film(state, endpoint, controls, start_us=start_us, language=self.language))
 
@@ -180,13 +188,13 @@ def _build_controls(state: LabState) -> Iterator[Control]:
         yield Choice("probe", label, options, "fails" if name in state.unready else "passes")
     yield Button("open", Words("Open connections", "发起连接"))
     yield Button("one", Words("Follow one", "跟随一个连接"))
-    yield Button("many", Words(f"Send {MANY}", f"发 {MANY} 个"))
+    yield Button("many", Words(f"Send {LARGE_BATCH}", f"发 {LARGE_BATCH} 个"))
     yield Button("tell", Words("Sync the node", "同步节点"))
     yield Slider(
         id="scale",
         label=Words("Pods", "Pod 数"),
         low=0,
-        high=MOST,
+        high=MAX_PODS,
         step=1,
         value=len(living),
         form="{}",

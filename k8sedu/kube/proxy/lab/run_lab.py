@@ -8,13 +8,13 @@ from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS
 from k8sedu.kube.proxy.sim.scenario import scenario_of
-from k8sedu.kube.proxy.views.runs.film import addresses, film
+from k8sedu.kube.proxy.views.runs.film import film, map_addresses_to_pods
 from k8sedu.kube.proxy.views.service.moment import address_of
 from k8sedu.kube.proxy.views.service.words import STATES
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action, Button, Document, Slider
 from k8sedu.stage.widgets.explore import Event, Explorer
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -82,11 +82,13 @@ class RunLaboratory(Explorer):
         )
         self.history.change(new_run)
         dropped_count = len(old_run.parameters.plan) + 1 - len(new_run.parameters.plan)
-        return replace(self.history.run, plays=True, notice=dropped(dropped_count))
+        return replace(
+            self.history.run, plays=True, notice=describe_replaced_actions(dropped_count)
+        )
 
     def _to_script_line(self, event: Event) -> str:
         if event.control == "scale":
             return f"scale {event.value}".removesuffix(".0")
         target = (event.shape or "").removeprefix("pod/")
-        pod = addresses(self.trace).get(address_of(target), target)
+        pod = map_addresses_to_pods(self.trace).get(address_of(target), target)
         return f"{event.action or event.control} {pod}"

@@ -56,7 +56,7 @@ class Piece(NamedTuple):
     """Sets for session affinity with their timeouts in seconds."""
 
 
-NOTHING = Piece({})
+EMPTY_PIECE = Piece({})
 
 
 class _Targets(NamedTuple):

@@ -17,9 +17,9 @@ from random import Random
 
 from k8sedu.kube.proxy.changes import ChangeTracker, Update, stale_connections
 from k8sedu.kube.proxy.conntrack import Conntrack
-from k8sedu.kube.proxy.nftables.frame import address_type, empty_table
-from k8sedu.kube.proxy.nftables.pieces import NOTHING, Piece, PieceMaker
-from k8sedu.kube.proxy.nftables.table import Chain, Holder
+from k8sedu.kube.proxy.nftables.base_table import address_type, empty_table
+from k8sedu.kube.proxy.nftables.pieces import EMPTY_PIECE, Piece, PieceMaker
+from k8sedu.kube.proxy.nftables.table import Chain, SetOrMap
 from k8sedu.kube.proxy.nftables.walk import NftablesPath
 from k8sedu.kube.proxy.packet import Packet, Walk
 from k8sedu.kube.proxy.ports import ServicePortName
@@ -74,7 +74,9 @@ class Nftables:
         for name in names:
             port = tracker.ports.get(name)
             new_piece = (
-                maker.piece(port, tracker.backends.get(name, ())) if port is not None else NOTHING
+                maker.piece(port, tracker.backends.get(name, ()))
+                if port is not None
+                else EMPTY_PIECE
             )
             self._apply_piece(name, new_piece, operations, now_ms=now_ms)
         stale = stale_connections(update, tracker.ports, self.settings)
@@ -107,7 +109,7 @@ class Nftables:
     def _apply_piece(
         self, name: ServicePortName, new_piece: Piece, operations: Counter[str], *, now_ms: int
     ) -> None:
-        old_piece = self._pieces.pop(name, NOTHING)
+        old_piece = self._pieces.pop(name, EMPTY_PIECE)
         if new_piece.chains or new_piece.elements:
             self._pieces[name] = new_piece
         self._update_chains(old_piece, new_piece, operations, now_ms=now_ms)
@@ -151,7 +153,7 @@ class Nftables:
             )
             existing = self.table.holders.get(name)
             if existing is None:
-                self.table.holders[name] = Holder(declaration, is_map=False)
+                self.table.holders[name] = SetOrMap(declaration, is_map=False)
                 operations["set added"] += 1
             else:
                 existing.declaration = declaration

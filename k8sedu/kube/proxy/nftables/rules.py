@@ -20,7 +20,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.nftables.table import NftTable
 from k8sedu.kube.proxy.packet import (
     NO_REASON,
-    PASSED_BY,
+    NO_VERDICT,
     Packet,
     Reason,
     Verdict,
@@ -28,7 +28,7 @@ from k8sedu.kube.proxy.packet import (
     socket_text,
 )
 
-SECONDS = re.compile(r"timeout (\d+)s")
+TIMEOUT_PATTERN = re.compile(r"timeout (\d+)s")
 
 
 class NftRuleError(K8sEduError, ValueError):
@@ -60,7 +60,7 @@ class Answer(NamedTuple):
     is_match: bool = True
     verdict: str = ""
     """`jump X`, `goto X`, `return`, `drop`, `reject`, `accept`, or empty."""
-    told: Verdict = PASSED_BY
+    told: Verdict = NO_VERDICT
     """The effect of the statement, which is recorded in the step."""
     why: Reason = NO_REASON
     """The lookup or random number behind the result."""
@@ -92,13 +92,13 @@ def statements(rule: str) -> tuple[Statement, ...]:
     position = 0
     parsed = []
     while position < len(text):
-        match = ANY.match(text, position)
+        match = STATEMENT_PATTERN.match(text, position)
         if match is None or match.lastgroup is None:
             raise NftRuleError(
                 f"rule {rule[:80]!r}: {text[position : position + 40]!r} is not supported; the model"
                 " handles only the statements that kube-proxy writes"
             )
-        compile_statement, inner_groups = MAKERS[match.lastgroup]
+        compile_statement, inner_groups = STATEMENT_COMPILERS[match.lastgroup]
         parsed.append(Statement(match.group(), compile_statement(*match.groups()[inner_groups])))
         position = match.end() + 1
     return tuple(parsed)
@@ -229,7 +229,7 @@ def _compile_random_choice(count: str, text: str) -> Run:
 
 def _compile_affinity_update(name: str) -> Run:
     def run(packet: Packet, state: State) -> Answer:
-        match = SECONDS.search(state.table.holders[name].declaration)
+        match = TIMEOUT_PATTERN.search(state.table.holders[name].declaration)
         timeout_ms = 1_000 * int(match[1]) if match else 0
         state.affinity.setdefault(name, {})[packet.source] = state.now_ms + timeout_ms
         return Answer(packet, told=Verdict("remembers", f"{packet.source} in @{name}"))
@@ -301,7 +301,7 @@ FORMS: tuple[tuple[str, Callable[..., Run]], ...] = (
     (r"masquerade fully-random", _compile_masquerade),
 )
 """Pattern of a statement → function that creates it."""
-ANY = re.compile(
+STATEMENT_PATTERN = re.compile(
     "|".join(f"(?P<form{number}>{pattern})" for number, (pattern, _) in enumerate(FORMS))
 )
 
@@ -309,11 +309,11 @@ ANY = re.compile(
 def _locate_inner_groups(group_name: str, pattern: str) -> slice:
     """Return where one pattern's own groups are in `groups()` of the combined pattern."""
     # Group numbers start at 1, so as an index, the named group's number selects the next group.
-    start = ANY.groupindex[group_name]
+    start = STATEMENT_PATTERN.groupindex[group_name]
     return slice(start, start + re.compile(pattern).groups)
 
 
-MAKERS = {
+STATEMENT_COMPILERS = {
     f"form{number}": (make, _locate_inner_groups(f"form{number}", pattern))
     for number, (pattern, make) in enumerate(FORMS)
 }

@@ -16,7 +16,7 @@ Owner = ServicePortName
 
 
 @dataclass
-class Holder:
+class SetOrMap:
     """A set, or a map if its type contains verdicts."""
 
     declaration: str
@@ -58,7 +58,7 @@ class NftTable:
         self.family = family
         self.declaration = declaration
         self.chains: dict[str, Chain] = {}
-        self.holders: dict[str, Holder] = {}
+        self.holders: dict[str, SetOrMap] = {}
 
     @property
     def name(self) -> str:
@@ -106,7 +106,7 @@ class NftTable:
             yield from (f"add rule {self.name} {name} {rule}" for rule in chain.rules)
         yield from sorted(self._iter_element_commands(self.holders))
 
-    def _iter_element_commands(self, holders: Mapping[str, Holder]) -> Iterator[str]:
+    def _iter_element_commands(self, holders: Mapping[str, SetOrMap]) -> Iterator[str]:
         for name, holder in holders.items():
             for key in holder.elements:
                 yield f"add element {self.name} {name} {holder.find(key)}"

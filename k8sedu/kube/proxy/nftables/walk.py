@@ -13,12 +13,12 @@ import re
 from random import Random
 
 from k8sedu.kube.proxy.conntrack import Conntrack
-from k8sedu.kube.proxy.netfilter_path import Ended, NetfilterPath
-from k8sedu.kube.proxy.nftables.frame import BASE_CHAINS
+from k8sedu.kube.proxy.netfilter_path import HookResult, NetfilterPath
+from k8sedu.kube.proxy.nftables.base_table import BASE_CHAINS
 from k8sedu.kube.proxy.nftables.rules import Answer, State, statements
 from k8sedu.kube.proxy.nftables.table import NftTable
 from k8sedu.kube.proxy.packet import (
-    PASSED_BY,
+    NO_VERDICT,
     Hook,
     Packet,
     Reason,
@@ -28,10 +28,10 @@ from k8sedu.kube.proxy.reasons import NoEndpoints
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.language import Words
 
-OWN = re.compile(r"(?:service|local|external|firewall)-[A-Z2-7]{8}-")
+SERVICE_CHAIN_PATTERN = re.compile(r"(?:service|local|external|firewall)-[A-Z2-7]{8}-")
 """Prefixes of the chains of a Service port."""
 _CHAINS_BY_PRIORITY = sorted(BASE_CHAINS, key=lambda chain: chain[3])
-AT = {
+CHAINS_BY_HOOK = {
     hook: [
         (name, kind)
         for name, kind, chain_hook, _ in _CHAINS_BY_PRIORITY
@@ -72,23 +72,23 @@ class NftablesPath(NetfilterPath):
         self._service_chain = ""
         self._refusing_service = ""
 
-    def ask(self, hook: Hook, packet: Packet) -> Ended:
+    def ask(self, hook: Hook, packet: Packet) -> HookResult:
         """Run all base chains of a hook by priority; chains of type nat apply only to new
         connections.
         """
         self._state.is_new = self.sent is None
-        for name, kind in AT[hook]:
+        for name, kind in CHAINS_BY_HOOK[hook]:
             if kind == "nat" and self.sent is not None:
                 continue
             result = self._run_chain(name, packet, hook)
             packet = result.packet
             if result.verdict in {"DROP", "REJECT"}:
                 return result
-        return Ended(packet)
+        return HookResult(packet)
 
-    def _run_chain(self, name: str, packet: Packet, hook: Hook) -> Ended:
+    def _run_chain(self, name: str, packet: Packet, hook: Hook) -> HookResult:
         """Run the rules of a chain. The result is empty if the calling chain continues."""
-        if not self._service_chain and OWN.match(name):
+        if not self._service_chain and SERVICE_CHAIN_PATTERN.match(name):
             self._service_chain = name
         chain = self.table.chains.get(name)
         for number, rule in enumerate(chain.rules if chain is not None else (), 1):
@@ -99,21 +99,21 @@ class NftablesPath(NetfilterPath):
                 number=number,
                 rule=rule,
                 is_match=False,
-                verdict=PASSED_BY,
+                verdict=NO_VERDICT,
                 packet=packet,
             )
             result, should_continue = self._run_rule(step)
             packet = result.packet
             if not should_continue:
                 return result
-        return Ended(packet)
+        return HookResult(packet)
 
-    def _run_rule(self, step: Step) -> tuple[Ended, bool]:
+    def _run_rule(self, step: Step) -> tuple[HookResult, bool]:
         """Run one rule. Return its result, and whether the next rule is checked."""
         self.asked += 1
         packet = step.packet
         answer = Answer(step.packet)
-        verdict = PASSED_BY
+        verdict = NO_VERDICT
         reasons: list[Reason] = []
         for statement in statements(step.rule):
             answer = statement.run(packet, self._state)
@@ -122,7 +122,7 @@ class NftablesPath(NetfilterPath):
                     self.steps.append(
                         step._replace(why=answer.why or Reason(f"not {statement.text}"))
                     )
-                return Ended(packet), True
+                return HookResult(packet), True
             packet = answer.packet
             verdict = answer.told or verdict
             if answer.why:
@@ -138,14 +138,14 @@ class NftablesPath(NetfilterPath):
         if is_refusal and not self._service_chain and not self._refusing_service:
             self._refusing_service = answer.service
 
-    def _apply_verdict(self, verdict: str, packet: Packet, hook: Hook) -> tuple[Ended, bool]:
+    def _apply_verdict(self, verdict: str, packet: Packet, hook: Hook) -> tuple[HookResult, bool]:
         """Return the result of a rule's verdict, and whether the next rule is checked."""
         if verdict in {"drop", "reject", "accept"}:
-            return Ended(packet, verdict.upper()), False
+            return HookResult(packet, verdict.upper()), False
         if verdict == "return":
-            return Ended(packet), False
+            return HookResult(packet), False
         if not verdict:
-            return Ended(packet), True
+            return HookResult(packet), True
         action, target = verdict.split()
         result = self._run_chain(target, packet, hook)
         # Unlike `jump`, `goto` never returns to this chain.
@@ -161,7 +161,7 @@ class NftablesPath(NetfilterPath):
             return self._refusing_service
         return service_of(self._service_chain) if self._service_chain else ""
 
-    def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
+    def refused(self, packet: Packet, service: str, ended: HookResult) -> Words:
         """Return why the packet was dropped or rejected."""
         return why_refused(self.steps[-1], service or str(packet), is_drop=ended.verdict == "DROP")
 

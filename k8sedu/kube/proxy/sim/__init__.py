@@ -27,7 +27,7 @@ from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan, read_
 from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seconds
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
-from k8sedu.kube.proxy.sim.scenario import scenario_of, told
+from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings, scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
@@ -61,7 +61,7 @@ __all__ = [
     "summary",
 ]
 
-USUAL = ("at 1000 kill web-1",)
+DEFAULT_SCRIPT = ("at 1000 kill web-1",)
 MODES_IN_ORDER: tuple[ModeName, ...] = ("userspace", "iptables", "ipvs", "nftables")
 """The modes in the order of their introduction."""
 rerun = RERUNS.rerun
@@ -123,7 +123,7 @@ def _exceeds_burst(run: Trace, _: object) -> bool:
     short_ms=300,
 )
 def simulate(
-    script: OneOrMoreFaults = USUAL,
+    script: OneOrMoreFaults = DEFAULT_SCRIPT,
     *,
     objects: Objects | None = None,
     service_name: str | None = None,
@@ -200,7 +200,7 @@ def simulate(
         if name in RunSettings._fields
         and not isinstance(value, _DefaultNumber | _DefaultText | None)
     }
-    if script is USUAL and (objects is not None or faults is not None):
+    if script is DEFAULT_SCRIPT and (objects is not None or faults is not None):
         script = ()
     plan = read_script(script) + read_script(faults or ())
     length_ms = read_duration_ms(duration, explicit.get("duration_ms"))
@@ -225,7 +225,7 @@ def simulate(
     try:
         return run(parameters.checked(), seed=seed, frames=frames)
     except ProxyRunError as error:
-        if script is not USUAL or USUAL[0] not in str(error):
+        if script is not DEFAULT_SCRIPT or DEFAULT_SCRIPT[0] not in str(error):
             raise
         advice = 'pass "" as the script for a run without faults'
         raise ProxyRunError(f"the default script {error}; {advice}") from None
@@ -246,12 +246,12 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
 
     objects = locate_manifests(settings.pop("objects"), scenario)
     name = settings.pop("service_name", None)
-    lines, settings = told(plan._replace(parameters=Frozen(settings)))
+    lines, settings = read_plan_and_settings(plan._replace(parameters=Frozen(settings)))
     return simulate(lines, objects=objects, service_name=name, frames=frames, **settings)
 
 
 def compare_modes(
-    plan: OneOrMoreFaults = USUAL,
+    plan: OneOrMoreFaults = DEFAULT_SCRIPT,
     *,
     modes: Iterable[ModeName] = MODES_IN_ORDER,
     seed: int = 0,
@@ -260,5 +260,5 @@ def compare_modes(
     """Run the same plan with the same seed in several modes. Return mode → trace. Further arguments
     are those of `simulate`.
     """
-    lines = plan if plan is USUAL else read_script(plan)
+    lines = plan if plan is DEFAULT_SCRIPT else read_script(plan)
     return {mode: simulate(lines, mode=mode, seed=seed, **settings) for mode in modes}  # type: ignore[arg-type]  # passed on as they are

@@ -24,13 +24,13 @@ from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.proxy.sim.service import GATE, web_pod, web_service
 from k8sedu.kube.proxy.sim.settings import RunSettings
 from k8sedu.kube.sim.cluster import Cluster
-from k8sedu.kube.sim.controller_manager import ControllerManager, Make
+from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
 from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.recorder import Recorder
 
-TAKEN = (*range(2, 10), 200)
+RESERVED_HOSTS = (*range(2, 10), 200)
 """Host numbers in each node's network that the Service's Pods do not use. The first ones belong to
 system Pods, and the last one belongs to the client.
 """
@@ -94,7 +94,7 @@ class ServiceCluster(Cluster):
         """Create the Service and its Pods."""
         for kubelet in self.kubelets.on.values():
             kubelet.addresses.owners |= {
-                f"{pod_network(kubelet.number)}.{host}": "taken" for host in TAKEN
+                f"{pod_network(kubelet.number)}.{host}": "taken" for host in RESERVED_HOSTS
             }
         default_policy = "Cluster" if self.given.outside_per_s else ""
         service = web_service(
@@ -119,7 +119,7 @@ class ServiceCluster(Cluster):
         while self.env.peek() <= self.env.now:
             self.env.step()
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return the only controller: it updates the Service's EndpointSlice."""
         name = "endpointslice-controller"
         return {name: CONTROLLERS[name].make}
@@ -133,9 +133,9 @@ class ServiceCluster(Cluster):
         span_ms = spans_ms.get(name.partition("/")[0], (0, 0))
         return lambda: 1_000 * rng.randint(*span_ms) if self.recording.has_begun else 0
 
-    def create(self, found: Service | Pod) -> Any:
+    def create(self, api_object: Service | Pod) -> Any:
         """Create an object as a user."""
-        return self.connect("kubectl").create(found, now_ms=self.now_ms)
+        return self.connect("kubectl").create(api_object, now_ms=self.now_ms)
 
     def create_pod(self, name: str, number: int = 0) -> None:
         """Create a Pod of the Service on the node that the manifests or its number determine.
@@ -144,7 +144,7 @@ class ServiceCluster(Cluster):
         node_by_pod = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
         # The Pods of a StatefulSet count from 0, and the first must not use up a number.
         is_first = name in node_by_pod and name.endswith("-0")
-        number = number or number_in(name)
+        number = number or parse_pod_number(name)
         if not number and not is_first:
             number = self.next_number
         self.next_number = max(self.next_number, number + 1)
@@ -180,7 +180,7 @@ class ServiceCluster(Cluster):
         return "UDP" if self.given.protocol == "UDP" else "TCP"
 
 
-def number_in(name: str) -> int:
+def parse_pod_number(name: str) -> int:
     """Return the number at the end of a Pod's name, or 0."""
     suffix = name.rpartition("-")[2]
     return int(suffix) if suffix.isdecimal() else 0

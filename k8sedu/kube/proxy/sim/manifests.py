@@ -21,14 +21,14 @@ from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
 
 
 def read_manifests(
-    given: Objects, *, name: str | None, nodes: int | None
+    sources: Objects, *, name: str | None, nodes: int | None
 ) -> tuple[Topology, RunSettings]:
     """Return the Service with this name, or the only one, and the settings that it implies.
 
     Raises:
         ManifestError, ProxyRunError: the manifests are not valid, or have no such Service.
     """
-    objects = read_objects(given, schedules=False)
+    objects = read_objects(sources, schedules=False)
     node_names = _list_node_names(objects, nodes)
     node_objects = [Node.of({"metadata": {"name": node}}) for node in node_names]
     other_objects = [manifest for manifest in objects if not isinstance(manifest, Node)]

@@ -20,7 +20,7 @@ from k8sedu.kube.proxy.backends import choose
 from k8sedu.kube.proxy.example_service import Topology
 from k8sedu.kube.proxy.node import ProxyNode
 from k8sedu.kube.proxy.routes import routes_of
-from k8sedu.kube.proxy.sim.scaling import counted
+from k8sedu.kube.proxy.sim.scaling import count_rules_and_writes
 from k8sedu.kube.proxy.sim.settings import RunSettings
 from k8sedu.kube.proxy.userspace.proxier import Userspace
 from k8sedu.kube.sim.proxies import Proxies, Proxy, ProxyContext
@@ -130,7 +130,7 @@ class ModeProxy(Proxy):
             self._apply_pending_changes()
         record = self.node.sync(now_ms=self.cluster.now_ms)[self.mode]
         self.syncs += 1
-        self.rules, write_count = counted(self.node, self.mode, record)
+        self.rules, write_count = count_rules_and_writes(self.node, self.mode, record)
         routes: dict[str, Any] = (
             self.endpoints_by_side() if self.cluster.given.external_policy else {}
         )

@@ -15,7 +15,7 @@ from k8sedu.kube.api.objects.service import Endpoint
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.proxy.packet import Step, Walk
 from k8sedu.kube.proxy.sim.proxies import ModeContext, ModeProxy
-from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb
 from k8sedu.kube.sim.recording import Recording as ClusterRecording
 from k8sedu.kube.sim.recording import RecordingContext
 from k8sedu.sim.recorder import Recorder
@@ -104,7 +104,7 @@ class Recording(ClusterRecording):
             for endpoint in endpoint_slice.endpoints
         )
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (only `kube.sim` records causes)
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:  # noqa: ARG002 (only `kube.sim` records causes)
         """Record a step."""
         self._record_service_step(kind, actor, freeze(detail))
 
@@ -138,28 +138,28 @@ class Recording(ClusterRecording):
         self._last_request = Frozen(detail)
         self._record_service_step("request", client.name, self._last_request)
 
-    def opened(self, client: Sender, line: int, endpoint: str) -> None:
+    def opened(self, client: Sender, connection_number: int, endpoint: str) -> None:
         """Record the start of a long-lived connection."""
-        self._open_connections[f"{client.name}/{line}"] = endpoint
+        self._open_connections[f"{client.name}/{connection_number}"] = endpoint
         self.note(
             "connection_opened",
             client.name,
             client=client.name,
             node=client.node.name,
             endpoint=endpoint,
-            line=line,
+            line=connection_number,
         )
 
-    def broken(self, client: Sender, line: int, walk: Walk, endpoint: str) -> None:
+    def broken(self, client: Sender, connection_number: int, walk: Walk, endpoint: str) -> None:
         """Record that a long-lived connection broke."""
-        self._open_connections[f"{client.name}/{line}"] = ""
+        self._open_connections[f"{client.name}/{connection_number}"] = ""
         self.note(
             "connection_broken",
             client.name,
             client=client.name,
             node=client.node.name,
             endpoint=endpoint,
-            line=line,
+            line=connection_number,
             sent_to=walk.endpoint,
         )
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from k8sedu.kube.proxy.example_service import EXAMPLE, Topology, topology_of
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.sim.plan import read_script
-from k8sedu.kube.proxy.sim.scenario import told
+from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
@@ -63,7 +63,7 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
     """Simulate a run with checked parameters."""
     # The laboratory needs only the Service, and opens sooner without a whole cluster.
     from k8sedu.kube.proxy.sim.cluster import ServiceCluster
-    from k8sedu.kube.proxy.sim.people import People
+    from k8sedu.kube.proxy.sim.script_runner import ScriptRunner
 
     settings, topology, faults, duration_us = parameters
     trace_parameters = {
@@ -75,7 +75,7 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
     recorder = Recorder(SYSTEM, seed=seed, parameters=trace_parameters, frames=frames)
     settings.check_work(recorder.step_limit)
     cluster = ServiceCluster(settings, recorder, seed=seed, topology=topology)
-    People(cluster).plan(faults)
+    ScriptRunner(cluster).plan(faults)
     with recorder.running(duration_us):
         cluster.run(until_ms=settings.duration_ms)
     cluster.recording.note("end", "cluster")
@@ -83,7 +83,7 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
 
 
 def _read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
-    lines, settings = told(scenario)
+    lines, settings = read_plan_and_settings(scenario)
     seed = settings.pop("seed", 0)
     return Parameters.thaw({**settings, "plan": lines}).checked(), seed
 

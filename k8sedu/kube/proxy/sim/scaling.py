@@ -13,7 +13,7 @@ from dataclasses import replace
 from random import Random
 from typing import NamedTuple, TypeVar
 
-from k8sedu.host.progress import collected
+from k8sedu.host.progress import collect_with_progress
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
 from k8sedu.kube.proxy.iptables.proxier import Iptables
@@ -100,7 +100,7 @@ def scaling(
     tasks = [(mode, size) for size in sizes for mode in mode_names]
     trial = _Trial(endpoints, samples, clock)
     costs = (trial.cost(mode, size, stream(seed, mode, size)) for mode, size in tasks)
-    return tuple(collected(MEASURING, costs, len(tasks), CASES, wanted=progress))
+    return tuple(collect_with_progress(MEASURING, costs, len(tasks), CASES, wanted=progress))
 
 
 def _check_arguments(
@@ -119,7 +119,7 @@ def _check_arguments(
         raise ProxyRunError(f"modes contains {unknown!r}, expected any of {', '.join(MODES)}")
 
 
-def crowd(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePort]:
+def add_synthetic_services(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePort]:
     """Fill a tracker with `count` Services directly, without API objects."""
     ports = []
     for number in range(count):
@@ -133,7 +133,7 @@ def crowd(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePor
     return ports
 
 
-def counted(node: ProxyNode, mode: str, record: object) -> tuple[int, int]:
+def count_rules_and_writes(node: ProxyNode, mode: str, record: object) -> tuple[int, int]:
     """Return the number of rules on a node after a sync, and the number of lines or commands of
     that sync.
     """
@@ -158,9 +158,9 @@ class _Trial(NamedTuple):
         """Return one row of the result."""
         node = ProxyNode(proxy_settings("node-1", 1), (mode,))
         proxier = node.mode(mode)
-        ports = crowd(node.tracker, size, self.endpoints)
+        ports = add_synthetic_services(node.tracker, size, self.endpoints)
         record, full_s = self._time_call(lambda: proxier.sync(node.tracker, Update(is_full=True)))
-        rules, written_full = counted(node, mode, record)
+        rules, written_full = count_rules_and_writes(node, mode, record)
         checks_first = _count_checked_rules(proxier, ports[0], rng, 0)
         checks_last = _count_checked_rules(proxier, ports[-1], rng, 1)
         sample = rng.sample(ports, min(self.samples, size))
@@ -174,7 +174,7 @@ class _Trial(NamedTuple):
         record, change_s = self._time_call(
             lambda: proxier.sync(node.tracker, update, now_ms=60_000)
         )
-        _, written_change = counted(node, mode, record)
+        _, written_change = count_rules_and_writes(node, mode, record)
         mean_walk_s = None if walk_s is None else walk_s / len(sample)
         return Cost(
             mode,

@@ -20,7 +20,9 @@ from k8sedu.sim.scenario import Scenario, read
 from k8sedu.trace import Frozen, Trace
 
 
-def told(scenario: Scenario | str | Path) -> tuple[tuple[str, ...], dict[str, Any]]:
+def read_plan_and_settings(
+    scenario: Scenario | str | Path,
+) -> tuple[tuple[str, ...], dict[str, Any]]:
     """Return the plan and the settings of a scenario.
 
     Raises:

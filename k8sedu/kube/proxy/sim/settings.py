@@ -10,7 +10,7 @@ from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.sim.published import published_seconds
 from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit
 from k8sedu.loading.settings_classes import documents_fields
-from k8sedu.sim.settings import Reader, choice, number, span, whole
+from k8sedu.sim.settings import Reader, choice, number, span, whole_number_rule
 
 
 class ProxyRunError(K8sEduError, ValueError):
@@ -20,19 +20,21 @@ class ProxyRunError(K8sEduError, ValueError):
 READER = Reader(
     ProxyRunError,
     **dict.fromkeys(("requests_per_s", "outside_per_s"), number(0, 1_000)),
-    **dict.fromkeys(("min_sync_ms", "grace_ms", "start_ms"), whole(0, 60_000)),
-    **dict.fromkeys(("endpoints_delay_ms", "watch_delay_ms"), span(whole(), is_pair=True)),
+    **dict.fromkeys(("min_sync_ms", "grace_ms", "start_ms"), whole_number_rule(0, 60_000)),
+    **dict.fromkeys(
+        ("endpoints_delay_ms", "watch_delay_ms"), span(whole_number_rule(), is_pair=True)
+    ),
     mode=choice(MODES),
     scheduler=choice(SCHEDULERS),
     protocol=choice(("TCP", "UDP")),
     internal_policy=choice(("Cluster", "Local")),
     external_policy=choice(("", "Cluster", "Local")),
-    nodes=whole(1, PROXY_NODES.most),
-    pods=whole(0, PROXY_PODS.most),
+    nodes=whole_number_rule(1, PROXY_NODES.most),
+    pods=whole_number_rule(0, PROXY_PODS.most),
     duration_ms=number(1, PROXY_DURATION.most),
-    keep_open=whole(0, 20),
+    keep_open=whole_number_rule(0, 20),
     services=number(1, 1_000_000),
-    affinity_seconds=whole(),
+    affinity_seconds=whole_number_rule(),
 )
 
 

@@ -17,7 +17,7 @@ from k8sedu.kube.proxy.conntrack import Conntrack, Flow
 from k8sedu.kube.proxy.iptables.chains import ChainWalker
 from k8sedu.kube.proxy.iptables.conditions import State
 from k8sedu.kube.proxy.iptables.ruleset import Tables
-from k8sedu.kube.proxy.netfilter_path import Ended, NetfilterPath, node_address
+from k8sedu.kube.proxy.netfilter_path import HookResult, NetfilterPath, node_address
 from k8sedu.kube.proxy.packet import (
     Hook,
     Packet,
@@ -28,7 +28,7 @@ from k8sedu.kube.proxy.packet import (
     socket_text,
 )
 from k8sedu.kube.proxy.ports import ServicePortName
-from k8sedu.kube.proxy.reasons import delivered, unserved
+from k8sedu.kube.proxy.reasons import explain_delivery, explain_unserved_packet
 from k8sedu.kube.proxy.rule_texts import ANSWER, LISTENS, NEXT_ENDPOINT
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.proxy.userspace.balancer import DIAL_TIMEOUTS_MS, Balancer
@@ -88,15 +88,15 @@ class UserspacePath(NetfilterPath):
             with_misses=with_misses,
         )
 
-    def ask(self, hook: Hook, packet: Packet) -> Ended:
+    def ask(self, hook: Hook, packet: Packet) -> HookResult:
         """Run the nat rules. This mode has rules only at PREROUTING and OUTPUT."""
         if self.sent is not None or hook not in {"PREROUTING", "OUTPUT"}:
-            return Ended(packet)
+            return HookResult(packet)
         self._walker.steps = self.steps
         checks_before = self._walker.asked
         result = self._walker.enter("nat", hook, packet)
         self.asked += self._walker.asked - checks_before
-        return Ended(result.packet)
+        return HookResult(result.packet)
 
     def walk(self, packet: Packet) -> Walk:
         """Send the packet into the program and on to an endpoint, and the reply back."""
@@ -119,7 +119,7 @@ class UserspacePath(NetfilterPath):
             is_known=has_session,
             rules_asked=self.asked,
             answer=packet.answer(),
-            reason=unserved(packet),
+            reason=explain_unserved_packet(packet),
         )
         return walk if name is None else self._forward_to_endpoint(walk, incoming, name)
 
@@ -153,7 +153,7 @@ class UserspacePath(NetfilterPath):
             endpoint=endpoint,
             steps=request_steps,
             back=self._relay_reply(walk.packet, outgoing, str(name)),
-            reason=delivered(str(name), endpoint, walk.packet, outgoing),
+            reason=explain_delivery(str(name), endpoint, walk.packet, outgoing),
         )
 
     def _find_session(self, packet: Packet) -> Session | None:
@@ -172,10 +172,10 @@ class UserspacePath(NetfilterPath):
         """Close the accepted connection, as the program does."""
         self.conntrack.close(walk.packet, now_ms=self.now_ms)
         self.program.sessions.pop(walk.packet.flow, None)
-        reason = hung_up(
+        reason = explain_hang_up(
             str(name),
-            has_any=bool(self.program.balancers[name].endpoints),
-            lost=_format_destination(lost_packet) if lost_packet is not None else "",
+            has_endpoints=bool(self.program.balancers[name].endpoints),
+            lost_endpoint=_format_destination(lost_packet) if lost_packet is not None else "",
         )
         return walk._replace(
             outcome="refused", arrived=None, answer=None, steps=tuple(self.steps), reason=reason
@@ -261,7 +261,7 @@ class UserspacePath(NetfilterPath):
         """Return the Service port of the first matching rule."""
         return next((step.chain for step in steps if step.table == "kube-proxy"), "")
 
-    def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
+    def refused(self, packet: Packet, service: str, ended: HookResult) -> Words:
         """Raise an AssertionError, since no rule of this mode rejects packets."""
         raise AssertionError(
             f"{packet} ended with {ended.verdict} for {service}, but no rule of userspace mode"
@@ -278,15 +278,15 @@ def _format_destination(packet: Packet) -> str:
     return socket_text(packet.destination, packet.destination_port)
 
 
-def hung_up(service: str, *, has_any: bool, lost: str = "") -> Words:
+def explain_hang_up(service: str, *, has_endpoints: bool, lost_endpoint: str = "") -> Words:
     """Return why the program closed an accepted connection."""
-    if lost:
+    if lost_endpoint:
         return Words(
-            f"the endpoint {lost} of {service} broke the connection off: only connecting is tried"
+            f"the endpoint {lost_endpoint} of {service} broke the connection off: only connecting is tried"
             " again, so kube-proxy hangs up",
-            f"{service} 的端点 {lost} 断开了连接：只有建立连接才会重试，因此 kube-proxy 挂断",
+            f"{service} 的端点 {lost_endpoint} 断开了连接：只有建立连接才会重试，因此 kube-proxy 挂断",
         )
-    if not has_any:
+    if not has_endpoints:
         return Words(
             f"kube-proxy accepts the connection, finds no endpoint for {service}, and hangs up",
             f"kube-proxy 接受了连接，但 {service} 没有端点（endpoint），于是挂断",

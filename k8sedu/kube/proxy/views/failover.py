@@ -21,7 +21,7 @@ from k8sedu.kube.proxy.views.runs.description import (
     describe_band,
     describe_markers,
 )
-from k8sedu.kube.proxy.views.runs.routing import lost, pictured
+from k8sedu.kube.proxy.views.runs.routing import list_lost_requests, require_steps_with_frames
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts, incidents
@@ -76,7 +76,7 @@ def windows(trace: Trace) -> Iterator[Window]:
     end.
     """
     stale_since_us: dict[tuple[str, str], int] = {}
-    steps = pictured(trace)
+    steps = require_steps_with_frames(trace)
     for step in steps:
         if step.kind == "request":  # most steps; it changes neither Pods nor rules
             continue
@@ -111,7 +111,7 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
 
-    `lost` counts the requests that this node sent to the dead endpoint in the meantime.
+    `list_lost_requests` counts the requests that this node sent to the dead endpoint in the meantime.
 
     Raises:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
@@ -145,7 +145,7 @@ def _count_lost_requests(trace: Trace, window: Window) -> int:
         step.detail.node == window.node
         and step.detail.endpoint == window.endpoint
         and window.from_us <= step.time_us <= window.until_us
-        for step in lost(trace)
+        for step in list_lost_requests(trace)
     )
 
 
@@ -156,7 +156,7 @@ def _index_by_mode(traces: Traces) -> dict[str, Trace]:
             "got no trace, expected a trace from kube.proxy.simulate, or a mapping mode → trace"
         )
     for trace in by_mode.values():
-        pictured(trace)  # raises an error if the run has no frames
+        require_steps_with_frames(trace)  # raises an error if the run has no frames
     return by_mode
 
 
@@ -232,7 +232,7 @@ def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRo
     bands: dict[str, list[Fact]] = {node: [] for node in _list_nodes(trace)}
     for window in windows(trace):
         bands[window.node] += describe_band(STALE, (window.from_us, window.until_us), period)
-    losses = lost(trace)
+    losses = list_lost_requests(trace)
     for node, stale in bands.items():
         times_us = [step.time_us for step in losses if step.detail.node == node]
         markers = describe_markers(Words("lost", "丢失"), times_us, period)
@@ -241,11 +241,11 @@ def _describe_lanes(mode: str, trace: Trace, period: Period) -> Iterator[StateRo
 
 
 def _list_nodes(trace: Trace) -> tuple[str, ...]:
-    return tuple(frame_of(pictured(trace)[0]).nodes)
+    return tuple(frame_of(require_steps_with_frames(trace)[0]).nodes)
 
 
 def _write_title(by_mode: Mapping[str, Trace]) -> Words:
-    counts = {mode: len(lost(trace)) for mode, trace in by_mode.items()}
+    counts = {mode: len(list_lost_requests(trace)) for mode, trace in by_mode.items()}
     if not any(counts.values()):
         return Words("No request was lost", "没有请求丢失")
     summary = ", ".join(f"{mode} {count}" for mode, count in counts.items())
@@ -261,7 +261,9 @@ def _find_failure_period(by_mode: Mapping[str, Trace]) -> tuple[int, int]:
         for time_us in (window.from_us, window.until_us)
     ]
     times_us += [
-        step.time_us for trace in by_mode.values() for step in (*lost(trace), *faults(trace))
+        step.time_us
+        for trace in by_mode.values()
+        for step in (*list_lost_requests(trace), *faults(trace))
     ]
     duration_us = max(trace.duration_us for trace in by_mode.values())
     if not times_us:
@@ -285,7 +287,7 @@ def _draw_lanes(
             color=colour("vermillion", theme),
             linewidth=0,
         )
-    for step in lost(trace):
+    for step in list_lost_requests(trace):
         ax.plot(
             scale.x(step.time_us),
             lanes[step.detail.node],

@@ -19,10 +19,10 @@ from k8sedu.kube.proxy.views.service.moment import (
     ServiceFacts,
     State,
     connection_of,
-    counted,
-    latest,
     listed_state,
+    pick_latest_connections,
     rules_of,
+    tally_connections,
 )
 from k8sedu.kube.proxy.views.service.scene import routing_scene
 from k8sedu.language import Words, plural
@@ -71,8 +71,8 @@ def balancing_scene(
         rules=rules,
         node=node.settings.node_name,
         node_ip=node.settings.node_ip,
-        counts=counted(connections),
-        resting=latest(connections),
+        counts=tally_connections(connections),
+        resting=pick_latest_connections(connections),
     )
     return routing_scene(routing, form)
 

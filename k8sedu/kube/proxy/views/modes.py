@@ -14,13 +14,13 @@ from typing import Any, Literal, NamedTuple
 import pandas as pd
 
 from k8sedu.kube.proxy.packet import Step, Walk
-from k8sedu.kube.proxy.views.course import rule_count
 from k8sedu.kube.proxy.views.modes_lecture import modes_lecture
 from k8sedu.kube.proxy.views.packet.film import STEP_US, WalkError
-from k8sedu.kube.proxy.views.packet.words import ENDS
-from k8sedu.kube.proxy.views.rule_words import PLACES, done, short_chain
+from k8sedu.kube.proxy.views.packet.words import OUTCOME_TITLES
+from k8sedu.kube.proxy.views.rule_words import TABLE_TITLES, short_chain, short_verdict
+from k8sedu.kube.proxy.views.walk_pages import rule_count
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words, both, inflected, plural
+from k8sedu.language import Words, as_bilingual, inflect, plural
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import bold_right, bold_text, muted_right, muted_text
@@ -33,11 +33,11 @@ from k8sedu.stage.widgets.player import player_of
 WIDTH = 904.0
 HEIGHT = 460.0
 GAP = 12.0
-LETTERS = 14.0
+FONT_SIZE = 14.0
 TOP = 52.0
-ROW = 21.5
-ROWS = 13
-FOOT = 338.0
+ROW_HEIGHT = 21.5
+MAX_ROWS = 13
+FOOTER_Y = 338.0
 # A column and its heading.
 _PADDING = 14
 _DIVIDER_INSET = 12
@@ -55,14 +55,14 @@ _HOP_X = 17
 _HOP_HEIGHT = 19.5
 _HOP_TEXT_MARGINS = 58
 # The footer has the number of checks, a meter for it, and the results.
-_CHECKS_Y = FOOT + 17
+_CHECKS_Y = FOOTER_Y + 17
 _ICON_FROM_RIGHT = 16
-_METER_Y = FOOT + 30
+_METER_Y = FOOTER_Y + 30
 _METER_HEIGHT = 10
-_RESULTS_Y = FOOT + 62
+_RESULTS_Y = FOOTER_Y + 62
 _RESULT_PITCH = 22
 _RESULT_TEXT_MARGINS = 74
-_MINOR_HOPS = (PLACES["routing"], PLACES["conntrack"])
+_MINOR_HOPS = (TABLE_TITLES["routing"], TABLE_TITLES["conntrack"])
 """Titles of the hops whose effect is not highlighted."""
 HOOKS = {
     "PREROUTING": "blue",
@@ -72,7 +72,12 @@ HOOKS = {
     "POSTROUTING": "sky",
 }
 """Hook of a row → color at its edge."""
-LONG = {"iptables": "iptables", "ipvs": "IPVS", "nftables": "nftables", "userspace": "userspace"}
+MODE_TITLES = {
+    "iptables": "iptables",
+    "ipvs": "IPVS",
+    "nftables": "nftables",
+    "userspace": "userspace",
+}
 
 
 class Hop(NamedTuple):
@@ -107,7 +112,7 @@ def _describe_effect(group: Sequence[Step]) -> Words:
         if verdict in {"REJECT", "DROP"}:
             return Words(verdict, verdict)
         if step.table in {"routing", "conntrack"}:
-            return done(verdict)
+            return short_verdict(verdict)
     return Words("", "")
 
 
@@ -173,7 +178,7 @@ def _check_walks(walks: Mapping[str, Walk] | Iterable[Walk]) -> list[Walk]:
 
 
 def modes_scene(
-    columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int, node: Any = None
+    columns: Sequence[tuple[Walk, tuple[Hop, ...]]], hops_done: int, node: Any = None
 ) -> Scene:
     """Return the picture after a number of hops; each column shows its path so far."""
     width = (WIDTH - GAP * (len(columns) - 1)) / len(columns)
@@ -182,17 +187,17 @@ def modes_scene(
         shape
         for index, (walk, hops) in enumerate(columns)
         for shape in _draw_column(
-            walk, hops, at, x=(width + GAP) * index, width=width, max_checks=max_checks
+            walk, hops, hops_done, x=(width + GAP) * index, width=width, max_checks=max_checks
         )
     ]
     if node is not None:
         for index, (walk, _) in enumerate(columns):
             x = (width + GAP) * index + _PADDING
             text = _format_rule_count(rule_count(node, walk.mode))
-            shapes.append(muted_text(f"{walk.mode}/rules", x, _SUBTITLE_Y, text, size=LETTERS))
+            shapes.append(muted_text(f"{walk.mode}/rules", x, _SUBTITLE_Y, text, size=FONT_SIZE))
     return Scene(
         shapes=tuple(shapes),
-        caption=_write_caption(columns, at),
+        caption=_write_caption(columns, hops_done),
         width=WIDTH,
         height=HEIGHT,
         card_width=0,
@@ -201,7 +206,7 @@ def modes_scene(
 
 def _format_rule_count(count: int) -> Words:
     digits = f"{count:,}".replace(",", "\u202f")
-    return Words(f"{digits} {inflected(count, 'rule')}", f"{digits} 条规则")
+    return Words(f"{digits} {inflect(count, 'rule')}", f"{digits} 条规则")
 
 
 def _write_caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], hops_done: int) -> Words:
@@ -213,7 +218,7 @@ def _write_caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], hops_done: i
             f"**The same packet, {route},** enters a node in {plural(len(columns), 'mode')}.",
             f"**同一个数据包 {route}，** 以 {len(columns)} 种模式进入节点。",
         )
-    finished = [LONG[walk.mode] for walk, hops in columns if len(hops) <= hops_done]
+    finished = [MODE_TITLES[walk.mode] for walk, hops in columns if len(hops) <= hops_done]
     if len(finished) < len(columns):
         names = ", ".join(finished)
         progress = Words(
@@ -227,10 +232,10 @@ def _write_caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], hops_done: i
 
 
 def _summarize_walks(walks: Sequence[Walk]) -> Words:
-    checks = sorted((walk.rules_asked, LONG[walk.mode]) for walk in walks)
+    checks = sorted((walk.rules_asked, MODE_TITLES[walk.mode]) for walk in walks)
     checks_en = ", ".join(f"{name} {count}" for count, name in checks)
     checks_zh = "，".join(f"{name} {count} 次" for count, name in checks)
-    masquerading = [LONG[walk.mode] for walk in walks if walk.is_masqueraded]
+    masquerading = [MODE_TITLES[walk.mode] for walk in walks if walk.is_masqueraded]
     remark = Words("", "")
     if 0 < len(masquerading) < len(walks):
         remark = Words(
@@ -247,10 +252,10 @@ def _draw_column(
     is_done = hops_done >= len(path)
     count = Words(plural(min(hops_done, len(path)), "hop"), f"{min(hops_done, len(path))} 站")
     yield Rect(f"{key}/box", x, 0, width, HEIGHT, r=10, fill="card", stroke="line")
-    yield bold_text(f"{key}/name", x + _PADDING, _TITLE_Y, LONG[walk.mode], size=14)
-    yield muted_right(f"{key}/hops", x + width - _PADDING, _TITLE_Y, count, size=LETTERS)
+    yield bold_text(f"{key}/name", x + _PADDING, _TITLE_Y, MODE_TITLES[walk.mode], size=14)
+    yield muted_right(f"{key}/hops", x + width - _PADDING, _TITLE_Y, count, size=FONT_SIZE)
     yield from _draw_hops(key, path, hops_done, x, width)
-    yield Line(f"{key}/rule", x + _DIVIDER_INSET, FOOT, x + width - _DIVIDER_INSET, FOOT)
+    yield Line(f"{key}/rule", x + _DIVIDER_INSET, FOOTER_Y, x + width - _DIVIDER_INSET, FOOTER_Y)
     yield from _draw_footer(
         walk, path, hops_done, x=x, width=width, max_checks=max_checks, is_done=is_done
     )
@@ -259,18 +264,18 @@ def _draw_column(
 def _draw_hops(
     key: str, path: tuple[Hop, ...], hops_done: int, x: float, width: float
 ) -> Iterator[Shape]:
-    hidden_count = max(0, len(path) - ROWS)
+    hidden_count = max(0, len(path) - MAX_ROWS)
     if hidden_count:
         hidden_note = Words(plural(hidden_count, "earlier hop"), f"前面还有 {hidden_count} 站")
         right = x + width - _PADDING
-        yield muted_right(f"{key}/more", right, _SUBTITLE_Y, hidden_note, size=LETTERS)
+        yield muted_right(f"{key}/more", right, _SUBTITLE_Y, hidden_note, size=FONT_SIZE)
     for index, hop in enumerate(path[hidden_count:], hidden_count):
-        y = TOP + ROW * (index - hidden_count)
-        yield from _draw_hop(f"{key}/{index}", hop, Box(x, y, width, ROW), index, hops_done)
+        y = TOP + ROW_HEIGHT * (index - hidden_count)
+        yield from _draw_hop(f"{key}/{index}", hop, Box(x, y, width, ROW_HEIGHT), index, hops_done)
     packet_x = x + width - _PACKET_FROM_RIGHT
     if 0 < hops_done <= len(path):
         row = max(0, hops_done - 1 - hidden_count)
-        y = TOP + ROW * row + _PACKET_IN_ROW_Y
+        y = TOP + ROW_HEIGHT * row + _PACKET_IN_ROW_Y
         yield message(f"{key}/packet", packet_x, y, "request", text="?", r=12, layer=9)
     elif hops_done == 0:
         yield message(f"{key}/packet", packet_x, _PACKET_START_Y, "request", r=5, layer=9)
@@ -306,11 +311,11 @@ def _draw_hop(key: str, hop: Hop, box: Box, index: int, hops_done: int) -> Itera
         label=hop.title,
         details=_list_hop_details(hop),
     )
-    text = fit(hop.effect if is_highlighted else hop.title, box.w - _HOP_TEXT_MARGINS, LETTERS)
+    text = fit(hop.effect if is_highlighted else hop.title, box.w - _HOP_TEXT_MARGINS, FONT_SIZE)
     rows = [TextRow("text", text, left=7, fill=ink)]
     if is_reached and hops_done - 1 != index:
         rows.append(TextRow("asked", str(hop.asked), right=7, fill=ink))
-    yield from named_box(rect, *rows, size=LETTERS)
+    yield from named_box(rect, *rows, size=FONT_SIZE)
 
 
 def _list_hop_details(hop: Hop) -> tuple[tuple[str | Words, str | Words], ...]:
@@ -344,7 +349,7 @@ def _draw_footer(
         checks = round(checks * steps_so_far / max(1, total_steps))
     left = x + _PADDING
     text = Words(f"checks: {checks}", f"检查：{checks} 次")
-    yield bold_text(f"{key}/asked", left, _CHECKS_Y, text, size=LETTERS)
+    yield bold_text(f"{key}/asked", left, _CHECKS_Y, text, size=FONT_SIZE)
     meter_width = width - 2 * _PADDING
     filled_width = max(0.1, meter_width * checks / max(1, max_checks))
     meter = (left, _METER_Y, meter_width, _METER_HEIGHT)
@@ -359,9 +364,9 @@ def _draw_results(walk: Walk, x: float, width: float) -> Iterator[Shape]:
     key = walk.mode
     for row, (name, result) in enumerate(_list_results(walk)):
         y = _RESULTS_Y + _RESULT_PITCH * row
-        yield muted_text(f"{key}/end/{row}", x + _PADDING, y, name, size=LETTERS)
-        text = fit(result, width - _RESULT_TEXT_MARGINS, LETTERS)
-        yield bold_right(f"{key}/end/{row}/said", x + width - _PADDING, y, text, size=LETTERS)
+        yield muted_text(f"{key}/end/{row}", x + _PADDING, y, name, size=FONT_SIZE)
+        text = fit(result, width - _RESULT_TEXT_MARGINS, FONT_SIZE)
+        yield bold_right(f"{key}/end/{row}/said", x + width - _PADDING, y, text, size=FONT_SIZE)
     yield Icon(
         f"{key}/end/icon",
         x + width - _ICON_FROM_RIGHT,
@@ -373,9 +378,9 @@ def _draw_results(walk: Walk, x: float, width: float) -> Iterator[Shape]:
 
 
 def _list_results(walk: Walk) -> Iterator[tuple[Words, Words]]:
-    yield Words("end", "结果"), ENDS[walk.outcome]
-    yield Words("Pod", "Pod"), both(walk.endpoint or "–")
-    yield Words("sees", "看到"), both(walk.arrived.source if walk.arrived else "–")
+    yield Words("end", "结果"), OUTCOME_TITLES[walk.outcome]
+    yield Words("Pod", "Pod"), as_bilingual(walk.endpoint or "–")
+    yield Words("sees", "看到"), as_bilingual(walk.arrived.source if walk.arrived else "–")
 
 
 LEGEND = (

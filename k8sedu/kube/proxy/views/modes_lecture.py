@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.packet import Walk
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import halo_box, lecture, part, picture
 from k8sedu.stage.layout.text_styles import bold_text
@@ -18,7 +18,7 @@ from k8sedu.stage.scenes.shapes import Label, Rect, Shape
 
 LEFT = 220.0
 RIGHT = 1256.0
-ROWS = (190.0, 332.0, 470.0)
+ROW_CENTERS_Y = (190.0, 332.0, 470.0)
 _QUESTION_X = 30
 _CARD_MARGIN = 8
 _CARD_TOP = 20
@@ -28,7 +28,7 @@ _ANSWER_MARGINS = 50
 _MAX_ANSWER_WIDTH = 210.0
 _ANSWER_HEIGHT = 88
 STEP_US = 1_000_000
-LONG = {"ipvs": "IPVS"}
+MODE_TITLES = {"ipvs": "IPVS"}
 PROGRAM = Words("a program", "一个程序")
 KERNEL = Words("the kernel", "内核")
 
@@ -89,14 +89,14 @@ def _find_cheapest_modes(walks: Sequence[Walk]) -> set[str]:
 
 
 def _join_mode_names(modes: set[str], walks: Sequence[Walk]) -> Words:
-    names = [LONG.get(walk.mode, walk.mode) for walk in walks if walk.mode in modes]
+    names = [MODE_TITLES.get(walk.mode, walk.mode) for walk in walks if walk.mode in modes]
     return Words(" and ".join(names), "、".join(names))
 
 
 def _write_checks_caption(walks: Sequence[Walk], notable_modes: set[str]) -> Words:
     names = _join_mode_names(notable_modes, walks)
     min_checks = min(walk.rules_asked for walk in walks)
-    verb = inflected(len(notable_modes), "checks", "check")
+    verb = inflect(len(notable_modes), "checks", "check")
     if len(notable_modes) == 1:
         return Words(
             f"**{names.en} {verb} only {plural(min_checks, 'rule')}.** So is it the fastest?",
@@ -167,13 +167,13 @@ def _draw_comparison(walks: Sequence[Walk], answered_count: int) -> Iterator[Sha
         x = LEFT + column * width
         card = (x + _CARD_MARGIN, _CARD_TOP, width - 2 * _CARD_MARGIN, _CARD_HEIGHT)
         yield Rect(f"mode/{walk.mode}", *card, r=18, fill="card", stroke="muted", layer=-2)
-        name = LONG.get(walk.mode, walk.mode)
+        name = MODE_TITLES.get(walk.mode, walk.mode)
         yield Label(
             f"mode/{walk.mode}/name", x + width / 2, _MODE_NAME_Y, name, size=36, weight=700
         )
     # Before the first answer, the first row is already there, with question marks.
     for row, question in enumerate(QUESTIONS[: max(answered_count, 1)]):
-        yield bold_text(f"row/{row}", _QUESTION_X, ROWS[row], question.text, size=30)
+        yield bold_text(f"row/{row}", _QUESTION_X, ROW_CENTERS_Y[row], question.text, size=30)
         notable_modes = question.odd(walks) if answered_count else set()
         for column, walk in enumerate(walks):
             x = LEFT + (column + 0.5) * width
@@ -183,14 +183,14 @@ def _draw_comparison(walks: Sequence[Walk], answered_count: int) -> Iterator[Sha
             if is_highlighted and row == answered_count - 1:
                 box = (
                     x - answer_width / 2,
-                    ROWS[row] - _ANSWER_HEIGHT / 2,
+                    ROW_CENTERS_Y[row] - _ANSWER_HEIGHT / 2,
                     answer_width,
                     _ANSWER_HEIGHT,
                 )
                 yield halo_box(f"halo/{column}", box, "orange")
             yield part(
                 f"answer/{row}/{walk.mode}",
-                (x, ROWS[row]),
+                (x, ROW_CENTERS_Y[row]),
                 text,
                 w=answer_width,
                 is_lit=is_highlighted,

@@ -16,17 +16,17 @@ from k8sedu.stage.layout.labels import Labels, label_names
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Label, Shape
 
-PODS = 762.0
-WIDE = 142.0
-HIGH = 54.0
+PODS_X = 762.0
+POD_WIDTH = 142.0
+POD_HEIGHT = 54.0
 PITCH = 72.0
-LETTERS = 13.5
-ROOM = 386.0
+FONT_SIZE = 13.5
+POD_AREA_HEIGHT = 386.0
 """Height of the picture's upper part, which contains the Pods."""
-SHOWN = 5
-_GAP = PITCH - HIGH
-_CENTER_X = PODS + WIDE / 2
-_MORE_LABEL_Y = ROOM - 8
+MAX_VISIBLE_PODS = 5
+_GAP = PITCH - POD_HEIGHT
+_CENTER_X = PODS_X + POD_WIDTH / 2
+_MORE_LABEL_Y = POD_AREA_HEIGHT - 8
 _EMPTY_LABEL_Y = 200
 
 
@@ -37,11 +37,11 @@ class PodBox(NamedTuple):
     backend: Backend
 
 
-def shown(backends: Sequence[Backend], chosen: str) -> list[Backend]:
+def select_visible_backends(backends: Sequence[Backend], chosen: str) -> list[Backend]:
     """Return the Pods to draw: the first few, and the Pod that was chosen."""
-    if len(backends) <= SHOWN:
+    if len(backends) <= MAX_VISIBLE_PODS:
         return list(backends)
-    visible = list(backends[:SHOWN])
+    visible = list(backends[:MAX_VISIBLE_PODS])
     chosen_backend = next((backend for backend in backends if backend.text == chosen), None)
     if chosen_backend is not None and chosen_backend not in visible:
         visible[-1] = chosen_backend
@@ -50,9 +50,9 @@ def shown(backends: Sequence[Backend], chosen: str) -> list[Backend]:
 
 def pod_boxes(backends: Sequence[Backend], chosen: str) -> Iterator[PodBox]:
     """Yield the place of each Pod from top to bottom, centered if there are few."""
-    visible = shown(backends, chosen)
+    visible = select_visible_backends(backends, chosen)
     stack_height = PITCH * len(visible) - _GAP
-    top = (ROOM - stack_height) / 2
+    top = (POD_AREA_HEIGHT - stack_height) / 2
     for row, backend in enumerate(visible):
         yield PodBox(top + PITCH * row, backend)
 
@@ -64,7 +64,7 @@ def place_of(backends: Sequence[Backend], endpoint: str) -> PodBox | None:
     )
 
 
-def pods(
+def draw_backend_pods(
     backends: Sequence[Backend],
     names: Mapping[str, str],
     *,
@@ -72,19 +72,24 @@ def pods(
     dead: Collection[str] = (),
 ) -> Iterator[Shape]:
     """Draw all boxes. `dead` contains the endpoints of dead Pods."""
-    name_width = name_room(Box(PODS, 0, WIDE, HIGH), LETTERS)
+    name_width = name_room(Box(PODS_X, 0, POD_WIDTH, POD_HEIGHT), FONT_SIZE)
     labels = label_names(
-        (names.get(backend.ip) or backend.ip for backend in backends), name_width, LETTERS
+        (names.get(backend.ip) or backend.ip for backend in backends), name_width, FONT_SIZE
     )
     for box in pod_boxes(backends, chosen):
         endpoint = box.backend.text
         yield _draw_pod(box, names, labels, is_chosen=endpoint == chosen, is_dead=endpoint in dead)
-    if len(backends) > SHOWN:
-        hidden_note = Words(f"and {len(backends) - SHOWN} more", f"另有 {len(backends) - SHOWN} 个")
-        yield Label("pods/more", _CENTER_X, _MORE_LABEL_Y, hidden_note, size=LETTERS, fill="muted")
+    if len(backends) > MAX_VISIBLE_PODS:
+        hidden_note = Words(
+            f"and {len(backends) - MAX_VISIBLE_PODS} more",
+            f"另有 {len(backends) - MAX_VISIBLE_PODS} 个",
+        )
+        yield Label(
+            "pods/more", _CENTER_X, _MORE_LABEL_Y, hidden_note, size=FONT_SIZE, fill="muted"
+        )
     if not backends:
         notice = Words("no endpoint", "没有端点")
-        yield Label("pods/none", _CENTER_X, _EMPTY_LABEL_Y, notice, size=LETTERS, fill="muted")
+        yield Label("pods/none", _CENTER_X, _EMPTY_LABEL_Y, notice, size=FONT_SIZE, fill="muted")
 
 
 def _classify_backend(backend: Backend, *, is_dead: bool) -> str:
@@ -101,7 +106,7 @@ def _draw_pod(
 ) -> Shape:
     backend = box.backend
     name = names.get(box.backend.ip, "")
-    bounds = Box(PODS, box.y, WIDE, HIGH)
+    bounds = Box(PODS_X, box.y, POD_WIDTH, POD_HEIGHT)
     state = _classify_backend(backend, is_dead=is_dead)
     note = None
     if state == "Ready":
@@ -116,7 +121,7 @@ def _draw_pod(
         state,
         note=note,
         owner=owner,
-        size=LETTERS,
+        size=FONT_SIZE,
         is_quiet=not is_chosen,
         is_chosen=is_chosen,
         layer=1,

@@ -21,15 +21,15 @@ from k8sedu.kube.proxy.packet import (
     Verdict,
 )
 from k8sedu.kube.proxy.rule_texts import ANSWER, KNOWN_CONNECTION, LISTENS, NEXT_ENDPOINT
-from k8sedu.language import Words, separated
+from k8sedu.language import Words, join_with_commas
 from k8sedu.text.shell_words import split_leniently
-from k8sedu.text.templates import in_words
+from k8sedu.text.templates import translate_by_template
 
-SILENT = frozenset(("-m", "--mode", "-p", "--comment", "-A"))
+OMITTED_OPTIONS = frozenset(("-m", "--mode", "-p", "--comment", "-A"))
 """Options that are left out of the short text, because the picture shows their value elsewhere or
 does not need it.
 """
-NOTHING = frozenset(("tcp", "udp", "sctp"))
+USUAL_PROTOCOLS = frozenset(("tcp", "udp", "sctp"))
 TARGETS = {
     "KUBE-MARK-MASQ": Words("mark", "打标记"),
     "KUBE-MARK-DROP": Words("mark for drop", "标记为丢弃"),
@@ -56,28 +56,31 @@ def short_text(rule: str, table: str = "nat") -> Words:
         return _shorten_iptables_rule(rule)
     if table == "ipvs":
         return _shorten_ipvs_rule(rule)
-    return in_words(rule, PROGRAM) or _shorten_nft_rule(rule)
+    return translate_by_template(rule, USERSPACE_TEXTS) or _shorten_nft_rule(rule)
 
 
-def done(verdict: Verdict) -> Words:
+def short_verdict(verdict: Verdict) -> Words:
     """Return a short text for an action of conntrack or the routing table.
 
-    >>> done(Verdict("rewritten from", "10.96.0.7:80")).zh, done(Verdict("out", "cbr0")).en
+    >>> (
+    ...     short_verdict(Verdict("rewritten from", "10.96.0.7:80")).zh,
+    ...     short_verdict(Verdict("out", "cbr0")).en,
+    ... )
     ('还原为 10.96.0.7:80', 'out via cbr0')
     """
-    templates = DONE.get(verdict.action)
+    templates = ACTION_TEXTS.get(verdict.action)
     if templates is None:
         return Words(verdict, verdict)
     return Words(*(text.format(verdict.target) for text in templates))
 
 
-DONE = {
+ACTION_TEXTS = {
     "rewritten from": Words("back to {}", "还原为 {}"),
     "known": Words("known connection", "已知的连接"),
     "out": Words("out via {}", "经 {} 发出"),
 }
 """Action → the short text for it; `{}` is replaced with the target."""
-PROGRAM = {
+USERSPACE_TEXTS = {
     LISTENS: Words(LISTENS, "监听端口 {port}"),
     NEXT_ENDPOINT: Words(NEXT_ENDPOINT, "第 {number} 次：轮到 {endpoint}"),
     ANSWER: Words(ANSWER, "端点的响应"),
@@ -95,7 +98,7 @@ def short_chain(step: Step) -> Words:
     '路由'
     """
     if not step.chain:
-        return PLACES.get(step.table, Words(step.table, step.table))
+        return TABLE_TITLES.get(step.table, Words(step.table, step.table))
     if step.table == "ipvs":
         return Words(f"virtual server {step.chain}", f"虚拟服务器 {step.chain}")
     if step.table == "kube-proxy":
@@ -103,7 +106,7 @@ def short_chain(step: Step) -> Words:
     return Words(step.chain, step.chain)
 
 
-PLACES: Mapping[str, Words] = {
+TABLE_TITLES: Mapping[str, Words] = {
     "routing": Words("routing", "路由"),
     "conntrack": Words("conntrack", "连接跟踪（conntrack）"),
     "ipvs": Words("IPVS", "IPVS"),
@@ -129,17 +132,17 @@ def _find_value(options: list[_Option], *names: str) -> str:
 
 def _shorten_iptables_rule(rule: str) -> Words:
     options = list(_parse_options(split_leniently(rule)))
-    if rule.startswith(OWN):
+    if rule.startswith(SERVICE_RULE_PREFIXES):
         options = [option for option in options if option.name not in {"-d", "--dport"}]
     comment = _find_value(options, "--comment")
     phrases = (_describe_condition(option, options) for option in options)
     conditions = [phrase for phrase in phrases if phrase is not None]
     target = _describe_target(_find_value(options, "-j", "-g"), comment, options)
-    match_text = separated(conditions)
+    match_text = join_with_commas(conditions)
     if not conditions and "-> " in comment:
         # The rule of a Service's last endpoint takes all remaining packets.
         match_text = Words("otherwise", "否则")
-    if conditions and PORTAL.match(comment) and target.en.startswith(CHAINS):
+    if conditions and SERVICE_COMMENT.match(comment) and target.en.startswith(CHAINS):
         # The Service's name from the comment says more than the hashed name of its chain.
         service = comment.partition(" ")[0]
         addresses = (text.removeprefix("to ").removeprefix("去往 ") for text in match_text)
@@ -148,10 +151,16 @@ def _shorten_iptables_rule(rule: str) -> Words:
     return Words(*(" → ".join(filter(None, parts)) for parts in parts_by_language))
 
 
-OWN = ("-A KUBE-SVC-", "-A KUBE-SVL-", "-A KUBE-SEP-", "-A KUBE-EXT-", "-A KUBE-FW-")
+SERVICE_RULE_PREFIXES = (
+    "-A KUBE-SVC-",
+    "-A KUBE-SVL-",
+    "-A KUBE-SEP-",
+    "-A KUBE-EXT-",
+    "-A KUBE-FW-",
+)
 """Chains of one Service, in whose rules the Service's own address is redundant."""
 CHAINS = ("KUBE-SVC-", "KUBE-EXT-", "KUBE-SVL-", "KUBE-FW-")
-PORTAL = re.compile(r"\S+/\S+( |$)")
+SERVICE_COMMENT = re.compile(r"\S+/\S+( |$)")
 """Matches a comment that begins with a Service's namespace and name."""
 
 
@@ -176,8 +185,8 @@ def _parse_options(tokens: list[str]) -> Iterator[_Option]:
 
 def _describe_condition(option: _Option, options: list[_Option]) -> Words | None:
     name, value, is_negated = option
-    is_unusual_protocol = name == "-p" and value.lower() not in NOTHING
-    if name in SILENT and not is_unusual_protocol:
+    is_unusual_protocol = name == "-p" and value.lower() not in USUAL_PROTOCOLS
+    if name in OMITTED_OPTIONS and not is_unusual_protocol:
         return None
     phrase = CONDITIONS.get(name)
     if phrase is None:

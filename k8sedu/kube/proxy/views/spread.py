@@ -24,7 +24,7 @@ from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.tables import connections_of
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.plots import charts
 from k8sedu.stage.scenes.theme import Theme, colour
@@ -44,7 +44,7 @@ _HEADROOM = 1.15
 _HEADROOM_WITH_LEGEND = 1.28
 
 
-def labelled(walks: Walks) -> dict[str, list[Walk]]:
+def group_walks_by_series(walks: Walks) -> dict[str, list[Walk]]:
     """Return a mapping from the name of each series to its walks."""
     return (
         {label: list(label_walks) for label, label_walks in walks.items()}
@@ -58,7 +58,7 @@ def _count_series(walks: Walks | Trace) -> dict[str, Counter[str]]:
     if not isinstance(walks, Trace):
         return {
             name: Counter(walk.endpoint for walk in series)
-            for name, series in labelled(walks).items()
+            for name, series in group_walks_by_series(walks).items()
         }
     counts = Counter(row.pod or "" for row in connections_of(walks))
     counts.update(dict.fromkeys(frame_of(walks[-1]).pods, 0))
@@ -169,12 +169,12 @@ def _write_title(table: pd.DataFrame) -> Words:
     total_text = f"{total:,}".replace(",", "\u202f")
     if outliers == 0:
         return Words(
-            f"{total_text} {inflected(total, 'request')}: every share is within random variation",
+            f"{total_text} {inflect(total, 'request')}: every share is within random variation",
             f"{total_text} 个请求：每个端点得到的都在随机波动之内",
         )
     return Words(
-        f"{total_text} {inflected(total, 'request')}: {outliers} of the shares"
-        f" {inflected(outliers, 'is', 'are')} outside random variation",
+        f"{total_text} {inflect(total, 'request')}: {outliers} of the shares"
+        f" {inflect(outliers, 'is', 'are')} outside random variation",
         f"{total_text} 个请求：有 {outliers} 个份额超出随机波动",
     )
 

@@ -29,7 +29,7 @@ from typing import Any, ClassVar, Literal, NamedTuple
 
 from k8sedu.kube.api.fields import EMPTY, FieldError, Value, nearest, wire_name
 from k8sedu.kube.api.manifest import ManifestError, explained, refuse_unknown, together, unknown_in
-from k8sedu.kube.api.terminal import without_chatter
+from k8sedu.kube.api.terminal import strip_terminal_output
 from k8sedu.kube.api.yaml.form import Document, YamlError, documents, line_of
 from k8sedu.kube.scheduler.config import versions
 from k8sedu.kube.scheduler.config.profiles import POINTS, Profile, ProfileError
@@ -214,7 +214,7 @@ def load(
     Raises:
         ConfigurationError: the text is not a configuration, or a value is invalid.
     """
-    text = without_chatter(text)
+    text = strip_terminal_output(text)
     try:
         document_list = list(documents(text))
     except YamlError as error:

@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.fields import EMPTY, FieldError
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
-from k8sedu.kube.scheduler.plugins.registry import BEFORE
+from k8sedu.kube.scheduler.plugins.registry import LEGACY_WEIGHTS
 from k8sedu.kube.scheduler.releases import minor
 from k8sedu.trace.frozen import Frozen
 
@@ -49,7 +49,7 @@ VERSIONS: Mapping[str, Version] = {
     "v1": Version(25, 999, lacks=frozenset({"healthzBindAddress", "metricsBindAddress"})),
     "v1beta3": Version(23, 28, lacks=frozenset({"delayCacheUntilActive"})),
     "v1beta2": Version(
-        22, 27, weights=BEFORE, lacks=frozenset({"delayCacheUntilActive"}), by_point=True
+        22, 27, weights=LEGACY_WEIGHTS, lacks=frozenset({"delayCacheUntilActive"}), by_point=True
     ),
 }
 

@@ -40,17 +40,22 @@ from k8sedu.kube.api.objects import (
 from k8sedu.kube.api.replicas import check_replicas
 from k8sedu.kube.apiserver import admission
 from k8sedu.kube.apiserver.lookup import Objects
-from k8sedu.kube.controllers.resourcequota import counted
+from k8sedu.kube.controllers.resourcequota import recount_quota
 from k8sedu.kube.controllers.runtime.ownership import Dependents
 from k8sedu.kube.controllers.storage.volumes import ephemeral_claims
-from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES, leaving, made_of, ordinal_names
+from k8sedu.kube.scheduler.dry_run.expansion import (
+    SYSTEM_CLASSES,
+    create_dependents,
+    list_replaced_pods,
+    ordinal_names,
+)
 from k8sedu.kube.scheduler.dry_run.idle import Idle, why_idle
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of, problems_of_update
 from k8sedu.language import Words
 
 Key = tuple[type[ApiObject], str, str]
-RULES = (
+ADMISSION_KINDS = (
     Namespace,
     LimitRange,
     ResourceQuota,
@@ -60,8 +65,8 @@ RULES = (
     StorageClass,
 )
 """Kinds that admission reads. Objects of these kinds are created first."""
-LOOKED_UP = (*RULES, PersistentVolume, CSINode)
-KEPT = (Pod, PersistentVolumeClaim, PersistentVolume, StorageClass)
+LOOKUP_KINDS = (*ADMISSION_KINDS, PersistentVolume, CSINode)
+IMMUTABLE_KINDS = (Pod, PersistentVolumeClaim, PersistentVolume, StorageClass)
 """Kinds that are almost immutable. An object of such a kind that is already in the cluster stays
 unchanged.
 """
@@ -125,7 +130,7 @@ class Creation:
             [*(item for item in self.there if isinstance(item, StatefulSet)), *to_create]
         )
         self.known = Objects(
-            with_defaults(item) for item in self.there if isinstance(item, LOOKED_UP)
+            with_defaults(item) for item in self.there if isinstance(item, LOOKUP_KINDS)
         )
         """The objects that admission and the volume controllers look up."""
         self._nodes = tuple(item for item in (*self.there, *to_create) if isinstance(item, Node))
@@ -135,7 +140,7 @@ class Creation:
             self._dependents = Dependents([*self.there, *to_create])
         self._stored_objects = [*self.there, *filter(is_stored, to_create)]
         self._existing_immutable = {
-            _object_key(item): item for item in self.there if isinstance(item, KEPT)
+            _object_key(item): item for item in self.there if isinstance(item, IMMUTABLE_KINDS)
         }
         self._lists_namespaces = self.known.get(Namespace, "", "default") is not None
         self._reapplied_pods: set[Key] = set()
@@ -148,7 +153,7 @@ class Creation:
             item for item in (*self.there, *to_create) if isinstance(item, StatefulSet)
         )
         # The objects that admission reads come first.
-        for item in sorted(to_create, key=lambda item: not isinstance(item, RULES)):
+        for item in sorted(to_create, key=lambda item: not isinstance(item, ADMISSION_KINDS)):
             self._create_object(item)
         self.there = [
             item
@@ -206,7 +211,7 @@ class Creation:
         if quota.status.hard:
             return quota
         namespace = quota.namespace or "default"
-        return counted(
+        return recount_quota(
             quota,
             (item for item in self._stored_objects if (item.namespace or "default") == namespace),
         )
@@ -228,11 +233,13 @@ class Creation:
             return
         self._store_object(stored)
         if not (isinstance(stored, ReplicaSet) and self._dependents.is_managed(stored)):
-            self._replaced_pods |= {_object_key(pod) for pod in leaving(stored, self._dependents)}
+            self._replaced_pods |= {
+                _object_key(pod) for pod in list_replaced_pods(stored, self._dependents)
+            }
             self._create_dependents(stored)
 
     def _record_refusal(self, api_object: ApiObject, error: ApiError) -> None:
-        not_created = (api_object, *made_of(api_object, self._nodes, self._dependents))
+        not_created = (api_object, *create_dependents(api_object, self._nodes, self._dependents))
         missing_pods = sum(isinstance(item, Pod) for item in not_created)
         self.refused.append(
             Refusal(
@@ -241,7 +248,7 @@ class Creation:
         )
 
     def _store_object(self, api_object: ApiObject) -> None:
-        if isinstance(api_object, LOOKED_UP):
+        if isinstance(api_object, LOOKUP_KINDS):
             self.known.put(
                 self._fill_in_usage(api_object)
                 if isinstance(api_object, ResourceQuota)
@@ -258,7 +265,7 @@ class Creation:
 
     def _create_dependents(self, owner: ApiObject) -> None:
         """Create the objects that controllers create for this one. Stop when one is rejected."""
-        dependents = made_of(owner, self._nodes, self._dependents)
+        dependents = create_dependents(owner, self._nodes, self._dependents)
         controller = owner
         is_idle = True
         for item in dependents:
@@ -313,7 +320,7 @@ class Creation:
         )
         if admitted is None:
             self._ensure_namespace(api_object.namespace)
-            admitted = admission.mutate(self.known, api_object)
+            admitted = admission.run_mutating_plugins(self.known, api_object)
             problems = (
                 []
                 if is_validated and not _is_changed(api_object, admitted)
@@ -323,7 +330,7 @@ class Creation:
                 raise InvalidError.of(type(admitted), admitted.name, problems)
         elif not self.known.all(ResourceQuota, api_object.namespace):
             return admitted
-        for quota in admission.validate(self.known, admitted):
+        for quota in admission.run_validating_plugins(self.known, admitted):
             self.known.put(quota)
         if isinstance(api_object, Pod) and isinstance(admitted, Pod):
             self._last_admission = api_object, admitted
@@ -350,12 +357,13 @@ class Creation:
             self.known.put(Namespace.of({"metadata": {"name": namespace}}))
 
 
-def is_stored(found: ApiObject) -> bool:
+def is_stored(api_object: ApiObject) -> bool:
     """Return whether the object comes from a cluster: a Pod then has a phase, any other object a
     creation time.
     """
     return bool(
-        found.metadata.creation_timestamp or (isinstance(found, Pod) and found.status.phase)
+        api_object.metadata.creation_timestamp
+        or (isinstance(api_object, Pod) and api_object.status.phase)
     )
 
 

@@ -42,13 +42,19 @@ from k8sedu.kube.api.objects import (
 )
 from k8sedu.kube.api.objects.pod import PersistentVolumeClaimSource
 from k8sedu.kube.api.replicas import check_replicas
-from k8sedu.kube.controllers.daemonsets.pods import fit, node_of, pattern_of, pinned, tolerations_of
+from k8sedu.kube.controllers.daemonsets.pods import (
+    build_unassigned_daemon,
+    fit,
+    node_of,
+    pin_spec_to_node,
+    tolerations_of,
+)
 from k8sedu.kube.controllers.deployments.rolling_arithmetic import Sizes, first_wave
 from k8sedu.kube.controllers.runtime.ownership import HASH_LABEL, Dependents, has_template
 from k8sedu.kube.validation.defaults import with_defaults
 
 SYSTEM_CLASSES = {"system-cluster-critical": 2_000_000_000, "system-node-critical": 2_000_001_000}
-NOBODY = Dependents()
+NO_DEPENDENTS = Dependents()
 
 
 def expanded(objects: Iterable[ApiObject], *, nodes: Iterable[Node] = ()) -> tuple[ApiObject, ...]:
@@ -81,20 +87,22 @@ def expanded(objects: Iterable[ApiObject], *, nodes: Iterable[Node] = ()) -> tup
     return tuple(
         api_object
         for manifest in manifests
-        for api_object in (manifest, *made_of(manifest, all_nodes))
+        for api_object in (manifest, *create_dependents(manifest, all_nodes))
     )
 
 
-def pods_of(found: ApiObject, *, nodes: Iterable[Node] = ()) -> tuple[Pod, ...]:
+def pods_of(workload: ApiObject, *, nodes: Iterable[Node] = ()) -> tuple[Pod, ...]:
     """Return the Pods of a workload. For a Pod, return the Pod itself; for any other object,
     nothing.
     """
     return tuple(
-        api_object for api_object in expanded([found], nodes=nodes) if isinstance(api_object, Pod)
+        api_object
+        for api_object in expanded([workload], nodes=nodes)
+        if isinstance(api_object, Pod)
     )
 
 
-def with_priority(pod: Pod, classes: Mapping[str, PriorityClass]) -> Pod:
+def resolve_priority(pod: Pod, classes: Mapping[str, PriorityClass]) -> Pod:
     """Return the Pod with the priority of its PriorityClass, as admission sets it.
 
     Args:
@@ -121,44 +129,51 @@ def with_priority(pod: Pod, classes: Mapping[str, PriorityClass]) -> Pod:
     return pod.evolve(spec=spec.evolve(priority=value, preemption_policy=policy))
 
 
-def made_of(
-    found: ApiObject, nodes: tuple[Node, ...] = (), there: Dependents = NOBODY
+def create_dependents(
+    workload: ApiObject, nodes: tuple[Node, ...] = (), existing: Dependents = NO_DEPENDENTS
 ) -> Iterator[ApiObject]:
     """Yield the objects that controllers still have to create for a workload.
 
     Args:
-        found: the workload.
+        workload: the workload.
         nodes: the nodes for the Pods of a DaemonSet.
-        there: the objects of the cluster.
+        existing: the objects of the cluster.
     """
-    if isinstance(found, Deployment):
-        replica_set = _resolve_replica_set(found, there)
+    if isinstance(workload, Deployment):
+        replica_set = _resolve_replica_set(workload, existing)
         yield replica_set
-        yield from made_of(replica_set, nodes, there)
-    elif isinstance(found, StatefulSet):
-        yield from _expand_stateful_set(found, there)
-    elif isinstance(found, DaemonSet):
-        covered_nodes = {node_of(pod) for pod in there.active_pods(found)}
+        yield from create_dependents(replica_set, nodes, existing)
+    elif isinstance(workload, StatefulSet):
+        yield from _expand_stateful_set(workload, existing)
+    elif isinstance(workload, DaemonSet):
+        covered_nodes = {node_of(pod) for pod in existing.active_pods(workload)}
         yield from _create_daemon_pods(
-            found, (node for node in nodes if node.name not in covered_nodes)
+            workload, (node for node in nodes if node.name not in covered_nodes)
         )
-    elif isinstance(found, ReplicaSet | ReplicationController):
-        replicas = found.spec.replicas
+    elif isinstance(workload, ReplicaSet | ReplicationController):
+        replicas = workload.spec.replicas
         yield from _create_numbered_pods(
-            found, found.spec.template, replicas - len(there.active_pods(found)), there
+            workload,
+            workload.spec.template,
+            replicas - len(existing.active_pods(workload)),
+            existing,
         )
-    elif isinstance(found, Job):
+    elif isinstance(workload, Job):
         yield from _create_numbered_pods(
-            found,
-            found.spec.template,
-            _count_parallel_pods(found, there) - len(there.active_pods(found)),
-            there,
+            workload,
+            workload.spec.template,
+            _count_parallel_pods(workload, existing) - len(existing.active_pods(workload)),
+            existing,
         )
-    elif isinstance(found, CronJob) and not found.spec.suspend and not there.of(found, Job):
-        template = found.spec.job_template
-        metadata = {"name": found.name, "namespace": found.namespace}
+    elif (
+        isinstance(workload, CronJob)
+        and not workload.spec.suspend
+        and not existing.of(workload, Job)
+    ):
+        template = workload.spec.job_template
+        metadata = {"name": workload.name, "namespace": workload.namespace}
         job = Job.of({"metadata": metadata, "spec": plain(template.spec)})
-        yield from made_of(job, nodes)
+        yield from create_dependents(job, nodes)
 
 
 def _resolve_replica_set(deployment: Deployment, existing: Dependents) -> ReplicaSet:
@@ -173,11 +188,11 @@ def _resolve_replica_set(deployment: Deployment, existing: Dependents) -> Replic
     )
 
 
-def leaving(found: ApiObject, there: Dependents) -> tuple[Pod, ...]:
+def list_replaced_pods(workload: ApiObject, existing: Dependents) -> tuple[Pod, ...]:
     """Return the old Pods that a rolling update deletes before any new Pod is ready."""
-    if not isinstance(found, Deployment) or not there.replica_sets(found):
+    if not isinstance(workload, Deployment) or not existing.replica_sets(workload):
         return ()
-    _, old_pods, sizes = _plan_first_wave(found, there)
+    _, old_pods, sizes = _plan_first_wave(workload, existing)
     pending_first = sorted(old_pods, key=lambda pod: (bool(pod.spec.node_name), pod.name))
     return tuple(pending_first[: len(old_pods) - sizes.old])
 
@@ -295,10 +310,13 @@ def _expand_stateful_set(stateful_set: StatefulSet, existing: Dependents) -> Ite
         )
 
 
-def ordinal_names(found: StatefulSet) -> Iterator[str]:
+def ordinal_names(stateful_set: StatefulSet) -> Iterator[str]:
     """Return the names that are reserved for the Pods of a StatefulSet."""
-    start = found.spec.ordinals.start if found.spec.ordinals else 0
-    return (f"{found.name}-{number}" for number in range(start, start + found.spec.replicas))
+    start = stateful_set.spec.ordinals.start if stateful_set.spec.ordinals else 0
+    return (
+        f"{stateful_set.name}-{number}"
+        for number in range(start, start + stateful_set.spec.replicas)
+    )
 
 
 def _make_pod_factory(workload: ApiObject, template: PodTemplateSpec) -> Callable[[str], Pod]:
@@ -334,10 +352,10 @@ def _make_owner_reference(owner: ApiObject) -> OwnerReference:
 
 def _create_daemon_pods(daemon_set: DaemonSet, nodes: Iterable[Node]) -> Iterator[Pod]:
     """Yield a Pod for each matching node."""
-    pattern = pattern_of(daemon_set)
+    pattern = build_unassigned_daemon(daemon_set)
     make_pod = _make_pod_factory(daemon_set, daemon_set.spec.template)
     for node in nodes:
         if fit(pattern, node).runs:
             pod = make_pod(f"{daemon_set.name}-{node.name}")
             spec = pod.spec.evolve(tolerations=tolerations_of(pod.spec))
-            yield pod.evolve(spec=pinned(spec, node.name))
+            yield pod.evolve(spec=pin_spec_to_node(spec, node.name))

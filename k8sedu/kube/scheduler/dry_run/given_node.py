@@ -20,10 +20,10 @@ from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.kube.scheduler.state.volumes import uses_of
 from k8sedu.language import Words
 
-CHOSEN = Words(
+SET_BY_NODE_NAME = Words(
     "set by spec.nodeName; the scheduler is not involved", "由 spec.nodeName 指定，不经过调度器"
 )
-THERE = Words("the Pod is already on this node", "已在该节点上")
+ALREADY_ON_NODE = Words("the Pod is already on this node", "已在该节点上")
 
 
 def missing_node(name: str) -> Words:

@@ -34,7 +34,7 @@ class Idle(NamedTuple):
     why: Words
 
 
-def why_idle(found: ApiObject, there: Dependents) -> Words | None:
+def why_idle(api_object: ApiObject, existing: Dependents) -> Words | None:
     """Return why the controllers create no Pods for a workload; None if they do, or if the object
     is not a workload.
 
@@ -43,22 +43,22 @@ def why_idle(found: ApiObject, there: Dependents) -> Words | None:
     ... ).en
     'spec.replicas is 0'
     """
-    replica_sets = there.replica_sets(found) if isinstance(found, Deployment) else ()
-    if any(there.active_pods(owner) for owner in (found, *replica_sets)):
+    replica_sets = existing.replica_sets(api_object) if isinstance(api_object, Deployment) else ()
+    if any(existing.active_pods(owner) for owner in (api_object, *replica_sets)):
         return (
             None
-            if found.metadata.creation_timestamp
+            if api_object.metadata.creation_timestamp
             else Words("its Pods already exist", "其 Pod 已存在")
         )
-    if isinstance(found, DaemonSet):
+    if isinstance(api_object, DaemonSet):
         return NO_NODE
-    if isinstance(found, Deployment | ReplicaSet | ReplicationController | StatefulSet):
+    if isinstance(api_object, Deployment | ReplicaSet | ReplicationController | StatefulSet):
         return _describe_field("replicas", "0")
-    if isinstance(found, Job | CronJob) and found.spec.suspend:
+    if isinstance(api_object, Job | CronJob) and api_object.spec.suspend:
         return _describe_field("suspend", "true")
-    if isinstance(found, Job) and found.spec.parallelism == 0:
+    if isinstance(api_object, Job) and api_object.spec.parallelism == 0:
         return _describe_field("parallelism", "0")
-    return Words("it has finished", "任务已完成") if isinstance(found, Job | CronJob) else None
+    return Words("it has finished", "任务已完成") if isinstance(api_object, Job | CronJob) else None
 
 
 def _describe_field(field: str, value: str) -> Words:

@@ -34,10 +34,12 @@ COMMANDS: dict[type[ApiObject], str] = {
 """Kind → the command that exports it, if `COMMAND` does not."""
 
 
-def remark_on(missing: type[ApiObject] | None, kinds: Container[type[ApiObject]]) -> Words | None:
+def remark_on_missing_kind(
+    missing: type[ApiObject] | None, kinds: Container[type[ApiObject]]
+) -> Words | None:
     """Return a hint if an object was not found because the dump lacks its kind.
 
-    >>> remark_on(PersistentVolumeClaim, {PersistentVolume}).en
+    >>> remark_on_missing_kind(PersistentVolumeClaim, {PersistentVolume}).en
     'the dump contains no claims; to get them from the cluster, run kubectl get
     nodes,pods,pvc,pv,storageclass -A -o yaml'
 

@@ -16,7 +16,7 @@ from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.language import Words
 
 MILLI = 1000
-SUSPICIOUS = 100
+SUSPICIOUS_CPU_FACTOR = 100
 """If a Pod requests at least this many times the CPUs of the largest node, the unit m is probably
 missing.
 """
@@ -55,7 +55,7 @@ def _describe_oversize(resource: str, requested: int, max_allocatable: int) -> W
         return Words(
             f"the Pod requests {en}, but no node has any", f"该 Pod 请求 {zh}，但没有节点提供"
         )
-    is_likely_typo = resource == "cpu" and requested >= SUSPICIOUS * max_allocatable
+    is_likely_typo = resource == "cpu" and requested >= SUSPICIOUS_CPU_FACTOR * max_allocatable
     tip = Words("; half a CPU is 500m", "；半个 CPU 写作 500m") if is_likely_typo else Words("", "")
     return Words(
         f"the Pod requests {en}, but no node has more than {largest}{tip.en}",

@@ -20,7 +20,7 @@ from typing import NamedTuple
 from k8sedu.kube.api.errors import InvalidError
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.matching.volume_claims import is_bound
-from k8sedu.kube.api.names import LETTERS, LONGEST
+from k8sedu.kube.api.names import LETTERS, MAX_PREFIX_LENGTH
 from k8sedu.kube.api.objects import (
     ApiObject,
     Node,
@@ -33,15 +33,15 @@ from k8sedu.kube.controllers.storage.volumes import ClaimEvent, VolumeController
 from k8sedu.kube.scheduler.attempts import visiting_order
 from k8sedu.kube.scheduler.config.configuration import Configuration
 from k8sedu.kube.scheduler.dry_run.creation import Creation, is_stored
-from k8sedu.kube.scheduler.dry_run.expansion import with_priority
+from k8sedu.kube.scheduler.dry_run.expansion import resolve_priority
 from k8sedu.kube.scheduler.dry_run.given_node import (
-    CHOSEN,
-    THERE,
+    ALREADY_ON_NODE,
+    SET_BY_NODE_NAME,
     kubelet_refusal,
     lacking_volume,
     missing_node,
 )
-from k8sedu.kube.scheduler.dry_run.missing_objects import remark_on
+from k8sedu.kube.scheduler.dry_run.missing_objects import remark_on_missing_kind
 from k8sedu.kube.scheduler.dry_run.oversized import remark_on_size
 from k8sedu.kube.scheduler.dry_run.unfit_volumes import remark_on_volumes
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain_with
@@ -92,15 +92,15 @@ class Placement(NamedTuple):
     """
 
 
-def stored(found: ApiObject) -> ApiObject:
+def default_and_validate(api_object: ApiObject) -> ApiObject:
     """Return an object as the API server would store it: with defaults, and validated.
 
     Raises:
         InvalidError: the object is invalid; the error lists every invalid field.
     """
-    if not found.KIND:
-        return found  # a kind without a model
-    defaulted = with_defaults(_generate_name(found))
+    if not api_object.KIND:
+        return api_object  # a kind without a model
+    defaulted = with_defaults(_generate_name(api_object))
     problems = problems_of(defaulted)
     if problems:
         raise InvalidError.of(type(defaulted), defaulted.name, problems)
@@ -117,7 +117,7 @@ def _generate_name(api_object: ApiObject) -> ApiObject:
     digest = hashlib.sha256(json.dumps(plain(api_object), sort_keys=True).encode()).digest()
     suffix = "".join(LETTERS[byte % len(LETTERS)] for byte in digest[:5])
     return api_object.evolve(
-        metadata=metadata.evolve(name=metadata.generate_name[:LONGEST] + suffix)
+        metadata=metadata.evolve(name=metadata.generate_name[:MAX_PREFIX_LENGTH] + suffix)
     )
 
 
@@ -142,7 +142,7 @@ class Plan:
         configuration: the profiles of the scheduler.
         release: the release of Kubernetes.
         pending: also schedule the pending Pods of the cluster.
-        are_stored: `wanted` was already processed by `stored`.
+        are_stored: `wanted` was already processed by `default_and_validate`.
     """
 
     def __init__(
@@ -155,12 +155,14 @@ class Plan:
         pending: bool = False,
         are_stored: bool = False,
     ) -> None:
-        created = Creation(there, wanted if are_stored else map(stored, wanted))
+        created = Creation(there, wanted if are_stored else map(default_and_validate, wanted))
         dumped_objects = created.there or created.others
         rejected_objects = [refusal.found for refusal in created.refused]
         self._dumped_kinds = {type(item) for item in (*dumped_objects, *rejected_objects)}
         self.refused = tuple(
-            refusal._replace(remark=remark_on(refusal.missing_kind, self._dumped_kinds))
+            refusal._replace(
+                remark=remark_on_missing_kind(refusal.missing_kind, self._dumped_kinds)
+            )
             for refusal in created.refused
         )
         """The rejected objects; the plan does not include their Pods."""
@@ -177,7 +179,7 @@ class Plan:
         }
         to_schedule = [*existing_pending, *new_pending] if pending else new_pending
         self.pods = [
-            with_priority(item, classes) if is_stored(item) else item
+            resolve_priority(item, classes) if is_stored(item) else item
             for item in to_schedule
             if isinstance(item, Pod)
         ]
@@ -247,11 +249,11 @@ class Plan:
         if name not in table:
             return Placement(pod, "", "", remark=missing_node(name))
         if is_stored(pod):
-            return Placement(pod, name, "", remark=THERE)
+            return Placement(pod, name, "", remark=ALREADY_ON_NODE)
         if problem := kubelet_refusal(table, pod) or lacking_volume(self.cluster, pod):
-            return Placement(pod, "", problem, remark=self._find_hint(pod) or CHOSEN)
+            return Placement(pod, "", problem, remark=self._find_hint(pod) or SET_BY_NODE_NAME)
         self.cluster.add(pod)
-        return Placement(pod, name, "", remark=CHOSEN)
+        return Placement(pod, name, "", remark=SET_BY_NODE_NAME)
 
     def _schedule_pod(
         self, framework: Framework, info: PodInfo, order: Rows, *, explain: bool
@@ -342,7 +344,7 @@ class Plan:
             missing_kind = PersistentVolumeClaim
         elif VOLUME_GONE in reasons:
             missing_kind = PersistentVolume
-        remark = remark_on(missing_kind, self._dumped_kinds) or remark_on_size(
+        remark = remark_on_missing_kind(missing_kind, self._dumped_kinds) or remark_on_size(
             self.cluster.table, info, reasons
         )
         if remark is not None:
@@ -356,7 +358,7 @@ class Plan:
         mismatch = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
         if event is None or (mismatch is not None and event.reason == "WaitForFirstConsumer"):
             return mismatch
-        if missing_kind_hint := remark_on(event.missing_kind, self._dumped_kinds):
+        if missing_kind_hint := remark_on_missing_kind(event.missing_kind, self._dumped_kinds):
             return missing_kind_hint
         message = f"persistentvolumeclaim {claim.key}: {event.message}"
         return (

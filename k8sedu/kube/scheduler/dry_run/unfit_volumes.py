@@ -14,7 +14,7 @@ from k8sedu.kube.api.matching.volume_claims import class_name, is_reserved_for, 
 from k8sedu.kube.api.objects import PersistentVolume, PersistentVolumeClaim
 from k8sedu.language import Words
 
-MANY = 200
+MAX_COMPARED_VOLUMES = 200
 """A cluster with more volumes has a provisioner, so a hint about a volume created by hand would not
 help.
 """
@@ -41,7 +41,7 @@ def remark_on_volumes(
     ... ).en
     'volume v does not match: it has 10Gi, but the claim requests 20Gi'
     """
-    if len(volumes) > MANY:
+    if len(volumes) > MAX_COMPARED_VOLUMES:
         return None
     candidates = [(volume, list(_describe_mismatches(claim, volume))) for volume in volumes]
     volume, mismatches = min(

@@ -10,10 +10,18 @@ Read in this order:
 from k8sedu.kube.scheduler.explain.explanation import (
     ZONES,
     Explanation,
+    clear_node_name,
     explain,
     explain_with,
-    homeless,
 )
 from k8sedu.kube.scheduler.explain.results import Contribution, PerNode
 
-__all__ = ["ZONES", "Contribution", "Explanation", "PerNode", "explain", "explain_with", "homeless"]
+__all__ = [
+    "ZONES",
+    "Contribution",
+    "Explanation",
+    "PerNode",
+    "explain",
+    "explain_with",
+    "clear_node_name",
+]

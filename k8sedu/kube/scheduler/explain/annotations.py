@@ -22,20 +22,20 @@ DONE = "success"
 VICTIM = "preemption victim"
 
 
-def annotations_of(found: Results) -> dict[str, str]:
+def annotations_of(results: Results) -> dict[str, str]:
     """Return annotation → value; `result-history` repeats the others, since the simulator keeps
     earlier attempts there.
     """
-    volume_binding = {"VolumeBinding": DONE} if found.node else {}
-    binding = {"DefaultBinder": DONE} if found.node else {}
+    volume_binding = {"VolumeBinding": DONE} if results.node else {}
+    binding = {"DefaultBinder": DONE} if results.node else {}
     parts: dict[str, Any] = {
-        "prefilter-result-status": _report_pre_filters(found),
-        "prefilter-result": _report_allowed_nodes(found),
-        "filter-result": _report_filters(found),
-        "postfilter-result": _report_post_filters(found),
-        "prescore-result": _report_pre_scores(found),
-        "score-result": _group_scores_by_node(found.raw, found),
-        "finalscore-result": _group_scores_by_node(found.weighted, found),
+        "prefilter-result-status": _report_pre_filters(results),
+        "prefilter-result": _report_allowed_nodes(results),
+        "filter-result": _report_filters(results),
+        "postfilter-result": _report_post_filters(results),
+        "prescore-result": _report_pre_scores(results),
+        "score-result": _group_scores_by_node(results.raw, results),
+        "finalscore-result": _group_scores_by_node(results.weighted, results),
         "reserve-result": volume_binding,
         "permit-result": {},
         "permit-result-timeout": {},
@@ -43,7 +43,7 @@ def annotations_of(found: Results) -> dict[str, str]:
         "bind-result": binding,
     }
     texts = {f"{PREFIX}{name}": _to_json(part) for name, part in sorted(parts.items())}
-    texts[f"{PREFIX}selected-node"] = found.node
+    texts[f"{PREFIX}selected-node"] = results.node
     return {**texts, f"{PREFIX}result-history": _to_json([texts])}
 
 

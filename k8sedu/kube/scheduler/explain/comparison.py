@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.config.profiles import Profile
-from k8sedu.kube.scheduler.explain.explanation import homeless
-from k8sedu.kube.scheduler.explain.text import cut, pad, wide
+from k8sedu.kube.scheduler.explain.explanation import clear_node_name
+from k8sedu.kube.scheduler.explain.text import cut, measure_columns, pad
 from k8sedu.kube.scheduler.framework import ties
 from k8sedu.kube.scheduler.framework.runtime import Framework
 from k8sedu.kube.scheduler.framework.ties import TieBreak
@@ -137,7 +137,7 @@ class Comparison(NamedTuple):
     def text(self, language: str | None = None) -> str:
         """Return a table of the imbalance, and the Pods whose nodes differ."""
         rows = [[heading.in_(language) for heading in HEAD], *map(_format_cells, self.imbalance())]
-        widths = [max(map(wide, column)) for column in zip(*rows, strict=True)]
+        widths = [max(map(measure_columns, column)) for column in zip(*rows, strict=True)]
         lines = [
             "  ".join(pad(row[index], widths[index], right=index > 1) for index in range(len(row)))
             for row in rows
@@ -215,7 +215,7 @@ def _run_profile(
     framework = Framework(profile, cluster)
     placements = {}
     with cluster.table.trial() as trial:
-        queue = [homeless(pod) for pod in pods]
+        queue = [clear_node_name(pod) for pod in pods]
         for pod in queue:
             if cluster.table.has_pod(framework.cycle(pod).pod.key):
                 trial.remove_pod(framework.cycle(pod).pod)

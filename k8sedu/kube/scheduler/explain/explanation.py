@@ -177,10 +177,10 @@ def explain(
         return explain_with(framework, pod, **search)
     with table.trial() as trial:
         trial.remove_pod(key)
-        return explain_with(framework, homeless(pod), **search)
+        return explain_with(framework, clear_node_name(pod), **search)
 
 
-def homeless(pod: Pod | PodInfo) -> Pod:
+def clear_node_name(pod: Pod | PodInfo) -> Pod:
     """Return the Pod without its node."""
     api_pod = pod.pod if isinstance(pod, PodInfo) else pod
     return api_pod.evolve(spec=api_pod.spec.without("node_name"))

@@ -13,10 +13,10 @@ from k8sedu.kube.scheduler.explain.results import Results
 from k8sedu.language import Words
 
 WIDTH = 100
-REJECTED = 6
+MAX_REJECTED_SHOWN = 6
 """Maximum number of rejected nodes in the list."""
 
-GOES = Words(
+SCHEDULED_HEADING = Words(
     "{pod} → {node}   ({profile}, {release}: {feasible} of {nodes} nodes feasible)",
     "{pod} → {node}   （{profile}，{release}：{nodes} 个节点中 {feasible} 个可行）",
 )
@@ -35,14 +35,14 @@ ALONE = Words(
 )
 
 
-def text_of(found: Results, language: str | None = None, *, nodes: int = 6) -> str:
+def text_of(results: Results, language: str | None = None, *, nodes: int = 6) -> str:
     """Return the explanation as text."""
     return "\n".join(
         [
-            _format_heading(found, language),
-            *_format_rejections(found, language),
-            *_format_scores(found, language, nodes),
-            *_format_footer(found, language),
+            _format_heading(results, language),
+            *_format_rejections(results, language),
+            *_format_scores(results, language, nodes),
+            *_format_footer(results, language),
         ]
     )
 
@@ -52,7 +52,7 @@ def _format_heading(results: Results, language: str | None) -> str:
         return cut(
             GATED.in_(language).format(pod=results.pod.key, reason=results.pre_enqueue.message)
         )
-    template = GOES if results.node else PENDING
+    template = SCHEDULED_HEADING if results.node else PENDING
     fields = {
         "pod": results.pod.key,
         "node": results.node,
@@ -71,11 +71,11 @@ def _format_rejections(results: Results, language: str | None) -> Iterator[str]:
     if not results.pre_filter.is_success:
         yield f"  ✗ {results.pre_filter.plugin or 'PreFilter'}: {results.pre_filter.message}"
         return
-    width = max((wide(node) for node, _ in rejections[:REJECTED]), default=0)
-    for node, status in rejections[:REJECTED]:
+    width = max((measure_columns(node) for node, _ in rejections[:MAX_REJECTED_SHOWN]), default=0)
+    for node, status in rejections[:MAX_REJECTED_SHOWN]:
         yield cut(f"  ✗ {pad(node, width)}  {status.plugin or 'PreFilter'}: {status.message}")
-    if len(rejections) > REJECTED:
-        yield f"  {MORE.in_(language).format(number=len(rejections) - REJECTED)}"
+    if len(rejections) > MAX_REJECTED_SHOWN:
+        yield f"  {MORE.in_(language).format(number=len(rejections) - MAX_REJECTED_SHOWN)}"
 
 
 def _format_scores(results: Results, language: str | None, max_nodes: int) -> Iterator[str]:
@@ -86,8 +86,8 @@ def _format_scores(results: Results, language: str | None, max_nodes: int) -> It
             yield ALONE.in_(language)
         return
     names = [f"{plugin} ×{results.weights[plugin]}" for plugin in results.weighted]
-    label_width = max(map(wide, [*names, SCORES.in_(language)]))
-    column_width = max(5, *map(wide, top_nodes))
+    label_width = max(map(measure_columns, [*names, SCORES.in_(language)]))
+    column_width = max(5, *map(measure_columns, top_nodes))
     # Names that are cut would look alike, so long names get fewer columns.
     top_nodes = top_nodes[: max((WIDTH - label_width) // (column_width + 2), 2)]
     yield _format_row(SCORES.in_(language), top_nodes, label_width, column_width)
@@ -127,10 +127,10 @@ def _format_footer(results: Results, language: str | None) -> Iterator[str]:
         yield results.message
 
 
-def wide(text: str) -> int:
+def measure_columns(text: str) -> int:
     """Return the width of a string in terminal columns; a Chinese character takes two.
 
-    >>> wide("web"), wide("总分")
+    >>> measure_columns("web"), measure_columns("总分")
     (3, 4)
     """
     return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in text)
@@ -138,7 +138,7 @@ def wide(text: str) -> int:
 
 def pad(text: str, width: int, *, right: bool = False) -> str:
     """Pad a string to the width of a column."""
-    space = " " * max(0, width - wide(text))
+    space = " " * max(0, width - measure_columns(text))
     return space + text if right else text + space
 
 
@@ -148,7 +148,7 @@ def cut(text: str, width: int = WIDTH) -> str:
     >>> cut("x" * 200)[-3:], len(cut("x" * 200))
     ('xx…', 100)
     """
-    while wide(text) > width:
+    while measure_columns(text) > width:
         # Drop at least two characters, since "…" adds one; each may be two columns wide.
-        text = text[: -max(2, (wide(text) - width) // 2)] + "…"
+        text = text[: -max(2, (measure_columns(text) - width) // 2)] + "…"
     return text

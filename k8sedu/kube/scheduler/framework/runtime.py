@@ -24,8 +24,8 @@ from k8sedu.kube.scheduler.framework.ties import TieBreak
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
 from k8sedu.kube.scheduler.plugins.own_plugins import (
     apply_weights,
-    checked_rejections,
-    checked_scores,
+    validate_rejections,
+    validate_scores,
 )
 from k8sedu.kube.scheduler.plugins.plugin import Plugin, PostFiltered
 from k8sedu.kube.scheduler.reasons import NO_NODE_FOR_ALL, NOT_CHOSEN_BY
@@ -186,7 +186,7 @@ class Framework:
     @staticmethod
     def rejections(plugin: Plugin, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Run a single filter on these nodes."""
-        return checked_rejections(plugin.name, plugin.filter(cycle, nodes), nodes)
+        return validate_rejections(plugin.name, plugin.filter(cycle, nodes), nodes)
 
     def _filter_with_nominated_pods(
         self, cycle: Cycle, filtered: Filtered, name: str, pods: Sequence[Pod]
@@ -304,10 +304,10 @@ class Framework:
         }
         for plugin in self.at("score"):
             if plugin.name not in cycle.skipped_scores:
-                scores = checked_scores(plugin.name, plugin.score(cycle, nodes), nodes)
+                scores = validate_scores(plugin.name, plugin.score(cycle, nodes), nodes)
                 raw[plugin.name] = scores
                 if type(plugin).has("normalize"):
-                    scores = checked_scores(
+                    scores = validate_scores(
                         plugin.name, plugin.normalize(cycle, nodes, scores), nodes
                     )
                 normalized[plugin.name] = scores

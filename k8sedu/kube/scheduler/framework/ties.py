@@ -46,10 +46,10 @@ def smallest_name(names: Sequence[str], totals: Sequence[int]) -> int:
     return min((name, index) for index, name in enumerate(names) if totals[index] == highest)[1]
 
 
-def at_random(rng: Random) -> TieBreak:
+def make_random_tie_break(rng: Random) -> TieBreak:
     """Return a random node with the highest score.
 
-    >>> at_random(Random(1))(["a", "b", "c"], [7, 7, 1]) in (0, 1)
+    >>> make_random_tie_break(Random(1))(["a", "b", "c"], [7, 7, 1]) in (0, 1)
     True
     """
 
@@ -81,13 +81,13 @@ def top_of_heap(totals: Ints) -> int:
     return int(positions[totals[positions].argmax()])
 
 
-def of_release(release: str, rng: Random) -> TieBreak:
+def choose_tie_break(release: str, rng: Random) -> TieBreak:
     """Return the tie-break rule of a release without an extender.
 
-    >>> of_release("1.35", Random(1)) is heap_order
+    >>> choose_tie_break("1.35", Random(1)) is heap_order
     True
     """
-    return heap_order if has(release, "ties_by_heap") else at_random(rng)
+    return heap_order if has(release, "ties_by_heap") else make_random_tie_break(rng)
 
 
 @lru_cache(maxsize=16)

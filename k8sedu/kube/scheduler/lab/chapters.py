@@ -16,7 +16,7 @@ from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
 from k8sedu.kube.scheduler.lab.lab_state import LabState
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.views.cycle import Shown, cycle_moments, join_cycles, live_film
+from k8sedu.kube.scheduler.views.cycle import BoardMoment, cycle_moments, join_cycles, live_film
 from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action, Band, Button, Control, Document, Jump
@@ -142,7 +142,7 @@ def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
     return join_cycles(moments, title=TITLE)
 
 
-def _draw_moments(chapter: Chapter, chapter_index: int, *, is_last: bool) -> Iterator[Shown]:
+def _draw_moments(chapter: Chapter, chapter_index: int, *, is_last: bool) -> Iterator[BoardMoment]:
     menus = {node.name: CLOSED if node.spec.unschedulable else OPEN for node in chapter.state.nodes}
     boards = CycleBoards(chapter.explanation, chapter.preemption, menus=menus)
     for step_index, moment in enumerate(cycle_moments(boards)):

@@ -22,7 +22,7 @@ _NamedOption = tuple[str, tuple[Words, Part]]
 """The name of an option, then its label and the fields that it sets."""
 
 
-class Pick(NamedTuple):
+class SpecDropdown(NamedTuple):
     """A drop-down list: the fields of the spec that it sets, and the value of each option."""
 
     id: str
@@ -73,30 +73,30 @@ class Pick(NamedTuple):
 NOTHING: tuple[Words, Part] = (Words("none", "无"), {})
 
 
-def picks(state: LabState) -> tuple[Pick, ...]:
+def build_dropdowns(state: LabState) -> tuple[SpecDropdown, ...]:
     """Return the lists for this state."""
-    tolerations = Pick(
+    tolerations = SpecDropdown(
         id="tolerations",
         label=Words("tolerates", "容忍"),
         holder=(),
         fields=("tolerations",),
         options=dict(_list_toleration_options(state)),
     )
-    node_affinity = Pick(
+    node_affinity = SpecDropdown(
         id="node_affinity",
         label=Words("node affinity", "节点亲和性"),
         holder=("affinity",),
         fields=("nodeAffinity",),
         options=dict(_list_node_affinity_options(state)),
     )
-    pod_affinity = Pick(
+    pod_affinity = SpecDropdown(
         id="pod_affinity",
         label=Words("other Pods", "其他 Pod"),
         holder=("affinity",),
         fields=("podAffinity", "podAntiAffinity"),
         options=dict(_list_pod_affinity_options(state)),
     )
-    spread = Pick(
+    spread = SpecDropdown(
         id="spread",
         label=Words("spread", "分布"),
         holder=(),

@@ -231,7 +231,10 @@ class LabState(NamedTuple):
         running_pod.setdefault("status", {}).update(phase="Running")
         running_pod["status"].pop("nominatedNodeName", None)
         next_pod = self.pod.document()
-        next_pod["metadata"] = {**next_pod.get("metadata", {}), "name": following(self.pod.name)}
+        next_pod["metadata"] = {
+            **next_pod.get("metadata", {}),
+            "name": next_pod_name(self.pod.name),
+        }
         next_pod["metadata"].pop("uid", None)
         next_pod.get("status", {}).pop("nominatedNodeName", None)
         return self._replace(objects=(*self.objects, Pod.of(running_pod)), pod=Pod.of(next_pod))
@@ -249,10 +252,10 @@ class LabState(NamedTuple):
         return self._replace(objects=remaining, pod=Pod.of(document))
 
 
-def following(name: str) -> str:
+def next_pod_name(name: str) -> str:
     """Return the name for the next similar Pod.
 
-    >>> following("web-1"), following("web")
+    >>> next_pod_name("web-1"), next_pod_name("web")
     ('web-2', 'web-2')
     """
     stem, _, number = name.rpartition("-")
@@ -292,10 +295,12 @@ def example() -> tuple[tuple[ApiObject, ...], Pod]:
         )
         for index, (name, node, cpu, memory, app, priority) in enumerate(running)
     ]
-    return (*nodes, *pods, builders.budget("keep-db", {"app": "db"}, allowed=0)), Pod.of(NEWCOMER)
+    return (*nodes, *pods, builders.budget("keep-db", {"app": "db"}, allowed=0)), Pod.of(
+        EXAMPLE_POD
+    )
 
 
-NEWCOMER: dict[str, Any] = {
+EXAMPLE_POD: dict[str, Any] = {
     "apiVersion": "v1",
     "kind": "Pod",
     "metadata": {"name": "web-1", "labels": {"app": "web"}},

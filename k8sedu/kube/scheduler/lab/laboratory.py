@@ -26,21 +26,21 @@ from k8sedu.kube.scheduler.lab.chapters import (
     film,
     outcome_step,
 )
-from k8sedu.kube.scheduler.lab.form_controls import picks
-from k8sedu.kube.scheduler.lab.lab_state import NEWCOMER, PROFILES, LabError, LabState, example
+from k8sedu.kube.scheduler.lab.form_controls import build_dropdowns
+from k8sedu.kube.scheduler.lab.lab_state import EXAMPLE_POD, PROFILES, LabError, LabState, example
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.recorder import Recorder
 from k8sedu.stage.animation.document import Button, Choice, Control, Document, Slider, TextBox
 from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, dropped
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.trace import Trace
 
 MEBIBYTE = 1024 * 1024
 PRIORITIES = ("0", "100", "500", "1000")
 RELEASES = ("1.24", "1.30", "1.33", "1.34", "1.35")
-NAMED = {
+PROFILE_LABELS = {
     "least": Words("default: prefer emptier nodes", "默认：偏向更空的节点"),
     "most": Words("MostAllocated: prefer fuller nodes", "MostAllocated：偏向更满的节点"),
     "ratio": Words("RequestedToCapacityRatio: 70 % full", "RequestedToCapacityRatio：偏向 70% 满"),
@@ -137,7 +137,11 @@ class Laboratory(Explorer):
         until = len(film.frames) - 1
         self.show(
             replace(
-                film, start=start, until=until, plays=until > start, notice=dropped(dropped_count)
+                film,
+                start=start,
+                until=until,
+                plays=until > start,
+                notice=describe_replaced_actions(dropped_count),
             )
         )
 
@@ -197,7 +201,7 @@ def lab(
     else:
         items = tuple(objects)
         pending = (item for item in items if isinstance(item, Pod) and not item.spec.node_name)
-        default_pod = next(pending, None) or Pod.of(NEWCOMER)
+        default_pod = next(pending, None) or Pod.of(EXAMPLE_POD)
     state = LabState.of(items, pod or default_pod, release=release, own=profiles)
     return Laboratory(state, language=language)
 
@@ -241,7 +245,7 @@ def _build_controls(chapter: Chapter) -> Iterator[Control]:
     elif chapter.has_victims:
         yield EVICT
     yield UNDO
-    yield from (dropdown.control(state) for dropdown in picks(state))
+    yield from (dropdown.control(state) for dropdown in build_dropdowns(state))
     yield Choice(
         "profile", Words("profile", "配置（profile）"), _list_profile_options(state), state.profile
     )
@@ -262,7 +266,7 @@ def _build_controls(chapter: Chapter) -> Iterator[Control]:
 def _list_profile_options(state: LabState) -> tuple[tuple[str, str | Words], ...]:
     """Return the built-in profiles and your own."""
     return (
-        *((name, NAMED[name]) for name in PROFILES),
+        *((name, PROFILE_LABELS[name]) for name in PROFILES),
         *((profile.name, profile.name) for profile in state.own),
     )
 
@@ -283,7 +287,7 @@ def _apply_dropdown(chapters: Chapters, event: Event) -> Chapters:
     """Change the Pod to match the option that was chosen in a list."""
     state = chapters[-1].state
     changed_dropdown = next(
-        (dropdown for dropdown in picks(state) if dropdown.id == event.control), None
+        (dropdown for dropdown in build_dropdowns(state) if dropdown.id == event.control), None
     )
     if changed_dropdown is None:
         raise LabError(f"got the control {event.control!r}, expected one of the lab's controls")

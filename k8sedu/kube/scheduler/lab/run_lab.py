@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.views.run import film_of, moments
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action, Document, TextBox
 from k8sedu.stage.widgets.explore import Event, Explorer
-from k8sedu.stage.widgets.history import UNDO, History, dropped, fork
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions, fork
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
@@ -69,7 +69,7 @@ class RunLab(Explorer):
         end_us = max(call.duration_us, *(fault.end_us + 1000 * margin_ms for fault in new_faults))
         earlier_faults = fork(call.faults, event.time_us)
         self.history.change(call._replace(faults=earlier_faults + new_faults, duration_us=end_us))
-        notice = dropped(len(call.faults) - len(earlier_faults))
+        notice = describe_replaced_actions(len(call.faults) - len(earlier_faults))
         return replace(self._draw_film(event.time_us + 1), plays=True, notice=notice)
 
     def _draw_film(self, now_us: int) -> Document:

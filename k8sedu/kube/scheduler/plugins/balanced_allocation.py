@@ -43,7 +43,7 @@ class NodeResourcesBalancedAllocation(Plugin):
 
     def check_args(self) -> None:
         """Reject weights other than 1, since they would have no effect."""
-        check_weights(self.args.resources, "resources", most=1)
+        check_weights(self.args.resources, "resources", max_weight=1)
 
     def pre_score(self, cycle: Cycle, nodes: Nodes) -> Status:  # noqa: ARG002 (all plugins are called alike)
         """Skip a Pod without requests, since it does not change the balance."""

@@ -25,7 +25,7 @@ PREEMPTING = (
 )
 """The message since Kubernetes 1.37, which says "victims" even for one."""
 
-NODE_BY_NODE = frozenset(
+NODE_LOCAL_FILTERS = frozenset(
     {
         "NodeUnschedulable",
         "NodeName",
@@ -109,7 +109,7 @@ class DefaultPreemption(Plugin):
             for plugin in framework.at("filter")
             if plugin.name not in cycle.skipped_filters
         ]
-        if any(name not in NODE_BY_NODE for name in active_filters):
+        if any(name not in NODE_LOCAL_FILTERS for name in active_filters):
             return None
 
         def fits_all(names: Sequence[str]) -> list[Status]:

@@ -19,9 +19,9 @@ from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.kube.scheduler.statuses import MAX_SCORE, Ints
 
 MIB = 1024 * 1024
-LEAST = 23 * MIB
+MIN_IMAGE_BYTES = 23 * MIB
 """Image sizes below this value count as 0."""
-MOST_PER_CONTAINER = 1000 * MIB
+MAX_BYTES_PER_CONTAINER = 1000 * MIB
 """Image sizes above this value do not increase the score further."""
 
 
@@ -49,6 +49,6 @@ def locality(table: NodeTable, images: tuple[str, ...]) -> Ints:
         if image is not None:
             share_of_nodes = len(image.rows) / len(table)
             sizes[list(image.rows)] += int(image.size * share_of_nodes)
-    max_bytes = MOST_PER_CONTAINER * len(images)
-    clamped = np.clip(sizes, LEAST, max(max_bytes, LEAST))
-    return MAX_SCORE * (clamped - LEAST) // max(max_bytes - LEAST, 1)
+    max_bytes = MAX_BYTES_PER_CONTAINER * len(images)
+    clamped = np.clip(sizes, MIN_IMAGE_BYTES, max(max_bytes, MIN_IMAGE_BYTES))
+    return MAX_SCORE * (clamped - MIN_IMAGE_BYTES) // max(max_bytes - MIN_IMAGE_BYTES, 1)

@@ -29,7 +29,7 @@ from k8sedu.kube.scheduler.reasons import (
     ANTI_AFFINITY_OF_EXISTING_PODS,
 )
 from k8sedu.kube.scheduler.state.cluster import Cluster
-from k8sedu.kube.scheduler.state.neighbours import Condition, ExistingTerm, PodQuery
+from k8sedu.kube.scheduler.state.neighbors import Condition, ExistingTerm, PodQuery
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.kube.scheduler.statuses import SKIP, SUCCESS, Code, Ints, Rejection, Status, Truth

@@ -146,18 +146,18 @@ class NodeResourcesFit(Plugin):
         return allocation.weighted_mean(shares, formula)
 
 
-def check_weights(resources: Sequence[ResourceSpec], path: str, most: int = 100) -> None:
+def check_weights(resources: Sequence[ResourceSpec], path: str, max_weight: int = 100) -> None:
     """Check the weights of resources.
 
     Raises:
         FieldError: a weight is too small or too large.
     """
     for index, spec in enumerate(resources):
-        if not 1 <= spec.weight <= most:
+        if not 1 <= spec.weight <= max_weight:
             raise FieldError(
                 f"{path}[{index}].weight",
                 spec.weight,
-                f"1 to {most}" if most > 1 else "1: this plugin does not use weights",
+                f"1 to {max_weight}" if max_weight > 1 else "1: this plugin does not use weights",
             )
 
 

@@ -110,7 +110,7 @@ def score_plugin(
             __doc__ = function.__doc__
 
             def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
-                return checked_scores(name, function(cycle.pod, nodes), nodes)
+                return validate_scores(name, function(cycle.pod, nodes), nodes)
 
         class Normalized(Own):
             def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
@@ -132,18 +132,18 @@ def _name_after_function(plugin_class: type[Plugin], function: Function) -> type
 # -- checks ----------------------------------------------------------------------------------------
 
 
-def checked_rejections(name: str, found: Any, nodes: Nodes) -> Sequence[Rejection]:
+def validate_rejections(name: str, result: Any, nodes: Nodes) -> Sequence[Rejection]:
     """Check the result of a filter: a list of rejections, each with True or False per node.
 
     Raises:
         PluginError: the result cannot be used.
     """
-    if not isinstance(found, tuple | list):
+    if not isinstance(result, tuple | list):
         raise PluginError(
-            f"the filter {name} returned {_describe_type(found)}, expected a list of"
+            f"the filter {name} returned {_describe_type(result)}, expected a list of"
             " Rejection(where, code, reason)"
         )
-    for rejection in found:
+    for rejection in result:
         if not isinstance(rejection, Rejection):
             raise PluginError(
                 f"the filter {name} returned a list with {_describe_type(rejection)}, expected"
@@ -154,16 +154,16 @@ def checked_rejections(name: str, found: Any, nodes: Nodes) -> Sequence[Rejectio
                 f"the filter {name} returned {plural(len(rejection.where), 'value')}, expected one"
                 f" for each of the {plural(len(nodes), 'node')}"
             )
-    return found
+    return result
 
 
-def checked_scores(name: str, found: Any, nodes: Nodes) -> Ints:
+def validate_scores(name: str, result: Any, nodes: Nodes) -> Ints:
     """Check the result of a score plugin: an integer per node.
 
     Raises:
         PluginError: the result cannot be used.
     """
-    column: Ints = _as_column(name, found, nodes)
+    column: Ints = _as_column(name, result, nodes)
     if column.dtype.kind not in "iu":
         raise PluginError(
             f"the score plugin {name} returned {_describe_type(column)}, expected integers; use"

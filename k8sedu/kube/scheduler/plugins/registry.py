@@ -39,7 +39,7 @@ DEFAULT: dict[str, tuple[str, int]] = {
 plugin does not score.
 """
 
-BEFORE = {"TaintToleration": 1, "NodeAffinity": 1, "InterPodAffinity": 1}
+LEGACY_WEIGHTS = {"TaintToleration": 1, "NodeAffinity": 1, "InterPodAffinity": 1}
 """Weights in Kubernetes 1.22 that differ from later releases."""
 SINCE = {"SchedulingGates": "scheduling_gates", "DynamicResources": "dynamic_resources"}
 """Plugin → the change in `releases.CHANGES` that added it."""
@@ -57,7 +57,7 @@ def default_plugins(release: str) -> dict[str, int]:
     >>> list(default_plugins("1.35"))[:4], default_plugins("1.35")["TaintToleration"]
     (['SchedulingGates', 'PrioritySort', 'NodeUnschedulable', 'NodeName'], 3)
     """
-    weights = {} if has(release, "weights_of_today") else BEFORE
+    weights = {} if has(release, "weights_of_today") else LEGACY_WEIGHTS
     return {
         name: weights.get(name, weight)
         for name, (_, weight) in DEFAULT.items()

@@ -21,7 +21,7 @@ from k8sedu.kube.scheduler.plugins.cycle import Cycle
 from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.scheduler.state.labels import Codes
-from k8sedu.kube.scheduler.state.neighbours import Condition, PodQuery
+from k8sedu.kube.scheduler.state.neighbors import Condition, PodQuery
 from k8sedu.kube.scheduler.state.node_match import matches_required, tolerated_rows
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.pods import PodInfo

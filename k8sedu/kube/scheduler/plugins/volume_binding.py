@@ -19,9 +19,9 @@ from k8sedu.kube.api.matching.volume_claims import (
     NO_PROVISIONER,
     SELECTED_NODE,
     bound_to,
-    by_size,
     could_bind,
-    promised,
+    reserve_volume,
+    sort_by_size,
 )
 from k8sedu.kube.api.objects.affinity import NodeSelector, NodeSelectorRequirement, NodeSelectorTerm
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim
@@ -126,7 +126,9 @@ class VolumeBinding(Plugin):
             volume = cycle.cluster.get("PersistentVolume", volume_by_claim[claim.name])
             originals.append((claim, volume))
             cycle.cluster.update(
-                with_selected_node(claim, node_name) if volume is None else promised(volume, claim)
+                with_selected_node(claim, node_name)
+                if volume is None
+                else reserve_volume(volume, claim)
             )
         return SUCCESS
 
@@ -149,7 +151,7 @@ class VolumeBinding(Plugin):
         """Bind the claims and their volumes."""
         for claim, volume in self.reserved(cycle):
             if volume is not None:
-                reserved_volume = promised(volume, claim)
+                reserved_volume = reserve_volume(volume, claim)
                 cycle.cluster.update(
                     reserved_volume.evolve(status=reserved_volume.status.evolve(phase="Bound"))
                 )
@@ -223,7 +225,7 @@ def accessible_rows(cycle: Cycle, volume: PersistentVolume) -> Truth:
 def candidates(cycle: Cycle, claims: Sequence[PersistentVolumeClaim]) -> list[PersistentVolume]:
     """Return the volumes that match any of the claims, the smallest first. O(volumes × claims)"""
     volumes = cycle.cluster.all("PersistentVolume") if claims else ()
-    return by_size(
+    return sort_by_size(
         volume for volume in volumes if any(could_bind(claim, volume) for claim in claims)
     )
 

@@ -19,7 +19,7 @@ from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.volumes import uses_of
 from k8sedu.kube.scheduler.statuses import SKIP, Code, Rejection, Status
 
-SINGLE = ("gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd")
+EXCLUSIVE_DISK_KINDS = ("gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd")
 """Disks that two Pods on a node cannot both write to."""
 
 
@@ -41,7 +41,11 @@ class VolumeRestrictions(Plugin):
                         self.name,
                     )
                 )
-        has_disk = any(kind in volume.extra for volume in cycle.pod.spec.volumes for kind in SINGLE)
+        has_disk = any(
+            kind in volume.extra
+            for volume in cycle.pod.spec.volumes
+            for kind in EXCLUSIVE_DISK_KINDS
+        )
         return PreFiltered() if has_disk or self._is_claim_in_use(cycle) else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
@@ -81,7 +85,7 @@ def conflicts(volume: Volume, other: Volume) -> bool:
     """Return whether two volumes conflict on the same node. Most types of volume do not conflict if
     both volumes are read-only.
     """
-    for kind in SINGLE:
+    for kind in EXCLUSIVE_DISK_KINDS:
         disk = volume.extra.get(kind)
         other_disk = other.extra.get(kind)
         if disk is not None and other_disk is not None and _is_same_disk(kind, disk, other_disk):

@@ -20,7 +20,7 @@ from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.volumes import class_of, uses_of, volume_of, waits_for_consumer
 from k8sedu.kube.scheduler.statuses import SKIP, Code, Rejection, Status
 
-TODAY = {
+CURRENT_LABEL_NAMES = {
     "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
     "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
     "topology.kubernetes.io/zone": "topology.kubernetes.io/zone",
@@ -53,7 +53,7 @@ class VolumeZone(Plugin):
                     else "PersistentVolumeClaim had no pv name and storageClass name"
                 )
                 return PreFiltered(Status(Code.UNRESOLVABLE, (reason,), self.name))
-        zones = tuple(places_of(cycle))
+        zones = tuple(list_volume_zones(cycle))
         cycle.state[self.name] = zones
         return PreFiltered() if zones else PreFiltered(SKIP)
 
@@ -61,22 +61,22 @@ class VolumeZone(Plugin):
         """Reject nodes that are not in the zone of the volumes. Nodes without zone labels pass."""
         # The nodes of a single-zone cluster may have no zone labels at all.
         has_zone = np.zeros(len(nodes), dtype=bool)
-        for key in TODAY:
+        for key in CURRENT_LABEL_NAMES:
             has_zone |= nodes.has_label(key)
         in_other_zone = np.zeros(len(nodes), dtype=bool)
         for key, values in cycle.state[self.name]:
             in_zone = nodes.pick(cycle.table.labels.one_of(key, values))
             # An old volume keeps its beta label, while a newer node has only the current one.
-            if TODAY[key] != key:
+            if CURRENT_LABEL_NAMES[key] != key:
                 in_zone = in_zone | (
                     ~nodes.has_label(key)
-                    & nodes.pick(cycle.table.labels.one_of(TODAY[key], values))
+                    & nodes.pick(cycle.table.labels.one_of(CURRENT_LABEL_NAMES[key], values))
                 )
             in_other_zone |= ~in_zone
         return [Rejection(has_zone & in_other_zone, Code.UNRESOLVABLE, VOLUME_IN_OTHER_ZONE)]
 
 
-def places_of(cycle: Cycle) -> Iterator[tuple[str, tuple[str, ...]]]:
+def list_volume_zones(cycle: Cycle) -> Iterator[tuple[str, tuple[str, ...]]]:
     """Yield each zone or region label of the volumes with its values. A volume in several zones has
     them joined by `__`.
     """
@@ -84,6 +84,6 @@ def places_of(cycle: Cycle) -> Iterator[tuple[str, tuple[str, ...]]]:
         volume = volume_of(cycle.cluster, use.claim) if use.claim else None
         if not volume:
             continue
-        for key in TODAY:
+        for key in CURRENT_LABEL_NAMES:
             if key in volume.labels:
                 yield key, tuple(volume.labels[key].split("__"))

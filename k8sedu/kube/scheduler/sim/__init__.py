@@ -8,7 +8,7 @@ Read in this order:
 3. `manifests`, `inputs`, `task_pods`: the nodes and Pods of a run, and the Pod of each task
 4. `cluster`: a variant of the cluster in `kube.sim`; `scheduler`: its scheduler, which records its
    loop (`kube.sim.scheduler_loop`); `replacements`: when an owner replaces a Pod
-5. `faults`, `recording`, `pod_scribe`, `frames`, `sources`: failures, and the content of the trace
+5. `faults`, `recording`, `pod_step_writer`, `frames`, `sources`: failures, and the content of the trace
 6. `scenarios`: nodes and Pods as lines of a file; the folder `scenarios` next to this one has
    examples
 7. `experiments`: how large can a cluster be?
@@ -24,7 +24,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.sources import Objects
 from k8sedu.kube.scheduler.config.profiles import Profile
@@ -32,11 +32,17 @@ from k8sedu.kube.scheduler.framework.sampling import MIN_FEASIBLE_NODES_TO_FIND
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
 from k8sedu.kube.scheduler.sim.faults import Faults
-from k8sedu.kube.scheduler.sim.inputs import Inputs, of_objects, of_workload
+from k8sedu.kube.scheduler.sim.inputs import Inputs, inputs_from_objects, inputs_from_workload
 from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import OrderError, read_script
-from k8sedu.kube.scheduler.sim.scenarios import given_by
-from k8sedu.kube.scheduler.sim.settings import READER, Arrival, RunError, Settings, planned
+from k8sedu.kube.scheduler.sim.scenarios import read_scenario_arguments
+from k8sedu.kube.scheduler.sim.settings import (
+    READER,
+    Arrival,
+    RunError,
+    Settings,
+    split_faults_and_orders,
+)
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.kube.sim.files import locate_manifests
 from k8sedu.limits import NODES, PODS
@@ -182,7 +188,7 @@ def simulate(
     duration_ms = choose_duration_ms(plan, duration, duration_ms)
     check_run(cell, duration_ms=duration_ms)
     NODES.check("nodes", nodes or 0)
-    failures, orders = planned(plan + read_faults(faults), changes)
+    failures, orders = split_faults_and_orders(plan + read_faults(faults), changes)
     run_settings = Settings(duration_ms=duration_ms, faults=failures, changes=orders, **settings)
     initial, arriving = read_inputs(objects, arrivals, nodes)
     inputs = _choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
@@ -208,12 +214,12 @@ def _choose_inputs(
     if objects or arrivals:
         if workload is not None:
             raise RunError("give either a workload or objects, not both")
-        return of_objects(objects, arrivals, toleration_s=settings.toleration_s)
+        return inputs_from_objects(objects, arrivals, toleration_s=settings.toleration_s)
     workload = workload or make_default(seed, nodes)
     # Here each machine is a node, and each task is a Pod.
     NODES.check("the number of machines", len(workload.machines))
     PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
-    return of_workload(workload, settings)
+    return inputs_from_workload(workload, settings)
 
 
 def _record_run(
@@ -226,7 +232,7 @@ def _record_run(
         parameters=parameters_of(inputs.workload, **settings.plain(), pods=inputs.describe_pods()),
         frames=frames,
     )
-    with collector_asleep(), recorder.running(call.duration_us):
+    with pause_gc(), recorder.running(call.duration_us):
         cluster = ScheduleCluster(inputs, settings, recorder, seed=seed)
         Faults(cluster).plan()
         cluster.run(until_ms=settings.duration_ms)
@@ -243,7 +249,7 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
             scheduler.
     """
     plan = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
-    arguments = given_by(plan)
+    arguments = read_scenario_arguments(plan)
     if "objects" in plan.parameters:
         arguments.settings["objects"] = locate_manifests(plan.parameters.objects, scenario)
     return simulate(seed=arguments.seed, faults=plan.faults, frames=frames, **arguments.settings)

@@ -31,19 +31,19 @@ from k8sedu.kube.controllers.nodes.node_lifecycle import (
 from k8sedu.kube.controllers.registry import CONTROLLERS
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.scheduler.releases import has
-from k8sedu.kube.scheduler.sim.inputs import Document, Entrance, Inputs, Part
+from k8sedu.kube.scheduler.sim.inputs import ArrivalBatch, Document, Inputs, PlannedPod
 from k8sedu.kube.scheduler.sim.recording import Recording
 from k8sedu.kube.scheduler.sim.replacements import owner_kind
-from k8sedu.kube.scheduler.sim.scheduler import ShownScheduler
+from k8sedu.kube.scheduler.sim.scheduler import RecordedScheduler
 from k8sedu.kube.scheduler.sim.settings import RunError, Settings
 from k8sedu.kube.scheduler.sim.task_pods import TaskPods
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.container_behavior import RUNS_MS
-from k8sedu.kube.sim.controller_manager import ControllerManager, Make
+from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
 from k8sedu.kube.sim.settings import Settings as ClusterSettings
 from k8sedu.sim.recorder import Recorder
 
-AGAIN_US = 1_000_000
+RETRY_US = 1_000_000
 KINDS = {kind.KIND: kind for kind in RESOURCES.values()}
 
 
@@ -51,7 +51,7 @@ class ScheduleCluster(Cluster):
     """A cluster with a scheduler."""
 
     RECORDING = Recording
-    PROGRAMS = (ShownScheduler, ControllerManager)
+    PROGRAMS = (RecordedScheduler, ControllerManager)
     recording: Recording
 
     def __init__(self, inputs: Inputs, given: Settings, recorder: Recorder, *, seed: int) -> None:
@@ -78,11 +78,11 @@ class ScheduleCluster(Cluster):
             self.later(entrance.at_ms * 1_000, partial(self._submit_arrival, entrance))
 
     @property
-    def scheduler(self) -> ShownScheduler:
+    def scheduler(self) -> RecordedScheduler:
         """The scheduler, even if it is not running."""
-        return cast(ShownScheduler, self.components[ShownScheduler.name])
+        return cast(RecordedScheduler, self.components[RecordedScheduler.name])
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return the controllers that a run needs."""
         config = NodeLifecycleConfig(self.given.monitor_ms, self.given.node_grace_ms)
         return {
@@ -155,7 +155,7 @@ class ScheduleCluster(Cluster):
             )
         return created
 
-    def _create_running_pod(self, part: Part) -> None:
+    def _create_running_pod(self, part: PlannedPod) -> None:
         """Create a Pod that is running from the start."""
         document = self.recording.task_pods.next_pod(part)
         pod = self._create_pod(document)
@@ -175,14 +175,14 @@ class ScheduleCluster(Cluster):
         )
         self.kubelets.on[pod.spec.node_name].adopt(pod)
 
-    def _submit_arrival(self, arrival: Entrance) -> None:
+    def _submit_arrival(self, arrival: ArrivalBatch) -> None:
         """Create objects as a user does, and retry while the API server does not respond."""
         if not self.api_servers.running:
-            self.later(AGAIN_US, partial(self._submit_arrival, arrival))
+            self.later(RETRY_US, partial(self._submit_arrival, arrival))
             return
         if arrival.job is not None:
             arrived_us = arrival.at_ms * 1_000
-            is_late = self.now_us - arrived_us > AGAIN_US
+            is_late = self.now_us - arrived_us > RETRY_US
             detail = {"arrived_us": arrived_us} if is_late else {}
             self.recording.submit(arrival.job, **detail)
         for document in arrival.objects:
@@ -195,7 +195,7 @@ class ScheduleCluster(Cluster):
         if self.api_servers.running:
             self._create_pod(document)
         else:
-            self.later(AGAIN_US, partial(self.create_pod, document))
+            self.later(RETRY_US, partial(self.create_pod, document))
 
     def replace_pod(self, pod: Pod) -> bool:
         """Create the replacement of a Pod. Return whether the API server has responded."""

@@ -22,14 +22,18 @@ from k8sedu.kube.api.objects import Job as KubeJob
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.api.pod_resources import whole
 from k8sedu.kube.api.replicas import check_replicas
-from k8sedu.kube.apiserver.admission_plugins.pods import BAD_NODES, PATIENCE_S, tolerating
+from k8sedu.kube.apiserver.admission_plugins.pods import (
+    DEFAULT_TOLERATION_S,
+    NODE_FAILURE_TAINTS,
+    add_default_tolerations,
+)
 from k8sedu.kube.apiserver.server import NAMESPACES
 from k8sedu.kube.scheduler.dry_run.expansion import expanded
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings
 from k8sedu.kube.scheduler.state.cluster import FINISHED
 from k8sedu.kube.scheduler.state.pods import amounts_of
 from k8sedu.kube.sim.container_behavior import RUNS_MS
-from k8sedu.kube.sim.nodes import with_hostname
+from k8sedu.kube.sim.nodes import add_hostname_label
 from k8sedu.sim.settings import SettingWarning
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine, Workload
@@ -40,11 +44,11 @@ Document = dict[str, Any]
 ZONE = "topology.kubernetes.io/zone"
 GPU = "nvidia.com/gpu"
 MAX_PODS = 110
-MOST_RETRIES = 2**31 - 1
+MAX_RETRIES = 2**31 - 1
 IMAGE = "registry.k8s.io/pause:3.10"
 
 
-class Part(NamedTuple):
+class PlannedPod(NamedTuple):
     """A Pod to create: its task, its manifest, and whether a controller replaces it."""
 
     task: str
@@ -53,12 +57,12 @@ class Part(NamedTuple):
     is_replaced: bool
 
 
-class Entrance(NamedTuple):
+class ArrivalBatch(NamedTuple):
     """The objects created at one time: a job with its Pods, or any other object."""
 
     at_ms: int
     job: Job | None
-    parts: tuple[Part, ...] = ()
+    parts: tuple[PlannedPod, ...] = ()
     objects: tuple[Document, ...] = ()
 
 
@@ -69,14 +73,14 @@ class Inputs(NamedTuple):
     """The same inputs as machines and jobs, for measurements and pictures."""
     objects: tuple[Document, ...]
     """Objects that exist at the start, nodes first."""
-    running: tuple[Part, ...]
+    running: tuple[PlannedPod, ...]
     """Pods that are already bound at the start."""
-    entrances: tuple[Entrance, ...]
+    entrances: tuple[ArrivalBatch, ...]
     classes: Mapping[int, str]
     """Priority → the name of its PriorityClass."""
 
     @property
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[PlannedPod]:
         """The first Pod of each task."""
         return [*self.running, *(part for entrance in self.entrances for part in entrance.parts)]
 
@@ -88,7 +92,7 @@ class Inputs(NamedTuple):
         }
 
 
-def of_workload(workload: Workload, settings: Settings) -> Inputs:
+def inputs_from_workload(workload: Workload, settings: Settings) -> Inputs:
     """Return the inputs of a workload."""
     classes = {
         job.priority: _name_priority_class(job.priority) for job in workload.jobs if job.priority
@@ -98,7 +102,7 @@ def of_workload(workload: Workload, settings: Settings) -> Inputs:
     for job in workload.jobs:
         owner = _build_owner(job)
         parts = tuple(_plan_job_pods(job, settings, classes))
-        entrances.append(Entrance(job.arrival_ms, job, parts, (owner,)))
+        entrances.append(ArrivalBatch(job.arrival_ms, job, parts, (owner,)))
     return Inputs(
         workload,
         objects=(*map(_build_priority_class, classes.items()), *nodes),
@@ -108,8 +112,11 @@ def of_workload(workload: Workload, settings: Settings) -> Inputs:
     )
 
 
-def of_objects(
-    objects: Iterable[ApiObject], arrivals: Iterable[Arrival], *, toleration_s: int = PATIENCE_S
+def inputs_from_objects(
+    objects: Iterable[ApiObject],
+    arrivals: Iterable[Arrival],
+    *,
+    toleration_s: int = DEFAULT_TOLERATION_S,
 ) -> Inputs:
     """Return the inputs for manifests. Deployments and Jobs are replaced by their Pods.
 
@@ -117,14 +124,17 @@ def of_objects(
         RunError: there is no node, or two Pods have the same name.
     """
     initial_objects = list(objects)
-    nodes = [with_hostname(item) for item in initial_objects if isinstance(item, Node)]
+    nodes = [add_hostname_label(item) for item in initial_objects if isinstance(item, Node)]
     if not nodes:
         raise RunError("the objects include no node; at least one is needed")
     timed = [(0, item) for item in initial_objects if not isinstance(item, Node)] + list(arrivals)
     timed = [(at_ms, item) for at_ms, item in timed if not _has_finished(item)]
     check_replicas(item for _, item in timed)
     timed_expansion = [
-        (at_ms, with_hostname(expanded_item) if isinstance(expanded_item, Node) else expanded_item)
+        (
+            at_ms,
+            add_hostname_label(expanded_item) if isinstance(expanded_item, Node) else expanded_item,
+        )
         for at_ms, item in timed
         for expanded_item in expanded([item], nodes=nodes)
     ]
@@ -143,9 +153,9 @@ def of_objects(
             if item.spec.node_name and not at_ms:
                 running.append(part)
             else:
-                entrances.append(Entrance(at_ms, part.job, (part,)))
+                entrances.append(ArrivalBatch(at_ms, part.job, (part,)))
         elif at_ms:
-            entrances.append(Entrance(at_ms, None, (), (document_of(item),)))
+            entrances.append(ArrivalBatch(at_ms, None, (), (document_of(item),)))
         else:
             # A Namespace must exist before its objects, whatever the order of the files.
             other_documents.insert(
@@ -183,11 +193,11 @@ def _missing_namespaces(objects: list[ApiObject]) -> list[Document]:
     return [document_of(Namespace.of({"metadata": {"name": name}})) for name in names]
 
 
-def document_of(found: ApiObject) -> Document:
+def document_of(api_object: ApiObject) -> Document:
     """Return an object as a document. Objects created in Python may lack `kind` and
     `apiVersion`.
     """
-    return {"apiVersion": found.API_VERSION, "kind": found.KIND, **plain(found)}
+    return {"apiVersion": api_object.API_VERSION, "kind": api_object.KIND, **plain(api_object)}
 
 
 def _bare_priority(pod: Pod) -> int:
@@ -250,11 +260,13 @@ def _build_owner(job: Job) -> Document:
     template["spec"]["restartPolicy"] = "Never"
     spec = {"parallelism": job.tasks, "completions": job.tasks, "template": template}
     # The tasks are independent, so each has its own backoff, and is retried until it finishes.
-    spec |= {"completionMode": "Indexed", "backoffLimitPerIndex": MOST_RETRIES}
+    spec |= {"completionMode": "Indexed", "backoffLimitPerIndex": MAX_RETRIES}
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": meta, "spec": spec}
 
 
-def _plan_job_pods(job: Job, settings: Settings, classes: Mapping[int, str]) -> Iterable[Part]:
+def _plan_job_pods(
+    job: Job, settings: Settings, classes: Mapping[int, str]
+) -> Iterable[PlannedPod]:
     for number, task in enumerate(job.task_names):
         kind = ReplicaSet if job.duration_ms is None else KubeJob
         owner = {
@@ -286,7 +298,7 @@ def _plan_job_pods(job: Job, settings: Settings, classes: Mapping[int, str]) -> 
         if job.duration_ms is not None:
             meta["annotations"] = {RUNS_MS: str(math.ceil(job.duration_ms))}
         document = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": spec}
-        yield Part(
+        yield PlannedPod(
             task, job, merge(document, plain(settings.extras.get(job.name, {}))), is_replaced=True
         )
 
@@ -335,17 +347,17 @@ def _to_machine(node: Node) -> Machine:
 
 def _add_default_tolerations(pod: Pod, toleration_s: int) -> Pod:
     """Return a Pod as admission leaves it if the cluster's default toleration is this one."""
-    if toleration_s == PATIENCE_S:
+    if toleration_s == DEFAULT_TOLERATION_S:
         return pod
-    tolerations = tolerating(pod.spec.tolerations, toleration_s)
-    if len(tolerations) < len(pod.spec.tolerations) + len(BAD_NODES):
+    tolerations = add_default_tolerations(pod.spec.tolerations, toleration_s)
+    if len(tolerations) < len(pod.spec.tolerations) + len(NODE_FAILURE_TAINTS):
         # As in Kubernetes, a Pod's own toleration wins. A Pod from a dump always has one.
         sentence = "toleration_s= has no effect on Pods with their own toleration for a lost node."
         warn_user(sentence, SettingWarning)
     return pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
 
 
-def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
+def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> PlannedPod:
     document = document_of(pod)
     priority = _bare_priority(pod)
     if priority:
@@ -367,7 +379,7 @@ def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
         arrival_ms=at_ms,
         duration_ms=int(run_time) if run_time else None,
     )
-    return Part(f"{name}/0", job, document, is_replaced=pod.controller is not None)
+    return PlannedPod(f"{name}/0", job, document, is_replaced=pod.controller is not None)
 
 
 def _to_resources(amounts: Mapping[str, int]) -> Resources:

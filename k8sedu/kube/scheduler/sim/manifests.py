@@ -9,10 +9,16 @@ from k8sedu.errors import warn_user
 from k8sedu.kube.api.dumps import is_exported, reduce_dump
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
-from k8sedu.kube.api.reader import USUAL_NODES, describe_invented, invent_nodes, read_objects, warn
+from k8sedu.kube.api.reader import (
+    DEFAULT_NODE_COUNT,
+    describe_invented,
+    invent_nodes,
+    read_objects,
+    warn,
+)
 from k8sedu.kube.api.sources import Objects, list_sources
 from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
-from k8sedu.kube.scheduler.sim.inputs import of_objects
+from k8sedu.kube.scheduler.sim.inputs import inputs_from_objects
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
 from k8sedu.limits import NODES
 from k8sedu.loading.suggestions import expected
@@ -58,7 +64,7 @@ def read_inputs(
         if nodes is None:
             warn(f"the objects include no Node, so this run assumes {describe_invented().en}")
         NODES.check("nodes", nodes or 0)
-        timed += [(None, node) for node in invent_nodes(nodes or USUAL_NODES)]
+        timed += [(None, node) for node in invent_nodes(nodes or DEFAULT_NODE_COUNT)]
     has_text = not all(isinstance(entry, ApiObject) for _, source in sources for entry in source)
     if resolves_classes or has_text:
         classes = [item for _, item in timed if isinstance(item, PriorityClass)]
@@ -117,7 +123,7 @@ def read_cell(
     initial_objects, timed_objects = read_inputs(objects, arrivals, nodes, resolves_classes=True)
     if any(isinstance(item, Node) for _, item in timed_objects):
         raise RunError("a node is among the arrivals, but Borg needs all machines at the start")
-    inputs = of_objects(initial_objects, timed_objects)
+    inputs = inputs_from_objects(initial_objects, timed_objects)
     parts = inputs.parts
     specs = [
         document.get("spec", {})

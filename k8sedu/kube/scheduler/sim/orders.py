@@ -44,7 +44,7 @@ PHRASES = {
     "add taint TAINT to NAME": "taint NAME TAINT",
     "remove taint KEY from NAME": "untaint NAME KEY",
 }
-OF_PODS = frozenset({"delete", "ungate", "bind"})
+POD_VERBS = frozenset({"delete", "ungate", "bind"})
 TAINT = re.compile(
     r"(?P<key>[^=:\s]+)(?:=(?P<value>[^:\s]*))?:(?P<effect>NoSchedule|PreferNoSchedule|NoExecute)"
 )
@@ -73,7 +73,7 @@ class Order(NamedTuple):
         """The node in the order; "" if there is none."""
         if self.verb == "bind":
             return self.argument
-        return "" if self.verb in OF_PODS else self.name
+        return "" if self.verb in POD_VERBS else self.name
 
     def as_fault(self) -> Fault:
         """Return the order as a `request`."""

@@ -17,13 +17,13 @@ from k8sedu.kube.controllers.deployments.replicaset import is_active
 from k8sedu.kube.scheduler import invariants
 from k8sedu.kube.scheduler.framework.decision import Decision
 from k8sedu.kube.scheduler.sim.frames import FrameContext, Frames
-from k8sedu.kube.scheduler.sim.inputs import Document, Inputs, Part
-from k8sedu.kube.scheduler.sim.pod_scribe import PodScribe
+from k8sedu.kube.scheduler.sim.inputs import Document, Inputs, PlannedPod
+from k8sedu.kube.scheduler.sim.pod_step_writer import PodStepWriter
 from k8sedu.kube.scheduler.sim.replacements import OwnerContext, Replacements
 from k8sedu.kube.scheduler.sim.settings import CONTROLLER, SCHEDULER, USER, Settings
 from k8sedu.kube.scheduler.sim.task_pods import TaskPods
 from k8sedu.kube.scheduler.state.cluster import FINISHED
-from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb
 from k8sedu.kube.sim.nodes import is_node_ready
 from k8sedu.kube.sim.recording import Recording as ClusterRecording
 from k8sedu.sim.recorder import Recorder
@@ -31,7 +31,10 @@ from k8sedu.trace import Frozen
 from k8sedu.workload.cluster import Cluster as WorkloadCluster
 from k8sedu.workload.jobs import Job
 
-WHO = {"kube-scheduler": (SCHEDULER, "preempt"), "taint-eviction-controller": (CONTROLLER, "taint")}
+DELETING_CLIENTS = {
+    "kube-scheduler": (SCHEDULER, "preempt"),
+    "taint-eviction-controller": (CONTROLLER, "taint"),
+}
 """Client that deletes a Pod → its name in the steps, and the reason for the deletion."""
 CHECKED_PODS = 50
 """A check reads every Pod. So with ten times this many Pods, only every tenth step is checked."""
@@ -57,7 +60,7 @@ class Recording(ClusterRecording):
         self.task_pods = TaskPods(cluster.inputs.parts)
         self.frames = Frames()
         placements = WorkloadCluster(cluster.inputs.workload.machines, overcommit=True)
-        self.scribe = PodScribe(recorder, placements, self.task_pods)
+        self.scribe = PodStepWriter(recorder, placements, self.task_pods)
         self.pods: dict[str, Pod] = {}
         self.nodes: dict[str, Node] = {}
         self.replacements = Replacements(cluster, self.pods, self.nodes)
@@ -131,7 +134,9 @@ class Recording(ClusterRecording):
             self.note("start", pod.spec.node_name, pod=pod.key)
 
     def _record_termination(self, client: str, verb: Verb, pod: Pod) -> None:
-        actor, reason = WHO.get(client, (USER, "drain" if verb == "evict" else "delete"))
+        actor, reason = DELETING_CLIENTS.get(
+            client, (USER, "drain" if verb == "evict" else "delete")
+        )
         self._deletion_reasons[pod.metadata.uid] = reason
         grace_s = pod.metadata.deletion_grace_period_seconds or 0
         preemptor = self.preempting.get(pod.metadata.uid, "")
@@ -183,7 +188,7 @@ class Recording(ClusterRecording):
             self.note("delete", CONTROLLER, task=task, machine="", why="no owner makes another pod")
         del self.task_pods.pod_of[task]
 
-    def replace(self, old: Pod, part: Part) -> None:
+    def replace(self, old: Pod, part: PlannedPod) -> None:
         """Record that the replacement of a Pod was created."""
         self.scribe.replace(old.key, part)
         self.note("create", CONTROLLER, task=part.task, replaces=old.key)
@@ -231,7 +236,7 @@ class Recording(ClusterRecording):
         self.redraw()
         self.scribe.submit(self.now_us, job, **more)
 
-    def runs_already(self, part: Part) -> None:
+    def runs_already(self, part: PlannedPod) -> None:
         """Record a Pod that is running from the start."""
         self.submit(part.job)
         key = self.task_pods.pod_of[part.task]
@@ -285,7 +290,7 @@ class Recording(ClusterRecording):
         """Simulated time."""
         return self.cluster.now_us
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (kube.sim records causes)
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:  # noqa: ARG002 (kube.sim records causes)
         """Record a step that only Kubernetes has."""
         if self.has_begun:
             self.redraw()

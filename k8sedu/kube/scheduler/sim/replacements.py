@@ -23,8 +23,13 @@ from k8sedu.kube.api.objects import ApiObject, DaemonSet, Job, Node, Pod, Statef
 from k8sedu.kube.controllers.daemonsets.pods import fit, node_of
 from k8sedu.kube.controllers.deployments.replica_status import available_in_ms
 from k8sedu.kube.controllers.deployments.replicaset import is_active, is_leaving
-from k8sedu.kube.controllers.jobs.failures import Failures, judged, wait_ms, with_ended
-from k8sedu.kube.controllers.jobs.indexes import has_own_limits
+from k8sedu.kube.controllers.jobs.failures import (
+    Failures,
+    apply_pod_failure_policy,
+    update_failure_streak,
+    wait_ms,
+)
+from k8sedu.kube.controllers.jobs.indexes import has_per_index_limit
 from k8sedu.kube.controllers.jobs.plan import has_failed
 from k8sedu.kube.controllers.statefulsets.pods import ordinal_of, ordinals_of
 from k8sedu.kube.scheduler.sim.settings import Settings
@@ -146,20 +151,22 @@ class Replacements:
         scope = self._find_scope(task, pod)
         backoff = self._backoffs.get(scope, Failures())
         if has_succeeded:
-            self._backoffs[scope] = with_ended(backoff, [pod], [])
+            self._backoffs[scope] = update_failure_streak(backoff, [pod], [])
             self._closed.add(task)
             return
-        self._backoffs[scope] = with_ended(backoff, [], [pod])
-        verdict = judged(job.spec.pod_failure_policy, pod)
+        self._backoffs[scope] = update_failure_streak(backoff, [], [pod])
+        verdict = apply_pod_failure_policy(job.spec.pod_failure_policy, pod)
         if verdict.counts:
             self._failures[scope] += 1
-        limit = job.spec.backoff_limit_per_index if has_own_limits(job) else job.spec.backoff_limit
+        limit = (
+            job.spec.backoff_limit_per_index if has_per_index_limit(job) else job.spec.backoff_limit
+        )
         if verdict.message or verdict.gives_up or self._failures[scope] > (limit or 0):
             self._closed.add(scope)
 
     def _find_scope(self, task: str, pod: Pod) -> str:
         """Return what shares a backoff and a limit: one index, or the whole Job."""
-        return task if has_own_limits(self._find_owner(Job, pod)) else _owner_key(pod)
+        return task if has_per_index_limit(self._find_owner(Job, pod)) else _owner_key(pod)
 
     def _find_owner(self, kind: type[Owner], pod: Pod) -> Owner:
         """Return the owner of a Pod, or one with the default settings if the run lacks it."""

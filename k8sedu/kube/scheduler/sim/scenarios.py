@@ -33,8 +33,8 @@ from k8sedu.sim.seeds import stream
 from k8sedu.workload.arrivals import Mix, make
 
 SYSTEM = "kube.scheduler"
-OF_NODE = ("cpu", "memory", "pods", "zone", "taints", "label")
-OF_POD = (
+NODE_FIELDS = ("cpu", "memory", "pods", "zone", "taints", "label")
+POD_FIELDS = (
     "cpu",
     "memory",
     "node",
@@ -50,14 +50,14 @@ OF_POD = (
 )
 
 
-class Given(NamedTuple):
+class ScenarioArguments(NamedTuple):
     """The arguments for `simulate`."""
 
     seed: int
     settings: dict[str, Any]
 
 
-def given_by(scenario: Scenario) -> Given:
+def read_scenario_arguments(scenario: Scenario) -> ScenarioArguments:
     """Return the arguments for a scenario.
 
     Raises:
@@ -80,17 +80,19 @@ def given_by(scenario: Scenario) -> Given:
                 f"scenario {scenario.name!r} has objects and also lines for nodes, Pods or a"
                 " workload, expected only one of them"
             )
-        return Given(seed, parameters)
+        return ScenarioArguments(seed, parameters)
     if not nodes:
         rng = stream(seed, "workload")
         mix = Mix(**{"machines": 6, "jobs": 18, "users": 3, **sizes})
-        return Given(seed, {"workload": make(rng, mix), **parameters})
-    return Given(seed, {**_build_objects(nodes, pods), **parameters})
+        return ScenarioArguments(seed, {"workload": make(rng, mix), **parameters})
+    return ScenarioArguments(seed, {**_build_objects(nodes, pods), **parameters})
 
 
 def _build_objects(nodes: Mapping[str, object], pods: Mapping[str, object]) -> dict[str, Any]:
     """Return the arguments `objects` and `arrivals` for the lines that describe nodes and Pods."""
-    pod_fields = {name: words(f"pod.{name}", text, OF_POD) for name, text in pods.items()}
+    pod_fields = {
+        name: parse_line_fields(f"pod.{name}", text, POD_FIELDS) for name, text in pods.items()
+    }
     arrival_ms = {
         name: int(fields.pop("at_ms")) for name, fields in pod_fields.items() if "at_ms" in fields
     }
@@ -98,16 +100,17 @@ def _build_objects(nodes: Mapping[str, object], pods: Mapping[str, object]) -> d
         _build_pod(name, fields) for name, fields in pod_fields.items() if name not in arrival_ms
     ]
     all_nodes = [
-        _build_node(name, words(f"node.{name}", text, OF_NODE)) for name, text in nodes.items()
+        _build_node(name, parse_line_fields(f"node.{name}", text, NODE_FIELDS))
+        for name, text in nodes.items()
     ]
     arrivals = [(at_ms, _build_pod(name, pod_fields[name])) for name, at_ms in arrival_ms.items()]
     return {"objects": [*all_nodes, *initial_pods], "arrivals": arrivals}
 
 
-def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
+def parse_line_fields(where: str, text: object, allowed: tuple[str, ...]) -> dict[str, str]:
     """Return the fields of one line.
 
-    >>> words("node.n1", "cpu=4 zone=a", OF_NODE)
+    >>> parse_line_fields("node.n1", "cpu=4 zone=a", NODE_FIELDS)
     {'cpu': '4', 'zone': 'a'}
 
     Raises:
@@ -118,8 +121,8 @@ def words(where: str, text: object, known: tuple[str, ...]) -> dict[str, str]:
     for name, value in options.items():
         if re.search(r"\d{19}", value):  # the scheduler computes with 64 bits
             raise RunError(f"{where} has {name}={value[:30]}, expected at most 18 digits")
-        if name not in known or not value:
-            raise RunError(f"{where} has {name + '=' + value!r}, expected {'=…, '.join(known)}=…")
+        if name not in allowed or not value:
+            raise RunError(f"{where} has {name + '=' + value!r}, expected {'=…, '.join(allowed)}=…")
     return options
 
 

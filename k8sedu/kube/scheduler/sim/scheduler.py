@@ -21,7 +21,7 @@ from k8sedu.kube.sim.scheduler_client import SchedulerContext
 from k8sedu.kube.sim.settings import SchedulerSettings
 
 
-class ShownContext(SchedulerContext, Protocol):
+class RecordedSchedulerContext(SchedulerContext, Protocol):
     """The parts of the cluster that a recorded scheduler uses."""
 
     given: Settings
@@ -32,12 +32,12 @@ class ShownContext(SchedulerContext, Protocol):
         """Return the kinds of all objects of the run."""
 
 
-class ShownScheduler(Scheduler):
+class RecordedScheduler(Scheduler):
     """A scheduler whose loop is recorded."""
 
-    cluster: ShownContext
+    cluster: RecordedSchedulerContext
 
-    def __init__(self, cluster: ShownContext) -> None:
+    def __init__(self, cluster: RecordedSchedulerContext) -> None:
         super().__init__(cluster)
         self.watched = tuple(dict.fromkeys((*self.watched, *cluster.kinds())))
 

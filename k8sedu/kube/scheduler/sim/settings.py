@@ -15,14 +15,14 @@ from k8sedu.kube.scheduler.statuses import SchedulerError
 from k8sedu.kube.sim.settings import SchedulerSettings
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
-from k8sedu.sim.settings import Reader, choice, instance, number, positive, whole
+from k8sedu.sim.settings import Reader, choice, instance, number, positive, whole_number_rule
 
 SCHEDULER = "scheduler"
 APISERVER = "apiserver"
 CONTROLLER = "controllers"
 USER = "user"
-OF_NODES = frozenset({"crash", "restart", "pause", "resume"})
-OF_SERVERS = frozenset({"crash", "restart"})
+NODE_FAULTS = frozenset({"crash", "restart", "pause", "resume"})
+SERVER_FAULTS = frozenset({"crash", "restart"})
 STRATEGIES = ("LeastAllocated", "MostAllocated")
 GRACE_PERIOD_RELEASE = 32
 """Since this release, the grace period for missing heartbeats is 50 s instead of 40 s."""
@@ -40,8 +40,10 @@ READER = Reader(
     RunError,
     **dict.fromkeys(("duration_ms", "cycle_us", "initial_backoff_ms", "max_backoff_ms"), positive),
     **dict.fromkeys(("node_us", "bind_ms", "client_qps", "client_burst", "watch_ms"), number()),
-    **dict.fromkeys(("start_ms", "stop_ms", "toleration_s", "grace_period_ms"), whole()),
-    **dict.fromkeys(("nodes", "heartbeat_ms", "monitor_ms"), whole(1)),
+    **dict.fromkeys(
+        ("start_ms", "stop_ms", "toleration_s", "grace_period_ms"), whole_number_rule()
+    ),
+    **dict.fromkeys(("nodes", "heartbeat_ms", "monitor_ms"), whole_number_rule(1)),
     percentage_of_nodes_to_score=number(0, 100),
     strategy=choice(STRATEGIES),
     tie_break=choice(("", "first", "random", "heap")),
@@ -167,7 +169,7 @@ class Settings(NamedTuple):
         }
 
 
-def planned(
+def split_faults_and_orders(
     faults: OneOrMoreFaults, changes: Iterable[str]
 ) -> tuple[tuple[Fault, ...], tuple[Order, ...]]:
     """Return faults and commands, each sorted by time. A `request` among the faults is a command.
@@ -190,8 +192,8 @@ def _check_faults(nodes: list[str], settings: Settings) -> None:
     node_names = set(nodes)
     for fault in settings.faults:
         names = fault.names()
-        is_node_fault = fault.kind in OF_NODES and set(names) <= node_names
-        is_server_fault = fault.kind in OF_SERVERS and set(names) <= {SCHEDULER, APISERVER}
+        is_node_fault = fault.kind in NODE_FAULTS and set(names) <= node_names
+        is_server_fault = fault.kind in SERVER_FAULTS and set(names) <= {SCHEDULER, APISERVER}
         if not (is_node_fault or is_server_fault):
             raise RunError(
                 f"got the fault {fault.format()!r}, expected 'crash', 'restart', 'pause' or"

@@ -8,24 +8,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.scheduler.sim.inputs import Document, Part
+from k8sedu.kube.scheduler.sim.inputs import Document, PlannedPod
 from k8sedu.workload.pod_templates import key_of
 
 
 class TaskPods:
     """Tasks and the Pods that run them, by `namespace/name`."""
 
-    def __init__(self, parts: Iterable[Part] = ()) -> None:
+    def __init__(self, parts: Iterable[PlannedPod] = ()) -> None:
         self._reserved = {key_of(part.document) for part in parts}
         """The keys of the run's first Pods, which no replacement may take."""
-        self.parts: dict[str, Part] = {}
+        self.parts: dict[str, PlannedPod] = {}
         """Task → how its Pods are created."""
         self.pod_of: dict[str, str] = {}
         """Task → the key of its newest Pod."""
         self._task_of: dict[str, str] = {}
         self._pod_counts: dict[str, int] = {}
 
-    def next_pod(self, part: Part, *, keeps_name: bool = False) -> Document:
+    def next_pod(self, part: PlannedPod, *, keeps_name: bool = False) -> Document:
         """Return the manifest of the next Pod for a task. Without `keeps_name`, a replacement gets
         a new name, since the old Pod may still exist.
         """

@@ -3,7 +3,7 @@
 Read in this order:
 
 1. `pods`, `terms`: the requests of a Pod, and the Pods that its affinity selects
-2. `columns`, `labels`, `label_index`, `neighbours`, `occupancy`: counts per node
+2. `columns`, `labels`, `label_index`, `neighbors`, `occupancy`: counts per node
 3. `journal`, `table`, `snapshot`: the node table, its changes, and its state during one scheduling
    cycle
 4. `nodes`, `node_match`, `node_tree`: the nodes as input for a plugin, the nodes that a selector

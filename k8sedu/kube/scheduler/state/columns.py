@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import DTypeLike, NDArray
 
-FIRST = 16
+INITIAL_LENGTH = 16
 
 
 class Columns:
@@ -24,7 +24,7 @@ class Columns:
     ([0, 0, 0, 250, 0], 32, ['cpu', 'memory'])
     """
 
-    def __init__(self, dtype: DTypeLike, fill: int = 0, length: int = FIRST) -> None:
+    def __init__(self, dtype: DTypeLike, fill: int = 0, length: int = INITIAL_LENGTH) -> None:
         self.dtype = dtype
         self.fill = fill
         self.length = length

@@ -31,7 +31,7 @@ from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.scheduler.state.labels import Codes
-from k8sedu.kube.scheduler.state.neighbours import Condition, PodQuery
+from k8sedu.kube.scheduler.state.neighbors import Condition, PodQuery
 from k8sedu.kube.scheduler.state.table import NodeTable, Rows
 from k8sedu.kube.scheduler.statuses import Ints, Truth
 

@@ -24,17 +24,17 @@ from numpy.typing import NDArray
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import whole
-from k8sedu.kube.scheduler.state.columns import FIRST, Columns
+from k8sedu.kube.scheduler.state.columns import INITIAL_LENGTH, Columns
 from k8sedu.kube.scheduler.state.journal import Journal, Trial, on_trial
 from k8sedu.kube.scheduler.state.labels import Labels
-from k8sedu.kube.scheduler.state.neighbours import Neighbours
+from k8sedu.kube.scheduler.state.neighbors import Neighbors
 from k8sedu.kube.scheduler.state.occupancy import Occupancy
 from k8sedu.kube.scheduler.state.pods import PodInfo, info_of
 from k8sedu.kube.scheduler.statuses import Ints, SchedulerError, Truth
 from k8sedu.language import plural
 
 Rows = NDArray[np.intp]
-REMEMBERED = 4096
+MAX_CACHED_ANSWERS = 4096
 """Number of answers about nodes that are cached until a node changes."""
 
 
@@ -76,7 +76,7 @@ class NodeTable:
         self.nodes_version = 0
         """Increases when a node changes, but not when a Pod does."""
         self.labels = Labels()
-        self.neighbours = Neighbours(FIRST)
+        self.neighbours = Neighbors(INITIAL_LENGTH)
         self.occupancy = Occupancy()
         self.journal = Journal()
         self._amounts = {
@@ -386,7 +386,7 @@ class NodeTable:
 
     def remember(self, question: Any, answer: Any) -> Any:
         """Cache the result of `answer()`, which must depend only on nodes, until a node changes."""
-        if self._cache_version != self.nodes_version or len(self._cache) > REMEMBERED:
+        if self._cache_version != self.nodes_version or len(self._cache) > MAX_CACHED_ANSWERS:
             self._cache = {}
             self._cache_version = self.nodes_version
         cached = self._cache.get(question)

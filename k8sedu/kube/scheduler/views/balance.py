@@ -21,9 +21,9 @@ from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
-MANY = 24
+MAX_NODES_WITH_BARS = 24
 """With more nodes than this, the shares are drawn as curves."""
-SHOWN = (
+RESOURCE_STYLES = (
     ("cpu", Words("cpu", "cpu"), "blue", -0.19),
     ("memory", Words("memory", "内存"), "orange", 0.19),
 )
@@ -76,10 +76,10 @@ def imbalance_chart(
     """
     nodes = list(comparison.one.pods)
     bars_height = _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(nodes)
-    size = (_WIDTH, _CURVES_HEIGHT if len(nodes) > MANY else bars_height)
+    size = (_WIDTH, _CURVES_HEIGHT if len(nodes) > MAX_NODES_WITH_BARS else bars_height)
     ax = charts.axes(ax, title=_format_title(comparison).in_(language), theme=theme, size=size)
     with charts.style(theme):
-        if len(nodes) > MANY:
+        if len(nodes) > MAX_NODES_WITH_BARS:
             _draw_curves(ax, comparison, language, theme)
         else:
             _draw_mirrored_bars(ax, comparison, nodes, language, theme)
@@ -92,10 +92,10 @@ def _describe_side(side: Side) -> Iterator[StateRow]:
     empty = Words(plural(side.empty_nodes, "empty node"), f"{side.empty_nodes} 个空节点")
     pending = Words(plural(len(side.pending), "pending Pod"), f"{len(side.pending)} 个 Pod 未调度")
     yield StateRow(side.profile, (Fact(empty), Fact(pending)))
-    for resource, resource_label, _, _ in SHOWN:
+    for resource, resource_label, _, _ in RESOURCE_STYLES:
         shares = side.taken[resource]
         facts = [Fact(f"{node} {share:.0f}%") for node, share in shares.items()]
-        if len(shares) > MANY:
+        if len(shares) > MAX_NODES_WITH_BARS:
             ranked = sorted(shares.values())
             templates = (
                 "{a:.0f}% to {b:.0f}%, median {m:.0f}%",
@@ -125,7 +125,7 @@ def _draw_mirrored_bars(
     ax: Axes, comparison: Comparison, nodes: list[str], language: str | None, theme: Theme
 ) -> None:
     for side, sign in zip(comparison.sides, (-1, 1), strict=True):
-        for resource, _, role, offset in SHOWN:
+        for resource, _, role, offset in RESOURCE_STYLES:
             widths = [sign * side.taken[resource].get(node, 0.0) for node in nodes]
             ax.barh(
                 [row + offset for row in range(len(nodes))],
@@ -136,7 +136,7 @@ def _draw_mirrored_bars(
             )
         _draw_profile_heading(ax, side, sign, language, theme)
     # These empty bars only provide the entries of the legend.
-    for _, label, role, _ in SHOWN:
+    for _, label, role, _ in RESOURCE_STYLES:
         ax.barh(0, 0, color=colour(role, theme), label=label.in_(language))
     ax.axvline(0, color=colour("muted", theme), linewidth=1)
     ax.set_yticks(range(len(nodes)), nodes)
@@ -176,7 +176,7 @@ def _draw_profile_heading(
 
 def _draw_curves(ax: Axes, comparison: Comparison, language: str | None, theme: Theme) -> None:
     for side, is_dashed in zip(comparison.sides, (False, True), strict=True):
-        for resource, resource_label, role, _ in SHOWN:
+        for resource, resource_label, role, _ in RESOURCE_STYLES:
             shares = sorted(side.taken[resource].values(), reverse=True)
             label = f"{side.profile}, {resource_label.in_(language)}"
             (line,) = ax.plot(

@@ -17,12 +17,12 @@ from typing import Any, NamedTuple
 from k8sedu.kube.scheduler.views.borg_pair import Pair, pair_of
 from k8sedu.kube.scheduler.views.borg_pair_words import borg_rules, kube_rules, sentences
 from k8sedu.kube.scheduler.views.node_list import draw_nodes, plan_node
-from k8sedu.language import Words, both, joined, separated
+from k8sedu.language import Words, as_bilingual, join_with_and, join_with_commas
 from k8sedu.stage.animation.document import Document, Frame, LazyFrames
 from k8sedu.stage.animation.lecture import lecture
 from k8sedu.stage.layout.labels import Labels, fit_sentence, label_names
 from k8sedu.stage.layout.sentence_room import fit_caption, fit_headline
-from k8sedu.stage.layout.signs import numbered, pill, pill_width, thread
+from k8sedu.stage.layout.signs import draw_step_number, pill, pill_width, thread
 from k8sedu.stage.layout.text_styles import body_text, muted_text
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form
@@ -31,7 +31,7 @@ from k8sedu.stage.scenes.shapes import Group, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
-from k8sedu.workload.views.decision.board import OUTCOME, Board, Hidden, Task, kept
+from k8sedu.workload.views.decision.board import OUTCOME, Board, Hidden, Task, limit_names
 from k8sedu.workload.views.decision.description import (
     count_hidden,
     describe_decision,
@@ -40,7 +40,7 @@ from k8sedu.workload.views.decision.description import (
 from k8sedu.workload.views.decision.film import LEGEND
 from k8sedu.workload.views.decision.layout import Area, Layout, layout_in
 from k8sedu.workload.views.decision.names import (
-    NARROWEST,
+    MIN_LABEL_WIDTH,
     label_boards,
 )
 from k8sedu.workload.views.decision.scene import draw_machines, settle_rows
@@ -126,7 +126,7 @@ def beside_borg_film(
     pair = pair_of(borg_run, kube_run, task)
     labels = label_boards((*pair.borg.boards, *pair.kube.boards))
     owners = {pod.owner for row in pair.kube.boards[-1].rows for pod in row.tasks}
-    labels = Labels(label_names(owners, NARROWEST) | labels)
+    labels = Labels(label_names(owners, MIN_LABEL_WIDTH) | labels)
     name = pair.task
     title = Words(f"{name} in Borg and in Kubernetes", f"Borg 与 Kubernetes 中的 {name}")
     draw = partial(_draw_frames, pair, labels)
@@ -162,7 +162,7 @@ def _draw_frames(pair: Pair, labels: Labels, form: Form) -> Iterator[Frame]:
 
 def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
     card = CARDS[form.name]
-    names = kept(pair.machines, pair.first, card.most)
+    names = limit_names(pair.machines, pair.first, card.most)
     borg = _keep_machines(pair.borg.boards[stage], names, pair)._replace(labels=labels)
     kube_boards = [_keep_machines(board, names, pair) for board in pair.kube.boards]
     layout = layout_in(card.area, borg, borg.rows, len(names))
@@ -189,7 +189,7 @@ def _draw_stage(pair: Pair, stage: int, form: Form, labels: Labels) -> Scene:
         description += _describe_half(system, board, rules)
     if form.name != "phone":
         shapes += _draw_comparison_column(pair, names, layout, form.width / 2)
-    differing = joined(pair.unlike) if pair.unlike else Words("none", "无")
+    differing = join_with_and(pair.unlike) if pair.unlike else Words("none", "无")
     subject = Words("Machines that start with different jobs", "起点上作业不同的机器")
     return form.scene(shapes, description=(*description, StateRow(subject, (Fact(differing),))))
 
@@ -225,7 +225,7 @@ def _describe_half(system: str, board: Board, rules: Sequence[Words]) -> Iterato
     machines = describe_machines(board, board.rows, board.hidden)
     decision = describe_decision(board._replace(task=None, outcome=""), board.rows)
     for row in (*machines, *decision):
-        yield StateRow(separated((system, row.subject)), row.facts)
+        yield StateRow(join_with_commas((system, row.subject)), row.facts)
 
 
 def _keep_machines(board: Board, names: Sequence[str], pair: Pair) -> Board:
@@ -238,8 +238,8 @@ def _keep_machines(board: Board, names: Sequence[str], pair: Pair) -> Board:
 def _describe_request(pair: Pair) -> Words:
     board = pair.borg.boards[0]
     assert board.task is not None
-    name = separated((pair.task, board.task.tag), both(" · "))
-    return separated((name, board.needs), Words(": ", "："))
+    name = join_with_commas((pair.task, board.task.tag), as_bilingual(" · "))
+    return join_with_commas((name, board.needs), Words(": ", "："))
 
 
 def _draw_request(pair: Pair, form: Form, labels: Labels) -> Iterator[Shape]:
@@ -285,7 +285,7 @@ def _draw_card(
         weight = 600 if number == OUTCOME else 400
         max_width = (card.width - 2 * _RULE_X) / (BOLD if number == OUTCOME else 1)
         text = fit(fit_sentence(rule, labels, max_width), max_width)
-        parts.append(numbered(f"stage/{number}", (_RULE_X, y), number, text, weight=weight))
+        parts.append(draw_step_number(f"stage/{number}", (_RULE_X, y), number, text, weight=weight))
     return tuple(_prefix_ids(part, system) for part in parts)
 
 

@@ -16,15 +16,15 @@ from k8sedu.borg.views.schedule import decision_at
 from k8sedu.kube.scheduler.frames import RunFrame, frame_of
 from k8sedu.kube.scheduler.views.run import cycle_at
 from k8sedu.kube.scheduler.views.run_board import RunBoards
-from k8sedu.kube.scheduler.views.run_words import short
-from k8sedu.language import Words, both, plural
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
+from k8sedu.language import Words, as_bilingual, plural
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.frames import ScheduleFrame, VerdictsFrame
 from k8sedu.workload.views.decision import runs
 from k8sedu.workload.views.decision.board import OUTCOME, Board, Moment, Row, Task, Verdict
 from k8sedu.workload.views.film import ScheduleError
 
-MOST_MACHINES = 5
+MAX_MACHINES = 5
 
 
 class Side(NamedTuple):
@@ -158,7 +158,7 @@ def _choose_featured_machines(
     borg: VerdictsFrame, kube: runs.Verdicts, node: str
 ) -> tuple[str, ...]:
     """Return the machines that get a row: the chosen ones, then those with different verdicts."""
-    ranked = dict.fromkeys([*runs.telling(borg.machines), *runs.telling(kube)])
+    ranked = dict.fromkeys([*runs.rank_by_relevance(borg.machines), *runs.rank_by_relevance(kube)])
     disputed = []
     for name in ranked:
         if name in kube:
@@ -167,7 +167,7 @@ def _choose_featured_machines(
             if bool(kube_rejection) != bool(borg_rejection):
                 disputed.append(name)
     names = dict.fromkeys(filter(None, (borg.chosen, node, *disputed[:2], *ranked)))
-    return tuple(names)[:MOST_MACHINES]
+    return tuple(names)[:MAX_MACHINES]
 
 
 def _build_borg_side(
@@ -193,7 +193,9 @@ def _build_kube_side(trace: Trace, pop: Step, cells: CellBoards, featured: Seque
     pods = {row.name: row.tasks for row in last.board.rows}
     rows = tuple(row._replace(tasks=pods[row.name]) for row in moments[-1].board.rows)
     moments.append(last._replace(board=last.board._replace(rows=rows)))
-    tasks = {short(key): pod.task for key, pod in frame_of(pop).more.pods.items() if pod.task}
+    tasks = {
+        shorten_pod_key(key): pod.task for key, pod in frame_of(pop).more.pods.items() if pod.task
+    }
     feasible = frozenset(name for name, (reason, _) in cycle.verdicts.items() if not reason)
     victims = tuple(cells.job(tasks[name]).priority for name in cycle.victims if name in tasks)
     # A node is drawn once, and keeps its victims until they have ended.
@@ -242,7 +244,7 @@ def _arrange_by_job(
         is_new = task.state in {"acting", "planned"}
         borg_task = cells.task(name)
         shown_as = name if is_new and is_landing else _job_of(name)
-        tag = "" if both(task.tag).en == shown_as else task.tag
+        tag = "" if as_bilingual(task.tag).en == shown_as else task.tag
         order = is_new, -cells.job(name).priority, shown_as
         return order, task._replace(role=borg_task.role, tag=tag, shown_as=shown_as)
 

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from k8sedu.borg.cluster_state.bands import may_preempt
 from k8sedu.kube.scheduler.views.borg_pair import Pair, Side
-from k8sedu.language import Words, plural, separated
+from k8sedu.language import Words, join_with_commas, plural
 
 PENDING = Words("Stays pending", "继续等待")
 
@@ -76,8 +76,8 @@ def sentences(pair: Pair) -> tuple[tuple[Words, Words], ...]:
 def _name_machines(machines: Collection[str]) -> Words:
     """Return the names of up to three machines, followed by "and others" if there are more."""
     if len(machines) == 2:
-        return separated(machines, Words(" and ", " 和 "))
-    names = separated(list(machines)[:3], Words(", ", "、"))
+        return join_with_commas(machines, Words(" and ", " 和 "))
+    names = join_with_commas(list(machines)[:3], Words(", ", "、"))
     return Words(f"{names.en} and others", f"{names.zh} 等机器") if len(machines) > 3 else names
 
 

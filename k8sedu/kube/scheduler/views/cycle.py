@@ -17,8 +17,8 @@ from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.kube.scheduler.views.moment import Moment
 from k8sedu.kube.scheduler.views.picture.film import draw_film
 from k8sedu.kube.scheduler.views.picture.scene import Picture
-from k8sedu.kube.scheduler.views.run_words import short
-from k8sedu.kube.scheduler.views.winning import why_nominated
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
+from k8sedu.kube.scheduler.views.winning import explain_nomination
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.story import Role
@@ -26,14 +26,14 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.workload.views.decision import board
 from k8sedu.workload.views.decision.film import jumps
-from k8sedu.workload.views.decision.runs import plain
+from k8sedu.workload.views.decision.runs import remove_bold
 
-Shown: TypeAlias = board.Moment
+BoardMoment: TypeAlias = board.Moment
 """A moment of a cycle with its board."""
 
 STEP_US = 1_000_000
 ROWS = 11
-MOST_NAMED = 3
+MAX_NAMED_NODES = 3
 LONGEST_LIST = 24
 """A title counts its nodes if their list has more letters than this."""
 ENDS = ("select_host", "only", "fit_error")
@@ -41,7 +41,7 @@ ENDS = ("select_host", "only", "fit_error")
 JUMPS = {"pre_score": Words("score", "打分"), "post_filter": Words("preemption", "抢占")}
 
 
-class Told(NamedTuple):
+class CaptionedMoment(NamedTuple):
     """A moment with its caption, its title, and its role in the short version."""
 
     moment: Moment
@@ -94,20 +94,20 @@ def cycle_scene(explanation: Explanation, *, nodes: int = ROWS) -> Scene:
 
 
 def _read_limit(nodes: int) -> int:
-    return max(nodes, 1) if nodes < ROWS else node_rows.MOST_NODES
+    return max(nodes, 1) if nodes < ROWS else node_rows.MAX_DRAWN_NODES
 
 
-def live_film(shown: Sequence[Shown], **more: Any) -> Document:
+def live_film(shown: Sequence[BoardMoment], **more: Any) -> Document:
     """Return the film of a lab, which joins several cycles; `more` has fields of `Document`."""
     return draw_film(shown, is_live=True, **more)
 
 
-def join_cycles(shown: Sequence[Shown], *, title: Words) -> Document:
+def join_cycles(shown: Sequence[BoardMoment], *, title: Words) -> Document:
     """Return the film of several cycles. Unlike a lab's film, it has a version for slides."""
     return draw_film(shown, title=title)
 
 
-def cycle_moments(boards: CycleBoards) -> list[Shown]:
+def cycle_moments(boards: CycleBoards) -> list[BoardMoment]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
     moments = []
     for number, captioned in enumerate(_narrate_cycle(boards)):
@@ -118,35 +118,37 @@ def cycle_moments(boards: CycleBoards) -> list[Shown]:
             actor=captioned.moment.active,
             board=current_board,
             title=captioned.title,
-            caption=plain(captioned.said),
+            caption=remove_bold(captioned.said),
             role=captioned.role,
         )
         moments.append(moment)
     return moments
 
 
-def _narrate_cycle(boards: CycleBoards) -> Iterator[Told]:
+def _narrate_cycle(boards: CycleBoards) -> Iterator[CaptionedMoment]:
     explanation = boards.explanation
     pod = boards.pod.name
-    yield Told(
+    yield CaptionedMoment(
         Moment("pop"),
-        words.popped(explanation),
+        words.describe_pop(explanation),
         Words(f"{pod} needs a node", f"{pod} 需要一个节点"),
     )
     if not explanation.pre_enqueue.is_success:
         title = Words(f"{pod} is gated, so no node is checked", f"{pod} 被门控，不检查任何节点")
-        yield Told(Moment("fit_error", -1), words.gated(explanation), title, role="outcome")
+        yield CaptionedMoment(
+            Moment("fit_error", -1), words.describe_gated_pod(explanation), title, role="outcome"
+        )
         return
     title = Words(f"PreFilter prepares the filters for {pod}", f"PreFilter 为 {pod} 做准备")
-    yield Told(Moment("pre_filter"), words.prefiltered(explanation), title)
+    yield CaptionedMoment(Moment("pre_filter"), words.describe_pre_filter(explanation), title)
     filter_count = len(boards.filters) if explanation.pre_filter.is_success else 0
     for position, plugin in enumerate(boards.filters[:filter_count], start=1):
         rejected = boards.rejected_by(position)
-        caption = words.filtered(plugin, rejected, explanation)
+        caption = words.describe_filter(plugin, rejected, explanation)
         role: Role | None = "outcome" if rejected else None
         subjects = tuple(rejected) if _fits_in_title(rejected) else ()
         moment = Moment("filter", position, active=plugin)
-        yield Told(
+        yield CaptionedMoment(
             moment, caption, _format_filter_title(plugin, rejected), role=role, subjects=subjects
         )
     if explanation.node:
@@ -155,76 +157,90 @@ def _narrate_cycle(boards: CycleBoards) -> Iterator[Told]:
     title = Words(
         f"{pod} stays Pending: no node passes the filter", f"{pod} 保持 Pending：没有节点通过过滤"
     )
-    yield Told(Moment("fit_error", filter_count), words.nobody(explanation), title, role="outcome")
+    yield CaptionedMoment(
+        Moment("fit_error", filter_count),
+        words.describe_fit_error(explanation),
+        title,
+        role="outcome",
+    )
     if boards.preemption is not None:
         yield from _narrate_preemption(boards, pod, filter_count)
 
 
 def _fits_in_title(nodes: list[str]) -> bool:
     return len(nodes) <= 1 or (
-        len(nodes) <= MOST_NAMED and len(words.listed(nodes)) <= LONGEST_LIST
+        len(nodes) <= MAX_NAMED_NODES and len(words.join_names(nodes)) <= LONGEST_LIST
     )
 
 
 def _format_filter_title(plugin: str, rejected: list[str]) -> Words:
     if not rejected:
         return Words(f"{plugin} rejects no node", f"{plugin} 没有排除任何节点")
-    nodes = Words(words.listed(rejected), words.listed(rejected, language="zh"))
+    nodes = Words(words.join_names(rejected), words.join_names(rejected, language="zh"))
     if not _fits_in_title(rejected):
         nodes = Words(plural(len(rejected), "node"), f"{len(rejected)} 个节点")
     return Words(f"{plugin} rejects {nodes.en}", f"{plugin} 排除 {nodes.zh}")
 
 
-def _narrate_choice(boards: CycleBoards, filter_count: int) -> Iterator[Told]:
+def _narrate_choice(boards: CycleBoards, filter_count: int) -> Iterator[CaptionedMoment]:
     """Yield the moments from the end of filtering to the binding."""
     explanation = boards.explanation
     scorer_count = len(boards.scorers)
     pod = boards.pod.name
     node = explanation.node
     if explanation.was_scored:
-        title = node_rows.passing(len(explanation.feasible), len(explanation.nodes), pod)
-        yield Told(
-            Moment("pre_score", filter_count), words.prescored(explanation), title, role="outcome"
+        title = node_rows.format_feasible_title(
+            len(explanation.feasible), len(explanation.nodes), pod
+        )
+        yield CaptionedMoment(
+            Moment("pre_score", filter_count),
+            words.describe_pre_score(explanation),
+            title,
+            role="outcome",
         )
         for position, plugin in enumerate(boards.scorers, start=1):
             yield _describe_scores(Moment("score", filter_count, position, plugin), explanation)
         total = explanation.totals[explanation.node]
         title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")
         selection = Moment("select_host", filter_count, scorer_count, chosen=explanation.node)
-        yield Told(selection, words.selected(explanation), title, role="outcome")
+        yield CaptionedMoment(
+            selection, words.describe_selected_node(explanation), title, role="outcome"
+        )
     else:
         title = Words(f"{node} is chosen without scoring", f"不经打分，直接选中 {node}")
-        yield Told(
+        yield CaptionedMoment(
             Moment("only", filter_count, chosen=explanation.node),
-            words.selected(explanation),
+            words.describe_selected_node(explanation),
             title,
             role="outcome",
         )
     title = Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
-    yield Told(
+    yield CaptionedMoment(
         Moment("bind", filter_count, scorer_count, chosen=explanation.node),
-        words.bound(explanation),
+        words.describe_binding(explanation),
         title,
         role="outcome",
     )
 
 
-def _describe_scores(moment: Moment, explanation: Explanation) -> Told:
+def _describe_scores(moment: Moment, explanation: Explanation) -> CaptionedMoment:
     """Return the moment of a score plugin. Slides show it only if it tells nodes apart."""
     plugin = moment.active
-    caption = words.scored(plugin, explanation)
+    caption = words.describe_plugin_scores(plugin, explanation)
     scores = explanation.weighted[plugin].values()
     low = min(scores)
     high = max(scores)
     if low == high:
-        return Told(moment, caption, Words(f"{plugin} adds its score", f"{plugin} 打分"))
+        return CaptionedMoment(moment, caption, Words(f"{plugin} adds its score", f"{plugin} 打分"))
     title = Words(
         f"{plugin} adds {low} to {plural(high, 'point')}", f"{plugin} 加 {low} 到 {high} 分"
     )
-    return Told(moment, caption, title, role="detail")
+    return CaptionedMoment(moment, caption, title, role="detail")
 
 
-def _narrate_preemption(boards: CycleBoards, pod: str, filter_count: int) -> Iterator[Told]:
+def _narrate_preemption(
+    boards: CycleBoards, pod: str, filter_count: int
+) -> Iterator[CaptionedMoment]:
     """Yield the moments of a preemption."""
     preemption = boards.preemption
     count = len(preemption.candidates)
@@ -237,10 +253,10 @@ def _narrate_preemption(boards: CycleBoards, pod: str, filter_count: int) -> Ite
             f"{pod} 保持 Pending：无处可放，也不驱逐任何 Pod",
         )
     priorities = (info.priority for pods in boards.explanation.residents.values() for info in pods)
-    caption = words.searched(preemption, min(priorities, default=None))
-    yield Told(Moment("post_filter", filter_count), caption, title, role="outcome")
+    caption = words.describe_victim_search(preemption, min(priorities, default=None))
+    yield CaptionedMoment(Moment("post_filter", filter_count), caption, title, role="outcome")
     if preemption.nominated_node:
-        victims = [short(victim.key) for victim in preemption.victims]
-        title = node_rows.nominating(pod, preemption.nominated_node, victims)
+        victims = [shorten_pod_key(victim.key) for victim in preemption.victims]
+        title = node_rows.format_nomination_title(pod, preemption.nominated_node, victims)
         moment = Moment("nominate", filter_count, nominated=preemption.nominated_node)
-        yield Told(moment, why_nominated(preemption), title, role="outcome")
+        yield CaptionedMoment(moment, explain_nomination(preemption), title, role="outcome")

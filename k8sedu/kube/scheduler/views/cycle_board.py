@@ -9,22 +9,22 @@ from typing import Any
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS
 from k8sedu.kube.scheduler.views import node_rows as nodes
-from k8sedu.kube.scheduler.views.chosen import shown_nodes
 from k8sedu.kube.scheduler.views.evidence import Evidence, LabelsInUse
 from k8sedu.kube.scheduler.views.footnotes import (
     note_selected_pods,
 )
 from k8sedu.kube.scheduler.views.moment import Moment
+from k8sedu.kube.scheduler.views.node_selection import shown_nodes
 from k8sedu.kube.scheduler.views.plugin_colors import short_name
 from k8sedu.kube.scheduler.views.pod_rules import spans_namespaces
-from k8sedu.kube.scheduler.views.run_words import short
-from k8sedu.kube.scheduler.views.spread_counts import Site, SpreadCounter
-from k8sedu.kube.scheduler.views.winning import Scores, harm_done, why_not_nominated
-from k8sedu.language import Words, separated
-from k8sedu.workload.views.decision.amounts import needs
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
+from k8sedu.kube.scheduler.views.spread_counts import NodeWithPods, SpreadCounter
+from k8sedu.kube.scheduler.views.winning import Scores, describe_top_victim, explain_lost_nomination
+from k8sedu.language import Words, join_with_commas
+from k8sedu.workload.views.decision.amounts import describe_needs
 from k8sedu.workload.views.decision.board import (
     FILTER,
-    MOST_ROWS,
+    MAX_ROWS,
     OUTCOME,
     QUEUE,
     SCORE,
@@ -34,7 +34,7 @@ from k8sedu.workload.views.decision.board import (
     Rule,
     Task,
     Verdict,
-    with_state,
+    replace_task_states,
 )
 
 STAGES = {
@@ -44,7 +44,7 @@ STAGES = {
     **dict.fromkeys(("bind", "nominate"), OUTCOME),
 }
 NO_VICTIMS = Words("no Pod of lower priority", "没有优先级更低的 Pod")
-IN_VAIN = Words("evictions would not suffice", "驱逐也不够")
+EVICTIONS_INSUFFICIENT = Words("evictions would not suffice", "驱逐也不够")
 _MAX_PLUGIN_NAME_LENGTH = 20
 
 
@@ -54,7 +54,7 @@ class CycleBoards:
     Args:
         explanation: the explanation for the Pod.
         preemption: the result of PostFilter, if it has run.
-        limit: the most nodes that are drawn. From `MOST_ROWS` on, nodes share lines instead.
+        limit: the most nodes that are drawn. From `MAX_ROWS` on, nodes share lines instead.
         menus: node → its menu in a lab.
     """
 
@@ -63,7 +63,7 @@ class CycleBoards:
         explanation: Explanation,
         preemption: Any = None,
         *,
-        limit: int = MOST_ROWS,
+        limit: int = MAX_ROWS,
         menus: Mapping[str, str] | None = None,
     ) -> None:
         self.explanation = explanation
@@ -74,7 +74,9 @@ class CycleBoards:
         self.resources = nodes.resources_for(explanation.pod, explanation.residents.values())
         self.nominated = preemption.nominated_node if preemption is not None else ""
         always = [self.nominated] if self.nominated else []
-        names = shown_nodes(explanation, limit if limit < MOST_ROWS else nodes.MOST_NODES, always)
+        names = shown_nodes(
+            explanation, limit if limit < MAX_ROWS else nodes.MAX_DRAWN_NODES, always
+        )
         residents = [info for name in names for info in explanation.residents.get(name, ())]
         infos = [explanation.pod, *residents]
         # Priorities matter only to preemption.
@@ -86,7 +88,9 @@ class CycleBoards:
         )
         self._labels = LabelsInUse([explanation.pod], residents)
         sites = {
-            name: Site(node, {short(pod.key): pod for pod in explanation.residents.get(name, ())})
+            name: NodeWithPods(
+                node, {shorten_pod_key(pod.key): pod for pod in explanation.residents.get(name, ())}
+            )
             for name, node in explanation.node_objects.items()
         }
         self._evidence = Evidence(explanation.pod, sites, SpreadCounter())
@@ -117,7 +121,7 @@ class CycleBoards:
         terms = nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING
         queue_section = nodes.section(self._name_queue(moment), [self.pod._replace(state="acting")])
         task = self.pod._replace(about=self.explanation.message or self.pod.about)
-        request_text = needs(self.resources, self.pod.request)
+        request_text = describe_needs(self.resources, self.pod.request)
         zone_counts = self._evidence.count_zones(self._labels, landing)
         rules = tuple(self._list_rules(moment))
         hidden = self._count_hidden(moment)
@@ -172,14 +176,14 @@ class CycleBoards:
     def _add_verdict(self, row: Row, moment: Moment) -> Row:
         if self._is_rejected(row.name, moment):
             messages = self.explanation.verdicts[row.name].reasons
-            verdict = nodes.rejected(row, messages, self.resources, self.pod.request)
+            verdict = nodes.build_rejection_verdict(row, messages, self.resources, self.pod.request)
             verdict = self._evidence.explain(verdict, row.name, messages)
             return self._add_preemption_result(row, verdict, moment)
         if not self._is_filtered(moment):
             return row
         if row.name not in self._feasible:
             return row._replace(verdict=Verdict("dot", (Words("not examined", "未检查"),)))
-        verdict = nodes.passed(row, self.pod.request)
+        verdict = nodes.build_passing_verdict(row, self.pod.request)
         if not moment.scorers:
             return row._replace(verdict=verdict)
         if not moment.chosen:
@@ -187,7 +191,7 @@ class CycleBoards:
                 name: self.explanation.weighted[name] for name in self.scorers[: moment.scorers]
             }
             return row._replace(
-                verdict=verdict, score=nodes.scored(row.name, weighted, moment.active)
+                verdict=verdict, score=nodes.build_partial_score(row.name, weighted, moment.active)
             )
         return nodes.add_score(row._replace(verdict=verdict), self.scores)
 
@@ -198,16 +202,22 @@ class CycleBoards:
         if search is None:
             return row._replace(verdict=verdict)
         if search.candidate is None:
-            why = NO_VICTIMS if search.status.reasons == NO_VICTIMS_STATUS.reasons else IN_VAIN
+            why = (
+                NO_VICTIMS
+                if search.status.reasons == NO_VICTIMS_STATUS.reasons
+                else EVICTIONS_INSUFFICIENT
+            )
             return row._replace(verdict=verdict._replace(reasons=(*verdict.reasons, why)))
-        victims = [short(pod.key) for pod in search.candidate.victims]
-        verdict = nodes.without(victims)
+        victims = [shorten_pod_key(pod.key) for pod in search.candidate.victims]
+        verdict = nodes.build_candidate_verdict(victims)
         if row.name == moment.nominated:
-            verdict = nodes.nominee(victims, harm_done(self.preemption))
+            verdict = nodes.build_nominee_verdict(victims, describe_top_victim(self.preemption))
         elif moment.nominated:
-            why = why_not_nominated(self.preemption, row.name)
-            return row._replace(verdict=nodes.outdone(victims, why))
-        return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims, "exposed"))
+            why = explain_lost_nomination(self.preemption, row.name)
+            return row._replace(verdict=nodes.build_losing_verdict(victims, why))
+        return row._replace(
+            verdict=verdict, tasks=replace_task_states(row.tasks, victims, "exposed")
+        )
 
     def _count_hidden(self, moment: Moment) -> Hidden:
         visible = {row.name for row in self.rows}
@@ -255,11 +265,11 @@ class CycleBoards:
             return board._replace(outcome=Words(f"{name} stays Pending", f"{name} 保持 Pending"))
         row = next(row for row in board.rows if row.name == board.chosen)
         if moment.kind == "nominate":
-            return evicted(board, row, self.pod)
+            return show_nomination(board, row, self.pod)
         if moment.kind != "bind":
             note = Words(f"next: bind {name} to {node}", f"下一步：把 {name} 绑定到 {node}")
             return board._replace(outcome=note)
-        board = replace_row(board, landed(row, self.pod._replace(state="acting")))
+        board = replace_row(board, add_pod_to_row(row, self.pod._replace(state="acting")))
         return board._replace(queue=(), outcome=nodes.word_binding(node))
 
 
@@ -268,15 +278,15 @@ def replace_row(board: Board, new: Row) -> Board:
     return board._replace(rows=tuple(new if row.name == new.name else row for row in board.rows))
 
 
-def landed(row: Row, pod: Task, victims: Sequence[str] = ()) -> Row:
+def add_pod_to_row(row: Row, pod: Task, victims: Sequence[str] = ()) -> Row:
     """Return a node with one more Pod, and without its victims."""
     return row._replace(tasks=(*(task for task in row.tasks if task.name not in victims), pod))
 
 
-def evicted(board: Board, row: Row, pod: Task) -> Board:
+def show_nomination(board: Board, row: Row, pod: Task) -> Board:
     """Return the board after a nomination. The victims keep their room until they are gone."""
     victims = [task.name for task in row.tasks if task.state == "exposed"]
-    names = separated(victims, Words(", ", "、"))
+    names = join_with_commas(victims, Words(", ", "、"))
     note = Words(f"to be deleted: {names.en}", f"将被删除：{names.zh}")
-    board = replace_row(board, landed(row, pod._replace(state="planned")))
+    board = replace_row(board, add_pod_to_row(row, pod._replace(state="planned")))
     return board._replace(outcome=note, is_harmful=True)

@@ -9,26 +9,26 @@ from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS, priority_of
 from k8sedu.kube.scheduler.statuses import Code
-from k8sedu.kube.scheduler.views.plugin_colors import asked, said
+from k8sedu.kube.scheduler.views.plugin_colors import format_requests, summarize_reasons
 from k8sedu.kube.scheduler.views.winning import Scores
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 
-MANY = 4
+MAX_LISTED_NAMES = 4
 """Maximum number of names in a list; the others are counted."""
 
 
-def listed(names: Iterable[str], *, language: str = "en") -> str:
+def join_names(names: Iterable[str], *, language: str = "en") -> str:
     """Return a list of names; if there are many, the others are counted.
 
     >>> (
-    ...     listed(["n1", "n2"]),
-    ...     listed(["n1", "n2", "n3", "n4", "n5", "n6"]),
-    ...     listed(["n1", "n2"], language="zh"),
+    ...     join_names(["n1", "n2"]),
+    ...     join_names(["n1", "n2", "n3", "n4", "n5", "n6"]),
+    ...     join_names(["n1", "n2"], language="zh"),
     ... )
     ('n1 and n2', 'n1, n2, n3 and 3 more', 'n1、n2')
     """
     name_list = list(names)
-    visible = name_list if len(name_list) <= MANY else name_list[: MANY - 1]
+    visible = name_list if len(name_list) <= MAX_LISTED_NAMES else name_list[: MAX_LISTED_NAMES - 1]
     hidden_count = len(name_list) - len(visible)
     if language == "zh":
         return "、".join(visible) + (f" 等 {len(name_list)} 个" if hidden_count else "")
@@ -40,11 +40,11 @@ def listed(names: Iterable[str], *, language: str = "en") -> str:
     return " and ".join(filter(None, (all_but_last, visible[-1])))
 
 
-def popped(explanation: Explanation) -> Words:
+def describe_pop(explanation: Explanation) -> Words:
     """Return the caption for a Pod that leaves the queue."""
     pod = explanation.pod
     node_count = len(explanation.nodes)
-    requests = ", ".join(asked(pod.requests))
+    requests = ", ".join(format_requests(pod.requests))
     nodes = "one node" if node_count == 1 else f"{node_count} nodes"
     return Words(
         f"**{pod.name} is next.** It requests {requests or 'nothing'}; the cluster has {nodes}.",
@@ -52,7 +52,7 @@ def popped(explanation: Explanation) -> Words:
     )
 
 
-def prefiltered(explanation: Explanation) -> Words:
+def describe_pre_filter(explanation: Explanation) -> Words:
     """Return the caption for PreFilter."""
     skipped = list(explanation.skipped_filters)
     allowed_nodes = explanation.node_names
@@ -66,17 +66,17 @@ def prefiltered(explanation: Explanation) -> Words:
     en = "**PreFilter:** every filter checks the Pod once."
     zh = "**PreFilter：** 每个过滤插件先检查一次这个 Pod。"
     if skipped:
-        do = inflected(len(skipped), "does", "do")
-        are = inflected(len(skipped), "is", "are")
+        do = inflect(len(skipped), "does", "do")
+        are = inflect(len(skipped), "is", "are")
         en += f" {len(skipped)} of them {do} not apply to it and {are} skipped."
         zh += f"其中 {len(skipped)} 个与它无关，直接跳过。"
     if allowed_nodes is not None:
-        en += f" Only {listed(sorted(allowed_nodes))} can match."
-        zh += f"只有 {listed(sorted(allowed_nodes), language='zh')} 可能匹配。"
+        en += f" Only {join_names(sorted(allowed_nodes))} can match."
+        zh += f"只有 {join_names(sorted(allowed_nodes), language='zh')} 可能匹配。"
     return Words(en, zh)
 
 
-def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words:
+def describe_filter(plugin: str, refused: list[str], explanation: Explanation) -> Words:
     """Return the caption for the result of a filter."""
     if not refused:
         return Words(
@@ -88,15 +88,15 @@ def filtered(plugin: str, refused: list[str], explanation: Explanation) -> Words
     quoted_en = ", ".join(f"“{reason}”" for reason in reasons[:2])
     quoted_zh = "、".join(f"“{reason}”" for reason in reasons[:2])
     is_unresolvable = all(status.code is Code.UNRESOLVABLE for status in statuses)
-    en = f"**{plugin} rejects {listed(refused)}:** {quoted_en}."
-    zh = f"**{plugin} 拒绝 {listed(refused, language='zh')}：** {quoted_zh}。"
+    en = f"**{plugin} rejects {join_names(refused)}:** {quoted_en}."
+    zh = f"**{plugin} 拒绝 {join_names(refused, language='zh')}：** {quoted_zh}。"
     if is_unresolvable:
         en += " No eviction would change that."
         zh += "驱逐 Pod 也没有帮助。"
     return Words(en, zh)
 
 
-def nobody(explanation: Explanation) -> Words:
+def describe_fit_error(explanation: Explanation) -> Words:
     """Return the caption for a Pod that fits on no node."""
     counts = Counter(
         reason for status in explanation.verdicts.values() for reason in status.reasons
@@ -106,7 +106,7 @@ def nobody(explanation: Explanation) -> Words:
             f"**No node is left:** {explanation.message}.",
             f"**没有可用的节点：** {explanation.message}。",
         )
-    top_reasons = [(said((reason,)), count) for reason, count in counts.most_common(3)]
+    top_reasons = [(summarize_reasons((reason,)), count) for reason, count in counts.most_common(3)]
     english = ", ".join(f"{reason.en} ({count})" for reason, count in top_reasons)
     chinese = "，".join(f"{reason.zh}（{count} 个）" for reason, count in top_reasons)
     suffix = Words(", and others", "等") if len(counts) > len(top_reasons) else Words("", "")
@@ -116,7 +116,7 @@ def nobody(explanation: Explanation) -> Words:
     )
 
 
-def gated(explanation: Explanation) -> Words:
+def describe_gated_pod(explanation: Explanation) -> Words:
     """Return the caption for a Pod that is not admitted to the queue."""
     return Words(
         f"**The scheduler does not consider it:** {explanation.message}.",
@@ -124,7 +124,7 @@ def gated(explanation: Explanation) -> Words:
     )
 
 
-def only(name: str) -> Words:
+def describe_only_node(name: str) -> Words:
     """Return the caption for a single feasible node."""
     return Words(
         f"**Only {name} passes the filter,** so it is chosen without scoring.",
@@ -132,7 +132,7 @@ def only(name: str) -> Words:
     )
 
 
-def prescored(explanation: Explanation) -> Words:
+def describe_pre_score(explanation: Explanation) -> Words:
     """Return the caption for the end of filtering."""
     count = len(explanation.feasible)
     return Words(
@@ -141,7 +141,7 @@ def prescored(explanation: Explanation) -> Words:
     )
 
 
-def scored(plugin: str, explanation: Explanation) -> Words:
+def describe_plugin_scores(plugin: str, explanation: Explanation) -> Words:
     """Return the caption for the scores of a plugin."""
     column = explanation.normalized[plugin]
     weight = explanation.weights.get(plugin, 1)
@@ -156,17 +156,17 @@ def scored(plugin: str, explanation: Explanation) -> Words:
     winners = [name for name, score in column.items() if score == best]
     losers = [name for name, score in column.items() if score == lowest]
     en = (
-        f"**{plugin}, weight {weight}:** {best} of 100 for {listed(winners)}, {lowest} for"
-        f" {listed(losers)}."
+        f"**{plugin}, weight {weight}:** {best} of 100 for {join_names(winners)}, {lowest} for"
+        f" {join_names(losers)}."
     )
     zh = (
-        f"**{plugin}，权重 {weight}：** {listed(winners, language='zh')} 得"
-        f" {best}，{listed(losers, language='zh')} 得 {lowest}。"
+        f"**{plugin}，权重 {weight}：** {join_names(winners, language='zh')} 得"
+        f" {best}，{join_names(losers, language='zh')} 得 {lowest}。"
     )
     return Words(en, zh)
 
 
-def selected(explanation: Explanation) -> Words:
+def describe_selected_node(explanation: Explanation) -> Words:
     """Return the caption that says why the node is chosen."""
     node = explanation.node
     if explanation.was_scored:
@@ -182,29 +182,29 @@ def selected(explanation: Explanation) -> Words:
             f"{node} is the first node that passes the filter, and the search stops there.",
             f"{node} 是第一个通过过滤的节点，搜索到此为止。",
         )
-    return only(node)
+    return describe_only_node(node)
 
 
-def bound(explanation: Explanation) -> Words:
+def describe_binding(explanation: Explanation) -> Words:
     """Return the caption for the binding. A film ends there, so it repeats the reason."""
-    return selected(explanation)
+    return describe_selected_node(explanation)
 
 
 # -- preemption ------------------------------------------------------------------------------------
 
 
-def searched(found: Preemption, lowest: int | None = None) -> Words:
+def describe_victim_search(preemption: Preemption, lowest: int | None = None) -> Words:
     """Return the caption for the nodes on which an eviction would help. `lowest` is the lowest
     priority in the cluster, if it is known.
     """
-    candidate_count = sum(search.candidate is not None for search in found.searches)
-    if not found.was_eligible:
+    candidate_count = sum(search.candidate is not None for search in preemption.searches)
+    if not preemption.was_eligible:
         return Words(
-            f"**The Pod may not preempt:** {found.status.message}",
-            f"**这个 Pod 不能抢占：** {found.status.message}",
+            f"**The Pod may not preempt:** {preemption.status.message}",
+            f"**这个 Pod 不能抢占：** {preemption.status.message}",
         )
     if not candidate_count:
-        return _explain_no_candidate(found, lowest)
+        return _explain_no_candidate(preemption, lowest)
     nodes = "one node" if candidate_count == 1 else f"{candidate_count} nodes"
     return Words(
         f"**Would it fit without lower-priority Pods?** On {nodes} it would, so preemption picks"
@@ -238,9 +238,9 @@ def _explain_no_candidate(preemption: Preemption, lowest: int | None) -> Words:
     )
 
 
-def nominated(found: Preemption) -> Words:
+def describe_nomination(preemption: Preemption) -> Words:
     """Return the caption for the nomination."""
-    name = found.pod.name
+    name = preemption.pod.name
     return Words(
         f"{name} is not bound yet: it waits until its victims have ended, and is tried again.",
         f"{name} 还没有绑定：它要等牺牲者终止，再参加下一次调度。",

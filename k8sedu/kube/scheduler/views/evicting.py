@@ -19,18 +19,18 @@ from typing import Any, Literal
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.views import evicting_words as words
-from k8sedu.kube.scheduler.views.cycle_words import nominated
-from k8sedu.kube.scheduler.views.evicting_board import PreemptionBoards, Stand
-from k8sedu.kube.scheduler.views.node_rows import nominating
+from k8sedu.kube.scheduler.views.cycle_words import describe_nomination
+from k8sedu.kube.scheduler.views.evicting_board import PreemptionBoards, PreemptionProgress
+from k8sedu.kube.scheduler.views.node_rows import format_nomination_title
 from k8sedu.kube.scheduler.views.picture import film
-from k8sedu.kube.scheduler.views.run_words import short
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Legend
 from k8sedu.stage.animation.story import Role
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.workload.views.decision.board import Moment
 from k8sedu.workload.views.decision.film import jumps
-from k8sedu.workload.views.decision.runs import plain
+from k8sedu.workload.views.decision.runs import remove_bold
 
 STEP_US = 1_000_000
 
@@ -72,7 +72,7 @@ def preemption_film(
             actor=progress.node,
             board=boards.board(progress),
             title=title,
-            caption=plain(caption),
+            caption=remove_bold(caption),
             role=role,
         )
         moments.append(moment)
@@ -90,7 +90,7 @@ def preemption_film(
 
 preemption = player_of(preemption_film, "preemption")
 
-Step = tuple[Stand, Words, Words, Role | Literal["routine"]]
+Step = tuple[PreemptionProgress, Words, Words, Role | Literal["routine"]]
 """The progress of the preemption, with its title, its caption and its role in the short version."""
 
 
@@ -98,44 +98,54 @@ def _narrate_dry_run(boards: PreemptionBoards) -> Iterator[Step]:
     result = boards.found
     pod = boards.pod.name
     title = Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
-    yield Stand("before"), title, words.before(result), "opening"
+    yield PreemptionProgress("before"), title, words.describe_unschedulable(result), "opening"
     title = Words("A dry run removes the Pods of lower priority", "试算：移走优先级更低的 Pod")
-    yield Stand("lift", lifted=True), title, words.lift(result, boards.trials), "detail"
+    yield (
+        PreemptionProgress("lift", lifted=True),
+        title,
+        words.describe_dry_run(result, boards.trials),
+        "detail",
+    )
     for trial in range(1, boards.longest + 1):
         title = Words(
             f"Pods are put back if they fit: round {trial}", f"放得下的 Pod 被放回：第 {trial} 轮"
         )
         yield (
-            Stand("reprieve", lifted=True, trials=trial),
+            PreemptionProgress("reprieve", lifted=True, trials=trial),
             title,
-            words.reprieve(result, trial),
+            words.describe_reprieves(result, trial),
             "routine",
         )
-    finished = Stand("nobody", lifted=True, trials=boards.longest)
+    finished = PreemptionProgress("nobody", lifted=True, trials=boards.longest)
     if result.candidate is None:
         title = Words(
             f"{pod} stays Pending, and no Pod is evicted", f"{pod} 保持 Pending，不驱逐任何 Pod"
         )
-        yield finished, title, words.nobody(result), "ending"
+        yield finished, title, words.describe_no_candidate(result), "ending"
     else:
         yield from _narrate_choice(result, pod, finished._replace(kind="dry_run"))
 
 
-def _narrate_choice(result: Preemption, pod: str, finished: Stand) -> Iterator[Step]:
+def _narrate_choice(result: Preemption, pod: str, finished: PreemptionProgress) -> Iterator[Step]:
     """Yield the moments from the candidates to the nomination."""
     candidates = tuple(search.node for search in result.searches if search.candidate is not None)
     title = Words(
         f"Preemption would help on {plural(len(candidates), 'node')}",
         f"抢占在 {len(candidates)} 个节点上可行",
     )
-    yield finished._replace(left=candidates), title, words.candidates(candidates), "outcome"
+    yield (
+        finished._replace(left=candidates),
+        title,
+        words.describe_candidates(candidates),
+        "outcome",
+    )
     for number, comparison in enumerate(result.rounds, start=1):
         progress = finished._replace(kind="choose", rounds=number, left=comparison.left)
         rules_out = len(comparison.left) < len(comparison.costs)
         yield (
             progress,
-            words.criterion(comparison),
-            words.asked(comparison),
+            words.format_round_title(comparison),
+            words.describe_round(comparison),
             "outcome" if rules_out else "routine",
         )
     assert result.candidate is not None, "the preemption has chosen a node"
@@ -144,16 +154,23 @@ def _narrate_choice(result: Preemption, pod: str, finished: Stand) -> Iterator[S
     yield (
         decided,
         Words(f"{node} is chosen", f"选中 {node}"),
-        words.chosen(result),
+        words.describe_chosen_node(result),
         "detail",
     )
-    title = nominating(pod, node, [short(victim.key) for victim in result.victims])
-    yield decided._replace(kind="nominate", evicted=True), title, nominated(result), "ending"
+    title = format_nomination_title(
+        pod, node, [shorten_pod_key(victim.key) for victim in result.victims]
+    )
+    yield (
+        decided._replace(kind="nominate", evicted=True),
+        title,
+        describe_nomination(result),
+        "ending",
+    )
     title = Words(f"{pod} gets another scheduling cycle", f"{pod} 再次参加调度")
     yield (
         decided._replace(kind="after", evicted=True, settled=True),
         title,
-        words.after(result),
+        words.describe_retry(result),
         "routine",
     )
 

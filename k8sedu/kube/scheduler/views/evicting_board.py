@@ -11,12 +11,12 @@ from k8sedu.kube.scheduler.preemption.victims import NOT_YET_NS
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.views import node_rows as nodes
-from k8sedu.kube.scheduler.views.cycle_board import evicted, landed, replace_row
+from k8sedu.kube.scheduler.views.cycle_board import add_pod_to_row, replace_row, show_nomination
 from k8sedu.kube.scheduler.views.evidence import LabelsInUse
 from k8sedu.kube.scheduler.views.pod_rules import spans_namespaces
-from k8sedu.kube.scheduler.views.run_words import short
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
 from k8sedu.language import Words, plural
-from k8sedu.workload.views.decision.amounts import needs, shortage
+from k8sedu.workload.views.decision.amounts import describe_needs, shortage
 from k8sedu.workload.views.decision.board import (
     FILTER,
     OUTCOME,
@@ -27,8 +27,8 @@ from k8sedu.workload.views.decision.board import (
     Rule,
     Score,
     Verdict,
-    kept,
-    with_state,
+    limit_names,
+    replace_task_states,
 )
 
 NAMES = {
@@ -41,7 +41,7 @@ NAMES = {
 """Criterion → its name beside a value."""
 
 
-class Stand(NamedTuple):
+class PreemptionProgress(NamedTuple):
     """The progress of the preemption."""
 
     kind: str
@@ -62,17 +62,19 @@ class Stand(NamedTuple):
 class PreemptionBoards:
     """Turns the moments of one preemption into boards; `cluster` is the one before it."""
 
-    def __init__(self, found: Preemption, cluster: Any) -> None:
-        self.found = found
-        info = PodInfo(found.pod)
+    def __init__(self, preemption: Preemption, cluster: Any) -> None:
+        self.found = preemption
+        info = PodInfo(preemption.pod)
         self.resources = nodes.resources_for(info, map(cluster.table.infos_on, cluster.table.names))
-        self.searches = {search.node: search for search in found.searches}
-        self.trials = sum(len(search.reprieves) for search in found.searches)
-        self.longest = max(len(search.reprieves) for search in found.searches)
+        self.searches = {search.node: search for search in preemption.searches}
+        self.trials = sum(len(search.reprieves) for search in preemption.searches)
+        self.longest = max(len(search.reprieves) for search in preemption.searches)
         """The most Pods that the dry run tries to put back on one node."""
-        finalists = (node for comparison in reversed(found.rounds) for node, _ in comparison.costs)
-        self.first = tuple(dict.fromkeys((found.nominated_node, *finalists, *self.searches)))
-        names = kept(cluster.table.names, self.first, nodes.MOST_NODES)
+        finalists = (
+            node for comparison in reversed(preemption.rounds) for node, _ in comparison.costs
+        )
+        self.first = tuple(dict.fromkeys((preemption.nominated_node, *finalists, *self.searches)))
+        names = limit_names(cluster.table.names, self.first, nodes.MAX_DRAWN_NODES)
         hidden_count = len(cluster.table.names) - len(names)
         self.hidden = Hidden(hidden_count, rejected=hidden_count)
         table = cluster.table
@@ -92,13 +94,13 @@ class PreemptionBoards:
             labels.describe(self._build_row(name, table), table.node(name)) for name in names
         ]
 
-    def board(self, stand: Stand) -> Board:
+    def board(self, progress: PreemptionProgress) -> Board:
         """Return the board of a moment."""
-        rows = tuple(self._apply_dry_run(row, stand) for row in self.rows)
-        queue = "unschedulable" if stand.evicted and not stand.settled else "active"
+        rows = tuple(self._apply_dry_run(row, progress) for row in self.rows)
+        queue = "unschedulable" if progress.evicted and not progress.settled else "active"
         queue_section = nodes.section(queue, [self.pod._replace(state="acting")])
-        rules = tuple(self._list_rules(stand))
-        request_text = needs(self.resources, self.pod.request)
+        rules = tuple(self._list_rules(progress))
+        request_text = describe_needs(self.resources, self.pod.request)
         board = Board(
             nodes.PREEMPTING,
             self.resources,
@@ -109,21 +111,21 @@ class PreemptionBoards:
             rules=rules,
             task=self.pod,
             needs=request_text,
-            stage=SCORE if stand.lifted else FILTER,
-            chosen=stand.node,
+            stage=SCORE if progress.lifted else FILTER,
+            chosen=progress.node,
             demands=(self._demand,),
         )
         name = self.pod.name
-        if stand.kind == "nobody":
+        if progress.kind == "nobody":
             return board._replace(outcome=Words(f"{name} stays Pending", f"{name} 保持 Pending"))
-        if not stand.evicted:
+        if not progress.evicted:
             return board
-        row = next(row for row in rows if row.name == stand.node)
+        row = next(row for row in rows if row.name == progress.node)
         board = board._replace(stage=OUTCOME)
-        if not stand.settled:
-            return evicted(board, row, self.pod)
-        victims = [short(victim.key) for victim in self.found.victims]
-        board = replace_row(board, landed(row, self.pod._replace(state="planned"), victims))
+        if not progress.settled:
+            return show_nomination(board, row, self.pod)
+        victims = [shorten_pod_key(victim.key) for victim in self.found.victims]
+        board = replace_row(board, add_pod_to_row(row, self.pod._replace(state="planned"), victims))
         note = Words(f"the room is reserved for {name}", f"腾出的资源留给 {name}")
         return board._replace(outcome=note)
 
@@ -139,7 +141,7 @@ class PreemptionBoards:
         node = Nodes(table, table.rows_of([name]))
         capacity = tuple(int(node.allocatable(resource)[0]) for resource in self.resources)
         row = Row(name, capacity, tuple(tasks))
-        if in_use := nodes.short_of(row, self.pod.request):
+        if in_use := nodes.find_shortages(row, self.pod.request):
             return row._replace(
                 verdict=shortage(self.resources, self.pod.request, capacity, in_use)
             )
@@ -147,7 +149,7 @@ class PreemptionBoards:
             verdict=Verdict("cross", (Words("rejected by a filter", "被过滤插件排除"),))
         )
 
-    def _apply_dry_run(self, row: Row, progress: Stand) -> Row:
+    def _apply_dry_run(self, row: Row, progress: PreemptionProgress) -> Row:
         """Return a node during or after the dry run."""
         search = self.searches.get(row.name)
         if not progress.lifted or search is None:
@@ -158,15 +160,17 @@ class PreemptionBoards:
             )
         tried = search.reprieves[: progress.trials]
         untried = search.reprieves[progress.trials :]
-        victims = [short(reprieve.pod) for reprieve in tried if not reprieve.spared]
-        tasks = with_state(row.tasks, (short(reprieve.pod) for reprieve in untried), "lifted")
-        row = row._replace(tasks=with_state(tasks, victims, "exposed"))
+        victims = [shorten_pod_key(reprieve.pod) for reprieve in tried if not reprieve.spared]
+        tasks = replace_task_states(
+            row.tasks, (shorten_pod_key(reprieve.pod) for reprieve in untried), "lifted"
+        )
+        row = row._replace(tasks=replace_task_states(tasks, victims, "exposed"))
         if untried:
             return row._replace(verdict=Verdict("dot", (Words("dry run", "试算中"),)))
-        verdict = nodes.without(victims, is_chosen=row.name == progress.node)
+        verdict = nodes.build_candidate_verdict(victims, is_chosen=row.name == progress.node)
         return self._apply_criteria(row._replace(verdict=verdict), progress)
 
-    def _apply_criteria(self, row: Row, progress: Stand) -> Row:
+    def _apply_criteria(self, row: Row, progress: PreemptionProgress) -> Row:
         """Return a candidate with its value for the current criterion, or with why it has lost."""
         for number, comparison in enumerate(self.found.rounds[: progress.rounds], start=1):
             criterion, values = self._format_costs(comparison)
@@ -176,7 +180,7 @@ class PreemptionBoards:
                 # A node that loses a later round would be a confusing rival.
                 rival = progress.node or self.found.rounds[progress.rounds - 1].left[0]
                 why = _explain_loss(criterion, values[row.name], rival, values[rival])
-                tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
+                tasks = replace_task_states(row.tasks, (task.name for task in row.tasks), "")
                 return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
         return row
 
@@ -207,7 +211,7 @@ class PreemptionBoards:
             node: _abbreviate_number(cost) for node, cost in costs.items()
         }
 
-    def _list_rules(self, progress: Stand) -> Iterator[Rule]:
+    def _list_rules(self, progress: PreemptionProgress) -> Iterator[Rule]:
         yield Rule(Words("Criteria, in order", "依次比较"), state="heading")
         for number, criterion in enumerate(CRITERIA, start=1):
             rule = Rule(NAMES[criterion.name])

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from k8sedu.kube.scheduler.preemption.candidates import CRITERIA, Round
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.views.cycle_words import listed, searched
-from k8sedu.language import Words, inflected, plural
+from k8sedu.kube.scheduler.views.cycle_words import describe_victim_search, join_names
+from k8sedu.language import Words, inflect, plural
 
 TITLES = {criterion.name: criterion.title for criterion in CRITERIA}
 
 
-def before(found: Preemption) -> Words:
+def describe_unschedulable(preemption: Preemption) -> Words:
     """Return the caption for a Pod that fits on no node."""
-    name = found.pod.name
-    priority = found.pod.spec.priority or 0
+    name = preemption.pod.name
+    priority = preemption.pod.spec.priority or 0
     return Words(
         f"**{name} has priority {priority} and fits on no node.** Would it fit without"
         " lower-priority Pods?",
@@ -21,22 +21,22 @@ def before(found: Preemption) -> Words:
     )
 
 
-def lift(found: Preemption, trials: int) -> Words:
+def describe_dry_run(preemption: Preemption, trials: int) -> Words:
     """Return the caption for the removal of all lower-priority Pods in the dry run."""
     number = "one Pod" if trials == 1 else f"{trials} Pods"
     return Words(
-        f"**A dry run:** on each node, all Pods below priority {found.pod.spec.priority or 0} are"
+        f"**A dry run:** on each node, all Pods below priority {preemption.pod.spec.priority or 0} are"
         f" removed, {number} in all.",
-        f"**试算（dry run）：** 在每个节点上，移走优先级低于 {found.pod.spec.priority or 0}"
+        f"**试算（dry run）：** 在每个节点上，移走优先级低于 {preemption.pod.spec.priority or 0}"
         f" 的所有 Pod，共 {trials} 个。",
     )
 
 
-def reprieve(found: Preemption, trial: int) -> Words:
+def describe_reprieves(preemption: Preemption, trial: int) -> Words:
     """Return the caption for adding one more Pod again on each node."""
     tried = [
         (search.node, search.reprieves[trial - 1])
-        for search in found.searches
+        for search in preemption.searches
         if len(search.reprieves) >= trial
     ]
     spared = [reprieve.pod.rpartition("/")[2] for _, reprieve in tried if reprieve.spared]
@@ -44,20 +44,20 @@ def reprieve(found: Preemption, trial: int) -> Words:
     en = "**Put them back, highest priority first.**"
     zh = "**从优先级最高的开始放回去。**"
     if spared:
-        en += f" The new Pod still fits with {listed(spared)}."
-        zh += f"放回 {listed(spared, language='zh')} 仍然够用。"
+        en += f" The new Pod still fits with {join_names(spared)}."
+        zh += f"放回 {join_names(spared, language='zh')} 仍然够用。"
     if victims:
-        en += f" Victims: {listed(victims)}."
-        zh += f"放回 {listed(victims, language='zh')} 就不够了：只能驱逐。"
+        en += f" Victims: {join_names(victims)}."
+        zh += f"放回 {join_names(victims, language='zh')} 就不够了：只能驱逐。"
     return Words(en, zh)
 
 
-def nobody(found: Preemption) -> Words:
+def describe_no_candidate(preemption: Preemption) -> Words:
     """Return the caption for a preemption that does not help."""
-    return searched(found)
+    return describe_victim_search(preemption)
 
 
-def candidates(left: tuple[str, ...]) -> Words:
+def describe_candidates(left: tuple[str, ...]) -> Words:
     """Return the caption for the candidates."""
     if len(left) == 1:
         return Words(
@@ -65,17 +65,17 @@ def candidates(left: tuple[str, ...]) -> Words:
             f"**只有 {left[0]} 可行，** 不必再选。",
         )
     return Words(
-        f"**{len(left)} candidates:** {listed(left)}. Six criteria are applied in order until one"
+        f"**{len(left)} candidates:** {join_names(left)}. Six criteria are applied in order until one"
         " is left.",
-        f"**{len(left)} 个候选：** {listed(left, language='zh')}。依次应用六个条件，直到只剩一个。",
+        f"**{len(left)} 个候选：** {join_names(left, language='zh')}。依次应用六个条件，直到只剩一个。",
     )
 
 
-def criterion(found: Round) -> Words:
+def format_round_title(result: Round) -> Words:
     """Return the title for the result of one criterion."""
-    title = TITLES[found.criterion]
-    count = len(found.left)
-    total = len(found.costs)
+    title = TITLES[result.criterion]
+    count = len(result.left)
+    total = len(result.costs)
     return Words(
         f"{_capitalize_first(title.en)}: {count} of {plural(total, 'node')} left",
         f"{title.zh}：{total} 个节点中剩下 {count} 个",
@@ -87,10 +87,10 @@ def _capitalize_first(text: str) -> str:
     return text[0].upper() + text[1:]
 
 
-def asked(found: Round) -> Words:
+def describe_round(result: Round) -> Words:
     """Return the caption for the result of one criterion."""
-    title = TITLES[found.criterion]
-    ruled_out = [node for node, _ in found.costs if node not in found.left]
+    title = TITLES[result.criterion]
+    ruled_out = [node for node, _ in result.costs if node not in result.left]
     question = _capitalize_first(title.en)
     if not ruled_out:
         return Words(
@@ -98,20 +98,20 @@ def asked(found: Round) -> Words:
             f"**{title.zh}？** 都一样，看下一个条件。",
         )
     en = (
-        f"**{question}?** {listed(found.left)}; so {listed(ruled_out)}"
-        f" {inflected(len(ruled_out), 'is', 'are')} ruled out."
+        f"**{question}?** {join_names(result.left)}; so {join_names(ruled_out)}"
+        f" {inflect(len(ruled_out), 'is', 'are')} ruled out."
     )
     zh = (
-        f"**{title.zh}？** {listed(found.left, language='zh')}；于是排除"
-        f" {listed(ruled_out, language='zh')}。"
+        f"**{title.zh}？** {join_names(result.left, language='zh')}；于是排除"
+        f" {join_names(ruled_out, language='zh')}。"
     )
     return Words(en, zh)
 
 
-def chosen(found: Preemption) -> Words:
+def describe_chosen_node(preemption: Preemption) -> Words:
     """Return the caption for the chosen node."""
-    assert found.candidate is not None, "the preemption has chosen a node"
-    candidate = found.candidate
+    assert preemption.candidate is not None, "the preemption has chosen a node"
+    candidate = preemption.candidate
     victims = [pod.name for pod in candidate.victims]
     violation_en = (
         f" {candidate.pdb_violations} of these evictions violate a PDB."
@@ -122,16 +122,16 @@ def chosen(found: Preemption) -> Words:
         f"其中 {candidate.pdb_violations} 个违反预算。" if candidate.pdb_violations else ""
     )
     return Words(
-        f"**{candidate.node} is chosen:** {listed(victims)} must terminate.{violation_en}",
-        f"**选中 {candidate.node}：** {listed(victims, language='zh')} 必须终止。{violation_zh}",
+        f"**{candidate.node} is chosen:** {join_names(victims)} must terminate.{violation_en}",
+        f"**选中 {candidate.node}：** {join_names(victims, language='zh')} 必须终止。{violation_zh}",
     )
 
 
-def after(found: Preemption) -> Words:
+def describe_retry(preemption: Preemption) -> Words:
     """Return the caption for the later scheduling cycle."""
-    assert found.candidate is not None, "the preemption has chosen a node"
-    name = found.pod.name
-    node = found.candidate.node
+    assert preemption.candidate is not None, "the preemption has chosen a node"
+    name = preemption.pod.name
+    node = preemption.candidate.node
     return Words(
         f"**When the victims are gone, {name} is tried again,** starting with {node}. A"
         " higher-priority Pod may still get there first.",

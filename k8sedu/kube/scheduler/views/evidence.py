@@ -22,9 +22,9 @@ from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.kube.scheduler.views import pod_rules
 from k8sedu.kube.scheduler.views.plugin_colors import is_taint_message
 from k8sedu.kube.scheduler.views.pod_rules import format_selector, name_domain, shorten_key
-from k8sedu.kube.scheduler.views.spread_counts import Site, SpreadCounter, SpreadCounts
+from k8sedu.kube.scheduler.views.spread_counts import NodeWithPods, SpreadCounter, SpreadCounts
 from k8sedu.kube.views.looks import NODE_LOOKS
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.workload.views.decision.board import Row, Verdict, ZoneCount
 
 NOT_COUNTED = Words("not counted", "不计入")
@@ -50,12 +50,12 @@ class LabelsInUse:
         notes = [NODE_LOOKS["cordoned"].words] if node.spec.unschedulable else []
         # A cordon is also a taint, and an unreachable node has one key with two effects.
         for taint in node.spec.taints:
-            if not taint.key.startswith(pod_rules.AUTOMATIC):
-                notes.append(both(pod_rules.format_taint(taint)))
+            if not taint.key.startswith(pod_rules.SYSTEM_TAINT_PREFIX):
+                notes.append(as_bilingual(pod_rules.format_taint(taint)))
             elif shorten_key(taint.key) != "unschedulable":
                 notes.append(say("taint {x}", "污点 {x}", x=taint.key))
         labels = [
-            both(f"{key}={node.labels[key]}".removesuffix("="))
+            as_bilingual(f"{key}={node.labels[key]}".removesuffix("="))
             for key in self._other_keys
             if key in node.labels
         ]
@@ -67,7 +67,9 @@ class LabelsInUse:
 class Evidence:
     """The rules of one Pod, checked against all nodes."""
 
-    def __init__(self, pod: PodInfo, sites: Mapping[str, Site], counter: SpreadCounter) -> None:
+    def __init__(
+        self, pod: PodInfo, sites: Mapping[str, NodeWithPods], counter: SpreadCounter
+    ) -> None:
         self._counter = counter
         self.pod = pod
         self.sites = sites
@@ -132,7 +134,7 @@ class Evidence:
         """Return the filter's message if a cordon or a taint keeps the Pod off a node."""
         spec = self.sites[name].node.spec
         tolerations = self.pod.spec.tolerations
-        cordon = Taint(key=f"{pod_rules.AUTOMATIC}unschedulable", effect="NoSchedule")
+        cordon = Taint(key=f"{pod_rules.SYSTEM_TAINT_PREFIX}unschedulable", effect="NoSchedule")
         if spec.unschedulable and first_untolerated(tolerations, (cordon,)):
             return reasons.CORDONED
         return reasons.TAINTED if first_untolerated(tolerations, spec.taints) else ""
@@ -181,7 +183,9 @@ class Evidence:
                 "skew would be {x}", "偏差将是 {x}", x=f"{pod_count} − {counts.minimum} = {skew}"
             )
             if len(hard) > 1:
-                full_text = separated((name_domain(constraint.topology_key), full_text), both(" "))
+                full_text = join_with_commas(
+                    (name_domain(constraint.topology_key), full_text), as_bilingual(" ")
+                )
             if counts.has_enough_domains:
                 yield full_text, say("skew would be {x}", "偏差将是 {x}", x=skew)
             else:

@@ -13,16 +13,16 @@ from typing import NamedTuple
 from k8sedu.kube.scheduler.frames import BudgetFrame
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.views.pod_rules import format_selector, list_constraints
-from k8sedu.kube.scheduler.views.run_words import short
-from k8sedu.language import Words, both, joined, plural, say, separated
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
+from k8sedu.language import Words, as_bilingual, join_with_and, join_with_commas, plural, say
 from k8sedu.trace import Step
 from k8sedu.workload.views.decision.board import Footnote
 
 VERBS = {
-    **dict.fromkeys(("node_crash", "scheduler_down", "apiserver_down"), both("crash")),
-    **dict.fromkeys(("node_restart", "scheduler_up", "apiserver_up"), both("restart")),
-    "node_cut_off": both("pause"),
-    "node_back": both("resume"),
+    **dict.fromkeys(("node_crash", "scheduler_down", "apiserver_down"), as_bilingual("crash")),
+    **dict.fromkeys(("node_restart", "scheduler_up", "apiserver_up"), as_bilingual("restart")),
+    "node_cut_off": as_bilingual("pause"),
+    "node_back": as_bilingual("resume"),
     "node_join": Words("add node", "添加节点"),
 }
 """Kind of step → its verb, as a script has it. A command has its own verb."""
@@ -38,7 +38,7 @@ class ScriptEvent(NamedTuple):
     @property
     def text(self) -> Words:
         """The event without its time."""
-        return separated((self.verb, *self.arguments), both(" "))
+        return join_with_commas((self.verb, *self.arguments), as_bilingual(" "))
 
 
 def read_event(step: Step) -> ScriptEvent | None:
@@ -48,7 +48,11 @@ def read_event(step: Step) -> ScriptEvent | None:
     if step.kind != "order":
         return None
     name, *arguments = step.detail.order.split()
-    verb = say("{x} (rejected)", "{x}（被拒绝）", x=name) if step.detail.problem else both(name)
+    verb = (
+        say("{x} (rejected)", "{x}（被拒绝）", x=name)
+        if step.detail.problem
+        else as_bilingual(name)
+    )
     return ScriptEvent(step.time_us, verb, tuple(arguments))
 
 
@@ -65,8 +69,8 @@ def note_events(events: Sequence[ScriptEvent]) -> Footnote:
     with_counts = []
     for verb, names in targets.items():
         repeats = (f"{name} ×{count}".removesuffix(" ×1") for name, count in Counter(names).items())
-        with_targets.append(separated((verb, joined(repeats)), both(" ")))
-        with_counts.append(separated((verb, f"×{len(names)}"), both(" ")))
+        with_targets.append(join_with_commas((verb, join_with_and(repeats)), as_bilingual(" ")))
+        with_counts.append(join_with_commas((verb, f"×{len(names)}"), as_bilingual(" ")))
     wordings = tuple(with_times), tuple(with_targets), tuple(with_counts)
     return Footnote("script", Words("So far", "已发生"), wordings)
 
@@ -80,7 +84,7 @@ def note_budgets(budgets: tuple[BudgetFrame, ...]) -> Footnote:
         verdict = Words("is met", "已满足")
         if budget.healthy < budget.desired:
             verdict = Words("is not met", "未满足")
-        brief.append(separated((short(budget.key), verdict), both(" ")))
+        brief.append(join_with_commas((shorten_pod_key(budget.key), verdict), as_bilingual(" ")))
         status = say(
             "{verdict} ({pods}: {healthy} healthy, {desired} required)",
             "{verdict}（{pods}：健康 {healthy} 个，要求 {desired} 个）",
@@ -115,7 +119,9 @@ def note_selected_pods(
         if selector.requirements and not owners <= values:
             labels = format_selector(selector)
             owner_count = Words(plural(len(owners), "owner"), f"{len(owners)} 个属主")
-            with_names.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=joined(sorted(owners))))
+            with_names.append(
+                say("{x} on {y}", "{y} 有 {x}", x=labels, y=join_with_and(sorted(owners)))
+            )
             with_counts.append(say("{x} on {y}", "{y} 有 {x}", x=labels, y=owner_count))
     if with_names:
         yield Footnote(

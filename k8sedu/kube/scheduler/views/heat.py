@@ -16,8 +16,8 @@ from matplotlib.patches import Rectangle
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.statuses import Code
-from k8sedu.kube.scheduler.views.chosen import shown_nodes
-from k8sedu.kube.scheduler.views.plugin_colors import said, short_name
+from k8sedu.kube.scheduler.views.node_selection import shown_nodes
+from k8sedu.kube.scheduler.views.plugin_colors import short_name, summarize_reasons
 from k8sedu.language import Words, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
@@ -26,14 +26,14 @@ from k8sedu.stage.scenes.theme import Theme, colour
 
 Values: TypeAlias = Literal["raw", "normalized", "weighted"]
 
-NAMED = {
+VALUE_TITLES = {
     "raw": Words("raw scores", "原始得分"),
     "normalized": Words("scores from 0 to 100", "归一化得分（0 到 100）"),
     "weighted": Words("scores times weights", "加权得分"),
 }
-NARROW = 0.5
+FILTER_COLUMN_WIDTH = 0.5
 """The width of a filter's column, relative to the column of a score plugin."""
-LEAST = 3
+MIN_REASON_WIDTH = 3
 """Minimum width for the reason of a rejection, in columns of score plugins."""
 _COLUMN_GAP = 0.2
 """The gap between the filters and the scores, and the indent of a reason."""
@@ -72,14 +72,14 @@ def heat_map(
     names = shown_nodes(explanation, nodes)
     ax = charts.axes(
         ax,
-        title=_format_title(explanation, NAMED[values]).in_(language),
+        title=_format_title(explanation, VALUE_TITLES[values]).in_(language),
         theme=theme,
         size=(_WIDTH, _HEIGHT_WITHOUT_ROWS + _ROW_HEIGHT * len(names)),
     )
     sheet = _Sheet(
         ax,
         explanation,
-        start=NARROW * len(explanation.filters) + _COLUMN_GAP,
+        start=FILTER_COLUMN_WIDTH * len(explanation.filters) + _COLUMN_GAP,
         language=language,
         theme=theme,
     )
@@ -103,7 +103,7 @@ def _describe_node(explanation: Explanation, name: str, values: Values) -> Itera
         yield Fact(Words("feasible", "可行"))
     for plugin, statuses in explanation.filters.items():
         if name in statuses and not statuses[name].is_success:
-            why = said(statuses[name].reasons)
+            why = summarize_reasons(statuses[name].reasons)
             yield Fact(say("rejected by {x} ({why})", "被 {x} 排除（{why}）", x=plugin, why=why))
     if name in explanation.totals:
         for plugin, scores in getattr(explanation, values).items():
@@ -137,7 +137,7 @@ class _Sheet(NamedTuple):
         verdicts = self.explanation.verdicts
         first_rejector = verdicts[name].plugin if name in verdicts else ""
         for index, (plugin, column) in enumerate(self.explanation.filters.items()):
-            x = NARROW * (index + 0.5)
+            x = FILTER_COLUMN_WIDTH * (index + 0.5)
             status = column.get(name)
             if status is None:
                 continue
@@ -193,8 +193,10 @@ class _Sheet(NamedTuple):
         status = self.explanation.verdicts.get(name)
         if status is not None and status.is_success:
             return
-        text = Words("not checked", "未检查") if status is None else said(status.reasons)
-        width = max(len(self.explanation.weighted), LEAST)
+        text = (
+            Words("not checked", "未检查") if status is None else summarize_reasons(status.reasons)
+        )
+        width = max(len(self.explanation.weighted), MIN_REASON_WIDTH)
         self._draw_cell(self.start, row, width, "grey", _REASON_ALPHA)
         self.ax.text(
             self.start + _COLUMN_GAP,
@@ -221,7 +223,9 @@ class _Sheet(NamedTuple):
     def label_axes(self, names: Sequence[str]) -> None:
         """Draw the names of the nodes and plugins."""
         scorers = list(self.explanation.weighted)
-        ticks = [NARROW * (index + 0.5) for index in range(len(self.explanation.filters))]
+        ticks = [
+            FILTER_COLUMN_WIDTH * (index + 0.5) for index in range(len(self.explanation.filters))
+        ]
         labels = [short_name(plugin) for plugin in self.explanation.filters]
         if scorers:
             ticks += [self.start + index + 0.5 for index in range(len(scorers) + 1)]
@@ -234,7 +238,7 @@ class _Sheet(NamedTuple):
         )
         self.ax.set_yticks(range(len(names)), names)
         total_column_width = 1 if scorers else 0
-        self.ax.set_xlim(0, self.start + max(len(scorers), LEAST) + total_column_width)
+        self.ax.set_xlim(0, self.start + max(len(scorers), MIN_REASON_WIDTH) + total_column_width)
         self.ax.set_ylim(len(names) - 0.4, -0.6)
         self.ax.tick_params(length=0)
         for side in ("left", "bottom"):

@@ -12,13 +12,13 @@ from typing import Any
 
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.state.pods import PodInfo
-from k8sedu.kube.scheduler.views.cycle_words import listed
-from k8sedu.kube.scheduler.views.plugin_colors import brief, said, short_name
+from k8sedu.kube.scheduler.views.cycle_words import join_names
+from k8sedu.kube.scheduler.views.plugin_colors import brief, short_name, summarize_reasons
 from k8sedu.kube.scheduler.views.pod_rules import describe_rules
 from k8sedu.kube.scheduler.views.winning import Scores
-from k8sedu.language import Words, both, inflected, plural, say, separated
+from k8sedu.language import Words, as_bilingual, inflect, join_with_commas, plural, say
 from k8sedu.text.templates import values_of
-from k8sedu.workload.views.decision.amounts import amount, needs, shortage
+from k8sedu.workload.views.decision.amounts import amount, describe_needs, shortage
 from k8sedu.workload.views.decision.board import (
     Amounts,
     Demand,
@@ -49,8 +49,8 @@ BINDING = Terms(
     key=Words(" (Pod · priority)", "（Pod · 优先级）"),
 )
 PREEMPTING = BINDING._replace(
-    headings=(*BINDING.headings[:2], both("PostFilter"), Words("Preemption", "抢占")),
-    stages=(*BINDING.stages[:2], both("PostFilter"), Words("preemption", "抢占")),
+    headings=(*BINDING.headings[:2], as_bilingual("PostFilter"), Words("Preemption", "抢占")),
+    stages=(*BINDING.stages[:2], as_bilingual("PostFilter"), Words("preemption", "抢占")),
 )
 QUEUES = {
     "active": (Words("active", "活跃"), "blue"),
@@ -59,7 +59,7 @@ QUEUES = {
     "gated": (Words("gated", "被门控"), "grey"),
 }
 """Part of the scheduling queue → its name and its color."""
-SHORT = {
+SHORT_PLUGIN_NAMES = {
     "NodeResourcesFit": "ResourcesFit",
     "NodeResourcesBalancedAllocation": "Balanced",
     "TaintToleration": "Taints",
@@ -68,10 +68,10 @@ SHORT = {
     "ImageLocality": "Images",
 }
 """The names of plugins beside a score."""
-IN_RUNS = {"ephemeral-storage": "disk", "nvidia.com/gpu": "gpu"}
+RESOURCE_NAMES_IN_RUNS = {"ephemeral-storage": "disk", "nvidia.com/gpu": "gpu"}
 """The names that some resources have in a recorded run."""
-MOST_BARS = 4
-MOST_NODES = 60
+MAX_BARS = 4
+MAX_DRAWN_NODES = 60
 """The nodes of a larger cluster are only counted."""
 _MAX_BRIEF_LENGTH = 36
 _MAX_VICTIM_LIST_LENGTH = 20
@@ -90,7 +90,7 @@ def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ..
     has_memory = any(info.requests.get("memory") for infos in (*residents, [pod]) for info in infos)
     requested = (name for name, value in pod.requests.items() if value and name != "pods")
     basic = ("cpu", "memory") if has_memory else ("cpu",)
-    return tuple(dict.fromkeys((*basic, *requested)))[:MOST_BARS]
+    return tuple(dict.fromkeys((*basic, *requested)))[:MAX_BARS]
 
 
 def pod_task(
@@ -98,7 +98,7 @@ def pod_task(
 ) -> Task:
     """Return a Pod as it is drawn, with its priority beside its name."""
     priority_text = Words(f"priority {priority}", f"优先级 {priority}")
-    about = separated((name, priority_text, needs(resources, request)))
+    about = join_with_commas((name, priority_text, describe_needs(resources, request)))
     return Task(name, request, role, str(priority), about=about)
 
 
@@ -108,7 +108,9 @@ def state_demand(
 ) -> Demand:
     """Return a Pod with its request and its rules. Its priority is named if its chip has one."""
     pairs = zip(resources, pod.request, strict=True)
-    amounts = separated((amount(name, value) for name, value in pairs if value), Words(", ", "、"))
+    amounts = join_with_commas(
+        (amount(name, value) for name, value in pairs if value), Words(", ", "、")
+    )
     request = Words("requests nothing", "没有资源请求")
     if amounts.en:
         request = say("requests {x}", "请求 {x}", x=amounts)
@@ -142,13 +144,13 @@ def _find_owner(info: PodInfo) -> str:
     return name_group(info.key, owner, info.labels).removeprefix("default/")
 
 
-def passed(row: Row, request: Amounts) -> Verdict:
+def build_passing_verdict(row: Row, request: Amounts) -> Verdict:
     """Return the verdict on a feasible node, with the request drawn into its free room."""
     usage = tuple((index, row.used(index)) for index, requested in enumerate(request) if requested)
     return Verdict("check", (Words("passes every filter", "通过所有过滤插件"),), None, usage)
 
 
-def short_of(row: Row, request: Amounts) -> dict[int, int]:
+def find_shortages(row: Row, request: Amounts) -> dict[int, int]:
     """Return resource index → amount in use, for the resources of which a node has too little."""
     return {
         index: row.used(index)
@@ -157,16 +159,16 @@ def short_of(row: Row, request: Amounts) -> dict[int, int]:
     }
 
 
-def rejected(
+def build_rejection_verdict(
     row: Row, messages: Sequence[str], resources: Sequence[str], request: Amounts
 ) -> Verdict:
     """Return the verdict on a rejected node. A shortage is given in numbers if the row shows it."""
-    scarce = {resources[index]: index for index in short_of(row, request)}
+    scarce = {resources[index]: index for index in find_shortages(row, request)}
     in_use = {}
     other_messages = []
     for message in messages:
         name = (values_of(reasons.INSUFFICIENT, message) or {}).get("resource", "")
-        index = scarce.get(name, scarce.get(IN_RUNS.get(name, "")))
+        index = scarce.get(name, scarce.get(RESOURCE_NAMES_IN_RUNS.get(name, "")))
         if index is None:
             other_messages.append(message)
         else:
@@ -174,7 +176,9 @@ def rejected(
     other_reasons = list(_describe_messages(row, other_messages))
     if not in_use:
         return Verdict(
-            "cross", (separated(other_reasons),), brief(tuple(messages)) if messages else None
+            "cross",
+            (join_with_commas(other_reasons),),
+            brief(tuple(messages)) if messages else None,
         )
     verdict = shortage(resources, request, row.capacity, in_use)
     return verdict._replace(reasons=(*verdict.reasons, *other_reasons))
@@ -187,13 +191,13 @@ def _describe_messages(row: Row, messages: Sequence[str]) -> Iterator[Words]:
         yield say(*templates, n=count, limit=row.pod_limit)
         messages = [message for message in messages if message != reasons.TOO_MANY_PODS]
     if messages:
-        yield said(tuple(messages))
+        yield summarize_reasons(tuple(messages))
 
 
-def without(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
+def build_candidate_verdict(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
     """Return the verdict of PostFilter on a node where the Pod would fit without these victims."""
     full_text = Words(
-        f"fits without {listed(victims)}", f"驱逐 {listed(victims, language='zh')} 即可放下"
+        f"fits without {join_names(victims)}", f"驱逐 {join_names(victims, language='zh')} 即可放下"
     )
     summary = Words(
         f"fits without {plural(len(victims), 'Pod')}", f"驱逐 {len(victims)} 个 Pod 即可"
@@ -201,27 +205,29 @@ def without(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
     return Verdict("flag" if is_chosen else "swap", (full_text,), summary)
 
 
-def outdone(victims: Sequence[str], why: Words) -> Verdict:
+def build_losing_verdict(victims: Sequence[str], why: Words) -> Verdict:
     """Return the verdict on a candidate that preemption has not chosen; `why` follows "but"."""
-    fits = without(victims).reasons[0]
+    fits = build_candidate_verdict(victims).reasons[0]
     full_text = say("{fits}, but {why}", "{fits}，但 {why}", fits=fits, why=why)
     return Verdict("swap", (full_text,), why)
 
 
-def scored(node: str, weighted: Mapping[str, Mapping[str, int]], plugin: str) -> Score:
+def build_partial_score(node: str, weighted: Mapping[str, Mapping[str, int]], plugin: str) -> Score:
     """Return the sum of a node's weighted scores, with the points of the latest `plugin`."""
     node_scores = {name: scores[node] for name, scores in weighted.items() if node in scores}
     total = sum(node_scores.values())
     about = " + ".join(f"{short_name(name)} {value}" for name, value in node_scores.items())
     terms = (
-        [(SHORT.get(plugin, plugin), f"+{node_scores[plugin]}")] if plugin in node_scores else []
+        [(SHORT_PLUGIN_NAMES.get(plugin, plugin), f"+{node_scores[plugin]}")]
+        if plugin in node_scores
+        else []
     )
     return Score(str(total), tuple(terms), f"{about} = {total}")
 
 
-def compared(node: str, scores: Scores) -> Score:
+def build_final_score(node: str, scores: Scores) -> Score:
     """Return a node's final score, with its points in the plugin that makes the difference."""
-    score = scored(node, scores.weighted, "")
+    score = build_partial_score(node, scores.weighted, "")
     plugin = scores.deciding(node) or scores.decisive
     if not plugin:
         return score
@@ -229,7 +235,7 @@ def compared(node: str, scores: Scores) -> Score:
     if plugin != scores.decisive:
         # The winner shows another plugin, so there would be nothing to compare with.
         points += f" < {scores.weighted[plugin][scores.node]}"
-    return score._replace(terms=((SHORT.get(plugin, plugin), points),))
+    return score._replace(terms=((SHORT_PLUGIN_NAMES.get(plugin, plugin), points),))
 
 
 def add_score(row: Row, scores: Scores) -> Row:
@@ -237,32 +243,32 @@ def add_score(row: Row, scores: Scores) -> Row:
     verdict = row.verdict
     if verdict and row.name != scores.node:
         verdict = verdict._replace(reasons=(scores.why_not(row.name),), brief=scores.flaw(row.name))
-    return row._replace(score=compared(row.name, scores), verdict=verdict)
+    return row._replace(score=build_final_score(row.name, scores), verdict=verdict)
 
 
-def nominee(victims: Sequence[str], harm: Words) -> Verdict:
+def build_nominee_verdict(victims: Sequence[str], harm: Words) -> Verdict:
     """Return the verdict on the nominated node, with the values that its rivals are measured by."""
-    verdict = without(victims, is_chosen=True)
+    verdict = build_candidate_verdict(victims, is_chosen=True)
     fits = verdict.reasons[0]
     full_text = Words(f"{fits.en} ({harm.en})", f"{fits.zh}（{harm.zh}）")
     is_short = len(victims) == 1 or len(fits.en) <= _MAX_BRIEF_LENGTH
     return verdict._replace(reasons=(full_text,), brief=fits if is_short else verdict.brief)
 
 
-def passing(count: int, nodes: int, pod: str) -> Words:
+def format_feasible_title(count: int, nodes: int, pod: str) -> Words:
     """Return the title for the end of filtering."""
     if not count:
         return Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
-    verb = inflected(count, "passes", "pass")
+    verb = inflect(count, "passes", "pass")
     return Words(
         f"{count} of {plural(nodes, 'node')} {verb} the filter for {pod}",
         f"{nodes} 个节点中有 {count} 个通过 {pod} 的过滤",
     )
 
 
-def nominating(pod: str, node: str, victims: Sequence[str]) -> Words:
+def format_nomination_title(pod: str, node: str, victims: Sequence[str]) -> Words:
     """Return the title for a preemption."""
-    names = Words(listed(victims), listed(victims, language="zh"))
+    names = Words(join_names(victims), join_names(victims, language="zh"))
     if len(victims) > 1 and len(names.en) > _MAX_VICTIM_LIST_LENGTH:
         names = Words(plural(len(victims), "Pod"), f"{len(victims)} 个 Pod")
     return Words(

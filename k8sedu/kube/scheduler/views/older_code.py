@@ -7,7 +7,7 @@ from typing import Any
 
 from k8sedu.kube.scheduler.views.node_rows import BINDING, pod_task
 from k8sedu.kube.scheduler.views.picture.scene import Picture
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.forms import PAGE, Form
 from k8sedu.stage.scenes.scene import Scene
@@ -86,15 +86,15 @@ def board_scene(
         outcome=board.outcome or board.baseline,
     )
     if board.task and not board.demands:
-        board = board._replace(demands=(Demand(board.task, (both(board.needs),)),))
+        board = board._replace(demands=(Demand(board.task, (as_bilingual(board.needs),)),))
     if board.rules and board.rules[0].state != "heading":
         board = board._replace(rules=(Rule(Words("rules", "规则"), state="heading"), *board.rules))
     return Picture([board]).draw(board, form, title=title, caption=caption, labels=labels)
 
 
 def _move_to_notes(row: Row) -> Row:
-    notes = [both(row.aside)] if row.aside else []
+    notes = [as_bilingual(row.aside)] if row.aside else []
     if row.victims:
-        names = separated(victim.name for victim in row.victims)
+        names = join_with_commas(victim.name for victim in row.victims)
         notes.append(say("victims: {names}", "牺牲者：{names}", names=names))
     return row._replace(notes=(*row.notes, *notes))

@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.views.looks import NODE_LOOKS
-from k8sedu.language import Words, separated
-from k8sedu.text.templates import in_words, values_of
+from k8sedu.language import Words, join_with_commas
+from k8sedu.text.templates import translate_by_template, values_of
 from k8sedu.workload.views.reasons import shortage_in_chinese
 
 COLOURS = {
@@ -28,7 +28,7 @@ COLOURS = {
 }
 """Score plugin → color role. Your own plugins are gray."""
 
-LONG = "NodeResources"
+OMITTED_PREFIX = "NodeResources"
 
 
 def colour_of(plugin: str) -> str:
@@ -46,7 +46,7 @@ def short_name(plugin: str) -> str:
     >>> short_name("NodeResourcesBalancedAllocation"), short_name("NodeName")
     ('BalancedAllocation', 'NodeName')
     """
-    return plugin.removeprefix(LONG) if plugin.startswith(LONG) else plugin
+    return plugin.removeprefix(OMITTED_PREFIX) if plugin.startswith(OMITTED_PREFIX) else plugin
 
 
 class Short(NamedTuple):
@@ -133,27 +133,30 @@ REASONS = {
     reasons.NO_NODE_FOR_ALL: OTHERS_CHOSEN,
 }
 """Message of the scheduler → its short forms."""
-FEW = {message: short.few for message, short in REASONS.items()}
-ONE = {message: short.one for message, short in REASONS.items()}
+SHORT_REASONS = {message: short.few for message, short in REASONS.items()}
+ONE_WORD_REASONS = {message: short.one for message, short in REASONS.items()}
 
 
-def said(messages: tuple[str, ...]) -> Words:
+def summarize_reasons(messages: tuple[str, ...]) -> Words:
     """Return messages as a few words. The message of your own plugin stays as it is.
 
-    >>> said(("Insufficient cpu", "Insufficient memory"))
+    >>> summarize_reasons(("Insufficient cpu", "Insufficient memory"))
     Words(en='not enough cpu, memory', zh='CPU、内存不足')
     """
     shortages = [values_of(reasons.INSUFFICIENT, message) for message in messages]
     names = [values["resource"] for values in shortages if values]
     if names and len(names) == len(messages):
         return Words(f"not enough {', '.join(names)}", shortage_in_chinese(names))
-    parts = [in_words(message, FEW) or Words(message, message) for message in messages]
-    return separated(parts)
+    parts = [
+        translate_by_template(message, SHORT_REASONS) or Words(message, message)
+        for message in messages
+    ]
+    return join_with_commas(parts)
 
 
 def word_reason(message: str) -> Words:
     """Return one message as a few words."""
-    return said((message,))
+    return summarize_reasons((message,))
 
 
 def brief(messages: tuple[str, ...]) -> Words:
@@ -162,7 +165,7 @@ def brief(messages: tuple[str, ...]) -> Words:
     >>> brief(("node(s) had untolerated taint(s)",)), brief(("a plugin's own",)).en
     (Words(en='taint', zh='污点'), "a plugin's own")
     """
-    return in_words(messages[0], ONE) or Words(messages[0], messages[0])
+    return translate_by_template(messages[0], ONE_WORD_REASONS) or Words(messages[0], messages[0])
 
 
 def is_taint_message(message: str) -> bool:
@@ -184,10 +187,10 @@ def amount(resource: str, value: int) -> str:
     return str(value)
 
 
-def asked(requests: Mapping[str, int]) -> list[str]:
+def format_requests(requests: Mapping[str, int]) -> list[str]:
     """Return the requests of a Pod, cpu and memory first.
 
-    >>> asked({"memory": 1024**3, "cpu": 250, "pods": 0})
+    >>> format_requests({"memory": 1024**3, "cpu": 250, "pods": 0})
     ['cpu 250m', 'memory 1Gi']
     """
     rank = {"cpu": 0, "memory": 1}

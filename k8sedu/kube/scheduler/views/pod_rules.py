@@ -15,9 +15,9 @@ from k8sedu.kube.api.selectors import Requirement, Selector
 from k8sedu.kube.scheduler.plugins.spread_constraints import HOSTNAME, Constraint, read_constraint
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.state.terms import Term
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 
-AUTOMATIC = "node.kubernetes.io/"
+SYSTEM_TAINT_PREFIX = "node.kubernetes.io/"
 """The prefix of the taints and tolerations that Kubernetes adds by itself."""
 NEVER_PREEMPTS = Words("may not preempt", "不能抢占")
 AFFINITIES = {
@@ -42,7 +42,7 @@ def shorten_key(key: str) -> str:
 
 def name_domain(key: str) -> Words:
     """Return what the domains of a topology key are called."""
-    return Words("node", "节点") if key == HOSTNAME else both(shorten_key(key))
+    return Words("node", "节点") if key == HOSTNAME else as_bilingual(shorten_key(key))
 
 
 def format_selector(selector: Selector) -> str:
@@ -73,7 +73,7 @@ def spans_namespaces(pods: Iterable[PodInfo]) -> bool:
 
 def describe_selection(term: Term, pod: PodInfo, *, names_namespace: bool) -> Words:
     """Describe the Pods that a term selects. A namespace other than the Pod's is always named."""
-    pods = both(format_selector(term.selector))
+    pods = as_bilingual(format_selector(term.selector))
     if term.selector == Selector():
         pods = Words("Pods of any kind", "任何 Pod")
     namespace_selector = term.namespace_selector
@@ -86,7 +86,7 @@ def describe_selection(term: Term, pod: PodInfo, *, names_namespace: bool) -> Wo
         namespaces.append(
             say("namespaces with {x}", "带 {x} 的命名空间", x=format_selector(namespace_selector))
         )
-    where = separated(namespaces, Words(" or ", " 或"))
+    where = join_with_commas(namespaces, Words(" or ", " 或"))
     return say("{pods} in {where}", "{where} 中的 {pods}", pods=pods, where=where)
 
 
@@ -109,16 +109,16 @@ def describe_rules(pod: PodInfo, *, names_namespace: bool) -> Iterator[Words]:
         labels = _format_term(preferred.preference)
         yield say("prefers {x} (weight {n})", "偏好 {x}（权重 {n}）", x=labels, n=preferred.weight)
     for toleration in pod.spec.tolerations:
-        if not toleration.key.startswith(AUTOMATIC):
+        if not toleration.key.startswith(SYSTEM_TAINT_PREFIX):
             yield _describe_toleration(toleration)
     if pod.spec.preemption_policy == "Never":
         yield NEVER_PREEMPTS
-    yield from (both(f"hostPort {port.port}") for port in pod.amounts.ports)
+    yield from (as_bilingual(f"hostPort {port.port}") for port in pod.amounts.ports)
 
 
 def _describe_toleration(toleration: Toleration) -> Words:
     if toleration.key:
-        taints = both(format_taint(toleration))
+        taints = as_bilingual(format_taint(toleration))
     elif toleration.effect:
         taints = say("every {x} taint", "所有 {x} 污点", x=toleration.effect)
     else:
@@ -141,7 +141,7 @@ def _describe_constraint(constraint: Constraint, pods: Words, *, is_hard: bool) 
         "nodeAffinityPolicy Ignore": not constraint.honors_affinity,
     }
     rule = say(*templates, pods=pods, domain=name_domain(constraint.topology_key))
-    return separated([rule, *(text for text, applies in settings.items() if applies)])
+    return join_with_commas([rule, *(text for text, applies in settings.items() if applies)])
 
 
 def _is_pinned(pod: PodInfo) -> bool:

@@ -13,7 +13,7 @@ from typing import Any, Literal
 
 import pandas as pd
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.scheduler.frames import frame_of
 from k8sedu.kube.scheduler.views.footnotes import (
     ScriptEvent,
@@ -24,7 +24,7 @@ from k8sedu.kube.scheduler.views.picture.film import draw_film
 from k8sedu.kube.scheduler.views.run_board import RunBoards
 from k8sedu.kube.scheduler.views.run_cycle import RunCycle
 from k8sedu.kube.scheduler.views.run_ending import explain_end
-from k8sedu.kube.scheduler.views.run_words import SENTENCES, caption, short
+from k8sedu.kube.scheduler.views.run_words import SENTENCES, caption, shorten_pod_key
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Mark
 from k8sedu.stage.animation.excerpts import cut_film
@@ -93,7 +93,7 @@ def film(
         ScheduleError: the trace is not a run of the scheduler, or has no frames.
     """
     runs.expect_frames(trace, "kube.scheduler")
-    with collector_asleep():
+    with pause_gc():
         selected = runs.select_moments(trace, moments(trace, colour=colour), only)
     selected = list(_assign_roles(selected))
     if selected[-1].kind == "end":
@@ -213,7 +213,7 @@ def _show_beginning(step: Step, boards: RunBoards) -> Moment:
         actor="",
         board=board,
         title=title,
-        caption=runs.census(frame, POD),
+        caption=runs.describe_task_counts(frame, POD),
         step=step.index,
     )
 
@@ -294,7 +294,7 @@ def _is_binding(step: Step) -> bool:
 def _show_binding(step: Step, boards: RunBoards, created_us: dict[str, int]) -> Moment:
     """Return the moment of a binding, with the time that the Pod has waited for it."""
     key = step.detail.pod
-    pod = short(key)
+    pod = shorten_pod_key(key)
     node = step.detail.machine
     moment = _show_step_outside_cycle(step, boards)._replace(
         actor=key, title=Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
@@ -333,7 +333,9 @@ def _show_step_outside_cycle(step: Step, boards: RunBoards) -> Moment:
     names = event.arguments if event else (step.actor, _node_of(detail))
     subjects = tuple(name for name in names if name in frame.machines)
     board = boards.board(frame, step.time_us, subjects, acting=acting)._replace(subjects=subjects)
-    title, sentence = runs.headed(caption(step), runs.census(frame, POD))
+    title, sentence = runs.split_title_and_caption(
+        caption(step), runs.describe_task_counts(frame, POD)
+    )
     return Moment(
         step.time_us,
         step.kind,
@@ -381,7 +383,7 @@ def table(trace: Trace) -> pd.DataFrame:
 
 
 def _pod_of(detail: Frozen) -> str:
-    return short(str(detail.get("pod", detail.get("task", ""))))
+    return shorten_pod_key(str(detail.get("pod", detail.get("task", ""))))
 
 
 def _node_of(detail: Frozen) -> str:

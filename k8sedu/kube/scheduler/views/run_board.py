@@ -24,14 +24,14 @@ from k8sedu.kube.scheduler.views.footnotes import (
 )
 from k8sedu.kube.scheduler.views.pod_rules import list_topology_keys, spans_namespaces
 from k8sedu.kube.scheduler.views.run_source import RunSource
-from k8sedu.kube.scheduler.views.run_words import short
-from k8sedu.kube.scheduler.views.spread_counts import Site, SpreadCounter
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
+from k8sedu.kube.scheduler.views.spread_counts import NodeWithPods, SpreadCounter
 from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.workload.older_pods import name_pods
 from k8sedu.workload.views.decision import runs
-from k8sedu.workload.views.decision.amounts import needs
+from k8sedu.workload.views.decision.amounts import describe_needs
 from k8sedu.workload.views.decision.board import (
     Board,
     Demand,
@@ -43,7 +43,7 @@ from k8sedu.workload.views.decision.board import (
     Task,
     Verdict,
     ZoneCount,
-    kept,
+    limit_names,
 )
 from k8sedu.workload.views.owners import color_owners, group_tasks
 from k8sedu.workload.views.palette import Meaning
@@ -161,7 +161,7 @@ class RunBoards:
             request = runs.vector(job.request, self.resources)
             role = self._users.get(job.user) or self._colors[owner]
             priority = self._priorities[task]
-            pod = nodes.pod_task(short(key), priority, self.resources, request, role=role)
+            pod = nodes.pod_task(shorten_pod_key(key), priority, self.resources, request, role=role)
             tag = pod.tag if self._has_priorities else ""
             self._pods[key, task, state] = pod._replace(state=state, owner=owner, tag=tag)
         return self._pods[key, task, state]
@@ -170,7 +170,7 @@ class RunBoards:
         """Return the requirements of a task in words."""
         job = self.job(task)
         constraints = [f"{key}={value}" for key, value in job.get("constraints", {}).items()]
-        return needs(self.resources, runs.vector(job.request, self.resources), constraints)
+        return describe_needs(self.resources, runs.vector(job.request, self.resources), constraints)
 
     def demand(self, key: str, task: str) -> Demand:
         """Return a Pod with its request and its rules."""
@@ -189,9 +189,11 @@ class RunBoards:
             resident = self.infos[pod.task]
             if pod.phase == "Terminating":
                 resident = self._read_task(pod.task, is_terminating=True)
-            pods.setdefault(pod.node or kube.assumed.get(key, ""), {})[short(key)] = resident
+            pods.setdefault(pod.node or kube.assumed.get(key, ""), {})[shorten_pod_key(key)] = (
+                resident
+            )
         sites = {
-            name: Site(_read_node(name, node), pods.get(name, {}))
+            name: NodeWithPods(_read_node(name, node), pods.get(name, {}))
             for name, node in kube.nodes.items()
         }
         return Evidence(info, sites, self._counter)
@@ -218,7 +220,7 @@ class RunBoards:
         silent = [name for name, node in kube.nodes.items() if not (node.works and node.reachable)]
         important = tuple(dict.fromkeys([*first, *kube.nominated, *silent]))
         existing = [name for name in frame.machines if name in kube.nodes or name in pods]
-        names = kept(existing, important, nodes.MOST_NODES)
+        names = limit_names(existing, important, nodes.MAX_DRAWN_NODES)
         status = _describe_outage(kube)
         rows = tuple(
             self._build_row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names

@@ -12,15 +12,15 @@ from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.frames import frame_of
 from k8sedu.kube.scheduler.preemption.evaluator import NEVER
 from k8sedu.kube.scheduler.views import node_rows as nodes
-from k8sedu.kube.scheduler.views.cycle_board import landed
+from k8sedu.kube.scheduler.views.cycle_board import add_pod_to_row
 from k8sedu.kube.scheduler.views.evidence import Evidence
-from k8sedu.kube.scheduler.views.plugin_colors import is_taint_message, said
+from k8sedu.kube.scheduler.views.plugin_colors import is_taint_message, summarize_reasons
 from k8sedu.kube.scheduler.views.pod_rules import NEVER_PREEMPTS
 from k8sedu.kube.scheduler.views.run_board import RunBoards, reservations
 from k8sedu.kube.scheduler.views.run_preemption import explain_choice, explain_failure
-from k8sedu.kube.scheduler.views.run_words import QUEUES, caption, short
+from k8sedu.kube.scheduler.views.run_words import QUEUES, caption, shorten_pod_key
 from k8sedu.kube.scheduler.views.winning import Scores
-from k8sedu.language import Words, say, separated
+from k8sedu.language import Words, join_with_commas, say
 from k8sedu.text.templates import values_of
 from k8sedu.trace import Step
 from k8sedu.workload.views.decision import runs
@@ -34,7 +34,7 @@ from k8sedu.workload.views.decision.board import (
     Moment,
     Row,
     Task,
-    with_state,
+    replace_task_states,
 )
 
 
@@ -66,8 +66,10 @@ class RunCycle:
         self.pod = boards.pod(self.key, self.task)
         self.name = self.pod.name
         self.node = nomination.detail.node if nomination else recorded.chosen
-        self.victims = [short(key) for key in nomination.detail.victims] if nomination else []
-        first = [*first, self.node, *runs.telling(self.verdicts)]
+        self.victims = (
+            [shorten_pod_key(key) for key in nomination.detail.victims] if nomination else []
+        )
+        first = [*first, self.node, *runs.rank_by_relevance(self.verdicts)]
         board = boards.board(frame_of(pop), pop.time_us, first, acting=[self.key])
         self._evidence = boards.gather_evidence(boards.infos[self.task], frame_of(pop))
         self.board = board._replace(
@@ -92,21 +94,25 @@ class RunCycle:
     def begin(self) -> Iterator[Moment]:
         """Yield the moments at the Pod's turn: queue, Filter and, if a node is left, Score."""
         title = Words(f"{self.name} needs a node", f"{self.name} 需要一个节点")
-        yield self._build_moment(self.pop, "pop", title, runs.plain(caption(self.pop)))
+        yield self._build_moment(self.pop, "pop", title, runs.remove_bold(caption(self.pop)))
         rows = tuple(self._add_verdict(row, self.pop, self._evidence) for row in self.board.rows)
-        hidden = runs.judged(self.board.hidden, self.verdicts, (row.name for row in rows))
+        hidden = runs.count_hidden_verdicts(
+            self.board.hidden, self.verdicts, (row.name for row in rows)
+        )
         self.board = self.board._replace(rows=rows, hidden=hidden, stage=FILTER)
         feasible = sum(not reason for reason, _ in self.verdicts.values())
-        title = nodes.passing(feasible, len(self.verdicts), self.name)
+        title = nodes.format_feasible_title(feasible, len(self.verdicts), self.name)
         yield self._build_moment(self.pop, "filter", title, self._describe_filtering())
         if self.outcome.kind == "assume" and self.outcome.detail.score is not None:
             yield self._show_scores()
 
     def nominated(self, step: Step) -> Moment:
         """Return the moment in which PostFilter has chosen a node and its victims."""
-        verdict = nodes.without(self.victims, is_chosen=True)
+        verdict = nodes.build_candidate_verdict(self.victims, is_chosen=True)
         rows = tuple(
-            row._replace(tasks=with_state(row.tasks, self.victims, "victim"), verdict=verdict)
+            row._replace(
+                tasks=replace_task_states(row.tasks, self.victims, "victim"), verdict=verdict
+            )
             if row.name == self.node
             else row
             for row in self.board.rows
@@ -123,7 +129,7 @@ class RunCycle:
                 x=choice,
             )
         return self._build_moment(
-            step, "nominate", nodes.nominating(self.name, self.node, self.victims), why
+            step, "nominate", nodes.format_nomination_title(self.name, self.node, self.victims), why
         )
 
     def refused(self, step: Step) -> Moment:
@@ -182,7 +188,7 @@ class RunCycle:
         rows = []
         for row in current.rows:
             earlier = rows_with_verdict.get(row.name, row)
-            tasks = with_state(row.tasks, self.victims, "victim")
+            tasks = replace_task_states(row.tasks, self.victims, "victim")
             rows.append(row._replace(tasks=tasks, verdict=earlier.verdict, score=earlier.score))
         self.board = self.board._replace(
             rows=tuple(rows),
@@ -236,7 +242,7 @@ class RunCycle:
     def _show_pod_on_node(self, pod: Task, note: Words) -> None:
         row = next((row for row in self.board.rows if row.name == self.node), None)
         self.board = self.board._replace(
-            landing=row and landed(row, pod, self.victims), outcome=note, stage=OUTCOME
+            landing=row and add_pod_to_row(row, pod, self.victims), outcome=note, stage=OUTCOME
         )
 
     def _build_moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
@@ -260,19 +266,19 @@ class RunCycle:
         priority = pods[self.key].priority if self.key in pods else 0
         nominated_keys = frame_of(step).more.nominated.get(row.name, ())
         ignored = {
-            short(key)
+            shorten_pod_key(key)
             for key in nominated_keys
             if key == self.key or (key in pods and pods[key].priority < priority)
         }
         row = row._replace(tasks=tuple(task for task in row.tasks if task.name not in ignored))
         reason = barrier or self.verdicts[row.name][0]
         if reason:
-            verdict = nodes.rejected(
+            verdict = nodes.build_rejection_verdict(
                 row, _split_messages(reason), self.boards.resources, self.pod.request
             )
             verdict = evidence.explain(verdict, row.name, _split_messages(reason))
         else:
-            verdict = nodes.passed(row, self.pod.request)
+            verdict = nodes.build_passing_verdict(row, self.pod.request)
             if row.name in self._cordoned:
                 verdict = verdict._replace(
                     reasons=(Words("cordon is tolerated", "容忍了不可调度标记"),)
@@ -296,12 +302,12 @@ class RunCycle:
             )
         counts = sorted(self.outcome.detail.reasons.items(), key=lambda pair: -pair[1])
         parts = [
-            separated((said((reason,)), f"({count})"), Words(" ", " "))
+            join_with_commas((summarize_reasons((reason,)), f"({count})"), Words(" ", " "))
             for reason, count in counts[:2]
         ]
         if len(counts) > len(parts):
             parts.append(Words("and others", "等"))
-        why = separated(parts)
+        why = join_with_commas(parts)
         return Words(f"Reasons, by number of nodes: {why.en}.", f"各节点的原因：{why.zh}。")
 
     def _show_scores(self) -> Moment:

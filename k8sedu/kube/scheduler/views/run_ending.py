@@ -12,14 +12,14 @@ from k8sedu.kube.scheduler.views.node_rows import QUEUES
 from k8sedu.kube.scheduler.views.plugin_colors import word_reason
 from k8sedu.kube.scheduler.views.run_preemption import explain_choice, has_failed_to_preempt
 from k8sedu.kube.scheduler.views.run_source import RunSource
-from k8sedu.kube.scheduler.views.run_words import short
+from k8sedu.kube.scheduler.views.run_words import shorten_pod_key
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.pod_steps import merge_joins
 from k8sedu.workload.views.decision.board import Board, Moment
 from k8sedu.workload.views.points import PAGE_LETTERS, describe_ending
 
-LONGEST = 80
+MAX_CAPTION_LENGTH = 80
 """The number of characters that fit into a slide's caption, after the title."""
 
 
@@ -71,7 +71,7 @@ def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
         [board.task] if board.task else [pod for section in board.queue for pod in section.tasks]
     )
     names = {pod.name for pod in pending}
-    refusals = [step for step in trace.where("refuse") if short(step.detail.pod) in names]
+    refusals = [step for step in trace.where("refuse") if shorten_pod_key(step.detail.pod) in names]
     if not refusals:
         return
     refusal = refusals[-1]
@@ -111,12 +111,12 @@ def _describe_preemption(nomination: Step, why: Words) -> Words:
     full_text = say(
         "{pod} preempted {victims} on {node} ({why}).",
         "{pod} 在 {node} 上抢占了 {victims}（{why}）。",
-        pod=short(detail.pod),
+        pod=shorten_pod_key(detail.pod),
         victims=Words(plural(count, "Pod"), f"{count} 个 Pod"),
         node=detail.node,
         why=why,
     )
-    if len(full_text.en) <= LONGEST:
+    if len(full_text.en) <= MAX_CAPTION_LENGTH:
         return full_text
     return say("Preemption chose {x} ({why}).", "抢占选中了 {x}（{why}）。", x=detail.node, why=why)
 
@@ -131,8 +131,8 @@ def _explain_missing_replicas(trace: Trace) -> Iterator[Words]:
             yield say(
                 "The StatefulSet creates {x} only after {y} is ready.",
                 "StatefulSet 要等 {y} 就绪后才创建 {x}。",
-                x=short(missing[0]) + others,
-                y=short(unready[0]),
+                x=shorten_pod_key(missing[0]) + others,
+                y=shorten_pod_key(unready[0]),
             )
 
 

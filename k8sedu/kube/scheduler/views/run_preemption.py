@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.scheduler.frames import frame_of
-from k8sedu.kube.scheduler.views.plugin_colors import said
+from k8sedu.kube.scheduler.views.plugin_colors import summarize_reasons
 from k8sedu.language import Words, say
 from k8sedu.trace import Step
 
@@ -40,7 +40,7 @@ def explain_failure(refusal: Step) -> dict[str, Words]:
     notes = dict.fromkeys(_find_nodes_of_lower_pods(refusal), useless)
     for node, messages in frame_of(refusal).more.obstacles.items():
         templates = "with all lower-priority Pods gone, {x}", "移走所有低优先级 Pod 后，{x}"
-        notes[node] = say(*templates, x=said(messages))
+        notes[node] = say(*templates, x=summarize_reasons(messages))
     return notes
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.kube.scheduler.views.cycle_words import listed
+from k8sedu.kube.scheduler.views.cycle_words import join_names
 from k8sedu.language import Words, plural
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common
@@ -20,10 +20,10 @@ QUEUES = {
 }
 
 
-def short(key: str) -> str:
+def shorten_pod_key(key: str) -> str:
     """Return the name of a Pod, with its namespace unless it is the default one.
 
-    >>> short("default/web-0"), short("shop/web-0")
+    >>> shorten_pod_key("default/web-0"), shorten_pod_key("shop/web-0")
     ('web-0', 'shop/web-0')
     """
     return key.removeprefix("default/")
@@ -35,7 +35,7 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "start", "n1", Frozen(pod="default/web-0"), None)).en
     '**web-0 runs on n1:** its kubelet has started the containers.'
     """
-    if step.kind == "lost" and step.detail.get("why") in WHY:
+    if step.kind == "lost" and step.detail.get("why") in DELETION_REASONS:
         return _describe_removal(step.detail)  # its node has not failed
     if step.kind == "lost":
         return _describe_stranded_pod(step.detail)
@@ -45,12 +45,12 @@ def caption(step: Step) -> Words:
 
 def _name_pod(detail: Frozen) -> str:
     """Return the name of a step's Pod. Some steps of older runs name only the task."""
-    return short(detail.get("pod") or detail.task.removesuffix("/0"))
+    return shorten_pod_key(detail.get("pod") or detail.task.removesuffix("/0"))
 
 
 def _describe_replacement(detail: Frozen, _: str) -> Words:
-    pod = short(detail.pod)
-    old = short(detail.replaces)
+    pod = shorten_pod_key(detail.pod)
+    old = shorten_pod_key(detail.replaces)
     if pod == old:
         return Words(
             f"**{pod} is created again:** its StatefulSet reuses the name of the old Pod.",
@@ -85,7 +85,7 @@ def _describe_end(detail: Frozen, _: str) -> Words:
 
 
 def _describe_pop(detail: Frozen, _: str) -> Words:
-    pod = short(detail.pod)
+    pod = shorten_pod_key(detail.pod)
     number = detail.attempts
     times_en = "for the first time" if number == 1 else f"for the {_format_ordinal(number)} time"
     times_zh = "第一次" if number == 1 else f"第 {number} 次"
@@ -104,7 +104,7 @@ def _format_ordinal(number: int) -> str:
 
 
 def _describe_assumption(detail: Frozen, _: str) -> Words:
-    pod = short(detail.pod)
+    pod = shorten_pod_key(detail.pod)
     score = detail.score
     why = (
         Words("the only feasible node", "唯一可行的节点")
@@ -122,23 +122,23 @@ def _describe_assumption(detail: Frozen, _: str) -> Words:
 def _describe_binding(detail: Frozen, _: str) -> Words:
     if detail.get("again"):
         return Words(
-            f"**{short(detail.pod)} is still on {detail.machine}.**",
-            f"**{short(detail.pod)} 仍在 {detail.machine} 上。**",
+            f"**{shorten_pod_key(detail.pod)} is still on {detail.machine}.**",
+            f"**{shorten_pod_key(detail.pod)} 仍在 {detail.machine} 上。**",
         )
     if "by" in detail:
         return Words(
-            f"**{short(detail.pod)} is bound to {detail.machine},** but not by the scheduler.",
-            f"**{short(detail.pod)} 绑定到 {detail.machine}，** 但不是调度器做的。",
+            f"**{shorten_pod_key(detail.pod)} is bound to {detail.machine},** but not by the scheduler.",
+            f"**{shorten_pod_key(detail.pod)} 绑定到 {detail.machine}，** 但不是调度器做的。",
         )
     return Words(
-        f"**{short(detail.pod)} is bound to {detail.machine}:** the API server has stored it.",
-        f"**{short(detail.pod)} 绑定到 {detail.machine}：** API 服务器已经记下。",
+        f"**{shorten_pod_key(detail.pod)} is bound to {detail.machine}:** the API server has stored it.",
+        f"**{shorten_pod_key(detail.pod)} 绑定到 {detail.machine}：** API 服务器已经记下。",
     )
 
 
 def _describe_refusal(detail: Frozen, _: str) -> Words:
     queue = QUEUES.get(detail.get("to", ""), Words("the queue", "队列"))
-    pod = short(detail.pod)
+    pod = shorten_pod_key(detail.pod)
     return Words(
         f"**{pod} must wait:** FailedScheduling, {detail.message} It joins {queue.en}.",
         f"**{pod} 只能等：** FailedScheduling，{detail.message} 它进入{queue.zh}。",
@@ -147,7 +147,7 @@ def _describe_refusal(detail: Frozen, _: str) -> Words:
 
 def _describe_move(detail: Frozen, _: str) -> Words:
     queue = QUEUES[detail.to]
-    pod = short(detail.pod)
+    pod = shorten_pod_key(detail.pod)
     return Words(
         f"**{detail.event} may help {pod}:** it moves to {queue.en}.",
         f"**{detail.event} 也许能帮到 {pod}：** 它转到{queue.zh}。",
@@ -155,20 +155,20 @@ def _describe_move(detail: Frozen, _: str) -> Words:
 
 
 def _describe_nomination(detail: Frozen, _: str) -> Words:
-    victims = [short(victim) for victim in detail.victims]
-    pod = short(detail.pod)
+    victims = [shorten_pod_key(victim) for victim in detail.victims]
+    pod = shorten_pod_key(detail.pod)
     english = (
-        f"**{pod} preempts {listed(victims)}:** it is nominated for {detail.node}, but"
+        f"**{pod} preempts {join_names(victims)}:** it is nominated for {detail.node}, but"
         " not bound yet. The victims must terminate first."
     )
     chinese = (
-        f"**{pod} 抢占（preempt）{listed(victims, language='zh')}：** 它被提名到"
+        f"**{pod} 抢占（preempt）{join_names(victims, language='zh')}：** 它被提名到"
         f" {detail.node}，还没有绑定。牺牲者必须先终止。"
     )
     return Words(english, chinese)
 
 
-WHY = {
+DELETION_REASONS = {
     "preempt": Words("to make room", "为了让位"),
     "taint": Words("because of a taint", "因为污点"),
     "drain": Words("because its node is being drained", "因为节点要腾空"),
@@ -177,15 +177,15 @@ WHY = {
 
 
 def _describe_termination(detail: Frozen, _: str) -> Words:
-    why = WHY.get(detail.why, Words("", ""))
+    why = DELETION_REASONS.get(detail.why, Words("", ""))
     if detail.why == "taint":
         return Words(
-            f"**A NoExecute taint evicts {short(detail.pod)} from {detail.node}:** the Pod is"
+            f"**A NoExecute taint evicts {shorten_pod_key(detail.pod)} from {detail.node}:** the Pod is"
             " terminating until its kubelet confirms the end.",
-            f"**NoExecute 污点把 {short(detail.pod)} 从 {detail.node} 驱逐：** 在 kubelet"
+            f"**NoExecute 污点把 {shorten_pod_key(detail.pod)} 从 {detail.node} 驱逐：** 在 kubelet"
             " 确认之前，该 Pod 处于“正在终止”状态。",
         )
-    pod = short(detail.pod)
+    pod = shorten_pod_key(detail.pod)
     english = (
         f"**{pod} is terminating on {detail.node},** {why.en}; it has"
         f" {detail.grace_s} s. Until then it keeps its resources."
@@ -207,7 +207,7 @@ def _describe_stranded_pod(detail: Frozen) -> Words:
 
 def _describe_removal(detail: Frozen) -> Words:
     pod = _name_pod(detail)
-    why = WHY[detail.why]
+    why = DELETION_REASONS[detail.why]
     if detail.why in {"taint", "drain"}:
         cause = (
             Words("a NoExecute taint", "NoExecute 污点")
@@ -273,8 +273,8 @@ def _make_describer(english: str, chinese: str) -> Say:
         values = {
             **detail,
             "actor": actor,
-            "pod": short(str(detail.get("pod", ""))),
-            "by": short(str(detail.get("by", ""))),
+            "pod": shorten_pod_key(str(detail.get("pod", ""))),
+            "by": shorten_pod_key(str(detail.get("by", ""))),
         }
         return Words(english.format(**values), chinese.format(**values))
 

@@ -25,12 +25,12 @@ from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.theme import Theme, colour
 
 ZONE = "topology.kubernetes.io/zone"
-MANY = 40
+MAX_NODE_COLUMNS = 40
 """With more nodes than this, a zone is drawn as one block, since columns would be too thin."""
 
 # In the chart's coordinates, a node is 1 wide and a Pod is 1 high.
-BLOCK = 3.0
-SPACE = 0.7
+BLOCK_WIDTH = 3.0
+DOMAIN_GAP = 0.7
 _TILE_INSET_X = 0.07
 _TILE_INSET_Y = 0.05
 _COUNT_GAP = 0.15
@@ -130,7 +130,7 @@ def spread_chart(
     x = 0.0
     with charts.style(theme):
         for number, domain in enumerate(spread.domains):
-            x += picture.draw_domain(x, domain, "blue" if number % 2 == 0 else "sky") + SPACE
+            x += picture.draw_domain(x, domain, "blue" if number % 2 == 0 else "sky") + DOMAIN_GAP
         picture.finish_axes(x, max_skew)
     remarks = map(StateRow, _list_remarks(spread, max_skew))
     describe_axes(ax, (*map(picture.describe_domain, spread.domains), *remarks), language)
@@ -162,7 +162,7 @@ class _Picture(NamedTuple):
     @property
     def is_dense(self) -> bool:
         """Whether there are too many nodes for a column each, so that a zone is one block."""
-        return sum(map(len, self.spread.domains.values())) > MANY
+        return sum(map(len, self.spread.domains.values())) > MAX_NODE_COLUMNS
 
     def draw_domain(self, x: float, domain: str, role: str) -> float:
         """Draw one zone: a column of tiles for each of its nodes, or one block. Return its
@@ -170,7 +170,7 @@ class _Picture(NamedTuple):
         """
         nodes = self.spread.domains[domain]
         heights = self.heights(domain)
-        column_width = BLOCK if self.is_dense else 1.0
+        column_width = BLOCK_WIDTH if self.is_dense else 1.0
         for index, height in enumerate(heights):
             left = x + index * column_width
             if self.is_dense:

@@ -15,7 +15,7 @@ from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.views.pod_rules import list_constraints
 
 
-class Site(NamedTuple):
+class NodeWithPods(NamedTuple):
     """A node with its Pods by name. Replicas may share their `PodInfo`."""
 
     node: Node
@@ -39,7 +39,9 @@ class SpreadCounter:
         self._cluster = Cluster()
         self._pods: Counter[tuple[PodInfo, str]] = Counter()
 
-    def count(self, pod: PodInfo, sites: Mapping[str, Site]) -> dict[Constraint, SpreadCounts]:
+    def count(
+        self, pod: PodInfo, sites: Mapping[str, NodeWithPods]
+    ) -> dict[Constraint, SpreadCounts]:
         """Return the counts for each of a Pod's own constraints."""
         self._update_table(sites)
         cycle = Cycle(pod, self._cluster, release=pod.release)
@@ -58,7 +60,7 @@ class SpreadCounter:
             )
         return spreads
 
-    def _update_table(self, sites: Mapping[str, Site]) -> None:
+    def _update_table(self, sites: Mapping[str, NodeWithPods]) -> None:
         nodes = [site.node for site in sites.values()]
         if nodes != self._nodes:
             self._nodes = nodes

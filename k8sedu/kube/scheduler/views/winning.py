@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.preemption.candidates import choose
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.preemption.victims import NOT_YET_NS, priority_of
 from k8sedu.kube.scheduler.views.plugin_colors import short_name
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 
 Weighted = Mapping[str, Mapping[str, int]]
 """Plugin → node → its weighted score."""
@@ -107,7 +107,9 @@ class Scores:
         mainly = Words("mainly ", "主要") if is_part else Words("", "")
         name = _shorten_if_long(plugin)
         because = say("because {merit}", "因为 {merit}", merit=self._describe_merit(plugin).better)
-        terms = separated(separated(term, both(" ")) for term in self.terms(self.runner_up, name))
+        terms = join_with_commas(
+            join_with_commas(term, as_bilingual(" ")) for term in self.terms(self.runner_up, name)
+        )
         english = f"{node} beats {rival} by {lead}, {mainly.en}{because.en} ({rival}: {terms.en})."
         chinese = (
             f"{node} 比 {rival} 多 {lead} 分，{mainly.zh}{because.zh}（{rival}：{terms.zh}）。"
@@ -176,18 +178,22 @@ def _shorten_if_long(plugin: str) -> str:
 # -- preemption ------------------------------------------------------------------------------------
 
 
-def why_nominated(found: Preemption) -> Words:
+def explain_nomination(preemption: Preemption) -> Words:
     """Return the sentence that says what decides against the second-best candidate."""
-    node = found.nominated_node
-    if not found.rounds:
+    node = preemption.nominated_node
+    if not preemption.rounds:
         return Words(
             f"{node} is the only node on which evicting Pods of lower priority makes room.",
             f"只有在 {node} 上，驱逐低优先级的 Pod 才能腾出位置。",
         )
     runner_up, _ = choose(
-        [candidate for candidate in found.candidates if candidate.node != found.nominated_node]
+        [
+            candidate
+            for candidate in preemption.candidates
+            if candidate.node != preemption.nominated_node
+        ]
     )
-    merit = _compare_with_rival(found, runner_up.node).better
+    merit = _compare_with_rival(preemption, runner_up.node).better
     rival = runner_up.node
     return Words(
         f"Preemption picks the least harm, and {node} beats {rival}: {merit.en}.",
@@ -195,25 +201,25 @@ def why_nominated(found: Preemption) -> Words:
     )
 
 
-def why_not_nominated(found: Preemption, rival: str) -> Words:
+def explain_lost_nomination(preemption: Preemption, rival: str) -> Words:
     """Return why a candidate has lost, as the words after "but"."""
-    return _compare_with_rival(found, rival).worse
+    return _compare_with_rival(preemption, rival).worse
 
 
-def harm_done(found: Preemption) -> Words:
+def describe_top_victim(preemption: Preemption) -> Words:
     """Return the priority of the nominated node's top victim, and its start if that has decided."""
-    top = max(map(priority_of, found.victims))
+    top = max(map(priority_of, preemption.victims))
     en = f"priority {top}"
     zh = f"优先级 {top}"
-    if len(found.victims) > 1:
+    if len(preemption.victims) > 1:
         en = f"top {en}"
         zh = f"最高{zh}"
     start_round = next(
-        (round_ for round_ in found.rounds if round_.criterion == "latest_start"), None
+        (round_ for round_ in preemption.rounds if round_.criterion == "latest_start"), None
     )
     if start_round is None:
         return Words(en, zh)
-    start_ns = -dict(start_round.costs)[found.nominated_node]
+    start_ns = -dict(start_round.costs)[preemption.nominated_node]
     if start_ns >= NOT_YET_NS:
         return Words(f"{en}, not started yet", f"{zh}，尚未启动")
     return Words(

@@ -21,12 +21,12 @@ from k8sedu.host.endless_loops import EndlessLoopError, LineLimit, StoppedError
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.apiserver.storage import with_version
+from k8sedu.kube.apiserver.storage import set_resource_version
 from k8sedu.kube.controllers.custom.api import as_received, key_of_owner
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.controllers.runtime.informers import Cache, Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
-from k8sedu.kube.sim.connection import NOTHING, Connection, named
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, format_object_name
 from k8sedu.kube.sim.custom.calls import Call
 from k8sedu.kube.sim.custom.limits import LimitedApi
 from k8sedu.kube.sim.custom.repeatable import Simulated, make_repeatable
@@ -140,7 +140,7 @@ class Caller(Worker):
         if key is None or api_object is None:
             self._schedule_sync()
             return
-        cause = self._causes.pop(key, self._last_steps.get(key, NOTHING))
+        cause = self._causes.pop(key, self._last_steps.get(key, UNKNOWN_CAUSE))
         self.call = Call(self.cluster.recording, self.connection.name, api_object, cause)
         self.call.lack(self._find_stale_objects(self.cls, lambda item: item.key == key))
         self._routine = routine(
@@ -306,20 +306,20 @@ class Caller(Worker):
             if not is_wanted(item) or (cached is not None and _has_same_version(cached, item)):
                 continue
             missing_version = (
-                with_version(item, storage.first_version(item)) if cached is None else item
+                set_resource_version(item, storage.first_version(item)) if cached is None else item
             )
             yield self._note_missing_version(item, missing_version)
         for cached in cache:
             if cached.key not in stored and is_wanted(cached):
                 yield self._note_missing_version(
-                    cached, with_version(cached, storage.deletion(cached))
+                    cached, set_resource_version(cached, storage.deletion(cached))
                 )
 
     def _note_missing_version(self, api_object: ApiObject, version: ApiObject) -> tuple[str, int]:
         """Remember that a version of an object is missing in the cache, until its notification
         arrives.
         """
-        name = named(api_object)
+        name = format_object_name(api_object)
         step = self.cluster.recording.step_of(version)
         self._missing_versions.setdefault(name, (step, self.cluster.now_us))
         return name, step
@@ -329,11 +329,14 @@ class Caller(Worker):
         late.
         """
         step, since_us = self._missing_versions.pop(
-            named(change.object), (NOTHING, self.cluster.now_us)
+            format_object_name(change.object), (UNKNOWN_CAUSE, self.cluster.now_us)
         )
         if self.cluster.now_us - since_us > LATE_US:
             self.cluster.recording.note(
-                "notified", self.connection.name, object=named(change.object), because=step
+                "notified",
+                self.connection.name,
+                object=format_object_name(change.object),
+                because=step,
             )
 
 

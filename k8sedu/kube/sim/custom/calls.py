@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.controllers.custom.controller import ControllerError, Reconcile
-from k8sedu.kube.sim.connection import Journal, named
+from k8sedu.kube.sim.connection import Journal, format_object_name
 
 
 class Call:
@@ -67,7 +67,7 @@ class Call:
         missing_versions = tuple(self._missing_versions.items())
         self._record_step(
             "read" if self._is_recorded else "call",
-            object=named(self.object),
+            object=format_object_name(self.object),
             saw=reads,
             newer=missing_versions,
         )
@@ -83,21 +83,23 @@ class Call:
 
     def end(self, returned: Any) -> None:
         """Store the delay before the next call, if the function has returned a delay."""
-        self.again_ms = pause_of(returned)
+        self.again_ms = to_requeue_delay_ms(returned)
 
     def fail(self, error: BaseException, function: Reconcile) -> None:
         """Record an error with its line in the file of the function."""
         self.record()
         self.error = error
         message, _, line, code = failure_of(function, error)
-        self._record_step("failed", object=named(self.object), error=message, line=line, code=code)
+        self._record_step(
+            "failed", object=format_object_name(self.object), error=message, line=line, code=code
+        )
 
 
-def pause_of(returned: Any) -> int | None:
+def to_requeue_delay_ms(returned: Any) -> int | None:
     """Convert the return value of the function, which is a number of seconds or None, to the
     milliseconds until its next call.
 
-    >>> pause_of(0.5), pause_of(None)
+    >>> to_requeue_delay_ms(0.5), to_requeue_delay_ms(None)
     (500, None)
 
     Raises:

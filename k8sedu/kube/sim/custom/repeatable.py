@@ -23,11 +23,13 @@ from typing import Any
 
 from k8sedu.kube.api.times import UNIX_MS
 
-CHANCE = [name for name in dir(random.Random) if name[0] != "_" and hasattr(random, name)]
+RANDOM_FUNCTION_NAMES = [
+    name for name in dir(random.Random) if name[0] != "_" and hasattr(random, name)
+]
 REPLACED: dict[ModuleType, dict[str, str]] = {
     time: {"sleep": "sleep", "time": "time", "monotonic": "monotonic", "perf_counter": "monotonic"},
     dt: {"datetime": "datetime"},
-    random: {name: name for name in CHANCE},
+    random: {name: name for name in RANDOM_FUNCTION_NAMES},
     secrets: {
         **{name: name for name in ("choice", "token_bytes", "token_hex", "token_urlsafe")},
         "randbelow": "randrange",

@@ -28,7 +28,7 @@ from k8sedu.kube.controllers.registry import CONTROLLERS
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.sim.brief import BriefCluster, WithoutEvents
 from k8sedu.kube.sim.connection import Connection, Verb
-from k8sedu.kube.sim.controller_manager import ControllerManager, Make
+from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
 from k8sedu.kube.sim.custom.small_nodes import NODES, SmallNodes
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.sim.proxies import Proxies
@@ -96,7 +96,7 @@ class SmallCluster(BriefCluster):
         self._written_kinds: dict[type[ApiObject], None] = {}
         """The kinds of which an object has been written."""
         self._collector: GarbageCollector | None = None
-        self._makers: dict[str, Make] = {COLLECTOR: self._new_collector}
+        self._makers: dict[str, ControllerFactory] = {COLLECTOR: self._new_collector}
         super().__init__(*arguments, **options)
 
     def storage_on(self, store: Store) -> Storage:
@@ -131,7 +131,7 @@ class SmallCluster(BriefCluster):
         connection_class = WithoutEvents if name in CONTROLLERS else Connection
         return connection_class(self, name, node=node)
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return the controllers that have been needed so far."""
         return self._makers
 

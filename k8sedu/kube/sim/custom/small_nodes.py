@@ -21,7 +21,7 @@ from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import PodStatus
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.apiserver.storage import with_version
+from k8sedu.kube.apiserver.storage import set_resource_version
 from k8sedu.kube.sim.connection import Connection
 from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import node_document, node_ip, pod_network
@@ -29,13 +29,19 @@ from k8sedu.trace import Frozen
 
 STEP_US = 1_000_000
 """How long a Pod takes to start, to do its work, and to terminate."""
-NUMBERS = {f"node-{number}": number for number in (1, 2, 3)}
+NODE_NUMBERS = {f"node-{number}": number for number in (1, 2, 3)}
 NODES: tuple[ApiObject, ...] = tuple(
-    Node.of(node_document(name, number)) for name, number in NUMBERS.items()
+    Node.of(node_document(name, number)) for name, number in NODE_NUMBERS.items()
 )
-KEPT = ("PodScheduled", "Initialized")
+LASTING_CONDITIONS = ("PodScheduled", "Initialized")
 """The conditions that are still true after a Pod has succeeded."""
-CONDITIONS = ("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", KEPT[0])
+CONDITIONS = (
+    "PodReadyToStartContainers",
+    "Initialized",
+    "Ready",
+    "ContainersReady",
+    LASTING_CONDITIONS[0],
+)
 
 
 class NodeConnection(Connection):
@@ -50,7 +56,9 @@ class NodeConnection(Connection):
         if pod.metadata.finalizers:
             self.delete(Pod, pod.name, namespace=pod.namespace, grace_period_s=0, now_ms=now_ms)
         else:
-            self._write("delete", lambda server: with_version(pod, server.storage.delete(pod) or 0))
+            self._write(
+                "delete", lambda server: set_resource_version(pod, server.storage.delete(pod) or 0)
+            )
 
 
 class SmallNodes(Kubelets):
@@ -76,7 +84,7 @@ class SmallNodes(Kubelets):
     @cached_property
     def _connections(self) -> dict[str, NodeConnection]:
         cluster: Any = self.cluster
-        return {name: NodeConnection(cluster, f"kubelet/{name}") for name in NUMBERS}
+        return {name: NodeConnection(cluster, f"kubelet/{name}") for name in NODE_NUMBERS}
 
     def _schedule_step(self, step: Callable[[Pod], None], pod: Pod) -> None:
         """Take a step with the current version of a Pod after a second, unless it is gone."""
@@ -100,7 +108,7 @@ class SmallNodes(Kubelets):
         node = self._choose_node(pod)
         self._address_counter += 1
         self._running_pods[pod.metadata.uid] = node, pod.key
-        ip = f"{pod_network(NUMBERS[node])}.{2 + self._address_counter % 250}"
+        ip = f"{pod_network(NODE_NUMBERS[node])}.{2 + self._address_counter % 250}"
         self._report_status(pod, node, ip, "Running")
         if pod.spec.restart_policy != "Always":
             self._schedule_step(self._complete_pod, pod)
@@ -108,7 +116,7 @@ class SmallNodes(Kubelets):
     def _choose_node(self, pod: Pod) -> str:
         """Return the node that a Pod asks for by name, or else a node with the fewest Pods."""
         placement_text = f"{pod.spec.node_name} {pod.spec.node_selector} {pod.spec.affinity}"
-        names = [name for name in NUMBERS if name in placement_text] or list(NUMBERS)
+        names = [name for name in NODE_NUMBERS if name in placement_text] or list(NODE_NUMBERS)
         offset = self.cluster.seed % len(names)
         pod_counts = Counter(node for node, _ in self._running_pods.values())
         # `min` breaks a tie by position, so rotating the list lets the seed decide.
@@ -147,7 +155,7 @@ class SmallNodes(Kubelets):
                 name: Frozen(
                     healthy_node, runs=tuple(key for node, key in running_pods if node == name)
                 )
-                for name in NUMBERS
+                for name in NODE_NUMBERS
             }
         )
 
@@ -160,7 +168,7 @@ def _build_status(
     same ones again and again.
     """
     is_running = phase == "Running"
-    host = node_ip(NUMBERS[node])
+    host = node_ip(NODE_NUMBERS[node])
     state: dict[str, Any] = (
         {"running": {"startedAt": timestamp}}
         if is_running
@@ -174,7 +182,11 @@ def _build_status(
         "restartCount": 0,
     }
     conditions = [
-        {"type": kind, "status": str(is_running or kind in KEPT), "lastTransitionTime": timestamp}
+        {
+            "type": kind,
+            "status": str(is_running or kind in LASTING_CONDITIONS),
+            "lastTransitionTime": timestamp,
+        }
         for kind in CONDITIONS
     ]
     container_statuses = [{"name": name, "image": image, **container} for name, image in containers]

@@ -20,7 +20,7 @@ from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.probing import misses_pod, port_of, probe_of
 from k8sedu.kube.kubelet.records import Basis, ContainerEvent, Trouble
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_files, knows_image, short_name
-from k8sedu.kube.kubelet.server import inside
+from k8sedu.kube.kubelet.server import view_inside_container
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.container_behavior import forecast_start
@@ -175,7 +175,7 @@ def _list_ports(worker: PodWorker) -> tuple[int, ...]:
 
     ports: list[int] = []
     for record in worker.runtime.seen.running:
-        view = inside(worker, record.name)
+        view = view_inside_container(worker, record.name)
         runs_default_command = is_official(record.image) and not view.site.container.command
         if runs_default_command and (running := server_of(view)):
             server, argv = running

@@ -17,7 +17,7 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.capacity import RUNS_AT_MOST, Capacity
 from k8sedu.kube.apiserver.handling.requests import ApiRequest
 from k8sedu.kube.apiserver.object_history import FailedChange, ObjectHistories, Version
-from k8sedu.kube.apiserver.rbac import Access, Attributes, covers, user_of_pod
+from k8sedu.kube.apiserver.rbac import Access, Attributes, rule_allows, user_of_pod
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.proxy.service_states import Request, Snapshot
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
@@ -141,7 +141,7 @@ class ObjectObserver(KubeletObserver):
             images = [status.image for status in statuses if status.container_id]
             with suppress(ApiError):  # etcd may be down
                 rules = access.rules(user_of_pod(pod), namespace) if images else ()
-                if any(covers(rule, write) for rule in rules for write in writes):
+                if any(rule_allows(rule, write) for rule in rules for write in writes):
                     return str(images[0])
         return ""
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.object_history import Subject, Version
-from k8sedu.kube.scheduler.explain.explanation import explain, explain_decision, homeless
+from k8sedu.kube.scheduler.explain.explanation import clear_node_name, explain, explain_decision
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
 from k8sedu.kube.scheduler.framework.decision import Decision
 from k8sedu.kube.scheduler.state.cluster import Cluster as SchedulerCache
@@ -63,4 +63,4 @@ class SchedulingObserver(Observer):
             return self._attempts[pod.metadata.uid]
         placed = filter(has_node, self._objects["Pod"].values())
         cache = SchedulerCache([*self._objects["Node"].values(), *placed])
-        return [ObservedAttempt(self.cluster.now_us, explain(homeless(pod), cache), {})]
+        return [ObservedAttempt(self.cluster.now_us, explain(clear_node_name(pod), cache), {})]

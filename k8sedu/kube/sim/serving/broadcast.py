@@ -22,13 +22,13 @@ from k8sedu.host.http_server import chunk
 from k8sedu.kube.rest.messages import Stream
 from k8sedu.kube.sim.live import LiveCluster
 
-NEWS_S = 1.0
+STREAM_CHECK_INTERVAL_S = 1.0
 """The interval at which all streams are checked even if nothing was written, because logs may grow
 and clients may disconnect.
 """
 LAG_S = 0.5
 """The longest time for which a read waits for the streams."""
-LAST = ("ERROR", "END")
+FINAL_EVENT_TYPES = ("ERROR", "END")
 """The types of event that end a stream."""
 
 
@@ -63,7 +63,7 @@ class Listener:
 
     def text_of(self, events: list[Any], now_ms: int) -> bytes:
         """Return the events as bytes for the connection."""
-        self.is_over = any(event.type in LAST for event in events)
+        self.is_over = any(event.type in FINAL_EVENT_TYPES for event in events)
         lines = filter(None, (self.stream.write(event, now_ms) for event in events))
         return b"".join(chunk(self._translate(line, self.stream.content_type)) for line in lines)
 
@@ -159,12 +159,12 @@ class Broadcaster:
                 remaining_s = deadline_s - time.monotonic()
                 self.served.changed.wait_for(
                     partial(self._has_changed_since, seen_marker),
-                    timeout=max(0.0, min(NEWS_S, remaining_s)),
+                    timeout=max(0.0, min(STREAM_CHECK_INTERVAL_S, remaining_s)),
                 )
                 seen_marker = self._change_marker
                 now_ms = self.served.live.cluster.now_ms
                 received = [(listener, listener.stream.events.receive()) for listener in self._idle]
-            is_check_due = time.monotonic() >= last_check_s + NEWS_S
+            is_check_due = time.monotonic() >= last_check_s + STREAM_CHECK_INTERVAL_S
             if is_check_due:
                 last_check_s = time.monotonic()
             for listener, events in received:

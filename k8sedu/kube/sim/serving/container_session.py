@@ -30,9 +30,9 @@ from k8sedu.kube.rest.terminal import ERR, OUT, STATUS, Terminal, status_of
 from k8sedu.kube.sim.containers import OPEN_LINE
 from k8sedu.kube.sim.serving.forwarding import PodConnection
 from k8sedu.kube.sim.serving.inbox import INTERRUPT
-from k8sedu.kube.sim.serving.supervisor import described
+from k8sedu.kube.sim.serving.supervisor import describe_internal_error
 
-LOOK_S = 0.05
+OUTPUT_POLL_INTERVAL_S = 0.05
 """The interval at which an attached client receives new output."""
 NEW_MS = 20_000
 """If a container has run for less than this, an attached client sees its whole output."""
@@ -201,7 +201,10 @@ class Session:
             is_keyboard = self._is_enabled("tty")
             return self.served.run(self.place, self.container, argv, is_keyboard=is_keyboard)
         except Exception as error:  # any error: the client gets it, and the cluster continues
-            return Output(error=f"the command had an error in k8sedu: {described(error)}", code=1)
+            return Output(
+                error=f"the command had an error in k8sedu: {describe_internal_error(error)}",
+                code=1,
+            )
 
     def interrupt(self) -> None:
         """Send SIGINT to the container's program. In a shared process namespace, such as that of
@@ -306,7 +309,7 @@ class AttachedOutput:
             if age_ms is None:
                 self.write(STATUS, status_of(0))
                 return True
-            if self.wait(LOOK_S):
+            if self.wait(OUTPUT_POLL_INTERVAL_S):
                 return False
 
     def type(self, data: bytes) -> bool:

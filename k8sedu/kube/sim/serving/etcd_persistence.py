@@ -31,7 +31,7 @@ POLICY = SnapshotPolicy(snapshot_count=500, catch_up_entries=0)
 """The log in memory stays short, since each entry contains whole objects. There is only one member,
 so no other member needs older entries.
 """
-MOST = 100
+MAX_TXN_CHANGES = 100
 """Maximum number of changes in one transaction; etcd allows 128."""
 
 
@@ -61,8 +61,8 @@ class PersistentStore:
             DeleteRangeRequest(key) if value is None else PutRequest(key, value)
             for key, value in last.items()
         ]
-        for start in range(0, len(requests), MOST):
-            self.group.do(TxnRequest((), tuple(requests[start : start + MOST])))
+        for start in range(0, len(requests), MAX_TXN_CHANGES):
+            self.group.do(TxnRequest((), tuple(requests[start : start + MAX_TXN_CHANGES])))
 
     def compact(self) -> None:
         """Delete earlier versions of the objects."""

@@ -14,7 +14,7 @@ import re
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.guesses import as_notice
-from k8sedu.kube.sim.curl import Curl, Reached
+from k8sedu.kube.sim.curl import ConnectionResult, Curl
 
 HEAD = re.compile(rb"([A-Z]+) (\S+) HTTP/1\.[01]\r?\n")
 END = b"\r\n\r\n"
@@ -84,7 +84,7 @@ class PodConnection:
             return b""
         self._received = b""
         request = request._replace(client=self.client)
-        notices = self.curl.notices(Reached(self.pod, self.port))
+        notices = self.curl.notices(ConnectionResult(self.pod, self.port))
         response = self.curl.respond(self.pod, self.port, request)
         if response is None or not response.status:
             self.is_over = True

@@ -31,8 +31,8 @@ from k8sedu.kube.rest.messages import PREFIX, Answer, Request, Stream, Upgrade, 
 from k8sedu.kube.sim.serving.broadcast import Broadcaster, EventSource, Listener
 from k8sedu.kube.sim.serving.container_session import PodAccess, Session
 from k8sedu.kube.sim.serving.proxying import PATH as PROXY
-from k8sedu.kube.sim.serving.request_log import Asked as Asked  # noqa: PLC0414 (it was defined here)
-from k8sedu.kube.sim.serving.request_log import shown
+from k8sedu.kube.sim.serving.request_log import LoggedRequest as LoggedRequest  # noqa: PLC0414 (it was defined here)
+from k8sedu.kube.sim.serving.request_log import redact_for_log
 from k8sedu.kube.sim.serving.upgrades import (
     BINARY,
     CHANNELS,
@@ -44,12 +44,12 @@ from k8sedu.kube.sim.serving.upgrades import (
     exec_by_websocket,
     forward_by_spdy,
     forward_by_websocket,
-    pieces,
+    receive_chunks,
     send_by_websocket,
 )
 
 OK = 200
-FLOW, LEVEL = (
+FLOW_SCHEMA_UID, PRIORITY_LEVEL_UID = (
     str(uuid.uuid5(uuid.NAMESPACE_DNS, name))
     for name in ("global-default.flowschema", "global-default.prioritylevel")
 )
@@ -89,7 +89,7 @@ class Backend(EventSource, PodAccess, Protocol):
     tls: SSLContext
     token: str
     pages: dict[str, Callable[[Request], Answer]]
-    requests: deque[Asked]
+    requests: deque[LoggedRequest]
 
     def answer(self, request: Request) -> Answer | Stream | Upgrade:
         """Respond to a request."""
@@ -299,8 +299,8 @@ class ClusterHandler(Handler):
             ("Content-Type", kind),
             ("Date", self.date_time_string()),
             *headers,
-            ("X-Kubernetes-Pf-Flowschema-Uid", FLOW),
-            ("X-Kubernetes-Pf-Prioritylevel-Uid", LEVEL),
+            ("X-Kubernetes-Pf-Flowschema-Uid", FLOW_SCHEMA_UID),
+            ("X-Kubernetes-Pf-Prioritylevel-Uid", PRIORITY_LEVEL_UID),
         ]
         self.log_request(status)
         self.send_response_only(status)
@@ -320,7 +320,9 @@ class ClusterHandler(Handler):
             status = 101  # Switching Protocols
         else:
             status = OK
-        entry = Asked(shown(client, token), self.command, shown(path, token), status)
+        entry = LoggedRequest(
+            redact_for_log(client, token), self.command, redact_for_log(path, token), status
+        )
         self.server.served.requests.append(entry)
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = do_HEAD = do_OPTIONS = _handle_request  # noqa: N815 (the names that http.server calls)
@@ -343,7 +345,7 @@ class ClusterHandler(Handler):
                 else:
                     exec_by_websocket(websocket, session.terminal)
                 return
-            streams = Streams(self.connection.sendall, pieces(self.connection))
+            streams = Streams(self.connection.sendall, receive_chunks(self.connection))
             self._switch_to_spdy("portforward.k8s.io" if is_forwarding else "v4.channel.k8s.io")
             if is_forwarding:
                 forward_by_spdy(streams, session.forward)

@@ -21,13 +21,13 @@ from k8sedu.host.http_server import BACKLOG, linger
 from k8sedu.kube.sim.serving.forwarding import END, HEAD, PodConnection, read_request
 from k8sedu.kube.sim.serving.served import ServedCluster
 
-LOOK_S = 0.5
+PORT_SYNC_INTERVAL_S = 0.5
 """The interval at which new node ports are opened and old ones closed."""
-MOST = 50
+MAX_OPEN_PORTS = 50
 """The maximum number of node ports that are open on this machine."""
 PIECE_BYTES = 65_536
-PATIENCE_S = 60
-MOST_BYTES = 3 * 1024 * 1024
+CLIENT_TIMEOUT_S = 60
+MAX_REQUEST_BYTES = 3 * 1024 * 1024
 """The maximum size of an HTTP request."""
 _FIRST_LINE = re.compile(rb"[A-Z]+ /[^\n]*")
 
@@ -52,12 +52,12 @@ class NodePorts:
         ).start()
 
     def _sync_ports_forever(self) -> None:
-        while not self.served.is_over.wait(LOOK_S):
+        while not self.served.is_over.wait(PORT_SYNC_INTERVAL_S):
             service_by_port = self.served.node_ports()
             for port in list(self._sockets.keys() - service_by_port.keys()):
                 _close_socket(self._sockets.pop(port))
             new_ports = sorted(service_by_port.keys() - self._sockets.keys())
-            free_slots = MOST - len(self._sockets)
+            free_slots = MAX_OPEN_PORTS - len(self._sockets)
             for port in new_ports[:free_slots]:
                 self._sockets[port] = self._open_port(port, service_by_port[port])
         for server_socket in self._sockets.values():
@@ -89,7 +89,7 @@ class NodePorts:
     def _serve_client(self, connection: socket.socket, port: int, hosts: Hosts) -> None:
         """Respond to one client. If the Service has no endpoint, reset the connection."""
         with connection, suppress(OSError):
-            connection.settimeout(PATIENCE_S)
+            connection.settimeout(CLIENT_TIMEOUT_S)
             pod: PodConnection | None = self.served.connect_to_node(port)
             messages = _read_messages(connection)
             while pod is not None and not pod.is_over and (data := next(messages, b"")):
@@ -106,7 +106,7 @@ class NodePorts:
 def _read_messages(connection: socket.socket) -> Iterator[bytes]:
     """Yield what a client sends: each HTTP request whole, and other protocols as they arrive."""
     data = b""
-    while len(data) <= MOST_BYTES and (piece := connection.recv(PIECE_BYTES)):
+    while len(data) <= MAX_REQUEST_BYTES and (piece := connection.recv(PIECE_BYTES)):
         data += piece
         is_http = _FIRST_LINE.fullmatch(data) or HEAD.match(data) or HEAD.match(data + END)
         if not is_http or read_request(data) is not None:

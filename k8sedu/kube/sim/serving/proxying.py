@@ -20,7 +20,7 @@ from k8sedu.kube.api.errors import ApiError, BadRequestError
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.images.known_images.http import HTML, HttpRequest
 from k8sedu.kube.rest.messages import PREFIX, Answer, Request, refusal
-from k8sedu.kube.sim.curl import CLIENT_PORT, OUTSIDE_IP, Curl, Reached
+from k8sedu.kube.sim.curl import CLIENT_PORT, OUTSIDE_IP, ConnectionResult, Curl
 from k8sedu.kube.sim.curl_errors import SILENT
 
 PATH = re.compile(r"(/api/v1/namespaces/([^/]+)/(pods|services)/([^/]+)/proxy)(/.*)?")
@@ -37,7 +37,7 @@ class UnreachableError(ApiError, ConnectionError):
     reason = "ServiceUnavailable"
 
 
-def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> Answer | None:
+def proxy_request(request: Request, curl: Curl, check: Callable[[Request], None]) -> Answer | None:
     """Return the response of a Pod, or None if the request is for the API server itself. `check`
     raises an error if the user may not reach it.
     """
@@ -93,7 +93,7 @@ def _split_name_and_port(name: str) -> tuple[str, str]:
     return (parts[1], parts[2]) if len(parts) > 2 else (parts[0], "".join(parts[1:]))
 
 
-def _resolve_target(curl: Curl, namespace: str, kind: str, name: str) -> Reached:
+def _resolve_target(curl: Curl, namespace: str, kind: str, name: str) -> ConnectionResult:
     """Return the Pod and port of a name such as `web`, `web:80` or `http:web:main`.
 
     Raises:

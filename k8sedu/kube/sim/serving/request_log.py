@@ -15,7 +15,7 @@ from urllib.parse import unquote
 from k8sedu.text.control_characters import one_line
 
 HIDDEN = "***"
-MOST_LETTERS = 2_000
+MAX_LOGGED_CHARACTERS = 2_000
 _PARAMETER = re.compile(r"(?<=[?&])([^=&]*)=[^&]*")
 _CREDENTIAL = re.compile(r"token|password|authorization", re.IGNORECASE)
 _ACCOUNT_TOKEN = re.compile(r"\beyJ[\w-]+\.eyJ[\w.-]+")
@@ -23,7 +23,7 @@ _PREFIX = re.compile(r"^/[\w-]{32}(?=/|\?|$)")
 """The token of another cluster in front of a path, as an outdated address has it."""
 
 
-class Asked(NamedTuple):
+class LoggedRequest(NamedTuple):
     """A request from an external program, and the response."""
 
     client: str
@@ -32,21 +32,24 @@ class Asked(NamedTuple):
     status: int
 
 
-def shown(text: str, token: str) -> str:
+def redact_for_log(text: str, token: str) -> str:
     r"""Return a client's text on one line, without credentials and escape codes.
 
     Args:
         text: the target of a request, or the name of a program.
         token: the administrator's token.
 
-    >>> print(shown("/api?limit=5&%74oken=abc", "sesame"), shown("sesame\x1b[2J", "sesame"))
+    >>> print(
+    ...     redact_for_log("/api?limit=5&%74oken=abc", "sesame"),
+    ...     redact_for_log("sesame\x1b[2J", "sesame"),
+    ... )
     /api?limit=5&%74oken=*** ***\x1b[2J
     """
-    text = _PARAMETER.sub(_mask_credential, text[: 2 * MOST_LETTERS])
+    text = _PARAMETER.sub(_mask_credential, text[: 2 * MAX_LOGGED_CHARACTERS])
     if token and token in unquote(text):
         text = unquote(text).replace(token, HIDDEN)
     text = _ACCOUNT_TOKEN.sub(HIDDEN, _PREFIX.sub(f"/{HIDDEN}", text))
-    return one_line(text[:MOST_LETTERS])
+    return one_line(text[:MAX_LOGGED_CHARACTERS])
 
 
 def _mask_credential(match: re.Match[str]) -> str:

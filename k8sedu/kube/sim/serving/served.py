@@ -38,7 +38,7 @@ from k8sedu.kube.apiserver.rbac import User
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.images.inside import Output
 from k8sedu.kube.kubelet.ephemeral import debuggers
-from k8sedu.kube.rest.certificates import ORDER, Authority, Key
+from k8sedu.kube.rest.certificates import CURVE_ORDER, Authority, Key
 from k8sedu.kube.rest.credentials import Credentials
 from k8sedu.kube.rest.messages import Answer, Request, Stream, Upgrade, refusal
 from k8sedu.kube.rest.metrics_api import registration
@@ -49,11 +49,17 @@ from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.forwarding import PodConnection
 from k8sedu.kube.sim.serving.http_port import ApiPort
 from k8sedu.kube.sim.serving.pod_requests import PodRequests
-from k8sedu.kube.sim.serving.proxying import proxied
-from k8sedu.kube.sim.serving.request_log import Asked
-from k8sedu.kube.sim.serving.step_archive import renumbered
-from k8sedu.kube.sim.serving.supervisor import Supervisor, described
-from k8sedu.kube.sim.serving.time_shift import all_moved, line_moved, log_moved, moved, text_moved
+from k8sedu.kube.sim.serving.proxying import proxy_request
+from k8sedu.kube.sim.serving.request_log import LoggedRequest
+from k8sedu.kube.sim.serving.step_archive import renumber_steps
+from k8sedu.kube.sim.serving.supervisor import Supervisor, describe_internal_error
+from k8sedu.kube.sim.serving.time_shift import (
+    shift_document_times,
+    shift_event_times,
+    shift_log_times,
+    shift_stored_times,
+    shift_text_times,
+)
 from k8sedu.kube.sim.serving.upkeep import Upkeep
 from k8sedu.kube.sim.serving.volume_persistence import PersistentVolumes
 from k8sedu.kube.sim.settings import Settings
@@ -63,7 +69,7 @@ from k8sedu.trace import Trace
 
 TICK_S = 0.02
 """Interval at which the cluster catches up with the clock."""
-MOST_S = 0.1
+MAX_CATCH_UP_S = 0.1
 """The maximum real time for catching up. It is short, so that a busy cluster still responds."""
 REQUEST_S = 0.02
 """The maximum real time for catching up before a response."""
@@ -77,11 +83,11 @@ BOOT_S = 3.0
 """The maximum real time for that restart."""
 STORE_S = 0.5
 """How often the files that containers write on their own are stored while nothing else happens."""
-MOST_DRIFT_MS = 5_000
+MAX_DRIFT_MS = 5_000
 """How far the dates of objects may lag behind this machine's clock."""
-PATIENCE_S = 7.0
+LEADER_WAIT_S = 7.0
 """How long a request waits while etcd has no leader."""
-ENDED = "command terminated with exit code "
+EXIT_CODE_PREFIX = "command terminated with exit code "
 
 
 class ServedCluster:
@@ -140,7 +146,7 @@ class ServedCluster:
             live = LiveCluster(
                 settings or Settings(system_objects=True),
                 seed=seed,
-                objects=all_moved(objects, -self._epoch_ms),
+                objects=shift_stored_times(objects, -self._epoch_ms),
                 clock_ms=self._epoch_ms,
                 certificate=credentials.certificate,
                 controllers=controllers,
@@ -160,7 +166,7 @@ class ServedCluster:
         """Path → the function that serves an additional page. Users other than the owner of the
         kubeconfig need a role with this path in `nonResourceURLs`.
         """
-        self.requests: deque[Asked] = deque(maxlen=1000)
+        self.requests: deque[LoggedRequest] = deque(maxlen=1000)
         """The latest requests from external programs, which show you what a kubectl command sends.
         """
         self.tls: SSLContext = self._set_up_tls(credentials, host)
@@ -231,7 +237,7 @@ class ServedCluster:
                 self._open_or_close_port()
             except Exception as error:
                 self._warn(
-                    f"the clock of the cluster had an error and continues: {described(error)}"
+                    f"the clock of the cluster had an error and continues: {describe_internal_error(error)}"
                 )
                 self.is_over.wait(AFTER_ERROR_S)
 
@@ -244,7 +250,7 @@ class ServedCluster:
             self._warned_s = {**self._warned_s, message: now_s} if len(self._warned_s) < 100 else {}
             logging.getLogger("k8sedu").error(one_line(message))
 
-    def catch_up(self, most_s: float = MOST_S) -> None:
+    def catch_up(self, most_s: float = MAX_CATCH_UP_S) -> None:
         """Simulate everything up to now, and notify waiting threads.
 
         If this machine is too slow, simulated time passes more slowly, so that clients still get
@@ -255,7 +261,7 @@ class ServedCluster:
         deadline_s = time.monotonic() + most_s
         self.live.go_on_while(lambda: time.monotonic() < deadline_s, until_us=now_us)
         late_us = now_us - self.live.now_us
-        if most_s == MOST_S:
+        if most_s == MAX_CATCH_UP_S:
             self._start_s += max(late_us, 0) / self.speed / 1_000_000
             self._correct_date_drift()
         if self._read_revision() != self.version or time.monotonic() > self._published_s + STORE_S:
@@ -302,14 +308,16 @@ class ServedCluster:
         try:
             return self._handle_request(request)
         except Exception as error:
-            self._warn(f"{request.method} {request.path} failed: {described(error)}")
+            self._warn(f"{request.method} {request.path} failed: {describe_internal_error(error)}")
             return refusal(
-                InternalError(f"Internal error occurred in k8sedu: {described(error)}"),
+                InternalError(
+                    f"Internal error occurred in k8sedu: {describe_internal_error(error)}"
+                ),
                 pretty=request.is_for_people,
             )
 
     def _handle_request(self, request: Request) -> Answer | Stream | Upgrade:
-        deadline_s = time.monotonic() + PATIENCE_S
+        deadline_s = time.monotonic() + LEADER_WAIT_S
         with self.changed:
             self.catch_up(REQUEST_S)
             etcd = self.live.cluster.etcd
@@ -320,7 +328,7 @@ class ServedCluster:
                 self.catch_up()
             curl = self.live.cluster.curl
             check = self.live.people.api.check
-            answer = proxied(request, curl, check) or self.live.send(
+            answer = proxy_request(request, curl, check) or self.live.send(
                 self._to_simulated_dates(request)
             )
             self._publish_changes()
@@ -362,12 +370,14 @@ class ServedCluster:
             raw_output = containers.take_output()
         if raw_output is not None:
             pieces = (
-                piece._replace(text=text_moved(piece.text, self._epoch_ms))
+                piece._replace(text=shift_text_times(piece.text, self._epoch_ms))
                 for piece in raw_output.pieces
             )
             return raw_output._replace(pieces=tuple(pieces))
-        problem, _, code = output.problem.partition(ENDED)  # the client prints this sentence itself
-        text = log_moved("\n".join(output.lines).encode(), self._epoch_ms).decode()
+        problem, _, code = output.problem.partition(
+            EXIT_CODE_PREFIX
+        )  # the client prints this sentence itself
+        text = shift_log_times("\n".join(output.lines).encode(), self._epoch_ms).decode()
         return Output(text, problem.rstrip("\n"), int(code) if code.isdecimal() else output.exit)
 
     def _fetch_pod(self, place: Place) -> Pod:
@@ -393,7 +403,7 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             text, age_ms = self.live.people.containers.printed(self._fetch_pod(place), container)
-        return log_moved(text.encode(), self._epoch_ms).decode(), age_ms
+        return shift_log_times(text.encode(), self._epoch_ms).decode(), age_ms
 
     def connect(self, place: Place, port: int) -> PodConnection:
         """Open a connection to a port of a Pod."""
@@ -430,7 +440,7 @@ class ServedCluster:
                 return None
             response = connection.receive(data)
             self._publish_changes()
-        return log_moved(response, self._epoch_ms)
+        return shift_log_times(response, self._epoch_ms)
 
     def do(self, line: str) -> Any:
         """Run a line of a scenario now: a fault such as `crash node-2`, the behavior of an image,
@@ -462,7 +472,9 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             steps = self.live.cluster.recording.recorder.recent()
-            trace = self.live.trace(is_ended=False, steps=renumbered(steps), lines=self.live.lines)
+            trace = self.live.trace(
+                is_ended=False, steps=renumber_steps(steps), lines=self.live.lines
+            )
         return replace(trace, is_private=True)
 
     def session(self) -> tuple[tuple[Fault, ...], int, int]:
@@ -478,7 +490,7 @@ class ServedCluster:
         with self.changed:
             self.catch_up()
             steps = self.live.cluster.recording.recorder.trace().steps
-            trace = self.live.trace(is_ended=is_ended, steps=renumbered(steps))
+            trace = self.live.trace(is_ended=is_ended, steps=renumber_steps(steps))
         return replace(trace, is_private=True)  # a session may contain Secrets
 
     # -- real and simulated dates ------------------------------------------------------------------
@@ -500,25 +512,25 @@ class ServedCluster:
         age of new objects.
         """
         shift_ms = self._measured_shift_ms()
-        if abs(shift_ms - self._steady_shift_ms) > MOST_DRIFT_MS:
+        if abs(shift_ms - self._steady_shift_ms) > MAX_DRIFT_MS:
             self._steady_shift_ms = shift_ms
 
     def outward(self, body: bytes, content_type: str = "") -> bytes:
         """Return a response with real dates."""
         if content_type.startswith("text/plain"):
-            return log_moved(body, self._epoch_ms)
-        return moved(body, self._shift_ms)
+            return shift_log_times(body, self._epoch_ms)
+        return shift_document_times(body, self._shift_ms)
 
     def told_line(self, line: bytes, content_type: str) -> bytes:
         """Return an event or a log line with real dates."""
         if content_type == "text/plain":
-            return log_moved(line, self._epoch_ms)
-        return line_moved(line, self._shift_ms)
+            return shift_log_times(line, self._epoch_ms)
+        return shift_event_times(line, self._shift_ms)
 
     def _to_simulated_dates(self, request: Request) -> Request:
         if not request.body or b"\0" in request.body:
             return request
-        return request._replace(body=moved(request.body, -self._shift_ms))
+        return request._replace(body=shift_document_times(request.body, -self._shift_ms))
 
     @property
     def certificate(self) -> str:
@@ -580,4 +592,4 @@ def clock_ahead_ms(now_ms: int = 0) -> int:
 
 def new_key() -> Key:
     """Return a new private key."""
-    return Key(secrets.randbelow(ORDER - 1) + 1)
+    return Key(secrets.randbelow(CURVE_ORDER - 1) + 1)

@@ -16,7 +16,7 @@ import zlib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Generic, TypeVar
 
-from k8sedu.kube.sim.connection import NOTHING
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE
 from k8sedu.trace import Frozen, Step
 
 COMPLETE_STEPS = 20_000
@@ -95,7 +95,7 @@ class StepArchive:
         self._newest.extend(steps)
         if len(self._newest) >= COMPLETE_STEPS:
             for pack in self._complete.packs():
-                self._thinned.extend(thinned(pack))
+                self._thinned.extend(thin_out_steps(pack))
             self._complete.clear()
             self._complete, self._newest = self._newest, self._complete
 
@@ -105,14 +105,14 @@ class StepArchive:
             yield from part
 
 
-def thinned(steps: Iterable[Step]) -> list[Step]:
+def thin_out_steps(steps: Iterable[Step]) -> list[Step]:
     """Return the commands and faults, and the last step of each minute. A step whose cause is
     dropped refers to the cause of that cause.
 
     >>> from k8sedu.trace import Frozen
     >>> kinds = ("command", "create", "status", "status")
     >>> steps = [Step(i, i, kind, "", Frozen(because=i - 1), None) for i, kind in enumerate(kinds)]
-    >>> [(step.index, step.kind, step.detail.because) for step in thinned(steps)]
+    >>> [(step.index, step.kind, step.detail.because) for step in thin_out_steps(steps)]
     [(0, 'command', -1), (3, 'status', 0)]
     """
     steps = list(steps)
@@ -121,7 +121,7 @@ def thinned(steps: Iterable[Step]) -> list[Step]:
     """Index of a dropped step → its nearest cause that remains."""
     remaining = []
     for step in steps:
-        because = step.detail.get("because", NOTHING)
+        because = step.detail.get("because", UNKNOWN_CAUSE)
         because = causes.get(because, because)
         if step.kind in ACTIONS or last_of_minute[step.time_us // MINUTE_US] == step.index:
             remaining.append(step._replace(detail=step.detail.evolve(because=because)))
@@ -130,7 +130,7 @@ def thinned(steps: Iterable[Step]) -> list[Step]:
     return remaining
 
 
-def renumbered(steps: tuple[Step, ...]) -> tuple[Step, ...]:
+def renumber_steps(steps: tuple[Step, ...]) -> tuple[Step, ...]:
     """Return steps with indexes from 0. If the cause of a step is not among these steps, it becomes
     unknown.
     """
@@ -149,8 +149,8 @@ def _renumber_references(detail: Frozen, new_indexes: Mapping[int, int]) -> Froz
     >>> _renumber_references(Frozen(because=7, newer=(("Pod/web", 8), ("Pod/db", 2))), {8: 0})
     Frozen(because=-1, newer=(('Pod/web', 0), ('Pod/db', -1)))
     """
-    detail = detail.evolve(because=new_indexes.get(detail.because, NOTHING))
+    detail = detail.evolve(because=new_indexes.get(detail.because, UNKNOWN_CAUSE))
     if "newer" not in detail:
         return detail
-    newer = tuple((name, new_indexes.get(step, NOTHING)) for name, step in detail.newer)
+    newer = tuple((name, new_indexes.get(step, UNKNOWN_CAUSE)) for name, step in detail.newer)
     return detail.evolve(newer=newer)

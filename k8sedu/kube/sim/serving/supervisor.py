@@ -39,7 +39,7 @@ FIRST_US = 1_000_000
 """The initial back-off."""
 LONGEST_US = 300_000_000
 """The maximum back-off."""
-CALM_US = 600_000_000
+BACK_OFF_RESET_US = 600_000_000
 """The time without a crash after which the back-off is reset."""
 
 
@@ -74,7 +74,7 @@ class Supervisor:
         """Report an error, and the part in which it was raised, in the server's window and in an
         event.
         """
-        message = f"{part} had an error and tries again: {described(error)}"
+        message = f"{part} had an error and tries again: {describe_internal_error(error)}"
         self.report(message)
         if self._is_writing_event:  # the event itself cannot be written
             return
@@ -94,14 +94,14 @@ class Supervisor:
             try:
                 self._restart_component(part, delay_us)
             except Exception as restart_error:
-                self.report(f"{part} cannot be restarted: {described(restart_error)}")
+                self.report(f"{part} cannot be restarted: {describe_internal_error(restart_error)}")
         if action is not None:
             self.cluster.later(delay_us, action)
 
     def _back_off(self, part: str) -> int:
         now_us = self.cluster.now_us
         last_delay_us, last_crash_us = self._back_offs.get(part, (0, 0))
-        should_reset = not last_delay_us or now_us - last_crash_us > CALM_US
+        should_reset = not last_delay_us or now_us - last_crash_us > BACK_OFF_RESET_US
         delay_us = FIRST_US if should_reset else min(2 * last_delay_us, LONGEST_US)
         self._back_offs[part] = delay_us, now_us
         return delay_us
@@ -140,13 +140,13 @@ class Supervisor:
         )
 
 
-def described(error: Exception) -> str:
+def describe_internal_error(error: Exception) -> str:
     """Return the description of an error, with the line of code that raised it.
 
     >>> try:
     ...     {}["web"]
     ... except KeyError as error:
-    ...     described(error).partition(" in ")[0]
+    ...     describe_internal_error(error).partition(" in ")[0]
     "KeyError: 'web'"
     """
     location = ""

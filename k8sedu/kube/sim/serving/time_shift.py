@@ -48,10 +48,10 @@ _LOG_TIME_PATTERNS = {
 """Format → its pattern."""
 
 
-def moved(text: bytes, by_ms: int) -> bytes:
+def shift_document_times(text: bytes, by_ms: int) -> bytes:
     """Return a document with all its times shifted.
 
-    >>> moved(b'{"creationTimestamp":"2026-01-01T00:00:01Z"}', 86_400_000)
+    >>> shift_document_times(b'{"creationTimestamp":"2026-01-01T00:00:01Z"}', 86_400_000)
     b'{"creationTimestamp":"2026-01-02T00:00:01Z"}'
     """
 
@@ -62,19 +62,19 @@ def moved(text: bytes, by_ms: int) -> bytes:
     return _JSON_TIMESTAMP.sub(shift_match, text)
 
 
-def log_moved(text: bytes, by_ms: int) -> bytes:
+def shift_log_times(text: bytes, by_ms: int) -> bytes:
     """Shift the times in the output of `date` and in the logs of servers. A time that was printed
     with `echo $(date)` may have one space less.
 
-    >>> log_moved(b"Thu Jan  1 00:00:01 UTC 2026, Thu Jan 1 00:00:01 UTC 2026", 86_400_000)
+    >>> shift_log_times(b"Thu Jan  1 00:00:01 UTC 2026, Thu Jan 1 00:00:01 UTC 2026", 86_400_000)
     b'Fri Jan  2 00:00:01 UTC 2026, Fri Jan 2 00:00:01 UTC 2026'
-    >>> log_moved(b"[01/Jan/2026:00:00:01 +0000] and 2026/01/01 00:00:01 GET /", 86_400_000)
+    >>> shift_log_times(b"[01/Jan/2026:00:00:01 +0000] and 2026/01/01 00:00:01 GET /", 86_400_000)
     b'[02/Jan/2026:00:00:01 +0000] and 2026/01/02 00:00:01 GET /'
-    >>> log_moved(b"1:M 01 Jan 2026 00:00:01.006 * Ready", 86_400_000)
+    >>> shift_log_times(b"1:M 01 Jan 2026 00:00:01.006 * Ready", 86_400_000)
     b'1:M 02 Jan 2026 00:00:01.006 * Ready'
-    >>> log_moved(b"root 4096 Jan  1 00:00 ..2026_01_01_00_00_05.1", 86_400_000)
+    >>> shift_log_times(b"root 4096 Jan  1 00:00 ..2026_01_01_00_00_05.1", 86_400_000)
     b'root 4096 Jan  2 00:00 ..2026_01_02_00_00_05.1'
-    >>> log_moved(b"root 4096 Dec 31 23:59 older", 2 * 86_400_000)
+    >>> shift_log_times(b"root 4096 Dec 31 23:59 older", 2 * 86_400_000)
     b'root 4096 Jan  2 23:59 older'
     """
 
@@ -93,12 +93,12 @@ def log_moved(text: bytes, by_ms: int) -> bytes:
     return lines.encode(errors="surrogateescape")
 
 
-def text_moved(text: str, by_ms: int) -> str:
-    """Like `log_moved`, for a file or the output of a command, which may contain bytes that are not
+def shift_text_times(text: str, by_ms: int) -> str:
+    """Like `shift_log_times`, for a file or the output of a command, which may contain bytes that are not
     text.
     """
     data = text.encode(errors="surrogateescape")
-    return log_moved(data, by_ms).decode(errors="surrogateescape")
+    return shift_log_times(data, by_ms).decode(errors="surrogateescape")
 
 
 def _shift_formatted_time(match: re.Match[str], *, time_format: str, by_ms: int) -> str:
@@ -119,13 +119,13 @@ def _to_real_ms(timestamp: str, by_ms: int) -> int:
 
 
 @lru_cache(maxsize=256)
-def line_moved(line: bytes, by_ms: int) -> bytes:
+def shift_event_times(line: bytes, by_ms: int) -> bytes:
     """Shift the times in a watch event. The result is cached, since many clients receive the same
     event.
     """
-    return moved(line, by_ms)
+    return shift_document_times(line, by_ms)
 
 
-def all_moved(objects: Mapping[bytes, bytes], by_ms: int) -> dict[bytes, bytes]:
+def shift_stored_times(objects: Mapping[bytes, bytes], by_ms: int) -> dict[bytes, bytes]:
     """Shift the times in all objects of an etcd."""
-    return {key: moved(value, by_ms) for key, value in objects.items()}
+    return {key: shift_document_times(value, by_ms) for key, value in objects.items()}

@@ -216,7 +216,7 @@ class Streams:
                 self.spdy.reply = b""
 
 
-def pieces(connection: socket.socket) -> Iterator[bytes]:
+def receive_chunks(connection: socket.socket) -> Iterator[bytes]:
     """Yield incoming data of a connection as it arrives."""
     while data := connection.recv(PIECE_BYTES):
         yield data

@@ -27,11 +27,11 @@ KEPT_LINES = 500
 """The number of lines in memory. A line can contain a whole manifest."""
 COMPACTION_US = 300_000_000
 """The time between two compactions."""
-MOST_CHANGES = 1_000
+CHANGES_PER_COMPACTION = 1_000
 """The number of changes after which a compaction runs immediately."""
 EVENT_MS = 3_600_000
 """How long events are kept."""
-MOST_EVENTS = 1_000
+MAX_STORED_EVENTS = 1_000
 """The maximum number of events. A real cluster has more memory and keeps all events for an hour."""
 
 
@@ -65,12 +65,15 @@ class Upkeep:
             self.live.lines = self.live.lines[-KEPT_LINES:]
         # A collection visits all objects, so a large cluster runs it less often.
         if cluster.recording.written - self._collected_revision >= max(
-            MOST_CHANGES, 2 * self._object_count
+            CHANGES_PER_COMPACTION, 2 * self._object_count
         ):
             free_memory()  # Python's collector is paused during simulations, so it rarely runs
             self._collected_revision = cluster.recording.written
         changes = cluster.recording.written - self._revision
-        if cluster.now_us - self._last_compaction_us < COMPACTION_US and changes < MOST_CHANGES:
+        if (
+            cluster.now_us - self._last_compaction_us < COMPACTION_US
+            and changes < CHANGES_PER_COMPACTION
+        ):
             return
         self._last_compaction_us = cluster.now_us
         cluster.recording.forget_old_versions()
@@ -95,7 +98,7 @@ class Upkeep:
         now_ms = cluster.now_ms
         events = sorted(connection.list(Event).items, key=_last_time)
         for number, event in enumerate(events):
-            is_extra = number < len(events) - MOST_EVENTS
+            is_extra = number < len(events) - MAX_STORED_EVENTS
             if is_extra or now_ms - to_ms(_last_time(event)) > EVENT_MS:
                 connection.delete(Event, event.name, namespace=event.namespace, now_ms=now_ms)
 

@@ -21,7 +21,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_record, write_whole
 from k8sedu.kube.kubelet.volumes import Contents, Place, Scope
 from k8sedu.kube.sim.disks import owner_of
-from k8sedu.kube.sim.serving.time_shift import text_moved
+from k8sedu.kube.sim.serving.time_shift import shift_text_times
 
 if TYPE_CHECKING:
     from k8sedu.kube.sim.cluster import Cluster
@@ -157,6 +157,6 @@ class PersistentVolumes:
         which the server shifts in every output, and each start has a different shift.
         """
         try:
-            return text_moved(text_moved(text, clock_ms), -self.clock_ms)
+            return shift_text_times(shift_text_times(text, clock_ms), -self.clock_ms)
         except (ValueError, OverflowError):  # it only looked like a date
             return text

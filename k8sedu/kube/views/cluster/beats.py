@@ -12,29 +12,33 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.captions import is_complete, sentence
+from k8sedu.kube.views.cluster.custom_controllers import (
+    CALLS,
+    classify_custom_step,
+    is_custom_resource_write,
+)
 from k8sedu.kube.views.cluster.names import (
     before_and_after,
-    does,
+    caption_with_actor,
     label_object,
     object_of,
     problem_of,
     sender_of,
 )
-from k8sedu.kube.views.cluster.own import CALLS, is_own, own_news
 from k8sedu.kube.views.cluster.storage import is_silent
-from k8sedu.kube.views.cluster.traffic import traffic_news
-from k8sedu.kube.views.cluster.work import work_state
+from k8sedu.kube.views.cluster.traffic import classify_traffic_report
+from k8sedu.kube.views.cluster.work import classify_job_status
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
 MOMENT_US = 10_000
 """The maximum time between the repeated actions of one beat."""
-RECENT = 8
+MAX_OPEN_BEATS = 8
 """The number of recent beats that a step can still join."""
-TURNS = ("command", "fault", "elected")
+EXTERNAL_CHANGE_KINDS = ("command", "fault", "elected")
 """The kinds of steps after which a failed action may succeed when it is repeated."""
 
-CHORES = ("serviceaccount-controller", "root-ca-certificate-publisher-controller")
+HIDDEN_CONTROLLERS = ("serviceaccount-controller", "root-ca-certificate-publisher-controller")
 """Controllers that create default objects in each namespace. Their steps are not shown."""
 
 
@@ -76,13 +80,13 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
         kind = kind_of(trace, step)
         message = step.detail.get("message", "")
         problem = (step.kind, message)
-        if step.kind in TURNS:
+        if step.kind in EXTERNAL_CHANGE_KINDS:
             problems.clear()
         if not kind or problem in problems:
             beat_of_step[step.index] = cause_beat
             continue
         # A step can join only a beat that comes after the beat of its cause.
-        recent = range(max(cause_beat + 1, len(groups) - RECENT), len(groups))
+        recent = range(max(cause_beat + 1, len(groups) - MAX_OPEN_BEATS), len(groups))
         joinable = (
             index
             for index in recent
@@ -105,7 +109,7 @@ def _problems_before(trace: Trace, start: int) -> set[tuple[str, str]]:
     for step in reversed(trace[:start]):
         if step.detail.get("message") and kind_of(trace, step):
             problems.add((step.kind, step.detail.message))
-        if step.kind in TURNS:
+        if step.kind in EXTERNAL_CHANGE_KINDS:
             break
     return problems
 
@@ -138,8 +142,8 @@ def kind_of(trace: Trace, step: Step) -> str:
     >>> kind_of(Trace("kube", 0, Frozen(), (write,)), write)
     'bind Pod'
     """
-    if step.kind in CALLS or is_own(trace, step):
-        return own_news(trace, step)
+    if step.kind in CALLS or is_custom_resource_write(trace, step):
+        return classify_custom_step(trace, step)
     object_kind, _ = object_of(step)
     return _classify_write(trace, step) if object_kind else _classify_non_write(trace, step)
 
@@ -147,11 +151,11 @@ def kind_of(trace: Trace, step: Step) -> str:
 def _classify_write(trace: Trace, step: Step) -> str:
     """Return the kind of beat for a write to a Kubernetes object."""
     kind, key = object_of(step)
-    if is_silent(kind, step.kind) or step.actor in CHORES or kind == "APIService":
+    if is_silent(kind, step.kind) or step.actor in HIDDEN_CONTROLLERS or kind == "APIService":
         return ""
     before, after = before_and_after(trace, step)
     if kind == "Job" and step.kind == "status":
-        return work_state(trace, step)
+        return classify_job_status(trace, step)
     if step.kind == "status" and kind not in {"Pod", "VolumeAttachment"}:
         if is_complete(trace, step):
             return "rollout complete"
@@ -186,7 +190,7 @@ def _classify_non_write(trace: Trace, step: Step) -> str:
     if step.kind == "answer" and not problem_of(step):
         return ""
     if step.kind == "traffic":
-        return traffic_news(trace, step)
+        return classify_traffic_report(trace, step)
     cause_index = step.detail.get("because", -1)
     if step.kind == "synced" and cause_index >= 0 and not kind_of(trace, trace[cause_index]):
         return ""
@@ -207,7 +211,7 @@ def _classify_pod_status(step: Step, before: Frozen, after: Frozen) -> str:
 # -- captions --------------------------------------------------------------------------------------
 
 
-def said(trace: Trace, beat: Beat) -> Words:
+def describe_beat(trace: Trace, beat: Beat) -> Words:
     """Return the caption of a beat: the sentence of its only step, or one sentence for all
     steps.
     """
@@ -222,7 +226,9 @@ def said(trace: Trace, beat: Beat) -> Words:
             f"**kube-proxy on {count} nodes** updates its rules: requests go to ready Pods.",
             f"**{count} 个节点上的 kube-proxy** 更新规则：请求发给就绪的 Pod。",
         )
-    template = MANY.get(f"{beat.kind} {beat.step.actor}") or MANY.get(beat.kind)
+    template = PLURAL_CAPTIONS.get(f"{beat.kind} {beat.step.actor}") or PLURAL_CAPTIONS.get(
+        beat.kind
+    )
     if template is None or len(names) == 1:
         return sentence(trace, beat.steps[-1])
     actors = list(dict.fromkeys(sender_of(trace, step) for step in beat.steps))
@@ -230,7 +236,7 @@ def said(trace: Trace, beat: Beat) -> Words:
     en, zh = (line.format(len(names), s="" if is_plural else "s") for line in template)
     if is_plural:
         return Words(f"**The kubelets** {en}", f"**各节点的 kubelet** {zh}")
-    return does(actors[0], en, zh)
+    return caption_with_actor(actors[0], en, zh)
 
 
 def _describe_scaling(trace: Trace, beat: Beat) -> Words:
@@ -245,10 +251,10 @@ def _describe_scaling(trace: Trace, beat: Beat) -> Words:
     direction = Words("up", "扩") if new > old else Words("down", "缩")
     en = f"scales the ReplicaSet {name} {direction.en} from {old} to {new}."
     zh = f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。"
-    return does(sender_of(trace, beat.step), en, zh)
+    return caption_with_actor(sender_of(trace, beat.step), en, zh)
 
 
-MANY = {
+PLURAL_CAPTIONS = {
     "create Pod": Words(
         "create{s} {} Pods. They have no node yet.", "创建 {} 个 Pod。它们还没有节点。"
     ),

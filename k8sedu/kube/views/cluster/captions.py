@@ -11,31 +11,36 @@ from collections.abc import Callable
 from typing import SupportsIndex, TypeAlias
 
 from k8sedu.kube.sim.frame_groups import PLACEHOLDERS
-from k8sedu.kube.views.cluster import own as cluster_own
+from k8sedu.kube.views.cluster import custom_controllers as cluster_own
 from k8sedu.kube.views.cluster import pod_reports, storage
 from k8sedu.kube.views.cluster.failures import fault, violation
 from k8sedu.kube.views.cluster.names import (
     actor_name,
-    any_write,
     before_and_after,
-    does,
+    caption_with_actor,
+    describe_any_write,
+    find_in_frame,
+    format_as_typed,
     frame_before,
     is_request,
     label_object,
     object_of,
-    pictured,
     pods,
     problem_of,
     sender_of,
-    typed,
 )
 from k8sedu.kube.views.cluster.traffic import traffic
-from k8sedu.kube.views.cluster.work import count_daemons, count_job, create_job, is_everywhere
+from k8sedu.kube.views.cluster.work import (
+    describe_daemon_set_status,
+    describe_job_status,
+    describe_new_job,
+    is_everywhere,
+)
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 from k8sedu.trace import Frozen, Step, Trace
 
-Say: TypeAlias = Callable[[Trace, Step], Words]
+CaptionFunction: TypeAlias = Callable[[Trace, Step], Words]
 
 
 def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
@@ -56,9 +61,13 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     object_kind, _ = object_of(shown_step)
     if shown_step.actor == PLACEHOLDERS and object_kind == "Secret":
         return _describe_placeholder(shown_step)
-    describe = WRITES.get((object_kind, shown_step.kind)) or HAPPENINGS.get(shown_step.kind)
+    describe = WRITES.get((object_kind, shown_step.kind)) or NON_WRITE_CAPTIONS.get(shown_step.kind)
     if describe is None:
-        describe = cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write
+        describe = (
+            cluster_own.describe_custom_write
+            if cluster_own.is_custom_resource_write(trace, shown_step)
+            else describe_any_write
+        )
     return describe(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
 
 
@@ -84,7 +93,7 @@ def _describe_new_deployment(trace: Trace, step: Step) -> Words:
         if after
         else Words("", "")
     )
-    return does(
+    return caption_with_actor(
         step.actor,
         f"stores the Deployment {name} in the API server.{detail.en}",
         f"把 Deployment {name} 存到 API 服务器。{detail.zh}",
@@ -113,10 +122,10 @@ def _describe_deployment_update(trace: Trace, step: Step) -> Words:
             else Words("its rollout resumes", "恢复上线")
         )
     if not changes:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     en = " and ".join(change.en for change in changes)
     zh = "，".join(change.zh for change in changes)
-    return does(
+    return caption_with_actor(
         step.actor, f"updates the Deployment {name}: {en}.", f"修改 Deployment {name}：{zh}。"
     )
 
@@ -148,7 +157,7 @@ def _describe_deployment_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not after:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     images = ", ".join(after.images)
     if is_complete(trace, step):
         return Words(
@@ -170,8 +179,8 @@ def _describe_pod_count(actor: str, name: str, count: int, desired: int, state: 
     """
     en = f"{count} of the {desired} Pods of {name} are {state.en}"
     if count > desired or not desired:
-        en = f"{pods(count)} of {name} {inflected(count, 'is', 'are')} {state.en} ({desired} desired)"
-    return does(
+        en = f"{pods(count)} of {name} {inflect(count, 'is', 'are')} {state.en} ({desired} desired)"
+    return caption_with_actor(
         actor, f"reports that {en}.", f"报告：{name} 期望 {desired} 个 Pod，{count} 个{state.zh}。"
     )
 
@@ -192,7 +201,7 @@ def _describe_new_replica_set(trace: Trace, step: Step) -> Words:
         if after
         else Words("", "")
     )
-    return does(
+    return caption_with_actor(
         step.actor,
         f"creates the ReplicaSet {name}{detail.en}.",
         f"创建 ReplicaSet {name}{detail.zh}。",
@@ -203,20 +212,20 @@ def _describe_scaling(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not before or before.replicas == after.replicas:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     old = before.replicas
     new = after.replicas
     direction = Words("up", "扩") if new > old else Words("down", "缩")
     en = f"scales the ReplicaSet {name} {direction.en} from {old} to {new}."
     zh = f"把 ReplicaSet {name} 从 {old} 个{direction.zh}到 {new} 个。"
-    return does(step.actor, en, zh)
+    return caption_with_actor(step.actor, en, zh)
 
 
 def _describe_replica_set_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     if not after:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     return _describe_pod_count(
         step.actor, name, after.ready, after.replicas, POD_LOOKS["Ready"].words
     )
@@ -228,8 +237,8 @@ def _describe_replica_set_status(trace: Trace, step: Step) -> Words:
 def _describe_endpoints(trace: Trace, step: Step) -> Words:
     """Describe a change of an EndpointSlice, which lists the Pods behind a Service."""
     service = object_of(step)[1].rpartition("-")[0]
-    old = pictured(frame_before(trace, step), "Service", service).get("endpoints", ())
-    new = pictured(step.frame, "Service", service).get("endpoints", ())
+    old = find_in_frame(frame_before(trace, step), "Service", service).get("endpoints", ())
+    new = find_in_frame(step.frame, "Service", service).get("endpoints", ())
     added = [pod for pod in new if pod not in old]
     removed = [pod for pod in old if pod not in new]
     name = label_object(service)
@@ -251,7 +260,7 @@ def _describe_endpoints(trace: Trace, step: Step) -> Words:
         changes.append(Words("creates the list of endpoints", "创建端点列表"))
     en = " and ".join(change.en for change in changes) or "updates the endpoints"
     zh = "，".join(change.zh for change in changes) or "更新端点"
-    return does(
+    return caption_with_actor(
         step.actor,
         f"{en} of the Service {name}: {pods(len(new))} can respond.",
         f"{zh}。Service {name} 有 {len(new)} 个 Pod 能响应。",
@@ -267,7 +276,7 @@ def _name_pods(keys: list[str], *, zh: bool = False) -> str:
 
 def _describe_new_node(_: Trace, step: Step) -> Words:
     name = object_of(step)[1]
-    return does(
+    return caption_with_actor(
         step.actor,
         f"registers {name}: it is now visible in the API.",
         f"注册 {name}：现在 API 中能看到它。",
@@ -279,20 +288,22 @@ def _describe_node_update(trace: Trace, step: Step) -> Words:
     (before, after) = before_and_after(trace, step)
     if before and before.unschedulable != after.unschedulable:
         if after.unschedulable:
-            return does(
+            return caption_with_actor(
                 step.actor,
                 f"cordons {name}: it gets no new Pods.",
                 f"把 {name} 标记为不可调度（cordon）：不再给它新的 Pod。",
             )
-        return does(
+        return caption_with_actor(
             step.actor,
             f"uncordons {name}: it can get new Pods again.",
             f"把 {name} 恢复为可调度：可以再分配 Pod 给它。",
         )
     if before and before.ready != after.ready:
         if after.ready == "True":
-            return does(step.actor, f"reports that {name} is ready.", f"报告 {name} 已就绪。")
-        return does(
+            return caption_with_actor(
+                step.actor, f"reports that {name} is ready.", f"报告 {name} 已就绪。"
+            )
+        return caption_with_actor(
             step.actor,
             f"has received no report from {name} for a while and marks it as not ready.",
             f"一段时间没有收到 {name} 的上报，把它标为未就绪。",
@@ -318,44 +329,44 @@ def _describe_taints(trace: Trace, step: Step, before: Frozen, after: Frozen) ->
             if taint.endswith("NoExecute")
             else Words("it gets no new Pods", "不再给它新的 Pod")
         )
-        return does(
+        return caption_with_actor(
             step.actor,
             f"taints {name} with {taint}: {effect.en}.",
             f"给 {name} 加上污点（taint）{taint}：{effect.zh}。",
         )
     if before and len(after.taints) < len(before.taints):
-        return does(
+        return caption_with_actor(
             step.actor, f"removes a taint from {name}.", f"去掉 {name} 的一个污点（taint）。"
         )
-    return any_write(trace, step)
+    return describe_any_write(trace, step)
 
 
 def _describe_pressure(actor: str, name: str, conditions: tuple[str, ...]) -> Words:
     """Describe a change of the node's pressure conditions, as reported by its kubelet."""
     if not conditions:
-        return does(
+        return caption_with_actor(
             actor,
             f"reports that {name} has enough memory and disk again.",
             f"报告 {name} 的内存和磁盘又够用了。",
         )
     pressures = ", ".join(conditions)
-    return does(
+    return caption_with_actor(
         actor,
         f"reports {pressures}: the node is short of resources, and Pods may be evicted.",
         f"报告 {pressures}：节点资源不足，它可能驱逐 Pod。",
     )
 
 
-WRITES: dict[tuple[str, str], Say] = {
+WRITES: dict[tuple[str, str], CaptionFunction] = {
     ("Deployment", "create"): _describe_new_deployment,
     ("Deployment", "update"): _describe_deployment_update,
     ("Deployment", "status"): _describe_deployment_status,
     ("ReplicaSet", "create"): _describe_new_replica_set,
     ("ReplicaSet", "update"): _describe_scaling,
     ("ReplicaSet", "status"): _describe_replica_set_status,
-    ("DaemonSet", "status"): count_daemons,
-    ("Job", "create"): create_job,
-    ("Job", "status"): count_job,
+    ("DaemonSet", "status"): describe_daemon_set_status,
+    ("Job", "create"): describe_new_job,
+    ("Job", "status"): describe_job_status,
     ("EndpointSlice", "create"): _describe_endpoints,
     ("EndpointSlice", "update"): _describe_endpoints,
     ("Node", "create"): _describe_new_node,
@@ -364,7 +375,7 @@ WRITES: dict[tuple[str, str], Say] = {
     **pod_reports.WRITES,
     **storage.WRITES,
 }
-"""Kind of object and of step → the function that returns its caption. `any_write` handles the
+"""Kind of object and of step → the function that returns its caption. `describe_any_write` handles the
 rest.
 """
 
@@ -389,8 +400,8 @@ def _describe_command(_: Trace, step: Step) -> Words:
             f"**A client sends:** {step.detail.text}", f"**客户端发送：** {step.detail.text}"
         )
     return Words(
-        f"**Somebody types:** {typed(step.detail.text)}",
-        f"**用户输入：** {typed(step.detail.text)}",
+        f"**Somebody types:** {format_as_typed(step.detail.text)}",
+        f"**用户输入：** {format_as_typed(step.detail.text)}",
     )
 
 
@@ -447,7 +458,7 @@ def _describe_unschedulable(_: Trace, step: Step) -> Words:
 
 
 def _describe_rule_sync(_: Trace, step: Step) -> Words:
-    return does(
+    return caption_with_actor(
         step.actor,
         "updates its rules: requests go to ready Pods.",
         "更新规则：请求发给就绪的 Pod。",
@@ -465,7 +476,7 @@ def _describe_answered_request(trace: Trace, step: Step) -> Words:
             " responds.",
             f"**第一个得到响应的请求：** {node} 上的客户端访问 Service {name}，有 Pod 响应。",
         )
-    lost = pictured(step.frame, "Service", service).get("lost", 0)
+    lost = find_in_frame(step.frame, "Service", service).get("lost", 0)
     losses = (
         Words(f" {plural(lost, 'was', 'were')} lost.", f"一共丢了 {lost} 个。")
         if lost
@@ -504,14 +515,14 @@ def _describe_lost_request(_: Trace, step: Step) -> Words:
 def _describe_end(_: Trace, step: Step) -> Words:
     pods = (step.frame or Frozen()).get("pods", Frozen()).values()
     ready = sum(pod.ready and pod.phase == "Running" for pod in pods)
-    verb = inflected(ready, "is", "are")
+    verb = inflect(ready, "is", "are")
     return Words(
-        f"**The run ends.** {ready or 'No'} {inflected(ready, 'Pod')} {verb} ready.",
+        f"**The run ends.** {ready or 'No'} {inflect(ready, 'Pod')} {verb} ready.",
         f"**运行结束。** {ready} 个 Pod 就绪。",
     )
 
 
-HAPPENINGS: dict[str, Say] = {
+NON_WRITE_CAPTIONS: dict[str, CaptionFunction] = {
     "start": _describe_start,
     "command": _describe_command,
     "answer": _describe_output,
@@ -526,9 +537,9 @@ HAPPENINGS: dict[str, Say] = {
     "end": _describe_end,
     "violation": violation,
     "traffic": traffic,
-    "call": cluster_own.called,
-    "read": cluster_own.called,
-    "failed": cluster_own.failed,
-    "notified": cluster_own.notified,
+    "call": cluster_own.describe_controller_call,
+    "read": cluster_own.describe_controller_call,
+    "failed": cluster_own.describe_controller_error,
+    "notified": cluster_own.describe_late_notification,
 }
 """Kind of step → the function that returns its caption."""

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from k8sedu.kube.views.cluster.layout import LETTERS, MOST_SERVICES, ROW, Layout
-from k8sedu.kube.views.cluster.names import label_object, label_objects, pictured
+from k8sedu.kube.views.cluster.layout import FONT_SIZE, MAX_SERVICES, ROW, Layout
+from k8sedu.kube.views.cluster.names import find_in_frame, label_object, label_objects
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import (
@@ -24,7 +24,7 @@ from k8sedu.trace import Frozen
 
 LEFT = 18.0
 RIGHT = 284.0
-COUNT = 170.0
+MAX_COUNT_WIDTH = 170.0
 """The maximum width of the text to the right of an owner's name."""
 _HEADING_Y = 22
 BOLD = 1.06
@@ -44,7 +44,7 @@ def card(frame: Frozen, layout: Layout, *, is_reset: bool = False) -> Iterator[S
     for row, (owner, (ready, desired)) in enumerate(visible_owners, start=1):
         y = _HEADING_Y + ROW * row
         kind, _, key = owner.partition("/")
-        role = layout.colour_of(owner, pictured(frame, kind, key).get("images", ()))
+        role = layout.colour_of(owner, find_in_frame(frame, kind, key).get("images", ()))
         yield Rect(f"owner/{owner}/colour", LEFT, y - 6, 12, 12, r=3, fill=role)
         suffix = Words(" done", " 完成") if owner.startswith("Job/") else Words("", "")
         count_text = Words(f"{ready} of {desired}{suffix.en}", f"{ready} / {desired}{suffix.zh}")
@@ -52,18 +52,18 @@ def card(frame: Frozen, layout: Layout, *, is_reset: bool = False) -> Iterator[S
             count_text = Words(f"{ready}, wants {desired}", f"{ready}，期望 {desired}")
         if owner in frame.get("custom", ()):
             count_text = _summarize_custom_resource(frame.custom[owner], ready)
-        count_text = fit(count_text, COUNT, LETTERS)
-        name_width = RIGHT - LEFT - 24 - widest(count_text, LETTERS)
-        name = fit(_name_owner(frame, owner, name_width), name_width, LETTERS)
-        yield body_text(f"owner/{owner}", LEFT + 20, y, name, size=LETTERS)
-        yield body_right(f"owner/{owner}/count", RIGHT, y, count_text, size=LETTERS)
+        count_text = fit(count_text, MAX_COUNT_WIDTH, FONT_SIZE)
+        name_width = RIGHT - LEFT - 24 - widest(count_text, FONT_SIZE)
+        name = fit(_name_owner(frame, owner, name_width), name_width, FONT_SIZE)
+        yield body_text(f"owner/{owner}", LEFT + 20, y, name, size=FONT_SIZE)
+        yield body_right(f"owner/{owner}/count", RIGHT, y, count_text, size=FONT_SIZE)
     yield from _draw_services(frame, _HEADING_Y + ROW * (layout.owners + 1), is_reset=is_reset)
 
 
 def _choose_heading(frame: Frozen, owners: Iterable[str]) -> str | Words:
     """Name the Deployment above its ReplicaSets, if the card has no other rows."""
     replica_sets = (
-        pictured(frame, "ReplicaSet", owner.removeprefix("ReplicaSet/")) for owner in owners
+        find_in_frame(frame, "ReplicaSet", owner.removeprefix("ReplicaSet/")) for owner in owners
     )
     parents = {replica_set.get("owner", "") for replica_set in replica_sets}
     if len(parents) == 1 and (parent := parents.pop()):
@@ -111,10 +111,10 @@ def _is_ready(pod: Frozen) -> bool:
 
 def _count_desired_pods(frame: Frozen, owner: str, pods: list[Frozen]) -> int:
     kind, _, key = owner.partition("/")
-    workload = pictured(frame, kind, key)
+    workload = find_in_frame(frame, kind, key)
     if kind == "ReplicaSet" and _is_only_active_set(frame, key, workload):
         # the Deployment's desired number may be newer
-        workload = pictured(frame, *workload.owner.split("/", 1))
+        workload = find_in_frame(frame, *workload.owner.split("/", 1))
     replicas = workload.get("replicas")
     return len(pods) if replicas is None else int(replicas)
 
@@ -136,7 +136,7 @@ def _name_owner(frame: Frozen, owner: str, max_width: float) -> str | Words:
     rollout changes.
     """
     kind, _, key = owner.partition("/")
-    images = pictured(frame, kind, key).get("images", ())
+    images = find_in_frame(frame, kind, key).get("images", ())
     if not kind:
         return Words("without an owner", "没有属主")
     name = label_object(key)
@@ -144,7 +144,7 @@ def _name_owner(frame: Frozen, owner: str, max_width: float) -> str | Words:
         return f"{kind} {name}"
     image = images[0].rpartition("/")[2]
     texts = (f"{kind} {name}  {image}", f"{name}  {image}")
-    fitting = (text for text in texts if text_width(text, LETTERS) <= max_width)
+    fitting = (text for text in texts if text_width(text, FONT_SIZE) <= max_width)
     return next(fitting, "") or label_objects((image,), max_width)[image]
 
 
@@ -158,7 +158,7 @@ def _draw_services(frame: Frozen, top: float, *, is_reset: bool) -> Iterator[Sha
     if not services:
         return
     yield Line("card/line", LEFT, top - 6, RIGHT, top - 6)
-    for row, (key, service) in enumerate(services[:MOST_SERVICES]):
+    for row, (key, service) in enumerate(services[:MAX_SERVICES]):
         y = top + 10 + ROW * row
         answered = service.answered
         lost = service.lost
@@ -168,23 +168,23 @@ def _draw_services(frame: Frozen, top: float, *, is_reset: bool) -> Iterator[Sha
         if is_reset and not answered + lost:
             count_text = Words("counting starts here", "从此刻开始计数")
         name_width = (
-            RIGHT - LEFT - 10 - max(text_width(text, LETTERS) for text in count_text) * BOLD
+            RIGHT - LEFT - 10 - max(text_width(text, FONT_SIZE) for text in count_text) * BOLD
         )
         name = f"Service {label_object(key)}"
-        if text_width(name, LETTERS) > name_width:
+        if text_width(name, FONT_SIZE) > name_width:
             name = label_objects((key,), name_width)[key]
-        yield body_text(f"service/{key}", LEFT, y, name, size=LETTERS)
+        yield body_text(f"service/{key}", LEFT, y, name, size=FONT_SIZE)
         yield body_right(
             f"service/{key}/requests",
             RIGHT,
             y,
             count_text,
-            size=LETTERS,
+            size=FONT_SIZE,
             weight=600 if lost else 400,
         )
     loads = [service for _, service in services if "per_s" in service]
     if loads:
-        yield from _draw_load(loads, top + 10 + ROW * len(services[:MOST_SERVICES]))
+        yield from _draw_load(loads, top + 10 + ROW * len(services[:MAX_SERVICES]))
 
 
 def _draw_load(services: list[Frozen], y: float) -> Iterator[Shape]:
@@ -193,9 +193,9 @@ def _draw_load(services: list[Frozen], y: float) -> Iterator[Shape]:
     waiting = sum(service.waiting for service in services)
     color, icon = HEALTH["waiting" if waiting else "healthy"]
     label = Words(f"{rate:,} requests/s", f"每秒 {rate:,} 个请求")
-    yield body_text("load/rate", LEFT, y, label, size=LETTERS)
+    yield body_text("load/rate", LEFT, y, label, size=FONT_SIZE)
     label = Words(f"{waiting:,} waiting", f"{waiting:,} 个在等待")
     yield body_right(
-        "load/waiting", RIGHT - 20, y, label, size=LETTERS, weight=600 if waiting else 400
+        "load/waiting", RIGHT - 20, y, label, size=FONT_SIZE, weight=600 if waiting else 400
     )
     yield Icon("load/icon", RIGHT - 7, y, icon, size=14, fill=color)

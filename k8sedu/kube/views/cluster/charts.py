@@ -15,8 +15,8 @@ from typing import NamedTuple
 from matplotlib.axes import Axes
 
 from k8sedu.kube.views.cluster.layout import layout_of
-from k8sedu.kube.views.cluster.names import label_object, label_pods, pictured
-from k8sedu.kube.views.cluster.traffic import with_traffic
+from k8sedu.kube.views.cluster.names import find_in_frame, label_object, label_pods
+from k8sedu.kube.views.cluster.traffic import add_traffic_counts
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import POD_LOOKS, pod_bar
 from k8sedu.kube.views.pod_spans import (
@@ -71,9 +71,9 @@ def rollout_timeline(
     Raises:
         RunError: the run has no frames, or no such Deployment.
     """
-    trace = with_traffic(trace)
+    trace = add_traffic_counts(trace)
     key = deployment_key(trace, deployment)
-    time_range = drawn_part(trace, start_s, end_s)
+    time_range = choose_time_range(trace, start_s, end_s)
     pod_counts = [count for count in counts(trace, key) if count.time_us <= time_range.end_us]
     if not pod_counts:
         raise RunError(
@@ -102,7 +102,7 @@ def rollout_timeline(
     return ax
 
 
-class Part(NamedTuple):
+class ChartTimeRange(NamedTuple):
     """The part of a run that is drawn."""
 
     start_us: int
@@ -113,7 +113,7 @@ class Part(NamedTuple):
         return self.start_us <= time_us <= self.end_us
 
 
-def drawn_part(trace: Trace, start_s: float, end_s: float | None) -> Part:
+def choose_time_range(trace: Trace, start_s: float, end_s: float | None) -> ChartTimeRange:
     """Return the part of the run to draw. If no end is given, this part ends shortly after the last
     change.
     """
@@ -123,11 +123,11 @@ def drawn_part(trace: Trace, start_s: float, end_s: float | None) -> Part:
         if end_s is None
         else round(end_s * 1e6)
     )
-    return Part(round(start_s * 1e6), end_us)
+    return ChartTimeRange(round(start_s * 1e6), end_us)
 
 
 def _draw_layers(
-    ax: Axes, trace: Trace, pod_counts: list[Count], time_range: Part, theme: Theme
+    ax: Axes, trace: Trace, pod_counts: list[Count], time_range: ChartTimeRange, theme: Theme
 ) -> None:
     """Draw a layer for the ready Pods of each version, and the other Pods above them."""
     layout = layout_of(trace)
@@ -159,7 +159,7 @@ def _draw_layers(
         for owner in owners
     ]
     legend_top = 0.22 + 0.24 * len(owners) / 3.8  # above the lost requests and below the limits
-    write_key(ax, entries, top=legend_top)
+    draw_color_legend(ax, entries, top=legend_top)
 
 
 def versions(trace: Trace) -> dict[str, str]:
@@ -174,9 +174,9 @@ def versions(trace: Trace) -> dict[str, str]:
     return {owner: labels[images] for owner, images in version_of.items()}
 
 
-def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None:
+def draw_color_legend(ax: Axes, entries: list[tuple[str, str]], *, top: float = 1) -> None:
     """Draw a legend next to the chart. `top` is its upper edge, as a fraction of the height."""
-    for number, (label, shade) in enumerate(lines):
+    for number, (label, shade) in enumerate(entries):
         ax.annotate(
             label,
             (1.015, top),
@@ -190,7 +190,11 @@ def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None
 
 
 def _draw_limits(
-    ax: Axes, pod_counts: list[Count], time_range: Part, theme: Theme, language: str | None
+    ax: Axes,
+    pod_counts: list[Count],
+    time_range: ChartTimeRange,
+    theme: Theme,
+    language: str | None,
 ) -> None:
     """Draw the maximum number of Pods and the minimum number of available ones."""
     times = [*(count.time_us for count in pod_counts), time_range.end_us]
@@ -216,7 +220,13 @@ def _draw_limits(
 
 
 def _draw_losses(
-    ax: Axes, trace: Trace, key: str, time_range: Part, *, theme: Theme, language: str | None
+    ax: Axes,
+    trace: Trace,
+    key: str,
+    time_range: ChartTimeRange,
+    *,
+    theme: Theme,
+    language: str | None,
 ) -> None:
     """Draw marks below the Pods that show when requests to the Services of a Deployment were lost,
     and how many.
@@ -280,7 +290,7 @@ def pod_timeline(
     that is lost. For arguments and errors, see `rollout_timeline`.
     """
     all_spans = spans(trace)
-    time_range = drawn_part(trace, start_s, end_s)
+    time_range = choose_time_range(trace, start_s, end_s)
     visible_spans = (
         span
         for span in all_spans
@@ -317,7 +327,9 @@ def pod_timeline(
             if images
         ]
         labels = label_names((image for image, _ in legend_entries), 90)
-        write_key(ax, [(labels[image], shade) for image, shade in dict.fromkeys(legend_entries)])
+        draw_color_legend(
+            ax, [(labels[image], shade) for image, shade in dict.fromkeys(legend_entries)]
+        )
     pod_labels = label_pods(trace)
     ax.set_yticks(range(len(keys)), [pod_labels[key] for key in keys])
     ax.set_ylim(max(len(keys), 1) - 0.4, -0.6)
@@ -329,7 +341,7 @@ def pod_timeline(
 
 
 def _draw_span(
-    ax: Axes, span: Span, lane: int, time_range: Part, *, role: str, theme: Theme
+    ax: Axes, span: Span, lane: int, time_range: ChartTimeRange, *, role: str, theme: Theme
 ) -> None:
     """Draw one state of a Pod as a bar. A long bar of a ready Pod is labeled with its node."""
     shade = colour(role, theme)
@@ -347,7 +359,7 @@ def _draw_span(
 
 def _images_of(trace: Trace, span: Span) -> tuple[str, ...]:
     """Return the images of a Pod in a span. A StatefulSet reuses a name for the next version."""
-    return tuple(pictured(trace.at(span.start_us).frame, "Pod", span.key).get("images", ()))
+    return tuple(find_in_frame(trace.at(span.start_us).frame, "Pod", span.key).get("images", ()))
 
 
 def _mark_evictions(
@@ -370,7 +382,7 @@ def _mark_evictions(
 
 
 def _mark_lost_requests(
-    ax: Axes, trace: Trace, keys: list[str], time_range: Part, theme: Theme
+    ax: Axes, trace: Trace, keys: list[str], time_range: ChartTimeRange, theme: Theme
 ) -> None:
     """Mark the Pods to which requests were lost."""
     for step in trace.where("lost"):

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from k8sedu.kube.views.cluster.beats import Beat, said
+from k8sedu.kube.views.cluster.beats import Beat, describe_beat
 from k8sedu.kube.views.cluster.layout import PLANE_HEIGHT, WIDTH
 from k8sedu.kube.views.cluster.names import label_object, object_of
 from k8sedu.language import Words
@@ -19,7 +19,7 @@ COMPONENTS = Words(
     "The API server, etcd, the scheduler and the controller manager manage the nodes and Pods.",
     "API 服务器、etcd、调度器和控制器管理器，负责管理节点和 Pod。",
 )
-SAID = {
+POD_CAPTIONS = {
     "create Pod": (
         Words("**{} is a new Pod.** It has no node yet.", "**{} 是一个新的 Pod。** 它还没有节点。"),
         Words("**{} new Pods.** They have no node yet.", "**{} 个新的 Pod。** 它们还没有节点。"),
@@ -52,22 +52,26 @@ SAID = {
     ),
 }
 """Prefix of a beat's kind → the captions for one Pod and for several Pods."""
-SHOWN = ("start", "command", "fault", "lost", "node state", "end")
+OTHER_VISIBLE_KINDS = ("start", "command", "fault", "lost", "node state", "end")
 """Other kinds of beats that this film shows."""
 
 
-def pod_beats(told: tuple[Beat, ...]) -> tuple[Beat, ...]:
+def select_pod_beats(all_beats: tuple[Beat, ...]) -> tuple[Beat, ...]:
     """Return only the beats that change nodes or Pods, and the beats for commands and faults."""
-    return tuple(beat for beat in told if beat.kind in SHOWN or "Pod" in beat.kind.split(" ")[:2])
+    return tuple(
+        beat
+        for beat in all_beats
+        if beat.kind in OTHER_VISIBLE_KINDS or "Pod" in beat.kind.split(" ")[:2]
+    )
 
 
-def pods_said(trace: Trace, beat: Beat) -> Words:
+def describe_pod_beat(trace: Trace, beat: Beat) -> Words:
     """Return the caption of a beat without the components of the control plane."""
     templates = next(
-        (captions for kind, captions in SAID.items() if beat.kind.startswith(kind)), None
+        (captions for kind, captions in POD_CAPTIONS.items() if beat.kind.startswith(kind)), None
     )
     if templates is None:
-        return said(trace, beat)
+        return describe_beat(trace, beat)
     pods = list(dict.fromkeys(object_of(step)[1] for step in beat.steps))
     singular, plural = templates
     template = singular if len(pods) == 1 else plural

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from k8sedu.kube.views.cluster.custom_controllers import box_of
 from k8sedu.kube.views.cluster.layout import PARTS, Layout
-from k8sedu.kube.views.cluster.own import box_of
 from k8sedu.stage.scenes.box import Box
 from k8sedu.trace import Step
 

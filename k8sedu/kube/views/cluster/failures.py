@@ -8,13 +8,13 @@ from collections.abc import Callable, Mapping
 
 from k8sedu.kube.sim.faults import FAULTS, fault_of
 from k8sedu.kube.sim.invariants import INVARIANTS
+from k8sedu.kube.views.cluster.custom_controllers import list_custom_controllers
 from k8sedu.kube.views.cluster.names import frame_before
-from k8sedu.kube.views.cluster.own import own_controllers
 from k8sedu.language import Words
 from k8sedu.sim.kinds import fill_caption
 from k8sedu.trace import Frozen, Step, Trace
 
-PARTS = {
+STOP_EFFECTS = {
     "kube-scheduler": Words(
         "New Pods are not scheduled until it is back.", "在它回来之前，新的 Pod 不会被调度。"
     ),
@@ -30,7 +30,7 @@ PARTS = {
     ),
 }
 """Component → what happens when this component stops."""
-OWN = Words(
+CUSTOM_CONTROLLER_STOP_EFFECT = Words(
     "Its objects are not reconciled until it is back.", "在它回来之前，它的对象不会被调谐。"
 )
 """What happens when a custom controller stops."""
@@ -45,7 +45,7 @@ def fault(trace: Trace, step: Step) -> Words:
     '**kube-scheduler stops.** New Pods are not scheduled until it is back.'
     """
     injected_fault = fault_of(step)
-    describe = SAID.get(injected_fault.kind)
+    describe = FAULT_CAPTIONS.get(injected_fault.kind)
     if describe is not None:
         return describe(
             injected_fault.arguments.target, frame_before(trace, step), step.frame or Frozen()
@@ -82,10 +82,10 @@ def _describe_stop(target: str, before: Frozen, after: Frozen) -> Words:
         return _describe_node_crash(target, before.nodes[target])
     name = _name_of(target)
     component = target.partition("/")[0]
-    if component in own_controllers(after):
-        effect = OWN
+    if component in list_custom_controllers(after):
+        effect = CUSTOM_CONTROLLER_STOP_EFFECT
     else:
-        effect = PARTS.get(component) or _describe_etcd_or_api_loss(target, before, after)
+        effect = STOP_EFFECTS.get(component) or _describe_etcd_or_api_loss(target, before, after)
     return Words(f"**{name.en} stops.** {effect.en}", f"**{name.zh} 停止。** {effect.zh}")
 
 
@@ -103,7 +103,7 @@ def _describe_node_crash(name: str, node: Frozen) -> Words:
     )
 
 
-RETURNS = {
+RESTART_EFFECTS = {
     "etcd": Words("It catches up with the other members.", "它向其他成员补齐数据。"),
     "kube-apiserver": Words("Objects can be read and written again.", "又可以读写对象了。"),
     "node": Words(
@@ -126,7 +126,8 @@ def _describe_restart(target: str, _: Frozen, after: Frozen) -> Words:
         "It compares the desired state with the actual state.", "它比较期望状态和当前状态。"
     )
     effect = next(
-        (text for prefix, text in RETURNS.items() if target.startswith(prefix)), default_effect
+        (text for prefix, text in RESTART_EFFECTS.items() if target.startswith(prefix)),
+        default_effect,
     )
     return Words(f"**{name.en} is back.** {effect.en}", f"**{name.zh} 回来了。** {effect.zh}")
 
@@ -134,7 +135,7 @@ def _describe_restart(target: str, _: Frozen, after: Frozen) -> Words:
 def _describe_reconnection(target: str, *_: Frozen) -> Words:
     is_member = target.startswith("etcd")
     effect = (
-        RETURNS["etcd"]
+        RESTART_EFFECTS["etcd"]
         if is_member
         else Words("Its kubelet reports its current status.", "它的 kubelet 上报当前状态。")
     )
@@ -184,7 +185,7 @@ def _describe_etcd_or_api_loss(target: str, before: Frozen, after: Frozen) -> Wo
     )
 
 
-SAID: Mapping[str, Callable[[str, Frozen, Frozen], Words]] = {
+FAULT_CAPTIONS: Mapping[str, Callable[[str, Frozen, Frozen], Words]] = {
     "stop": _describe_stop,
     "start": _describe_restart,
     "reconnect": _describe_reconnection,

@@ -17,18 +17,18 @@ from typing import Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.cluster.beats import Beat, beats
-from k8sedu.kube.views.cluster.closed import pod_beats
+from k8sedu.kube.views.cluster.closed import select_pod_beats
 from k8sedu.kube.views.cluster.failures import fault_mark
 from k8sedu.kube.views.cluster.layout import Layout, layout_of
-from k8sedu.kube.views.cluster.names import label_object, object_of, typed
+from k8sedu.kube.views.cluster.names import format_as_typed, label_object, object_of
 from k8sedu.kube.views.cluster.pods import PodBoxes
 from k8sedu.kube.views.cluster.scene import View, draw, messages
-from k8sedu.kube.views.cluster.storyboard import Storyboard, shown_times
-from k8sedu.kube.views.cluster.traffic import with_traffic
+from k8sedu.kube.views.cluster.storyboard import Storyboard, compute_beat_times
+from k8sedu.kube.views.cluster.traffic import add_traffic_counts
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame, Jump, LazyFrames, Legend, Mark
-from k8sedu.stage.animation.frame_progress import with_progress
+from k8sedu.stage.animation.frame_progress import collect_frames
 from k8sedu.trace import Frozen, Trace
 
 TITLE = Words("A Kubernetes cluster at work", "运行中的 Kubernetes 集群")
@@ -86,9 +86,9 @@ def film(
             f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.simulate with frames"
         )
-    trace = with_traffic(trace)
+    trace = add_traffic_counts(trace)
     film_beats = shown_beats(trace, shows)
-    board = Storyboard(trace, trace, film_beats, tuple(shown_times(trace, film_beats)))
+    board = Storyboard(trace, trace, film_beats, tuple(compute_beat_times(trace, film_beats)))
     first = beat_at(board, since_s)
     start_us = round(start_s * 1e6)
 
@@ -100,7 +100,7 @@ def film(
     frames = (
         LazyFrames(total, draw_all, board.times[-1])
         if is_live
-        else with_progress(draw_all(), total)
+        else collect_frames(draw_all(), total)
     )
     return replace(
         _build_document(board, first, frames),
@@ -157,7 +157,7 @@ def _build_document(board: Storyboard, first: int, frames: Sequence[Frame]) -> D
 
 def shown_beats(trace: Trace, shows: Shows) -> tuple[Beat, ...]:
     """Return the beats that a film shows."""
-    return pod_beats(beats(trace)) if shows == "pods" else beats(trace)
+    return select_pod_beats(beats(trace)) if shows == "pods" else beats(trace)
 
 
 def _draw_frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Iterator[Frame]:
@@ -225,7 +225,7 @@ def _label_chapter(beat: Beat) -> Words:
     if beat.kind == "fault":
         return fault_mark(beat.step)[1]
     if beat.kind == "command":
-        text = typed(beat.step.detail.text).removeprefix("kubectl ")
+        text = format_as_typed(beat.step.detail.text).removeprefix("kubectl ")
         return Words(text, text)
     name = label_object(object_of(beat.step)[1])
     if beat.kind == "Job ended":

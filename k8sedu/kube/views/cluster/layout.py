@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from functools import cache, lru_cache
 from typing import NamedTuple
 
+from k8sedu.kube.views.cluster.custom_controllers import BOXES, list_custom_controllers
 from k8sedu.kube.views.cluster.names import label_objects, object_of
-from k8sedu.kube.views.cluster.own import BOXES, own_controllers
 from k8sedu.kube.views.lecture_moments import workload
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.box import Box
@@ -22,10 +22,10 @@ from k8sedu.stage.scenes.theme import VERSION_COLORS, color_versions
 from k8sedu.trace import Frozen, Trace
 
 WIDTH = 590.0
-LETTERS = 13.0
+FONT_SIZE = 13.0
 """The font size."""
 GAP = 8.0
-MOST_NODES = 6
+MAX_NODES = 6
 WAITING_WIDTH = 86.0
 PARTS_TOP = 131.0
 NODE_TOP = 142.0
@@ -33,15 +33,15 @@ PLANE_HEIGHT = 36.0
 """The height of the control plane while it is closed."""
 SLOT_WIDTH = 84.0
 SLOT_HEIGHTS = (22.0, 44.0)
-FEWEST_ROWS = 2
-MOST_ROWS = 9
+MIN_POD_ROWS = 2
+MAX_POD_ROWS = 9
 """The minimum and maximum number of rows of Pods on a node. Two rows of full height always fit.
 Pods that do not fit into nine rows are only counted.
 """
 ROW = 23.0
 """The height of a row on the card."""
-MOST_OWNERS = 4
-MOST_SERVICES = 2
+MAX_OWNERS = 4
+MAX_SERVICES = 2
 """The maximum numbers of rows for owners and for Services on the card."""
 PARTS = {
     "kubectl": Box(0, 4, 82, 44),
@@ -142,7 +142,7 @@ class Layout(NamedTuple):
     def height(self) -> float:
         """The height of the picture."""
         min_height, max_height = SLOT_HEIGHTS
-        return self.slots_top + max(FEWEST_ROWS * max_height, self.rows * min_height) + 4
+        return self.slots_top + max(MIN_POD_ROWS * max_height, self.rows * min_height) + 4
 
     @property
     def room(self) -> int:
@@ -195,7 +195,7 @@ def _place_node(count: int, place: int, top: float, height: float) -> Box:
 def _place_slot(node_box: Box, top: float, rows: int, columns: int, number: int) -> Box:
     """Return the box of a slot on a node. The result is cached, like the box of the node."""
     min_height, max_height = SLOT_HEIGHTS
-    height = min(max_height, max(min_height, FEWEST_ROWS * max_height / rows))
+    height = min(max_height, max(min_height, MIN_POD_ROWS * max_height / rows))
     width = (node_box.w - 12) / columns
     row, column = divmod(number, columns)
     return Box(
@@ -225,7 +225,7 @@ def layout_of(trace: Trace) -> Layout:
         colors[owner] = VERSION_COLORS.index(color)
     services = max(len(frame.services) for frame in frames)
     version_colors = {" ".join(version): color for version, color in versions.items()}
-    rows = min(max(needed_rows, FEWEST_ROWS), MOST_ROWS)
+    rows = min(max(needed_rows, MIN_POD_ROWS), MAX_POD_ROWS)
     has_load = any(step.kind == "traffic" for step in trace)
     return Layout(
         nodes,
@@ -233,9 +233,9 @@ def layout_of(trace: Trace) -> Layout:
         rows=rows,
         columns=columns,
         colours=Frozen(colors),
-        owners=min(owner_rows, MOST_OWNERS),
-        services=min(services, MOST_SERVICES),
-        own=own_controllers(frames[-1]),
+        owners=min(owner_rows, MAX_OWNERS),
+        services=min(services, MAX_SERVICES),
+        own=list_custom_controllers(frames[-1]),
         versions=Frozen(version_colors),
         has_load=has_load,
     )
@@ -286,7 +286,7 @@ def _choose_nodes(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]
     """Return the nodes to show, in their order, and the number of hidden ones. If there are too
     many, nodes with faults or changes by a user take precedence over the others.
     """
-    if len(names) <= MOST_NODES:
+    if len(names) <= MAX_NODES:
         return tuple(names), 0
     affected_nodes = [step.actor.rpartition("/")[2] for step in trace.where("fault")]
     affected_nodes += [
@@ -295,5 +295,5 @@ def _choose_nodes(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]
         if object_of(step)[0] == "Node" and step.actor == "kubectl"
     ]
     by_precedence = list(dict.fromkeys(name for name in (*affected_nodes, *names) if name in names))
-    chosen = by_precedence[: MOST_NODES - 1]  # the last box counts the hidden nodes
+    chosen = by_precedence[: MAX_NODES - 1]  # the last box counts the hidden nodes
     return tuple(name for name in names if name in chosen), len(names) - len(chosen)

@@ -17,17 +17,22 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.beats import beats
+from k8sedu.kube.views.cluster.custom_controllers import (
+    STOPPED,
+    group_controllers_by_box,
+    label_controllers,
+    summarize_first_read,
+)
 from k8sedu.kube.views.cluster.layout import Layout, layout_of
 from k8sedu.kube.views.cluster.names import label_objects
-from k8sedu.kube.views.cluster.own import STOPPED, by_box, label_controllers, view_of
-from k8sedu.kube.views.cluster.traffic import since, with_traffic
+from k8sedu.kube.views.cluster.traffic import add_traffic_counts, count_requests_since
 from k8sedu.kube.views.lecture_moments import (
     GONE,
     Names,
+    count_request_outcomes,
     frame_at,
-    moments,
+    group_into_moments,
     opening,
-    requests,
 )
 from k8sedu.kube.views.lecture_points import (
     News,
@@ -45,13 +50,13 @@ from k8sedu.kube.views.looks import (
     pod_state,
 )
 from k8sedu.kube.views.program_lecture import is_first_command, program_lecture
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     SMALLEST,
     Place,
-    arriving,
     clock,
+    draw_arrival_scene,
     halo,
     halo_box,
     lecture,
@@ -73,14 +78,14 @@ CLIENTS = (210.0, 540.0, 870.0)
 """The x coordinates of the clients."""
 NOWHERE = ""
 """The key that is used instead of a node's name for Pods without a node."""
-MOST_ON_A_NODE = 5
+MAX_PODS_PER_NODE = 5
 """If a node has more Pods than this, each workload is drawn as a single box with the number of its
 Pods.
 """
-MOST_WORKLOADS = 4
+MAX_WORKLOADS = 4
 
 
-class Hall(NamedTuple):
+class LectureLayout(NamedTuple):
     """The layout and the names that all pictures of a film share."""
 
     layout: Layout
@@ -147,20 +152,26 @@ def cluster_lecture(
     """Return a run for a slide. Its first picture shows the cluster immediately before
     `start_s`.
     """
-    trace = with_traffic(trace)
+    trace = add_traffic_counts(trace)
     start_us = round(start_s * 1e6)
     if not is_closed and not start_us and is_first_command(trace):
         return program_lecture(trace, title)
     first = frame_at(trace, start_us)
     baseline = first.get("services", Frozen())
-    all_moments = (*find_unrecorded_lines(trace, start_us), *moments(trace, beats(trace), start_us))
+    all_moments = (
+        *find_unrecorded_lines(trace, start_us),
+        *group_into_moments(trace, beats(trace), start_us),
+    )
     rebased_moments = [
-        moment._replace(before=since(moment.before, baseline), after=since(moment.after, baseline))
+        moment._replace(
+            before=count_requests_since(moment.before, baseline),
+            after=count_requests_since(moment.after, baseline),
+        )
         for moment in sorted(all_moments, key=lambda moment: moment.time_us)
     ]
     names = Names.of([first, *(moment.after for moment in rebased_moments)])
-    last = since(trace[-1].frame or Frozen(), baseline)
-    first = since(first, baseline)
+    last = count_requests_since(trace[-1].frame or Frozen(), baseline)
+    first = count_requests_since(first, baseline)
     news = find_news(trace, rebased_moments, names)
     chosen = choose_news([*news, *find_ending(trace, news, last, names)])
     pictures = [first, *(news_item.moment.after for news_item in chosen[:-1]), last]
@@ -175,7 +186,9 @@ def cluster_lecture(
         )
         scene = picture(shapes, slide.layout.labels.rewrite(news_item.caption))
         step = news_item.moment.steps[0]
-        transition = arriving(frames[-1].scene, scene, _find_request_origins(slide, frame, number))
+        transition = draw_arrival_scene(
+            frames[-1].scene, scene, _find_request_origins(slide, frame, number)
+        )
         frames += [
             Frame(time_us, step.kind, step.actor, picture_scene, is_key=picture_scene is scene)
             for picture_scene in (transition, scene)
@@ -204,7 +217,7 @@ def _assign_slots(frames: Sequence[Frozen]) -> tuple[dict[str, int], int]:
     return slots, slot_count
 
 
-def _lay_out_slide(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall:
+def _lay_out_slide(trace: Trace, names: Names, frames: Sequence[Frozen]) -> LectureLayout:
     """Return the layout of the film, in which each Pod has a fixed place."""
     layout = layout_of(trace)
     slots, slot_count = _assign_slots(frames)
@@ -221,14 +234,14 @@ def _lay_out_slide(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall
         step.actor in built_in_components or step.actor.startswith("etcd")
         for step in trace.where("fault")
     )
-    return Hall(
+    return LectureLayout(
         layout,
         names,
         (*layout.nodes, NOWHERE) if has_pending_pods else layout.nodes,
         services=tuple(services),
         seats=slots,
         room=slot_count,
-        owners=_find_largest_owners(frames) if slot_count > MOST_ON_A_NODE else (),
+        owners=_find_largest_owners(frames) if slot_count > MAX_PODS_PER_NODE else (),
         has_plane=has_plane_fault,
     )
 
@@ -236,14 +249,16 @@ def _lay_out_slide(trace: Trace, names: Names, frames: Sequence[Frozen]) -> Hall
 def _find_largest_owners(frames: Sequence[Frozen]) -> tuple[str, ...]:
     """Return the owners with the most Pods, in the order in which they appear."""
     counts = Counter(pod.owner for frame in frames for pod in frame.get("pods", {}).values())
-    largest = {owner for owner, _ in counts.most_common(MOST_WORKLOADS)}
+    largest = {owner for owner, _ in counts.most_common(MAX_WORKLOADS)}
     return tuple(owner for owner in counts if owner in largest)
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _draw_cluster(slide: Hall, frame: Frozen, news: News | None, number: int) -> Iterator[Shape]:
+def _draw_cluster(
+    slide: LectureLayout, frame: Frozen, news: News | None, number: int
+) -> Iterator[Shape]:
     subject = news.subject if news is not None else ()
     if any(key in frame.get("services", ()) for key in slide.services):
         yield from _draw_clients(number)
@@ -262,7 +277,7 @@ def _draw_cluster(slide: Hall, frame: Frozen, news: News | None, number: int) ->
     yield from _draw_pods(slide, frame, subject)
 
 
-def _draw_clock(slide: Hall, elapsed_us: int) -> Iterator[Shape]:
+def _draw_clock(slide: LectureLayout, elapsed_us: int) -> Iterator[Shape]:
     """Draw the clock where the row above the nodes has room for it."""
     if slide.services:
         yield clock((620, 42), elapsed_us)
@@ -285,13 +300,13 @@ def _draw_request_dot(name: str, x: float, y: float) -> Group:
     return Group(name, x, y, (tail, Circle(f"{name}/dot", 0, 0, 12, fill="ink")), layer=3)
 
 
-def _place_service(slide: Hall, service: str) -> Box:
+def _place_service(slide: LectureLayout, service: str) -> Box:
     count = len(slide.services)
     w = (BAR.w - GAP * (count - 1)) / count
     return Box(BAR.x + slide.services.index(service) * (w + GAP), BAR.y, w, BAR.h)
 
 
-def _draw_services(slide: Hall, frame: Frozen) -> Iterator[Shape]:
+def _draw_services(slide: LectureLayout, frame: Frozen) -> Iterator[Shape]:
     for key in slide.services:
         box = _place_service(slide, key)
         service = frame.get("services", Frozen()).get(key)
@@ -335,7 +350,7 @@ def _draw_custom_controllers(
 ) -> Iterator[Shape]:
     """Draw each custom controller, with what its function sees when it is called."""
     steps = () if news is None else news.moment.steps
-    boxes = by_box(names)
+    boxes = group_controllers_by_box(names)
     width = min(420, (940 - LEFT + GAP) / len(boxes) - GAP)
     for place, (box_id, controllers) in enumerate(boxes.items()):
         call = next(
@@ -344,7 +359,7 @@ def _draw_custom_controllers(
         name = call.actor if call else controllers[0]
         box = Box(LEFT + (width + GAP) * place, 4, width, 84)
         works = name in frame.components and frame.components[name].works
-        status = view_of(call) if works else STOPPED
+        status = summarize_first_read(call) if works else STOPPED
         if call is not None:
             yield halo_box(f"{box_id}/halo", box, "orange")
         title = label_controllers(tuple(names), (box.w - 40) * 13 / 28)[name]
@@ -362,7 +377,9 @@ def _draw_component(
     yield Label(f"{shape_id}/state", box.middle, 64, state, size=SMALLEST)
 
 
-def _draw_node(slide: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[Shape]:
+def _draw_node(
+    slide: LectureLayout, name: str, frame: Frozen, *, is_acting: bool
+) -> Iterator[Shape]:
     box = slide.node(name)
     node = frame.get("nodes", Frozen()).get(name)
     if node is None and name:
@@ -400,7 +417,7 @@ def _draw_node(slide: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Ite
     )
 
 
-def _draw_pods(slide: Hall, frame: Frozen, subject: Sequence[str]) -> Iterator[Shape]:
+def _draw_pods(slide: LectureLayout, frame: Frozen, subject: Sequence[str]) -> Iterator[Shape]:
     pods = frame.get("pods", Frozen())
     groups = dict[Box, list[str]]()
     for key, pod in pods.items():
@@ -413,7 +430,7 @@ def _draw_pods(slide: Hall, frame: Frozen, subject: Sequence[str]) -> Iterator[S
         yield _draw_pod(slide, frame, key, box, count=1 + len(others))
 
 
-def _draw_pod(slide: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
+def _draw_pod(slide: LectureLayout, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     """Draw a Pod as a box with its version, in full color while it is ready, and pale while it
     starts or stops.
     """
@@ -438,7 +455,7 @@ def _draw_pod(slide: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> 
     status: str | Words = STATES.get(state, POD_LOOKS[state].words)
     if is_ready or (count > 1 and state not in GONE):
         status = f"×{count}" if count > 1 else _choose_remark(pod, box)
-    has_room = max(text_width(text, SMALLEST) for text in both(status)) < box.w - 4
+    has_room = max(text_width(text, SMALLEST) for text in as_bilingual(status)) < box.w - 4
     line_offset = min(28.0, box.h / 4.4)
     pale_fill = "paper" if state in GONE else f"tint:{role}"
     fill = role if is_ready else pale_fill
@@ -483,7 +500,7 @@ states.
 # -- requests --------------------------------------------------------------------------------------
 
 
-class Way(NamedTuple):
+class RequestPath(NamedTuple):
     """The path of requests from a Service to a Pod."""
 
     pod: str
@@ -492,7 +509,7 @@ class Way(NamedTuple):
     is_dead: bool
 
 
-def _find_request_paths(slide: Hall, frame: Frozen) -> Iterator[Way]:
+def _find_request_paths(slide: LectureLayout, frame: Frozen) -> Iterator[RequestPath]:
     """Yield one path to each box whose Pods receive requests from a Service."""
     pods = frame.get("pods", Frozen())
     seen = set[tuple[str, Box]]()
@@ -508,13 +525,15 @@ def _find_request_paths(slide: Hall, frame: Frozen) -> Iterator[Way]:
             seen.add((service, box))
             x = min(max(box.middle, bar.x + 30), bar.x + bar.w - 30)
             is_dead = pod_state(pods[key], frame.nodes.get(pods[key].node)) in GONE
-            yield Way(key, (x, bar.y + bar.h), (box.middle, box.y), is_dead)
+            yield RequestPath(key, (x, bar.y + bar.h), (box.middle, box.y), is_dead)
 
 
-def _draw_requests(slide: Hall, frame: Frozen, news: News | None, number: int) -> Iterator[Shape]:
+def _draw_requests(
+    slide: LectureLayout, frame: Frozen, news: News | None, number: int
+) -> Iterator[Shape]:
     """Draw a request on its way to each Pod, and a cross where it is lost."""
     paths = list(_find_request_paths(slide, frame))
-    _, lost_count = requests(frame)
+    _, lost_count = count_request_outcomes(frame)
     is_about_loss = news is not None and bool(news.moment.kinds & {"lost", "traffic lost"})
     is_losing = lost_count > 0 or is_about_loss
     for place, (pod, (x1, y1), (x2, y2), is_dead) in enumerate(paths):
@@ -534,7 +553,7 @@ def _draw_requests(slide: Hall, frame: Frozen, news: News | None, number: int) -
         )
 
 
-def _find_unanswered_services(slide: Hall, frame: Frozen) -> list[str]:
+def _find_unanswered_services(slide: LectureLayout, frame: Frozen) -> list[str]:
     """Return the Services that lose all requests, because they have no Pods."""
     services = frame.get("services", Frozen())
     with_requests = {key for key, service in services.items() if service.answered + service.lost}
@@ -558,7 +577,7 @@ def _draw_lost_request(name: str, x: float, y: float) -> Group:
     return Group(name, x, y, (ring, cross, label), layer=4)
 
 
-def _find_request_origins(slide: Hall, frame: Frozen, number: int) -> dict[str, Place]:
+def _find_request_origins(slide: LectureLayout, frame: Frozen, number: int) -> dict[str, Place]:
     """Return where the requests of a step come from."""
     if not slide.services:
         return {}

@@ -8,9 +8,9 @@ import re
 from collections import Counter
 from functools import lru_cache
 
-from k8sedu.kube.controllers.registry import CONTROLLERS, in_words
+from k8sedu.kube.controllers.registry import CONTROLLERS, controller_display_name
 from k8sedu.kube.sim.frame_groups import GROUPS
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.labels import Labels, label_name, label_names
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -37,7 +37,7 @@ def actor_name(actor: str) -> Words:
     if component == "kube-scheduler":
         return Words("The scheduler", "调度器")
     if component in CONTROLLERS or component.endswith("-controller"):
-        controller_name = in_words(component)
+        controller_name = controller_display_name(component)
         return Words(f"The {controller_name.en}", controller_name.zh)
     return Words(actor, actor)
 
@@ -53,7 +53,7 @@ def sender_of(trace: Trace, step: Step) -> str:
     return label_name(command.detail.get("program", step.actor))
 
 
-def does(actor: str, en: str, zh: str) -> Words:
+def caption_with_actor(actor: str, en: str, zh: str) -> Words:
     """Return a sentence that begins with its actor."""
     subject = actor_name(actor)
     zh_space = " " if subject.zh[-1].isascii() else ""
@@ -69,13 +69,13 @@ def is_request(text: str) -> bool:
     return text.startswith(("GET ", "POST ", "PUT ", "PATCH ", "DELETE "))
 
 
-def typed(text: str) -> str:
+def format_as_typed(text: str) -> str:
     """Return a command in the form that you would type in a terminal. A scenario may leave out
     `kubectl` and `-f`. An HTTP request is not a kubectl command, and stays as it is.
 
-    >>> typed("apply web.yaml"), typed("rollout undo deployment/web")
+    >>> format_as_typed("apply web.yaml"), format_as_typed("rollout undo deployment/web")
     ('kubectl apply -f web.yaml', 'kubectl rollout undo deployment/web')
-    >>> typed("POST secrets")
+    >>> format_as_typed("POST secrets")
     'POST secrets'
     """
     if is_request(text):
@@ -167,7 +167,7 @@ def frame_before(trace: Trace, step: Step) -> Frozen:
     return trace[step.index - 1].frame or Frozen()
 
 
-def pictured(frame: Frozen | None, kind: str, key: str) -> Frozen:
+def find_in_frame(frame: Frozen | None, kind: str, key: str) -> Frozen:
     """Return an object of a frame. If it does not exist, return an empty value, so that callers do
     not need a special case.
     """
@@ -183,7 +183,7 @@ def pictured(frame: Frozen | None, kind: str, key: str) -> Frozen:
 def before_and_after(trace: Trace, step: Step) -> tuple[Frozen, Frozen]:
     """Return the state, before and after a step, of the object that the step writes."""
     kind, key = object_of(step)
-    return pictured(frame_before(trace, step), kind, key), pictured(step.frame, kind, key)
+    return find_in_frame(frame_before(trace, step), kind, key), find_in_frame(step.frame, kind, key)
 
 
 def pods(count: int) -> str:
@@ -192,7 +192,7 @@ def pods(count: int) -> str:
     >>> pods(1), pods(2), pods(0)
     ('1 Pod', '2 Pods', 'no Pods')
     """
-    return f"{count or 'no'} {inflected(count, 'Pod')}"
+    return f"{count or 'no'} {inflect(count, 'Pod')}"
 
 
 VERBS = {
@@ -206,10 +206,12 @@ VERBS = {
 }
 
 
-def any_write(_: Trace, step: Step) -> Words:
+def describe_any_write(_: Trace, step: Step) -> Words:
     """Return a general caption for any write, with its actor, verb and object."""
     kind, key = object_of(step)
     is_gone = step.detail.get("gone") and step.kind != "delete"
     verb = VERBS.get("remove" if is_gone else step.kind, Words(f"{step.kind}s", step.kind))
     name = label_object(key)
-    return does(step.actor, f"{verb.en} the {kind} {name}.", f"{verb.zh} {kind} {name}。")
+    return caption_with_actor(
+        step.actor, f"{verb.en} the {kind} {name}.", f"{verb.zh} {kind} {name}。"
+    )

@@ -12,7 +12,7 @@ from functools import lru_cache
 from itertools import pairwise
 
 from k8sedu.kube.views.cluster.layout import (
-    LETTERS,
+    FONT_SIZE,
     PARTS,
     PARTS_TOP,
     PLANE_HEIGHT,
@@ -24,7 +24,7 @@ from k8sedu.kube.views.cluster.layout import (
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.panels import LETTERS_ACROSS, Panel, left_out
 
-NARROW = LETTERS * LETTERS_ACROSS
+NARROW = FONT_SIZE * LETTERS_ACROSS
 EDGES = ((0, 0), (86, 68), (104, 80), (233, 162), (381, 264), (WIDTH, NARROW))
 """The edges between the columns of the control plane: in the wide picture, and on a phone."""
 EDGES_WITH_OWN = ((0, 0), (86, 62), (104, 72), (196, 136), (308, 218), (432, 306), (WIDTH, NARROW))

@@ -5,28 +5,28 @@ deletion.
 from __future__ import annotations
 
 from k8sedu.kube.views.cluster.names import (
-    any_write,
     before_and_after,
-    does,
+    caption_with_actor,
+    describe_any_write,
+    find_in_frame,
     label_object,
     object_of,
-    pictured,
 )
-from k8sedu.kube.views.cluster.storage import held_up
+from k8sedu.kube.views.cluster.storage import describe_disk_wait
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
 
 def _describe_creation(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
-    node = pictured(step.frame, *object_of(step)).get("only_for", "")
+    node = find_in_frame(step.frame, *object_of(step)).get("only_for", "")
     if node:
-        return does(
+        return caption_with_actor(
             step.actor,
             f"creates the Pod {name}, which can run only on {node}.",
             f"创建 Pod {name}，它只能在 {node} 上运行。",
         )
-    return does(
+    return caption_with_actor(
         step.actor,
         f"creates the Pod {name}. It has no node yet.",
         f"创建 Pod {name}。它还没有节点。",
@@ -38,20 +38,20 @@ def _describe_update(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if step.actor == "job-controller":
-        return does(
+        return caption_with_actor(
             step.actor,
             f"has counted {name}, which can now be deleted.",
             f"清点过 {name}，现在可以删除它。",
         )
     if not before or not after or before.owner == after.owner:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     if after.owner:
-        return does(
+        return caption_with_actor(
             step.actor,
             f"adopts the Pod {name}: its labels match, and it has no owner.",
             f"收养 Pod {name}：标签匹配，且没有属主。",
         )
-    return does(
+    return caption_with_actor(
         step.actor,
         f"releases the Pod {name}, which keeps running without an owner.",
         f"释放 Pod {name}，它没有属主，继续运行。",
@@ -60,9 +60,9 @@ def _describe_update(trace: Trace, step: Step) -> Words:
 
 def _describe_binding(_: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
-    node = pictured(step.frame, *object_of(step)).get("node", "")
+    node = find_in_frame(step.frame, *object_of(step)).get("node", "")
     target = Words(node, f" {node}") if node else Words("a node", "一个节点")
-    return does(
+    return caption_with_actor(
         step.actor, f"assigns the Pod {name} to {target.en}.", f"把 Pod {name} 分配给{target.zh}。"
     )
 
@@ -96,29 +96,34 @@ def _describe_status(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not after:
-        return any_write(trace, step)
+        return describe_any_write(trace, step)
     if not step.actor.startswith("kubelet"):
         return _describe_controller_status(name, before, after, step)
     if after.phase == "Running" and before.get("ready") and not after.ready:
-        return does(step.actor, f"reports that {name} is not ready.", f"报告 {name} 未就绪。")
+        return caption_with_actor(
+            step.actor, f"reports that {name} is not ready.", f"报告 {name} 未就绪。"
+        )
     if after.phase == "Evicted":
         return _describe_kubelet_eviction(step, name, after.node)
-    if after.phase == "ContainerCreating" and (disk_caption := held_up(step)) is not None:
+    if (
+        after.phase == "ContainerCreating"
+        and (disk_caption := describe_disk_wait(step)) is not None
+    ):
         return disk_caption
-    return does(step.actor, *_describe_report(name, after))
+    return caption_with_actor(step.actor, *_describe_report(name, after))
 
 
 def _describe_kubelet_eviction(step: Step, name: str, node: str) -> Words:
     """Describe an eviction by the kubelet, which happens because its node is short of resources or
     because the Pod exceeds a limit.
     """
-    conditions = ", ".join(pictured(step.frame, "Node", node).get("pressure", ()))
+    conditions = ", ".join(find_in_frame(step.frame, "Node", node).get("pressure", ()))
     reason = (
         Words(f": {node} is under {conditions}", f"：{node} 处于 {conditions}")
         if conditions
         else Words("", "")
     )
-    return does(
+    return caption_with_actor(
         step.actor, f"has evicted the Pod {name}{reason.en}.", f"已驱逐 Pod {name}{reason.zh}。"
     )
 
@@ -161,18 +166,20 @@ def _describe_controller_status(name: str, before: Frozen, after: Frozen, step: 
     stopped reporting.
     """
     if before and before.ready and not after.ready:
-        return does(
+        return caption_with_actor(
             step.actor,
             f"marks {name} as not ready: {after.node} stopped reporting.",
             f"把 {name} 标为未就绪，因为 {after.node} 停止上报。",
         )
     if step.actor in {"taint-eviction-controller", "pod-garbage-collector-controller"}:
-        return does(
+        return caption_with_actor(
             step.actor,
             f"records in the status of {name} why it is being deleted.",
             f"在 Pod {name} 的状态里写下删除的原因。",
         )
-    return does(step.actor, f"updates the status of the Pod {name}.", f"更新 Pod {name} 的状态。")
+    return caption_with_actor(
+        step.actor, f"updates the status of the Pod {name}.", f"更新 Pod {name} 的状态。"
+    )
 
 
 def _describe_deletion(_: Trace, step: Step) -> Words:
@@ -180,13 +187,13 @@ def _describe_deletion(_: Trace, step: Step) -> Words:
     is_kubelet = step.actor.startswith("kubelet")
     if step.detail.get("gone"):
         if is_kubelet:
-            return does(
+            return caption_with_actor(
                 step.actor,
                 f"has stopped the containers of {name}. The Pod is gone.",
                 f"停止了 {name} 的容器，这个 Pod 已消失。",
             )
-        return does(step.actor, f"removes the Pod {name}.", f"移除 Pod {name}。")
-    return does(
+        return caption_with_actor(step.actor, f"removes the Pod {name}.", f"移除 Pod {name}。")
+    return caption_with_actor(
         step.actor,
         f"deletes the Pod {name}. Its containers get a grace period to shut down.",
         f"删除 Pod {name}。容器有宽限期来退出。",
@@ -197,7 +204,9 @@ def _describe_api_eviction(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     node = before_and_after(trace, step)[0].get("node", "")
     origin = Words(f" from {node}", f" {node} 上的") if node else Words("", "")
-    return does(step.actor, f"evicts the Pod {name}{origin.en}.", f"驱逐{origin.zh} Pod {name}。")
+    return caption_with_actor(
+        step.actor, f"evicts the Pod {name}{origin.en}.", f"驱逐{origin.zh} Pod {name}。"
+    )
 
 
 WRITES = {

@@ -9,14 +9,17 @@ from typing import NamedTuple, SupportsIndex
 
 from k8sedu.kube.views.cluster.beats import kind_of
 from k8sedu.kube.views.cluster.captions import sentence
-from k8sedu.kube.views.cluster.layout import LETTERS, Layout
+from k8sedu.kube.views.cluster.custom_controllers import (
+    is_custom_resource_write,
+    summarize_controller_call,
+)
+from k8sedu.kube.views.cluster.layout import FONT_SIZE, Layout
 from k8sedu.kube.views.cluster.names import (
     POD_ROOM,
     label_long_names,
     label_pods,
     object_of,
 )
-from k8sedu.kube.views.cluster.own import in_short, is_own
 from k8sedu.kube.views.graphs import why
 from k8sedu.kube.views.looks import pod_state
 from k8sedu.kube.views.pod_box import TALL, name_room, pod_box
@@ -32,7 +35,7 @@ from k8sedu.trace.sharing import Shared
 def _label_pods(trace: Trace, layout: Layout) -> Labels:
     """Return labels that fit both in a slot and among the Pods that wait for a node."""
     slot = layout.slot(0, 0)
-    room = slot.w - 7 if slot.h >= TALL else name_room(slot, LETTERS)
+    room = slot.w - 7 if slot.h >= TALL else name_room(slot, FONT_SIZE)
     labels = label_pods(trace, min(room, POD_ROOM))
     # On a crowded node, only a letter or two of the workload's name would be left.
     suffixes = Labels({key: re.sub(r"^\w{1,2}…(?=.)", "…", text) for key, text in labels.items()})
@@ -108,22 +111,22 @@ def _draw_box(  # noqa: PLR0917 (the values of `Shared.get`)
 def explain(trace: Trace, step: SupportsIndex | Step) -> str:
     """Return the causal chain of a step, with one line per cause, starting with the first cause."""
     return "\n".join(
-        f"{when(link):>9}  {sentence(trace, link).in_().replace('**', '')}"
+        f"{format_step_time(link):>9}  {sentence(trace, link).in_().replace('**', '')}"
         for link in why(trace, step)
     )
 
 
-def when(step: Step) -> str:
+def format_step_time(step: Step) -> str:
     """Return the time of a step in seconds.
 
-    >>> when(Step(0, 20_003_417, "start", "", Frozen(), None))
+    >>> format_step_time(Step(0, 20_003_417, "start", "", Frozen(), None))
     '20.003 s'
     """
     return f"{step.time_us / 1e6:.3f} s"
 
 
 ONE_LINE = 240.0
-LINKS = 6
+MAX_CAUSES = 6
 """The maximum number of causes on a card. The first cause is always included."""
 
 
@@ -146,7 +149,7 @@ def pod_details(
     """
     name = key.rpartition("/")[2]
     image = ", ".join(images)
-    has_room = text_width(name + image, LETTERS) < ONE_LINE
+    has_room = text_width(name + image, FONT_SIZE) < ONE_LINE
     heading = (name, image) if has_room else ("", f"{name}, {image}")
     return (heading, *reasons(trace, last, known))
 
@@ -165,20 +168,20 @@ def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tu
     sentences = []
     chain = why(trace, step)
     for cause, effect in zip(chain, (*chain[1:], chain[-1]), strict=True):
-        if cause.kind == "command" and is_own(trace, effect):
+        if cause.kind == "command" and is_custom_resource_write(trace, effect):
             continue  # the next link describes the effect of the command
         link = known.get(cause.index)
         if link is None:
             kind = kind_of(trace, cause)
             summary = _keep_first_sentence(sentence(trace, cause)) if kind else Words("", "")
-            summary = in_short(trace, cause) if kind == "call" else summary
+            summary = summarize_controller_call(trace, cause) if kind == "call" else summary
             link = known[cause.index] = Link(kind, summary)
         if link.kind and (cause.index == step or "Creating" not in link.kind):
             sentences.append(link.sentence)
     if len(sentences) == 1:
         return ()
-    if len(sentences) > LINKS:
-        omitted = len(sentences) - LINKS + 1
+    if len(sentences) > MAX_CAUSES:
+        omitted = len(sentences) - MAX_CAUSES + 1
         sentences[1 : omitted + 1] = [Words(plural(omitted, "more step"), f"还有 {omitted} 步")]
     effects = [Words(f"→ {line.en}", f"→ {line.zh}") for line in sentences[1:]]
     return tuple(("", line) for line in sentences[:1] + effects)

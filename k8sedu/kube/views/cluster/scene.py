@@ -15,26 +15,26 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple, SupportsIndex
 
-from k8sedu.kube.controllers.registry import in_words
+from k8sedu.kube.controllers.registry import controller_display_name
 from k8sedu.kube.views.architecture import DETAILS
-from k8sedu.kube.views.cluster.beats import Beat, beats, said
+from k8sedu.kube.views.cluster.beats import Beat, beats, describe_beat
 from k8sedu.kube.views.cluster.card import BOLD, card
-from k8sedu.kube.views.cluster.closed import closed_plane, pods_said
+from k8sedu.kube.views.cluster.closed import closed_plane, describe_pod_beat
 from k8sedu.kube.views.cluster.connections import INWARD, ends_of, part_of, place_of
-from k8sedu.kube.views.cluster.layout import LETTERS, WIDTH, Layout, layout_of
-from k8sedu.kube.views.cluster.names import object_of, sender_of
-from k8sedu.kube.views.cluster.own import (
+from k8sedu.kube.views.cluster.custom_controllers import (
     BOXES,
     STOPPED,
-    by_box,
+    group_controllers_by_box,
     label_controllers,
     last_call,
-    view_of,
+    summarize_first_read,
 )
+from k8sedu.kube.views.cluster.layout import FONT_SIZE, WIDTH, Layout, layout_of
+from k8sedu.kube.views.cluster.names import object_of, sender_of
 from k8sedu.kube.views.cluster.panels import panels
 from k8sedu.kube.views.cluster.pods import PodBoxes, reasons
 from k8sedu.kube.views.cluster.server_shapes import draw_api_servers, draw_etcd_members
-from k8sedu.kube.views.cluster.traffic import since
+from k8sedu.kube.views.cluster.traffic import count_requests_since
 from k8sedu.kube.views.lecture_moments import Names
 from k8sedu.kube.views.lecture_points import find_obstacles
 from k8sedu.kube.views.looks import NODE_LOOKS, node_state
@@ -118,7 +118,7 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
         *_draw_nodes(view),
         *_draw_pods(view),
     )
-    card_frame = since(view.frame, view.counted)
+    card_frame = count_requests_since(view.frame, view.counted)
     card_shapes = tuple(card(card_frame, view.layout, is_reset=bool(view.counted)))
     last_step = view.beat.steps[-1]
     return Scene(
@@ -136,11 +136,13 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
 
 def _write_caption(view: View) -> Words:
     steps = tuple(
-        step._replace(frame=since(step.frame, view.counted)) if step.frame is not None else step
+        step._replace(frame=count_requests_since(step.frame, view.counted))
+        if step.frame is not None
+        else step
         for step in view.beat.steps
     )
     beat = view.beat._replace(steps=steps) if view.counted else view.beat
-    describe = said if view.layout.is_open else pods_said
+    describe = describe_beat if view.layout.is_open else describe_pod_beat
     caption = describe(view.trace, beat)
     if beat.kind == "end":
         obstacle = next(find_obstacles(view.frame, Names.of([view.frame])), None)
@@ -302,16 +304,16 @@ def _draw_component(
         label=title,
         details=DETAILS.get("own" if name in BOXES else name.partition("/")[0], ()),
     )
-    if max(text_width(text, LETTERS) for text in title) >= box.w - 6:
+    if max(text_width(text, FONT_SIZE) for text in title) >= box.w - 6:
         yield rect
         yield Icon(
             f"{shape_id}/icon", box.middle, box.level, "swap", size=12, fill="muted", layer=5
         )
     elif box.h < 30:
-        yield from named_box(rect, TextRow("name", title, fill=ink), size=LETTERS)
+        yield from named_box(rect, TextRow("name", title, fill=ink), size=FONT_SIZE)
     else:
         row = TextRow("name", title, 15, left=10, weight=600, fill=ink)
-        yield from named_box(rect, row, size=LETTERS)
+        yield from named_box(rect, row, size=FONT_SIZE)
     if not works and not is_off:
         yield from _draw_stopped_mark(shape_id, box.x + box.w - 4, box.y + 3)
 
@@ -325,10 +327,10 @@ def _draw_stopped_mark(shape_id: str, x: float, y: float) -> Iterator[Shape]:
 def _draw_note(view: View, name: str, content: Words, *, is_strong: bool = False) -> Label:
     """Return the second line of text in a component's box."""
     box = view.layout.parts[name]
-    note = Words(*(fit(text, box.w - 16, LETTERS) for text in content))
+    note = Words(*(fit(text, box.w - 16, FONT_SIZE) for text in content))
     ink = "ink" if is_strong else "muted"
     return body_text(
-        f"part/{name}/note", box.x + 10, box.y + 32, note, size=LETTERS, fill=ink, layer=5
+        f"part/{name}/note", box.x + 10, box.y + 32, note, size=FONT_SIZE, fill=ink, layer=5
     )
 
 
@@ -350,7 +352,7 @@ def _draw_control_plane(view: View) -> Iterator[Shape]:
         view, "scheduler", Words("picks a node", "选择节点") if scheduler.works else STOPPED
     )
     yield from _draw_controller_manager(view)
-    for box_id, names in by_box(view.layout.own).items():
+    for box_id, names in group_controllers_by_box(view.layout.own).items():
         yield from _draw_custom_controller(view, box_id, names)
     yield from draw_api_servers(frame.components, boxes["api"])
 
@@ -366,7 +368,9 @@ def _draw_controller_manager(view: View) -> Iterator[Shape]:
         view, "manager", view.layout.parts["manager"], title, works=manager.works
     )
     acting = next((step.actor for step in view.beat.steps if part_of(step) == "manager"), "")
-    note = in_words(acting) if acting else Words("runs controllers", "运行各种控制器")
+    note = (
+        controller_display_name(acting) if acting else Words("runs controllers", "运行各种控制器")
+    )
     if view.layout.own:
         note = _strip_controller_suffix(note) if acting else Words("of Kubernetes", "自带的")
     yield _draw_note(view, "manager", note if manager.works else STOPPED, is_strong=bool(acting))
@@ -388,8 +392,8 @@ def _draw_custom_controller(view: View, box_id: str, names: Sequence[str]) -> It
     is_narrow = len(view.layout.own) > 1
     title = label_controllers(view.layout.own, (box.w - 18) / BOLD)[name]
     yield from _draw_component(view, box_id, box, Words(title, title), works=works)
-    note = view_of(step, is_narrow=is_narrow) if works else STOPPED
-    fits = box.h > 30 and max(text_width(text, LETTERS) for text in note) <= box.w - 16
+    note = summarize_first_read(step, is_narrow=is_narrow) if works else STOPPED
+    fits = box.h > 30 and max(text_width(text, FONT_SIZE) for text in note) <= box.w - 16
     if fits or not is_narrow:
         yield _draw_note(view, box_id, note, is_strong=step is not None and step in view.beat.steps)
 
@@ -431,7 +435,7 @@ def _draw_node_state(
         box.x + 10,
         y,
         labels[name],
-        size=LETTERS,
+        size=FONT_SIZE,
         layer=3,
         label=labels.tooltip(name),
     )
@@ -439,9 +443,11 @@ def _draw_node_state(
     if state == "Ready":
         return
     status, icon, role, *_ = NODE_LOOKS[state]
-    room = box.w - 20 - text_width(labels[name], LETTERS) - 24
-    if max(text_width(text, LETTERS) for text in status) < room:
-        yield body_right(f"node/{name}/state", box.x + box.w - 26, y, status, size=LETTERS, layer=3)
+    room = box.w - 20 - text_width(labels[name], FONT_SIZE) - 24
+    if max(text_width(text, FONT_SIZE) for text in status) < room:
+        yield body_right(
+            f"node/{name}/state", box.x + box.w - 26, y, status, size=FONT_SIZE, layer=3
+        )
     yield Icon(f"node/{name}/icon", box.x + box.w - 15, y, icon, size=12, fill=role, layer=3)
 
 
@@ -459,7 +465,7 @@ def _draw_hidden_counts(view: View) -> Iterator[Shape]:
         TextRow("2", str(pod_count), 80, weight=600),
         TextRow("3", Words("Pods", "个 Pod"), 100),
     )
-    return named_box(outline, *rows, size=LETTERS)
+    return named_box(outline, *rows, size=FONT_SIZE)
 
 
 def _draw_pods(view: View) -> Iterator[Shape]:
@@ -482,7 +488,7 @@ def _draw_pods(view: View) -> Iterator[Shape]:
                 box.middle,
                 box.y + box.h / 2,
                 f"+ {hidden_count}",
-                size=LETTERS,
+                size=FONT_SIZE,
                 layer=6,
             )
     yield from _draw_pending_pods(view)
@@ -510,7 +516,7 @@ def _mark_request(view: View) -> Iterator[Shape]:
         yield message(f"asked/{step.index}", x, y, step.kind, r=9, layer=8)
 
 
-WAITING = 5
+MAX_PENDING_PODS = 5
 """The maximum number of Pods without a node that are shown."""
 
 
@@ -519,13 +525,18 @@ def _draw_pending_pods(view: View) -> Iterator[Shape]:
     if not keys and view.layout.is_open:
         box = view.layout.waiting(0)
         note = Words("no Pods waiting for a node", "没有 Pod 在等节点")
-        yield muted_text("waiting/none", box.x, box.y + 10, note, size=LETTERS, layer=5)
-    for number, key in enumerate(keys[:WAITING]):
+        yield muted_text("waiting/none", box.x, box.y + 10, note, size=FONT_SIZE, layer=5)
+    for number, key in enumerate(keys[:MAX_PENDING_PODS]):
         yield _draw_pod(view, key, view.layout.waiting(number))
-    if len(keys) > WAITING:
-        box = view.layout.waiting(WAITING)
+    if len(keys) > MAX_PENDING_PODS:
+        box = view.layout.waiting(MAX_PENDING_PODS)
         yield body_text(
-            "waiting/more", box.x, box.y + 11, f"+ {len(keys) - WAITING}", size=LETTERS, layer=6
+            "waiting/more",
+            box.x,
+            box.y + 11,
+            f"+ {len(keys) - MAX_PENDING_PODS}",
+            size=FONT_SIZE,
+            layer=6,
         )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.views.architecture import DETAILS
-from k8sedu.kube.views.cluster.layout import LETTERS
+from k8sedu.kube.views.cluster.layout import FONT_SIZE
 from k8sedu.language import Words
 from k8sedu.stage.layout.text_styles import (
     bold_text,
@@ -71,7 +71,7 @@ def draw_api_servers(components: Frozen, box: Box) -> Iterator[Shape]:
     if len(servers) == 1:
         note = Words("all others talk only to it", "其他组件只与它通信")
         yield muted_right(
-            "part/api/note", box.x + box.w - 12, box.y + 15, note, size=LETTERS, layer=5
+            "part/api/note", box.x + box.w - 12, box.y + 15, note, size=FONT_SIZE, layer=5
         )
     for place, (name, works) in enumerate(servers.items()):
         x = box.x + 10 + (box.w - 10) / len(servers) * place
@@ -81,14 +81,14 @@ def draw_api_servers(components: Frozen, box: Box) -> Iterator[Shape]:
             x,
             box.y + 15,
             label,
-            size=LETTERS,
+            size=FONT_SIZE,
             fill="ink" if works else "muted",
             layer=5,
         )
         if not works:
             yield Icon(
                 f"server/{name}/cross",
-                x + text_width(label, LETTERS) + 18,
+                x + text_width(label, FONT_SIZE) + 18,
                 box.y + 15,
                 "cross",
                 size=11,

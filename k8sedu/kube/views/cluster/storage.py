@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu.kube.views.cluster.names import (
     before_and_after,
-    does,
+    caption_with_actor,
     frame_before,
     label_object,
     object_of,
@@ -27,19 +27,19 @@ def is_silent(kind: str, verb: str) -> bool:
     return (kind, "") in SILENT or (kind, verb) in SILENT
 
 
-def create_stateful_set(trace: Trace, step: Step) -> Words:
+def describe_new_stateful_set(trace: Trace, step: Step) -> Words:
     """Describe the creation of a StatefulSet."""
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     desired = after.get("replicas", 0)
-    return does(
+    return caption_with_actor(
         step.actor,
         f"stores the StatefulSet {name} in the API server. It asks for {pods(desired)}.",
         f"把 StatefulSet {name} 存到 API 服务器。期望 {desired} 个 Pod。",
     )
 
 
-def update_stateful_set(trace: Trace, step: Step) -> Words:
+def describe_stateful_set_update(trace: Trace, step: Step) -> Words:
     """Describe a change of a StatefulSet's replicas or image."""
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
@@ -52,28 +52,30 @@ def update_stateful_set(trace: Trace, step: Step) -> Words:
         en = f"replicas change from {before.replicas} to {after.replicas}"
         zh = f"从 {before.replicas} 个 Pod 改为 {after.replicas} 个"
     else:
-        return does(step.actor, f"updates the StatefulSet {name}.", f"修改 StatefulSet {name}。")
-    return does(
+        return caption_with_actor(
+            step.actor, f"updates the StatefulSet {name}.", f"修改 StatefulSet {name}。"
+        )
+    return caption_with_actor(
         step.actor, f"updates the StatefulSet {name}: {en}.", f"修改 StatefulSet {name}：{zh}。"
     )
 
 
-def create_claim(_: Trace, step: Step) -> Words:
+def describe_new_claim(_: Trace, step: Step) -> Words:
     """Describe the creation of a PVC, the disk of one Pod."""
     name = label_object(object_of(step)[1])
-    return does(
+    return caption_with_actor(
         step.actor,
         f"creates the PVC {name}: its disk outlives the Pod.",
         f"创建 PVC {name}：Pod 删除后磁盘保留。",
     )
 
 
-def delete_claim(_: Trace, step: Step) -> Words:
+def describe_claim_deletion(_: Trace, step: Step) -> Words:
     """Describe the deletion of a PVC, or the removal of its finalizer."""
     name = label_object(object_of(step)[1])
     if step.detail.get("gone"):
-        return does(step.actor, f"removes the PVC {name}.", f"移除 PVC {name}。")
-    return does(
+        return caption_with_actor(step.actor, f"removes the PVC {name}.", f"移除 PVC {name}。")
+    return caption_with_actor(
         step.actor,
         f"deletes the PVC {name}. It remains while a Pod uses it.",
         f"删除 PVC {name}。有 Pod 使用时它会保留。",
@@ -84,24 +86,24 @@ def attachment(trace: Trace, step: Step) -> Words:
     """Describe how a disk is attached to a node or detached from it."""
     claim, node = _find_attached_disk(trace, step)
     if step.kind == "create":
-        return does(
+        return caption_with_actor(
             step.actor,
             f"asks for the disk {claim} to be attached to {node}.",
             f"要求把磁盘 {claim} 挂接到 {node}。",
         )
     if step.detail.get("gone"):
-        return does(
+        return caption_with_actor(
             step.actor,
             f"has detached the disk {claim} from {node}.",
             f"已把磁盘 {claim} 从 {node} 卸下。",
         )
     if step.kind == "delete":
-        return does(
+        return caption_with_actor(
             step.actor,
             f"asks for the disk {claim} to be detached from {node}.",
             f"要求把磁盘 {claim} 从 {node} 卸下。",
         )
-    return does(
+    return caption_with_actor(
         step.actor, f"has attached the disk {claim} to {node}.", f"已把磁盘 {claim} 挂接到 {node}。"
     )
 
@@ -118,7 +120,7 @@ def _find_attached_disk(trace: Trace, step: Step) -> tuple[str, str]:
     return "", ""
 
 
-def held_up(step: Step) -> Words | None:
+def describe_disk_wait(step: Step) -> Words | None:
     """Describe a Pod that cannot start because its disk is still attached to another node."""
     frame = step.frame or Frozen()
     pod = frame.get("pods", Frozen()).get(object_of(step)[1], Frozen())
@@ -127,7 +129,7 @@ def held_up(step: Step) -> Words | None:
         if disk is not None and disk.node not in {"", pod.node}:
             claim = label_object(name.partition("/")[2])
             pod_name = label_object(object_of(step)[1])
-            return does(
+            return caption_with_actor(
                 step.actor,
                 f"cannot start {pod_name} yet: the disk {claim} is still attached to {disk.node}.",
                 f"还不能启动 {pod_name}：磁盘 {claim} 仍挂接在 {disk.node} 上。",
@@ -136,10 +138,10 @@ def held_up(step: Step) -> Words | None:
 
 
 WRITES = {
-    ("StatefulSet", "create"): create_stateful_set,
-    ("StatefulSet", "update"): update_stateful_set,
-    ("PersistentVolumeClaim", "create"): create_claim,
-    ("PersistentVolumeClaim", "delete"): delete_claim,
+    ("StatefulSet", "create"): describe_new_stateful_set,
+    ("StatefulSet", "update"): describe_stateful_set_update,
+    ("PersistentVolumeClaim", "create"): describe_new_claim,
+    ("PersistentVolumeClaim", "delete"): describe_claim_deletion,
     **dict.fromkeys(
         (("VolumeAttachment", verb) for verb in ("create", "status", "update", "delete")),
         attachment,

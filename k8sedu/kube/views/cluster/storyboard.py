@@ -18,7 +18,7 @@ from typing import NamedTuple
 from k8sedu.kube.views.cluster.beats import MOMENT_US, Beat, beats
 from k8sedu.kube.views.cluster.layout import last_used
 from k8sedu.kube.views.cluster.names import object_of
-from k8sedu.kube.views.cluster.traffic import with_traffic
+from k8sedu.kube.views.cluster.traffic import add_traffic_counts
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -65,7 +65,7 @@ def storyboard(
     """
     start = 0 if before is None else _count_shared_steps(before.run, run)
     before = before or Storyboard(run, run)
-    trace = with_traffic(run, kept=before.trace[:start])
+    trace = add_traffic_counts(run, kept=before.trace[:start])
     reused_beats = bisect_left(before.told, start, key=lambda beat: beat.step.index)
     new_beats = select(beats(trace, start=start))
     first_steps = {fact: step for fact, step in before.firsts if step.index < start}
@@ -78,7 +78,7 @@ def storyboard(
         kind, key = object_of(step)
         if kind == "Pod":
             writes.append((key, step.index))
-    times = shown_times(
+    times = compute_beat_times(
         trace, new_beats, after_us=before.times[reused_beats - 1] if reused_beats else -1
     )
     all_beats = (*before.told[:reused_beats], *new_beats)
@@ -94,12 +94,14 @@ def storyboard(
     )
 
 
-def shown_times(trace: Trace, told: Sequence[Beat], *, after_us: int = -1) -> Iterator[int]:
+def compute_beat_times(
+    trace: Trace, film_beats: Sequence[Beat], *, after_us: int = -1
+) -> Iterator[int]:
     """Yield the simulated time at which each beat is shown. If two beats happen at the same time,
     the second one is shown a microsecond later, so that its message is visible.
     """
     time_us = after_us
-    for beat in told:
+    for beat in film_beats:
         time_us = max(trace[beat.last].time_us, time_us + 1)
         yield time_us
 

@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from k8sedu.kube.views.cluster.names import label_object, pods
 from k8sedu.kube.views.scaling_run import duration_text
-from k8sedu.language import Words, inflected, plural
+from k8sedu.language import Words, inflect, plural
 from k8sedu.trace import Frozen, Step, Trace
 
 
-def with_traffic(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
+def add_traffic_counts(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
     """Return the run with external traffic added to its frames, for each Service that receives any.
     Otherwise the frames count only the few requests that a client on each node sends.
 
@@ -61,15 +61,15 @@ def lost_requests(trace: Trace, service: str) -> int:
     return int((trace[-1].frame or Frozen()).get("services", Frozen())[key].lost)
 
 
-def since(frame: Frozen, old: Frozen) -> Frozen:
+def count_requests_since(frame: Frozen, baseline: Frozen) -> Frozen:
     """Return a frame that counts requests only from a given time onward, using the state of the
     Services at that time.
     """
     services = {}
     for key, service in frame.get("services", Frozen()).items():
-        if key in old:
-            answered = service.answered - old[key].answered
-            lost = service.lost - old[key].lost
+        if key in baseline:
+            answered = service.answered - baseline[key].answered
+            lost = service.lost - baseline[key].lost
             services[key] = service.evolve(answered=answered, lost=lost)
     return frame.evolve(services=Frozen(frame.services | services)) if services else frame
 
@@ -87,7 +87,7 @@ def _apply_reports(frame: Frozen | None, reports: dict[str, Frozen]) -> Frozen |
     return frame.evolve(services=Frozen(frame.services | services))
 
 
-def traffic_news(trace: Trace, step: Step) -> str:
+def classify_traffic_report(trace: Trace, step: Step) -> str:
     """Return the kind of news in a report about requests, or an empty string if there is none. Such
     reports are recorded every five seconds.
     """
@@ -119,7 +119,7 @@ def traffic(trace: Trace, step: Step) -> Words:
     report = step.detail
     name = label_object(step.detail.service)
     if _is_losing(trace, step):
-        if caption := silent(name, report.pods, report.get("dead", 0)):
+        if caption := describe_unresponsive_pods(name, report.pods, report.get("dead", 0)):
             return caption
         return Words(
             f"**Requests to {name} are lost.** {report.per_s} arrive per second, more than"
@@ -128,7 +128,7 @@ def traffic(trace: Trace, step: Step) -> Words:
         )
     latency = duration_text(report.latency_us)
     requests = plural(report.per_s, "request")
-    pods_serve = f"{pods(report.pods)} {inflected(report.pods, 'serves', 'serve')}"
+    pods_serve = f"{pods(report.pods)} {inflect(report.pods, 'serves', 'serve')}"
     return Words(
         f"**{name} receives {requests} a second.** {pods_serve} them, in {latency} each.",
         f"**每秒有 {report.per_s} 个请求发给 {name}。** {report.pods} 个 Pod 响应，每个请求用时"
@@ -136,11 +136,11 @@ def traffic(trace: Trace, step: Step) -> Words:
     )
 
 
-def silent(service: str, working: int, dead: int) -> Words | None:
+def describe_unresponsive_pods(service: str, working: int, dead: int) -> Words | None:
     """Describe losses that are not caused by overload: some or all of the Pods still receive
     requests but do not respond.
 
-    >>> silent("web", 8, 4).en
+    >>> describe_unresponsive_pods("web", 8, 4).en
     '**Requests to web are lost.** 4 of 12 Pods do not respond, but still get their share.'
     """
     if not working:

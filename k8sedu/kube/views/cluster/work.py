@@ -4,8 +4,14 @@ work is done, and how the Job finishes.
 
 from __future__ import annotations
 
-from k8sedu.kube.views.cluster.names import before_and_after, does, label_object, object_of, pods
-from k8sedu.language import Words, inflected, plural
+from k8sedu.kube.views.cluster.names import (
+    before_and_after,
+    caption_with_actor,
+    label_object,
+    object_of,
+    pods,
+)
+from k8sedu.language import Words, inflect, plural
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -16,7 +22,7 @@ def is_everywhere(daemon_set: Frozen) -> bool:
     )
 
 
-def work_state(trace: Trace, step: Step) -> str:
+def classify_job_status(trace: Trace, step: Step) -> str:
     """Return which news a Job's status contains: the Job or one of its Pods has finished. If there
     is no news, return an empty string.
     """
@@ -34,27 +40,27 @@ def _count_finished_pods(job: Frozen) -> tuple[int, int]:
     return job.succeeded, job.failed
 
 
-def count_daemons(trace: Trace, step: Step) -> Words:
+def describe_daemon_set_status(trace: Trace, step: Step) -> Words:
     """Describe the status of a DaemonSet.
 
     >>> frame = Frozen(daemons=Frozen({"default/log": Frozen(replicas=4, updated=4, available=4)}))
     >>> step = Step(
     ...     0, 0, "status", "daemonset-controller", Frozen(object="DaemonSet/default/log"), frame
     ... )
-    >>> count_daemons(Trace("kube", 0, Frozen(), (step,)), step).en
+    >>> describe_daemon_set_status(Trace("kube", 0, Frozen(), (step,)), step).en
     '**The DaemonSet controller** reports that all 4 matching nodes run the daemon log.'
     """
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     if not after:
-        return does(
+        return caption_with_actor(
             step.actor, f"counts the Pods of the DaemonSet {name}.", f"清点 {name} 的守护 Pod。"
         )
     if is_everywhere(after):
         count = after.replicas
         special_forms = {1: "the only matching node runs the", 2: "both matching nodes run the"}
         nodes_phrase = special_forms.get(count, f"all {count} matching nodes run the")
-        return does(
+        return caption_with_actor(
             step.actor,
             f"reports that {nodes_phrase} daemon {name}.",
             f"报告：匹配的 {count} 个节点上都有 {name}。",
@@ -63,16 +69,18 @@ def count_daemons(trace: Trace, step: Step) -> Words:
         f"reports that {after.available} of {plural(after.replicas, 'node runs', 'nodes run')} the"
         f" daemon {name}."
     )
-    return does(step.actor, en, f"报告：{after.replicas} 个节点中 {after.available} 个有 {name}。")
+    return caption_with_actor(
+        step.actor, en, f"报告：{after.replicas} 个节点中 {after.available} 个有 {name}。"
+    )
 
 
-def create_job(trace: Trace, step: Step) -> Words:
+def describe_new_job(trace: Trace, step: Step) -> Words:
     """Describe the creation of a Job, by a user or by a schedule."""
     name = label_object(object_of(step)[1])
     after = before_and_after(trace, step)[1]
     if after.get("planned_us") is not None:
         due = f"{after.planned_us / 1e6:g} s"
-        return does(
+        return caption_with_actor(
             step.actor,
             f"creates the Job {name}, which was due at {due}.",
             f"创建 Job {name}，计划时间是 {due}。",
@@ -83,35 +91,41 @@ def create_job(trace: Trace, step: Step) -> Words:
         if after
         else Words("", "")
     )
-    return does(step.actor, f"creates the Job {name}{detail.en}.", f"创建 Job {name}{detail.zh}。")
+    return caption_with_actor(
+        step.actor, f"creates the Job {name}{detail.en}.", f"创建 Job {name}{detail.zh}。"
+    )
 
 
-def count_job(trace: Trace, step: Step) -> Words:
+def describe_job_status(trace: Trace, step: Step) -> Words:
     """Describe the status of a Job."""
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if not after:
-        return does(step.actor, f"counts the Pods of {name}.", f"清点 {name} 的 Pod。")
+        return caption_with_actor(
+            step.actor, f"counts the Pods of {name}.", f"清点 {name} 的 Pod。"
+        )
     succeeded = after.succeeded
     completions = after.completions
     if after.end == "Failed":
-        return does(
+        return caption_with_actor(
             step.actor,
             f"marks {name} as failed: {after.reason}.",
             f"把 {name} 标为失败：{after.reason}。",
         )
     if after.end:
-        return does(
+        return caption_with_actor(
             step.actor,
             f"marks {name} as complete: {succeeded} of {completions} succeeded.",
             f"把 {name} 标为完成：{completions} 个中 {succeeded} 个成功。",
         )
     if before and after.failed > before.failed:
         en = f"records the {_format_ordinal(after.failed)} failure of {name}."
-        return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
-    verb = inflected(completions, "has", "have")
+        return caption_with_actor(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
+    verb = inflect(completions, "has", "have")
     en = f"reports that {succeeded} of {plural(completions, 'Pod')} of {name} {verb} succeeded."
-    return does(step.actor, en, f"报告：{name} 需要 {completions} 个成功，已有 {succeeded} 个。")
+    return caption_with_actor(
+        step.actor, en, f"报告：{name} 需要 {completions} 个成功，已有 {succeeded} 个。"
+    )
 
 
 def _format_ordinal(number: int) -> str:

@@ -11,7 +11,7 @@ from k8sedu.kube.kubectl.preparation import find_missing_namespaces
 from k8sedu.kube.views.journey.facts import Facts, Obstacle
 from k8sedu.kube.views.journey.manifests import key_of, list_fields
 from k8sedu.kube.views.journey.rejections import is_outage, list_rejections
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 
 CONDITIONAL = {
     "declared": Words("containers listen only on declared ports", "容器只监听声明的端口"),
@@ -78,7 +78,7 @@ def _assume_cluster(facts: Facts) -> Iterator[tuple[str, Words]]:
     missing_kinds = NEEDED - {document.object.kind for document in manifests.found}
     if missing_kinds and facts.lineage and key_of(facts.lineage[0].latest) in dumped:
         forms = "each {x} that it needs exists", "它需要的 {x} 都存在"
-        yield "dump", say(*forms, x=joined(sorted(missing_kinds)))
+        yield "dump", say(*forms, x=join_with_and(sorted(missing_kinds)))
     elif objects:
         yield "complete", Words("the cluster has only your objects", "集群中只有你的对象")
 
@@ -106,7 +106,7 @@ def _assume_containers(facts: Facts) -> Iterator[tuple[str, Words]]:
             "the command of {x} works, although the simulation cannot run it",
             "{x} 的命令能正常工作（模拟无法执行它）",
         )
-        yield "commands", say(*forms, x=joined(names))
+        yield "commands", say(*forms, x=join_with_and(names))
     fields = list_fields(facts.pod.document()["spec"])
     targets = [
         str(value) for path, value in fields if "Probe." in path and path.endswith(PROBE_TARGETS)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from k8sedu.kube.views.journey.cards import Card, Row
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.layout.labels import fit_sentence
 from k8sedu.stage.layout.text_styles import (
     body_text,
@@ -48,7 +48,7 @@ def wrap_rows(card: Card, width: float) -> list[Row]:
 
 
 def _wrap_row(row: Row, width: float) -> list[Row]:
-    text = both(row.text).en
+    text = as_bilingual(row.text).en
     texts = [text] if widest(text) <= width else list(_break_text(text, width - HANGING_INDENT))
     continued = row._replace(lead="", text="", note="", indent=row.indent + HANGING_INDENT)
     lines = [row._replace(text=texts[0], note="")]
@@ -128,7 +128,7 @@ def draw_card(key: str, card: Card, box: Box, *, most_rows: int, names: frozense
 
 def shorten(text: str | Words, names: frozenset[str], width: float) -> str | Words:
     """Fit a text into a width: first shorten the names in it, and only then cut its end."""
-    fitted = fit(fit_sentence(both(text), names, width), width)
+    fitted = fit(fit_sentence(as_bilingual(text), names, width), width)
     return fitted.en if isinstance(text, str) else fitted
 
 

@@ -17,7 +17,7 @@ from k8sedu.kube.views.journey.rejections import is_outage
 from k8sedu.kube.views.journey.service_obstacles import CONTROLLER
 from k8sedu.kube.views.journey.stations import Station, describe_change, list_targets
 from k8sedu.kube.views.one_pod.pending import find_cause
-from k8sedu.language import Words, both, plural, say
+from k8sedu.language import Words, as_bilingual, plural, say
 
 NEW = Words("new", "新")
 NOT_YET = Words("not yet", "还没有")
@@ -155,7 +155,7 @@ def explain_rejection(facts: Facts, rejection: Rejection) -> Iterator[Card]:
     change = rejection.change
     if change is None:
         return
-    command = both(f"kubectl {change.command.removeprefix('kubectl ').splitlines()[0]}")
+    command = as_bilingual(f"kubectl {change.command.removeprefix('kubectl ').splitlines()[0]}")
     if not is_outage(rejection):
         answer = Row(Words("answer", "响应"), f"{change.error.code} {change.error.reason}")
         yield Card(command, (answer, Row("etcd", Words("stores nothing of it", "没有保存它"))))
@@ -214,7 +214,7 @@ def _explain_routing(facts: Facts, station: Station) -> Card:
             Row("selector", write_labels(service.spec.selector), Words("matches", "匹配")),
             Row("endpoint", ip, NEW, is_marked=True),
         ]
-        return Card(both(name_object(service)), tuple(rows))
+        return Card(as_bilingual(name_object(service)), tuple(rows))
     port = service.spec.ports[0]
     address = f"{service.spec.cluster_ip}:{port.port}"
     if station.name == "kube-proxy":

@@ -11,7 +11,7 @@ from k8sedu.kube.apiserver.service_targets import selects
 from k8sedu.kube.views.journey.facts import Facts, Obstacle, Rejection
 from k8sedu.kube.views.journey.obstacles import find_obstacle, rank_obstacle
 from k8sedu.kube.views.journey.rejections import is_outage
-from k8sedu.language import Words, say, separated
+from k8sedu.language import Words, join_with_commas, say
 
 GROUPS = {
     "fails": ("{n} failing ({x})", "{n} 个失败（{x}）"),
@@ -20,7 +20,7 @@ GROUPS = {
     "idle": ("{n} without a Pod ({x})", "{n} 个没有 Pod（{x}）"),
     "works": ("{n} working", "{n} 个正常"),
 }
-MOST_NAMED = 3
+MAX_NAMED = 3
 
 
 class Judgment(NamedTuple):
@@ -140,7 +140,7 @@ def count_others(facts: Facts) -> Iterator[Words]:
     counts = []
     for group, names in groups.items():
         if names:
-            first_names = [*names[:MOST_NAMED], "…"] if len(names) > MOST_NAMED else names
+            first_names = [*names[:MAX_NAMED], "…"] if len(names) > MAX_NAMED else names
             counts.append(say(*GROUPS[group], n=len(names), x=", ".join(first_names)))
     if counts:
-        yield say("Other workloads: {x}", "其他工作负载：{x}", x=separated(counts))
+        yield say("Other workloads: {x}", "其他工作负载：{x}", x=join_with_commas(counts))

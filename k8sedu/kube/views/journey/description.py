@@ -9,10 +9,10 @@ from k8sedu.kube.views.journey.cards import Card, Row
 from k8sedu.kube.views.journey.machines import describe_machines
 from k8sedu.kube.views.journey.scene import Moment, name_station, summarize_write
 from k8sedu.kube.views.journey.stations import Route, Station
-from k8sedu.language import Words, say, separated
+from k8sedu.language import Words, join_with_commas, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 
-MOST_CARD_ROWS = 12
+MAX_CARD_ROWS = 12
 API = StateRow(
     Words("API server", "API 服务器"),
     (Fact(Words("connects the components to etcd", "连接各组件与 etcd")),),
@@ -52,7 +52,7 @@ def describe_moment(
 
 def _label_station(station: Station) -> Words:
     name, role = name_station(station)
-    return separated([name, role], Words(" ", " ")) if role.en else name
+    return join_with_commas([name, role], Words(" ", " ")) if role.en else name
 
 
 def _describe_work(route: Route, number: int, *, is_now: bool) -> list[Fact]:
@@ -80,7 +80,7 @@ def _describe_records(passed: Sequence[Station], service: Version | None) -> Sta
 
 
 def _describe_card(card: Card, part: str) -> StateRow:
-    rows = [row for index, row in enumerate(card.rows) if index < MOST_CARD_ROWS or row.is_marked]
+    rows = [row for index, row in enumerate(card.rows) if index < MAX_CARD_ROWS or row.is_marked]
     facts = [_describe_row(row, is_quoted=part == "verdict") for row in rows]
     if omitted := len(card.rows) - len(rows):
         facts.append(Fact(say("and {k} more", "另有 {k} 项", k=omitted)))
@@ -91,7 +91,7 @@ def _describe_row(row: Row, *, is_quoted: bool) -> Fact:
     if is_quoted and row.lead:
         text = say("line {n} “{text}”", "第 {n} 行“{text}”", n=row.lead, text=row.text)
     else:
-        text = separated(filter(None, (row.lead, row.text)), Words(" ", " "))
+        text = join_with_commas(filter(None, (row.lead, row.text)), Words(" ", " "))
     if row.note:
         text = say("{text} ({note})", "{text}（{note}）", text=text, note=row.note)
     return Fact(text)

@@ -14,7 +14,7 @@ from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.shapes import Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
 
-MOST_NODES = 3
+MAX_NODES = 3
 GAP = 6
 INSET = 3
 CHIP_WIDTH = 68
@@ -45,9 +45,9 @@ def find_machines(facts: Facts, route: Route, number: int) -> Machines:
     passed = route.stations[: min(number + 1, route.passed)]
     stations = {station.name for station in passed}
     names = list(facts.histories.by_kind.get("Node", {}))
-    visible_nodes = names[:MOST_NODES]
+    visible_nodes = names[:MAX_NODES]
     host = facts.pod.spec.node_name if facts.pod else ""
-    if host in names[MOST_NODES:]:
+    if host in names[MAX_NODES:]:
         visible_nodes[-1] = host
     written_objects = (station.write.object for station in passed if station.write)
     is_bound = any(
@@ -113,7 +113,7 @@ def draw_machines(machines: Machines, area: Box) -> Iterator[Shape]:
 
 def _place_node(machines: Machines, area: Box, name: str) -> Box:
     width = area.w - REST_WIDTH if machines.others else area.w
-    pitch = (width + GAP) / MOST_NODES
+    pitch = (width + GAP) / MAX_NODES
     return Box(area.x + pitch * machines.names.index(name), area.y, pitch - GAP, area.h)
 
 
@@ -123,7 +123,9 @@ def place_pod(machines: Machines, area: Box) -> Box:
     return Box(box.x + box.w - INSET - CHIP_WIDTH, box.y + INSET, CHIP_WIDTH, CHIP_HEIGHT)
 
 
-def draw_way(key: str, station: Box, pod: Box, lane_y: float, color: str) -> Iterator[Line]:
+def draw_arrow_to_pod(
+    key: str, station: Box, pod: Box, lane_y: float, color: str
+) -> Iterator[Line]:
     """Yield an arrow from a station to the Pod, along a lane between the two."""
     is_upward = pod.y < station.y
     start_y = station.y if is_upward else station.y + station.h

@@ -19,14 +19,14 @@ from k8sedu.kube.kubectl.preparation import GENERATED
 from k8sedu.language import Words
 
 ELSEWHERE = Words("another namespace", "命名空间不同")
-PARENTS = 3
+MAX_PARENT_KEYS = 3
 """How many enclosing keys an excerpt shows above its line."""
 LONGEST_LINE = 160
 BLOCK_START = re.compile(r"\s*- +[|>]")
 """The line that opens a script. The key above it says more."""
 PUBLIC_FIELDS = {"apiVersion", "kind", "type", "metadata.name", "metadata.namespace"}
 """The fields of a Secret whose values an excerpt shows."""
-SIMILAR = 0.8
+TYPO_SIMILARITY = 0.8
 """The minimum similarity of two names for one to count as a typo of the other."""
 
 
@@ -128,14 +128,14 @@ class Manifests:
             for candidate in self.applied
             if candidate.object.kind == missing.kind
         }
-        names = get_close_matches(missing.name, same_kind, n=1, cutoff=SIMILAR)
+        names = get_close_matches(missing.name, same_kind, n=1, cutoff=TYPO_SIMILARITY)
         if not names:
             return None
         document = same_kind[names[0]]
         note = Words("a similar name", "名称相近")
         if missing.key:
             data_keys = [str(key) for key in document.document.get("data") or ()]
-            keys = get_close_matches(missing.key, data_keys, cutoff=SIMILAR)
+            keys = get_close_matches(missing.key, data_keys, cutoff=TYPO_SIMILARITY)
             return self.quote(document, f"data.{keys[0]}", note) if keys else None
         if names[0] != missing.name:
             return self.quote(document, "metadata.name", note)
@@ -159,7 +159,7 @@ class Manifests:
             return _quote_secret(found, path, note)
         parents = [path[: separator.start()] for separator in re.finditer(r"[.\[]", path)]
         all_numbers = sorted({found.part.line(field) for field in (*parents, path)})
-        numbers = all_numbers[-(PARENTS + 1) :]
+        numbers = all_numbers[-(MAX_PARENT_KEYS + 1) :]
         file_lines = self._texts[found.source].split("\n")
         lines = [
             (n, file_lines[n - 1].rstrip()[:LONGEST_LINE]) for n in numbers if n <= len(file_lines)

@@ -20,7 +20,7 @@ from k8sedu.kube.views.journey.pod_obstacles import (
 )
 from k8sedu.kube.views.journey.rejections import describe_rejection, find_problem
 from k8sedu.kube.views.journey.service_obstacles import diagnose_service
-from k8sedu.language import Words, both, say, sentences
+from k8sedu.language import Words, as_bilingual, say, sentences
 from k8sedu.stage.scenes.axis import duration
 
 SEVERITY = {"unfinished": 1, "likely fails": 2, "fails": 3}
@@ -71,7 +71,7 @@ def _diagnose_controller(facts: Facts) -> Obstacle | None:
             station,
             mark=refused,
             headline=headline,
-            cause=both(f"{problem.message}."),
+            cause=as_bilingual(f"{problem.message}."),
             evidence=evidence[:2],
             rests_on=rests_on,
         )

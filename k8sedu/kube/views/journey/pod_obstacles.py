@@ -18,10 +18,10 @@ from k8sedu.kube.views.journey.facts import Facts, Obstacle
 from k8sedu.kube.views.journey.manifests import Excerpt, list_fields
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.kube.views.one_pod.pending import explain_no_attempt, find_cause
-from k8sedu.language import Words, both, plural, say, sentences, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say, sentences
 from k8sedu.stage.scenes.axis import duration
 
-PENDING = both("Pending")
+PENDING = as_bilingual("Pending")
 UNMET = Words("no node meets this", "没有节点满足")
 FAILS = Words("fails", "失败")
 CAUSES = {
@@ -44,7 +44,7 @@ CAUSES = {
     ),
     "forecast": ("The image {image} is likely wrong.", "镜像 {image} 可能有误。"),
 }
-PATIENCE_US = 500_000
+FIRST_ATTEMPT_TIMEOUT_US = 500_000
 """A working scheduler has tried a new Pod within this time."""
 
 
@@ -68,7 +68,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     headline = facts.say("{pod} stays Pending", "{pod} 保持 Pending")
     attempt = facts.witness.find_attempt(pod)
     age_us = facts.run.duration_us - facts.lineage[-1][0].time_us
-    if not attempt.repeats and age_us > PATIENCE_US:
+    if not attempt.repeats and age_us > FIRST_ATTEMPT_TIMEOUT_US:
         reason, consequence = explain_no_attempt(pod)
         cause = sentences(say("Cause: {x}.", "原因：{x}。", x=reason), consequence)
         evidence = facts.quote(
@@ -93,7 +93,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         say("{why} ({nodes})", "{why}（{n} 个节点）", why=reason, nodes=plural(n, "node"), n=n)
         for reason, n in counts
     )
-    cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=separated(phrases))
+    cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=join_with_commas(phrases))
     sample_nodes = [next(name for name in causes if causes[name] == reason) for reason, _ in counts]
     # Most control planes have a taint, and it is seldom the line to change.
     sample_nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
@@ -192,7 +192,7 @@ def _describe_deadline(facts: Facts, message: str) -> Obstacle:
         station="kubelet",
         mark=FAILS,
         headline=headline,
-        cause=both(f"{message}."),
+        cause=as_bilingual(f"{message}."),
         evidence=evidence,
         rests_on=("imitation",),
         outcome="likely fails",
@@ -219,7 +219,7 @@ def _diagnose_containers(facts: Facts) -> Obstacle | None:
             station="kubelet",
             mark=FAILS,
             headline=headline,
-            cause=both(pod.status.message),
+            cause=as_bilingual(pod.status.message),
             evidence=evidence,
         )
     if trouble is None:

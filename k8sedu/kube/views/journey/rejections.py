@@ -17,7 +17,7 @@ from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of
 from k8sedu.kube.views.journey.facts import Facts, Obstacle, Rejection, read_template
 from k8sedu.kube.views.journey.manifests import key_of, read_below
-from k8sedu.language import Words, both, say, sentences
+from k8sedu.language import Words, as_bilingual, say, sentences
 from k8sedu.stage.scenes.axis import duration
 
 INVALID = Words("invalid", "无效")
@@ -86,7 +86,7 @@ def describe_rejection(facts: Facts, rejection: Rejection) -> Obstacle:
     if not evidence and (document := rejection.document):
         paths = _find_invalid_paths(document, rejection.problem)
         evidence = tuple(facts.manifests.quote(document, path, INVALID) for path in paths)
-    cause = both(rejection.problem.message)
+    cause = as_bilingual(rejection.problem.message)
     return Obstacle(
         station="kubectl",
         mark=INVALID,

@@ -19,9 +19,9 @@ from k8sedu.kube.views.journey.card_shapes import (
     wrap_rows,
 )
 from k8sedu.kube.views.journey.cards import Card
-from k8sedu.kube.views.journey.machines import Machines, draw_machines, draw_way, place_pod
+from k8sedu.kube.views.journey.machines import Machines, draw_arrow_to_pod, draw_machines, place_pod
 from k8sedu.kube.views.journey.stations import Route, Station
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.layout.script_note import wrap_script
 from k8sedu.stage.layout.text_styles import (
     body_right,
@@ -53,9 +53,9 @@ REQUEST_LABEL = 216
 PHONE_BOX = 112
 PHONE_API = 164
 PHONE_ETCD = 208
-MOST_SMALL_LINES = {"page": 8, "slide": 2, "phone": 14}
-MOST_ROWS = {"page": 5, "slide": 3, "phone": 4}
-MOST_WRAPPED_ROWS = 7
+MAX_SMALL_PRINT_LINES = {"page": 8, "slide": 2, "phone": 14}
+MAX_ROWS = {"page": 5, "slide": 3, "phone": 4}
+MAX_WRAPPED_ROWS = 7
 CONTROLLER = Words("controller", "控制器")
 NAMES = {"scheduler": Words("scheduler", "调度器"), "client": Words("client", "客户端")}
 PICTURES = {
@@ -119,7 +119,7 @@ class Painter:
         self.is_phone = form is PHONE
         self.form = form
         self.has_nodes = has_nodes
-        max_lines = MOST_SMALL_LINES[form.name]
+        max_lines = MAX_SMALL_PRINT_LINES[form.name]
         self.small_print = _wrap_all(ending.small_print, form.width - 2 * MARGIN, max_lines)
         is_full = form is SLIDE and len(self.small_print) == max_lines
         self.fold = None if is_full else ending.fold
@@ -128,14 +128,14 @@ class Painter:
         else:
             self._arrange_across()
         self.script = wrap_script(script, form.width - 2 * MARGIN)
-        self.card_rows = MOST_ROWS[form.name]
+        self.card_rows = MAX_ROWS[form.name]
         if form is SLIDE:  # it cannot grow, so its cards give way
             self.card_rows = max(self.card_rows - len(self.script), 1)
         else:
             boxes = self._place_cards(ending.cards)
             for (part, card), box in zip(ending.cards, boxes, strict=False):
                 if part == "verdict":
-                    needed = min(len(wrap_rows(card, box.w)), MOST_WRAPPED_ROWS)
+                    needed = min(len(wrap_rows(card, box.w)), MAX_WRAPPED_ROWS)
                     self.card_rows = max(self.card_rows, needed)
         stacked_cards = 2 if self.is_phone else 1
         self.script_top = self.cards_top + (self.card_height + GAP) * stacked_cards + 10
@@ -491,7 +491,7 @@ class Painter:
             client = self.boxes[-1]
             color = "good" if is_verdict else "orange"
             ink = f"text:{color}"
-            yield from draw_way("request", client, pod, self.lane_y, color)
+            yield from draw_arrow_to_pod("request", client, pod, self.lane_y, color)
             if self.is_phone:
                 y = self.lane_y - LINE
                 text = Words("request", "请求")
@@ -502,7 +502,9 @@ class Painter:
                 right = self.form.width - MARGIN
                 yield body_right("request/name", right, self.lane_y - PAD - GAP, text, fill=ink)
         elif is_starting and not self.is_phone:
-            yield from draw_way("start", self.boxes[moment.number], pod, self.lane_y, "orange")
+            yield from draw_arrow_to_pod(
+                "start", self.boxes[moment.number], pod, self.lane_y, "orange"
+            )
 
 
 def _wrap_all(sentences: Sequence[Words], width: float, max_lines: int) -> list[Words]:
@@ -528,8 +530,8 @@ def _make_station_key(station: Station) -> str:
 
 def name_station(station: Station) -> tuple[Words, Words]:
     """Return the two lines in a station's box."""
-    role = CONTROLLER if station.name.endswith(" controller") else both("")
-    return NAMES.get(station.name) or both(_make_station_key(station)), role
+    role = CONTROLLER if station.name.endswith(" controller") else as_bilingual("")
+    return NAMES.get(station.name) or as_bilingual(_make_station_key(station)), role
 
 
 def summarize_write(station: Station) -> tuple[str, str, str | Words]:

@@ -14,7 +14,7 @@ from k8sedu.kube.views.journey.facts import Facts, Obstacle, Rejection
 from k8sedu.kube.views.journey.manifests import name_object
 from k8sedu.kube.views.journey.pod_obstacles import describe_unfinished, is_deleted
 from k8sedu.kube.views.journey.service_obstacles import CONTROLLER
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 
 CHILDREN = {"Deployment": "ReplicaSet", "CronJob": "Job"}
 WATCH = Words(
@@ -29,8 +29,8 @@ class Station(NamedTuple):
     name: str
     time_us: int | None = None
     write: Version | None = None
-    headline: Words = both("")
-    sentence: Words = both("")
+    headline: Words = as_bilingual("")
+    sentence: Words = as_bilingual("")
     seen: Version | None = None
     """The version of its owner that a controller has acted on."""
     trigger: Version | None = None

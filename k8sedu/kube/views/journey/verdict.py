@@ -12,7 +12,7 @@ from k8sedu.kube.views.journey.assumptions import list_assumptions, list_notes, 
 from k8sedu.kube.views.journey.facts import Facts, Obstacle, Outcome
 from k8sedu.kube.views.journey.manifests import LONGEST_LINE, Excerpt, name_object
 from k8sedu.kube.views.journey.pod_obstacles import is_deleted
-from k8sedu.language import Words, in_language, say, sentences, separated
+from k8sedu.language import Words, join_with_commas, localize, say, sentences
 from k8sedu.text.control_characters import one_line
 
 LONGER = Words(
@@ -71,7 +71,7 @@ class Verdict:
             ("Not checked: {x}.", "未检查：{x}。", self.unchecked),
         )
         return tuple(
-            say(en, zh, x=separated(items, SEMICOLON)) for en, zh, items in sections if items
+            say(en, zh, x=join_with_commas(items, SEMICOLON)) for en, zh, items in sections if items
         )
 
     def text(self, language: str | None = None) -> str:
@@ -80,7 +80,7 @@ class Verdict:
 
     def _write_lines(self, language: str | None) -> Iterator[str]:
         def write(words: Words) -> str:
-            return one_line(in_language(words, language))
+            return one_line(localize(words, language))
 
         yield write(self.headline)
         yield write(self.cause)
@@ -103,7 +103,7 @@ class Verdict:
 
         def convert(value: Any) -> Any:
             if isinstance(value, Words):
-                return in_language(value, language)
+                return localize(value, language)
             if isinstance(value, Excerpt):
                 number, text = value.lines[-1]
                 location = {"file": value.file, "object": value.object, "line": number}

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from k8sedu.kube.apiserver.object_history import Version, is_ready
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words, both, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural, say
 from k8sedu.stage.animation.story import Point
 from k8sedu.stage.layout.labels import label_name
 
@@ -26,7 +26,7 @@ CHANGES = {
 }
 """Kind of change → its label, and what a title says about the object."""
 DETAILS = ("status", "update")
-MOST_LISTED = 5
+MAX_LISTED = 5
 
 
 class Milestone(NamedTuple):
@@ -73,11 +73,11 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
     """Return the headline and the sentence that say how an object ends up, and why."""
     last = milestones[-1].version
     api_object = last.object
-    state = both(api_object.kind)
+    state = as_bilingual(api_object.kind)
     if last.is_gone:
         state = CHANGES["delete"][0]
     elif api_object.kind == "Pod":
-        state = both(pod_cells(api_object, 0).status)
+        state = as_bilingual(pod_cells(api_object, 0).status)
         if state.en == "Running" and not is_ready(api_object):
             state = CHANGES["unready"][0]
     title = say(
@@ -89,14 +89,14 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
         count=len(milestones),
     )
     if failure := replica_failure(api_object):
-        return title, both(failure)
+        return title, as_bilingual(failure)
     labels = [milestone.label for milestone in milestones]
-    if len(labels) > MOST_LISTED:
+    if len(labels) > MAX_LISTED:
         labels[2:-2] = [say("{n} more", "另外 {n} 个", n=len(labels[2:-2]))]
     return title, say(
         "Its resourceVersion is its latest revision: {labels}.",
         "resourceVersion 就是最近一次写入的修订版本：{labels}。",
-        labels=separated(labels),
+        labels=join_with_commas(labels),
     )
 
 

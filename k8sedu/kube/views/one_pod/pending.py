@@ -13,8 +13,8 @@ from k8sedu.kube.api.matching.taints import first_untolerated
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.explain.culprits import find_unbound_claim, list_scarce
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
-from k8sedu.kube.scheduler.views.plugin_colors import amount, said
-from k8sedu.language import Words, both, say
+from k8sedu.kube.scheduler.views.plugin_colors import amount, summarize_reasons
+from k8sedu.language import Words, as_bilingual, say
 
 AFFINITIES = {
     reasons.AFFINITY_UNMET: (
@@ -54,7 +54,7 @@ def find_cause(attempt: ObservedAttempt, name: str) -> Words:
         )
     elif status.plugin.startswith("Volume"):
         cause = _describe_unbound_claim(attempt, reason)
-    return cause or _describe_pod_conflict(pod.spec, reason) or said(status.reasons)
+    return cause or _describe_pod_conflict(pod.spec, reason) or summarize_reasons(status.reasons)
 
 
 def _spell_request(resource: str, value: int) -> Words:
@@ -62,7 +62,7 @@ def _spell_request(resource: str, value: int) -> Words:
     number = amount(resource, value)
     request = f"{resource}={number}"
     if resource != "cpu" or number.endswith("m"):
-        return both(request)
+        return as_bilingual(request)
     return say("{x} core" if number == "1" else "{x} cores", "{x} 核", x=request)
 
 

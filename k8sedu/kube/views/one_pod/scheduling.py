@@ -16,12 +16,12 @@ from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.kube.scheduler.views.node_rows import QUEUES, section
 from k8sedu.kube.scheduler.views.picture.film import draw_film
 from k8sedu.kube.views.one_pod.pending import explain_no_attempt, find_cause
-from k8sedu.language import Words, plural, say, separated
+from k8sedu.language import Words, join_with_commas, plural, say
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.layout.labels import label_name
 from k8sedu.stage.scenes.axis import duration
 from k8sedu.workload.views.decision.board import Moment, Section, Task
-from k8sedu.workload.views.decision.film import LONGEST
+from k8sedu.workload.views.decision.film import MAX_CAPTION_LENGTH
 
 NARROWEST_NAME = 130
 LOST = Words(
@@ -107,7 +107,7 @@ def _add_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Word
     )
     if len(counts) > 1:
         cause = say("{n} different causes", "有 {n} 种原因", n=len(counts))
-        caption = separated(
+        caption = join_with_commas(
             say("{why} ({nodes})", "{why}（{n} 个节点）", why=reason, nodes=plural(n, "node"), n=n)
             for reason, n in counts[:3]
         )
@@ -146,6 +146,6 @@ def _write_pending_title(name: str, cause: Words) -> Words:
     forms = "{pod} is Pending: {why}", "{pod} 保持 Pending：{why}"
     for label in (name, label_name(name), label_name(name, NARROWEST_NAME)):
         title = say(*forms, pod=label, why=cause)
-        if len(title.en) <= LONGEST:
+        if len(title.en) <= MAX_CAPTION_LENGTH:
             return title
     return say("Pending: {why}", "Pending：{why}", why=cause)

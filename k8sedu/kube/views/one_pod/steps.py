@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, LazyFrames, Legend
-from k8sedu.stage.animation.lecture import beginning, lecture
+from k8sedu.stage.animation.lecture import lecture, shorten_to_bold_part
 from k8sedu.stage.animation.story import Point, choose_steps
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Staging
 from k8sedu.stage.scenes.parts import NO_PARTS, Parts
@@ -44,7 +44,9 @@ def film_of(
                 sentence = say(*forms, steps=steps, count=point.skipped)
             scene = replace(draw(form), title=point.caption, caption=sentence)
             if form is SLIDE:
-                caption = point.full_caption if point.skipped else beginning(point.caption)
+                caption = (
+                    point.full_caption if point.skipped else shorten_to_bold_part(point.caption)
+                )
                 scene = replace(scene, title="", caption=caption)
             yield Frame(time_us, point.topic, "", scene, is_key=True)
 

@@ -14,18 +14,18 @@ from functools import cache, partial
 
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.views.leadership import Leadership
-from k8sedu.etcd.views.term_revision.captions import said
-from k8sedu.etcd.views.term_revision.course import Beat, Course
+from k8sedu.etcd.views.term_revision.captions import narrate_beat
 from k8sedu.etcd.views.term_revision.drawing import Drawing
 from k8sedu.etcd.views.term_revision.film import LEGEND, SLIDE_LANES, PeriodError
-from k8sedu.etcd.views.term_revision.moments import Moment, Standing, Write, moments_after
+from k8sedu.etcd.views.term_revision.history import Beat, TermHistory
+from k8sedu.etcd.views.term_revision.moments import MemberProgress, Moment, Write, moments_after
 from k8sedu.etcd.views.term_revision.parts import PARTS
 from k8sedu.etcd.views.term_revision.staircase import Staircase
 from k8sedu.kube.apiserver.etcd_log import EtcdLog
 from k8sedu.kube.apiserver.object_history import History
 from k8sedu.kube.views.one_pod.milestones import (
     DETAILS,
-    MOST_LISTED,
+    MAX_LISTED,
     Milestone,
     milestones_of,
     summarize,
@@ -44,7 +44,9 @@ from k8sedu.stage.scenes.shapes import Circle
 BURST_US = 50_000
 MARGIN_US = 4_000
 COLUMN = 80.0
-OWN = Legend(Words("a revision of this object", "这个对象的修订版本"), role="orange")
+OWN_REVISION_LEGEND = Legend(
+    Words("a revision of this object", "这个对象的修订版本"), role="orange"
+)
 ENTRY = Words(
     "{leader} commits it as log entry {index} in term {term}. All keys share one revision counter.",
     "{leader} 在任期 {term} 把它作为条目 {index} 提交。所有键共用一个修订版本计数器。",
@@ -83,14 +85,21 @@ def terms_film(
     return film_of(
         title,
         steps,
-        (OWN, *(legend_entry for legend_entry in LEGEND if legend_entry.role != OWN.role)),
+        (
+            OWN_REVISION_LEGEND,
+            *(
+                legend_entry
+                for legend_entry in LEGEND
+                if legend_entry.role != OWN_REVISION_LEGEND.role
+            ),
+        ),
         PARTS,
     )
 
 
-def _read_course(log: EtcdLog, period: tuple[int, int]) -> Course:
+def _read_course(log: EtcdLog, period: tuple[int, int]) -> TermHistory:
     trace = log.excerpt(start_us=period[0], end_us=period[1])
-    moments = [Moment(time_us=-1, members=tuple(map(Standing, log.applied)))]
+    moments = [Moment(time_us=-1, members=tuple(map(MemberProgress, log.applied)))]
     for moment in moments_after(moments[0], trace):
         write = None
         if moment.kind == "entry" and moment.entry.is_change:
@@ -99,11 +108,11 @@ def _read_course(log: EtcdLog, period: tuple[int, int]) -> Course:
             command = ("put", resource, "…") if detail.verb == "put" else ("delete", resource)
             write = Write(moment.step, moment.time_us, "", words_of(*command))
         moments.append(moment._replace(write=write))
-    return Course(Leadership.of(trace), tuple(moments))
+    return TermHistory(Leadership.of(trace), tuple(moments))
 
 
 def _list_candidates(
-    course: Course, milestones: Sequence[Milestone], start_us: int
+    course: TermHistory, milestones: Sequence[Milestone], start_us: int
 ) -> Iterator[Candidate]:
     end_us = course.leaders.end_us
     whole_period = start_us, end_us
@@ -124,7 +133,7 @@ def _list_candidates(
 
     for beat in course.beats(*whole_period):
         if beat.kind != "entry" and beat.time_us:
-            headline, sentence = said(beat)
+            headline, sentence = narrate_beat(beat)
             role: Role = "leader" if beat.kind == "become_leader" else "outcome"
             point = Point(0, "line" if beat.incident else role, headline, beat.kind)
             yield Candidate(beat.time_us, point, sentence, partial(draw, whole_period, beat))
@@ -147,13 +156,13 @@ def _list_candidates(
                 point = by_revision[entry.revision].point
                 yield Candidate(entry.time_us, point, sentence, partial(draw, period, entry_beat))
     last = course.ending(*whole_period)
-    headline, sentence = summarize(milestones) if milestones else said(last)
+    headline, sentence = summarize(milestones) if milestones else narrate_beat(last)
     yield Candidate(
         end_us, Point(0, "ending", headline, "end"), sentence, partial(draw, whole_period, last)
     )
 
 
-def _advance_followers(course: Course, moment: Moment) -> Moment:
+def _advance_followers(course: TermHistory, moment: Moment) -> Moment:
     """Return the moment of an entry when the followers have it, but no later entry."""
     simultaneous = course.between(moment.time_us, moment.time_us)
     last = [
@@ -175,7 +184,7 @@ def _mark_revisions(by_revision: dict[int, Milestone], stairs: Staircase) -> Non
     ]
     placed: list[tuple[int, float, float]] = []
     entries.reverse()  # labels stack downward, because one above a step would seem to number it
-    if len(entries) > MOST_LISTED:
+    if len(entries) > MAX_LISTED:
         entries.sort(key=lambda entry: by_revision[entry.revision].kind in DETAILS)
     for entry in entries:
         milestone = by_revision[entry.revision]

@@ -17,12 +17,12 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, NamedTuple, Protocol
 
-from k8sedu.host.processes import chosen
+from k8sedu.host.processes import choose_executor
 from k8sedu.host.progress import counting
 from k8sedu.language import Words
 
 BLOCK_TRIALS = 50
-BIG_TRIALS = 2_000
+MIN_PARALLEL_TRIALS = 2_000
 """Minimum number of trials for which starting processes saves time."""
 MEASURING = Words("Measuring", "正在测量")
 TRIALS = Words("trials", "次试验")
@@ -74,7 +74,7 @@ def measure(
     >>> measure(_run_example_block, {"a": 2, "b": 3}, trials=3, seed=7)
     {'a': [14, 14, 14], 'b': [21, 21, 21]}
     """
-    blocks = [block for name in jobs for block in cut(name, trials)]
+    blocks = [block for name in jobs for block in split_into_blocks(name, trials)]
     results: dict[str, list[Any]] = {name: [] for name in jobs}
     total = sum(block.trials for block in blocks)
     with _open_executor(executor, workers, blocks) as pool:
@@ -91,10 +91,10 @@ def measure(
     return results
 
 
-def cut(name: str, trials: int) -> list[Block]:
+def split_into_blocks(name: str, trials: int) -> list[Block]:
     """Divide the trials of a curve into blocks.
 
-    >>> [block.trials for block in cut("12-24", 120)]
+    >>> [block.trials for block in split_into_blocks("12-24", 120)]
     [50, 50, 20]
     """
     starts = range(0, trials, BLOCK_TRIALS)
@@ -138,6 +138,6 @@ def _open_executor(
     """Yield the given executor, which stays open, a pool that is closed afterwards, or this
     process.
     """
-    is_small = sum(block.trials for block in blocks) < BIG_TRIALS
-    with chosen(executor, workers=1 if is_small else workers, runs=len(blocks)) as pool:
+    is_small = sum(block.trials for block in blocks) < MIN_PARALLEL_TRIALS
+    with choose_executor(executor, workers=1 if is_small else workers, runs=len(blocks)) as pool:
         yield _LocalExecutor() if pool is None else pool

@@ -14,14 +14,16 @@ from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of
 from k8sedu.raft.views.election import headlines
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.partitions import Sides, sides_of
-from k8sedu.raft.views.election.races import Races, are_votes_pending, by_term, counted
-from k8sedu.raft.views.moment import NO_PAST, NOBODY, Past, configuration
+from k8sedu.raft.views.election.races import Races, are_votes_pending, group_by_term, update_races
+from k8sedu.raft.views.moment import NO_PAST, UNKNOWN_SERVER, Past, configuration
 from k8sedu.trace import Frozen, Step
 
 HEARTBEATS = frozenset({"heartbeat_timeout", "receive_heartbeat", "receive_heartbeat_reply"})
 REPLICATION = HEARTBEATS | {"receive_append_entries", "receive_append_entries_reply", "commit"}
 """The kinds of steps with which a leader keeps its followers up to date."""
-HEARD = frozenset({"receive_heartbeat", "receive_append_entries", "receive_install_snapshot"})
+LEADER_CONTACT_KINDS = frozenset(
+    {"receive_heartbeat", "receive_append_entries", "receive_install_snapshot"}
+)
 """The kinds of steps in which a follower hears a leader."""
 VOTING_RULES = frozenset(
     {
@@ -44,7 +46,7 @@ class Account(NamedTuple):
     """Whether no more votes are on their way."""
     shows_votes: bool = False
     """Whether the ring has the arrows of the newest election, until its winner's heartbeats."""
-    group: NodeFrame = NOBODY
+    group: NodeFrame = UNKNOWN_SERVER
     """The server whose membership configuration is current."""
     led: tuple[int, str] = (0, "")
     """The term and the name of the last leader that was elected."""
@@ -73,7 +75,7 @@ class Account(NamedTuple):
         _, last_leader = self.led
         if event.steps[0].kind == "start" and not last_leader and headlines.leaders(frame):
             return self._add_initial_leaders(frame).after(event, past)
-        races = counted(self.races, event)
+        races = update_races(self.races, event)
         starts_election = "become_candidate" in kinds or "become_pre_candidate" in kinds
         is_settled = bool(races) and not starts_election and not are_votes_pending(frame)
         group = configuration(frame)
@@ -128,16 +130,16 @@ class Account(NamedTuple):
         """Return the latest news, and the servers that it says are back."""
         if event.steps[0].kind == "restart":
             restarted = tuple(sorted({*self.back, event.last.actor}))
-            return headlines.restarted(restarted), restarted
-        news = headlines.news(event, races)
+            return headlines.describe_restarts(restarted), restarted
+        news = headlines.find_news(event, races)
         return (news, ()) if news else (self.news, self.back)
 
     def _apply_replication(self, event: Event, past: Past) -> Account:
         account = self
         is_heartbeat = self.shows_votes and event.steps[0].kind == "heartbeat_timeout"
-        if is_heartbeat and any(race.is_won for race in by_term(self.races)[-1]):
+        if is_heartbeat and any(race.is_won for race in group_by_term(self.races)[-1]):
             account = self._replace(shows_votes=False)
-        if event.last.kind == "commit" and (news := headlines.news(event, self.races)):
+        if event.last.kind == "commit" and (news := headlines.find_news(event, self.races)):
             return account._replace(news=news, back=())._add_headline(frame_of(event.last), past)
         return account
 
@@ -146,16 +148,18 @@ class Account(NamedTuple):
     ) -> Account:
         if is_violation:
             return self._replace(headline=self.news)
-        facts = headlines.Known(self.races, self.is_settled, self.group, self.led, self.news)
-        return self._replace(headline=headlines.headline(facts, frame, past))
+        facts = headlines.HeadlineFacts(
+            self.races, self.is_settled, self.group, self.led, self.news
+        )
+        return self._replace(headline=headlines.choose_headline(facts, frame, past))
 
     def _update_silence_start(self, event: Event) -> int | None:
         if any(map(ends_silence, event.steps)):
             return None
-        return event.last.time_us if silences(event) else self.silent_since_us
+        return event.last.time_us if starts_silence(event) else self.silent_since_us
 
 
-def silences(event: Event) -> bool:
+def starts_silence(event: Event) -> bool:
     """Return whether the only running leader crashes or is paused in this event."""
     step = event.steps[0]
     if step.kind not in ("crash", "pause") or event.before is None:

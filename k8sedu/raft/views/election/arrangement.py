@@ -18,11 +18,11 @@ from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.text_metrics import BOLD
 
 Point = tuple[float, float]
-TIMER = 5.0
+TIMER_GAP = 5.0
 """The distance between a server's disc and its timer."""
-MOST_LANES = 9
-MOST_LABELED = 5
-NAMED = 12.0
+MAX_LANES = 9
+MAX_LABELED_SERVERS = 5
+MIN_RADIUS_FOR_NAME = 12.0
 """The smallest radius of a disc that has room for a name."""
 SHORT_NAME = 35.0
 """The width of a name for which every part has room, such as n100 in bold."""
@@ -127,13 +127,13 @@ class Ring(NamedTuple):
         label_position = _label_position(count, box, has_long_names=name_overhang(names) > 0)
         perimeter = math.pi * (box.w + box.h - ESTIMATED_MARGINS) / 2
         radius_by_width = box.w / RING_WIDTH_PER_RADIUS + 2
-        radius_by_count = perimeter / count / 2 - TIMER - 1
+        radius_by_count = perimeter / count / 2 - TIMER_GAP - 1
         radius = max(min(largest, radius_by_width, radius_by_count), MIN_ESTIMATED_RADIUS)
         places = _place_on_ellipse(names, box, radius, label_position)
         # Equal angles give unequal distances on an ellipse, so the discs may have to shrink.
         centers = list(places.values())
         min_distance = min(map(math.dist, centers, centers[1:]), default=math.inf)
-        radius = max(min(radius, min_distance / 2 - TIMER - 2), MIN_RADIUS)
+        radius = max(min(radius, min_distance / 2 - TIMER_GAP - 2), MIN_RADIUS)
         size = _letter_size(name_labels, radius, round(radius * LETTER_SIZE_PER_RADIUS))
         return cls(box, places, round(radius, 1), label_position, size, name_labels)
 
@@ -186,7 +186,7 @@ class Ring(NamedTuple):
         length = math.hypot(x2 - x1, y2 - y1) or 1.0
         dx = (x2 - x1) / length
         dy = (y2 - y1) / length
-        inset = min(self.radius + TIMER + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
+        inset = min(self.radius + TIMER_GAP + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
         shift_x = -dy * aside
         shift_y = dx * aside
         start = round(x1 + dx * inset + shift_x, 1), round(y1 + dy * inset + shift_y, 1)
@@ -199,7 +199,7 @@ def _place_on_ellipse(
 ) -> dict[str, Point]:
     """Return the centers of the servers, with room for their timers and labels inside the box."""
     has_side_labels = label_position == "beside"
-    margin = radius + TIMER + CLEARANCE
+    margin = radius + TIMER_GAP + CLEARANCE
     side_margin = margin + LABEL_MARGINS[label_position]
     if name_overhang(names):
         beside_plate = PLATE_LABEL_MARGIN if has_side_labels else PLATE_PADDING
@@ -214,7 +214,7 @@ def _place_on_ellipse(
     return places
 
 
-def between(start: Point, end: Point, share: float) -> Point:
+def interpolate_point(start: Point, end: Point, share: float) -> Point:
     """Return the point at a share of the way from one point to another."""
     x = start[0] + (end[0] - start[0]) * share
     y = start[1] + (end[1] - start[1]) * share
@@ -232,7 +232,7 @@ def name_overhang(names: tuple[str, ...]) -> int:
 
 
 def _fits_in_bold(name_labels: Labels) -> bool:
-    return (BOLD * name_labels.width + NAME_GAP) * min(len(name_labels), MOST_LANES) <= ROW_WIDTH
+    return (BOLD * name_labels.width + NAME_GAP) * min(len(name_labels), MAX_LANES) <= ROW_WIDTH
 
 
 def _name_width(name_labels: Labels) -> float:
@@ -245,7 +245,7 @@ def _letter_size(name_labels: Labels, radius: float, max_size: float) -> float:
 
 
 def _label_position(count: int, box: Box, *, has_long_names: bool) -> str:
-    if count <= MOST_LABELED and box.w >= (WIDE_RING if has_long_names else MEDIUM_RING):
+    if count <= MAX_LABELED_SERVERS and box.w >= (WIDE_RING if has_long_names else MEDIUM_RING):
         return "beside"
     is_crowded = count > 6 and box.w < WIDE_RING  # the text would lie on the next server
     return "below" if count <= box.w // WIDTH_PER_LABEL and not is_crowded else ""
@@ -312,7 +312,7 @@ def between_elections(
     return layout._replace(ring=arrange(form, names, has_logs=False).ring, votes=None)
 
 
-def with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
+def arrange_with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
     """Return the arrangement with logs while nobody votes, if each server has a note such as its
     revision. A note has no room beside a phone's ring, so it goes below its server.
     """
@@ -324,7 +324,7 @@ def with_notes(form: Form, names: tuple[str, ...]) -> Arrangement:
 
 
 def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
-    rows = min(len(names), MOST_LANES)
+    rows = min(len(names), MAX_LANES)
     rows_height = max(rows * PHONE_LANE_PITCH, PHONE_MIN_LANES_HEIGHT)
     panel = PHONE_EMPTY_PANEL._replace(h=PHONE_EMPTY_PANEL.h + rows_height)
     overhang = name_overhang(names)
@@ -352,7 +352,7 @@ def _arrange_phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arr
 
 
 def _arrange_slide(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
-    if has_logs and len(names) <= MOST_LANES:
+    if has_logs and len(names) <= MAX_LANES:
         ring = Ring.row(names, SLIDE_ROW)
         return Arrangement(form, ring, votes=None, logs=SLIDE_LOGS, lanes=None)
     ring = Ring.around(names, SLIDE_RING, largest=SLIDE_RING_RADIUS)

@@ -21,7 +21,7 @@ JUMPS_MAX = 3
 IMPORTANT = ("violation", "crash", "partition", "become_leader")
 """Kinds of steps whose marks have priority if two marks would touch."""
 
-LOOKS: dict[str, tuple[str, Words]] = {
+MARK_STYLES: dict[str, tuple[str, Words]] = {
     "violation": ("alert", Words("an invariant is violated", "违反了不变式")),
     "become_leader": ("crown", Words("{n} becomes leader", "{n} 成为领导者")),
     "become_candidate": ("clock", Words("{n} stands for election", "{n} 参选")),
@@ -40,19 +40,19 @@ COMMIT_GAP = 0.06
 """The least distances between marks, as shares of the scrubber's length."""
 
 
-def bands(
-    shown: Sequence[Event], *, end_us: int, led: tuple[int, str] = (0, "")
+def build_term_bands(
+    events: Sequence[Event], *, end_us: int, led: tuple[int, str] = (0, "")
 ) -> tuple[Band, ...]:
     """Return one band per term and leader; it is faint while the term has no leader yet. `led` is
     the term and the name of the last leader before these events.
     """
     band_starts: list[tuple[int, int, str]] = []  # the start, the term and the leader of each band
     previous_term, previous_leader = led
-    for event in shown:
+    for event in events:
         is_first = not band_starts
         if event.last.frame is None or (not is_first and event.kinds <= REPLICATION):
             continue
-        term, leader = reign(frame_of(event.last))
+        term, leader = find_term_and_leader(frame_of(event.last))
         if term == previous_term and (is_first or not leader):
             leader = previous_leader  # a leader that crashed or stepped down still led this term
         if is_first or (term, leader) != (previous_term, previous_leader):
@@ -66,7 +66,7 @@ def bands(
     )
 
 
-def reign(frame: GroupFrame) -> tuple[int, str]:
+def find_term_and_leader(frame: GroupFrame) -> tuple[int, str]:
     """Return the highest term of the group, and its leader."""
     all_nodes = list(frame["nodes"].values())
     nodes = [node for node in all_nodes if node["status"] != "stopped"] or all_nodes
@@ -88,17 +88,19 @@ def _build_band(start_us: int, end_us: int, term: int, leader: str) -> Band:
     return Band(start_us, end_us, text, term_role(term), faint=not leader)
 
 
-def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tuple[Mark, ...]:
+def build_scrubber_marks(
+    events: Sequence[Event], *, end_us: int, is_live: bool = False
+) -> tuple[Mark, ...]:
     """Return the icons under the scrubber, spaced so that only a step-down can touch another. A
     lab keeps all but those of commits, because its past must not depend on the length of the run.
     """
-    span_us = max(1, end_us - shown[0].last.time_us)
+    span_us = max(1, end_us - events[0].last.time_us)
     fault_styles = {
         step: (kind.icon, kind.caption) for step, kind in FAULTS.by_step().items() if kind.icon
     }
-    styles = {**fault_styles, **LOOKS}
+    styles = {**fault_styles, **MARK_STYLES}
     placed: list[Mark] = []
-    for kind, event in _rank_notable_events(shown, list(styles)):
+    for kind, event in _rank_notable_events(events, list(styles)):
         time_us = event.last.time_us
         min_gap = COMMIT_GAP if kind == "commit" else MARK_GAP
         # A step-down follows its cause at once. The player hides its icon, but still stops there.
@@ -148,13 +150,13 @@ def _build_mark(event: Event, kind: str, icon: str, label: Words) -> Mark:
     )
 
 
-def jumps(shown: Sequence[Event], *, is_live: bool = False) -> tuple[Jump, ...]:
+def build_jump_buttons(events: Sequence[Event], *, is_live: bool = False) -> tuple[Jump, ...]:
     """Return the buttons, each with its steps. Buttons without steps are left out, except in a
     laboratory, where they must not appear and disappear.
     """
     faults = FAULTS.by_step()
     notable = [
-        (number, event) for number, event in enumerate(shown) if not event.kinds <= HEARTBEATS
+        (number, event) for number, event in enumerate(events) if not event.kinds <= HEARTBEATS
     ]
 
     def build_jump(name: Words, stops_at: Callable[[Event], bool]) -> Jump:

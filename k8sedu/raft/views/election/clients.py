@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.frames import ClientFrame, GroupFrame
-from k8sedu.raft.views.election.arrangement import TIMER, Arrangement, Point, Ring
+from k8sedu.raft.views.election.arrangement import TIMER_GAP, Arrangement, Point, Ring
 from k8sedu.raft.views.election.servers import text_box
 from k8sedu.raft.views.words import command
 from k8sedu.stage.layout.notes import Notes
@@ -17,14 +17,14 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Detail, Group, Icon, Label, Shape
 from k8sedu.stage.scenes.text_metrics import fit
 
-MOST_FIGURES = 3
+MAX_FIGURES = 3
 FIGURE_WIDTH = 38
 FIGURE_HEIGHT = 16
 NAME_WIDTH = 48
 ICON_X = -10
 ICON_SIZE = 18
 NAME_X = 2
-DROPS = (40, 20, 80)
+OFFSETS_BELOW_FIRST = (40, 20, 80)
 """How far below the first client another one may stand, from the best place to the worst."""
 COLUMN_PITCH = 72
 COLUMN_NAME_WIDTH = 100
@@ -37,14 +37,14 @@ SINGLE_ICON_SIZE = 58
 SINGLE_NAME_Y = 40
 
 
-def seat_clients(parts: Arrangement, names: Sequence[str]) -> Arrangement:
+def place_clients(layout: Arrangement, names: Sequence[str]) -> Arrangement:
     """Return an arrangement whose ring has a place for each client."""
     if len(names) < 2:
-        return parts
-    places = list(_find_free_places(parts.ring))[: min(len(names), MOST_FIGURES)]
+        return layout
+    places = list(_find_free_places(layout.ring))[: min(len(names), MAX_FIGURES)]
     figures = zip(_share_figures(names, len(places)), sorted(places), strict=True)
     clients = tuple((name, place) for sharing, place in figures for name in sharing)
-    return parts._replace(ring=parts.ring._replace(client_places=clients))
+    return layout._replace(ring=layout.ring._replace(client_places=clients))
 
 
 def _share_figures(names: Sequence[str], max_figures: int) -> list[Sequence[str]]:
@@ -57,7 +57,7 @@ def _find_free_places(ring: Ring) -> Iterator[Point]:
     """Yield the upper left corner, and then the free places below it and in the other corners."""
     box = ring.box
     room = Notes(box)
-    outer_radius = ring.radius + TIMER
+    outer_radius = ring.radius + TIMER_GAP
     half_width = max(outer_radius, ring.plate / 2)
     for name, (x, y) in ring.places.items():
         room.keep_clear(Box(x - half_width, y - outer_radius, 2 * half_width, 2 * outer_radius))
@@ -67,7 +67,7 @@ def _find_free_places(ring: Ring) -> Iterator[Point]:
     right = 2 * box.middle - left
     bottom = 2 * box.level - top
     yield ring.corner
-    below = [(left, top + offset) for offset in DROPS]
+    below = [(left, top + offset) for offset in OFFSETS_BELOW_FIRST]
     for x, y in (*below, (left, bottom), (right, bottom), (right, top)):
         figure = Box(x - FIGURE_WIDTH / 2, y - FIGURE_HEIGHT / 2, FIGURE_WIDTH, FIGURE_HEIGHT)
         if room.is_free(figure):
@@ -114,7 +114,7 @@ def draw_client_column(names: Sequence[str], x: float, y: float) -> Group:
         )
         return Group("client", x, y, (person, noun))
     parts: list[Shape] = []
-    for number, sharing in enumerate(_share_figures(names, MOST_FIGURES)):
+    for number, sharing in enumerate(_share_figures(names, MAX_FIGURES)):
         shape_id = f"client/{sharing[0]}"
         top = number * COLUMN_PITCH
         text = fit(_name_figure(sharing), COLUMN_NAME_WIDTH, COLUMN_TEXT_SIZE)

@@ -14,9 +14,16 @@ from typing import NamedTuple
 
 from k8sedu.language import Words, say
 from k8sedu.raft.faults import FAULTS
-from k8sedu.raft.views.election.lane_notes import draw_sign, draw_timeout_dot, right_of
-from k8sedu.raft.views.election.lanes import ARROWS, Course, Lanes, by_role, crossings, draw_lanes
-from k8sedu.raft.views.election.races import ASKING
+from k8sedu.raft.views.election.lane_notes import draw_event_sign, draw_timeout_dot, right_of
+from k8sedu.raft.views.election.lanes import (
+    ARROW_COLORS,
+    Course,
+    Lanes,
+    crossings,
+    draw_lanes,
+    group_by_role,
+)
+from k8sedu.raft.views.election.races import CANDIDACY_KINDS
 from k8sedu.raft.views.election.servers import ROLES
 from k8sedu.raft.views.election.windows import Round, rounds
 from k8sedu.stage.layout.notes import Notes, Spot
@@ -64,20 +71,21 @@ def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
         interruptions_us = (
             step.time_us
             for step in course.steps
-            if step.time_us > vote.end_us and (step.kind in fault_kinds or step.kind in ASKING)
+            if step.time_us > vote.end_us
+            and (step.kind in fault_kinds or step.kind in CANDIDACY_KINDS)
         )
         until_us = min(next(interruptions_us, axis.end_us), axis.time_at(left - gap / 2))
         box = Box(left, grid.box.y - ABOVE, axis.right - left, grid.box.h + ABOVE + BELOW)
         yield CloseUp(vote, box, until_us)
 
 
-def with_close_up(
-    shapes: tuple[Shape, ...], near: CloseUp, course: Course, grid: Lanes, full_us: int
+def add_close_up(
+    shapes: tuple[Shape, ...], close_up: CloseUp, course: Course, grid: Lanes, full_us: int
 ) -> tuple[Shape, ...]:
     """Return the shapes of a window with a close-up. Labels in its place wait until it leaves."""
-    box = near.box
-    start_us, end_us, _ = near.vote
-    opacity = Ramp(near.until_us, near.until_us, 1.0, 0.0)
+    box = close_up.box
+    start_us, end_us, _ = close_up.vote
+    opacity = Ramp(close_up.until_us, close_up.until_us, 1.0, 0.0)
     x = grid.x(start_us)
     top = grid.box.y
     bottom = grid.box.y + grid.box.h
@@ -87,7 +95,9 @@ def with_close_up(
     excerpt = course.between(start_us - margin_us, end_us + 2 * margin_us)
     # Blue arrows are heartbeats and entries, which would only hide the votes.
     excerpt = excerpt._replace(
-        messages=[message for message in excerpt.messages if ARROWS[message["kind"]] != "blue"]
+        messages=[
+            message for message in excerpt.messages if ARROW_COLORS[message["kind"]] != "blue"
+        ]
     )
     area = Box(box.x + PADDING, top, box.w - 2 * PADDING, grid.box.h)
     zoomed_grid = Lanes.of(excerpt.window, area, 0)._replace(pitch=grid.pitch)
@@ -97,10 +107,10 @@ def with_close_up(
         border,
         *lanes,
         *_draw_marks(excerpt, zoomed_grid),
-        *_draw_labels(near, excerpt, zoomed_grid),
+        *_draw_labels(close_up, excerpt, zoomed_grid),
     )
     return (
-        *(_delay_if_covered(shape, near) for shape in shapes),
+        *(_delay_if_covered(shape, close_up) for shape in shapes),
         Group("close-up/light", 0, 0, (beam,), layer=CURTAIN, opacity=opacity),
         Group("close-up", 0, 0, parts, layer=PLAYHEAD + 2, opacity=opacity),
     )
@@ -123,11 +133,11 @@ def _draw_marks(excerpt: Course, grid: Lanes) -> Iterator[Shape]:
         if step.actor not in grid.names:
             continue
         position = grid.x(step.time_us), grid.y(step.actor)
-        if step.kind in ASKING:
+        if step.kind in CANDIDACY_KINDS:
             yield _prefix_id(draw_timeout_dot(step, position))
         elif step.kind == "become_leader":
             shape_id = f"close-up/crown/{step.index}"
-            yield draw_sign(shape_id, position, "crown", "blue", opacity=since(step.time_us))
+            yield draw_event_sign(shape_id, position, "crown", "blue", opacity=since(step.time_us))
 
 
 def _draw_labels(close_up: CloseUp, excerpt: Course, grid: Lanes) -> Iterator[Label]:
@@ -145,7 +155,7 @@ def _draw_labels(close_up: CloseUp, excerpt: Course, grid: Lanes) -> Iterator[La
     for crossing in crossings(excerpt, grid):
         notes.keep_clear(crossing)
     for name, stretches in excerpt.stretches.items():
-        for run in (run for role, run in by_role(stretches) if role == "candidate"):
+        for run in (run for role, run in group_by_role(stretches) if role == "candidate"):
             left = grid.x(run[0].start_us)
             y = grid.y(name)
             bar = Box(left, y - BAR_HEIGHT / 2, grid.x(run[-1].end_us) - left, BAR_HEIGHT)

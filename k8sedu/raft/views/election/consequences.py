@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from k8sedu.raft.views.election.account import HEARD, HEARTBEATS
+from k8sedu.raft.views.election.account import HEARTBEATS, LEADER_CONTACT_KINDS
 from k8sedu.raft.views.election.windows import longest_timeout_us
 from k8sedu.trace import Step, Trace
 
@@ -12,9 +12,9 @@ SETTLING = frozenset(
     {"commit", "truncate", "become_follower", "restore_snapshot", "snapshot", "change_membership"}
 )
 """The kinds of steps that complete a request or a repair."""
-PATIENCE = 7
+MAX_ELECTION_TIMEOUTS = 7
 """How long a lab waits for a new leader, in multiples of the longest election timeout."""
-WATCHING = 1.25
+NO_EFFECT_TIMEOUTS = 1.25
 """How long a lab plays if an action has no effect, in the same unit: every timer can expire, and
 the action is still on the time axis.
 """
@@ -29,7 +29,7 @@ def consequence(trace: Trace, now_us: int) -> Step:
     'become_leader'
     """
     timeout_us = longest_timeout_us(trace)
-    later_steps = trace.between(now_us, now_us + PATIENCE * timeout_us)
+    later_steps = trace.between(now_us, now_us + MAX_ELECTION_TIMEOUTS * timeout_us)
     # A lab pauses at an election, so the next action has the time of an election that is over.
     new_steps = (step for step in later_steps if step.time_us > now_us or step.kind == "violation")
     if decisive := next((step for step in new_steps if step.kind in DECISIVE), None):
@@ -43,14 +43,14 @@ def consequence(trace: Trace, now_us: int) -> Step:
     first_contacts = {
         step.actor: step
         for step in reversed(later_steps)
-        if step.actor in returned_servers and step.kind in HEARD
+        if step.actor in returned_servers and step.kind in LEADER_CONTACT_KINDS
     }
     if first_contacts:
         return max(first_contacts.values(), key=lambda step: step.index)
     next_steps = trace.between(now_us, now_us + timeout_us)
     if settling_steps := [step for step in next_steps if step.kind in SETTLING]:
         return settling_steps[-1]
-    end_us = now_us + round(WATCHING * timeout_us)
+    end_us = now_us + round(NO_EFFECT_TIMEOUTS * timeout_us)
     last = trace.at(end_us)
     if last.kind not in HEARTBEATS:
         return last

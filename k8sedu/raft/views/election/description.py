@@ -11,7 +11,7 @@ from functools import lru_cache
 from itertools import groupby
 from operator import itemgetter
 
-from k8sedu.language import Words, joined, plural, say
+from k8sedu.language import Words, join_with_and, plural, say
 from k8sedu.raft.frames import GroupFrame, MessageFrame, NodeFrame, Row, frame_of
 from k8sedu.raft.views.election import logs, partitions
 from k8sedu.raft.views.election.account import Account
@@ -19,9 +19,9 @@ from k8sedu.raft.views.election.arrangement import Arrangement
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.extras import Extras, describe_values, describe_vote
 from k8sedu.raft.views.election.history import ROLE_WORDS, format_time
-from k8sedu.raft.views.election.races import VOTE_MESSAGES, Race, Races, by_term, is_split
+from k8sedu.raft.views.election.races import VOTE_MESSAGES, Race, Races, group_by_term, is_split
 from k8sedu.raft.views.election.servers import Look, role_of
-from k8sedu.raft.views.election.windows import MOST_WATCHED, Beat
+from k8sedu.raft.views.election.windows import MAX_DETAILED_SERVERS, Beat
 from k8sedu.raft.views.moment import (
     ROW_DATA,
     ROW_INDEX,
@@ -39,7 +39,7 @@ UNRELIABLE = {
     "duplication": Words("{p:g}% arrive twice", "{p:g}% 的消息重复"),
     "reordering": Words("the order may change", "可能乱序"),
 }
-MOST_ENTRIES = 20
+MAX_ENTRIES = 20
 """No picture has room for more entries of one log, even if they have no values."""
 REPLIES = {
     ("request_vote_reply", False): Words("vote granted", "同意投票的回复"),
@@ -106,7 +106,7 @@ class Describer:
         self, frame: GroupFrame, account: Account, layout: Arrangement, lanes: tuple[str, ...]
     ) -> None:
         nodes = frame["nodes"]
-        is_large_group = len(nodes) > MOST_WATCHED
+        is_large_group = len(nodes) > MAX_DETAILED_SERVERS
         is_slide = layout.form.is_brief
         has_timers = not is_large_group and layout.ring.labels != "inside"
         has_new_log = len(lanes) < len(nodes)  # a server without a row counts, too
@@ -129,7 +129,7 @@ class Describer:
             log_key = node["log"][-1:], node["snapshot_index"], node["status"], commit_index
             if log_key != self._log_keys.get(name):
                 self._log_keys[name] = log_key
-                max_values = int(layout.logs.w // logs.WIDE)
+                max_values = int(layout.logs.w // logs.VALUE_COLUMN_WIDTH)
                 self._log_rows[name] = describe_log(node, commit_index, max_values)
                 has_new_log = True
         if layout.logs is None:
@@ -137,7 +137,9 @@ class Describer:
         elif has_new_log:
             all_nodes = list(nodes.values())
             voters = [node for node in all_nodes if node["id"] in account.group["voters"]]
-            self._newest_rows = _describe_newest(logs.newest(voters, all_nodes), len(voters))
+            self._newest_rows = _describe_newest(
+                logs.find_newest_value(voters, all_nodes), len(voters)
+            )
 
     def _write_note(self, node: NodeFrame) -> str | Words:
         assert self._note is not None
@@ -151,7 +153,7 @@ class Describer:
     def _describe_group(
         self, frame: GroupFrame, account: Account, layout: Arrangement, lanes: tuple[str, ...]
     ) -> Iterator[StateRow]:
-        if len(frame["nodes"]) > MOST_WATCHED:
+        if len(frame["nodes"]) > MAX_DETAILED_SERVERS:
             yield from _describe_other_servers(frame, account, lanes)
         yield from _describe_delivery(account)
         if frame["clients"]:
@@ -172,7 +174,7 @@ class Describer:
             if layout.logs is not None or beat.account.is_settled:
                 return ()
             messages = [message for message in messages if message["kind"] in VOTE_MESSAGES]
-        elif len(frame["nodes"]) > MOST_WATCHED:
+        elif len(frame["nodes"]) > MAX_DETAILED_SERVERS:
             watched = set(lanes)
             messages = [
                 message
@@ -224,13 +226,13 @@ def _describe_other_servers(
             names_by_role.setdefault(role_of(node, account.group), []).append(name)
     for role, names in names_by_role.items():
         count = Words(plural(len(names), "other server"), f"其余 {len(names)} 台服务器")
-        subject = count if role == "follower" else joined(names)
+        subject = count if role == "follower" else join_with_and(names)
         yield StateRow(subject, (Fact(ROLE_WORDS[role]),), "servers")
 
 
 @lru_cache(maxsize=8)
 def _describe_clients(names: tuple[str, ...]) -> StateRow:
-    return StateRow(Words("Clients", "客户端"), (Fact(joined(names)),), "servers")
+    return StateRow(Words("Clients", "客户端"), (Fact(join_with_and(names)),), "servers")
 
 
 # -- votes -----------------------------------------------------------------------------------------
@@ -247,7 +249,7 @@ def _describe_votes(
         templates = "{a} of new members and {b} of old members", "新成员 {a}和旧成员 {b}"
         quorum = say(*templates, a=needs[0], b=needs[1])
     rows = [StateRow(Words("Quorum", "法定人数"), (Fact(quorum),), "votes")]
-    elections = by_term(races)[-2:]
+    elections = group_by_term(races)[-2:]
     for election in elections:
         is_earlier = election is not elections[-1]
         outcome = Words("voting is under way", "正在投票")
@@ -268,10 +270,12 @@ def _describe_race(race: Race, outcome: Words, parts: str) -> StateRow:
     tally = Words("none counted yet", "还没有计入选票")
     if race.granted:
         templates = "{k} counted (from {names})", "已计入 {k} 票（来自 {names}）"
-        tally = say(*templates, k=len(race.granted), names=joined(race.granted))
+        tally = say(*templates, k=len(race.granted), names=join_with_and(race.granted))
     facts = [Fact(say("term {t}", "任期 {t}", t=race.term), "terms"), Fact(tally)]
     if refusers := [name for name, _ in race.refused if name not in race.granted]:
-        facts.append(Fact(say("refused by {names}", "被 {names} 拒绝", names=joined(refusers))))
+        facts.append(
+            Fact(say("refused by {names}", "被 {names} 拒绝", names=join_with_and(refusers)))
+        )
     if race.is_won:
         facts.append(Fact(Words("elected", "已当选")))
     elif not race.is_pre:
@@ -290,10 +294,10 @@ def _describe_ballots(candidate: str) -> StateRow:
 
 def describe_log(node: NodeFrame, commit_index: int, most_values: int) -> StateRow:
     """Return the end of a log. As in the picture, earlier entries are folded."""
-    tail = node["log"][-MOST_ENTRIES - 1 :]
+    tail = node["log"][-MAX_ENTRIES - 1 :]
     start = len(tail)
     value_count = 0
-    while start and value_count < most_values and len(tail) - start < MOST_ENTRIES:
+    while start and value_count < most_values and len(tail) - start < MAX_ENTRIES:
         start -= 1
         _, _, _, command = tail[start]
         if command:
@@ -360,7 +364,7 @@ def _find_committed(node: NodeFrame, frame: GroupFrame) -> int:
 
 
 @lru_cache(maxsize=64)
-def _describe_newest(newest: logs.Newest | None, voters: int) -> Description:
+def _describe_newest(newest: logs.NewestValue | None, voters: int) -> Description:
     if newest is None:
         return ()
     count = newest.holders
@@ -388,7 +392,9 @@ def _describe_cuts(names: tuple[str, ...], blocked: tuple[tuple[str, str], ...])
     facts = []
     if len(sides) > 1:
         facts.append(Fact(say("partitioned into {k} sides", "分成了 {k} 个分区", k=len(sides))))
-        facts += [Fact(say("one with {n}", "一个包含 {n}", n=joined(side))) for side in sides]
+        facts += [
+            Fact(say("one with {n}", "一个包含 {n}", n=join_with_and(side))) for side in sides
+        ]
     for sender, receiver in blocked:
         if any(sender in side and receiver in side for side in sides):
             templates = "messages from {a} to {b} are blocked", "{a} 发往 {b} 的消息被阻断"
@@ -444,7 +450,9 @@ def name_message(kind: str, sender: str, receivers: Sequence[str], *, is_refusal
     counts = {name: receivers.count(name) for name in receivers}
     names = (name if count == 1 else f"{name} ×{count}" for name, count in counts.items())
     kind_name = REPLIES.get((kind, is_refusal)) or MESSAGE_WORDS.get(kind) or kind
-    return say("{k} from {a} to {b}", "{a} 发给 {b} 的 {k}", k=kind_name, a=sender, b=joined(names))
+    return say(
+        "{k} from {a} to {b}", "{a} 发给 {b} 的 {k}", k=kind_name, a=sender, b=join_with_and(names)
+    )
 
 
 def _describe_failure(event: Event) -> Description:

@@ -7,7 +7,14 @@ from typing import Any
 
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.frames import MessageFrame, NodeFrame
-from k8sedu.raft.views.moment import ballot, context, granted, hint, last_entry, log_position
+from k8sedu.raft.views.moment import (
+    context,
+    describe_vote_count,
+    granting_voters,
+    hint,
+    last_entry,
+    log_position,
+)
 from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_NAMES, STATUS_WORDS, command
 from k8sedu.stage.scenes.motion import Countdown, Text
 from k8sedu.stage.scenes.shapes import Detail
@@ -49,9 +56,9 @@ def _describe_role(status: str, role: str, term: int, note: Words | None) -> Wor
 def _describe_votes(node: NodeFrame) -> Text:
     if node["votes"]:
         return (
-            ballot(node, granted(node))
+            describe_vote_count(node, granting_voters(node))
             if not node["outgoing"]
-            else f"{len(granted(node))} / {len(node['votes'])}"
+            else f"{len(granting_voters(node))} / {len(node['votes'])}"
         )
     return node["voted_for"] or NONE
 
@@ -98,7 +105,7 @@ def _summarize_message(message: MessageFrame) -> Text:
     kind = message["kind"]
     (index, term) = log_position(message)
     if kind in ("client_request", "client_reply", "propose"):
-        return shortened(command(context(message))) or NONE
+        return shorten_to_row(command(context(message))) or NONE
     if kind.endswith("vote_reply"):
         return Words("no", "不同意") if message["reject"] else Words("yes", "同意")
     if kind == "append_entries":
@@ -128,7 +135,7 @@ def _describe_sent_entries(count: int, index: int, term: int) -> Words:
     )
 
 
-def shortened(text: str, limit: int = 40) -> str:
+def shorten_to_row(text: str, limit: int = 40) -> str:
     """Shorten a string to fit one row."""
     return text if len(text) <= limit else text[: limit - 1] + "…"
 
@@ -139,7 +146,7 @@ def entry_details(name: str, row: Any, *, is_committed: bool) -> tuple[Detail, .
     command_text: Text = {
         "no_op": Words("empty entry of a new leader", "新领导者的空条目"),
         "change": say("membership: {d}", "成员变更：{d}", d=data),
-    }.get(kind, shortened(command(data)) or Words("empty", "空"))
+    }.get(kind, shorten_to_row(command(data)) or Words("empty", "空"))
     position = say("index {i}, term {t}", "索引 {i}，任期 {t}", i=index, t=term)
     status = (
         Words("committed", "已提交") if is_committed else Words("not committed yet", "尚未提交")

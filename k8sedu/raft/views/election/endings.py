@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from k8sedu.language import Words, inflected, joined, say
+from k8sedu.language import Words, inflect, join_with_and, say
 from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.raft.views.election.headlines import leaders
-from k8sedu.raft.views.election.logs import newest, value_of
+from k8sedu.raft.views.election.logs import find_newest_value, value_of
 from k8sedu.raft.views.election.races import Races, are_votes_pending, is_split, rivals
 from k8sedu.raft.views.moment import (
     NO_PAST,
     ROW_TERM,
     Past,
     configuration,
-    count,
+    count_voters_among,
     quorums,
     reachable,
     reaches_quorum,
@@ -37,13 +37,13 @@ def find_obstacle(frame: GroupFrame, past: Past = NO_PAST) -> Words | None:
     if any(reaches_quorum(frame, name, past) for name in frame["nodes"] if name in running_names):
         return None
     for voters in quorums(configuration(frame)):
-        if (running_count := count(running_names, voters)) < past.quorum(len(voters)):
+        if (running_count := count_voters_among(running_names, voters)) < past.quorum(len(voters)):
             return say(
                 "only {k} of {s} servers {verb} running",
                 "{s} 台服务器中只有 {k} 台在运行",
                 k=running_count,
                 s=len(voters),
-                verb=inflected(running_count, "is", "are"),
+                verb=inflect(running_count, "is", "are"),
             )
     return Words("no server can reach a majority", "没有服务器能联系到多数派")
 
@@ -51,9 +51,14 @@ def find_obstacle(frame: GroupFrame, past: Past = NO_PAST) -> Words | None:
 def describe_reach(frame: GroupFrame, node: NodeFrame) -> Words:
     """Count the voters that a server reaches, itself included; of two sets, the weaker one."""
     names = reachable(frame, node["id"])
-    voters = min(quorums(node), key=lambda voters: 2 * count(names, voters) - len(voters))
+    voters = min(
+        quorums(node), key=lambda voters: 2 * count_voters_among(names, voters) - len(voters)
+    )
     return say(
-        "{k} of {s} servers", "{s} 台服务器中的 {k} 台", k=count(names, voters), s=len(voters)
+        "{k} of {s} servers",
+        "{s} 台服务器中的 {k} 台",
+        k=count_voters_among(names, voters),
+        s=len(voters),
     )
 
 
@@ -90,7 +95,7 @@ def explain_end(
     """
     nodes = list(frame["nodes"].values())
     leader_nodes = [frame["nodes"][name] for name in leaders(frame)]
-    latest = newest(leader_nodes[-1:] or nodes, nodes)
+    latest = find_newest_value(leader_nodes[-1:] or nodes, nodes)
     text = value_of(latest.row) if latest else ""
     obstacle = find_obstacle(frame, past)
     if leader_nodes and not reaches_quorum(frame, leader_nodes[-1]["id"], past):
@@ -129,8 +134,10 @@ def _explain_final_leader(
     if len(leader_nodes) > 1:
         return say("{n} does not know it yet", "{n} 还不知道", n=leader_nodes[0]["id"])
     if lost:
-        values = joined(lost) if len(lost) < 3 else say("{k} writes", "{k} 次写入", k=len(lost))
-        verb = inflected(len(lost), "was", "were")
+        values = (
+            join_with_and(lost) if len(lost) < 3 else say("{k} writes", "{k} 次写入", k=len(lost))
+        )
+        verb = inflect(len(lost), "was", "were")
         return say("{v} {verb} overwritten", "{v} 已被覆盖", v=values, verb=verb)
     if isinstance(value, str) and value:
         return say("{v} is committed", "{v} 已提交", v=value)

@@ -12,12 +12,17 @@ from dataclasses import replace
 from functools import cache, cached_property
 from typing import Literal
 
-from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import Words, plural, say
 from k8sedu.raft.frames import GroupFrame
-from k8sedu.raft.views.election.account import HEARD, Account
-from k8sedu.raft.views.election.bands import JUMPS_MAX, bands, jumps, marks
-from k8sedu.raft.views.election.clients import seat_clients
+from k8sedu.raft.views.election.account import LEADER_CONTACT_KINDS, Account
+from k8sedu.raft.views.election.bands import (
+    JUMPS_MAX,
+    build_jump_buttons,
+    build_scrubber_marks,
+    build_term_bands,
+)
+from k8sedu.raft.views.election.clients import place_clients
 from k8sedu.raft.views.election.endings import find_obstacle
 from k8sedu.raft.views.election.events import Event, between, events
 from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras, describe_values, describe_vote
@@ -34,13 +39,13 @@ from k8sedu.raft.views.election.windows import (
     BEFORE_LOSS,
     TIMEOUTS_WIDE,
     Beat,
-    Cutter,
     Window,
+    WindowCutter,
     longest_timeout_us,
 )
 from k8sedu.raft.views.moment import Moment, Past, log_position
 from k8sedu.raft.views.narration.captions import caption
-from k8sedu.raft.views.narration.missing_rules import matters
+from k8sedu.raft.views.narration.missing_rules import explain_missing_rule
 from k8sedu.raft.views.narration.world_captions import end_without_logs
 from k8sedu.raft.views.source import heartbeat_us, scenario_text
 from k8sedu.stage.animation.document import (
@@ -57,7 +62,7 @@ from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 
-SINGLE = 2
+MAX_WINDOWS_ON_ONE_AXIS = 2
 """A film that is at most this many windows long is drawn on one axis, except for a lost leader."""
 
 
@@ -91,7 +96,7 @@ def film(
     Raises:
         FramesError: the run was recorded with frames=False, or nothing happens in the time range.
     """
-    with collector_asleep():
+    with pause_gc():
         additions = extras._replace(note=describe_values) if shows_values else extras
         if shows_votes:
             additions = extras._replace(note=describe_vote)
@@ -154,11 +159,11 @@ def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Se
     )
 
 
-def cutter_of(trace: Trace, setting: Setting, end_us: int) -> Cutter:
+def cutter_of(trace: Trace, setting: Setting, end_us: int) -> WindowCutter:
     """Return the rules by which a long run is divided into windows."""
     width_us = round(TIMEOUTS_WIDE * setting.full_us)
     before_loss_us = round(BEFORE_LOSS * heartbeat_us(trace))
-    return Cutter(setting.past, width_us, end_us, setting.shows_all, before_loss_us)
+    return WindowCutter(setting.past, width_us, end_us, setting.shows_all, before_loss_us)
 
 
 def _cut_into_windows(
@@ -183,7 +188,7 @@ def _cut_into_windows(
     span_us = max(end_us - start_us, 1_000)
     if not setting.is_live and span_us <= cutter.width_us:
         cutter = cutter._replace(before_loss_us=0)
-    if not setting.is_live and span_us <= SINGLE * cutter.width_us:
+    if not setting.is_live and span_us <= MAX_WINDOWS_ON_ONE_AXIS * cutter.width_us:
         # The mark of the last step needs a little room before the edge.
         is_tight = (
             in_range[-1].last.time_us > end_us - span_us // 50 and in_range[-1].last.kind != "end"
@@ -196,7 +201,7 @@ def _cut_into_windows(
     return [*windows, last], end_us
 
 
-def _shift_last_window(last: Window, earlier: Sequence[Window], cutter: Cutter) -> Window:
+def _shift_last_window(last: Window, earlier: Sequence[Window], cutter: WindowCutter) -> Window:
     """Nothing follows the last window, so it shows more of the past instead of an empty future,
     and reaches back to the last loss of a leader if that is near.
     """
@@ -204,7 +209,7 @@ def _shift_last_window(last: Window, earlier: Sequence[Window], cutter: Cutter) 
     start_us = last.start_us - shift_us
     end_us = last.end_us - shift_us
     losses = [window for window in (*earlier, last) if cutter.is_loss(window.beats[0].event)]
-    if losses and end_us - losses[-1].start_us <= SINGLE * cutter.width_us:
+    if losses and end_us - losses[-1].start_us <= MAX_WINDOWS_ON_ONE_AXIS * cutter.width_us:
         start_us = min(start_us, losses[-1].start_us)
     return last._replace(start_us=start_us, end_us=end_us)
 
@@ -234,8 +239,10 @@ class Script:
         film_events = [beat.event for beat in self.beats]
         is_live = self.setting.is_live
         first_us = self.beats[0].time_us
-        term_bands = bands(film_events, end_us=self.end_us, led=self.windows[0].before.led)
-        all_marks = marks(film_events, end_us=self.end_us, is_live=is_live)
+        term_bands = build_term_bands(
+            film_events, end_us=self.end_us, led=self.windows[0].before.led
+        )
+        all_marks = build_scrubber_marks(film_events, end_us=self.end_us, is_live=is_live)
         first_band = term_bands[0]._replace(start_us=first_us)
         visible_marks = tuple(mark for mark in all_marks if mark.time_us >= first_us)
         key_steps = frozenset(point.place for point in self.story)
@@ -255,7 +262,7 @@ class Script:
         )
 
     def _build_jumps(self, film_events: Sequence[Event]) -> tuple[Jump, ...]:
-        raft_jumps = jumps(film_events, is_live=self.setting.is_live)
+        raft_jumps = build_jump_buttons(film_events, is_live=self.setting.is_live)
         if self.setting.extras.jump is None:
             return raft_jumps
         label, short, kinds = self.setting.extras.jump
@@ -274,7 +281,9 @@ class Script:
         if beat.time_us > event.last.time_us:
             return opening(event, past)  # the film begins between two events
         frame = framed(event.last)
-        missing_rule = matters(event.steps, event.before, frame, past) if past.off else None
+        missing_rule = (
+            explain_missing_rule(event.steps, event.before, frame, past) if past.off else None
+        )
         text = missing_rule.caption if missing_rule else _describe_rejoin(beat)
         if event.step.kind == "end" and not beat.account.has_logs:
             text = end_without_logs(frame)
@@ -321,7 +330,7 @@ class Script:
         if not course.window.beats[-1].account.has_logs:
             parts -= {"logs"}
         names = tuple(framed(self.trace[0])["nodes"])
-        arrangement = seat_clients(arrange_parts(form, names, parts), self.setting.clients)
+        arrangement = place_clients(arrange_parts(form, names, parts), self.setting.clients)
         arrangement = widen_entries(arrangement, course.window, self.setting.past.values)
         setting = self.setting
         if not arrangement.has_ring:
@@ -336,7 +345,11 @@ def _describe_rejoin(beat: Beat) -> Words | None:
     """Return the caption of the step in which a restarted server first hears its leader."""
     event = beat.event
     name = beat.event.last.actor
-    if name not in beat.account.back or event.before is None or event.steps[0].kind not in HEARD:
+    if (
+        name not in beat.account.back
+        or event.before is None
+        or event.steps[0].kind not in LEADER_CONTACT_KINDS
+    ):
         return None
     node = framed(event.last)["nodes"][name]
     if event.before["nodes"][name]["leader"] or not node["leader"]:
@@ -350,7 +363,7 @@ def _describe_rejoin(beat: Beat) -> Words | None:
             i=index,
             **facts,
         )
-    if event.step.kind not in (*HEARD, "commit", "become_follower"):
+    if event.step.kind not in (*LEADER_CONTACT_KINDS, "commit", "become_follower"):
         return None
     return say(
         "**{n} is back and follows {l}:** it has heard from the leader of term {t}.",

@@ -9,21 +9,21 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from k8sedu.language import Words, inflected, joined, say
+from k8sedu.language import Words, inflect, join_with_and, say
 from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.partitions import majority_of, reaches_quorum, sides_of
-from k8sedu.raft.views.election.races import Races, by_term, is_split
-from k8sedu.raft.views.moment import Past, count, quorums, running
-from k8sedu.raft.views.words import word
+from k8sedu.raft.views.election.races import Races, group_by_term, is_split
+from k8sedu.raft.views.moment import Past, count_voters_among, quorums, running
+from k8sedu.raft.views.words import format_entry_command
 from k8sedu.stage.layout.sentence_room import fits_headline
 from k8sedu.trace import Step
 
-MOST_NAMED = 3
+MAX_NAMED_SERVERS = 3
 """A headline counts more servers than this, instead of naming them."""
 
 
-class Known(NamedTuple):
+class HeadlineFacts(NamedTuple):
     """The facts from earlier steps; see `Account`."""
 
     races: Races
@@ -43,22 +43,22 @@ def leaders(frame: GroupFrame) -> list[str]:
     return [node["id"] for node in sorted(nodes, key=lambda node: node["term"])]
 
 
-def headline(known: Known, frame: GroupFrame, past: Past) -> Words:
+def choose_headline(facts: HeadlineFacts, frame: GroupFrame, past: Past) -> Words:
     """Return the headline of a frame."""
     leader_names = leaders(frame)
     if len(leader_names) > 1:
         return _describe_rival_leaders(leader_names, frame)
     running_names = running(frame)
-    for voters in quorums(known.group):
-        if voters and count(running_names, voters) < past.quorum(len(voters)):
-            return _describe_missing_quorum(count(running_names, voters), len(voters))
-    latest_races = by_term(known.races)[-1] if known.races else ()
+    for voters in quorums(facts.group):
+        if voters and count_voters_among(running_names, voters) < past.quorum(len(voters)):
+            return _describe_missing_quorum(count_voters_among(running_names, voters), len(voters))
+    latest_races = group_by_term(facts.races)[-1] if facts.races else ()
     if latest_races and not any(race.is_won for race in latest_races):
         if any(race.is_open(frame) for race in latest_races):
-            return _describe_election(latest_races, is_settled=known.is_settled)
+            return _describe_election(latest_races, is_settled=facts.is_settled)
         if not leader_names and not latest_races[0].is_pre:
             return _describe_election(latest_races, is_settled=True)  # its candidates have given up
-    return known.news if leader_names else _describe_missing_leader(known, frame)
+    return facts.news if leader_names else _describe_missing_leader(facts, frame)
 
 
 def _describe_rival_leaders(leader_names: list[str], frame: GroupFrame) -> Words:
@@ -82,7 +82,7 @@ def _describe_rival_leaders(leader_names: list[str], frame: GroupFrame) -> Words
     )
     if fits_headline(with_terms):
         return with_terms
-    return say("Two leaders: {n}", "两个领导者：{n}", n=joined(leader_names))
+    return say("Two leaders: {n}", "两个领导者：{n}", n=join_with_and(leader_names))
 
 
 def _describe_missing_quorum(running_count: int, size: int) -> Words:
@@ -93,15 +93,15 @@ def _describe_missing_quorum(running_count: int, size: int) -> Words:
         "不足法定人数：{s} 台服务器中只有 {k} 台在运行",
         k=running_count,
         s=size,
-        verb=inflected(running_count, "is", "are"),
+        verb=inflect(running_count, "is", "are"),
     )
 
 
 def _describe_election(races: Races, *, is_settled: bool) -> Words:
     names = [race.candidate for race in races]
     subject = (
-        joined(names)
-        if len(names) <= MOST_NAMED
+        join_with_and(names)
+        if len(names) <= MAX_NAMED_SERVERS
         else say("{k} candidates", "{k} 个候选人", k=len(names))
     )
     if races[0].is_pre:
@@ -114,10 +114,10 @@ def _describe_election(races: Races, *, is_settled: bool) -> Words:
         template = Words("{who} compete in term {t}", "{who} 竞选任期 {t}")
     else:
         template = Words("{who} asks for votes in term {t}", "{who} 在任期 {t} 请求投票")
-    return say(*template, who=subject, get=inflected(len(races), "gets", "get"), t=races[0].term)
+    return say(*template, who=subject, get=inflect(len(races), "gets", "get"), t=races[0].term)
 
 
-def _describe_missing_leader(facts: Known, frame: GroupFrame) -> Words:
+def _describe_missing_leader(facts: HeadlineFacts, frame: GroupFrame) -> Words:
     _, name = facts.led
     if not name:
         return Words(
@@ -138,7 +138,7 @@ def _describe_missing_leader(facts: Known, frame: GroupFrame) -> Words:
 # -- news ------------------------------------------------------------------------------------------
 
 
-def news(event: Event, races: Races) -> Words | None:
+def find_news(event: Event, races: Races) -> Words | None:
     """Return what an event adds to the story; None if it is not worth a headline."""
     frame = frame_of(event.last)
     latest_news = None
@@ -149,20 +149,20 @@ def news(event: Event, races: Races) -> Words | None:
             latest_news = dropped
         elif step.kind == "become_follower":
             latest_news = _describe_step_down(step.actor, event) or latest_news
-        elif step.kind in PLAIN:
-            latest_news = say(*PLAIN[step.kind], n=step.actor)
-        elif step.kind in WORDED:
-            latest_news = WORDED[step.kind](step, frame) or latest_news
+        elif step.kind in NEWS_TEMPLATES:
+            latest_news = say(*NEWS_TEMPLATES[step.kind], n=step.actor)
+        elif step.kind in NEWS_WRITERS:
+            latest_news = NEWS_WRITERS[step.kind](step, frame) or latest_news
     return latest_news
 
 
-def restarted(names: tuple[str, ...]) -> Words:
+def describe_restarts(names: tuple[str, ...]) -> Words:
     """Return the news of servers that have restarted, with no other news in between."""
     if len(names) == 1:
         return say("{n} restarts as a follower", "{n} 重启，成为跟随者", n=names[0])
     subject = (
-        joined(names)
-        if len(names) <= MOST_NAMED
+        join_with_and(names)
+        if len(names) <= MAX_NAMED_SERVERS
         else say("{k} servers", "{k} 台服务器", k=len(names))
     )
     return say("{n} restart as followers", "{n} 重启，成为跟随者", n=subject)
@@ -208,7 +208,7 @@ def _describe_dropped_value(name: str, event: Event) -> Words | None:
     ]
     if len(values) != 1:
         return None
-    value = word(values[0])
+    value = format_entry_command(values[0])
     if value.isalpha():  # without quotes, "old" would read as a part of the sentence
         value = f"“{value}”"
     return say(
@@ -223,7 +223,7 @@ def _describe_append(step: Step, frame: GroupFrame) -> Words | None:
     _, _, kind, data = node["log"][-1]
     if kind != "normal" or data != step.detail.get("command"):
         return None
-    value = word(data)
+    value = format_entry_command(data)
     return say("{n} appends {v} to its log", "{n} 把 {v} 追加到日志", n=step.actor, v=value)
 
 
@@ -237,14 +237,14 @@ def _describe_commit(step: Step, frame: GroupFrame) -> Words | None:
     _, _, kind, data = node["log"][position]
     if kind != "normal" or not data:
         return None
-    return say("{n} commits {v}", "{n} 提交了 {v}", n=step.actor, v=word(data))
+    return say("{n} commits {v}", "{n} 提交了 {v}", n=step.actor, v=format_entry_command(data))
 
 
 def _describe_partition(_: Step, frame: GroupFrame) -> Words:
     sides = sorted(sides_of(frame), key=len)
     if len(sides) != 2 or len(frame["nodes"]) > 7:
         return Words("The network is partitioned", "网络发生分区")
-    smaller, larger = map(joined, sides)
+    smaller, larger = map(join_with_and, sides)
     template = Words("A partition cuts {a} off from {b}", "网络分区把 {a} 与 {b} 隔开")
     # A count says more than a list of names of which only a few letters are left.
     if not fits_headline(say(*template, a=smaller, b=larger)) and len(sides[1]) > 1:
@@ -259,7 +259,7 @@ def _describe_violation(step: Step, _: GroupFrame) -> Words:
     return say("{a} is violated", "不变式被违反：{b}", a=name.capitalize(), b=name)
 
 
-PLAIN = {
+NEWS_TEMPLATES = {
     "crash": Words("{n} crashes, and the others carry on", "{n} 崩溃，其余服务器继续工作"),
     "pause": Words("{n} is paused, and the others carry on", "{n} 暂停，其余服务器继续工作"),
     "resume": Words("{n} resumes", "{n} 恢复运行"),
@@ -270,7 +270,7 @@ PLAIN = {
     "restore_snapshot": Words("{n} catches up from a snapshot", "{n} 通过快照追上进度"),
     "change_membership": Words("The membership changes", "集群成员变更"),
 }
-WORDED: dict[str, Callable[[Step, GroupFrame], Words | None]] = {
+NEWS_WRITERS: dict[str, Callable[[Step, GroupFrame], Words | None]] = {
     "client_request": _describe_append,
     "receive_client_request": _describe_append,
     "commit": _describe_commit,

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.views.election.account import REPLICATION
 from k8sedu.raft.views.election.headlines import leaders
@@ -34,13 +34,13 @@ CLOSE_UP = StateRow(
     Words("A close-up magnifies the current election", "放大图显示当前的选举"),
     parts="votes messages timeline",
 )
-MOST_DETAILED = 32
+MAX_DETAILED_EVENTS = 32
 """Before this many latest events, the routine ones are left out."""
 ABRIDGED = Fact(Words("the details of earlier elections are left out", "较早选举的细节从略"))
-MOST_TIMES = 4
+MAX_LISTED_TIMES = 4
 
 
-class Happening(NamedTuple):
+class TimelineEvent(NamedTuple):
     """One event on a timeline."""
 
     time_us: int
@@ -65,13 +65,13 @@ def describe_playhead(time_us: int) -> StateRow:
     return StateRow(Words("Time", "时间"), (Fact(format_time(time_us)),), "timeline")
 
 
-def date_events(events: Sequence[Happening]) -> tuple[Fact, ...]:
+def date_events(events: Sequence[TimelineEvent]) -> tuple[Fact, ...]:
     """Return the events in order, with their times. Equal ones in a row are named once."""
     groups = groupby(events, key=lambda event: event.fact)
     return tuple(_date_fact(fact, [event.time_us for event in equal]) for fact, equal in groups)
 
 
-def _describe_event(event: Happening) -> StateRow:
+def _describe_event(event: TimelineEvent) -> StateRow:
     time = format_time(event.time_us)
     subject = Words(f"At {time}", f"{time} 时")
     return StateRow(subject, (Fact(event.fact.text),), f"timeline {event.fact.parts}")
@@ -79,8 +79,10 @@ def _describe_event(event: Happening) -> StateRow:
 
 def _date_fact(fact: Fact, times_us: list[int]) -> Fact:
     times = [format_time(time_us) for time_us in times_us]
-    if len(times) <= MOST_TIMES:
-        return Fact(say("{e} at {t}", "{t} 时 {e}", e=fact.text, t=joined(times)), fact.parts)
+    if len(times) <= MAX_LISTED_TIMES:
+        return Fact(
+            say("{e} at {t}", "{t} 时 {e}", e=fact.text, t=join_with_and(times)), fact.parts
+        )
     templates = "{e} {k} times from {a} to {b}", "{a} 到 {b} 之间 {e} {k} 次"
     return Fact(say(*templates, e=fact.text, k=len(times), a=times[0], b=times[-1]), fact.parts)
 
@@ -89,7 +91,7 @@ class Timeline:
     """The events on one time axis. All frames between two of them share their rows."""
 
     def __init__(
-        self, first: GroupFrame, period_us: tuple[int, int], events: Iterable[Happening]
+        self, first: GroupFrame, period_us: tuple[int, int], events: Iterable[TimelineEvent]
     ) -> None:
         """`first` is the frame at the start of the period."""
         start, end = map(format_time, period_us)
@@ -97,7 +99,7 @@ class Timeline:
         self._opening = Fact(Words("no leader at the start", "开始时没有领导者"))
         if names := leaders(first):
             templates = "led by {n} at the start", "开始时由 {n} 领导"
-            self._opening = Fact(say(*templates, n=joined(names)))
+            self._opening = Fact(say(*templates, n=join_with_and(names)))
         self._events = sorted(events, key=lambda event: event.step)
         self._steps = [event.step for event in self._events]
         self._event_rows = list(map(_describe_event, self._events))
@@ -119,7 +121,7 @@ class Timeline:
             rows = [
                 self._event_rows[index]
                 for index in range(count)
-                if index >= count - MOST_DETAILED or not self._events[index].is_routine
+                if index >= count - MAX_DETAILED_EVENTS or not self._events[index].is_routine
             ]
             facts = (self._opening,) if len(rows) == count else (self._opening, ABRIDGED)
             self._rows[count] = (StateRow(self._subject, facts, "timeline"), *rows)
@@ -128,7 +130,7 @@ class Timeline:
 
 def list_events(
     first: GroupFrame, steps: Iterable[Step], lanes: Sequence[str]
-) -> Iterator[Happening]:
+) -> Iterator[TimelineEvent]:
     """Yield all faults, terms and leaders, and the other changes of the servers with a lane."""
     top_term = max(node["term"] for node in first["nodes"].values())
     non_followers = {name for name, node in first["nodes"].items() if node["role"] != "follower"}
@@ -138,7 +140,7 @@ def list_events(
         if step.kind == "become_candidate" and step.detail["term"] > top_term:
             top_term = step.detail["term"]
             begins = say("term {t} begins", "任期 {t} 开始", t=top_term)
-            yield Happening(step.time_us, Fact(begins, "terms"), step.index)
+            yield TimelineEvent(step.time_us, Fact(begins, "terms"), step.index)
         # A follower also "becomes" one when it merely adopts a term.
         stays_follower = step.kind == "become_follower" and step.actor not in non_followers
         if step.kind in ("become_follower", "crash"):
@@ -146,7 +148,7 @@ def list_events(
         elif step.kind in CHANGES:
             non_followers.add(step.actor)
         if not stays_follower and (fact := _describe_step(step, has_lane=step.actor in lanes)):
-            yield Happening(step.time_us, fact, step.index, is_routine=step.kind in ROUTINE)
+            yield TimelineEvent(step.time_us, fact, step.index, is_routine=step.kind in ROUTINE)
 
 
 def _describe_step(step: Step, *, has_lane: bool) -> Fact | None:
@@ -160,10 +162,10 @@ def _describe_step(step: Step, *, has_lane: bool) -> Fact | None:
     return Fact(fault) if fault else None
 
 
-def _list_silences(course: Course) -> Iterator[Happening]:
+def _list_silences(course: Course) -> Iterator[TimelineEvent]:
     for silence in course.silences:
         if silence.is_over:
             length = duration(silence.end_us - silence.start_us)
             text = say("a silence of {d} ends", "长达 {d} 的沉默结束", d=length)
             end = next(step for step in course.steps if step.time_us >= silence.end_us)
-            yield Happening(silence.end_us, Fact(text, "notes"), end.index)
+            yield TimelineEvent(silence.end_us, Fact(text, "notes"), end.index)

@@ -12,17 +12,25 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Any
 
-from k8sedu.language import Words, both, joined, say
+from k8sedu.language import Words, as_bilingual, join_with_and, say
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.election import lane_spots
-from k8sedu.raft.views.election.lanes import TERMS, Course, Cut, Lanes, Stretch, by_role, crossings
-from k8sedu.raft.views.election.races import ASKING
+from k8sedu.raft.views.election.lanes import (
+    TERM_BRACKET_ROOM,
+    Course,
+    Cut,
+    Lanes,
+    Stretch,
+    crossings,
+    group_by_role,
+)
+from k8sedu.raft.views.election.races import CANDIDACY_KINDS
 from k8sedu.raft.views.election.windows import rounds
 from k8sedu.raft.views.moment import ROW_TERM
 from k8sedu.raft.views.words import label_servers
 from k8sedu.sim.network_faults import name_network_fault
-from k8sedu.stage.layout.notes import BEFORE, Notes, Spot
+from k8sedu.stage.layout.notes import SHARE_LEFT_OF_ANCHOR, Notes, Spot
 from k8sedu.stage.scenes.axis import PLAYHEAD, duration, since
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import number_at
@@ -30,7 +38,7 @@ from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Path, R
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Step
 
-SHORT = {
+SHORT_FAULT_LABELS = {
     "crash": Words("crash", "崩溃"),
     "restart": Words("restart", "重启"),
     "pause": Words("paused", "暂停"),
@@ -44,9 +52,9 @@ RUNS_OUT = Words("election timer runs out", "选举定时器到期")
 TIMEOUT = Words("timeout", "超时")
 NARROW = 400.0
 """On narrower lanes, a side of a partition and an old leader get only their short names."""
-BESIDE = 13.0
+DOT_TO_CROWN = 13.0
 """The distance from the dot of a timeout to a crown that just leaves it free."""
-MOST_EXPLAINED = 6
+MAX_LABELED_CANDIDACIES = 6
 """With more candidacies in a window, their labels would only repeat each other."""
 
 HEADROOM = 32
@@ -92,16 +100,23 @@ def fault_words(step: Step) -> Words | None:
     return say(*kind.caption, n=step.actor) if kind else None
 
 
-def draw_sign(own: str, at: tuple[float, float], icon: str, color: str, **style: Any) -> Group:
+def draw_event_sign(
+    shape_id: str, position: tuple[float, float], icon: str, color: str, **style: Any
+) -> Group:
     """Draw the mark of a fault or of a new leader."""
     background, ink = ("blue", "on:blue") if icon == "crown" else ("paper", color)
     parts = (
-        Circle(f"{own}/disc", 0, 0, SIGN_RADIUS, fill=background),
+        Circle(f"{shape_id}/disc", 0, 0, SIGN_RADIUS, fill=background),
         Icon(
-            f"{own}/sign", 0, 0, icon, size=CROWN_SIZE if icon == "crown" else ICON_SIZE, fill=ink
+            f"{shape_id}/sign",
+            0,
+            0,
+            icon,
+            size=CROWN_SIZE if icon == "crown" else ICON_SIZE,
+            fill=ink,
         ),
     )
-    return Group(own, *at, parts, **style)
+    return Group(shape_id, *position, parts, **style)
 
 
 def draw_timeout_dot(step: Step, at: tuple[float, float]) -> Circle:
@@ -151,12 +166,12 @@ class Annotator:
         self._label_step_downs()
         self._label_silences()
         self._label_last_heartbeats()
-        candidacies = sum(step.kind in ASKING for step in self.steps)
+        candidacies = sum(step.kind in CANDIDACY_KINDS for step in self.steps)
         for box in crossings(self.course, self.grid) if candidacies else ():
             self.notes.keep_clear(box)
         self._label_roles("candidate", Words("candidate", "候选人"))
         self._label_roles("pre_candidate", Words("PreVote", "预投票"))
-        if candidacies <= MOST_EXPLAINED:
+        if candidacies <= MAX_LABELED_CANDIDACIES:
             self._label_votes()
             self._label_timeouts()
             self._label_requests()
@@ -178,7 +193,9 @@ class Annotator:
         color = "bad" if step.kind in HARMFUL else "ink"
         shape_id = f"{name}/{step.time_us}/{step.index}"
         self.shapes.append(
-            draw_sign(shape_id, (x, y), icon, color, opacity=since(step.time_us), label=tooltip)
+            draw_event_sign(
+                shape_id, (x, y), icon, color, opacity=since(step.time_us), label=tooltip
+            )
         )
         self.notes.keep_clear(_square_around(x, y, SIGN_CLEARANCE))
 
@@ -211,9 +228,9 @@ class Annotator:
                 self._add_sign(
                     "leader", step, "crown", tooltip, min(crown_xs.get(step.actor, 0), max_x)
                 )
-            elif step.kind in ASKING and step.actor in self.grid.names:
+            elif step.kind in CANDIDACY_KINDS and step.actor in self.grid.names:
                 x, y = self._locate_step(step)
-                crown_xs[step.actor] = round(x + BESIDE, 1)
+                crown_xs[step.actor] = round(x + DOT_TO_CROWN, 1)
                 self.shapes.append(draw_timeout_dot(step, (x, y)))
                 self.notes.keep_clear(_square_around(x, y, DOT_CLEARANCE))
 
@@ -245,7 +262,7 @@ class Annotator:
         grid = self.grid
         terms = list(terms_of(self.course))
         starts_us = [start_us for _, start_us, _ in terms]
-        top = grid.box.y - TERMS + 2
+        top = grid.box.y - TERM_BRACKET_ROOM + 2
         for number, (term, start_us, has_leader) in enumerate(terms):
             is_last = number == len(terms) - 1
             end_us = self.course.window.until_us if is_last else starts_us[number + 1]
@@ -266,7 +283,7 @@ class Annotator:
         """Yield each time in which a server has a role, with the room for its label."""
         grid = self.grid
         for name, stretches in self.course.stretches.items():
-            for run in (run for run_role, run in by_role(stretches) if run_role == role):
+            for run in (run for run_role, run in group_by_role(stretches) if run_role == role):
                 left = grid.x(run[0].start_us)
                 right = grid.x(run[-1].end_us)
                 top = grid.y(name) - LABEL_HEIGHT / 2
@@ -334,7 +351,7 @@ class Annotator:
     def _label_fault(self, step: Step) -> Label | None:
         x, y = self._locate_step(step)
         grid = self.grid
-        short = [SHORT[step.kind]] if step.kind in SHORT else []
+        short = [SHORT_FAULT_LABELS[step.kind]] if step.kind in SHORT_FAULT_LABELS else []
         if step.actor in grid.names and short:
             wordings = short
             spots = [Spot(x + SIGN_TO_LABEL, y), Spot(x - SIGN_TO_LABEL, y, "end")]
@@ -393,7 +410,7 @@ class Annotator:
         names = self._name_fault(last)
         if is_brief and last.actor:
             # Only the verb of the script is left; the lane of its mark tells the server.
-            names = [SHORT.get(last.kind) or both(last.kind)]
+            names = [SHORT_FAULT_LABELS.get(last.kind) or as_bilingual(last.kind)]
         if len(steps) > 1:
             templates = "{f} (+{k} similar)", "{f}（另有 {k} 次同类）"
             return [say(*templates, f=name, k=len(steps) - 1) for name in names]
@@ -452,7 +469,7 @@ class Annotator:
         times_by_term: dict[int, list[int]] = {}
         labeled_terms: set[int] = set()
         for before, step in pairwise(self.steps):
-            is_timeout = before.kind == "election_timeout" and step.kind in ASKING
+            is_timeout = before.kind == "election_timeout" and step.kind in CANDIDACY_KINDS
             if not is_timeout or step.actor not in self.grid.names:
                 continue
             term = step.detail["term"]
@@ -502,7 +519,7 @@ class Annotator:
         rivals = [
             step for step in self._legible_steps(candidacy.kind) if step.detail["term"] == term
         ]
-        names = joined(step.actor for step in rivals)
+        names = join_with_and(step.actor for step in rivals)
         wordings: list[str | Words] = [
             say("RequestVote from {n}", "{n} 发出 RequestVote", n=names),
             "RequestVote",
@@ -535,7 +552,7 @@ def right_of(shape: Label | Rect) -> float:
     if isinstance(shape, Rect):
         return x + number_at(shape.w, 0)
     assert isinstance(shape.text, str | Words)
-    return x + (1 - BEFORE[shape.anchor]) * widest(shape.text, weight=shape.weight)
+    return x + (1 - SHARE_LEFT_OF_ANCHOR[shape.anchor]) * widest(shape.text, weight=shape.weight)
 
 
 def terms_of(course: Course) -> Iterator[tuple[int, int, bool]]:
@@ -564,7 +581,7 @@ def draw_brackets(course: Course, grid: Lanes) -> Path:
     """Draw the bracket over each term, which the playhead uncovers."""
     starts = [start_us for _, start_us, _ in terms_of(course)]
     ends = [*starts[1:], course.window.until_us]
-    top = grid.box.y - TERMS + 2
+    top = grid.box.y - TERM_BRACKET_ROOM + 2
     outline = ""
     for start_us, end_us in zip(starts, ends, strict=False):
         left = grid.x(start_us) + BRACKET_INSET

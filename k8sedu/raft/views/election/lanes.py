@@ -22,11 +22,11 @@ from typing import NamedTuple, cast
 
 from k8sedu.language import Words, say
 from k8sedu.raft.frames import MessageFrame, NodeFrame, frame_of
-from k8sedu.raft.views.election.account import HEARD, ends_silence
+from k8sedu.raft.views.election.account import LEADER_CONTACT_KINDS, ends_silence
 from k8sedu.raft.views.election.headlines import leaders
 from k8sedu.raft.views.election.partitions import Sides, majority_of, sides_of
-from k8sedu.raft.views.election.traffic import spoken
-from k8sedu.raft.views.election.windows import SHORT, Window
+from k8sedu.raft.views.election.traffic import describe_message
+from k8sedu.raft.views.election.windows import SHORT_VOTE_SHARE, Window
 from k8sedu.stage.layout.text_styles import body_right
 from k8sedu.stage.scenes.axis import TimeAxis
 from k8sedu.stage.scenes.box import Box
@@ -36,7 +36,7 @@ from k8sedu.stage.scenes.shapes import Group, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Frozen, Step, Trace
 
-ARROWS = {
+ARROW_COLORS = {
     "heartbeat": "blue",
     "append_entries": "blue",
     "install_snapshot": "blue",
@@ -58,16 +58,16 @@ MEANINGS = {
 KEY_HEIGHT = 18
 KEY_BELOW_LANES = 35
 KEY_GAP = 10
-MOST_IN_SEQUENCE = 200
+MAX_SEQUENCE_ARROWS = 200
 """More arrows than these cannot be told apart, so the replies are left out."""
 TOO_MANY = say(
-    "Over {n} messages: not all are drawn", "消息超过 {n} 条，未全部画出", n=MOST_IN_SEQUENCE
+    "Over {n} messages: not all are drawn", "消息超过 {n} 条，未全部画出", n=MAX_SEQUENCE_ARROWS
 )
-MOST_NAMED = 28
+MAX_ARROWS_WITH_TOOLTIPS = 28
 """With more arrows of a leader in a window, they are faint, and have no tooltips."""
-CLOSEST = 45.0
+MIN_ARROW_DISTANCE = 45.0
 """A leader's message has no arrow if the next one to the same follower is closer than this."""
-TERMS = 9.0
+TERM_BRACKET_ROOM = 9.0
 """The room of the terms' brackets above the lanes."""
 
 MAX_PITCH = 40
@@ -154,7 +154,7 @@ class Course(NamedTuple):
     def with_replies(self) -> Course:
         """Return the course as a sequence diagram, if its arrows can be told apart."""
         messages = _collect_messages(self.steps, self.window, has_replies=True)
-        if len(messages) > MOST_IN_SEQUENCE:
+        if len(messages) > MAX_SEQUENCE_ARROWS:
             return self._replace(omits_replies=True)
         return self._replace(sequence=tuple(messages))
 
@@ -236,7 +236,7 @@ def _collect_messages(
     visible = []
     for number, message in messages.items():
         is_extra = message["reject"] or message["kind"] in ACKNOWLEDGMENTS
-        has_arrow = has_replies if is_extra else message["kind"] in ARROWS
+        has_arrow = has_replies if is_extra else message["kind"] in ARROW_COLORS
         if not has_arrow or message["sent_us"] < window.start_us:
             continue
         if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
@@ -261,7 +261,7 @@ def _find_silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
     silences = []
     heard_us: dict[str, int] = {}
     for before, step in pairwise(steps):
-        if step.kind in HEARD:
+        if step.kind in LEADER_CONTACT_KINDS:
             heard_us[step.actor] = step.time_us
         elif step.kind in ("crash", "pause") and leaders(frame_of(before)) == [step.actor]:
             since_us = step.time_us
@@ -305,7 +305,12 @@ class Lanes(NamedTuple):
         if servers > lines:
             lines += 1
         axis = TimeAxis(
-            window.start_us, window.end_us, box.x, box.x + box.w, box.y - TERMS, box.y + box.h
+            window.start_us,
+            window.end_us,
+            box.x,
+            box.x + box.w,
+            box.y - TERM_BRACKET_ROOM,
+            box.y + box.h,
         )
         return cls(axis, box, window.lanes, min(box.h / lines, MAX_PITCH))
 
@@ -364,7 +369,7 @@ def _draw_partition(cut: Cut, grid: Lanes) -> Iterator[Shape]:
             yield Line(shape_id, left, top, right, top, stroke="bad", width=2, dashed=True)
 
 
-def by_role(stretches: list[Stretch]) -> Iterator[tuple[str, list[Stretch]]]:
+def group_by_role(stretches: list[Stretch]) -> Iterator[tuple[str, list[Stretch]]]:
     """Join the stretches in which a server keeps its role."""
     for role, run in groupby(stretches, key=lambda stretch: stretch.role):
         yield role, list(run)
@@ -374,7 +379,7 @@ def _draw_lane(name: str, stretches: list[Stretch], grid: Lanes, full_us: int) -
     y = grid.y(name)
     top = round(y - grid.high / 2, 1)
     bottom = round(y + grid.high / 2, 1)
-    for number, (role, run) in enumerate(by_role(stretches)):
+    for number, (role, run) in enumerate(group_by_role(stretches)):
         shape_id = f"lane/{name}/{run[0].start_us}/{number}"
         left = grid.x(run[0].start_us)
         right = grid.x(run[-1].end_us)
@@ -415,9 +420,11 @@ def _distinct_messages(course: Course, grid: Lanes) -> list[MessageFrame]:
     if course.sequence:
         return list(course.sequence)
     axis_us = grid.axis.end_us - grid.axis.start_us
-    min_gap_us = CLOSEST * axis_us / grid.box.w
+    min_gap_us = MIN_ARROW_DISTANCE * axis_us / grid.box.w
     votes = (message for message in course.messages if not _is_replication(message))
-    has_votes = any(2 * (vote["due_us"] - vote["sent_us"]) >= SHORT * axis_us for vote in votes)
+    has_votes = any(
+        2 * (vote["due_us"] - vote["sent_us"]) >= SHORT_VOTE_SHARE * axis_us for vote in votes
+    )
     next_us: dict[tuple[str, str], int] = {}
     distinct = []
     for message in reversed(course.messages):
@@ -437,11 +444,11 @@ def _distinct_messages(course: Course, grid: Lanes) -> list[MessageFrame]:
 
 def _is_replication(message: MessageFrame) -> bool:
     """Return whether a message is a heartbeat, or carries entries or a snapshot."""
-    return ARROWS.get(message["kind"]) == "blue"
+    return ARROW_COLORS.get(message["kind"]) == "blue"
 
 
 def _choose_color(message: MessageFrame) -> str:
-    return "purple" if message["reject"] else ARROWS.get(message["kind"], "green")
+    return "purple" if message["reject"] else ARROW_COLORS.get(message["kind"], "green")
 
 
 def draw_arrow_key(course: Course, grid: Lanes) -> Iterator[Shape]:
@@ -459,7 +466,7 @@ def draw_arrow_key(course: Course, grid: Lanes) -> Iterator[Shape]:
 
 
 def _is_crowded(messages: list[MessageFrame]) -> bool:
-    return sum(_is_replication(message) for message in messages) > MOST_NAMED
+    return sum(_is_replication(message) for message in messages) > MAX_ARROWS_WITH_TOOLTIPS
 
 
 def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> Iterator[Shape]:
@@ -476,7 +483,7 @@ def _draw_arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> I
         ink = color if color == "green" else f"text:{color}"
         width = 1.6 if color == "green" and not course.sequence else 0.9
         opacity = 0.9 if color == "blue" else 1.0
-        tooltip = spoken(message["kind"], message["sender"], message["receiver"])
+        tooltip = describe_message(message["kind"], message["sender"], message["receiver"])
         shape_id = f"arrow/{message['id']}"
         yield Path(
             shape_id, outline, fill=ink, stroke=ink, width=width, opacity=opacity, label=tooltip

@@ -19,7 +19,7 @@ from k8sedu.raft.views.election.history import Timeline, describe_playhead, list
 from k8sedu.raft.views.election.points import SPLIT, find_points
 from k8sedu.raft.views.election.scene import Setting, Stage, framed
 from k8sedu.raft.views.election.tally import ROUTINE_REFUSAL
-from k8sedu.raft.views.election.windows import MOST_WATCHED, Beat
+from k8sedu.raft.views.election.windows import MAX_DETAILED_SERVERS, Beat
 from k8sedu.raft.views.moment import leader_of
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import lecture
@@ -32,9 +32,9 @@ from k8sedu.stage.scenes.motion import number_at
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Group, Line, Rect, Shape
 
-MOST_WITH_CLIENT = 3
-MOST_WITH_SEVERAL_CLIENTS = 5
-MOST_ON_CARDS = 2
+MAX_SERVERS_WITH_CLIENT = 3
+MAX_SERVERS_WITH_SEVERAL_CLIENTS = 5
+MAX_SERVERS_ON_CARDS = 2
 """So few servers would be lost on a slide, so each stands on a card with its log."""
 
 CARD_WIDTH = 200
@@ -81,7 +81,9 @@ class Slide:
         self.range_us = start_us, last.time_us + margin_us
         steps = (step for beat in beats for step in beat.event.steps)
         self.turns = [
-            step for step in steps if step.kind in summaries.TURNS and step.time_us >= start_us
+            step
+            for step in steps
+            if step.kind in summaries.GROUP_LANE_KINDS and step.time_us >= start_us
         ]
         events = list_events(self.first, self.turns, self.stage.names)
         self.timeline = Timeline(self.first, self.range_us, events)
@@ -91,8 +93,10 @@ class Slide:
         row = self.parts.ring.box
         nodes = list(framed(last.event.last)["nodes"].values())
         clients = self.stage.setting.clients
-        max_servers = MOST_WITH_SEVERAL_CLIENTS if len(clients) > 1 else MOST_WITH_CLIENT
-        if len(names) <= max_servers and logs.newest(nodes, nodes):
+        max_servers = (
+            MAX_SERVERS_WITH_SEVERAL_CLIENTS if len(clients) > 1 else MAX_SERVERS_WITH_CLIENT
+        )
+        if len(names) <= max_servers and logs.find_newest_value(nodes, nodes):
             column = box.w / (len(names) + 1)
             self.client = draw_client_column(clients, box.x + column / 2, row.level)
             box = box._replace(x=box.x + column, w=box.w - column)
@@ -113,7 +117,7 @@ class Slide:
             shapes.append(
                 Circle("halo", *ring.places[actor], halo_radius, fill="tint:orange", layer=-1)
             )
-        names = self.stage.names if len(ring.places) <= MOST_WATCHED else ()
+        names = self.stage.names if len(ring.places) <= MAX_DETAILED_SERVERS else ()
         rows = self.stage.describer.describe(beat, self.parts, names)
         if self.parts.logs is not None:
             shapes += self._draw_row(beat, self.parts)
@@ -155,10 +159,10 @@ class Slide:
         with_empty = past.has_mistakes or not VOTING_RULES.issuperset(past.off)
         if self.client is not None:
             yield self.client
-        if len(ring.places) <= MOST_ON_CARDS and not frame["blocked"]:
+        if len(ring.places) <= MAX_SERVERS_ON_CARDS and not frame["blocked"]:
             yield from _draw_cards(ring, self.client)
-        yield from partitions.draw_boxes(frame, ring, voters, parts.form.height)
-        yield from partitions.draw_bows(frame, ring)
+        yield from partitions.draw_side_boxes(frame, ring, voters, parts.form.height)
+        yield from partitions.draw_blocked_arcs(frame, ring)
         yield from logs.draw_log_columns(
             frame, ring, parts.logs, with_empty=with_empty, values=past.values
         )
@@ -166,7 +170,7 @@ class Slide:
         if race is None:
             yield from summaries.draw_copy_counts(frame, ring, voters, past.values)
             return
-        for name, sign in summaries.answers(race, frame).items():
+        for name, sign in summaries.list_ballot_signs(race, frame).items():
             yield traffic.draw_ballot(name, ring, sign)
         yield from summaries.draw_vote_count(race, frame, ring)
 

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from k8sedu.language import Words, both, inflected, joined, say
+from k8sedu.language import Words, as_bilingual, inflect, join_with_and, say
 from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.raft.views.election.endings import describe_reach
 from k8sedu.raft.views.election.events import Event
@@ -31,9 +31,9 @@ from k8sedu.raft.views.moment import (
 )
 from k8sedu.raft.views.narration.captions import caption
 from k8sedu.raft.views.narration.client_captions import explain_rejection
-from k8sedu.raft.views.narration.missing_rules import instead
-from k8sedu.raft.views.words import LONGEST, word
-from k8sedu.stage.animation.lecture import beginning
+from k8sedu.raft.views.narration.missing_rules import describe_rules_off
+from k8sedu.raft.views.words import MAX_COMMAND_LENGTH, format_entry_command
+from k8sedu.stage.animation.lecture import shorten_to_bold_part
 from k8sedu.stage.layout.labels import label_name
 
 _MAX_LINE_LENGTH = 66
@@ -51,7 +51,7 @@ def describe(event: Event, kind: str, setting: Setting) -> Words:
     if "caption" in step.detail:
         return long
     if setting.extras.caption:
-        long = both(setting.extras.caption(event._replace(steps=(step,)), long))
+        long = as_bilingual(setting.extras.caption(event._replace(steps=(step,)), long))
     en_clause, zh_clause = (_CLAUSE.match(text) for text in long)
     if len(long.en.replace("**", "")) <= _MAX_LINE_LENGTH:
         return long
@@ -62,7 +62,7 @@ def describe(event: Event, kind: str, setting: Setting) -> Words:
         and not en_clause[1].endswith("**")
     ):
         return Words(f"{en_clause[1]}.", f"{zh_clause[1]}。")
-    return beginning(long)
+    return shorten_to_bold_part(long)
 
 
 def opening(event: Event, past: Past) -> Words:
@@ -75,7 +75,7 @@ def opening(event: Event, past: Past) -> Words:
             "**少了{k}条规则：**{instead}。",
             rules="One rule is" if count == 1 else f"{count} rules are",
             k="一" if count == 1 else f" {count} ",
-            instead=instead(past),
+            instead=describe_rules_off(past),
         )
     leader = leader_of(frame)
     size = len(frame["nodes"])
@@ -230,8 +230,10 @@ def _describe_request(moment: Moment) -> Words | None:
         return None  # a client asks, and no server has the request yet
     if moment.get("client") and moment.get("index") is None:
         return None  # a member of etcd reads, or waits for a leader: nothing is written
-    command = word(moment.get("command", ""))
-    label = command if command in moment.past.values else label_name(command, 8 * LONGEST)
+    command = format_entry_command(moment.get("command", ""))
+    label = (
+        command if command in moment.past.values else label_name(command, 8 * MAX_COMMAND_LENGTH)
+    )
     if not moment.get("accepted", True):
         reason = explain_rejection(moment)
         return say("**“{v}” is rejected:** {why}.", "**“{v}”被拒绝：**{why}。", v=label, why=reason)
@@ -252,7 +254,7 @@ def _describe_request(moment: Moment) -> Words | None:
 
 def _name_rows(rows: Sequence[Any]) -> Words:
     if len(rows) <= 2 and all(row[ROW_DATA] for row in rows):
-        return joined(word(row[ROW_DATA]) for row in rows)
+        return join_with_and(format_entry_command(row[ROW_DATA]) for row in rows)
     if len(rows) == 1:
         return say("entry {i}", "条目 {i}", i=rows[0][ROW_INDEX])
     return say("entries {a}–{b}", "条目 {a}–{b}", a=rows[0][ROW_INDEX], b=rows[-1][ROW_INDEX])
@@ -355,7 +357,7 @@ def _describe_crash(moment: Moment) -> Words:
         n=moment.actor,
         k=running_count,
         s=len(moment.after["nodes"]),
-        verb=inflected(running_count, "is", "are"),
+        verb=inflect(running_count, "is", "are"),
     )
 
 
@@ -370,10 +372,10 @@ def _describe_violation(moment: Moment) -> Words:
             "**Two leaders in one term:** each accepts writes.",
             "**同一个任期有两个领导者：**它们都接受写入。",
         )
-    return BROKEN.get(str(moment.get("invariant")), BROKEN[""])
+    return VIOLATION_CAPTIONS.get(str(moment.get("invariant")), VIOLATION_CAPTIONS[""])
 
 
-BROKEN = {
+VIOLATION_CAPTIONS = {
     "leader_completeness": Words(
         "**The new leader lacks a committed value.**", "**新领导者缺少已提交的值。**"
     ),

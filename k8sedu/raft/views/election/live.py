@@ -16,7 +16,7 @@ from k8sedu.raft.views.election.account import Account
 from k8sedu.raft.views.election.events import events
 from k8sedu.raft.views.election.film import Script, cutter_of, setting_of
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 from k8sedu.trace import Step, Trace
 
 
@@ -64,7 +64,7 @@ class LiveFilm(NamedTuple):
         )
         bookmark = self.bookmarks[unchanged_count]
         script = _build_script(trace, bookmark)
-        document = continued(
+        document = splice_films(
             self.document, script.document(self.document.title), kept=bookmark.frame
         )
         bookmarks = (*self.bookmarks[:unchanged_count], *_list_bookmarks(script, bookmark.frame))

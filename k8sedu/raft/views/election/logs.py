@@ -25,23 +25,23 @@ from k8sedu.raft.views.moment import (
     last_entry,
     last_log_index,
 )
-from k8sedu.raft.views.words import label_commands, term_role, word
+from k8sedu.raft.views.words import format_entry_command, label_commands, term_role
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, fit_sentence
 from k8sedu.stage.layout.text_styles import body_text, bold_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
 
-NARROW = 23.0
+EMPTY_COLUMN_WIDTH = 23.0
 """The width of an index without a value."""
-WIDE = 55.0
+VALUE_COLUMN_WIDTH = 55.0
 """The minimum width of an index with a value."""
-FOLD = 48.0
+FOLD_WIDTH = 48.0
 """The width of the box for folded entries."""
-NAMES = 42.0
+NAMES_WIDTH = 42.0
 HEADER = 32.0
 FOOTER = 38.0
-MOST_LINES = 6
+MAX_LINES = 6
 """The boxes below a server on a slide."""
 MAX_LINES_WITH_VALUES = 4
 DOWN = ("down", "down, pending")
@@ -78,7 +78,7 @@ LARGE_TEXT_SIZE = 17.0
 BOLD_WIDTH_RATIO = 1.13
 
 
-class Newest(NamedTuple):
+class NewestValue(NamedTuple):
     """The newest value on some servers, and how many of them have it."""
 
     row: Any
@@ -89,7 +89,7 @@ class Newest(NamedTuple):
 def value_of(row: Any, values: Labels = NO_LABELS) -> str | Words:
     """Return the word in the box of an entry; empty if the entry has no value."""
     _, _, kind, data = row
-    return Words("config", "配置") if kind == "change" else values[word(data)]
+    return Words("config", "配置") if kind == "change" else values[format_entry_command(data)]
 
 
 def _choose_state(node: NodeFrame, *, is_safe: bool) -> str:
@@ -136,7 +136,7 @@ def _draw_box(
     fill = color if is_full else f"tint:{color}"
     ink = f"on:{color}" if is_full else "ink"
     is_pending = state in ("pending", "down, pending")
-    tooltip = values.tooltip(word(row[ROW_DATA]))
+    tooltip = values.tooltip(format_entry_command(row[ROW_DATA]))
     area = -w / 2, -h / 2, w, h
     border = Rect(f"{shape_id}/box", *area, r=4, fill=fill, stroke=color, dashed=is_pending)
     label = Label(
@@ -247,7 +247,7 @@ def draw_panel(
     return Group("logs", 0, 0, tuple(parts))
 
 
-def draw_walls(
+def draw_partition_sides(
     box: Box, names: tuple[str, ...], sides: Sequence[tuple[str, ...]], majority: tuple[str, ...]
 ) -> Iterator[Shape]:
     """Tint the logs of each side of a partition, and draw a dashed line between the sides."""
@@ -279,11 +279,11 @@ def _row_box(box: Box, number: int, count: int) -> Box:
     return Box(box.x, round(box.y + HEADER + number * pitch, 1), box.w, round(pitch - gap, 1))
 
 
-def columns(
-    nodes: Sequence[NodeFrame], box: Box, values: Labels = NO_LABELS, least_width: float = 0
+def lay_out_columns(
+    nodes: Sequence[NodeFrame], box: Box, values: Labels = NO_LABELS, min_width: float = 0
 ) -> tuple[tuple[int, float, float], ...]:
     """Return the newest indexes that have room, each with its left edge and its width."""
-    room = box.w - NAMES - PADDING
+    room = box.w - NAMES_WIDTH - PADDING
     widths: list[tuple[int, float]] = []
     for index in range(max(last_log_index(node) for node in nodes), 0, -1):
         rows = [row for node in nodes if (row := entry_at(node, index))]
@@ -292,14 +292,18 @@ def columns(
         value_widths = [
             round(widest(value_of(row, values))) + VALUE_PADDING for row in rows if row[ROW_DATA]
         ]
-        width = max(WIDE, *value_widths) if value_widths else NARROW + DIGIT_WIDTH * (digits - 1)
-        width = max(width, least_width)
+        width = (
+            max(VALUE_COLUMN_WIDTH, *value_widths)
+            if value_widths
+            else EMPTY_COLUMN_WIDTH + DIGIT_WIDTH * (digits - 1)
+        )
+        width = max(width, min_width)
         room -= width
-        if room < (FOLD if index > 1 else 0) or not rows:
+        if room < (FOLD_WIDTH if index > 1 else 0) or not rows:
             break
         widths.append((index, width))
     shows_first_index = any(index == 1 for index, _ in widths)
-    left = box.x + NAMES + NAMES_GAP + (0 if shows_first_index else FOLD)
+    left = box.x + NAMES_WIDTH + NAMES_GAP + (0 if shows_first_index else FOLD_WIDTH)
     places = []
     for index, width in reversed(widths):
         places.append((index, left, width - ENTRY_GAP))
@@ -307,18 +311,18 @@ def columns(
     return tuple(places)
 
 
-def draw_indexes(shown: tuple[tuple[int, float, float], ...], box: Box) -> Group:
+def draw_index_header(visible_columns: tuple[tuple[int, float, float], ...], box: Box) -> Group:
     """Write the index above each column."""
     parts = tuple(
         Label(f"index/{index}", left + width / 2, box.y + TITLE_Y, str(index), fill="muted")
-        for index, left, width in shown
+        for index, left, width in visible_columns
     )
     return Group("index", 0, 0, parts, label=Words("log index", "日志索引"))
 
 
 def draw_log_row(
     node: NodeFrame,
-    shown: tuple[tuple[int, float, float], ...],
+    visible_columns: tuple[tuple[int, float, float], ...],
     box: Box,
     place: tuple[int, int],
     values: Labels = NO_LABELS,
@@ -336,16 +340,16 @@ def draw_log_row(
     if (node["role"], node["status"]) == ("leader", "up") and has_room:
         yield Icon(f"logs/{node['id']}/crown", icon_x, line.level, "crown", size=13, fill="ink")
     last_folded_index, _ = last_entry(node)
-    if shown:
-        first_visible_index, _, _ = shown[0]
+    if visible_columns:
+        first_visible_index, _, _ = visible_columns[0]
         last_folded_index = min(first_visible_index - 1, last_folded_index)
     if last_folded_index:
         yield _draw_fold(
             node,
             last_folded_index,
-            Box(box.x + NAMES + NAMES_GAP, line.y, FOLD - ENTRY_GAP, line.h),
+            Box(box.x + NAMES_WIDTH + NAMES_GAP, line.y, FOLD_WIDTH - ENTRY_GAP, line.h),
         )
-    for index, left, width in shown:
+    for index, left, width in visible_columns:
         cell = Box(left, line.y, width, line.h)
         row = entry_at(node, index)
         if row is not None:
@@ -361,7 +365,7 @@ def draw_footer(
     nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame], box: Box, values: Labels = NO_LABELS
 ) -> list[Label]:
     """Say in how many logs the newest value is, and above it, one that competes with it."""
-    latest = newest(nodes, everyone)
+    latest = find_newest_value(nodes, everyone)
     lines = [_draw_count("logs/count", latest, len(nodes), box, values)]
     if latest is None:
         has_dashes = any(last_log_index(node) > node["commit_index"] for node in nodes)
@@ -376,7 +380,7 @@ def draw_footer(
     source = next(node for node in nodes if entry_at(node, latest.row[ROW_INDEX]) == latest.row)
     if rival := max((row for row in other_term_rows if not _has_entry(source, row)), default=None):
         holders = sum(entry_at(node, rival[ROW_INDEX]) == rival for node in nodes)
-        rival_value = Newest(tuple(rival), holders, is_committed(rival, everyone))
+        rival_value = NewestValue(tuple(rival), holders, is_committed(rival, everyone))
         lines.append(
             _draw_count(
                 "logs/rival", rival_value, len(nodes), box._replace(h=box.h - FOOTER_LINE), values
@@ -386,7 +390,9 @@ def draw_footer(
 
 
 @lru_cache(maxsize=256)
-def _draw_count(shape_id: str, latest: Newest | None, size: int, box: Box, values: Labels) -> Label:
+def _draw_count(
+    shape_id: str, latest: NewestValue | None, size: int, box: Box, values: Labels
+) -> Label:
     text = Words("dashed: not committed", "虚线：尚未提交")
     ink = "muted"
     if latest is not None:
@@ -411,15 +417,17 @@ def _draw_count(shape_id: str, latest: Newest | None, size: int, box: Box, value
     return body_text(shape_id, *position, text, fill=ink)
 
 
-def newest(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame]) -> Newest | None:
+def find_newest_value(
+    nodes: Sequence[NodeFrame], all_nodes: Sequence[NodeFrame]
+) -> NewestValue | None:
     """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
     # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
-    recent_rows = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[ROW_DATA]]
+    recent_rows = [row for node in nodes for row in node["log"][-MAX_LINES:] if row[ROW_DATA]]
     if not recent_rows:
         return None
     row = max(recent_rows, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
     holders = sum(_has_entry(node, row) for node in nodes)
-    return Newest(tuple(row), holders, is_committed(row, everyone))
+    return NewestValue(tuple(row), holders, is_committed(row, all_nodes))
 
 
 def _has_entry(node: NodeFrame, row: Any) -> bool:
@@ -459,7 +467,7 @@ def draw_log_columns(
         for node, rows in zip(nodes, visible_logs, strict=True)
     )
     has_values = any(row[ROW_DATA] for rows in visible_logs for row in rows)
-    lines = min(longest, MAX_LINES_WITH_VALUES if has_values else MOST_LINES)
+    lines = min(longest, MAX_LINES_WITH_VALUES if has_values else MAX_LINES)
     pitch = min(box.h / max(lines, 1), SLIDE_MAX_PITCH)
     width = round(min(box.w / len(nodes) - SLIDE_COLUMN_GAP, SLIDE_MAX_WIDTH), 1)
     height = round(pitch - ROW_GAP, 1)

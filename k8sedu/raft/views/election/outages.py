@@ -31,10 +31,10 @@ from k8sedu.trace import Trace
 
 WIDTH = 720.0
 HEIGHT = 352.0
-RING = (255.0, 112.0)
-SERVER = 48.0
-LEADER = 58.0
-DOT = 11.0
+RING_RADII = (255.0, 112.0)
+SERVER_RADIUS = 48.0
+LEADER_RADIUS = 58.0
+DOT_RADIUS = 11.0
 RING_DROP = 12
 """How far the center of the ellipse is below the center of the picture."""
 NAME_SIZE = 34
@@ -225,7 +225,7 @@ def _draw_scene(part: Part) -> Scene:
         Line(f"link/{name}", *places[center], *places[name], layer=-2) for name in linked
     ]
     if nodes[actor]["status"] == "up":
-        radius = LEADER if leader and leader["id"] == actor else SERVER
+        radius = LEADER_RADIUS if leader and leader["id"] == actor else SERVER_RADIUS
         shapes.append(halo("halo", *places[actor], radius, term_role(nodes[actor]["term"])))
     shapes += [_draw_server(node, places[name]) for name, node in nodes.items()]
     shapes += _draw_dots(part, nodes, places)
@@ -254,7 +254,7 @@ def _describe_state(part: Part) -> Iterator[StateRow]:
 
 def _place_servers(names: Sequence[str]) -> dict[str, Place]:
     """Put the servers on an ellipse, with the first one on top."""
-    radius_x, radius_y = RING
+    radius_x, radius_y = RING_RADII
     places = {}
     for number, name in enumerate(names):
         angle = 2 * math.pi * number / len(names)
@@ -270,7 +270,7 @@ def _draw_server(node: NodeFrame, place: Place) -> Group:
     is_up = node["status"] == "up"
     leads = is_up and node["role"] == "leader"
     role = term_role(node["term"]) if is_up else "muted"
-    r = LEADER if leads else SERVER
+    r = LEADER_RADIUS if leads else SERVER_RADIUS
     fill = role if leads else "paper"
     ink = "ink" if is_up else "muted"
     if leads:
@@ -297,9 +297,13 @@ def _draw_dots(
         start = places[sender]
         end = places[receiver]
         length = math.dist(start, end)
-        end_share = 1 - (SERVER + DOT) / length if nodes[receiver]["status"] == "up" else LOST_AT
-        share = end_share if part.have_arrived else (LEADER + DOT) / length
+        end_share = (
+            1 - (SERVER_RADIUS + DOT_RADIUS) / length
+            if nodes[receiver]["status"] == "up"
+            else LOST_AT
+        )
+        share = end_share if part.have_arrived else (LEADER_RADIUS + DOT_RADIUS) / length
         x, y = (round(a + (b - a) * share, 1) for a, b in zip(start, end, strict=True))
         # A vote has the newer term.
         role = term_role(max(nodes[sender]["term"], nodes[receiver]["term"]))
-        yield Circle(f"dot/{sender}/{receiver}", x, y, DOT, fill=role, layer=2)
+        yield Circle(f"dot/{sender}/{receiver}", x, y, DOT_RADIUS, fill=role, layer=2)

@@ -12,7 +12,7 @@ from itertools import combinations, groupby, pairwise, permutations, product
 
 from k8sedu.language import Words, say
 from k8sedu.raft.frames import GroupFrame
-from k8sedu.raft.views.election.arrangement import TIMER, Point, Ring, between, is_in
+from k8sedu.raft.views.election.arrangement import TIMER_GAP, Point, Ring, interpolate_point, is_in
 from k8sedu.raft.views.election.servers import text_box
 from k8sedu.raft.views.moment import configuration
 from k8sedu.stage.scenes.outlines import arrow_head
@@ -20,9 +20,9 @@ from k8sedu.stage.scenes.shapes import Icon, Line, Path, Rect, Shape
 
 Link = tuple[str, str]
 Sides = tuple[tuple[str, ...], ...]
-MOST_SORTED = 3
+MAX_SORTING_PARTITIONS = 3
 """How many partitions decide the order of the lanes."""
-MOST_LINKED = 9
+MAX_LINKED_SERVERS = 9
 """In a larger group, the links between servers would only be a tangle."""
 
 WALL_REACH = 1.35
@@ -83,11 +83,11 @@ def sides_of(frame: GroupFrame) -> Sides:
     return groups(names, cut_links(frame)) if frame["blocked"] else (names,)
 
 
-def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, ...]:
+def order_by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, ...]:
     """Return an order in which the servers of each side stand together. If no order suits all
     partitions, the first ones count most.
 
-    >>> by_sides(("a", "b", "c"), [(("a", "c"), ("b",)), (("a",), ("b", "c"))])
+    >>> order_by_sides(("a", "b", "c"), [(("a", "c"), ("b",)), (("a",), ("b", "c"))])
     ('a', 'c', 'b')
     """
     # For each partition: server → the number of its side.
@@ -95,7 +95,7 @@ def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, 
         {name: number for number, side in enumerate(sides) for name in side}
         for sides in dict.fromkeys(partitions)
         if sides
-    ][:MOST_SORTED]
+    ][:MAX_SORTING_PARTITIONS]
 
     def sort_names(keys: Sequence[dict[str, int]], signs: Sequence[int]) -> tuple[str, ...]:
         pairs = list(zip(keys, signs, strict=True))
@@ -159,7 +159,7 @@ def draw_walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
             tooltip,
             is_whole=len(gaps) == len(sides),
         )
-    if len(names) > MOST_LINKED:
+    if len(names) > MAX_LINKED_SERVERS:
         return
     for a, b in combinations(names, 2):
         if len(sides) > 1 and not {(a, b), (b, a)} & cut:
@@ -176,7 +176,7 @@ def _draw_backgrounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> It
         # Each edge is a line of its own, so that its round ends make the corners.
         outline = "M" + "L".join(corners) + "".join(f"M{a}L{b}" for a, b in pairwise(corners))
         color = "wash:green" if side == majority else "wash:vermillion"
-        width = 2 * (ring.radius + TIMER + BACKGROUND_MARGIN)
+        width = 2 * (ring.radius + TIMER_GAP + BACKGROUND_MARGIN)
         yield Path(f"side/{number}", outline, fill=color, stroke=color, width=width, layer=-2)
 
 
@@ -189,7 +189,7 @@ def _locate_wall_junction(sides: Sides, ring: Ring) -> Point:
         return ring.center
     xs, ys = zip(*(ring.places[name] for name in small), strict=True)
     share = JUNCTION_SHARE_FOR_ONE if len(small) == 1 else JUNCTION_SHARE_FOR_SEVERAL
-    return between(ring.center, (sum(xs) / len(xs), sum(ys) / len(ys)), share)
+    return interpolate_point(ring.center, (sum(xs) / len(xs), sum(ys) / len(ys)), share)
 
 
 def _draw_wall(
@@ -198,38 +198,42 @@ def _draw_wall(
     """Draw a wall through each gap. If the sides alternate, a wall up to the middle would also
     separate servers that reach each other.
     """
-    ends = [_wall_end(between(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps]
+    ends = [
+        _wall_end(interpolate_point(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps
+    ]
     if len(ring.places) == 2:
         # The gap between two servers is the center itself, which gives the wall no direction.
         x, y = center
         ends = [(x, y - PAIR_WALL_REACH), (x, y + PAIR_WALL_REACH)]
-    starts = (between(end, center, 1.0 if is_whole else SHORT_WALL_SHARE) for end in ends)
+    starts = (interpolate_point(end, center, 1.0 if is_whole else SHORT_WALL_SHARE) for end in ends)
     pieces = [
         (start, _stop_before_text(start, end, ring))
         for start, end in zip(starts, ends, strict=True)
     ]
     outline = "".join(f"M{x1},{y1}L{x2},{y2}" for (x1, y1), (x2, y2) in pieces)
     yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=tooltip)
-    yield Icon("wall/cross", *between(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad")
+    yield Icon(
+        "wall/cross", *interpolate_point(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad"
+    )
 
 
 def _stop_before_text(start: Point, end: Point, ring: Ring) -> Point:
     """Return how far a wall goes before it would cross the text of a server."""
     texts = [text_box(name, ring) for name in ring.places] if ring.labels else []
     for sample in range(1, WALL_SAMPLES + 1):
-        if any(is_in(between(start, end, sample / WALL_SAMPLES), text) for text in texts):
-            return between(start, end, (sample - 1) / WALL_SAMPLES)
+        if any(is_in(interpolate_point(start, end, sample / WALL_SAMPLES), text) for text in texts):
+            return interpolate_point(start, end, (sample - 1) / WALL_SAMPLES)
     return end
 
 
 def _wall_end(gap: Point, ring: Ring) -> Point:
-    return between(ring.center, gap, WALL_REACH)
+    return interpolate_point(ring.center, gap, WALL_REACH)
 
 
 def _draw_blocked_link(sender: str, receiver: str, ring: Ring) -> Iterator[Shape]:
     start, end = ring.way(sender, receiver, aside=BLOCKED_LINK_OFFSET)
     shape_id = f"cut/{sender}/{receiver}"
-    stop = between(start, end, 0.5)
+    stop = interpolate_point(start, end, 0.5)
     tooltip = _name_cut(sender, receiver)
     yield Line(shape_id, *start, *stop, stroke="bad", dashed=True, label=tooltip)
     yield Icon(f"{shape_id}/cross", *stop, "cross", size=13, fill="bad")
@@ -239,7 +243,7 @@ def _name_cut(sender: str, receiver: str) -> Words:
     return say("{a} cannot reach {b}", "{a} 无法到达 {b}", a=sender, b=receiver)
 
 
-def draw_bows(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
+def draw_blocked_arcs(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     """Draw each blocked link within a side as a crossed arrow above a row of servers."""
     side_of = {name: side for side in sides_of(frame) for name in side}
     min_rise, max_rise = BOW_HEIGHTS
@@ -264,8 +268,8 @@ def draw_bows(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         yield Icon(f"{shape_id}/cross", middle, y - rise, "cross", size=15, fill="bad")
 
 
-def draw_boxes(
-    frame: GroupFrame, ring: Ring, voters: tuple[str, ...], high: float
+def draw_side_boxes(
+    frame: GroupFrame, ring: Ring, voters: tuple[str, ...], height: float
 ) -> Iterator[Shape]:
     """Draw a box around each side of a row. The side with a majority has the strong frame."""
     sides = sides_of(frame)
@@ -279,7 +283,7 @@ def draw_boxes(
         left = round(first_x - column / 2, 1)
         has_majority = 2 * sum(name in voters for name in side) > len(voters)
         width = round(column * len(names) - 2 * SIDE_MARGIN_X, 1)
-        area = left + SIDE_MARGIN_X, SIDE_MARGIN_Y, width, high - 2 * SIDE_MARGIN_Y
+        area = left + SIDE_MARGIN_X, SIDE_MARGIN_Y, width, height - 2 * SIDE_MARGIN_Y
         yield Rect(
             f"side/{number}",
             *area,

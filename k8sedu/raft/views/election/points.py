@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.election import endings, lecture_captions
@@ -16,7 +16,7 @@ from k8sedu.raft.views.election.account import HEARTBEATS
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.headlines import leaders
 from k8sedu.raft.views.election.logs import value_of
-from k8sedu.raft.views.election.races import ASKING, is_split, rivals
+from k8sedu.raft.views.election.races import CANDIDACY_KINDS, is_split, rivals
 from k8sedu.raft.views.election.scene import Setting
 from k8sedu.raft.views.election.windows import Beat
 from k8sedu.raft.views.moment import (
@@ -29,7 +29,7 @@ from k8sedu.raft.views.moment import (
     last_entry,
     reaches_quorum,
 )
-from k8sedu.raft.views.narration.missing_rules import matters
+from k8sedu.raft.views.narration.missing_rules import explain_missing_rule
 from k8sedu.stage.animation.story import Point, Role
 from k8sedu.stage.scenes.axis import duration
 
@@ -43,7 +43,9 @@ OUTCOMES = frozenset(
         "restore_snapshot",
     }
 )
-DETAILS = frozenset({"grant_vote", "refuse_vote", "timeout_now", "receive_client_request", *ASKING})
+DETAILS = frozenset(
+    {"grant_vote", "refuse_vote", "timeout_now", "receive_client_request", *CANDIDACY_KINDS}
+)
 LONG_GAP_US = 1_000_000
 SPLIT = "split"
 """The topic of a split vote."""
@@ -102,11 +104,11 @@ class _PointFinder:
             return
         moment = Moment.of(event.step, event.before, event.last.frame, past)
         # A candidacy that follows a successful PreVote continues the same campaign.
-        if event.kinds & ASKING and (
+        if event.kinds & CANDIDACY_KINDS and (
             moment.old["role"] != "pre_candidate" or "election_timeout" in event.kinds
         ):
             self.campaigns[moment.actor] = place
-        if missing_rule := matters(event.steps, event.before, moment.after, past):
+        if missing_rule := explain_missing_rule(event.steps, event.before, moment.after, past):
             yield Point(place, "line" if event.line else "outcome", missing_rule.short)
             self.committed = max(self.committed, moment.node["commit_index"])
             if "violation" in event.kinds:
@@ -187,12 +189,12 @@ class _PointFinder:
         if kind not in DETAILS or (kind == "grant_vote" and voters and moment.actor not in voters):
             return
         role: Role = "detail"
-        is_winning_candidacy = kind in ASKING and bool(voters)
+        is_winning_candidacy = kind in CANDIDACY_KINDS and bool(voters)
         topic = f"{kind} {moment.get('why')} {is_winning_candidacy}"
-        if kind in ASKING and not reaches_quorum(moment.after, moment.actor, moment.past):
+        if kind in CANDIDACY_KINDS and not reaches_quorum(moment.after, moment.actor, moment.past):
             role = "outcome"
             topic = "no quorum"
-        elif kind in ASKING and lecture_captions.unheard_leader(moment):
+        elif kind in CANDIDACY_KINDS and lecture_captions.unheard_leader(moment):
             role = "outcome"
         yield Point(index, role, self._describe_event(self.beats[index].event, kind), topic)
 
@@ -294,7 +296,7 @@ class _PointFinder:
             rejection = self.rejections.pop(moment.actor, None)
         if "truncate" in event.kinds:
             rows = [row for row in lecture_captions.dropped_rows(moment) if row not in self.dropped]
-            self.dropped |= {row: both(value_of(row)).en for row in rows}
+            self.dropped |= {row: as_bilingual(value_of(row)).en for row in rows}
             if rows:
                 yield Point(
                     index,

@@ -16,7 +16,7 @@ from k8sedu.raft.views.moment import Moment, reaches_quorum
 from k8sedu.trace import Step
 
 CANDIDATES = ("candidate", "pre_candidate")
-ASKING = frozenset({"become_candidate", "become_pre_candidate"})
+CANDIDACY_KINDS = frozenset({"become_candidate", "become_pre_candidate"})
 """The kinds of steps in which a server asks for votes."""
 VOTE_MESSAGES = frozenset({"request_vote", "request_vote_reply", "pre_vote", "pre_vote_reply"})
 TERMS_KEPT = 2
@@ -48,7 +48,7 @@ class Race(NamedTuple):
 Races = tuple[Race, ...]
 
 
-def counted(races: Races, event: Event) -> Races:
+def update_races(races: Races, event: Event) -> Races:
     """Return the races after an event; the same object if the event changes none."""
     frame = frame_of(event.last)
     for step in event.steps:
@@ -59,7 +59,7 @@ def counted(races: Races, event: Event) -> Races:
         elif step.kind == "become_leader":
             races = _record_win(races, step, event)
     node = frame["nodes"].get(event.last.actor)
-    race = latest(races, event.last.actor)
+    race = find_latest_race(races, event.last.actor)
     if node is not None and race is not None and race.is_open(frame):
         votes = _list_granted_votes(node)
         if votes != race.granted:
@@ -67,7 +67,7 @@ def counted(races: Races, event: Event) -> Races:
     return races
 
 
-def standing(frame: GroupFrame) -> Races:
+def read_open_races(frame: GroupFrame) -> Races:
     """Return the races of the current candidates, which is all that a single frame knows."""
     return tuple(
         _read_race(name, node)
@@ -87,12 +87,12 @@ def _list_granted_votes(node: NodeFrame) -> tuple[str, ...]:
     return tuple(voter for voter, is_granted in node["votes"].items() if is_granted)
 
 
-def latest(races: Races, candidate: str) -> Race | None:
+def find_latest_race(races: Races, candidate: str) -> Race | None:
     """Return the newest race of a candidate."""
     return next((race for race in reversed(races) if race.candidate == candidate), None)
 
 
-def by_term(races: Races) -> list[Races]:
+def group_by_term(races: Races) -> list[Races]:
     """Return the races of each term, oldest term first. The PreVotes of a term come separately."""
     rounds = sorted({(race.term, not race.is_pre) for race in races})
     return [tuple(race for race in races if (race.term, not race.is_pre) == key) for key in rounds]
@@ -146,7 +146,7 @@ def _add_race(races: Races, step: Step, node: NodeFrame) -> Races:
 
 
 def _record_refusal(races: Races, step: Step, frame: GroupFrame) -> Races:
-    race = latest(races, step.detail.get("to", ""))
+    race = find_latest_race(races, step.detail.get("to", ""))
     if race is None or not race.is_open(frame) or step.actor in race.granted:
         return races
     reasons = dict(race.refused) | {step.actor: step.detail.get("why", "has a leader")}
@@ -155,7 +155,7 @@ def _record_refusal(races: Races, step: Step, frame: GroupFrame) -> Races:
 
 def _record_win(races: Races, step: Step, event: Event) -> Races:
     """Add the deciding vote, which no frame has: a leader forgets its votes."""
-    race = latest(races, step.actor)
+    race = find_latest_race(races, step.actor)
     if race is None or race.is_pre or race.term != step.detail.get("term", race.term):
         # A candidate can win a term that is too old to be kept, on its own side of a partition.
         old = Moment.of(step, event.before, event.last.frame).old

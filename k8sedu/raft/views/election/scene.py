@@ -21,12 +21,12 @@ from k8sedu.raft.views.election.arrangement import (
     Point,
     Ring,
     arrange,
+    arrange_with_notes,
     between_elections,
     name_overhang,
-    with_notes,
 )
-from k8sedu.raft.views.election.clients import draw_clients, seat_clients
-from k8sedu.raft.views.election.close_up import CloseUp, close_ups, with_close_up
+from k8sedu.raft.views.election.clients import draw_clients, place_clients
+from k8sedu.raft.views.election.close_up import CloseUp, add_close_up, close_ups
 from k8sedu.raft.views.election.description import Describer
 from k8sedu.raft.views.election.details import node_details
 from k8sedu.raft.views.election.events import Event
@@ -34,11 +34,11 @@ from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras
 from k8sedu.raft.views.election.history import CLOSE_UP, Timeline
 from k8sedu.raft.views.election.lane_notes import NARROW, Annotator, draw_brackets
 from k8sedu.raft.views.election.lanes import TOO_MANY, Course, Lanes, draw_arrow_key, draw_lanes
-from k8sedu.raft.views.election.races import rivals, standing
+from k8sedu.raft.views.election.races import read_open_races, rivals
 from k8sedu.raft.views.election.servers import ROLES, Look
 from k8sedu.raft.views.election.tally import ROUTINE_REFUSAL, draw_tally
 from k8sedu.raft.views.election.windows import (
-    MOST_WATCHED,
+    MAX_DETAILED_SERVERS,
     Beat,
     Window,
     lanes_of,
@@ -87,7 +87,7 @@ def election_scene(
     frame = frame_of(step)
     event = Event((step,), before)
     first = Event((step._replace(kind="start"),), None)
-    account = Account(races=standing(before or frame)).after(first)
+    account = Account(races=read_open_races(before or frame)).after(first)
     beats = (Beat(event, account.after(event), step.time_us),)
     trace = Trace("raft", 0, Frozen(), (step._replace(index=0),))
     full_us = longest_timeout_us(trace)
@@ -147,13 +147,13 @@ class Stage:
         self._timeline: Timeline | None = None
         self.is_brief = form.is_brief
         self.arrangements = {
-            has_logs: seat_clients(arrange(form, names, has_logs=has_logs), setting.clients)
+            has_logs: place_clients(arrange(form, names, has_logs=has_logs), setting.clients)
             for has_logs in (False, True)
         }
         without_votes = between_elections(form, names, has_wide_logs=setting.has_given_logs)
         if setting.extras.note:
-            without_votes = with_notes(form, names)
-        self._layout_between_elections = seat_clients(without_votes, setting.clients)
+            without_votes = arrange_with_notes(form, names)
+        self._layout_between_elections = place_clients(without_votes, setting.clients)
         if fixed is not None:
             self.arrangements = {False: fixed._replace(logs=None), True: fixed}
             self._layout_between_elections = fixed
@@ -184,7 +184,7 @@ class Stage:
         self._close_ups = [
             (
                 close_up,
-                with_close_up(self._window_shapes, close_up, course, grid, self.setting.full_us),
+                add_close_up(self._window_shapes, close_up, course, grid, self.setting.full_us),
             )
             for close_up in close_ups(course, grid)
         ]
@@ -284,7 +284,7 @@ class Stage:
 
     def servers(self, frame: GroupFrame, account: Account, ring: Ring) -> Iterable[Shape]:
         """Draw the servers with their timers, and their names at the lanes."""
-        if len(self.names) > MOST_WATCHED:
+        if len(self.names) > MAX_DETAILED_SERVERS:
             return self._draw_large_group(frame, account, ring)
         shapes: list[Shape] = []
         group_key = account.group, account.reigns, frame["blocked"], ring, self._grid
@@ -349,14 +349,14 @@ class Stage:
         disc = self._draw_cached(
             ("disc", name), (look, ring), lambda: servers.draw_disc(look, ring)
         )
-        is_large_group = len(self.names) > MOST_WATCHED
+        is_large_group = len(self.names) > MAX_DETAILED_SERVERS
         layer = 3 if look.role in servers.COLORS and is_large_group else 2
         return Group(
             f"node/{name}",
             *ring.places[name],
             disc,
             layer=layer,
-            label=servers.spoken(look),
+            label=servers.describe_server(look),
             details=() if is_large_group else details,
             menu=menu,
         )
@@ -384,7 +384,7 @@ class Stage:
     def _draw_refusals(self, beat: Beat, ring: Ring) -> Shapes:
         """Put a cross on a server that has just refused its vote, or has a reason that lasts."""
         account = beat.account
-        if not account.shows_votes or len(self.names) > MOST_WATCHED:
+        if not account.shows_votes or len(self.names) > MAX_DETAILED_SERVERS:
             return ()
         frame = frame_of(beat.event.last)
         names = []
@@ -408,11 +408,13 @@ class Stage:
         frame = frame_of(event.last)
         nodes = frame["nodes"]
         flights = {}
-        lane_names = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
+        lane_names = self._grid.names if self._grid and len(nodes) > MAX_DETAILED_SERVERS else None
         # The picture of a win belongs to the votes, not to the winner's first entries.
         has_logs = beat.account.has_logs and not beat.account.shows_votes
         for number, original in frame["messages"].items():
-            message = traffic.as_seen(original, frame) if frame["blocked"] else original
+            message = (
+                traffic.mark_lost_if_blocked(original, frame) if frame["blocked"] else original
+            )
             receiver = message["receiver"]
             if lane_names and (receiver not in lane_names or message["sender"] not in lane_names):
                 continue
@@ -437,7 +439,7 @@ class Stage:
             if lost_message:
                 shapes.append(
                     traffic.draw_loss(
-                        traffic.as_seen(lost_message, frame), ring, event.last.time_us
+                        traffic.mark_lost_if_blocked(lost_message, frame), ring, event.last.time_us
                     )
                 )
         return shapes
@@ -484,18 +486,18 @@ class Stage:
             draw_row = partial(logs.draw_log_row, values=values, with_terms=not layout.has_ring)
             overhang = name_overhang(self.names)
             rows_box = box._replace(x=box.x + overhang, w=box.w - overhang)
-            columns = logs.columns(nodes, rows_box, values, layout.entry_width)
+            columns = logs.lay_out_columns(nodes, rows_box, values, layout.entry_width)
             yield from self._draw_cached(
                 "panel",
                 (names, box),
                 lambda: [logs.draw_panel(box, names, self.labels, has_ring=layout.has_ring)],
             )
             if frame["blocked"]:
-                yield from logs.draw_walls(
+                yield from logs.draw_partition_sides(
                     box, names, partitions.sides_of(frame), partitions.majority_of(frame)
                 )
             yield from self._draw_cached(
-                "indexes", columns, lambda: [logs.draw_indexes(columns, box)]
+                "indexes", columns, lambda: [logs.draw_index_header(columns, box)]
             )
             for number, node in enumerate(nodes):
                 place = number, len(nodes)

@@ -15,7 +15,7 @@ from k8sedu.language import Words, say
 from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.views.election.events import Event, events
-from k8sedu.raft.views.moment import NOBODY, leader_of
+from k8sedu.raft.views.moment import UNKNOWN_SERVER, leader_of
 from k8sedu.raft.views.words import STATUS_WORDS
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kind, Kinds
@@ -115,7 +115,7 @@ def _explain_delay(line: str, fault: Fault, frame: GroupFrame) -> Words | None:
         )
     if fault.kind == "request" and arguments["node"] not in (None, *ROLES, *frame["nodes"]):
         return say("**The client is given “{data}”.**", "**客户端收到命令“{data}”。**", **arguments)
-    node = leader_of(frame) or NOBODY
+    node = leader_of(frame) or UNKNOWN_SERVER
     # Of the orders that do not wait, only a transfer can leave no step.
     is_writing = fault.kind != "transfer" or node["disk_busy_until_us"] is not None
     if fault.kind in _LEADER_COMMANDS and is_writing:
@@ -125,8 +125,8 @@ def _explain_delay(line: str, fault: Fault, frame: GroupFrame) -> Words | None:
 
 def _explain_no_effect(line: str, fault: Fault, frame: GroupFrame) -> Words:
     arguments = fault.arguments
-    leader = leader_of(frame) or NOBODY
-    node = frame["nodes"].get(arguments.get("node") or "", NOBODY)
+    leader = leader_of(frame) or UNKNOWN_SERVER
+    node = frame["nodes"].get(arguments.get("node") or "", UNKNOWN_SERVER)
     reason = _NO_EFFECT_REASONS.get(fault.kind, Words("it is not possible now", "现在无法执行"))
     if node["id"] and (node["status"] != "up" or fault.kind in ("restart", "resume")):
         reason = say("it is {s}", "它的状态是{s}", s=STATUS_WORDS[node["status"]])

@@ -15,9 +15,9 @@ from typing import NamedTuple
 from k8sedu.language import Words, say
 from k8sedu.raft.frames import NodeFrame
 from k8sedu.raft.views.election.arrangement import (
-    MOST_LABELED,
-    NAMED,
-    TIMER,
+    MAX_LABELED_SERVERS,
+    MIN_RADIUS_FOR_NAME,
+    TIMER_GAP,
     WIDE_RING,
     Point,
     Ring,
@@ -42,7 +42,7 @@ ROLES = {
 COLORS = {"leader": "blue", "candidate": "orange", "pre_candidate": "orange"}
 COUNTDOWN = Words("{} ms left", "还剩 {} ms")
 SHORT_COUNTDOWN = Words("{} ms", "{} ms")
-LINE = 16.0
+LINE_HEIGHT = 16.0
 
 ICON_RADIUS = 16
 """The smallest radius of a disc that has room for both an icon and a name."""
@@ -127,7 +127,7 @@ def role_of(node: NodeFrame, group: NodeFrame) -> str:
 
 
 @lru_cache(maxsize=256)
-def spoken(look: Look) -> Words:
+def describe_server(look: Look) -> Words:
     """Describe a server in words, for screen readers and its tooltip."""
     if look.role in STATUS_WORDS:
         return say("{n}, {s}", "{n}，{s}", n=look.name, s=STATUS_WORDS[look.role])
@@ -142,7 +142,7 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     r = ring.radius
     is_in_row = ring.labels == "inside"
     color = term_role(look.term) if is_in_row else COLORS.get(look.role, "grey")
-    if look.role in COLORS and r < NAMED:
+    if look.role in COLORS and r < MIN_RADIUS_FOR_NAME:
         r = ENLARGED_RADIUS  # in a large group, only leaders and candidates have a name
     ink = f"on:{color}" if look.role == "leader" else "ink"
     parts = _draw_edge(look, r, color, is_in_row=is_in_row)
@@ -165,14 +165,14 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     has_icon = icon is not None and r >= ICON_RADIUS
     has_term = is_in_row and r > TERM_RADIUS
     rise = r * RISE_SHARE if has_term else 0.0
-    if icon and (has_icon or r < NAMED):
+    if icon and (has_icon or r < MIN_RADIUS_FOR_NAME):
         fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
         y = -r * ICON_Y_SHARE - rise if has_icon else 0.0
         size = max(r * ICON_SIZE_SHARE - rise * ICON_SHRINK_PER_RISE, MIN_ICON_SIZE)
         parts.append(
             Icon(f"{shape_id}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill)
         )
-    if r >= NAMED:
+    if r >= MIN_RADIUS_FOR_NAME:
         y = r * NAME_Y_SHARE if has_icon else 0.0
         y -= rise * NAME_RISE_WITH_ICON if has_icon else rise
         parts += _draw_name(look, ring, round(y, 1), color, ink)
@@ -201,24 +201,24 @@ def _draw_name(look: Look, ring: Ring, y: float, color: str, ink: str) -> list[S
 def _draw_edge(look: Look, r: float, color: str, *, is_in_row: bool) -> list[Shape]:
     shape_id = f"node/{look.name}"
     if look.role == "leader":
-        glow = Circle(f"{shape_id}/track", 0, 0, r + TIMER + GLOW_WIDTH, fill=f"tint:{color}")
+        glow = Circle(f"{shape_id}/track", 0, 0, r + TIMER_GAP + GLOW_WIDTH, fill=f"tint:{color}")
         return [glow, Circle(f"{shape_id}/disc", 0, 0, r + LEADER_GROWTH, fill=color)]
     if look.role in ("stopped", "paused", "outside"):
         edge = "bad" if look.role == "stopped" and r < ICON_RADIUS else "grey"
         return [Circle(f"{shape_id}/disc", 0, 0, r + 1, fill="paper", stroke=edge, dashed=True)]
     is_candidate = look.role in COLORS
     fill = f"tint:{color}" if look.role == "candidate" else "wash:grey"
-    if is_in_row or is_candidate or r < NAMED:
+    if is_in_row or is_candidate or r < MIN_RADIUS_FOR_NAME:
         width = 3.0 if is_in_row else 1.5
         body = Circle(
             f"{shape_id}/disc", 0, 0, r, fill=fill, stroke=color, width=width, dashed=is_candidate
         )
     else:
         body = Circle(f"{shape_id}/disc", 0, 0, r, fill=fill)
-    if is_in_row or r < NAMED:
+    if is_in_row or r < MIN_RADIUS_FOR_NAME:
         return [body]
     return [
-        Circle(f"{shape_id}/track", 0, 0, r + TIMER, stroke="tint:grey", width=TIMER_WIDTH),
+        Circle(f"{shape_id}/track", 0, 0, r + TIMER_GAP, stroke="tint:grey", width=TIMER_WIDTH),
         body,
     ]
 
@@ -230,12 +230,12 @@ def _format_term(term: int) -> Words:
 def _text_start(name: str, ring: Ring) -> tuple[float, float, Anchor]:
     """Return where the first of a server's three lines of text stands."""
     x, y = ring.places[name]
-    offset = max(ring.radius + TIMER + TIMER_TO_TEXT, ring.plate / 2 + PLATE_TO_TEXT)
+    offset = max(ring.radius + TIMER_GAP + TIMER_TO_TEXT, ring.plate / 2 + PLATE_TO_TEXT)
     if x < ring.box.middle - 1:
-        return x - offset, y - LINE, "end"
+        return x - offset, y - LINE_HEIGHT, "end"
     # The text of the top server moves up, away from its neighbor and their messages.
     rise = TOP_TEXT_RISE if _is_on_top(name, ring) else 0
-    return x + offset, y - LINE - rise, "start"
+    return x + offset, y - LINE_HEIGHT - rise, "start"
 
 
 def _is_on_top(name: str, ring: Ring) -> bool:
@@ -247,13 +247,13 @@ def _locate_term_label(name: str, ring: Ring) -> Point:
     ring, and no message passes it.
     """
     x, y = ring.places[name]
-    offset = ring.radius + TIMER + TIMER_TO_TERM
+    offset = ring.radius + TIMER_GAP + TIMER_TO_TERM
     below = x, y + offset - 1
     if not _is_on_top(name, ring):
         is_in_upper_half = y < ring.center[1] - 1
         return (x, y - offset) if is_in_upper_half else below
     # The top server is at the edge of the box, so there is no room above it.
-    if len(ring.places) > MOST_LABELED:
+    if len(ring.places) > MAX_LABELED_SERVERS:
         return below
     rise = PLATE_TERM_RISE if ring.plate else 0
     return x + offset + TOP_TERM_SHIFT, y - TOP_TERM_RISE - rise
@@ -266,7 +266,7 @@ def text_box(name: str, ring: Ring) -> Box:
         return Box(x - TERM_BOX_WIDTH / 2, y - TERM_BOX_HEIGHT / 2, TERM_BOX_WIDTH, TERM_BOX_HEIGHT)
     x, y, anchor = _text_start(name, ring)
     left = x - TEXT_WIDTH if anchor == "end" else x
-    return Box(left, y - LINE / 2, TEXT_WIDTH, 3 * LINE)
+    return Box(left, y - LINE_HEIGHT / 2, TEXT_WIDTH, 3 * LINE_HEIGHT)
 
 
 @lru_cache(maxsize=256)
@@ -286,21 +286,23 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
         return _draw_term_badge(look, ring)
     x, y, anchor = _text_start(look.name, ring)
     if not look.note and not counts_down(look, is_brief=is_brief):
-        y += LINE / 2
+        y += LINE_HEIGHT / 2
     ink = look.ink if look.role in COLORS else "muted"
     role = Label(
         f"{shape_id}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink
     )
-    term = Label(f"{shape_id}/1", x, y + LINE, _describe_term(look), anchor=anchor, fill=ink)
+    term = Label(f"{shape_id}/1", x, y + LINE_HEIGHT, _describe_term(look), anchor=anchor, fill=ink)
     parts = [role, term]
     if look.note:
-        parts.append(Label(f"{shape_id}/note", x, y + 2 * LINE, look.note, anchor=anchor, fill=ink))
+        parts.append(
+            Label(f"{shape_id}/note", x, y + 2 * LINE_HEIGHT, look.note, anchor=anchor, fill=ink)
+        )
     return (Group(shape_id, 0, 0, tuple(parts)),)
 
 
 def _draw_term_badge(look: Look, ring: Ring) -> tuple[Shape, ...]:
     """Write the term on the lower edge of a disc, in the short form that the logs use."""
-    if ring.radius < NAMED:
+    if ring.radius < MIN_RADIUS_FOR_NAME:
         return ()
     shape_id = f"role/{look.name}/term"
     x, y = ring.places[look.name]
@@ -333,12 +335,12 @@ def draw_timer(
     look: Look, ring: Ring, due_us: int, full_us: int, *, is_brief: bool
 ) -> tuple[Shape, ...]:
     """Draw the election timer that runs out at `due_us`."""
-    if ring.labels == "inside" or ring.radius < NAMED:
+    if ring.labels == "inside" or ring.radius < MIN_RADIUS_FOR_NAME:
         return ()
     x, y = ring.places[look.name]
     sweep = Ramp(due_us - full_us, due_us, 1.0, 0.0)
     color = COLORS.get(look.role, "muted")
-    r = ring.radius + TIMER
+    r = ring.radius + TIMER_GAP
     arc = Arc(
         f"timer/{look.name}",
         x,
@@ -353,7 +355,9 @@ def draw_timer(
         return (arc,)
     x, y, anchor = _text_start(look.name, ring)
     countdown: Text = Countdown(due_us, COUNTDOWN if ring.box.w > WIDE_RING else SHORT_COUNTDOWN)
-    return arc, Label(f"left/{look.name}", x, y + 2 * LINE, countdown, anchor=anchor, fill="muted")
+    return arc, Label(
+        f"left/{look.name}", x, y + 2 * LINE_HEIGHT, countdown, anchor=anchor, fill="muted"
+    )
 
 
 def menu_of(look: Look, *, is_cut_off: bool) -> str:

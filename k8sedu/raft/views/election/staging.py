@@ -9,8 +9,8 @@ from collections.abc import Sequence
 
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.election.arrangement import (
-    MOST_LABELED,
-    MOST_LANES,
+    MAX_LABELED_SERVERS,
+    MAX_LANES,
     PAGE_LANES_LEFT,
     PHONE_LANE_PITCH,
     PHONE_LANES_LEFT,
@@ -22,14 +22,14 @@ from k8sedu.raft.views.election.arrangement import (
 )
 from k8sedu.raft.views.election.lanes import KEY_HEIGHT, MAX_PITCH
 from k8sedu.raft.views.election.logs import (
-    FOLD,
+    FOLD_WIDTH,
     FOOTER,
     HEADER,
     MAX_ROW_PITCH,
-    NAMES,
+    NAMES_WIDTH,
     PADDING,
     SHORT_TERM_WIDTH,
-    WIDE,
+    VALUE_COLUMN_WIDTH,
 )
 from k8sedu.raft.views.election.windows import Window, lanes_of
 from k8sedu.raft.views.moment import (
@@ -89,7 +89,7 @@ def arrange_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> 
         return _arrange_without_ring(form, names, parts)
     if form.name == "phone":
         return _stack_parts(form, names, parts)
-    rows = min(len(names), MOST_LANES)
+    rows = min(len(names), MAX_LANES)
     height: float = RING_HEIGHT
     lanes_height = form.height - height - ABOVE_LANES - BELOW_LANES
     if form.name == "slide":
@@ -107,7 +107,7 @@ def arrange_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> 
 
 def _arrange_without_ring(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> Arrangement:
     """Give the whole width to the logs, and to the lanes below them."""
-    rows = min(len(names), MOST_LANES)
+    rows = min(len(names), MAX_LANES)
     margins = {"logs": HEADER + FOOTER + GAP, "timeline": ABOVE_LANES + BELOW_LANES + KEY_HEIGHT}
     used_margins = [margin for name, margin in margins.items() if name in parts]
     pitch = max(
@@ -139,10 +139,10 @@ def widen_entries(parts: Arrangement, window: Window, values: Labels) -> Arrange
         return parts
     nodes = (node for beat in window.beats for node in frame_of(beat.event.last)["nodes"].values())
     longest = max(1, *(last_log_index(node) for node in nodes))
-    margin = NAMES + name_overhang(tuple(parts.ring.places)) + FOLD + PADDING
+    margin = NAMES_WIDTH + name_overhang(tuple(parts.ring.places)) + FOLD_WIDTH + PADDING
     preferred_width = max(round(values.width) + 2 * TERM_ROOM, SHORT_TERM_WIDTH)
     width = min((parts.logs.w - margin) // longest, preferred_width)
-    if values.width and width < max(values.width + VALUE_PADDING, WIDE):
+    if values.width and width < max(values.width + VALUE_PADDING, VALUE_COLUMN_WIDTH):
         return parts  # the entries with values need the room
     panel = parts.logs._replace(
         w=min(max(margin + longest * width, LEAST_LOGS_WIDTH), parts.logs.w)
@@ -170,7 +170,7 @@ def _fill_top(
     elif "timeline" in parts and not (votes or logs):
         ring = ring._replace(x=0, w=form.width)
     radius = RADIUS
-    if height < min(len(names), MOST_LABELED) * HEIGHT_PER_SERVER:
+    if height < min(len(names), MAX_LABELED_SERVERS) * HEIGHT_PER_SERVER:
         radius = SMALL_RADIUS
         ring = ring._replace(y=GAP, h=height - GAP)  # the top server's text is higher than its disc
     return Arrangement(
@@ -179,7 +179,7 @@ def _fill_top(
 
 
 def _stack_parts(form: Form, names: tuple[str, ...], parts: frozenset[str]) -> Arrangement:
-    rows_height = max(min(len(names), MOST_LANES) * PHONE_LANE_PITCH, PHONE_LANES_HEIGHT)
+    rows_height = max(min(len(names), MAX_LANES) * PHONE_LANE_PITCH, PHONE_LANES_HEIGHT)
     heights = {"logs": HEADER + rows_height + FOOTER, "votes": PHONE_VOTES_HEIGHT}
     y = PHONE_RING.h
     panels = {}

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
-from k8sedu.language import Words, inflected, joined, say
+from k8sedu.language import Words, inflect, join_with_and, say
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.views.election import logs
@@ -16,10 +16,15 @@ from k8sedu.raft.views.election.account import Account
 from k8sedu.raft.views.election.arrangement import Ring
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.headlines import leaders
-from k8sedu.raft.views.election.lane_notes import HARMFUL, SIGN_CLEARANCE, draw_sign, fault_words
+from k8sedu.raft.views.election.lane_notes import (
+    HARMFUL,
+    SIGN_CLEARANCE,
+    draw_event_sign,
+    fault_words,
+)
 from k8sedu.raft.views.election.lanes import LANE_GAP, Silence, draw_band
 from k8sedu.raft.views.election.partitions import sides_of
-from k8sedu.raft.views.election.races import Race, latest
+from k8sedu.raft.views.election.races import Race, find_latest_race
 from k8sedu.raft.views.moment import ROW_TERM
 from k8sedu.raft.views.words import label_servers, term_role
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
@@ -33,8 +38,8 @@ from k8sedu.trace import Step
 
 COUNT_Y = 275.0
 COUNT_SIZE = 17.0
-DOT = 17.0
-TURNS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.by_step()})
+DOT_PITCH = 17.0
+GROUP_LANE_KINDS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.by_step()})
 """The kinds of steps that change the group's lane, or get a mark on it."""
 VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_request_vote_reply"})
 
@@ -48,7 +53,7 @@ HEADROOM = 24
 """The room for labels above the lane."""
 
 
-class Rule(NamedTuple):
+class LeaderPeriod(NamedTuple):
     """The time from which these running servers act as leaders."""
 
     start_us: int
@@ -59,12 +64,12 @@ def draw_group_lane(
     first: GroupFrame, turns: Sequence[Step], axis: TimeAxis, box: Box, now_us: int
 ) -> Iterator[Shape]:
     """Draw who has led up to now, and for how long no server has. `first` is the frame at the start
-    of the axis, and `turns` are the steps of `TURNS` since then.
+    of the axis, and `turns` are the steps of `GROUP_LANE_KINDS` since then.
     """
-    periods = [Rule(axis.start_us, leaders(first))]
+    periods = [LeaderPeriod(axis.start_us, leaders(first))]
     for step in turns:
         if (leader_names := leaders(frame_of(step))) != periods[-1].leaders:
-            periods.append(Rule(step.time_us, leader_names))
+            periods.append(LeaderPeriod(step.time_us, leader_names))
     notes = Notes(Box(box.x, box.y - HEADROOM, box.w, box.h + HEADROOM))
     marks = list(_draw_marks(turns, axis, box, notes))
     ends = [*(period.start_us for period in periods[1:]), now_us]
@@ -75,8 +80,8 @@ def draw_group_lane(
         if period.leaders:
             yield Rect(f"led/{number}", *bar, fill="blue")
             labels = label_servers(tuple(first["nodes"]))
-            verb = inflected(len(period.leaders), "leads", "lead")
-            full_text = say("{n} {verb}", "{n} 领导", n=joined(period.leaders), verb=verb)
+            verb = inflect(len(period.leaders), "leads", "lead")
+            full_text = say("{n} {verb}", "{n} 领导", n=join_with_and(period.leaders), verb=verb)
             names = " ".join(labels[name] for name in period.leaders)
             wordings: list[str | Words] = [full_text, labels.rewrite(full_text), names]
             notes.write(f"led/{number}/text", wordings, spots, fill="on:blue", weight=600)
@@ -95,12 +100,12 @@ def _draw_marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -
     for step in turns:
         position = round(axis.x(step.time_us), 1), box.level - 1
         if step.kind == "become_leader":
-            yield draw_sign(f"leader/{step.time_us}/{step.index}", position, "crown", "blue")
+            yield draw_event_sign(f"leader/{step.time_us}/{step.index}", position, "crown", "blue")
         elif tooltip := fault_words(step):
             kind = FAULTS.by_step().get(step.kind)
             icon = (kind.icon or "bolt") if kind else "alert"
             color = "bad" if step.kind in HARMFUL else "ink"
-            yield draw_sign(
+            yield draw_event_sign(
                 f"fault/{step.time_us}/{step.index}", position, icon, color, label=tooltip
             )
         else:
@@ -114,11 +119,11 @@ def race_of(event: Event, account: Account) -> Race | None:
     """Return the election that an event is about, if any."""
     for step in event.steps:
         if step.kind in VOTING or step.kind == "become_leader":
-            return latest(account.races, step.detail.get("to", step.actor))
+            return find_latest_race(account.races, step.detail.get("to", step.actor))
     return None
 
 
-def answers(race: Race, frame: GroupFrame) -> dict[str, str]:
+def list_ballot_signs(race: Race, frame: GroupFrame) -> dict[str, str]:
     """Return the sign of each server that a candidate has asked. A winner's are the votes that it
     has counted.
     """
@@ -141,7 +146,7 @@ def answers(race: Race, frame: GroupFrame) -> dict[str, str]:
 
 def draw_vote_count(race: Race, frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
     """Count the check marks of an election, below the candidate's side."""
-    signs = answers(race, frame)
+    signs = list_ballot_signs(race, frame)
     count = sum(signs.get(name) == "check" for name in race.voters)
     side = next(side for side in sides_of(frame) if race.candidate in side)
     facts = {"n": race.candidate, "k": count, "s": len(race.voters)}
@@ -166,8 +171,8 @@ def draw_copy_counts(
     for number, side in enumerate(sides):
         members = [frame["nodes"][name] for name in side if name in voters]
         running = [node for node in members if node["status"] != "stopped"]
-        newest_running = logs.newest(running, all_nodes)
-        newest = newest_running or logs.newest(members, all_nodes)
+        newest_running = logs.find_newest_value(running, all_nodes)
+        newest = newest_running or logs.find_newest_value(members, all_nodes)
         count = newest_running.holders if newest_running else 0
         others = [node for node in all_nodes if node["id"] not in side]
         is_shared = newest is not None and any(newest.row in node["log"] for node in others)
@@ -194,7 +199,7 @@ def _server_wordings(count: int, size: int) -> tuple[Words, ...]:
 
 
 def _copy_wordings(
-    newest: logs.Newest, values: Labels, count: int, size: int, *, has_down: bool
+    newest: logs.NewestValue, values: Labels, count: int, size: int, *, has_down: bool
 ) -> tuple[Words, ...]:
     facts = {"v": logs.spell_value(newest.row, values), "k": count, "s": size}
     if newest.is_committed and has_down:
@@ -203,7 +208,7 @@ def _copy_wordings(
         longest = Words("{v}: {k} of {s}, a majority", "{v}：{k}/{s}，多数派")
     else:
         longest = Words("{v}: {k} of {s}, no majority", "{v}：{k}/{s}，非多数派")
-    full_text = say(*longest, servers=inflected(count, "server"), **facts)
+    full_text = say(*longest, servers=inflect(count, "server"), **facts)
     brief = say("{v}: {k} of {s}", "{v}：{k}/{s}", **facts)
     return (
         full_text,
@@ -231,14 +236,14 @@ def _draw_count(
     count, size = share
     options = ((dots, text) for dots in (size, 0) for text in wordings)
     for dots, text in options:
-        width = dots * DOT + DOTS_TO_TEXT + widest(text, COUNT_SIZE, weight=600)
+        width = dots * DOT_PITCH + DOTS_TO_TEXT + widest(text, COUNT_SIZE, weight=600)
         if width > box.w:
             continue
         left = round(box.middle - width / 2, 1)
         for number in range(dots):
             fill, stroke = (color, color) if number < count else ("paper", "muted")
-            x = left + (number + 0.5) * DOT
+            x = left + (number + 0.5) * DOT_PITCH
             yield Circle(f"{shape_id}/{number}", x, box.level, DOT_RADIUS, fill=fill, stroke=stroke)
-        x = left + dots * DOT + DOTS_TO_TEXT
+        x = left + dots * DOT_PITCH + DOTS_TO_TEXT
         yield bold_text(f"{shape_id}/text", x, box.level, text, size=COUNT_SIZE)
         return

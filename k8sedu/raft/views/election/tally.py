@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.language import Words, inflected, joined, say, separated
+from k8sedu.language import Words, inflect, join_with_and, join_with_commas, say
 from k8sedu.raft.views.election.account import Account
-from k8sedu.raft.views.election.races import Race, Races, by_term, is_split
+from k8sedu.raft.views.election.races import Race, Races, group_by_term, is_split
 from k8sedu.raft.views.moment import Past, quorums
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, fit_sentence
 from k8sedu.stage.layout.text_styles import body_text, bold_right
@@ -25,8 +25,8 @@ HEADER = 34.0
 """The height of the panel's first line."""
 HEADING = 21.0
 """The height of a term's line."""
-TIGHTEST = 23.0
-WIDEST = 34.0
+MIN_PITCH = 23.0
+MAX_PITCH = 34.0
 """The limits of the distance between rows. The maximum also applies to slots."""
 LINE_GAP = 12.0
 """The room for the quorum line between two slots."""
@@ -78,7 +78,7 @@ def draw_tally(account: Account, box: Box, past: Past, labels: Labels = NO_LABEL
 def _draw_header(sizes: tuple[tuple[int, int], ...], box: Box) -> tuple[Shape, ...]:
     """Draw the panel and its first line. `sizes` has the quorum and size of each set of voters."""
     quorum_texts = [say("{q} of {s}", "{q}/{s}", q=needed, s=size) for needed, size in sizes]
-    all_quorums = separated(quorum_texts, Words(", ", "、"))
+    all_quorums = join_with_commas(quorum_texts, Words(", ", "、"))
     quorum = say("quorum: {q}", "法定人数：{q}", q=all_quorums)
     parts: list[Shape] = [Rect("votes/box", *box, r=10, stroke="line", width=1)]
     if widest(quorum, weight=600) < box.w - TITLE_WIDTH:
@@ -97,17 +97,17 @@ def _draw_left_text(name: str, box: Box, y: float, text: str | Words, **style: o
 
 def _draw_terms(account: Account, box: Box, past: Past, labels: Labels) -> Iterator[Shape]:
     empty_race = Race(0, "", is_pre=False, voters=account.group["voters"], outgoing=())
-    terms = by_term(account.races)[-2:] or [(empty_race,)]
+    terms = group_by_term(account.races)[-2:] or [(empty_race,)]
     rows = [[row for race in races for row in _build_rows(race, box, labels)] for races in terms]
     room = box.h - HEADER - PADDING_BOTTOM
-    if len(terms) > 1 and room - 2 * HEADING < TIGHTEST * (len(rows[1]) + 1):
+    if len(terms) > 1 and room - 2 * HEADING < MIN_PITCH * (len(rows[1]) + 1):
         # The older term is left out unless at least one of its rows fits, too.
         terms = terms[1:]
         rows = rows[1:]
     room -= HEADING * len(terms)
-    hidden = _drop_weakest_rows(rows, int(room // TIGHTEST))
+    hidden = _drop_weakest_rows(rows, int(room // MIN_PITCH))
     row_count = sum(map(len, rows))
-    pitch = min(WIDEST, room / row_count)
+    pitch = min(MAX_PITCH, room / row_count)
     gap = min((room - pitch * row_count) / (len(terms) + 1), MAX_TERM_GAP)
     y = box.y + HEADER
     for number, (races, term_rows) in enumerate(zip(terms, rows, strict=True)):
@@ -178,8 +178,8 @@ def _draw_heading(
     if first.is_pre:
         outcome = Words("PreVote", "预投票")
     elif winners:
-        verb = inflected(len(winners), "wins", "win")
-        outcome = say("{n} {verb}", "{n} 当选", n=joined(winners), verb=verb)
+        verb = inflect(len(winners), "wins", "win")
+        outcome = say("{n} {verb}", "{n} 当选", n=join_with_and(winners), verb=verb)
     elif not is_over:
         outcome = Words("voting", "投票中")
     elif is_split(races):
@@ -208,7 +208,7 @@ def _draw_row_parts(row: Row, box: Box, quorum: int) -> Iterator[Shape]:
     label_width = LONG_LABEL if box.w > NARROW_PANEL or row.race.outgoing else SHORT_LABEL
     left = box.x + label_width + max(round(row.labels.width) - NAME_WIDTH, 0)
     room = box.x + box.w - PADDING_RIGHT - left
-    pitch = min(WIDEST, (room - LINE_GAP) / max(size, 1))
+    pitch = min(MAX_PITCH, (room - LINE_GAP) / max(size, 1))
     granted = [name for name in row.race.granted if name in row.voters]
     if row.text:
         yield _draw_left_text(

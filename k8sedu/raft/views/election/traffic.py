@@ -16,7 +16,14 @@ from typing import Any, cast
 from k8sedu.language import Words, say
 from k8sedu.raft.frames import GroupFrame, MessageFrame
 from k8sedu.raft.views.election import servers
-from k8sedu.raft.views.election.arrangement import CLEARANCE, TIMER, Point, Ring, between, is_in
+from k8sedu.raft.views.election.arrangement import (
+    CLEARANCE,
+    TIMER_GAP,
+    Point,
+    Ring,
+    interpolate_point,
+    is_in,
+)
 from k8sedu.raft.views.election.details import message_details
 from k8sedu.raft.views.election.races import VOTE_MESSAGES, Race, Races
 from k8sedu.raft.views.words import MESSAGE_WORDS
@@ -36,11 +43,11 @@ LOST_US = 14_000
 """How long the cross of a lost message stays."""
 SMALL_RING = 300.0
 """In a narrower ring, such as the one beside the logs, messages are smaller."""
-MOST_ARROWS = 9
+MAX_ARROWS = 9
 GREEN_TEXT: dict[str, Any] = {"fill": "text:green", "halo": "paper", "layer": 5}
 LATE_SHIFTS = tuple(product((-20, 0, 20), (-38, -26, -10, 6, 22)))
 """Where the note on late votes may stand, from the middle of the ring."""
-PAINTS: dict[str, dict[str, Any]] = {
+TOKEN_STYLES: dict[str, dict[str, Any]] = {
     "request_vote": {"r": 9, "fill": "orange", "icon": "question"},
     "pre_vote": {"r": 9, "fill": "paper", "stroke": "orange", "icon": "question"},
     "request_vote_reply": {"r": 9, "fill": "green", "icon": "check"},
@@ -91,18 +98,20 @@ ARROW_POINT_AREA = Box(0, -2, 0, 4)
 MESSAGE_AREA = Box(-7, -9, 14, 18)
 
 
-def paint(message: MessageFrame, *, has_logs: bool = True) -> dict[str, Any]:
+def choose_token_style(message: MessageFrame, *, has_logs: bool = True) -> dict[str, Any]:
     """Return the fields of the token of a message. Without logs, entries look like heartbeats."""
     kind = message["kind"]
     if message["reject"]:
         return REFUSAL
     if kind == "append_entries" and not (has_logs and message["entries"]):
-        return PAINTS["heartbeat"]
-    return PAINTS.get(kind) or (ACKNOWLEDGEMENT if message["reply"] else PAINTS["heartbeat"])
+        return TOKEN_STYLES["heartbeat"]
+    return TOKEN_STYLES.get(kind) or (
+        ACKNOWLEDGEMENT if message["reply"] else TOKEN_STYLES["heartbeat"]
+    )
 
 
 @lru_cache(maxsize=2048)
-def spoken(kind: str, sender: str, receiver: str) -> Words:
+def describe_message(kind: str, sender: str, receiver: str) -> Words:
     """Describe a message in words."""
     kind_name = MESSAGE_WORDS.get(kind, Words(kind, kind))
     return say("{k}, {a} to {b}", "{k}，{a} → {b}", k=kind_name, a=sender, b=receiver)
@@ -113,7 +122,7 @@ def is_blocked(message: MessageFrame, frame: GroupFrame) -> bool:
     return (message["sender"], message["receiver"]) in frame["blocked"]
 
 
-def as_seen(message: MessageFrame, frame: GroupFrame) -> MessageFrame:
+def mark_lost_if_blocked(message: MessageFrame, frame: GroupFrame) -> MessageFrame:
     """Return a message as lost if a partition is in its way, so that it does not pass the wall."""
     return (
         cast("MessageFrame", Frozen(message, lost=True)) if is_blocked(message, frame) else message
@@ -124,7 +133,7 @@ def flight_way(sender: str, receiver: str, ring: Ring) -> tuple[Point, Point]:
     """Return where the flight of a message starts and ends."""
     start, end = ring.way(sender, receiver, aside=KEEP_RIGHT)
     # A message that has just been sent must not cover its sender.
-    start = between(start, end, STARTS_AT)
+    start = interpolate_point(start, end, STARTS_AT)
     if ring.labels == "below" and sender in ring.places:
         start = _start_below_text(start, end, servers.text_box(sender, ring))
     return start, end
@@ -142,12 +151,12 @@ def draw_flight(
     due_us = max(message["due_us"], sent_us + 1)
     opacity: float | Ramp = 1.0
     if message["lost"]:
-        end = between(start, end, LOST_AT)
+        end = interpolate_point(start, end, LOST_AT)
         opacity = Ramp((sent_us + due_us) // 2, due_us, 1.0, 0.0)
     elif kind == "append_entries" and not has_logs:
         # The step at which a leader wins belongs to the votes, not to its first messages.
         opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
-    style = paint(message, has_logs=has_logs)
+    style = choose_token_style(message, has_logs=has_logs)
     if len(ring.places) > CROWDED_RING or ring.box.w < SMALL_RING:
         style = style | {"r": style["r"] * SMALL_MESSAGE_SCALE}
     x = Ramp(sent_us, due_us, start[0], end[0])
@@ -159,7 +168,7 @@ def draw_flight(
         y,
         layer=4,
         opacity=opacity,
-        label=spoken(kind, sender, receiver),
+        label=describe_message(kind, sender, receiver),
         details=details,
         menu="message" if is_live else None,
         **style,
@@ -172,14 +181,14 @@ def _start_below_text(start: Point, end: Point, text: Box) -> Point:
     _, end_y = end
     below = text.y + text.h + TEXT_TO_FLIGHT
     if start_y < below < end_y - MIN_FLIGHT_HEIGHT:
-        return between(start, end, (below - start_y) / (end_y - start_y))
+        return interpolate_point(start, end, (below - start_y) / (end_y - start_y))
     return start
 
 
 def draw_loss(message: MessageFrame, ring: Ring, time_us: int) -> Icon:
     """Draw the cross where a message has just been lost."""
     path = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT)
-    position = between(*path, LOST_AT if message["lost"] else LOST_ON_ARRIVAL_AT)
+    position = interpolate_point(*path, LOST_AT if message["lost"] else LOST_ON_ARRIVAL_AT)
     fades = Ramp(time_us + 3_000, time_us + LOST_US, 1.0, 0.0)
     return Icon(
         f"lost/{message['id']}", *position, "cross", size=15, fill="bad", layer=4, opacity=fades
@@ -195,14 +204,16 @@ def draw_messages_halfway(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         if message["kind"] in VOTE_MESSAGES and nodes[message["receiver"]]["status"] != "stopped"
     ]
     # Twenty dots explain nothing, so a crowded step shows only the messages sent last.
-    if len(messages) > MOST_ARROWS:
+    if len(messages) > MAX_ARROWS:
         last = messages[-1]["sender"]
-        messages = [message for message in messages if message["sender"] == last][:MOST_ARROWS]
+        messages = [message for message in messages if message["sender"] == last][:MAX_ARROWS]
     for message in messages:
         start, end = ring.way(message["sender"], message["receiver"], aside=KEEP_RIGHT_ON_SLIDE)
         share = LOST_ON_SLIDE_AT if message["lost"] else ON_SLIDE_AT
-        position = between(start, end, BLOCKED_AT if is_blocked(message, frame) else share)
-        style = paint(message)
+        position = interpolate_point(
+            start, end, BLOCKED_AT if is_blocked(message, frame) else share
+        )
+        style = choose_token_style(message)
         shape_id = f"message/{message['id']}"
         color = style.get("stroke") or style["fill"]
         yield Line(f"{shape_id}/way", *start, *position, stroke=color, width=2, opacity=0.5)
@@ -216,7 +227,7 @@ def draw_vote_arrows(races: Races, ring: Ring) -> tuple[Shape, ...]:
 
 
 def _draw_vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
-    if len(ring.places) > MOST_ARROWS:
+    if len(ring.places) > MAX_ARROWS:
         return
     for race, voter in _votes_from_others(races):
         shape_id = f"vote/{race.candidate}/{voter}"
@@ -258,12 +269,12 @@ def _list_bent_paths(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[P
     """Yield ways that bend further and further toward the middle of the ring."""
     voter_center = ring.places[voter]
     candidate_center = ring.places[candidate]
-    inset = ring.radius + TIMER + CLEARANCE
-    middle = between(voter_center, candidate_center, 0.5)
+    inset = ring.radius + TIMER_GAP + CLEARANCE
+    middle = interpolate_point(voter_center, candidate_center, 0.5)
     for share in (0.2, 0.35, 0.5, 0.7, 1.0):
-        corner = between(middle, ring.center, share)
+        corner = interpolate_point(middle, ring.center, share)
         start, end = (
-            between(center, corner, inset / math.dist(center, corner))
+            interpolate_point(center, corner, inset / math.dist(center, corner))
             for center in (voter_center, candidate_center)
         )
         yield start, corner, end
@@ -271,7 +282,7 @@ def _list_bent_paths(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[P
 
 def _sample_points(path: tuple[Point, Point]) -> list[Point]:
     count = int(math.dist(*path) // SAMPLE_STEP) + 1
-    return [between(*path, number / count) for number in range(count + 1)]
+    return [interpolate_point(*path, number / count) for number in range(count + 1)]
 
 
 def _move_box(box: Box, x: float, y: float) -> Box:
@@ -281,7 +292,7 @@ def _move_box(box: Box, x: float, y: float) -> Box:
 def _place_vote_labels(races: Races, ring: Ring) -> Notes:
     """Write "vote" at each arrow that has room for it between servers, texts and other arrows."""
     notes = Notes(ring.box)
-    r = ring.radius + TIMER
+    r = ring.radius + TIMER_GAP
     for name, (x, y) in ring.places.items():
         notes.keep_clear(Box(x - r + DISC_SIDE_INSET, y - r, 2 * (r - DISC_SIDE_INSET), 2 * r))
         notes.keep_clear(Box(x - ring.plate / 2, y + PLATE_TOP, ring.plate, PLATE_AREA_HEIGHT))
@@ -293,7 +304,7 @@ def _place_vote_labels(races: Races, ring: Ring) -> Notes:
     for x, y in (point for path in paths.values() for point in _sample_points(path)):
         notes.keep_clear(_move_box(ARROW_POINT_AREA, x, y))
     for shape_id, path in paths.items():
-        x, y = between(*path, VOTE_LABEL_AT)
+        x, y = interpolate_point(*path, VOTE_LABEL_AT)
         side = 1 if x >= ring.box.middle else -1
         # Above the arrow, outward, inward, diagonally above, and below.
         shifts = (0, -12), (22 * side, 0), (-22 * side, 0), (14, -14), (-14, -14), (0, 13)
@@ -321,9 +332,9 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
     for message in late:
         sent_us = message["sent_us"]
         share = (win.time_us - sent_us) / max(message["due_us"] - sent_us, 1)
-        x, y = between(*flight_way(message["sender"], winner, ring), share)
+        x, y = interpolate_point(*flight_way(message["sender"], winner, ring), share)
         notes.keep_clear(_move_box(MESSAGE_AREA, x, y))
-    vote_x, vote_y = between(*ring.way(late[0]["sender"], winner), 0.5)
+    vote_x, vote_y = interpolate_point(*ring.way(late[0]["sender"], winner), 0.5)
     center_x, center_y = ring.center
     places = [(center_x + dx, center_y + dy) for dx, dy in LATE_SHIFTS]
     free = [
@@ -342,7 +353,7 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
 def draw_ballot(name: str, ring: Ring, sign: str) -> Group:
     """Draw a server's answer at its upper left: "check", "cross" or "question"."""
     x, y = ring.places[name]
-    offset = round((ring.radius + TIMER) * BALLOT_OFFSET_PER_RADIUS, 1)
+    offset = round((ring.radius + TIMER_GAP) * BALLOT_OFFSET_PER_RADIUS, 1)
     color = {"check": "green", "cross": "bad", "question": "muted"}[sign]
     r = BALLOT_RADIUS_IN_ROW if ring.labels == "inside" else BALLOT_RADIUS
     parts = (

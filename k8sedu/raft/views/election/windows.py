@@ -12,22 +12,22 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.raft.frames import frame_of
-from k8sedu.raft.views.election.account import HEARTBEATS, REPLICATION, Account, silences
-from k8sedu.raft.views.election.arrangement import MOST_LANES
+from k8sedu.raft.views.election.account import HEARTBEATS, REPLICATION, Account, starts_silence
+from k8sedu.raft.views.election.arrangement import MAX_LANES
 from k8sedu.raft.views.election.events import Event
-from k8sedu.raft.views.election.headlines import MOST_NAMED, leaders
-from k8sedu.raft.views.election.partitions import Sides, by_sides, majority_of
-from k8sedu.raft.views.election.races import ASKING, by_term
+from k8sedu.raft.views.election.headlines import MAX_NAMED_SERVERS, leaders
+from k8sedu.raft.views.election.partitions import Sides, majority_of, order_by_sides
+from k8sedu.raft.views.election.races import CANDIDACY_KINDS, group_by_term
 from k8sedu.raft.views.moment import Past
 from k8sedu.trace import Trace
 
-MOST_WATCHED = 12
+MAX_DETAILED_SERVERS = 12
 """In a larger group, only the servers with a lane have timers and messages."""
 TIMEOUTS_WIDE = 2.5
 """A window's width in longest election timeouts: enough for a crash, a split vote and a win."""
 LEAD_IN = 0.12
 """The share of a window that repeats the time before its first step."""
-LATE = 0.35
+LATE_FAULT_SHARE = 0.35
 """After this share of a window, a fault opens a new window."""
 BEFORE_LOSS = 1.15
 """How long before the loss of a leader its window begins, in heartbeat intervals."""
@@ -35,7 +35,7 @@ AFTER_WIN = 0.2
 """The room after the win, as a share of the window before it."""
 AFTER_SHORT_WIN = 0.8
 """The same after a short vote, which needs room for its close-up."""
-SHORT = 0.04
+SHORT_VOTE_SHARE = 0.04
 """The share of an axis below which the arrows of a vote cannot be told apart."""
 CAUSES = frozenset({"crash", "restart", "pause", "resume", "partition", "heal"})
 ANSWERS = frozenset({"grant_vote", "refuse_vote"})
@@ -77,7 +77,7 @@ class Round(NamedTuple):
 
     def is_short(self, axis_us: int) -> bool:
         """Return whether the round is too short to be read on an axis of this length."""
-        return 0 < self.end_us - self.start_us < SHORT * axis_us
+        return 0 < self.end_us - self.start_us < SHORT_VOTE_SHARE * axis_us
 
     def covers(self, time_us: int) -> bool:
         """Return whether a time belongs to the round, whose last votes may follow its result."""
@@ -93,7 +93,7 @@ def rounds(beats: Sequence[Beat]) -> Iterator[Round]:
             first = None
             continue
         kinds = beat.event.kinds
-        if first is None and kinds & ASKING:
+        if first is None and kinds & CANDIDACY_KINDS:
             first = beat
             is_answered = False
         is_answered = is_answered or bool(kinds & ANSWERS)
@@ -111,7 +111,7 @@ def longest_timeout_us(trace: Trace) -> int:
     return int(max(ticks * trace.parameters.get("tick_us", 0), *timers, 1_000))
 
 
-class Cutter(NamedTuple):
+class WindowCutter(NamedTuple):
     """The rules by which one run is divided."""
 
     past: Past
@@ -124,7 +124,7 @@ class Cutter(NamedTuple):
     is_single: bool = False
     """Whether all windows except those of a lost leader show the whole run."""
 
-    def windows(self, shown: Sequence[Event], account: Account, start_us: int) -> list[Window]:
+    def windows(self, events: Sequence[Event], account: Account, start_us: int) -> list[Window]:
         """Return the windows of these events. `account` is the one before them, and `start_us` the
         beginning of the first window.
         """
@@ -133,7 +133,7 @@ class Cutter(NamedTuple):
         beats: list[Beat] = []
         origin_us = start_us
         closes_us: int | None = None
-        for event in shown:
+        for event in events:
             time_us = max(event.last.time_us, start_us)
             if beats and self._opens_new_window(event, account, time_us, start_us, closes_us):
                 windows.append(self._build_window(start_us, time_us, before, beats, closes_us))
@@ -154,7 +154,7 @@ class Cutter(NamedTuple):
 
     def is_loss(self, event: Event) -> bool:
         """Return whether an event is the loss of a leader, which opens a window of its own."""
-        return self.before_loss_us > 0 and (silences(event) or _cuts_off_leader(event))
+        return self.before_loss_us > 0 and (starts_silence(event) or _cuts_off_leader(event))
 
     def _opens_new_window(
         self, event: Event, account: Account, time_us: int, start_us: int, closes_us: int | None
@@ -164,7 +164,7 @@ class Cutter(NamedTuple):
         if closes_us is not None:
             return time_us > closes_us or event.steps[0].kind in CAUSES
         elapsed_us = time_us - start_us
-        if self.is_single or elapsed_us <= LATE * self.width_us:
+        if self.is_single or elapsed_us <= LATE_FAULT_SHARE * self.width_us:
             return False
         # An election that has begun may use the window up to its edge.
         is_busy = account.shows_votes or account.silent_since_us is not None
@@ -181,7 +181,7 @@ class Cutter(NamedTuple):
 
     def _widen_to_whole_run(self, window: Window, origin_us: int) -> Window:
         """Show the whole run instead of a window that would be almost as wide."""
-        if window.end_us - window.start_us < (1 - LATE) * self.width_us:
+        if window.end_us - window.start_us < (1 - LATE_FAULT_SHARE) * self.width_us:
             return window
         return window._replace(start_us=origin_us, end_us=origin_us + self.width_us)
 
@@ -210,7 +210,7 @@ class Cutter(NamedTuple):
     def _select_visible(self, beats: Sequence[Beat], lanes: tuple[str, ...]) -> Iterator[Beat]:
         for beat in beats:
             event = beat.event
-            is_large = len(frame_of(event.last)["nodes"]) > MOST_WATCHED
+            is_large = len(frame_of(event.last)["nodes"]) > MAX_DETAILED_SERVERS
             if is_large and _is_folded(event, lanes):
                 continue
             if self.shows_all or not _is_unseen(event):
@@ -271,9 +271,11 @@ def _list_subjects(beats: Sequence[Beat]) -> Iterator[str]:
     for _, account, _ in one_per_headline:
         if account.headline == account.news:
             yield account.newsmaker
-            yield from account.back[:MOST_NAMED]
+            yield from account.back[:MAX_NAMED_SERVERS]
         elif account.races:
-            yield from (race.candidate for race in by_term(account.races)[-1][:MOST_NAMED])
+            yield from (
+                race.candidate for race in group_by_term(account.races)[-1][:MAX_NAMED_SERVERS]
+            )
 
 
 def lanes_of(beats: Sequence[Beat], earlier: Sides = ()) -> tuple[str, ...]:
@@ -282,8 +284,8 @@ def lanes_of(beats: Sequence[Beat], earlier: Sides = ()) -> tuple[str, ...]:
     """
     first = beats[0]
     partitions = dict.fromkeys(beat.account.sides for beat in beats)
-    nodes = by_sides(tuple(frame_of(first.event.last)["nodes"]), [*partitions, earlier])
-    if len(nodes) <= MOST_LANES:
+    nodes = order_by_sides(tuple(frame_of(first.event.last)["nodes"]), [*partitions, earlier])
+    if len(nodes) <= MAX_LANES:
         return nodes
     role_changes = sorted(
         (ROLE_CHANGES.index(step.kind), step.index, step.actor)
@@ -292,5 +294,5 @@ def lanes_of(beats: Sequence[Beat], earlier: Sides = ()) -> tuple[str, ...]:
         if step.kind in ROLE_CHANGES
     )
     by_priority = (*_list_subjects(beats), *(actor for _, _, actor in role_changes), *nodes)
-    selected = [name for name in dict.fromkeys(by_priority) if name in nodes][: MOST_LANES - 1]
+    selected = [name for name in dict.fromkeys(by_priority) if name in nodes][: MAX_LANES - 1]
     return tuple(name for name in nodes if name in selected)

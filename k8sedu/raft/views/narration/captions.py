@@ -72,7 +72,7 @@ def caption(
     moment = Moment.of(step, previous, frame, past)
     if step.kind in CAPTIONS:
         return CAPTIONS[step.kind](moment)
-    fault_caption = world_captions.by_hand(moment)
+    fault_caption = world_captions.explain_fault_step(moment)
     return fault_caption if any(fault_caption) else _build_generic_caption(moment)
 
 

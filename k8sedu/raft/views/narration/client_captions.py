@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from textwrap import shorten
 
-from k8sedu.language import Words, both, joined, say
+from k8sedu.language import Words, as_bilingual, join_with_and, say
 from k8sedu.raft.faults.orders import BUSY
 from k8sedu.raft.views.moment import Moment, context, last_entry, log_position
 from k8sedu.raft.views.words import command
@@ -45,7 +45,7 @@ def change_membership(m: Moment) -> Words:
         say(
             " Learners: {l}.",
             "{l} 是学习者，只接收日志，不投票。",
-            l=joined(learners),
+            l=join_with_and(learners),
         )
         if learners
         else Words("", "")
@@ -63,7 +63,7 @@ def change_membership(m: Moment) -> Words:
         "**{n} uses the new membership:** {v} {decide}.{also}",
         "**{n} 启用新的成员：**{v} {decide}。{also}",
         n=m.actor,
-        v=joined(voters),
+        v=join_with_and(voters),
         decide=quorum_note,
         also=learner_note,
     )
@@ -147,7 +147,7 @@ def explain_rejection(m: Moment) -> Words:
     busy = values_of(BUSY, str(m.get("why", "")))
     # The trace stores the reason as text, so the server and its status come from the template.
     if busy is None and m.get("why") not in (None, "no leader"):
-        return both(m.get("why"))
+        return as_bilingual(m.get("why"))
     if busy is None:
         return Words("there is no leader", "目前没有领导者")
     chinese = {"stopped": "已停止", "paused": "已暂停", "up": "正忙", "the leader": "就是领导者"}

@@ -23,7 +23,7 @@ from k8sedu.raft.views.moment import (
 )
 from k8sedu.raft.views.words import command
 
-LONGEST = 110
+MAX_CAPTION_LENGTH = 110
 """The maximum length of a commit's caption; a longer one omits the applied commands."""
 
 
@@ -286,13 +286,13 @@ def _explain_backtracking(m: Moment, follower: str) -> Words:
 
 def commit(m: Moment) -> Words:
     """Explain why entries are committed, and what happens when they are applied."""
-    reason = committed(m)
+    reason = explain_commit(m)
     effect = _describe_applied_entries(m)
     full_caption = sentences(reason, effect)
-    return full_caption if len(full_caption.en.replace("**", "")) <= LONGEST else reason
+    return full_caption if len(full_caption.en.replace("**", "")) <= MAX_CAPTION_LENGTH else reason
 
 
-def committed(m: Moment) -> Words:
+def explain_commit(m: Moment) -> Words:
     """Explain a commit: a leader commits after counting replicas, a follower after its leader has
     done so.
     """

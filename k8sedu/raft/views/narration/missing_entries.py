@@ -7,17 +7,17 @@ this step. In a moment `m`, `m.old` and `m.node` are the actor's state before an
 
 from __future__ import annotations
 
-from k8sedu.language import Words, joined, say
+from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.frames import NodeFrame
 from k8sedu.raft.views.moment import (
     Facts,
     Moment,
-    content,
+    attach_captions,
     entry_at,
-    explained,
     last_entry,
     leader_of,
     log_position,
+    parse_message_frame,
     sent_entries,
 )
 from k8sedu.raft.views.narration.log_captions import term_at
@@ -26,7 +26,7 @@ from k8sedu.raft.views.words import command
 # -- the log ---------------------------------------------------------------------------------------
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} stores {what} at index {at} without a check.** {why} The rule to compare the"
         " logs first is switched off.",
@@ -40,7 +40,7 @@ from k8sedu.raft.views.words import command
 def stores_unchecked(m: Moment) -> Facts | None:
     """Explain that a follower stores entries although the one before them is different."""
     index, term = log_position(m.message)
-    entries = content(m.message).entries
+    entries = parse_message_frame(m.message).entries
     if (
         not entries
         or not index
@@ -63,15 +63,15 @@ def stores_unchecked(m: Moment) -> Facts | None:
             "在领导者的日志里，它位于索引 {i}。",
             i=entries[0].index,
         )
-    return {"what": what(entries[0].data), "at": stored_index, "why": why}
+    return {"what": name_log_entry(entries[0].data), "at": stored_index, "why": why}
 
 
-def what(data: str) -> Words:
+def name_log_entry(data: str) -> Words:
     """Name an entry by its command."""
     return Words(command(data), command(data)) if data else Words("an empty entry", "一个空条目")
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} keeps its own entry at index {i}** (term {own}), yet confirms the leader’s (term"
         " {theirs}): the rule to replace it is switched off.",
@@ -92,7 +92,7 @@ def keeps_conflict(m: Moment) -> Facts | None:
     return None
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} deletes its entries after index {now},** where an old message ends. The rule to"
         " keep matching, confirmed entries is switched off.",
@@ -113,7 +113,7 @@ def cuts_too_much(m: Moment) -> Facts | None:
     return {"now": last_index}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} commits a different entry at index {i}:** term {own}, not the leader’s term"
         " {theirs}. The rule to compare them is switched off.",
@@ -138,7 +138,7 @@ def commits_unchecked(m: Moment) -> Facts | None:
     return {"i": index, "own": follower_term, "theirs": leader_term}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} commits index {i} too early:** in term {t}, an entry of term {was} can still be"
         " lost. The rule of Figure 8 is switched off.",
@@ -161,7 +161,7 @@ def commits_old_entry(m: Moment) -> Facts | None:
     return {"i": index, "was": entry_term, "t": m.node["term"]}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} commits index {i} too early:** it is only on {who}, not a majority of {size}"
         " voters, so it can still be lost.",
@@ -182,13 +182,13 @@ def commits_without_majority(m: Moment) -> Facts | None:
     holders = [name for name in voters if entry_at(m.server(name), index) == row]
     if 2 * len(holders) > len(voters):
         return None
-    return {"i": index, "size": len(voters), "who": joined(holders), "h": len(holders)}
+    return {"i": index, "size": len(voters), "who": join_with_and(holders), "h": len(holders)}
 
 
 # -- members ---------------------------------------------------------------------------------------
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} proposes a second change:** {change}. The first one, {first}, is not applied yet."
         " The rule to wait for it is switched off.",
@@ -211,7 +211,7 @@ def changes_too_soon(m: Moment) -> Facts | None:
     return {"change": m.get("change", "?"), "first": pending_changes[-1]}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} commits up to index {i} by itself:** in its configuration only {mine} may vote."
         " For {other}, the voters are still {theirs}.",
@@ -245,9 +245,9 @@ def counts_other_members(m: Moment) -> Facts | None:
         return None
     return {
         "i": m.get("index"),
-        "mine": joined(leader_voters),
+        "mine": join_with_and(leader_voters),
         "other": dissenter["id"],
-        "theirs": joined(dissenter["voters"]),
+        "theirs": join_with_and(dissenter["voters"]),
         "k": len(dissenter["voters"]),
     }
 
@@ -255,7 +255,7 @@ def counts_other_members(m: Moment) -> Facts | None:
 # -- clients ---------------------------------------------------------------------------------------
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} answers {r} from memory,** without asking the others whether it still leads:"
         " that rule is switched off.{known}",
@@ -291,7 +291,7 @@ def newer_leader(m: Moment, name: str) -> NodeFrame | None:
     return leader if leader is not None and leader["term"] > m.server(name)["term"] else None
 
 
-@explained(
+@attach_captions(
     Words(
         "**{c} reads a stale value:** {server} says that {k} is {a}, but {l} has written {v}.",
         "**{c} 读到了旧值：**{server} 说 {k} 是 {a}，而 {l} 已经写入 {v}。",
@@ -323,7 +323,7 @@ def learns_old_value(m: Moment) -> Facts | None:
     }
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} executes {r} twice:** {c} got no reply and sent it again. The rule to execute it"
         " only once is switched off.",

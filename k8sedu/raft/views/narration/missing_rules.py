@@ -11,22 +11,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from k8sedu.language import Words, separated
+from k8sedu.language import Words, join_with_commas
 from k8sedu.raft.algorithm.rules import RULES
 from k8sedu.raft.frames import GroupFrame
-from k8sedu.raft.views.moment import Matters, Moment, Past
+from k8sedu.raft.views.moment import Moment, Past, RuleCaptions
 from k8sedu.raft.views.narration import missing_entries as entries
 from k8sedu.raft.views.narration import missing_votes as votes
 from k8sedu.trace import Step
 
 
-def matters(
+def explain_missing_rule(
     steps: Iterable[Step], before: GroupFrame | None, after: GroupFrame, past: Past
-) -> Matters | None:
+) -> RuleCaptions | None:
     """Return the captions of an event in which a missing rule matters; None for all others."""
     for step in steps:
         for rule in past.off:
-            for kinds, explain in SHOWN.get(rule, ()):
+            for kinds, explain in EXPLAINERS_BY_RULE.get(rule, ()):
                 if step.kind in kinds:
                     captions = explain(Moment.of(step, before, after, past))
                     if captions is not None:
@@ -34,13 +34,13 @@ def matters(
     return None
 
 
-def instead(past: Past) -> Words:
+def describe_rules_off(past: Past) -> Words:
     """Describe what the servers of this run do without the rules that are switched off."""
-    behaviors = [WITHOUT[rule] for rule in past.off if rule in WITHOUT]
-    return separated(behaviors, Words("; ", "；"))
+    behaviors = [BEHAVIOR_WITHOUT_RULE[rule] for rule in past.off if rule in BEHAVIOR_WITHOUT_RULE]
+    return join_with_commas(behaviors, Words("; ", "；"))
 
 
-WITHOUT = {
+BEHAVIOR_WITHOUT_RULE = {
     "vote_persistence": Words("a crash erases the vote", "崩溃会让服务器忘记投票"),
     "term_persistence": Words("a crash erases the term", "崩溃会让服务器忘记任期"),
     "log_persistence": Words("a crash erases the log", "崩溃会让服务器丢掉日志"),
@@ -67,12 +67,12 @@ WITHOUT = {
 }
 """Rule → what the servers do without it, in about five words."""
 
-Writes = tuple[tuple[str, ...], Callable[[Moment], Matters | None]]
+StepExplainer = tuple[tuple[str, ...], Callable[[Moment], RuleCaptions | None]]
 """Kinds of steps, and the function that returns their captions."""
 APPENDS = ("receive_append_entries",)
 REPLIES = ("receive_request_vote_reply", "receive_append_entries_reply")
-MAJORITY: Writes = (("commit",), entries.commits_without_majority)
-SHOWN: dict[str, tuple[Writes, ...]] = {
+MAJORITY: StepExplainer = (("commit",), entries.commits_without_majority)
+EXPLAINERS_BY_RULE: dict[str, tuple[StepExplainer, ...]] = {
     "vote_persistence": (
         (("crash",), votes.loses_vote),
         (("restart",), votes.forgot_vote),
@@ -108,4 +108,4 @@ SHOWN: dict[str, tuple[Writes, ...]] = {
 }
 """Rule → the kinds of steps that can show its absence, and their captions."""
 
-assert WITHOUT.keys() == RULES.keys()
+assert BEHAVIOR_WITHOUT_RULE.keys() == RULES.keys()

@@ -8,14 +8,21 @@ this step. In a moment `m`, `m.old` and `m.node` are the actor's state before an
 from __future__ import annotations
 
 from k8sedu.language import Words, say
-from k8sedu.raft.views.moment import Facts, Moment, content, explained, last_entry, log_position
+from k8sedu.raft.views.moment import (
+    Facts,
+    Moment,
+    attach_captions,
+    last_entry,
+    log_position,
+    parse_message_frame,
+)
 from k8sedu.raft.views.narration.vote_captions import is_log_behind
 from k8sedu.raft.views.words import ROLE_NAMES
 
 # -- state lost in a crash -------------------------------------------------------------------------
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} crashes and loses its vote:** only term and log are on disk. The rule to store the"
         " vote is switched off.",
@@ -33,7 +40,7 @@ def loses_vote(m: Moment) -> Facts | None:
     return {}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} restarts without its vote:** it knows that it is in term {t}, but not that it voted"
         " for {c} in that term.",
@@ -52,7 +59,7 @@ def forgot_vote(m: Moment) -> Facts | None:
     return {"t": m.node["term"], "c": vote}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} crashes and loses its term:** only the log is on its disk. The rule to store"
         " the term is switched off.",
@@ -71,7 +78,7 @@ def loses_term(m: Moment) -> Facts | None:
     return {}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} restarts in term {now}:** it was in term {was} before the crash, and it has"
         " forgotten its vote, too.",
@@ -89,7 +96,7 @@ def forgot_term(m: Moment) -> Facts | None:
     return {"now": m.node["term"], "was": m.old["term"]}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} votes a second time in term {t}:** {why}",
         "**{n} 在任期 {t} 第二次投票：**{why}",
@@ -121,7 +128,7 @@ def votes_again(m: Moment) -> Facts | None:
     return {"t": m.node["term"], "why": why, "c": candidate}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} crashes and loses its log** up to index {i}: it was only in memory. The rule to"
         " store it first is switched off.",
@@ -139,7 +146,7 @@ def loses_log(m: Moment) -> Facts | None:
     return {"i": last_entry(m.old)[0]}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} restarts with a shorter log:** it ends at index {now}, although {n} had confirmed"
         " entries up to index {was}.",
@@ -162,7 +169,7 @@ def forgot_log(m: Moment) -> Facts | None:
 # -- elections -------------------------------------------------------------------------------------
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} votes for {c}, which lacks entries:** that log ends at index {theirs}, its own at"
         " {own}. A rule is off.",
@@ -180,16 +187,20 @@ def votes_for_old_log(m: Moment) -> Facts | None:
     voter_end = last_entry(m.old)
     if m.get("pre") or not is_log_behind(candidate_end, voter_end):
         return None
-    return {"c": m.get("to"), "theirs": end(candidate_end), "own": end(voter_end)}
+    return {
+        "c": m.get("to"),
+        "theirs": describe_log_end(candidate_end),
+        "own": describe_log_end(voter_end),
+    }
 
 
-def end(position: tuple[int, int]) -> Words:
+def describe_log_end(position: tuple[int, int]) -> Words:
     """Describe the end of a log within a sentence."""
     index, term = position
     return say("{i} of term {t}", "{i}（任期 {t}）", i=index, t=term) if index else Words("0", "0")
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} becomes leader of term {t} with {got} of {size} votes.** The rule that requires a"
         " majority is switched off.",
@@ -210,7 +221,7 @@ def wins_without_majority(m: Moment) -> Facts | None:
     return {"t": m.node["term"], "got": vote_count, "size": size}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} sees term {t} and remains {role}:** its votes are from term {was}, so it should"
         " step down. This rule is switched off.",
@@ -232,7 +243,7 @@ def stays_in_office(m: Moment) -> Facts | None:
     return {"t": node["term"], "was": old["term"], "role": ROLE_NAMES[node["role"]]}
 
 
-@explained(
+@attach_captions(
     Words(
         "**{n} counts an old {asked}:** {v} gave it in term {was}, but {n} is in term {t}. The"
         " rule to ignore old replies is switched off.",
@@ -246,7 +257,7 @@ def stays_in_office(m: Moment) -> Facts | None:
 )
 def counts_old_reply(m: Moment) -> Facts | None:
     """Explain that a server counts the reply to a request from an earlier term."""
-    message = content(m.message)
+    message = parse_message_frame(m.message)
     if not message.term or message.term >= m.old["term"]:
         return None
     reply_name = (

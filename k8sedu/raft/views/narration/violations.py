@@ -12,23 +12,23 @@ import re
 
 from k8sedu.language import Words
 from k8sedu.raft.views.words import command
-from k8sedu.text.templates import in_words
+from k8sedu.text.templates import translate_by_template
 
 _ENTRY = re.compile(r'"(\d+)/\d+ Entry\w+ "(.*?)""')
 _TERM = re.compile(r" \(term (\d+)\)")
 """What follows a command in a message about etcd's entries."""
 
 
-def in_both(message: str) -> Words:
+def translate_violation(message: str) -> Words:
     """Return the message of a violation in English and Chinese.
 
-    >>> in_both("n3 leads term 1, but n1 was leader of that term already.").zh
+    >>> translate_violation("n3 leads term 1, but n1 was leader of that term already.").zh
     'n3 成为任期 1 的领导者，但 n1 早已是这个任期的领导者。'
     """
     english = _ENTRY.sub(_name_entry_in_english, message)
     chinese = _ENTRY.sub(_name_entry_in_chinese, message)
     chinese = _TERM.sub(r"（任期 \1）", chinese)
-    translation = in_words(chinese, MESSAGES)
+    translation = translate_by_template(chinese, MESSAGES)
     return Words(english, translation.zh if translation else chinese)
 
 

@@ -10,7 +10,14 @@ from collections.abc import Callable
 from k8sedu.language import Words, say
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.frames import NodeFrame
-from k8sedu.raft.views.moment import Moment, ballot, count, granted, last_entry, log_position
+from k8sedu.raft.views.moment import (
+    Moment,
+    count_voters_among,
+    describe_vote_count,
+    granting_voters,
+    last_entry,
+    log_position,
+)
 from k8sedu.raft.views.words import ROLE_NAMES
 
 
@@ -96,7 +103,7 @@ def _explain_campaign(m: Moment) -> Words:
             "重新随机取超时{length}。",
             n=m.actor,
             was=old["term"],
-            ballot=ballot(old, granted(old), m.past),
+            ballot=describe_vote_count(old, granting_voters(old), m.past),
             t=node["term"],
             length=length if m.past.has_clock else "",
         )
@@ -327,7 +334,7 @@ def receive_vote_reply(m: Moment) -> Words:
         n=m.actor,
         v=voter,
         verb=verb,
-        ballot=ballot(node, granted(node), m.past),
+        ballot=describe_vote_count(node, granting_voters(node), m.past),
     )
 
 
@@ -374,7 +381,7 @@ def _describe_majority(node: NodeFrame, voters: frozenset[str], *, is_counted: b
         return Words(
             "it has a majority in both the new and the old group.", "新旧两组成员中都得到了多数票。"
         )
-    vote_count = count(voters, node["voters"])
+    vote_count = count_voters_among(voters, node["voters"])
     size = len(node["voters"])
     if not is_counted:
         return Words("a majority votes for it.", "多数服务器投票给它。")
@@ -395,7 +402,7 @@ def _describe_majority(node: NodeFrame, voters: frozenset[str], *, is_counted: b
 
 
 def _collect_earlier_votes(node: NodeFrame) -> frozenset[str]:
-    return granted(node) if node["role"] == "candidate" else frozenset()
+    return granting_voters(node) if node["role"] == "candidate" else frozenset()
 
 
 def become_follower(m: Moment) -> Words:

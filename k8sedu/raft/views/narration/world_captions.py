@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import Words, inflected, joined, plural, say, separated
+from k8sedu.language import Words, inflect, join_with_and, join_with_commas, plural, say
 from k8sedu.raft.algorithm.rules import RULES
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import GroupFrame
 from k8sedu.raft.safety.invariants import INVARIANTS
 from k8sedu.raft.views.moment import Moment, Past, configuration, last_entry, leader_of, running
-from k8sedu.raft.views.narration.missing_rules import instead
-from k8sedu.raft.views.narration.violations import in_both
+from k8sedu.raft.views.narration.missing_rules import describe_rules_off
+from k8sedu.raft.views.narration.violations import translate_violation
 from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_NAMES
 
 # -- start and end -----------------------------------------------------------------------------
@@ -38,8 +38,8 @@ def start(m: Moment) -> Words:
         return say(
             "**{n} {verb} down at the start,** and there is no leader. A candidate needs {k} votes.",
             "**开始时 {n} 已宕机，**也没有领导者。候选人需要 {k} 票。",
-            n=joined(stopped),
-            verb=inflected(len(stopped), "is", "are"),
+            n=join_with_and(stopped),
+            verb=inflect(len(stopped), "is", "are"),
             k=m.past.quorum(size),
         )
     if size <= 1:
@@ -68,7 +68,7 @@ def _explain_start_without_rules(size: int, past: Past) -> Words:
         size=size,
         start=plural(size, "server starts", "servers start"),
         rules=rules,
-        instead=instead(past),
+        instead=describe_rules_off(past),
     )
 
 
@@ -112,7 +112,7 @@ def violation(m: Moment) -> Words:
     name = str(m.get("invariant", ""))
     statement_zh = INVARIANTS[name].says.zh.rstrip("。") if name in INVARIANTS else "这个不变式"
     title = name.replace("_", " ").capitalize()
-    message = in_both(str(m.get("message", "")))
+    message = translate_violation(str(m.get("message", "")))
     if student_mistake := m.get("mistake"):
         return say(
             "**{name} is violated:** {message} The reason: {en}",
@@ -186,7 +186,7 @@ def _name_persistent_state(past: Past) -> Words:
         "log_persistence": Words("log", "日志"),
     }
     names = [name for rule, name in names_by_rule.items() if rule not in past.off]
-    english = joined(name.en for name in names).en
+    english = join_with_and(name.en for name in names).en
     chinese = names[-1].zh
     if len(names) > 1:
         chinese = "、".join(name.zh for name in names[:-1]) + "和" + chinese
@@ -396,7 +396,7 @@ def network(m: Moment) -> Words:
     return say(
         "**The network changes:** {what}.",
         "**网络状况改变：**{what}。",
-        what=(separated(changes) if changes else Words("back to normal", "恢复正常")),
+        what=(join_with_commas(changes) if changes else Words("back to normal", "恢复正常")),
     )
 
 
@@ -449,7 +449,7 @@ def message_duplicated(m: Moment) -> Words:
     )
 
 
-def by_hand(m: Moment) -> Words:
+def explain_fault_step(m: Moment) -> Words:
     """Return a fault's own caption; empty for a step that is not a fault."""
     kind = FAULTS.by_step().get(m.step.kind)
     if kind is None:

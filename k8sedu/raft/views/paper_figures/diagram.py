@@ -18,14 +18,14 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, localize
 from k8sedu.raft.algorithm.roles import ROLE_WORDS, ROLES, TRANSITIONS
 from k8sedu.stage import export
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.export.svg import check_fonts
-from k8sedu.stage.rendering.dark_theme import on_both_papers
+from k8sedu.stage.rendering.dark_theme import combine_themes_in_html
 from k8sedu.stage.rendering.svg import still
-from k8sedu.stage.scenes.outlines import arrow_head, fixed
+from k8sedu.stage.scenes.outlines import arrow_head, format_svg_number
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Anchor, Circle, Icon, Label, Line, Path, Shape
 from k8sedu.stage.scenes.text_metrics import wrap
@@ -34,7 +34,7 @@ from k8sedu.stage.scenes.theme import Theme
 RADIUS = 56.0
 WIDE_RADIUS = 70.0
 """The radius of the pre-candidate, whose name is longer."""
-LETTERS = 16.5
+FONT_SIZE = 16.5
 LINE_HEIGHT = 19.0
 _ARROW_HEAD_LENGTH = 12
 
@@ -82,10 +82,10 @@ class Picture:
     def _repr_html_(self) -> str | None:
         if self.theme != "auto":
             return None
-        return on_both_papers(self.svg("light"), self.svg("dark"))
+        return combine_themes_in_html(self.svg("light"), self.svg("dark"))
 
     def __repr__(self) -> str:
-        title = in_language(self.title, self.language)
+        title = localize(self.title, self.language)
         return f"Picture({title!r})"
 
 
@@ -129,7 +129,7 @@ ROUTES = {
 }
 """(Source, target) → the course of the arrow. All other arrows are straight."""
 
-LOOKS: dict[str, dict[str, Any]] = {
+ROLE_STYLES: dict[str, dict[str, Any]] = {
     "follower": {"stroke": "blue", "width": 2.5},
     "pre_candidate": {"stroke": "muted", "width": 2.5, "dashed": True},
     "candidate": {"stroke": "orange", "width": 3.5, "dashed": True},
@@ -178,7 +178,7 @@ def role_diagram(
 def _draw_role(role: str) -> Iterator[Shape]:
     x, y = PLACES[role]
     name = ROLE_WORDS[role]
-    style = LOOKS[role]
+    style = ROLE_STYLES[role]
     yield Circle(f"role/{role}", x, y, _radius_at((x, y)), label=name, **{"fill": "paper", **style})
     ink = f"on:{style['fill']}" if "fill" in style else "ink"
     if role == "leader":
@@ -189,11 +189,11 @@ def _draw_role(role: str) -> Iterator[Shape]:
         x,
         y - 1,
         Words(name.en, chinese),
-        size=LETTERS,
+        size=FONT_SIZE,
         weight=600,
         fill=ink,
     )
-    yield Label(f"role/{role}/term", x, y + 18, Words("", english), size=LETTERS, fill=ink)
+    yield Label(f"role/{role}/term", x, y + 18, Words("", english), size=FONT_SIZE, fill=ink)
 
 
 def _radius_at(center: tuple[float, float]) -> float:
@@ -208,7 +208,7 @@ def _draw_start_arrow() -> Iterator[Shape]:
         x - RADIUS - 44,
         y + 16,
         Words("starts up", "启动"),
-        size=LETTERS,
+        size=FONT_SIZE,
         fill="muted",
     )
 
@@ -235,7 +235,7 @@ def _draw_transition(source: str, target: str) -> Iterator[Shape]:
             *position,
             line,
             anchor=route.anchor,
-            size=LETTERS,
+            size=FONT_SIZE,
             fill=color,
             halo="paper",
         )
@@ -246,7 +246,7 @@ def _wrap_label(label: Words, width: float) -> list[Words]:
     return [
         Words(*pair)
         for pair in zip_longest(
-            wrap(label.en, width, LETTERS), wrap(label.zh, width, LETTERS), fillvalue=""
+            wrap(label.en, width, FONT_SIZE), wrap(label.zh, width, FONT_SIZE), fillvalue=""
         )
     ]
 
@@ -300,4 +300,4 @@ def _point_on_circle(center: _Point, radius: float, degrees: float) -> _Point:
 
 
 def _format_point(point: tuple[float, float]) -> str:
-    return f"{fixed(point[0])},{fixed(point[1])}"
+    return f"{format_svg_number(point[0])},{format_svg_number(point[1])}"

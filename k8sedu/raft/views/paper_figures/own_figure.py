@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.language import Words, say
-from k8sedu.raft.situations.given import Given
+from k8sedu.raft.situations.given import GivenServer
 from k8sedu.raft.situations.outlook import STATUS_WORDS, Ballot, Status
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.raft.views.paper_figures.diagram import Paper, Picture
@@ -86,7 +86,7 @@ def situation_figure(
     return Picture(scene, title, language, theme)
 
 
-def _lay_out_logs(servers: Sequence[Given]) -> Block:
+def _lay_out_logs(servers: Sequence[GivenServer]) -> Block:
     name_width = max(widest(server.name, SIZE, weight=600) for server in servers)
     has_icons = any(server.is_leader or server.is_down for server in servers)
     texts = [str(text) for server in servers for text in (*server.log, *server.commands)]
@@ -104,7 +104,7 @@ def _lay_out_logs(servers: Sequence[Given]) -> Block:
 
 
 def _draw_log_row(
-    block: Block, row: int, server: Given, statuses: dict[tuple[int, int], Status]
+    block: Block, row: int, server: GivenServer, statuses: dict[tuple[int, int], Status]
 ) -> Iterator[Shape]:
     middle = block.corner(row, 1)[1] + block.high / 2
     yield bold_right(f"name/{row}", block.x - 12, middle, server.name, size=SIZE)
@@ -158,7 +158,7 @@ def _format_number(value: int | None) -> str:
     return "" if value is None else str(value)
 
 
-def _describe_state(server: Given) -> str | Words:
+def _describe_state(server: GivenServer) -> str | Words:
     if server.is_leader and server.is_down:
         return Words("crashed leader", "已宕机的领导者")
     if server.is_leader:
@@ -166,7 +166,7 @@ def _describe_state(server: Given) -> str | Words:
     return Words("crashed", "已宕机") if server.is_down else ""
 
 
-def _describe_electability(ballot: Ballot, server: Given, size: int) -> Words:
+def _describe_electability(ballot: Ballot, server: GivenServer, size: int) -> Words:
     if server.is_down:
         votes = Words("if restarted: {k} of {s} votes", "重启后：{k}/{s} 票")
         return say(*votes, k=len(ballot.granted), s=size)

@@ -25,11 +25,17 @@ from matplotlib.ticker import FuncFormatter, MaxNLocator
 from matplotlib.transforms import ScaledTranslation
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words, in_language
-from k8sedu.raft.views.plots.chart_key import SMALL, bar_sample, icon_sample, in_lines, token_sample
+from k8sedu.language import Words, localize
+from k8sedu.raft.views.plots.chart_key import (
+    SMALL,
+    bar_sample,
+    icon_sample,
+    token_sample,
+    wrap_legend,
+)
 from k8sedu.raft.views.plots.marks import icon_path
 from k8sedu.raft.views.plots.spacing import spread
-from k8sedu.raft.views.plots.spans import Span, framed
+from k8sedu.raft.views.plots.spans import Span, require_framed_steps
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
@@ -112,7 +118,7 @@ class Canvas:
         Raises:
             StretchError: the range ends before it begins, or is outside the run.
         """
-        framed(trace)
+        require_framed_steps(trace)
         last_ms = trace.duration_us / 1000
         if not 0 <= start_ms < (last_ms if end_ms is None else min(end_ms, last_ms)):
             raise StretchError(
@@ -138,7 +144,7 @@ class Canvas:
 
     def say(self, words: Words | str) -> str:
         """Return the text in the language of the canvas."""
-        return in_language(words, self.language)
+        return localize(words, self.language)
 
     def colour(self, role: str) -> str:
         """Return the color of a role in this theme."""
@@ -500,7 +506,7 @@ class Canvas:
     def _set_legend(self, samples: list[tuple[DrawingArea, str]]) -> None:
         for name, (role, label) in self.bare_icons.items():
             samples.append((icon_sample(name, role, self.theme), self.say(label)))
-        self._legend_lines = in_lines(samples, self.theme, self._width_points())
+        self._legend_lines = wrap_legend(samples, self.theme, self._width_points())
 
     def letters(self, entries: Sequence[tuple[str, str, Words, bool]]) -> None:
         """Add a legend of tokens, given as (letter, role, label, whether it is a ring)."""

@@ -91,7 +91,7 @@ def election_cdf(
                 (paper_paint, Words("the paper's figure", "论文中的曲线")),
             ]
         )
-    return canvas.finish(sentences.of_elections(measured))
+    return canvas.finish(sentences.summarize_elections(measured))
 
 
 def _sample_curve(curve: Curve) -> tuple[list[float], list[float]]:

@@ -54,7 +54,7 @@ def icon_sample(name: str, role: str, theme: Theme) -> DrawingArea:
     return area
 
 
-def in_one_line(entries: Sequence[tuple[DrawingArea, str]], theme: Theme) -> OffsetBox | None:
+def pack_legend_line(entries: Sequence[tuple[DrawingArea, str]], theme: Theme) -> OffsetBox | None:
     """Arrange samples and their labels in one line; return None without entries."""
     style = {"color": colour("muted", theme), "fontsize": scale_pt(SMALL)}
     pairs: list[Artist] = [
@@ -69,7 +69,7 @@ def in_one_line(entries: Sequence[tuple[DrawingArea, str]], theme: Theme) -> Off
     return HPacker(children=pairs, align="center", pad=0, sep=ENTRY_GAP_PT) if pairs else None
 
 
-def in_lines(
+def wrap_legend(
     entries: Sequence[tuple[DrawingArea, str]], theme: Theme, width_pt: float
 ) -> list[OffsetBox]:
     """Arrange samples and their labels in as many lines as this width needs."""
@@ -82,4 +82,4 @@ def in_lines(
             free_pt = width_pt
         lines[-1].append((area, text))
         free_pt -= needed_pt + ENTRY_GAP_PT
-    return [box for line in lines if (box := in_one_line(line, theme))]
+    return [box for line in lines if (box := pack_legend_line(line, theme))]

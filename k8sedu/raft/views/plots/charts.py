@@ -19,17 +19,17 @@ from typing import Any, Literal, TypeAlias
 from matplotlib.axes import Axes
 from matplotlib.text import Annotation
 
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.election.events import Event
-from k8sedu.raft.views.election.history import Happening, format_time
+from k8sedu.raft.views.election.history import TimelineEvent, format_time
 from k8sedu.raft.views.election.lane_notes import fault_words
-from k8sedu.raft.views.election.races import ASKING
+from k8sedu.raft.views.election.races import CANDIDACY_KINDS
 from k8sedu.raft.views.election.script_lines import events_with_lines
 from k8sedu.raft.views.plots import description, sentences
 from k8sedu.raft.views.plots.canvas import Canvas
-from k8sedu.raft.views.plots.kinds import look
+from k8sedu.raft.views.plots.kinds import style_of_message
 from k8sedu.raft.views.plots.spans import Flight, Span, State, flights, names, spans, state
 from k8sedu.raft.views.words import list_long_names, term_role
 from k8sedu.stage.animation.story import Point, choose_steps
@@ -109,7 +109,9 @@ def _draw_roles(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
             if role in visible_roles
         ]
     )
-    title = sentences.of_terms(trace, start_us=canvas.start_us, end_us=canvas.end_us, lanes=group)
+    title = sentences.summarize_terms(
+        trace, start_us=canvas.start_us, end_us=canvas.end_us, lanes=group
+    )
     return canvas.finish(title)
 
 
@@ -197,7 +199,7 @@ def _mark_incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float
     fault_kinds = FAULTS.by_step()
     vertical_lines: list[tuple[float, str]] = []
     points: list[Point] = []
-    marks: list[Happening] = []
+    marks: list[TimelineEvent] = []
     for event in events_with_lines(trace):
         if not canvas.shows(event.last.time_us):
             continue
@@ -210,8 +212,8 @@ def _mark_incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float
             y = height(step)
             gid = f"{'leader' if is_election_win else 'fault'}/{step.time_us}/{step.index}"
             name = _name_incident(event, step)
-            marks.append(Happening(step.time_us, Fact(name)))
-            if y is not None and (step.kind in IN_LANE or event.kinds & ASKING):
+            marks.append(TimelineEvent(step.time_us, Fact(name)))
+            if y is not None and (step.kind in IN_LANE or event.kinds & CANDIDACY_KINDS):
                 default_icon = "crown" if is_election_win else "clock"
                 icon = fault_kinds[step.kind].icon if step.kind in fault_kinds else default_icon
                 canvas.icon(x, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
@@ -245,7 +247,7 @@ def _name_incident(event: Event, step: Step) -> Words:
         return say("partition: {s}", "网络分区：{s}", s=sides)
     fault_name = fault_words(step)
     if fault_name is None:
-        return both(line)
+        return as_bilingual(line)
     amount = _format_amount(step)
     return say("{w} ({a})", "{w}（{a}）", w=fault_name, a=amount) if amount else fault_name
 
@@ -307,7 +309,7 @@ def _draw_messages(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
     _mark_incidents(canvas, trace, lambda step: lanes.get(step.actor))
     _add_message_legend(canvas, messages)
     canvas.description += description.describe_messages(messages)
-    return canvas.finish(sentences.of_messages(messages))
+    return canvas.finish(sentences.summarize_messages(messages))
 
 
 def _list_participants(trace: Trace) -> tuple[str, ...]:
@@ -339,7 +341,7 @@ def _draw_lifeline(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
 def _draw_flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
     start = (canvas.x(flight.sent_us), lanes[flight.sender])
     end = (canvas.x(flight.end_us), lanes[flight.receiver])
-    style = look(flight.kind)
+    style = style_of_message(flight.kind)
     drawn_share = 1.0
     if flight.is_lost:
         drawn_share = 0.7 if flight.is_lost_on_its_way else 0.92
@@ -368,7 +370,7 @@ def _interpolate_point(
 
 
 def _add_message_legend(canvas: Canvas, messages: list[Flight]) -> None:
-    styles = dict.fromkeys(look(flight.kind) for flight in messages)
+    styles = dict.fromkeys(style_of_message(flight.kind) for flight in messages)
     entries = [(style.letter, style.role, style.words, False) for style in styles]
     if any(flight.is_reply and not flight.is_refusal for flight in messages):
         entries.append(("+", "grey", Words("yes", "同意"), True))
@@ -405,7 +407,7 @@ def commit_timeline(
 
 
 def _draw_counter(canvas: Canvas, trace: Trace, group: Sequence[str], counter: Counter) -> Axes:
-    maximum = max(committed(step, name, counter) for step in trace for name in group)
+    maximum = max(read_server_counter(step, name, counter) for step in trace for name in group)
     canvas.counts(maximum, COUNTERS[counter])
     # Shift the lines apart, so that servers with equal values remain visible.
     gap_pt = 2.4
@@ -421,13 +423,13 @@ def _draw_counter(canvas: Canvas, trace: Trace, group: Sequence[str], counter: C
     )
     _mark_counter_events(canvas, trace, offsets, counter)
     canvas.key([])
-    headline: Callable[..., Words] = sentences.of_commits
+    headline: Callable[..., Words] = sentences.summarize_commits
     if counter == "term":
-        headline = partial(sentences.of_terms, lanes=group)
+        headline = partial(sentences.summarize_terms, lanes=group)
     return canvas.finish(headline(trace, start_us=canvas.start_us, end_us=canvas.end_us))
 
 
-def committed(step: Step, name: str, counter: Counter = "commit_index") -> int:
+def read_server_counter(step: Step, name: str, counter: Counter = "commit_index") -> int:
     """Return a server's commit index, or another of its counters, after a step."""
     return frame_of(step)["nodes"][name][counter] if step.frame is not None else 0
 
@@ -462,7 +464,7 @@ def _mark_counter_events(
 
     def height(step: Step) -> float | None:
         name = step.actor
-        return committed(step, name, counter) + offsets[name] if name in offsets else None
+        return read_server_counter(step, name, counter) + offsets[name] if name in offsets else None
 
     _mark_incidents(canvas, trace, height)
     for step in trace.where("become_leader"):

@@ -8,13 +8,13 @@ from itertools import groupby
 
 from k8sedu.language import Words, say
 from k8sedu.raft.views.election.description import name_message
-from k8sedu.raft.views.election.history import ROLE_WORDS, Happening, date_events, format_time
+from k8sedu.raft.views.election.history import ROLE_WORDS, TimelineEvent, date_events, format_time
 from k8sedu.raft.views.plots.spans import Flight, Span, State
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 
-MOST_CHANGES = 16
+MAX_LISTED_CHANGES = 16
 """If a lane has more changes, only some of them are listed."""
-MOST_MESSAGES = 30
+MAX_LISTED_MESSAGES = 30
 """If there are more messages, they are only counted, by kind and link."""
 
 
@@ -23,7 +23,7 @@ def describe_roles(name: str, stretches: Sequence[tuple[Span, State]]) -> StateR
     facts = []
     for index, (span, state) in enumerate(stretches):
         is_routine = state.status == "up" and state.role != "leader"
-        if is_routine and len(stretches) > MOST_CHANGES and 0 < index < len(stretches) - 1:
+        if is_routine and len(stretches) > MAX_LISTED_CHANGES and 0 < index < len(stretches) - 1:
             continue
         role = say("{r} in term {t}", "是任期 {t} 的{r}", r=ROLE_WORDS[state.role], t=state.term)
         if state.status != "up":
@@ -39,7 +39,7 @@ def describe_roles(name: str, stretches: Sequence[tuple[Span, State]]) -> StateR
 def describe_counter(name: str, counter: Words, values: Sequence[tuple[int, int]]) -> StateRow:
     """Return a line from its times and values. A long one is sampled evenly, up to its end."""
     changes = [next(equal_values) for _, equal_values in groupby(values, key=lambda pair: pair[1])]
-    stride = len(changes) // MOST_CHANGES + 1
+    stride = len(changes) // MAX_LISTED_CHANGES + 1
     samples = dict([*changes[::stride], *changes[-1:]])
     facts = (
         Fact(say("{v} at {t}", "{t} 时为 {v}", v=value, t=format_time(time_us)))
@@ -50,7 +50,7 @@ def describe_counter(name: str, counter: Words, values: Sequence[tuple[int, int]
 
 def describe_messages(flights: Sequence[Flight]) -> Iterator[StateRow]:
     """Yield each message with its times, or else the counts on each link."""
-    if len(flights) <= MOST_MESSAGES:
+    if len(flights) <= MAX_LISTED_MESSAGES:
         yield from map(_describe_flight, flights)
         return
     links = [(flight.kind, flight.sender, flight.receiver, flight.is_refusal) for flight in flights]
@@ -65,10 +65,10 @@ def describe_messages(flights: Sequence[Flight]) -> Iterator[StateRow]:
 def _describe_flight(flight: Flight) -> StateRow:
     name = name_message(flight.kind, flight.sender, [flight.receiver], is_refusal=flight.is_refusal)
     outcome = Words("lost", "丢失") if flight.is_lost else Words("arrives", "到达")
-    departure = Happening(flight.sent_us, Fact(Words("sent", "发出")))
-    return StateRow(name, date_events([departure, Happening(flight.end_us, Fact(outcome))]))
+    departure = TimelineEvent(flight.sent_us, Fact(Words("sent", "发出")))
+    return StateRow(name, date_events([departure, TimelineEvent(flight.end_us, Fact(outcome))]))
 
 
-def describe_marks(marks: Sequence[Happening]) -> Description:
+def describe_marks(marks: Sequence[TimelineEvent]) -> Description:
     """Return the script's lines, the faults and the new leaders."""
     return (StateRow(Words("Events", "事件"), date_events(marks)),) if marks else ()

@@ -35,10 +35,10 @@ class Look(NamedTuple):
     words: Words
 
 
-def look(kind: str) -> Look:
+def style_of_message(kind: str) -> Look:
     """Return the look of a kind of message; a reply looks like its request.
 
-    >>> look("request_vote_reply").letter
+    >>> style_of_message("request_vote_reply").letter
     'V'
     """
     request_kind = "client_request" if kind == "client_reply" else kind.removesuffix("_reply")

@@ -10,17 +10,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from statistics import median
 
-from k8sedu.language import Words, inflected, plural, say
+from k8sedu.language import Words, inflect, plural, say
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.papers.curves import Curve
 from k8sedu.raft.views.election.endings import find_obstacle
 from k8sedu.raft.views.moment import Past
-from k8sedu.raft.views.plots.spans import Flight, Reign, framed, names, reigns
+from k8sedu.raft.views.plots.spans import Flight, Reign, names, reigns, require_framed_steps
 from k8sedu.stage.rendering.svg import milliseconds
 from k8sedu.trace import Trace
 
 
-def of_terms(
+def summarize_terms(
     trace: Trace, *, start_us: int = 0, end_us: int | None = None, lanes: Sequence[str] = ()
 ) -> Words:
     """Describe the leaders between two times, including one that already leads at the start. If a
@@ -114,29 +114,29 @@ def _describe_only_leader(trace: Trace, reign: Reign, end_us: int) -> Words:
     return Words(english, chinese)
 
 
-def of_messages(flown: Sequence[Flight]) -> Words:
+def summarize_messages(messages: Sequence[Flight]) -> Words:
     """Describe the number of messages, their typical latency, and the number of lost ones."""
-    if not flown:
+    if not messages:
         return Words("No messages are sent", "没有发送消息")
-    lost_count = sum(flight.is_lost for flight in flown)
-    latencies_us = [flight.end_us - flight.sent_us for flight in flown if not flight.is_lost]
+    lost_count = sum(flight.is_lost for flight in messages)
+    latencies_us = [flight.end_us - flight.sent_us for flight in messages if not flight.is_lost]
     median_ms = f"{median(latencies_us) / 1000:.1f}" if latencies_us else ""
-    count = plural(len(flown), "message")
+    count = plural(len(messages), "message")
     english = f"{count}, typically {median_ms} ms in flight" if latencies_us else count
     chinese = (
-        f"{len(flown)} 条消息，途中通常耗时 {median_ms} ms"
+        f"{len(messages)} 条消息，途中通常耗时 {median_ms} ms"
         if latencies_us
-        else f"{len(flown)} 条消息"
+        else f"{len(messages)} 条消息"
     )
     if not lost_count:
         return Words(f"{english}; none lost", f"{chinese}；无一丢失")
     return Words(
-        f"{english}; {lost_count} {inflected(lost_count, 'is', 'are')} lost",
+        f"{english}; {lost_count} {inflect(lost_count, 'is', 'are')} lost",
         f"{chinese}；丢失 {lost_count} 条",
     )
 
 
-def of_commits(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> Words:
+def summarize_commits(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> Words:
     """Describe how many entries were committed between two times, and how much later the followers
     learned of these commits.
     """
@@ -154,9 +154,7 @@ def of_commits(trace: Trace, *, start_us: int = 0, end_us: int | None = None) ->
         for time_us in times
         if time_us > min(times)
     ]
-    count = (
-        f"{len(commit_times)} {inflected(len(commit_times), 'entry is', 'entries are')} committed"
-    )
+    count = f"{len(commit_times)} {inflect(len(commit_times), 'entry is', 'entries are')} committed"
     if not lags:
         return Words(count, f"提交了 {len(commit_times)} 个条目")
     lag_ms = milliseconds(median(lags))
@@ -172,7 +170,7 @@ def _collect_commit_times(trace: Trace) -> dict[int, list[int]]:
     """
     highest_indexes = dict.fromkeys(names(trace), 0)
     commit_times: dict[int, list[int]] = {}
-    for step in framed(trace):
+    for step in require_framed_steps(trace):
         nodes = frame_of(step)["nodes"]
         for name, highest_index in highest_indexes.items():
             commit_index = nodes[name]["commit_index"]
@@ -182,7 +180,7 @@ def _collect_commit_times(trace: Trace) -> dict[int, list[int]]:
     return commit_times
 
 
-def of_elections(curves: Sequence[Curve]) -> Words:
+def summarize_elections(curves: Sequence[Curve]) -> Words:
     """Compare the median elections of the fastest and the slowest range of timeouts."""
     completed = [curve for curve in curves if curve.median_ms is not None]
     if not completed:

@@ -21,7 +21,7 @@ Value = TypeVar("Value")
 
 LOSSES = ("message_lost", "message_dropped")
 
-AT_THE_DOOR = ("partition", "receiver is down")
+LOSSES_ON_ARRIVAL = ("partition", "receiver is down")
 """The causes for which a message is lost on arrival, and not in the network."""
 
 
@@ -58,7 +58,7 @@ class Flight(NamedTuple):
     is_refusal: bool
 
 
-def framed(trace: Trace) -> tuple[Step, ...]:
+def require_framed_steps(trace: Trace) -> tuple[Step, ...]:
     """Return the steps of a run with frames.
 
     Raises:
@@ -72,7 +72,7 @@ def framed(trace: Trace) -> tuple[Step, ...]:
 
 def names(trace: Trace) -> tuple[str, ...]:
     """Return the servers of the run, in the order of the group."""
-    return tuple(frame_of(framed(trace)[0])["nodes"])
+    return tuple(frame_of(require_framed_steps(trace)[0])["nodes"])
 
 
 def spans(
@@ -84,7 +84,7 @@ def spans(
     Spans of zero length are left out, because they are invisible.
     """
     changes: list[tuple[int, Value]] = []
-    for step in framed(trace):
+    for step in require_framed_steps(trace):
         value = look(frame_of(step)["nodes"][name])
         if not changes or changes[-1][1] != value:
             changes.append((step.time_us, value))
@@ -108,7 +108,7 @@ def flights(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> li
     end_us = trace.duration_us if end_us is None else end_us
     messages: dict[str, MessageFrame] = {}
     losses: dict[int, Step] = {}
-    for step in framed(trace):
+    for step in require_framed_steps(trace):
         if step.kind in LOSSES:
             losses[step.detail.message] = step
         if step.frame is not None and step.time_us <= end_us:
@@ -122,7 +122,9 @@ def flights(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> li
 def _build_flight(message: MessageFrame, loss: Step | None) -> Flight:
     """Return the flight of a message, up to its arrival or loss."""
     is_lost = message["lost"] or loss is not None
-    is_lost_in_network = is_lost and (loss is None or loss.detail.get("why") not in AT_THE_DOOR)
+    is_lost_in_network = is_lost and (
+        loss is None or loss.detail.get("why") not in LOSSES_ON_ARRIVAL
+    )
     end_us = message["due_us"] if loss is None else loss.time_us
     return Flight(
         number=message["id"],

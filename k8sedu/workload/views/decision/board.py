@@ -16,7 +16,7 @@ from k8sedu.stage.scenes.shapes import Detail
 
 QUEUE, FILTER, SCORE, OUTCOME = range(4)
 """The four stages of a decision."""
-MOST_ROWS = 12
+MAX_ROWS = 12
 FAULT = 0
 """The rank of an event that is never left out."""
 
@@ -222,7 +222,7 @@ class Board(NamedTuple):
     """Everything in the picture. `baseline`, `listed` and `colors` remain for older programs.
 
     Args:
-        rows: at most `MOST_ROWS` machines, in their order.
+        rows: at most `MAX_ROWS` machines, in their order.
         first: the machines that a smaller form keeps, the most important first.
         task: the task that the scheduler considers, and `needs`, its requirements in words.
         stage: how far the decision has come; None between decisions.
@@ -294,10 +294,10 @@ class Moment(NamedTuple):
     """The caption for a slide, if `caption` may be too long there."""
 
 
-def kept(names: Sequence[str], first: Iterable[str], most: int) -> list[str]:
+def limit_names(names: Sequence[str], first: Iterable[str], most: int) -> list[str]:
     """Return at most `most` names in their order, preferring those in `first`.
 
-    >>> kept(["m1", "m2", "m3", "m4"], ["m4", "m9"], 2)
+    >>> limit_names(["m1", "m2", "m3", "m4"], ["m4", "m9"], 2)
     ['m1', 'm4']
     """
     if len(names) <= most:
@@ -308,7 +308,9 @@ def kept(names: Sequence[str], first: Iterable[str], most: int) -> list[str]:
     return [name for name in names if name in selected]
 
 
-def with_state(tasks: Iterable[Task], names: Iterable[str], state: State) -> tuple[Task, ...]:
+def replace_task_states(
+    tasks: Iterable[Task], names: Iterable[str], state: State
+) -> tuple[Task, ...]:
     """Return the tasks, those with these names in another state."""
     targets = set(names)
     if not targets:

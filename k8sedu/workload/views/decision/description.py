@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from itertools import groupby
 
-from k8sedu.language import Words, both, joined, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_and, join_with_commas, plural, say
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 from k8sedu.workload.views.decision.amounts import NAMES, amount
 from k8sedu.workload.views.decision.board import (
@@ -28,7 +28,7 @@ from k8sedu.workload.views.decision.board import (
 )
 from k8sedu.workload.views.decision.history import Excerpt, count_omitted, format_time
 
-MOST_QUEUED = 24
+MAX_QUEUED = 24
 """The groups of tasks that a part of the queue lists, which is more than any form draws."""
 STATES = {
     "acting": Words("the current task", "当前任务"),
@@ -37,7 +37,7 @@ STATES = {
     "lifted": Words("left out", "未计入"),
     "lost": Words("stopped by the crash", "已因崩溃而终止"),
 }
-SPACE = both(" ")
+SPACE = as_bilingual(" ")
 AND = Words(" and ", "、")
 
 
@@ -75,7 +75,7 @@ def describe_decision(board: Board, rows: Sequence[Row]) -> Iterator[StateRow]:
         subject = Words(f"Task {board.task.name}", f"任务 {board.task.name}")
         facts = [Fact(board.needs)]
         if compared := [row.name for row in rows if row.verdict and row.verdict.asks]:
-            names = joined(compared)
+            names = join_with_and(compared)
             text = Words(f"compared with the room on {names.en}", f"与 {names.zh} 的空闲资源对比")
             facts.append(Fact(text, "nodes"))
         yield StateRow(subject, tuple(facts), "request")
@@ -113,7 +113,7 @@ def count_hidden(hidden: Hidden, machine: Words) -> Words:
         parts.append(Words(f"{hidden.rejected} rejected", f"{hidden.rejected} 个被排除"))
     if hidden.tasks and not (hidden.feasible or hidden.rejected):
         parts.append(Words(f"with {plural(hidden.tasks, 'task')}", f"共 {hidden.tasks} 个任务"))
-    return separated(parts)
+    return join_with_commas(parts)
 
 
 def _describe_status(board: Board) -> Iterator[StateRow]:
@@ -127,7 +127,7 @@ def _describe_status(board: Board) -> Iterator[StateRow]:
 
 @lru_cache(maxsize=16)
 def _describe_replicas(replicas: tuple[Words, ...]) -> StateRow:
-    roles = separated(replicas, Words("; ", "；"))
+    roles = join_with_commas(replicas, Words("; ", "；"))
     return StateRow(Words("Replicas of the master", "主控的副本"), (Fact(roles),), "status")
 
 
@@ -147,7 +147,7 @@ def _describe_machine(
     if row.reserved:
         facts.append(_format_amounts(Words("reservation {}", "预留量 {}"), resources, row.reserved))
         facts.append(_format_amounts(Words("usage {}", "用量 {}"), resources, row.usage))
-    tasks = separated(_format_tasks(group, resources) for group in _group_tasks(row.tasks))
+    tasks = join_with_commas(_format_tasks(group, resources) for group in _group_tasks(row.tasks))
     runs = Words(f"runs {tasks.en}", f"运行 {tasks.zh}")
     facts.append(runs if row.tasks else Words("empty", "空"))
     return StateRow(row.name, tuple(map(Fact, facts)), "nodes")
@@ -158,7 +158,7 @@ def _describe_section(section: Section) -> StateRow:
     facts = []
     unlisted = 0
     for index, group in enumerate(_group_tasks(section.tasks)):
-        if index < MOST_QUEUED or group[0].state:
+        if index < MAX_QUEUED or group[0].state:
             first, *others = group
             if section.has_users and first.tag:
                 first = first._replace(tag=say("user {u}", "用户 {u}", u=first.tag))
@@ -167,7 +167,9 @@ def _describe_section(section: Section) -> StateRow:
             unlisted += len(group)
     if unlisted:
         facts.append(Fact(Words(f"and {unlisted} more", f"另有 {unlisted} 个")))
-    subject = separated(filter(None, (Words("Pending", "等待中"), section.title, section.aside)))
+    subject = join_with_commas(
+        filter(None, (Words("Pending", "等待中"), section.title, section.aside))
+    )
     return StateRow(subject, tuple(facts), "queue")
 
 
@@ -185,7 +187,7 @@ def _format_tasks(tasks: tuple[Task, ...], resources: tuple[str, ...]) -> Words:
     first = tasks[0]
     details = [first.tag, STATES.get(first.state, "")]
     if resources and any(first.request):
-        sentence = Words("{} each", "各 {}") if len(tasks) > 1 else both("{}")
+        sentence = Words("{} each", "各 {}") if len(tasks) > 1 else as_bilingual("{}")
         details.append(_format_amounts(sentence, resources, first.request))
     return _add_details(_list_names([task.name for task in tasks]), filter(None, details))
 
@@ -200,12 +202,12 @@ def _list_names(names: list[str]) -> Words:
     numbers = range(int(first), int(first) + len(names)) if first.isdecimal() else ()
     if len(names) > 2 and names == [f"{job}/{number}" for number in numbers]:
         return Words(f"{names[0]} to {names[-1]}", f"{names[0]} 至 {names[-1]}")
-    return joined(names)
+    return join_with_and(names)
 
 
 @lru_cache(maxsize=1024)
 def _format_amounts(template: Words, resources: tuple[str, ...], amounts: Amounts) -> Words:
-    text = separated(map(_format_amount, resources, amounts), AND)
+    text = join_with_commas(map(_format_amount, resources, amounts), AND)
     return Words(template.en.format(text.en), template.zh.format(text.zh))
 
 
@@ -222,7 +224,9 @@ def _describe_verdicts(rows: Sequence[Row]) -> Iterator[Fact]:
         if row.verdict:
             victims = tuple(task.name for task in row.tasks if task.state == "exposed")
             machines.setdefault(_format_verdict(row.verdict, victims), []).append(row.name)
-    return (Fact(_add_details(joined(names), [verdict])) for verdict, names in machines.items())
+    return (
+        Fact(_add_details(join_with_and(names), [verdict])) for verdict, names in machines.items()
+    )
 
 
 @lru_cache(maxsize=256)
@@ -231,16 +235,16 @@ def _format_verdict(verdict: Verdict, victims: tuple[str, ...]) -> Words:
     if verdict.sign == "cross":
         clauses.insert(0, Words("rejected", "被排除"))
     if victims:
-        clauses.append(say("would displace {x}", "将挤出 {x}", x=joined(victims)))
-    return separated(dict.fromkeys(clauses), Words("; ", "；"))
+        clauses.append(say("would displace {x}", "将挤出 {x}", x=join_with_and(victims)))
+    return join_with_commas(dict.fromkeys(clauses), Words("; ", "；"))
 
 
 @lru_cache(maxsize=256)
 def _describe_score(machine: str, score: Score) -> Fact:
-    terms = (separated(term, SPACE) for term in score.terms)
-    return Fact(_add_details(both(f"{machine} {score.total}"), terms))
+    terms = (join_with_commas(term, SPACE) for term in score.terms)
+    return Fact(_add_details(as_bilingual(f"{machine} {score.total}"), terms))
 
 
 def _add_details(text: Words, details: Iterable[str | Words]) -> Words:
-    note = separated(details)
+    note = join_with_commas(details)
     return Words(f"{text.en} ({note.en})", f"{text.zh}（{note.zh}）") if note.en else text

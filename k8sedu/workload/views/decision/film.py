@@ -34,7 +34,7 @@ DrawBoard = Callable[..., Scene]
 ChooseDrawing = Callable[[frozenset[str]], DrawBoard]
 """Returns the drawing for the parts that a walkthrough shows."""
 
-LONGEST = 64
+MAX_CAPTION_LENGTH = 64
 """Letters of a caption on one line of a slide."""
 LEGEND = (
     Legend(Words("what the scheduler is placing", "正在调度的对象"), role="orange"),

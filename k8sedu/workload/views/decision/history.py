@@ -10,7 +10,7 @@ from k8sedu.stage.layout.labels import Labels, fit_sentence
 from k8sedu.stage.layout.text_styles import body_text, muted_right, muted_text
 from k8sedu.stage.scenes.shapes import Line, Shape
 from k8sedu.stage.scenes.text_metrics import widest
-from k8sedu.workload.views.decision.amounts import wrapped
+from k8sedu.workload.views.decision.amounts import wrap_both_languages
 from k8sedu.workload.views.decision.board import FAULT, Event, History
 
 LINE = 16.0
@@ -49,18 +49,22 @@ def count_omitted(count: int) -> Words:
     return Words(f"+{plural(count, 'more event')}", f"另有 {count} 个事件")
 
 
-def choose_events(history: History, labels: Labels, width: float, most: int) -> Excerpt:
-    """Fill at most `most` lines. Names are shortened before an event is left out."""
+def choose_events(history: History, labels: Labels, width: float, max_lines: int) -> Excerpt:
+    """Fill at most `max_lines` lines. Names are shortened before an event is left out."""
     events = history.events
     indent = widest(format_time(events[-1].time_us)) + TIME_GAP
     room = width - indent
-    if len(events) <= most:
-        complete = Excerpt(tuple((event, wrapped(event.text, room)) for event in events), 0, indent)
-        if complete.lines <= most and all(_has_room(lines, room) for _, lines in complete.entries):
+    if len(events) <= max_lines:
+        complete = Excerpt(
+            tuple((event, wrap_both_languages(event.text, room)) for event in events), 0, indent
+        )
+        if complete.lines <= max_lines and all(
+            _has_room(lines, room) for _, lines in complete.entries
+        ):
             return complete
     non_faults = [event for event in events if event.rank != FAULT]
-    entries = _group_faults(history, labels, room, most, len(non_faults))
-    free_lines = most - sum(len(lines) for _, lines in entries)
+    entries = _group_faults(history, labels, room, max_lines, len(non_faults))
+    free_lines = max_lines - sum(len(lines) for _, lines in entries)
     omitted = len(non_faults)
     for event in sorted(non_faults, key=lambda event: (event.rank, -event.time_us)):
         lines = _break_text(event.text, labels, room)
@@ -91,9 +95,9 @@ def _group_faults(
 
 def _break_text(text: Words, labels: Labels, room: float) -> list[Words]:
     """Return as few lines as the labels of the rows would need, with the longest names that fit."""
-    shortest = wrapped(labels.rewrite(text), room)
+    shortest = wrap_both_languages(labels.rewrite(text), room)
     width = room + FILLED_SHARE * room * (len(shortest) - 1)
-    lines = wrapped(fit_sentence(text, labels, width), room)
+    lines = wrap_both_languages(fit_sentence(text, labels, width), room)
     return lines if len(lines) <= len(shortest) and _has_room(lines, room) else shortest
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from k8sedu.stage.layout.text_styles import muted_text
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Group, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.workload.views.decision.board import Key, Pattern, Row
@@ -32,7 +32,7 @@ def draw_pattern(own: str, pattern: Pattern, x: float, bottom: float, wide: floa
 @lru_cache(maxsize=256)
 def _trace_pattern(pattern: Pattern, width: float) -> str:
     if pattern == "line":
-        return f"M1,-2H{fixed(max(width - 1, 1.5))}"
+        return f"M1,-2H{format_svg_number(max(width - 1, 1.5))}"
     starts = range(1, max(int(width) - 3, 2), PATTERN_PITCH)
     if pattern == "dots":
         return "".join(f"M{x + 1},-2.5H{x + 2}" for x in starts)

@@ -9,18 +9,26 @@ from typing import NamedTuple
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, label_names
 from k8sedu.stage.scenes.forms import LETTER, Form
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width
-from k8sedu.workload.views.decision.board import MOST_ROWS, Attribute, Board, Hidden, Key, Row, kept
+from k8sedu.workload.views.decision.board import (
+    MAX_ROWS,
+    Attribute,
+    Board,
+    Hidden,
+    Key,
+    Row,
+    limit_names,
+)
 
 PHONE_HEIGHT = 580.0
 GAP = 14.0
 """The distance between two bars. A request that does not fit may stick out into it."""
-FOLD = 20.0
+HIDDEN_LINE_HEIGHT = 20.0
 """The height of the line that counts the machines without a row."""
-ROOMY = 7
+MAX_TALL_ROWS = 7
 """The maximum number of rows that leaves room for a verdict below their bars."""
 
-LEAST_PITCH = 42
-LEAST_PITCH_BESIDE = 23
+MIN_PITCH = 42
+MIN_PITCH_BESIDE = 23
 TWO_LINE_PITCH = 30
 """The minimum height of a row whose verdict may take two lines."""
 MAX_PITCH = 140.0
@@ -32,11 +40,11 @@ TOTAL_WIDTH = 52
 """The width of the score column when it shows only totals."""
 KEY_LINE = 17
 ROW_GAP = 14
-LEAST_BAR_HEIGHT = 24
+MIN_BAR_HEIGHT = 24
 GAUGE_SHARE = 0.3
-MOST_GAUGE_GROWTH = 36
+MAX_GAUGE_GROWTH = 36
 ATTRIBUTE_GAP = 7
-LEAST_ATTRIBUTE_WIDTH = 40
+MIN_ATTRIBUTE_WIDTH = 40
 ATTRIBUTES_SHARE = 0.4
 """The largest share of the bars' room that the attributes may take."""
 FIRST_BAR_SHARE = 2.4
@@ -62,13 +70,13 @@ class Area(NamedTuple):
 
 AREAS = {
     "page": Area(
-        left=194, right=732, top=80, bottom=378, bars=596, narrow=440, scores=616, most=MOST_ROWS
+        left=194, right=732, top=80, bottom=378, bars=596, narrow=440, scores=616, most=MAX_ROWS
     ),
     "slide": Area(
-        left=8, right=684, top=52, bottom=276, bars=400, narrow=400, scores=626, most=ROOMY
+        left=8, right=684, top=52, bottom=276, bars=400, narrow=400, scores=626, most=MAX_TALL_ROWS
     ),
     "phone": Area(
-        left=6, right=350, top=152, bottom=474, bars=284, narrow=284, scores=298, most=ROOMY
+        left=6, right=350, top=152, bottom=474, bars=284, narrow=284, scores=298, most=MAX_TALL_ROWS
     ),
 }
 
@@ -138,12 +146,14 @@ class Layout(NamedTuple):
         return (self.pitch - self.bar_h - below) / 2
 
 
-def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
+def choose_visible_rows(board: Board, form: Form) -> tuple[list[Row], Hidden]:
     """Return the rows that a form has room for, and the count of the other machines."""
     max_rows = AREAS[form.name].most
     if len(board.rows) + board.hidden.machines > max_rows:
         max_rows -= 1  # the count of the other machines needs a line, too
-    names = set(kept([row.name for row in board.rows], (board.chosen, *board.first), max_rows))
+    names = set(
+        limit_names([row.name for row in board.rows], (board.chosen, *board.first), max_rows)
+    )
     omitted = [row for row in board.rows if row.name not in names]
     signs = [row.verdict.sign for row in omitted if row.verdict]
     machines, feasible, rejected, down, tasks = board.hidden
@@ -158,11 +168,15 @@ def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
 
 def measure_rows(board: Board, rows: Sequence[Row], hidden: Hidden, form: Form) -> float:
     """Return the least height in which these rows and their key are readable."""
-    pitch = LEAST_PITCH
-    if form.name == "slide" or len(rows) > ROOMY:
+    pitch = MIN_PITCH
+    if form.name == "slide" or len(rows) > MAX_TALL_ROWS:
         # The verdicts about a task may need two lines.
-        pitch = TWO_LINE_PITCH if board.task and len(rows) <= ROOMY else LEAST_PITCH_BESIDE
-    return pitch * len(rows) + KEY_LINE * len(board.key) + (FOLD if hidden.machines else 0)
+        pitch = TWO_LINE_PITCH if board.task and len(rows) <= MAX_TALL_ROWS else MIN_PITCH_BESIDE
+    return (
+        pitch * len(rows)
+        + KEY_LINE * len(board.key)
+        + (HIDDEN_LINE_HEIGHT if hidden.machines else 0)
+    )
 
 
 def layout_of(
@@ -172,8 +186,8 @@ def layout_of(
     area = area or AREAS[form.name]
     area = area._replace(bottom=area.bottom - KEY_LINE * len(board.key))
     is_slide = form.name == "slide"
-    is_beside = is_slide or len(rows) > ROOMY
-    room = area.bottom - area.top - (FOLD if hidden.machines else 0)
+    is_beside = is_slide or len(rows) > MAX_TALL_ROWS
+    room = area.bottom - area.top - (HIDDEN_LINE_HEIGHT if hidden.machines else 0)
     pitch = min(room / max(len(rows), 1), SLIDE_MAX_PITCH if is_slide else MAX_PITCH)
     bar_h = _height_beside_verdict(pitch) if is_beside else _height_above_verdict(pitch)
     size = SLIDE_LETTER if is_slide else LETTER
@@ -204,14 +218,14 @@ def layout_of(
 def _grow_gauges(layout: Layout) -> Layout:
     """Give the gauges their share of the height that a row can spare."""
     height = layout.bar_h + max(2 * layout.bar_y - ROW_GAP, 0)
-    growth = max(min(GAUGE_SHARE * height, height - LEAST_BAR_HEIGHT, MOST_GAUGE_GROWTH), 0)
+    growth = max(min(GAUGE_SHARE * height, height - MIN_BAR_HEIGHT, MAX_GAUGE_GROWTH), 0)
     return layout._replace(bar_h=min(layout.bar_h, height - growth), gauge_growth=growth)
 
 
 def layout_in(area: Area, board: Board, rows: Sequence[Row], lines: int) -> Layout:
     """Return the measures for a number of lines in a narrow area. The bars have room for `rows`."""
     area = area._replace(bottom=area.bottom - KEY_LINE * len(board.key))
-    room = area.bottom - area.top - (FOLD if board.hidden.machines else 0)
+    room = area.bottom - area.top - (HIDDEN_LINE_HEIGHT if board.hidden.machines else 0)
     pitch = min(room / max(lines, 1), NARROW_MAX_PITCH)
     bars = _lay_out_bars(
         board, rows, _find_bars_left_edge(area, rows, LETTER, board.labels), area.bars
@@ -235,7 +249,7 @@ def _place_attributes(
 ) -> tuple[AttributeColumn, ...]:
     """Return the columns that have room. A machine's details list all its attributes."""
     names = [attribute.name for attribute in attributes]
-    visible = kept(names, tested, max(int(room // LEAST_ATTRIBUTE_WIDTH), 1))
+    visible = limit_names(names, tested, max(int(room // MIN_ATTRIBUTE_WIDTH), 1))
     columns = []
     for number, index in enumerate(map(names.index, visible)):
         attribute = attributes[index]

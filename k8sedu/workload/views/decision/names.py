@@ -10,7 +10,7 @@ from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.workload.views.decision.board import Board
 from k8sedu.workload.views.task_labels import label_replicas
 
-NARROWEST = 100.0
+MIN_LABEL_WIDTH = 100.0
 ENTRY_ROOM = 128.0
 """The width that a task's label shares with its tag in the queue."""
 
@@ -29,6 +29,8 @@ def label_boards(boards: Iterable[Board], width: float | None = None) -> Labels:
         tasks.update(task.shown_as or task.name for row in board.rows for task in row.tasks)
         tasks.update(task.name for task in (*queued, board.task) if task)
         tags.update(task.tag for task in queued)
-    room = width or max(ENTRY_ROOM - max(map(widest, tags)), NARROWEST - 6)
-    labels = label_replicas(tasks, room) | label_names(machines, width or NARROWEST, weight=600)
+    room = width or max(ENTRY_ROOM - max(map(widest, tags)), MIN_LABEL_WIDTH - 6)
+    labels = label_replicas(tasks, room) | label_names(
+        machines, width or MIN_LABEL_WIDTH, weight=600
+    )
     return Labels({name: label for name, label in labels.items() if label != name})

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.language import Words, both
+from k8sedu.language import Words, as_bilingual
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.layout.text_styles import (
     body_right,
@@ -17,17 +17,17 @@ from k8sedu.stage.layout.text_styles import (
 )
 from k8sedu.stage.scenes.shapes import Group, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
-from k8sedu.workload.views.decision.amounts import wrapped
-from k8sedu.workload.views.decision.board import Board, Section, Task, kept
+from k8sedu.workload.views.decision.amounts import wrap_both_languages
+from k8sedu.workload.views.decision.board import Board, Section, Task, limit_names
 from k8sedu.workload.views.decision.key import draw_pattern
-from k8sedu.workload.views.decision.rows import ink, look
+from k8sedu.workload.views.decision.rows import task_box_style, task_text_style
 
 WIDTH = 164.0
 TOP = 34.0
-ENTRY = 26.0
-HEAD = 27.0
-MORE = 16.0
-BETWEEN = 7.0
+ENTRY_PITCH = 26.0
+HEADING_HEIGHT = 27.0
+HIDDEN_COUNT_HEIGHT = 16.0
+SECTION_GAP = 7.0
 EMPTY = Words("nothing is pending", "队列为空")
 
 PADDING = 8
@@ -47,14 +47,14 @@ _TEXT_MARGINS = 20
 """The free width before, between and after two texts that share a line."""
 
 
-class Drawn(NamedTuple):
+class QueueDrawing(NamedTuple):
     """The shapes of a queue, and the y of the middle of each task in it."""
 
     shapes: tuple[Shape, ...]
     heights: dict[str, float]
 
 
-def column(board: Board, bottom: float) -> Drawn:
+def draw_queue_column(board: Board, bottom: float) -> QueueDrawing:
     """Draw the queue as a column that ends above `bottom`, with a note below it."""
     return _draw_column(board.queue, board.queue_note, board.labels, bottom)
 
@@ -65,7 +65,7 @@ def _draw_column(
     note: str | Words,
     labels: Labels,
     bottom: float,
-) -> Drawn:
+) -> QueueDrawing:
     shapes: list[Shape] = []
     entry_ys: dict[str, float] = {}
     y = TOP
@@ -73,27 +73,32 @@ def _draw_column(
         section = queue[index]
         tasks = _choose_tasks(section.tasks, count)
         hidden = len(section.tasks) - len(tasks)
-        height = HEAD + ENTRY * len(tasks) + (MORE if hidden else 0) + SECTION_FOOT
+        height = (
+            HEADING_HEIGHT
+            + ENTRY_PITCH * len(tasks)
+            + (HIDDEN_COUNT_HEIGHT if hidden else 0)
+            + SECTION_FOOT
+        )
         # The box is cached, so its key leaves out the tasks, which it does not draw.
         shapes.append(_draw_section(section._replace(tasks=()), y, height, hidden))
         for number, task in enumerate(tasks):
-            middle = y + HEAD + ENTRY * number + ENTRY_HEIGHT / 2
+            middle = y + HEADING_HEIGHT + ENTRY_PITCH * number + ENTRY_HEIGHT / 2
             entry_ys[task.name] = middle
             shapes.append(
                 _draw_entry(task, PADDING, middle, WIDTH - 2 * PADDING, labels[task.name])
             )
-        y += height + BETWEEN
+        y += height + SECTION_GAP
     if not queue:
         shapes.append(Rect("queue/box", 0.5, y, WIDTH, EMPTY_HEIGHT, r=8, stroke="line", width=1))
         shapes.append(Label("queue/empty", WIDTH / 2, y + EMPTY_HEIGHT / 2, EMPTY, fill="muted"))
-        y += EMPTY_HEIGHT + BETWEEN
+        y += EMPTY_HEIGHT + SECTION_GAP
     shapes += _draw_note(note, y, bottom)
-    return Drawn(tuple(shapes), entry_ys)
+    return QueueDrawing(tuple(shapes), entry_ys)
 
 
 @lru_cache(maxsize=32)
 def _draw_note(note: str | Words, y: float, bottom: float) -> tuple[Label, ...]:
-    lines = wrapped(note, WIDTH) if note else []
+    lines = wrap_both_languages(note, WIDTH) if note else []
     if y + NOTE_LINE * len(lines) > bottom:
         return ()
     return tuple(
@@ -123,7 +128,7 @@ def draw_strip(board: Board, left: float, right: float, y: float) -> Iterator[Sh
 @lru_cache(maxsize=64)
 def has_room_beside(title: Words, aside: str | Words) -> bool:
     """Return whether a text fits beside the title of a section, in both languages."""
-    lines = zip(title, both(aside), strict=True)
+    lines = zip(title, as_bilingual(aside), strict=True)
     room = WIDTH - _TEXT_MARGINS
     return all(widest(left, weight=600) + widest(right) <= room for left, right in lines)
 
@@ -132,9 +137,12 @@ def _count_visible_tasks(queue: Sequence[Section], room: float) -> list[int]:
     """Return how many tasks of each section are drawn. The sections take turns."""
     counts = [1] * len(queue)
     # Each section shows at least one task, and may need a line that counts the others.
-    min_height = HEAD + ENTRY + SECTION_FOOT + BETWEEN
-    room -= sum(min_height + MORE if len(section.tasks) > 1 else min_height for section in queue)
-    for _ in range(int(room // ENTRY)):
+    min_height = HEADING_HEIGHT + ENTRY_PITCH + SECTION_FOOT + SECTION_GAP
+    room -= sum(
+        min_height + HIDDEN_COUNT_HEIGHT if len(section.tasks) > 1 else min_height
+        for section in queue
+    )
+    for _ in range(int(room // ENTRY_PITCH)):
         unfinished = [
             index for index, section in enumerate(queue) if counts[index] < len(section.tasks)
         ]
@@ -148,7 +156,10 @@ def _choose_tasks(tasks: Sequence[Task], count: int) -> list[Task]:
     preferred = sorted(
         (task for task in tasks if task.state), key=lambda task: task.state != "acting"
     )
-    return [by_name[name] for name in kept(list(by_name), (task.name for task in preferred), count)]
+    return [
+        by_name[name]
+        for name in limit_names(list(by_name), (task.name for task in preferred), count)
+    ]
 
 
 @lru_cache(maxsize=64)
@@ -183,11 +194,13 @@ def _draw_box(shape_id: str, task: Task, width: float, name: str) -> tuple[Shape
         name = task.name
     # A priority that is cut would be another number, so it is left to the tooltip.
     tag = task.tag if widest(name) <= room else ""
-    style = ink(task)
+    style = task_text_style(task)
     if widest(name, weight=600) > room:
         style["weight"] = 400
     tooltip = None if name == task.name else task.name
-    box = Rect(f"{shape_id}/box", 0, -ENTRY_HEIGHT / 2, width, ENTRY_HEIGHT, r=5, **look(task))
+    box = Rect(
+        f"{shape_id}/box", 0, -ENTRY_HEIGHT / 2, width, ENTRY_HEIGHT, r=5, **task_box_style(task)
+    )
     label = body_text(f"{shape_id}/name", _NAME_INSET, 0, name, label=tooltip, **style)
     parts: list[Shape] = [box, label]
     if task.pattern and not task.tag:  # in a strip, no heading names the band

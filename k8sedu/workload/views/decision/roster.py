@@ -10,13 +10,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.language import Words, both, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.layout.text_styles import body_text
 from k8sedu.stage.scenes.shapes import Label
 from k8sedu.stage.scenes.text_metrics import widest
 
-COMMA = both(", ")
+COMMA = as_bilingual(", ")
 
 
 class Unlabeled(NamedTuple):
@@ -72,8 +72,8 @@ def draw_roster(
 
 def _mark_job(text: str, task: Unlabeled) -> Words:
     if task.letter:
-        return both(f"{task.letter.text}: {text}")
-    marked = separated(filter(None, (text, task.band)), both(" · "))
+        return as_bilingual(f"{task.letter.text}: {text}")
+    marked = join_with_commas(filter(None, (text, task.band)), as_bilingual(" · "))
     return Words(f"({marked.en})", f"({marked.zh})")
 
 
@@ -83,7 +83,7 @@ def _join_names(tasks: Sequence[Unlabeled], labels: Labels) -> str:
 
 def _list_tasks(jobs: Mapping[str, list[Unlabeled]], labels: Labels) -> Words:
     texts = (_mark_job(_join_names(tasks, labels), tasks[0]) for tasks in jobs.values())
-    return separated(texts, COMMA)
+    return join_with_commas(texts, COMMA)
 
 
 def _count_by_job(jobs: Mapping[str, list[Unlabeled]], labels: Labels) -> Iterator[Entry]:
@@ -105,8 +105,8 @@ def _fill_slots(
             texts: list[str | Words] = [entry.text for entry in entries[:count]]
             if slot is usable[-1] and entries[count:]:
                 texts.append(f"+{sum(entry.tasks for entry in entries[count:])}")
-            if texts and _has_room(slot, separated(texts, COMMA)):
-                lines.append((slot, separated(texts, COMMA)))
+            if texts and _has_room(slot, join_with_commas(texts, COMMA)):
+                lines.append((slot, join_with_commas(texts, COMMA)))
                 entries = entries[count:]
                 break
     return lines, entries

@@ -7,20 +7,25 @@ from functools import lru_cache
 from itertools import groupby
 from typing import Any, NamedTuple, cast
 
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
 from k8sedu.stage.scenes.forms import LETTER
-from k8sedu.stage.scenes.outlines import fixed
+from k8sedu.stage.scenes.outlines import format_svg_number
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
-from k8sedu.workload.views.decision.amounts import amount, fitting, number, wrapped
+from k8sedu.workload.views.decision.amounts import (
+    amount,
+    choose_fitting_text,
+    format_resource_number,
+    wrap_both_languages,
+)
 from k8sedu.workload.views.decision.board import Amounts, Row, Score, Task, Terms, Verdict
 from k8sedu.workload.views.decision.key import PATTERN_PITCH, draw_gauges, draw_pattern
-from k8sedu.workload.views.decision.layout import GAP, LEAST_PITCH, TWO_LINE_PITCH, Bar, Layout
+from k8sedu.workload.views.decision.layout import GAP, MIN_PITCH, TWO_LINE_PITCH, Bar, Layout
 from k8sedu.workload.views.decision.roster import Slot, Unlabeled, draw_roster
 
-INKS = {
+VERDICT_COLORS = {
     "check": "green",
     "cross": "vermillion",
     "alert": "vermillion",
@@ -28,7 +33,7 @@ INKS = {
     "flag": "blue",
     "dot": "grey",
 }
-LOOKS: dict[str, dict[str, Any]] = {
+STATE_STYLES: dict[str, dict[str, Any]] = {
     "acting": {"fill": "orange"},
     "planned": {"fill": "wash:orange", "stroke": "orange", "dashed": True},
     "lifted": {"fill": "paper", "stroke": "grey", "dashed": True, "width": 1},
@@ -42,7 +47,7 @@ DOT = " · "
 
 LANDING_HEIGHT = 24
 MILLICORES = 1000
-LEAST_CORE_WIDTH = 12
+MIN_CORE_WIDTH = 12
 """Narrower cores get no dividing lines."""
 NEXT_BAR_MARGIN = 4
 """The part of the gap between two bars that blocks and labels leave free."""
@@ -70,14 +75,14 @@ class Block(NamedTuple):
     w: float
 
 
-def look(task: Task) -> dict[str, Any]:
+def task_box_style(task: Task) -> dict[str, Any]:
     """Return the fill and the outline of a task."""
     if task.state in {"exposed", "victim"}:
         return {"fill": f"tint:{task.role}", "stroke": "vermillion", "dashed": True}
-    return LOOKS.get(task.state) or {"fill": f"tint:{task.role}"}
+    return STATE_STYLES.get(task.state) or {"fill": f"tint:{task.role}"}
 
 
-def ink(task: Task) -> dict[str, Any]:
+def task_text_style(task: Task) -> dict[str, Any]:
     """Return the color and the weight of a task's name."""
     return {"fill": "on:orange", "weight": 600} if task.state == "acting" else {"fill": "ink"}
 
@@ -107,7 +112,7 @@ def draw_machine(
         parts += draw_roster(f"{own}/roster", unlabeled, slots, layout.labels)
     # Labels come last, so that no block or outline covers them.
     parts.sort(key=lambda part: isinstance(part, Label))
-    label = separated((terms.machine, row.name), both(" "))
+    label = join_with_commas((terms.machine, row.name), as_bilingual(" "))
     return Group(own, 0, y, tuple(parts), label=label, details=row.details, menu=row.menu)
 
 
@@ -156,7 +161,9 @@ def _find_unlabeled(
         width = cast("float", block.w) if block and is_alone else 0
         if block and width >= max(widest(task.letter) + 2, THIN):
             center = cast("float", block.x) + width / 2, middle
-            letter = Label(f"{shape_id}/letter", *center, task.letter, halo=block.fill, **ink(task))
+            letter = Label(
+                f"{shape_id}/letter", *center, task.letter, halo=block.fill, **task_text_style(task)
+            )
         band = task.tag if layout.has_bands and not is_alone else ""
         yield Unlabeled(task.name, task.owner or task.name, letter, band)
 
@@ -191,7 +198,7 @@ def _find_slots(shape_id: str, row: Row, layout: Layout, parts: list[Shape]) -> 
         yield Slot(layout.indent, y + TIGHT_LINE, right - layout.indent)
     if layout.has_terms and not row.score:
         x = area.bars + GAP
-        offsets = (-TIGHT_LINE / 2, TIGHT_LINE / 2) if layout.pitch >= LEAST_PITCH else (0,)
+        offsets = (-TIGHT_LINE / 2, TIGHT_LINE / 2) if layout.pitch >= MIN_PITCH else (0,)
         yield from (Slot(x, middle + offset, right + GAP - 2 - x) for offset in offsets)
 
 
@@ -206,9 +213,12 @@ def _draw_bar(
     edge = "vermillion" if row.is_down else "grey"
     fill = "tint:vermillion" if row.is_down else "paper"
     yield Rect(bar_id, bar.x, y, width, height, r=4, fill=fill, stroke=edge, width=0.8)
-    if bar.resource == "cpu" and bar.scale * MILLICORES >= LEAST_CORE_WIDTH:
+    if bar.resource == "cpu" and bar.scale * MILLICORES >= MIN_CORE_WIDTH:
         cores = range(MILLICORES, row.capacity[resource], MILLICORES)
-        if lines := "".join(f"M{fixed(core * bar.scale)},1V{fixed(height - 1)}" for core in cores):
+        if lines := "".join(
+            f"M{format_svg_number(core * bar.scale)},1V{format_svg_number(height - 1)}"
+            for core in cores
+        ):
             yield Path(f"{bar_id}/cores", lines, x=bar.x, y=y, stroke="line", width=0.6)
     blocks = list(_lay_out_blocks(row, resource, bar, terms))
     for block in blocks:
@@ -272,7 +282,7 @@ def _lay_out_blocks(row: Row, resource: int, bar: Bar, terms: Terms) -> Iterator
         width = sum(task.held(resource) for task in group) * bar.scale
         task = group[0]
         if len(group) > 1:
-            count = separated((str(len(group)), terms.tasks), both(" "))
+            count = join_with_commas((str(len(group)), terms.tasks), as_bilingual(" "))
             task = task._replace(tag=count, about=count, request=(), lent=())
         # A nominated Pod may wait for room that its victims still hold.
         room = bar.x + bar.w + GAP - NEXT_BAR_MARGIN - x
@@ -296,7 +306,7 @@ def _draw_block(shape_id: str, block: Block, layout: Layout, *, is_named: bool) 
         height - 1,
         r=3,
         label=tooltip,
-        **look(task),
+        **task_box_style(task),
     )
     if not is_named:
         return
@@ -308,10 +318,16 @@ def _draw_block(shape_id: str, block: Block, layout: Layout, *, is_named: bool) 
         return  # the roster names the tasks of a merged block
     # A label that is cut again would look like those of its neighbors.
     if wordings and min(map(widest, wordings)) <= room:
-        text = fitting(wordings, room, LETTER)
+        text = choose_fitting_text(wordings, room, LETTER)
         # The outline of a request may cross the block, and must pass behind its name.
         center = x + width / 2, y + height / 2
-        yield Label(f"{shape_id}/name", *center, text, halo=look(task)["fill"], **ink(task))
+        yield Label(
+            f"{shape_id}/name",
+            *center,
+            text,
+            halo=task_box_style(task)["fill"],
+            **task_text_style(task),
+        )
         if task.state == "lost" and widest(text) + 2 * CROSS_SIZE <= room:
             left = x + (width - widest(text) - CROSS_SIZE) / 2
             yield Icon(
@@ -333,7 +349,7 @@ def _list_block_labels(task: Task, labels: Labels) -> list[str | Words]:
     job = full_name.partition("/")[0] if "/" in full_name else name
     if not task.tag or task.state in {"acting", "planned", "lost"}:
         return [full_name, name, job]
-    return [separated((full_name, task.tag), both(DOT)), full_name, name, job]
+    return [join_with_commas((full_name, task.tag), as_bilingual(DOT)), full_name, name, job]
 
 
 @lru_cache(maxsize=64)  # the outline stays while the scores appear
@@ -366,9 +382,9 @@ def _draw_requests(
         shape_id = f"{row_id}/request/{bar.resource}"
         if width > room:
             # The request is longer than the column; a pointed end shows that it continues.
-            neck = fixed(room - _TIP_LENGTH)
-            tip = fixed(room)
-            outline = f"M0,0H{neck}L{tip},{fixed(height / 2)}L{neck},{fixed(height)}H0Z"
+            neck = format_svg_number(room - _TIP_LENGTH)
+            tip = format_svg_number(room)
+            outline = f"M0,0H{neck}L{tip},{format_svg_number(height / 2)}L{neck},{format_svg_number(height)}H0Z"
             yield Path(
                 shape_id, outline, x=x, y=y + REQUEST_INSET, fill=fill, stroke=role, dashed=True
             )
@@ -378,7 +394,7 @@ def _draw_requests(
         )
         wordings: list[str | Words] = [
             amount(bar.resource, request[resource]),
-            number(bar.resource, request[resource]),
+            format_resource_number(bar.resource, request[resource]),
         ]
         # The machine's edge may divide the outline; the amount goes into the longer part.
         inside = min((row.capacity[resource] - used) * bar.scale, width)
@@ -402,7 +418,7 @@ def _draw_verdict_cached(
 def _draw_verdict(
     row_id: str, verdict: Verdict, layout: Layout, *, has_score: bool
 ) -> Iterator[Shape]:
-    role = INKS[verdict.sign]
+    role = VERDICT_COLORS[verdict.sign]
     if layout.is_beside:
         x = layout.area.narrow + GAP + _SIGN_INSET
         y = layout.bar_y + layout.bar_h / 2
@@ -413,7 +429,7 @@ def _draw_verdict(
     right = layout.area.scores - _SCORE_MARGIN if is_crowded else layout.area.right
     room = right - x - SIGN_TO_TEXT
     yield Icon(f"{row_id}/sign", x, y, verdict.sign, size=layout.size, fill=role)
-    full_text = separated(verdict.reasons, Words("; ", "；"))
+    full_text = join_with_commas(verdict.reasons, Words("; ", "；"))
     size = layout.size
     has_two_lines = layout.is_beside and layout.pitch >= TWO_LINE_PITCH
     if widest(full_text, size) > room:
@@ -423,7 +439,9 @@ def _draw_verdict(
         if has_two_lines and widest(full_text) > room
         else []
     )
-    lines = lines or [fitting([full_text, verdict.brief or verdict.reasons[0]], room, size)]
+    lines = lines or [
+        choose_fitting_text([full_text, verdict.brief or verdict.reasons[0]], room, size)
+    ]
     for index, text in enumerate(lines):
         position = x + SIGN_TO_TEXT, y + TIGHT_LINE * (index - (len(lines) - 1) / 2)
         name = f"{row_id}/verdict" if index == 0 else f"{row_id}/verdict/more"
@@ -434,7 +452,7 @@ def _split_into_two_lines(verdict: Verdict, full_text: Words, room: float) -> li
     """Return a verdict on two lines, or nothing if it needs more."""
     if len(verdict.reasons) == 2 and max(map(widest, verdict.reasons)) <= room:
         return list(verdict.reasons)
-    lines = wrapped(full_text, room)
+    lines = wrap_both_languages(full_text, room)
     return lines if len(lines) == 2 else []
 
 

@@ -13,7 +13,7 @@ from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.frames import ScheduleFrame
 from k8sedu.workload.placements import select_placements
 from k8sedu.workload.resources import NAMES
-from k8sedu.workload.views.decision.board import MOST_ROWS, Amounts, Hidden, Moment, kept
+from k8sedu.workload.views.decision.board import MAX_ROWS, Amounts, Hidden, Moment, limit_names
 from k8sedu.workload.views.film import ScheduleError
 from k8sedu.workload.views.overlay import expect_run_of
 from k8sedu.workload.views.points import placed_and_pending
@@ -91,11 +91,13 @@ def user_colors(jobs: Mapping[str, Frozen]) -> dict[str, str]:
     return {user: ROLES[index % len(ROLES)] for index, user in enumerate(users)}
 
 
-def telling(verdicts: Verdicts) -> list[str]:
+def rank_by_relevance(verdicts: Verdicts) -> list[str]:
     """Order the machines by how well they explain a decision. Each round takes the best remaining
     feasible machine, and one rejected machine for each reason.
 
-    >>> telling({"a": ("full", None), "b": ("full", None), "c": ("", 1.0), "d": ("", 2.0)})
+    >>> rank_by_relevance(
+    ...     {"a": ("full", None), "b": ("full", None), "c": ("", 1.0), "d": ("", 2.0)}
+    ... )
     ['d', 'a', 'c', 'b']
     """
     feasible: list[str] = []
@@ -106,25 +108,25 @@ def telling(verdicts: Verdicts) -> list[str]:
     if feasible:
         # The lowest score comes third: the contrast shows what the best machines have in common.
         feasible.insert(2, feasible.pop())
-    rounds = zip_longest(*(group[:MOST_ROWS] for group in groups.values()))
+    rounds = zip_longest(*(group[:MAX_ROWS] for group in groups.values()))
     return [name for round_names in rounds for name in round_names if name is not None]
 
 
 def rows_for(names: Sequence[str], first: Iterable[str]) -> tuple[list[str], Hidden]:
     """Return the machines that get a row, and the count of the others."""
-    visible = kept(names, first, MOST_ROWS)
+    visible = limit_names(names, first, MAX_ROWS)
     return visible, Hidden(len(names) - len(visible))
 
 
-def judged(hidden: Hidden, verdicts: Verdicts, shown: Iterable[str]) -> Hidden:
+def count_hidden_verdicts(hidden: Hidden, verdicts: Verdicts, visible: Iterable[str]) -> Hidden:
     """Return the count of the machines without a row, after they have been checked."""
-    visible_names = set(shown)
+    visible_names = set(visible)
     reasons = [reason for name, (reason, _) in verdicts.items() if name not in visible_names]
     feasible = reasons.count("")
     return hidden._replace(feasible=feasible, rejected=len(reasons) - feasible)
 
 
-def census(frame: ScheduleFrame, noun: Words) -> Words:
+def describe_task_counts(frame: ScheduleFrame, noun: Words) -> Words:
     """Return a sentence with the numbers of running and pending tasks."""
     running, waiting = placed_and_pending(frame)
     pending = len(waiting)
@@ -134,17 +136,17 @@ def census(frame: ScheduleFrame, noun: Words) -> Words:
     )
 
 
-def plain(sentence: Words) -> Words:
+def remove_bold(sentence: Words) -> Words:
     """Return a sentence without bold parts, which would compete with the title above it."""
     english, chinese = (text.replace("**", "") for text in sentence)
     return Words(english, re.sub(r"(?<=[：。，？]) ", "", chinese))
 
 
-def headed(sentence: Words, otherwise: Words) -> tuple[Words, Words]:
+def split_title_and_caption(sentence: Words, otherwise: Words) -> tuple[Words, Words]:
     """Split a sentence with a bold beginning into a title and a caption. If nothing follows the
     bold part, the caption is `otherwise`.
 
-    >>> title, caption = headed(
+    >>> title, caption = split_title_and_caption(
     ...     Words("**m1 fails:** it is off.", "**m1 失效：** 已关机。"), Words("", "")
     ... )
     >>> title.en, caption.en

@@ -11,10 +11,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 
-from k8sedu.language import Words, both, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas
 from k8sedu.stage.layout.labels import Labels, fit_sentence
 from k8sedu.stage.layout.sentence_room import fit_caption, fit_headline
-from k8sedu.stage.layout.signs import numbered, pill, pill_width, thread
+from k8sedu.stage.layout.signs import draw_step_number, pill, pill_width, thread
 from k8sedu.stage.layout.text_styles import (
     body_right,
     body_text,
@@ -27,7 +27,12 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
 from k8sedu.workload.views.decision import history, queue, rows
-from k8sedu.workload.views.decision.amounts import amount, fitting, name_of, wrapped
+from k8sedu.workload.views.decision.amounts import (
+    amount,
+    choose_fitting_text,
+    name_of,
+    wrap_both_languages,
+)
 from k8sedu.workload.views.decision.board import (
     FILTER,
     OUTCOME,
@@ -51,7 +56,7 @@ from k8sedu.workload.views.decision.layout import (
     PHONE_HEIGHT,
     Area,
     Layout,
-    folded,
+    choose_visible_rows,
     layout_of,
     measure_rows,
 )
@@ -139,7 +144,7 @@ def draw_cell(
     if labels is None:
         labels = label_boards([board])
     board = board._replace(labels=labels)
-    visible_rows, hidden = folded(board, form)
+    visible_rows, hidden = choose_visible_rows(board, form)
     visible_rows = settle_rows(board, visible_rows)
     area = AREAS[form.name]
     description = describe_board(board, visible_rows, hidden)
@@ -159,9 +164,9 @@ def draw_cell(
         *events,
     )
     if title:
-        title = fit_headline(both(title), frozenset(labels))
+        title = fit_headline(as_bilingual(title), frozenset(labels))
     if caption:
-        caption = fit_caption(both(caption), frozenset(labels), form)
+        caption = fit_caption(as_bilingual(caption), frozenset(labels), form)
     return form.scene(
         shapes,
         title=title,
@@ -220,7 +225,7 @@ def _draw_page(board: Board, layout: Layout) -> Iterator[Shape]:
         yield _draw_heading(board, stage, position)
     has_footer = board.clock_us is not None
     bottom = _PAGE_QUEUE_BOTTOM_WITH_FOOTER if has_footer else _PAGE_QUEUE_BOTTOM
-    column = queue.column(board, bottom=bottom)
+    column = queue.draw_queue_column(board, bottom=bottom)
     yield from column.shapes
     if board.task is not None:
         entry_y = column.heights.get(board.task.name)
@@ -382,16 +387,16 @@ def _draw_columns(capacities: frozenset[Amounts], layout: Layout) -> tuple[Shape
         sizes = {capacity[index] for capacity in capacities}
         name = name_of(bar.resource)
         largest = amount(bar.resource, max(sizes))
-        wordings = [separated((name, largest), Words(": ", "：")), largest, name]
+        wordings = [join_with_commas((name, largest), Words(": ", "：")), largest, name]
         if len(sizes) > 1:
             full_wording = Words(f"{name.en}: up to {largest.en}", f"{name.zh} ≤ {largest.zh}")
             wordings = [
                 full_wording,
-                separated((name, largest), both(" ≤ ")),
-                separated(("≤", largest), both(" ")),
+                join_with_commas((name, largest), as_bilingual(" ≤ ")),
+                join_with_commas(("≤", largest), as_bilingual(" ")),
                 name,
             ]
-        text = fitting(wordings, bar.w + GAP - 2)
+        text = choose_fitting_text(wordings, bar.w + GAP - 2)
         headings.append(muted_text(f"column/{bar.resource}", bar.x, y, text))
     return tuple(headings)
 
@@ -406,7 +411,7 @@ def _draw_heading(board: Board, stage: int, position: tuple[float, float]) -> Gr
 def _draw_numbered(
     stage: int, position: tuple[float, float], name: Words, *, is_reached: bool
 ) -> Group:
-    heading = numbered(f"stage/{stage}", position, stage + 1, name, weight=600)
+    heading = draw_step_number(f"stage/{stage}", position, stage + 1, name, weight=600)
     if is_reached:
         return heading
     disc, number, text = heading.shapes
@@ -418,7 +423,7 @@ def _draw_numbered(
 
 def _draw_pill(board: Board, left: float, right: float, y: float) -> Group:
     assert board.task is not None
-    full_text = separated((board.task.name, board.needs), both(" "))
+    full_text = join_with_commas((board.task.name, board.needs), as_bilingual(" "))
     room = (right - left - PILL_PADDING) / BOLD
     text = fit_sentence(full_text, board.labels, room)
     # A second line is better than a name that is shorter than in the queue.
@@ -434,11 +439,11 @@ def _draw_pill(board: Board, left: float, right: float, y: float) -> Group:
 def _draw_tall_pill(full_text: Words, labels: Labels, left: float, right: float, y: float) -> Group:
     """Draw a request on two lines, so that its constraints are not cut off."""
     room = right - left - PILL_PADDING
-    lines = wrapped(full_text, room)
+    lines = wrap_both_languages(full_text, room)
     if len(lines) > 2:
-        lines = wrapped(labels.rewrite(full_text), room)
+        lines = wrap_both_languages(labels.rewrite(full_text), room)
     if len(lines) > 2:
-        lines[1:] = [separated(lines[1:], both(" "))]
+        lines[1:] = [join_with_commas(lines[1:], as_bilingual(" "))]
     half_height = PILL_LINE + 2
     box = (left - right) / 2, -half_height, right - left, 2 * half_height
     parts: list[Shape] = [Rect("pill/box", *box, r=13, fill="orange")]
@@ -486,7 +491,7 @@ def _draw_outcome(board: Board, layout: Layout, y: float) -> Iterator[Shape]:
 
 def _draw_note(board: Board, position: tuple[float, float], room: float) -> Label:
     fill = "text:vermillion" if board.is_harmful else "muted"
-    text = fit(fit_sentence(both(board.outcome), board.labels, room), room)
+    text = fit(fit_sentence(as_bilingual(board.outcome), board.labels, room), room)
     return body_text("outcome", *position, text, fill=fill, label=board.outcome)
 
 

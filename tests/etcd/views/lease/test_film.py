@@ -11,7 +11,7 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.lease_plans import SCENES
-from k8sedu.etcd.lab.leases import opened
+from k8sedu.etcd.lab.leases import simulate_lease_plan
 from k8sedu.etcd.views.leadership import KINDS
 from k8sedu.etcd.views.lease.film import LeaseFilmError, lease_film
 from k8sedu.stage.animation.document import Document, Frame
@@ -27,7 +27,7 @@ KEYS = ("/a", "/nodes/b", "/registry/leases/kube-node-lease/节点-1", "**x", "/
 @cache
 def reset() -> tuple[Trace, Document]:
     """Return a run in which a client crashes and then the leader, with its film."""
-    run = opened(SCENES["reset"][1])
+    run = simulate_lease_plan(SCENES["reset"][1])
     return run, lease_film(run)
 
 

@@ -11,8 +11,8 @@ import pytest
 from k8sedu import etcd
 from k8sedu.etcd.views import member_film, member_scene
 from k8sedu.etcd.views.member.film import MemberFilmError
+from k8sedu.etcd.views.member.routes import A_WRITE, APPLIED, ROUTE_FINDERS, STAGES, route_of
 from k8sedu.etcd.views.member.scene import BOXES, HOPS
-from k8sedu.etcd.views.member.ways import A_WRITE, APPLIED, STAGES, WAYS, way_of
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import Scene, walk
@@ -128,7 +128,7 @@ def test_a_write_goes_through_all_stages(run: Trace, film: Document) -> None:
     index, serial = asked.detail["index"], asked.detail["request"]
     stages = []
     for step in run.steps[asked.index :]:
-        way = way_of(step, "n1")
+        way = route_of(step, "n1")
         is_ours = index in (
             step.detail.get("index"),
             step.detail.get("last"),
@@ -165,7 +165,7 @@ def test_only_this_member(run: Trace, film: Document) -> None:
     """Each event belongs to this member or is one of its responses, and no request or entry is
     missing.
     """
-    assert {frame.actor for frame in film.frames if frame.kind in WAYS} == {"n1"}
+    assert {frame.actor for frame in film.frames if frame.kind in ROUTE_FINDERS} == {"n1"}
     applied = [step for step in run if step.actor == "n1" and step.kind in APPLIED]
     assert len(applied) == sum(frame.kind in APPLIED for frame in film.frames)
     assert any(frame.kind == "snapshot" for frame in film.frames)
@@ -178,7 +178,7 @@ def test_all_ways_are_drawn(run: Trace) -> None:
         way
         for name in ("n1", "n2", "n3")
         for step in run
-        if (way := way_of(step, name)) is not None
+        if (way := route_of(step, name)) is not None
     ]
     met = {hop for way in ways for hop in way.hops}
     assert met <= HOPS.keys()

@@ -20,7 +20,7 @@ from k8sedu.etcd.inspection.file_frames import database_frame
 from k8sedu.etcd.lab.store import KEYS, SCENES
 from k8sedu.etcd.views import story_film, two_trees
 from k8sedu.stage.animation.document import Document, Frame
-from k8sedu.stage.browser.encoding import arranged
+from k8sedu.stage.browser.encoding import merge_drawing_orders
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE
 from k8sedu.stage.scenes.scene import Scene, walk
 from k8sedu.stage.scenes.shapes import Group, Label, Rect
@@ -198,7 +198,10 @@ def test_a_transaction_shows_its_verdict(seed: int) -> None:
 def test_the_player_draws_no_box_over_its_label(seed: int) -> None:
     """The player has one order of ids for all steps. In it, a group's boxes precede its labels."""
     frames = random_run(seed)[1].frames
-    order = {name: place for place, name in enumerate(arranged(each.scene for each in frames))}
+    order = {
+        name: place
+        for place, name in enumerate(merge_drawing_orders(each.scene for each in frames))
+    }
     for frame in frames:
         for group in (shape for shape in walk(frame.scene.shapes) if isinstance(shape, Group)):
             boxes = [order[part.id] for part in group.shapes if isinstance(part, Rect)]

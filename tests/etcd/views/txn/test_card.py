@@ -7,7 +7,7 @@ import pytest
 from k8sedu import etcd
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.etcd.txn_trace import asked, compared
+from k8sedu.etcd.txn_trace import trace_after_comparisons, trace_before_txn
 from k8sedu.etcd.views.txn.card import Progress, summary, txn_card
 from k8sedu.etcd.views.txn.film import LEGEND, NoTransactionError, txn_film
 from k8sedu.language import Words
@@ -123,7 +123,10 @@ def test_nothing_is_shown_before_it_is_known() -> None:
     responses.
     """
     request = parse(REQUESTS[0])
-    before, between = txn_card(asked(request)), txn_card(compared(store(), request))
+    before, between = (
+        txn_card(trace_before_txn(request)),
+        txn_card(trace_after_comparisons(store(), request)),
+    )
     assert not [
         shape
         for shape in before.shapes

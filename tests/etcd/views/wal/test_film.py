@@ -7,10 +7,10 @@ from __future__ import annotations
 import pytest
 
 from k8sedu import etcd
-from k8sedu.etcd.inspection.wal_analysis import take_apart
+from k8sedu.etcd.inspection.wal_analysis import dissect_log
 from k8sedu.etcd.sim.wal_recovery import FORMS, write_log
 from k8sedu.etcd.views import play
-from k8sedu.etcd.views.wal.film import LEGEND, TOLD, LogFilmError, wal_film
+from k8sedu.etcd.views.wal.film import LEGEND, STEP_CAPTIONS, LogFilmError, wal_film
 from k8sedu.language import Words
 
 LINES = [
@@ -39,7 +39,7 @@ def real() -> list[tuple[str, bytes]]:
 
 def test_every_step_of_a_story_has_a_sentence() -> None:
     """Each kind of step has its own caption in both languages, with the right numbers."""
-    assert set(TOLD) == {"start", *FORMS}
+    assert set(STEP_CAPTIONS) == {"start", *FORMS}
     film = wal_film(write_log(LINES))
     captions = [frame.scene.caption for frame in film.frames]
     assert all(
@@ -68,7 +68,7 @@ def test_damage_and_repair_are_on_the_scrubber() -> None:
 
 def test_a_real_log_is_read_record_by_record() -> None:
     """There is one frame for each record in order, or for each one in a given range."""
-    pieces = take_apart(real())
+    pieces = dissect_log(real())
     film = wal_film(real(), first=2, last=9)
     assert [frame.kind for frame in film.frames] == [piece.kind for piece in pieces[2:10]]
     assert len(play(real(), first=len(pieces) - 2).film.frames) == 2
@@ -77,7 +77,7 @@ def test_a_real_log_is_read_record_by_record() -> None:
 def test_a_torn_real_log_says_so() -> None:
     """If a real log is cut in its last record, the film ends with a torn one."""
     ((name, data),) = real()
-    end = take_apart(real())[-1]
+    end = dissect_log(real())[-1]
     film = wal_film([(name, data[: end.offset + len(end.raw) - 4])], first=end.number)
     assert film.frames[-1].kind == "torn"
     assert film.marks[-1].icon == "cross"

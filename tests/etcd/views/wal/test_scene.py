@@ -9,7 +9,7 @@ from itertools import pairwise
 import pytest
 
 from k8sedu import etcd
-from k8sedu.etcd.inspection.wal_analysis import take_apart
+from k8sedu.etcd.inspection.wal_analysis import dissect_log
 from k8sedu.etcd.sim.wal_recovery import write_log
 from k8sedu.etcd.views.wal.hex_dump import PER_ROW, printable
 from k8sedu.etcd.views.wal.scene import ROWS, hatch, wal_bytes
@@ -84,7 +84,7 @@ def check(scene: Scene) -> None:
 def test_every_record_can_be_chosen(lines: list[str]) -> None:
     """Whichever record is selected, everything is inside the picture."""
     log = told(lines)
-    for number in range(len(take_apart(log))):
+    for number in range(len(dissect_log(log))):
         check(wal_bytes(log, number))
 
 
@@ -92,7 +92,7 @@ def test_every_record_can_be_chosen(lines: list[str]) -> None:
 def test_a_real_log_is_drawn_like_the_models(name: str) -> None:
     """The log of a real etcd is drawn like that of the model."""
     log = real(name)
-    for number in range(0, len(take_apart(log)), 11):
+    for number in range(0, len(dissect_log(log)), 11):
         check(wal_bytes(log, number))
 
 
@@ -100,7 +100,7 @@ def test_a_real_log_is_drawn_like_the_models(name: str) -> None:
 def test_the_bytes_are_those_of_the_chosen_record(number: int) -> None:
     """Each byte of the frame is at its position, as far as there is space."""
     log = told(TORN)
-    scene, piece = wal_bytes(log, number), take_apart(log)[number]
+    scene, piece = wal_bytes(log, number), dissect_log(log)[number]
     shown = [
         shape for shape in scene.shapes if isinstance(shape, Label) and shape.id.startswith("byte/")
     ]
@@ -113,7 +113,7 @@ def test_a_torn_tail_shows_what_never_came() -> None:
     hatched and labelled.
     """
     scene = wal_bytes(told(TORN))
-    piece = take_apart(told(TORN))[-1]
+    piece = dissect_log(told(TORN))[-1]
     missing = [shape for shape in scene.shapes if shape.id.startswith("missing/")]
     assert len(missing) == piece.promised_bytes - len(piece.raw) > 0
     assert all(shape.dashed and shape.fill is None for shape in missing)
@@ -130,7 +130,7 @@ def test_a_torn_tail_shows_what_never_came() -> None:
 def test_an_overwritten_entry_is_struck_out() -> None:
     """An overwritten entry has a line through it, and its panel names the later record."""
     log = told(TORN)
-    pieces = take_apart(log)
+    pieces = dissect_log(log)
     struck = [shape.id for shape in wal_bytes(log).shapes if shape.id.endswith("/struck")]
     assert (
         struck
@@ -147,7 +147,7 @@ def test_rows_around_the_chosen_record_are_shown_and_the_rest_counted() -> None:
     assert len(shown) == ROWS
     assert isinstance(more, Label)
     assert isinstance(more.text, Words)
-    total = len(take_apart(real("datadir")))
+    total = len(dissect_log(real("datadir")))
     assert (
         sum(int(word) for word in more.text.en.replace(",", "").split() if word.isdigit())
         == total - ROWS

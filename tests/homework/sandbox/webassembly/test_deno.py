@@ -77,4 +77,4 @@ def test_without_deno_the_error_says_how_to_install_it(monkeypatch: pytest.Monke
     """`grade` and `doctor` print this sentence."""
     monkeypatch.setitem(sys.modules, "deno", None)
     with pytest.raises(SandboxError, match=r"needs Deno; install it: .*pip install .*deno>="):
-        deno.program()
+        deno.find_deno()

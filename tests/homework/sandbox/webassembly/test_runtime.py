@@ -14,7 +14,7 @@ from k8sedu.homework.sandbox.webassembly import deno, runtime
 @pytest.fixture(autouse=True)
 def empty_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Simulate a machine with Deno, but without npm."""
-    monkeypatch.setattr(deno, "program", lambda: "deno")
+    monkeypatch.setattr(deno, "find_deno", lambda: "deno")
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.delenv(runtime.VARIABLE, raising=False)

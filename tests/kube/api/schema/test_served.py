@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.api.schema.served import GONE, is_served, why_not_served
+from k8sedu.kube.api.schema.served import REMOVED_VERSIONS, is_served, why_not_served
 
 
 @pytest.mark.parametrize(
@@ -72,4 +72,4 @@ def test_custom_resources_pass(version: str) -> None:
 
 def test_what_is_gone_is_served_nowhere() -> None:
     """The two lists are consistent: a removed version is not served."""
-    assert not [key for key in GONE for release in (22, 35) if is_served(*key, release)]
+    assert not [key for key in REMOVED_VERSIONS for release in (22, 35) if is_served(*key, release)]

@@ -10,7 +10,7 @@ from k8sedu.kube.api.fields import fields_of
 from k8sedu.kube.api.kinds import KINDS
 from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.api.schema import table
-from k8sedu.kube.api.schema.unknown import examined, unknown_fields
+from k8sedu.kube.api.schema.unknown import find_schema_errors, unknown_fields
 from k8sedu.kube.api.yaml.form import documents
 
 RICH = """\
@@ -180,4 +180,4 @@ def test_a_value_of_another_kind(spec: str, told: str) -> None:
     a number, and null counts as absent.
     """
     document = {"apiVersion": "v1", "kind": "Pod", "spec": next(documents(spec)).value}
-    assert [str(found) for found in examined(document)] == ([told] if told else [])
+    assert [str(found) for found in find_schema_errors(document)] == ([told] if told else [])

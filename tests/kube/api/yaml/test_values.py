@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from k8sedu.kube.api.yaml.lines import Lines, Part
 from k8sedu.kube.api.yaml.values import Builder
-from k8sedu.kube.api.yaml.words import MOST_NESTED, YamlError, plain_key, plain_word
+from k8sedu.kube.api.yaml.words import MAX_NESTING_DEPTH, YamlError, plain_key, plain_word
 
 words = st.sampled_from(
     [
@@ -115,9 +115,11 @@ def nested(levels: int, *, is_flow: bool) -> str:
 @pytest.mark.parametrize("is_flow", [True, False])
 def test_nesting_has_a_limit(is_flow: bool) -> None:
     """The maximum depth is accepted; one more level is rejected with one sentence."""
-    assert value_of(nested(MOST_NESTED, is_flow=is_flow))
-    with pytest.raises(YamlError, match=f"nested more than {MOST_NESTED} deep, which is the limit"):
-        value_of(nested(MOST_NESTED + 1, is_flow=is_flow))
+    assert value_of(nested(MAX_NESTING_DEPTH, is_flow=is_flow))
+    with pytest.raises(
+        YamlError, match=f"nested more than {MAX_NESTING_DEPTH} deep, which is the limit"
+    ):
+        value_of(nested(MAX_NESTING_DEPTH + 1, is_flow=is_flow))
 
 
 def test_anchors_that_multiply_are_refused_at_once() -> None:

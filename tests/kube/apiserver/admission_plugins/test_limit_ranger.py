@@ -12,8 +12,8 @@ from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.objects import LimitRange, PersistentVolumeClaim
 from k8sedu.kube.apiserver.admission_plugins.limit_ranger import (
     ANNOTATION,
-    with_default_limits,
-    within_limits,
+    check_limit_ranges,
+    set_default_limits,
 )
 from k8sedu.kube.apiserver.lookup import Objects
 from k8sedu.kube.validation.defaults import with_defaults
@@ -49,7 +49,7 @@ def test_defaults_of_a_namespace(
     """A container without resources gets the default request and limit; a limit alone also becomes
     the request; a request alone gets the default limit.
     """
-    resources = with_default_limits(limited(DEFAULTS), a_pod(**said)).spec.containers[0].resources
+    resources = set_default_limits(limited(DEFAULTS), a_pod(**said)).spec.containers[0].resources
     assert (str(resources.requests["memory"]), str(resources.limits["memory"])) == expected
 
 
@@ -58,14 +58,14 @@ def test_what_was_added_is_told(a_pod: Any) -> None:
     nothing.
     """
     known = limited(DEFAULTS | {"max": {"cpu": "800m"}})
-    found = with_default_limits(known, a_pod(initContainers=[{"name": "i", "image": "x"}]))
+    found = set_default_limits(known, a_pod(initContainers=[{"name": "i", "image": "x"}]))
     assert (
         found.metadata.annotations[ANNOTATION]
         == "LimitRanger plugin set: cpu, memory request for container c; cpu, memory limit for"
         " container c; cpu, memory request for init container i; cpu, memory limit for init"
         " container i"
     )
-    assert with_default_limits(known, found) is found
+    assert set_default_limits(known, found) is found
 
 
 CPU = {"min": {"cpu": "200m"}, "max": {"cpu": "800m"}}
@@ -120,7 +120,7 @@ def test_bounds_of_a_namespace(
 ) -> None:
     """The message is the server's own, with every violation of one LimitRange."""
     with pytest.raises(ForbiddenError) as refusal:
-        within_limits(limited(item), a_pod(**said))
+        check_limit_ranges(limited(item), a_pod(**said))
     assert str(refusal.value) == f'pods "p" is forbidden: {why}'
 
 
@@ -129,10 +129,10 @@ def test_a_pod_counts_as_a_whole(a_pod: Any) -> None:
     own limit.
     """
     known = limited({"type": "Pod", "max": {"cpu": "1"}})
-    within_limits(known, a_pod(limits={"cpu": "1"}))
+    check_limit_ranges(known, a_pod(limits={"cpu": "1"}))
     two = [{"name": name, "image": "x", "resources": {"limits": {"cpu": "600m"}}} for name in "ab"]
     with pytest.raises(ForbiddenError, match="maximum cpu usage per Pod is 1, but limit is 1200m"):
-        within_limits(known, a_pod(containers=two))
+        check_limit_ranges(known, a_pod(containers=two))
 
 
 @pytest.mark.parametrize(
@@ -149,4 +149,4 @@ def test_claims_have_bounds_too(size: str, why: str) -> None:
         "spec": {"resources": {"requests": {"storage": size}}},
     }
     with pytest.raises(ForbiddenError, match=f'persistentvolumeclaims "d" is forbidden: {why}'):
-        within_limits(known, PersistentVolumeClaim.of(claim))
+        check_limit_ranges(known, PersistentVolumeClaim.of(claim))

@@ -11,7 +11,7 @@ from k8sedu.kube.api import objects
 from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.objects import Namespace
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.admission_plugins.pod_security import LABEL, security_warnings
+from k8sedu.kube.apiserver.admission_plugins.pod_security import LABEL, list_security_warnings
 
 RESTRICTED = {
     "allowPrivilegeEscalation": False,
@@ -86,7 +86,7 @@ def test_a_new_level_warns_about_pods_that_are_already_there() -> None:
     server.create(pod({"privileged": True}), now_ms=0)
     old = server.get(Namespace, "default", namespace="")
     new = old.evolve(metadata=old.metadata.evolve(labels={f"{LABEL}enforce": "baseline"}))
-    assert list(security_warnings(server.storage, new))[1:] == ["p: privileged"]
+    assert list(list_security_warnings(server.storage, new))[1:] == ["p: privileged"]
 
 
 @pytest.mark.parametrize("kind", ["Job", "CronJob", "Pod"])
@@ -111,5 +111,5 @@ def test_the_enforced_level_warns_about_workloads(
     job = {"template": {"spec": pod()["spec"]}}
     specs = {"Pod": pod()["spec"], "Job": job, "CronJob": {"jobTemplate": {"spec": job}}}
     found = getattr(objects, kind).of({"metadata": {"namespace": "shop"}, "spec": specs[kind]})
-    titles = [warning.split('"')[1] for warning in security_warnings(server.storage, found)]
+    titles = [warning.split('"')[1] for warning in list_security_warnings(server.storage, found)]
     assert titles == ([title] if title and kind != "Pod" else [])

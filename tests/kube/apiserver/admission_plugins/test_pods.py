@@ -10,12 +10,12 @@ from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.objects import PriorityClass, RuntimeClass, ServiceAccount
 from k8sedu.kube.api.pod_resources import pod_requests
 from k8sedu.kube.apiserver.admission_plugins.pods import (
-    as_its_runtime,
-    bearing_bad_nodes,
-    one_default_class,
-    with_account,
-    with_priority,
-    with_runtime,
+    apply_runtime_class,
+    check_runtime_overhead,
+    check_single_default_class,
+    set_default_tolerations,
+    set_pod_priority,
+    set_service_account,
 )
 from k8sedu.kube.apiserver.lookup import Objects
 
@@ -51,7 +51,7 @@ def test_priority_comes_from_the_class(
     """The priority and preemption policy of the class are written into the Pod; without a class,
     those of the default class.
     """
-    found = with_priority(CLASSES, a_pod(**spec)).spec
+    found = set_pod_priority(CLASSES, a_pod(**spec)).spec
     assert (found.priority_class_name, found.priority, found.preemption_policy) == expected
 
 
@@ -74,7 +74,7 @@ def test_nobody_gives_himself_priority(a_pod: Any, spec: dict[str, Any], why: st
     class.
     """
     with pytest.raises(ForbiddenError) as refusal:
-        with_priority(CLASSES, a_pod(**spec))
+        set_pod_priority(CLASSES, a_pod(**spec))
     assert str(refusal.value) == f'pods "p" is forbidden: {why}'
 
 
@@ -82,17 +82,17 @@ def test_one_class_at_most_is_the_default() -> None:
     """Only one priority class can be the default. It can be changed, and other classes can be
     created.
     """
-    one_default_class(CLASSES, priority("usual", 4, globalDefault=True))
-    one_default_class(CLASSES, priority("other", 4))
+    check_single_default_class(CLASSES, priority("usual", 4, globalDefault=True))
+    check_single_default_class(CLASSES, priority("other", 4))
     with pytest.raises(ForbiddenError, match="PriorityClass usual is already marked as default"):
-        one_default_class(CLASSES, priority("other", 4, globalDefault=True))
+        check_single_default_class(CLASSES, priority("other", 4, globalDefault=True))
 
 
 def test_a_pod_waits_five_minutes_for_a_bad_node(a_pod: Any) -> None:
     """A Pod tolerates an unready or unreachable node for five minutes, unless it has its own
     tolerations for these taints.
     """
-    found = bearing_bad_nodes(
+    found = set_default_tolerations(
         Objects(),
         a_pod(tolerations=[{"key": "node.kubernetes.io/not-ready", "operator": "Exists"}]),
     )
@@ -100,7 +100,7 @@ def test_a_pod_waits_five_minutes_for_a_bad_node(a_pod: Any) -> None:
         ("node.kubernetes.io/not-ready", None),
         ("node.kubernetes.io/unreachable", 300),
     ]
-    assert bearing_bad_nodes(Objects(), found) is found
+    assert set_default_tolerations(Objects(), found) is found
 
 
 def runtime(**more: Any) -> Objects:
@@ -112,15 +112,15 @@ def runtime(**more: Any) -> Objects:
 def test_a_runtime_costs(a_pod: Any) -> None:
     """The documentation's Pod of 2000m and 200Mi requests 2250m and 320Mi with Kata Containers."""
     known = runtime(overhead={"podFixed": {"memory": "120Mi", "cpu": "250m"}})
-    pod = with_runtime(
+    pod = apply_runtime_class(
         known, a_pod(runtimeClassName="kata-fc", limits={"cpu": "2", "memory": "200Mi"})
     )
     assert {name: str(amount) for name, amount in pod_requests(pod).items()} == {
         "cpu": "2250m",
         "memory": "320Mi",
     }
-    assert with_runtime(known, pod) == pod
-    as_its_runtime(known, pod)
+    assert apply_runtime_class(known, pod) == pod
+    check_runtime_overhead(known, pod)
 
 
 def test_a_runtime_chooses_nodes(a_pod: Any) -> None:
@@ -131,7 +131,9 @@ def test_a_runtime_chooses_nodes(a_pod: Any) -> None:
             "tolerations": [{"key": "vm", "operator": "Exists"}],
         }
     )
-    spec = with_runtime(known, a_pod(runtimeClassName="kata-fc", nodeSelector={"disk": "ssd"})).spec
+    spec = apply_runtime_class(
+        known, a_pod(runtimeClassName="kata-fc", nodeSelector={"disk": "ssd"})
+    ).spec
     assert (dict(spec.node_selector), [each.key for each in spec.tolerations]) == (
         {"disk": "ssd", "vm": "yes"},
         ["vm"],
@@ -165,7 +167,7 @@ def test_a_pod_does_not_contradict_its_runtime(a_pod: Any, spec: dict[str, Any],
         overhead={"podFixed": {"cpu": "250m"}}, scheduling={"nodeSelector": {"vm": "yes"}}
     )
     with pytest.raises(ForbiddenError) as refusal:
-        as_its_runtime(known, with_runtime(known, a_pod(**spec)))
+        check_runtime_overhead(known, apply_runtime_class(known, a_pod(**spec)))
     assert str(refusal.value) == f'pods "p" is forbidden: {why}'
 
 
@@ -174,19 +176,19 @@ def test_an_account_is_missed_where_accounts_are_known(a_pod: Any) -> None:
     its accounts are unknown.
     """
     pod = a_pod(serviceAccountName="robot")
-    assert with_account(Objects(), pod) is pod
+    assert set_service_account(Objects(), pod) is pod
     default = ServiceAccount.of({"metadata": {"name": "default", "namespace": "default"}})
     with pytest.raises(
         ForbiddenError,
         match='error looking up service account default/robot: serviceaccount "robot" not found',
     ):
-        with_account(Objects([default]), pod)
+        set_service_account(Objects([default]), pod)
     robot = default.evolve(metadata=default.metadata.evolve(name="robot"))
     known = Objects([default, robot])
-    found = with_account(known, pod)
+    found = set_service_account(known, pod)
     assert found.spec.service_account_name == "robot"
     assert found.spec.containers[0].volume_mounts[0].name == found.spec.volumes[0].name, (
         "every container finds the token"
     )
-    plain = with_account(known, a_pod(automountServiceAccountToken=False))
+    plain = set_service_account(known, a_pod(automountServiceAccountToken=False))
     assert (plain.spec.service_account_name, plain.spec.volumes) == ("default", ())

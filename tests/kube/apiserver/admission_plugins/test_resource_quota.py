@@ -14,9 +14,9 @@ from hypothesis import strategies as some
 from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.objects import Pod, ResourceQuota
 from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.apiserver.admission_plugins.resource_quota import charged, within_quotas
+from k8sedu.kube.apiserver.admission_plugins.resource_quota import charge_quotas, check_quotas
 from k8sedu.kube.apiserver.lookup import Objects
-from k8sedu.kube.controllers.resourcequota import counted
+from k8sedu.kube.controllers.resourcequota import recount_quota
 
 
 def quota(name: str = "q", *there: Pod, scopes: tuple[str, ...] = (), **hard: str) -> ResourceQuota:
@@ -24,7 +24,7 @@ def quota(name: str = "q", *there: Pod, scopes: tuple[str, ...] = (), **hard: st
         "hard": {key.replace("_", "."): amount for key, amount in hard.items()},
         "scopes": list(scopes),
     }
-    return counted(
+    return recount_quota(
         ResourceQuota.of({"metadata": {"name": name, "namespace": "default"}, "spec": spec}), there
     )
 
@@ -43,11 +43,11 @@ def test_the_second_pod_of_the_documentation(a_pod: Any) -> None:
         "two", requests={"cpu": "400m", "memory": "700Mi"}, limits={"cpu": "800m", "memory": "1Gi"}
     )
     known = Objects([quota("mem-cpu-demo", **DEMO)])
-    within_quotas(known, one)
-    for changed in charged(known, one):
+    check_quotas(known, one)
+    for changed in charge_quotas(known, one):
         known.put(changed)
     with pytest.raises(ForbiddenError) as refusal:
-        within_quotas(known, two)
+        check_quotas(known, two)
     assert (
         str(refusal.value) == 'pods "two" is forbidden: exceeded quota: mem-cpu-demo, requested:'
         " requests.memory=700Mi, used: requests.memory=600Mi, limited: requests.memory=1Gi"
@@ -69,8 +69,8 @@ def test_where_cpu_is_limited_it_must_be_said(a_pod: Any) -> None:
             r" for: a; "
         ),
     ):
-        within_quotas(Objects([quota(**DEMO)]), a_pod(containers=containers))
-    within_quotas(Objects([quota(pods="1")]), a_pod(containers=containers))
+        check_quotas(Objects([quota(**DEMO)]), a_pod(containers=containers))
+    check_quotas(Objects([quota(pods="1")]), a_pod(containers=containers))
 
 
 def test_before_the_first_count_everybody_gets_in(a_pod: Any) -> None:
@@ -78,9 +78,9 @@ def test_before_the_first_count_everybody_gets_in(a_pod: Any) -> None:
     usage rejects them.
     """
     new = {"metadata": {"name": "q", "namespace": "default"}, "spec": {"hard": {"pods": "0"}}}
-    within_quotas(Objects([ResourceQuota.of(new)]), a_pod())
+    check_quotas(Objects([ResourceQuota.of(new)]), a_pod())
     with pytest.raises(ForbiddenError, match="status unknown for quota: q, resources: pods"):
-        within_quotas(
+        check_quotas(
             Objects([ResourceQuota.of(new | {"status": {"hard": {"pods": "0"}}})]), a_pod()
         )
 
@@ -102,7 +102,7 @@ def test_a_quota_counts_what_is_in_its_scope(
 ) -> None:
     """Pods outside the scope of a quota neither use it nor are rejected."""
     full = Objects([quota(pods="0", scopes=(scope,))])
-    assert bool(list(charged(full, a_pod(**spec)))) == counts
+    assert bool(list(charge_quotas(full, a_pod(**spec)))) == counts
 
 
 @pytest.mark.parametrize(
@@ -118,15 +118,15 @@ def test_a_quota_for_a_priority_class(
     }
     spec = {"hard": {"pods": "0"}, "scopeSelector": selector}
     found = ResourceQuota.of({"metadata": {"name": "q", "namespace": "default"}, "spec": spec})
-    known, pod = Objects([counted(found, ())]), a_pod(priorityClassName="high")
+    known, pod = Objects([recount_quota(found, ())]), a_pod(priorityClassName="high")
     if refused:
         with pytest.raises(
             ForbiddenError,
             match="exceeded quota: q, requested: pods=1, used: pods=0, limited: pods=0",
         ):
-            within_quotas(known, pod)
+            check_quotas(known, pod)
     else:
-        within_quotas(known, pod)
+        check_quotas(known, pod)
 
 
 @given(some.lists(some.integers(0, 900), max_size=12), some.integers(0, 3000))
@@ -138,7 +138,7 @@ def test_what_is_used_is_the_sum_of_what_was_let_in(cpus: list[int], hard: int) 
     made = server.create(
         quota(requests_cpu=f"{hard}m", pods="8").evolve(kind="ResourceQuota"), now_ms=0
     )
-    server.update_status(counted(made, ()))
+    server.update_status(recount_quota(made, ()))
     for number, cpu in enumerate(cpus):
         container = {"name": "c", "image": "x", "resources": {"requests": {"cpu": f"{cpu}m"}}}
         pod = {
@@ -152,5 +152,5 @@ def test_what_is_used_is_the_sum_of_what_was_let_in(cpus: list[int], hard: int) 
         except ForbiddenError as error:
             assert "exceeded quota: q, requested: " in str(error)  # noqa: PT017 (the other pods are let in)
     there, found = server.list(Pod).items, server.get(ResourceQuota, "q")
-    assert found.status.used == counted(found, there).status.used
+    assert found.status.used == recount_quota(found, there).status.used
     assert all(found.status.used[name] <= amount for name, amount in found.spec.hard.items())

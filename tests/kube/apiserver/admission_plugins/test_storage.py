@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.objects import PersistentVolumeClaim, StorageClass
-from k8sedu.kube.apiserver.admission_plugins.storage import with_default_class
+from k8sedu.kube.apiserver.admission_plugins.storage import set_default_storage_class
 from k8sedu.kube.apiserver.lookup import Objects
 
 
@@ -39,6 +39,6 @@ def test_the_default_class(
 ) -> None:
     """Only a PVC without a class gets the default one, which is the newest if there are several."""
     claim = PersistentVolumeClaim.of({"metadata": {"name": "c"}, "spec": spec})
-    found = with_default_class(Objects(classes), claim)
+    found = set_default_storage_class(Objects(classes), claim)
     assert found.spec.storage_class_name == expected
-    assert with_default_class(Objects(classes), found) == found
+    assert set_default_storage_class(Objects(classes), found) == found

@@ -14,9 +14,9 @@ from k8sedu.kube.api.objects.autoscaling import ScalingBehavior
 from k8sedu.kube.controllers.autoscaling.behavior import (
     DesiredReplicas,
     Memory,
-    Past,
-    allowed,
-    rescaled,
+    ReplicaRecord,
+    apply_scaling_behavior,
+    record_scale_event,
 )
 from k8sedu.kube.validation.defaults import SCALING_RULES
 
@@ -35,10 +35,11 @@ def rules(row: list[int]) -> dict[str, Any]:
     return {"selectPolicy": "Max", "policies": policies, "stabilizationWindowSeconds": 0}
 
 
-def pasts(values: list[int] | None) -> tuple[Past, ...]:
+def pasts(values: list[int] | None) -> tuple[ReplicaRecord, ...]:
     """Return recent scaling events."""
     return tuple(
-        Past(NOW_MS - 1_000 * place, value) for place, value in enumerate(values or (), start=1)
+        ReplicaRecord(NOW_MS - 1_000 * place, value)
+        for place, value in enumerate(values or (), start=1)
     )
 
 
@@ -67,7 +68,7 @@ def test_limits_are_those_of_the_real_one(tables: dict[str, Any], conformance_pa
         desired_replicas = DesiredReplicas(
             case["current"], case["desired"], case["min"], case["max"]
         )
-        found, _ = allowed(desired_replicas, behavior, memory, now_ms=NOW_MS)
+        found, _ = apply_scaling_behavior(desired_replicas, behavior, memory, now_ms=NOW_MS)
         assert (found.replicas, found.limited) == (case["expected"], case["condition"]), case
 
 
@@ -78,7 +79,9 @@ def test_windows_are_those_of_the_real_one(tables: dict[str, Any], conformance_p
     """
     for case in [*tables["stabilize_no_behavior"], *tables["stabilize_behavior"]]:
         memory = Memory(
-            recommended=tuple(Past(NOW_MS - 1_000 * age, value) for value, age in case["recs"])
+            recommended=tuple(
+                ReplicaRecord(NOW_MS - 1_000 * age, value) for value, age in case["recs"]
+            )
         )
         behavior = None
         if "up_window_s" in case:
@@ -89,7 +92,7 @@ def test_windows_are_those_of_the_real_one(tables: dict[str, Any], conformance_p
                 for name, window in windows.items()
             }
             behavior = ScalingBehavior.of(said)
-        found, after = allowed(
+        found, after = apply_scaling_behavior(
             DesiredReplicas(case.get("current", 5), case["desired"], 0, 1_000),
             behavior,
             memory,
@@ -108,12 +111,12 @@ def test_the_count_stays_between_the_bounds(
     recommended: list[tuple[int, int]], now: int, wanted: int
 ) -> None:
     """For any recommendation and any rules, the result is between the minimum and the maximum."""
-    memory = Memory(tuple(Past(NOW_MS - 1_000 * age, value) for value, age in recommended))
+    memory = Memory(tuple(ReplicaRecord(NOW_MS - 1_000 * age, value) for value, age in recommended))
     behavior = ScalingBehavior.of(
         {"scaleUp": rules([4, 15, 100, 15]), "scaleDown": rules([0, 0, 100, 15])}
     )
     for each in (None, behavior):
-        found, _ = allowed(
+        found, _ = apply_scaling_behavior(
             DesiredReplicas(min(max(now, 2), 30), wanted, 2, 30), each, memory, now_ms=NOW_MS
         )
         assert 2 <= found.replicas <= 30
@@ -129,9 +132,11 @@ def test_a_policy_counts_what_was_done_in_its_period() -> None:
     )
     memory, count, seen = Memory(), 2, []
     for now_ms in range(0, 180_000, 15_000):
-        found, memory = allowed(DesiredReplicas(count, 20, 1, 20), behavior, memory, now_ms=now_ms)
+        found, memory = apply_scaling_behavior(
+            DesiredReplicas(count, 20, 1, 20), behavior, memory, now_ms=now_ms
+        )
         memory = (
-            rescaled(memory, behavior, before=count, after=found.replicas, now_ms=now_ms)
+            record_scale_event(memory, behavior, before=count, after=found.replicas, now_ms=now_ms)
             if found.replicas != count
             else memory
         )

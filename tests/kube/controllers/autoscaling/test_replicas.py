@@ -16,10 +16,10 @@ from k8sedu.kube.controllers.autoscaling.replicas import (
     CPUInitialization,
     Proposal,
     Workload,
-    by_average,
-    by_part,
-    by_total,
-    by_utilization,
+    propose_by_average,
+    propose_by_share_per_pod,
+    propose_by_total,
+    propose_by_utilization,
     request_of,
 )
 from k8sedu.kube.controllers.runtime.metrics import MetricsError, Sample
@@ -75,7 +75,7 @@ def resource_row(case: dict[str, Any]) -> Proposal | str:
     pods = max(case["current"], len(case["request_m_per_container"]))
     used = samples([2 * value for value in case["usage_m_per_container"]])
     try:
-        return by_utilization(
+        return propose_by_utilization(
             workload(case, pods), used, case["target_utilization"], resource="cpu"
         )
     except MetricsError as error:
@@ -112,9 +112,9 @@ def test_other_metrics_count_as_the_real_one(conformance_path: Path) -> None:
     ]:
         about, target = workload(case, case["current"]), case["target_m"]
         if case["kind"] == "pods":
-            found = by_average(about, samples(case["metric_m"]), target)
+            found = propose_by_average(about, samples(case["metric_m"]), target)
         else:
-            found = (by_part if "per_pod" in case["kind"] else by_total)(
+            found = (propose_by_share_per_pod if "per_pod" in case["kind"] else propose_by_total)(
                 about, sum(case["metric_m"]), target
             )
         assert (found.replicas, found.value) == (
@@ -129,10 +129,12 @@ def test_a_pod_of_which_nothing_is_known_never_turns_the_direction() -> None:
     """
     case = {"current": 2, "request_m_per_container": [500, 500]}
     for value in range(0, 3_000, 50):
-        alone = by_utilization(
+        alone = propose_by_utilization(
             workload(case, 1)._replace(replicas=2), samples([value]), 100, resource="cpu"
         ).replicas
-        found = by_utilization(workload(case, 2), samples([value]), 100, resource="cpu").replicas
+        found = propose_by_utilization(
+            workload(case, 2), samples([value]), 100, resource="cpu"
+        ).replicas
         assert (found - 2) * (value - 1_000) >= 0
         assert found <= max(2, alone)
 

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 from types import ModuleType
 
-from k8sedu.kube.controllers.custom.fresh_function import fresh
+from k8sedu.kube.controllers.custom.fresh_function import copy_with_variables
 
 FILE = """
 import threading
@@ -26,7 +26,7 @@ def test_variables_of_a_module_are_copied_for_a_function_and_its_helpers() -> No
     """
     module = ModuleType("shop")
     exec(FILE, vars(module))
-    first, second = fresh(module.visit), fresh(module.visit)
+    first, second = copy_with_variables(module.visit), copy_with_variables(module.visit)
     assert [first("web"), first("web"), second("web")] == [1, 2, 1]
     assert module.saved == {}
 
@@ -44,7 +44,7 @@ def test_variables_of_an_enclosing_function_are_copied() -> None:
         return count
 
     original = made()
-    assert fresh(original)(2) == [2, 1, 0] == fresh(original)(2)
+    assert copy_with_variables(original)(2) == [2, 1, 0] == copy_with_variables(original)(2)
     assert original(0) == [0]
 
 
@@ -61,5 +61,7 @@ def test_objects_that_can_be_called_are_copied() -> None:
 
     memory = Memory()
     for function in (memory.see, partial(memory.see)):
-        assert fresh(function)("web") == ["web"] == fresh(function)("web")
+        assert (
+            copy_with_variables(function)("web") == ["web"] == copy_with_variables(function)("web")
+        )
     assert memory.seen == []

@@ -16,7 +16,12 @@ from recorded.daemonset import first_difference
 from k8sedu.kube.api.objects import ControllerRevision, DaemonSet, Node, Pod, PodSpec
 from k8sedu.kube.controllers.daemonsets.controller import DaemonSetController
 from k8sedu.kube.controllers.daemonsets.plan import bounds_for
-from k8sedu.kube.controllers.daemonsets.pods import fit, node_of, pattern_of, tolerations_of
+from k8sedu.kube.controllers.daemonsets.pods import (
+    build_unassigned_daemon,
+    fit,
+    node_of,
+    tolerations_of,
+)
 from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION
 from k8sedu.kube.controllers.runtime.loop import Loop
 
@@ -218,4 +223,4 @@ def test_what_a_taint_means_to_a_daemon(taint: dict[str, str], expected: tuple[b
     not affect running Pods.
     """
     node = Node.of({"metadata": {"name": "n1"}, "spec": {"taints": [taint]}})
-    assert fit(pattern_of(DaemonSet.of(manifest())), node) == expected
+    assert fit(build_unassigned_daemon(DaemonSet.of(manifest())), node) == expected

@@ -16,7 +16,7 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.deployments import controller as deployment_controller
 from k8sedu.kube.controllers.deployments.controller import DeploymentController
 from k8sedu.kube.controllers.deployments.replicaset import ReplicaSetController, is_active
-from k8sedu.kube.controllers.deployments.revisions import undo
+from k8sedu.kube.controllers.deployments.revisions import build_rollback_patch
 from k8sedu.kube.controllers.runtime.loop import Loop
 
 
@@ -99,7 +99,9 @@ def test_going_back_brings_the_old_replica_set(cluster: Cluster) -> None:
     """After a rollback, revision 1 becomes revision 3, and no third ReplicaSet is created."""
     set_image(cluster, "app:2")
     sets = cluster.server.list(ReplicaSet).items
-    cluster.server.patch(Deployment, "web", undo(cluster.server.get(Deployment, "web"), sets))
+    cluster.server.patch(
+        Deployment, "web", build_rollback_patch(cluster.server.get(Deployment, "web"), sets)
+    )
     cluster.settle(1)
     assert (
         cluster.server.get(Deployment, "web").metadata.annotations[

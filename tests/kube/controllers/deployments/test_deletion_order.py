@@ -10,7 +10,7 @@ import pytest
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.controllers.deployments.deletion_order import least_needed
+from k8sedu.kube.controllers.deployments.deletion_order import sort_for_deletion
 
 HOUR_MS = 3_600_000
 
@@ -48,7 +48,7 @@ def test_the_least_needed_go_first() -> None:
         pod("late", "n1", "Pending", "False"),
     ]
     pods.append(pod("nowhere", "", "Pending", "False"))
-    assert [each.name for each in least_needed(pods, siblings=pods)] == [
+    assert [each.name for each in sort_for_deletion(pods, siblings=pods)] == [
         "nowhere",
         "late",
         "slow",
@@ -70,7 +70,7 @@ def test_ages_are_compared_roughly(conformance_path: Path) -> None:
         younger = pod("younger", "n1", since_ms=now_ms - 1000 * case["age_s_a"], uid="b")
         older = pod("older", "n1", since_ms=now_ms - 1000 * case["age_s_b"], uid="a")
         expected = "older" if case["same_bucket"] else "younger"
-        assert least_needed([older, younger], now_ms=now_ms)[0].name == expected, case
+        assert sort_for_deletion([older, younger], now_ms=now_ms)[0].name == expected, case
 
 
 @pytest.mark.parametrize("cost", ["abc", "+3", "1.5", "", "2147483648"])

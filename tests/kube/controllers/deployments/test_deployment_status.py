@@ -13,10 +13,10 @@ from k8sedu.kube.controllers.deployments.deployment_status import (
     PROGRESSING,
     TIMED_OUT,
     condition_of,
-    has_moved,
+    has_rollout_progressed,
     is_complete,
     rollout_status,
-    with_condition,
+    set_deployment_condition,
 )
 from k8sedu.kube.controllers.deployments.revisions import ReplicaSetHistory
 
@@ -31,7 +31,7 @@ def test_what_counts_as_progress_and_as_complete(conformance_path: Path) -> None
             DeploymentStatus(**dict(zip(names, case[when], strict=True)))
             for when in ("before", "after")
         )
-        assert has_moved(before, after) == case["progressing"], case
+        assert has_rollout_progressed(before, after) == case["progressing"], case
     for case in groups["deployment_complete"]:
         status = DeploymentStatus(
             replicas=case["current"],
@@ -59,7 +59,9 @@ def test_a_rollout_times_out(deadline_s: int | None, elapsed_s: int, expected: s
     """A rollout times out after its deadline, 600 seconds by default, and never with the largest
     value.
     """
-    status = with_condition(DeploymentStatus(), PROGRESSING, "True", CREATED, "", now_ms=0)
+    status = set_deployment_condition(
+        DeploymentStatus(), PROGRESSING, "True", CREATED, "", now_ms=0
+    )
     found = Deployment.of({"spec": {"replicas": 1, "progressDeadlineSeconds": deadline_s}}).evolve(
         status=status
     )

@@ -13,10 +13,10 @@ from k8sedu.kube.controllers.deployments.revisions import (
     HISTORY,
     LONGEST_HISTORY,
     RevisionError,
-    history,
+    build_rollback_patch,
+    list_change_causes,
     new_annotations,
     replica_set_history,
-    undo,
 )
 
 
@@ -65,13 +65,13 @@ def test_the_new_one_has_the_highest_number() -> None:
 
 def test_history_is_told_in_order() -> None:
     """The history is sorted, and contains the cause of each change if one was recorded."""
-    assert history(reversed(SETS)) == {1: "first", 2: "<none>", 5: "<none>"}
+    assert list_change_causes(reversed(SETS)) == {1: "first", 2: "<none>", 5: "<none>"}
 
 
 @pytest.mark.parametrize(("revision", "image"), [(0, "b"), (1, "a"), (2, "b")])
 def test_undo_brings_an_old_template(revision: int, image: str) -> None:
     """Without a number, undo restores the previous revision."""
-    patch = undo(deployment("c"), SETS, revision=revision)
+    patch = build_rollback_patch(deployment("c"), SETS, revision=revision)
     assert patch["spec"]["template"]["spec"]["containers"][0]["image"] == image
 
 
@@ -89,4 +89,4 @@ def test_what_cannot_be_undone_is_said(
 ) -> None:
     """If undo is not possible, one sentence says what was found and what was expected."""
     with pytest.raises(RevisionError, match=words):
-        undo(found, sets, revision=revision)
+        build_rollback_patch(found, sets, revision=revision)

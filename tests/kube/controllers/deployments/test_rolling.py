@@ -9,8 +9,16 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.objects import Deployment, ReplicaSet
-from k8sedu.kube.controllers.deployments.revisions import DESIRED, MOST, ReplicaSetHistory
-from k8sedu.kube.controllers.deployments.rolling import Resize, scaled, shrunk
+from k8sedu.kube.controllers.deployments.revisions import (
+    DESIRED_REPLICAS_ANNOTATION,
+    MAX_REPLICAS_ANNOTATION,
+    ReplicaSetHistory,
+)
+from k8sedu.kube.controllers.deployments.rolling import (
+    Resize,
+    rescale_replica_sets,
+    scale_down_old_sets,
+)
 
 
 def deployment(replicas: int, surge: int, unavailable: int = 0) -> Deployment:
@@ -46,8 +54,8 @@ def test_scaling_keeps_the_proportions(conformance_path: Path) -> None:
         "proportional_scale"
     ]:
         notes = {
-            DESIRED: str(case["old_replicas"]),
-            MOST: str(case["old_replicas"] + case["old_surge"]),
+            DESIRED_REPLICAS_ANNOTATION: str(case["old_replicas"]),
+            MAX_REPLICAS_ANNOTATION: str(case["old_replicas"] + case["old_surge"]),
         }
         sets = {
             age: replica_set(name, size, creationTimestamp=ages[age], annotations=notes)
@@ -59,7 +67,7 @@ def test_scaling_keeps_the_proportions(conformance_path: Path) -> None:
         sizes = {name: size for name, size, _ in case["rs"]}
         sizes |= {
             found.name: after
-            for found, _, after in scaled(
+            for found, _, after in rescale_replica_sets(
                 deployment(case["new_replicas"], case["new_surge"]), replica_sets
             )
         }
@@ -76,7 +84,7 @@ def test_old_ones_shrink_as_far_as_they_may(conformance_path: Path) -> None:
         replica_sets = ReplicaSetHistory(
             replica_set("new", case["new"], case["new_available"]), (old,)
         )
-        done = shrunk(
+        done = scale_down_old_sets(
             deployment(case["deployment"], case["max_surge"], case["max_unavailable"]), replica_sets
         )
         assert (done[-1].after if done else case["old"]) == case["expected_old"], case
@@ -88,6 +96,8 @@ def test_a_status_that_is_behind_lets_nobody_go() -> None:
     scaled down again.
     """
     behind = ReplicaSetHistory(replica_set("new", 5, 5), (replica_set("old", 5, 8),))
-    assert shrunk(deployment(10, 0, 2), behind) == []
+    assert scale_down_old_sets(deployment(10, 0, 2), behind) == []
     seen = replica_set("old", 5, 5)
-    assert shrunk(deployment(10, 0, 2), behind._replace(old=(seen,))) == [Resize(seen, 5, 3)]
+    assert scale_down_old_sets(deployment(10, 0, 2), behind._replace(old=(seen,))) == [
+        Resize(seen, 5, 3)
+    ]

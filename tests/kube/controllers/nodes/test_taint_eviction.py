@@ -13,7 +13,7 @@ import pytest
 from k8sedu.kube.api.errors import ServerTimeoutError
 from k8sedu.kube.api.objects import Event, Node, Pod, Taint, Toleration
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.nodes.taint_eviction import TaintEvictionController, stays_ms
+from k8sedu.kube.controllers.nodes.taint_eviction import TaintEvictionController, tolerated_time_ms
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 
 MAINT = {"key": "maint", "effect": "NoExecute"}
@@ -70,7 +70,7 @@ def test_the_first_toleration_that_fits_counts(
     tolerations = [
         Toleration.of({"operator": "Exists", "tolerationSeconds": each}) for each in seconds
     ]
-    assert stays_ms(tolerations, [Taint.of(MAINT)]) == stays
+    assert tolerated_time_ms(tolerations, [Taint.of(MAINT)]) == stays
 
 
 def test_the_shortest_time_of_all_taints_counts() -> None:
@@ -82,7 +82,10 @@ def test_the_shortest_time_of_all_taints_counts() -> None:
         for key, seconds in (("a", 3_600), ("b", 60))
     ]
     taints = [Taint(key=key, effect="NoExecute") for key in "abc"]
-    assert (stays_ms(bearing, taints[:2]), stays_ms(bearing, taints)) == (60_000, 0)
+    assert (tolerated_time_ms(bearing, taints[:2]), tolerated_time_ms(bearing, taints)) == (
+        60_000,
+        0,
+    )
 
 
 def test_a_pod_goes_after_its_time_unless_the_taint_goes_first(server: ApiServer) -> None:

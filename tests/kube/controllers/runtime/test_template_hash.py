@@ -12,14 +12,18 @@ import pytest
 from k8sedu.kube.api.objects import PodTemplateSpec
 from k8sedu.kube.apiserver import ApiServer
 from k8sedu.kube.controllers.runtime.controller_revisions import new_revision
-from k8sedu.kube.controllers.runtime.template_hash import encoded, is_same_template, template_hash
+from k8sedu.kube.controllers.runtime.template_hash import (
+    is_same_template,
+    safe_encode,
+    template_hash,
+)
 
 
 @pytest.mark.conformance("k8s/replicaset.json")
 def test_digits_are_written_as_the_real_one_does(conformance_path: Path) -> None:
     """The hash only contains characters that cannot form words."""
     for case in json.loads(conformance_path.read_text(encoding="utf-8"))["groups"]["template_hash"]:
-        assert encoded(case["digits"]) == case["safe_encoded"]
+        assert safe_encode(case["digits"]) == case["safe_encoded"]
 
 
 WEB = {"name": "nginx", "image": "nginx:1.27"}

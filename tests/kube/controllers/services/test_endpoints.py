@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Endpoints
-from k8sedu.kube.controllers.services.endpoints import EndpointsController, truncated
+from k8sedu.kube.controllers.services.endpoints import EndpointsController, truncate_subsets
 
 
 def subsets(cluster: Any, name: str = "web") -> list[dict[str, Any]]:
@@ -130,7 +130,7 @@ def test_truncation(sizes: list[tuple[int, int]], most: int) -> None:
         }
         for ready, waiting in sizes
     ]
-    kept, is_over = truncated(given_, most=most)
+    kept, is_over = truncate_subsets(given_, max_addresses=most)
     ready, waiting = (
         sum(len(subset.get(name, ())) for subset in kept)
         for name in ("addresses", "notReadyAddresses")

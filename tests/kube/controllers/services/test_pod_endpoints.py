@@ -6,13 +6,13 @@ import pytest
 
 from k8sedu.kube.api.objects import Pod, Service, ServicePort
 from k8sedu.kube.controllers.services.pod_endpoints import (
-    belongs,
     endpoint_of,
     families_of,
     find_port,
     ips_of,
     is_ready,
     ports_of,
+    should_be_endpoint,
 )
 
 
@@ -55,7 +55,10 @@ def test_who_is_in(found: Pod, in_endpoints: bool, in_slices: bool) -> None:
     """Endpoints contain a Pod that has an address until it ends; a terminating Pod is only in
     EndpointSlices.
     """
-    assert (belongs(found, with_terminating=False), belongs(found, with_terminating=True)) == (
+    assert (
+        should_be_endpoint(found, with_terminating=False),
+        should_be_endpoint(found, with_terminating=True),
+    ) == (
         in_endpoints,
         in_slices,
     )

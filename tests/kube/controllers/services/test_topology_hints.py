@@ -11,8 +11,8 @@ from k8sedu.kube.api.objects import Endpoint, Node
 from k8sedu.kube.api.objects.service import EndpointConditions
 from k8sedu.kube.controllers.services.topology_hints import (
     OVERLOAD,
+    add_zone_hints,
     allocations,
-    with_hints,
     zone_shares,
 )
 
@@ -58,7 +58,7 @@ def test_no_zone_is_overloaded(zones: list[str], cores: tuple[int, int, int]) ->
     a tolerance of 20 %.
     """
     shares = {zone: count / sum(cores) for zone, count in zip("abc", cores, strict=True)}
-    hinted = with_hints(endpoints(*zones), shares)
+    hinted = add_zone_hints(endpoints(*zones), shares)
     told = [each.hints["forZones"][0]["name"] for each in hinted if each.hints]
     if told:
         assert len(told) == len(zones)
@@ -75,13 +75,13 @@ def test_at_home_where_possible() -> None:
     shares = {"a": 0.5, "b": 0.5}
     assert [
         each.hints["forZones"][0]["name"]
-        for each in with_hints(endpoints("b", "a", "b", "a"), shares)
+        for each in add_zone_hints(endpoints("b", "a", "b", "a"), shares)
     ] == ["b", "a", "b", "a"]
     assert [
         each.hints["forZones"][0]["name"]
-        for each in with_hints(endpoints("a", "a", "a", "a"), shares)
+        for each in add_zone_hints(endpoints("a", "a", "a", "a"), shares)
     ] == ["a", "a", "b", "b"]
     assert all(
         each.hints is None
-        for each in with_hints([*endpoints("a", "b"), Endpoint(conditions=READY)], shares)
+        for each in add_zone_hints([*endpoints("a", "b"), Endpoint(conditions=READY)], shares)
     )

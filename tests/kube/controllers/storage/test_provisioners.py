@@ -16,7 +16,7 @@ from k8sedu.kube.controllers.storage.provisioners import (
     PROVISIONED_BY,
     REACH,
     ZONE,
-    made_for,
+    provision_volume,
     reach_of,
     spread,
 )
@@ -64,7 +64,9 @@ def test_a_volume_is_where_its_pod_is() -> None:
             "namespace": "default",
             "annotations": {SELECTED_NODE: chosen} if chosen else {},
         }
-        made = made_for(PersistentVolumeClaim.of({"metadata": metadata}), storage, ZONE, nodes)
+        made = provision_volume(
+            PersistentVolumeClaim.of({"metadata": metadata}), storage, ZONE, nodes
+        )
         assert isinstance(made, PersistentVolume)
         places.append(
             made.document()["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"][0][
@@ -95,7 +97,7 @@ def test_the_server_takes_every_volume(provisioner: str) -> None:
         }
     )
     storage = StorageClass.of({"metadata": {"name": "a"}, "provisioner": provisioner})
-    made = made_for(claim, storage, REACH[provisioner], [node("n1", zone="a")])
+    made = provision_volume(claim, storage, REACH[provisioner], [node("n1", zone="a")])
     assert isinstance(made, PersistentVolume)
     assert problems_of(made) == []
 

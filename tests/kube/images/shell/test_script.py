@@ -14,7 +14,7 @@ from k8sedu.kube.images.inside import Inside
 from k8sedu.kube.images.shell import script_clock
 from k8sedu.kube.images.shell.running import Script, finish
 from k8sedu.kube.kubelet.volumes import Files, Site
-from k8sedu.kube.rest.terminal import is_complete, lasting
+from k8sedu.kube.rest.terminal import is_complete, list_persistent_commands
 
 SCRIPTS = (
     "for x in a.txt b run '*' ''; do case $x in *.txt) echo text;; b|run) echo two;;"
@@ -110,7 +110,7 @@ def test_files_follow_the_user_and_the_mode() -> None:
 
 def test_endless_recursion_does_not_block_the_simulation(monkeypatch: pytest.MonkeyPatch) -> None:
     """The script fails, or pauses like any endless loop."""
-    monkeypatch.setattr(script_clock, "MOST_INNER_STEPS", 2_000)
+    monkeypatch.setattr(script_clock, "MAX_INNER_STEPS", 2_000)
     output = finish(Script(["sh", "-c", "f() { f; }; f"]), container())
     assert (output.code, "recursion" in output.error) == (2, True)
     script = Script(["sh", "-c", "f() { echo $(f) $(f); }; f; sleep 1"])
@@ -122,4 +122,4 @@ def test_an_interactive_shell_waits_for_the_end_and_keeps_functions() -> None:
     """A function that you type is still there in the next line."""
     for text in ("f() {\n", "case a in\n", "case a in\na) ls\n", "cat <<EOF\na\n"):
         assert not is_complete(text)
-    assert lasting("f() {\necho a\n}") == ["f() {\necho a\n}"]
+    assert list_persistent_commands("f() {\necho a\n}") == ["f() {\necho a\n}"]

@@ -3,7 +3,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.proxy.conntrack import Conntrack
-from k8sedu.kube.proxy.iptables.possible_paths import MOST_PATHS, PossiblePaths, possible_paths
+from k8sedu.kube.proxy.iptables.possible_paths import MAX_PATHS, PossiblePaths, possible_paths
 from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
 from k8sedu.kube.proxy.iptables.unknown_matches import Site
@@ -55,7 +55,7 @@ def test_too_many_ways() -> None:
             for number in range(12)
         )
     )
-    assert (len(found.tried), found.is_all) == (MOST_PATHS, False)
+    assert (len(found.tried), found.is_all) == (MAX_PATHS, False)
 
 
 def test_the_same_draws() -> None:

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from k8sedu.kube.proxy.ipvs.graceful import Leaving
+from k8sedu.kube.proxy.ipvs.graceful import TerminatingServers
 from k8sedu.kube.proxy.ipvs.servers import ServerKey, VirtualServer
 
 ONE, TWO = ("10.244.1.5", 8080), ("10.244.2.5", 8080)
@@ -10,7 +10,7 @@ ONE, TWO = ("10.244.1.5", 8080), ("10.244.2.5", 8080)
 
 def test_udp_is_cut() -> None:
     """A UDP server is deleted at once, even if it has connections."""
-    server, leaving = VirtualServer(ServerKey("10.96.0.10", 53, "UDP")), Leaving()
+    server, leaving = VirtualServer(ServerKey("10.96.0.10", 53, "UDP")), TerminatingServers()
     leaving.follow(server, [ONE], Counter())
     server.reals[0].inactive = 3
     leaving.follow(server, [], Counter())
@@ -22,7 +22,11 @@ def test_last_connection() -> None:
     """A TCP server stays with weight 0 until its last connection has ended and a minute has
     passed.
     """
-    server, leaving, told = VirtualServer(ServerKey("10.96.0.7", 80)), Leaving(), Counter[str]()
+    server, leaving, told = (
+        VirtualServer(ServerKey("10.96.0.7", 80)),
+        TerminatingServers(),
+        Counter[str](),
+    )
     leaving.follow(server, [ONE, TWO], told)
     real = server.find("10.244.1.5:8080")
     assert real is not None
@@ -43,7 +47,11 @@ def test_back_again() -> None:
     """An endpoint that returns while its server is being removed gets a new server with weight 1
     and no connections.
     """
-    server, leaving, told = VirtualServer(ServerKey("10.96.0.7", 80)), Leaving(), Counter[str]()
+    server, leaving, told = (
+        VirtualServer(ServerKey("10.96.0.7", 80)),
+        TerminatingServers(),
+        Counter[str](),
+    )
     leaving.follow(server, [ONE], told)
     old = server.reals[0]
     old.active = 1
@@ -55,7 +63,11 @@ def test_back_again() -> None:
 
 def test_a_service_goes() -> None:
     """If the virtual server is deleted, so are the servers that are being removed."""
-    server, leaving, told = VirtualServer(ServerKey("10.96.0.7", 80)), Leaving(), Counter[str]()
+    server, leaving, told = (
+        VirtualServer(ServerKey("10.96.0.7", 80)),
+        TerminatingServers(),
+        Counter[str](),
+    )
     leaving.follow(server, [ONE], told)
     server.reals[0].active = 1
     leaving.follow(server, [], told)

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from k8sedu.kube.proxy.ipvs.hashed import MAGLEV_PLACES, Maglev, SourceHash, bucket
+from k8sedu.kube.proxy.ipvs.hashed import MAGLEV_TABLE_SIZE, Maglev, SourceHash, bucket
 from k8sedu.kube.proxy.ipvs.servers import SOURCE_PORT, RealServer, ServerKey, VirtualServer
 from k8sedu.kube.proxy.packet import Packet
 
@@ -44,7 +44,7 @@ def test_zero_weight_refuses() -> None:
 def test_maglev_is_fair() -> None:
     """Servers of equal weight get the same number of slots, with a difference of at most one."""
     counts = Counter(real.ip for real in Maglev(virtual(5)).places)
-    assert sum(counts.values()) == MAGLEV_PLACES
+    assert sum(counts.values()) == MAGLEV_TABLE_SIZE
     assert max(counts.values()) - min(counts.values()) <= 1
 
 
@@ -55,7 +55,7 @@ def test_maglev_moves_few() -> None:
     few, many = virtual(5), virtual(6)
     moved = (
         sum(a.ip != b.ip for a, b in zip(Maglev(few).places, Maglev(many).places, strict=True))
-        / MAGLEV_PLACES
+        / MAGLEV_TABLE_SIZE
     )
     moved_by_sh = (
         sum(

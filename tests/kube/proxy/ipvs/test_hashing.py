@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.proxy.ipvs.hashing import folded, hash_32, hsiphash, old_hash
+from k8sedu.kube.proxy.ipvs.hashing import fold_address, hash_32, hsiphash, old_hash
 
 
 def test_siphash_of_python() -> None:
@@ -36,4 +36,4 @@ def test_old_hash_knows_the_last_byte_only(value: int) -> None:
 
 def test_folding() -> None:
     """An IPv6 address is hashed as the XOR of its four words."""
-    assert folded("fd00:10:244:1::7") == 0xFD00_0010 ^ 0x0244_0001 ^ 0 ^ 7
+    assert fold_address("fd00:10:244:1::7") == 0xFD00_0010 ^ 0x0244_0001 ^ 0 ^ 7

@@ -14,10 +14,10 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu.kube.proxy import MODES, lab
 from k8sedu.kube.proxy.lab import actions, chapters
-from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, END_US
+from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, LAST_STEP_OFFSET_US
 from k8sedu.kube.proxy.lab.laboratory import Laboratory
 from k8sedu.stage.animation.document import Frame
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.widgets.explore import Event
 
@@ -34,7 +34,7 @@ def laboratory(monkeypatch: pytest.MonkeyPatch) -> Laboratory:
 def do(laboratory: Laboratory, *, chapter: int | None = None, **what: Any) -> list[Frame]:
     """Act at the end or in an earlier chapter, and return the frames that then play."""
     place = len(laboratory.chapters) - 1 if chapter is None else chapter
-    laboratory.on_action(Event(time_us=place * CHAPTER_US + END_US, step=0, **what))
+    laboratory.on_action(Event(time_us=place * CHAPTER_US + LAST_STEP_OFFSET_US, step=0, **what))
     return list(laboratory.film.frames[laboratory.film.start :])
 
 
@@ -140,7 +140,7 @@ def test_an_action_draws_only_its_own_chapter(laboratory: Laboratory) -> None:
     do(laboratory, control="scale", value=1)
     before = laboratory.film.frames
     do(laboratory, control="scale", value=4)
-    assert shared(before, laboratory.film.frames) == len(before)
+    assert count_shared_frames(before, laboratory.film.frames) == len(before)
     assert [len(chapter.state.pods) for chapter in laboratory.chapters] == [3, 1, 4]
 
 

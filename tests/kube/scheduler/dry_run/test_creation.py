@@ -15,7 +15,7 @@ from k8sedu.kube.api.errors import InvalidError
 from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.scheduler.builders import node
 from k8sedu.kube.scheduler.dry_run.creation import Creation
-from k8sedu.kube.scheduler.dry_run.plan import stored
+from k8sedu.kube.scheduler.dry_run.plan import default_and_validate
 
 TEMPLATE = (
     "{metadata: {labels: {app: x}}, spec: {containers: [{name: c, image: nginx, resources:"
@@ -24,7 +24,7 @@ TEMPLATE = (
 
 
 def read(text: str) -> list[ApiObject]:
-    return [stored(found) for found in manifest.load(text)]
+    return [default_and_validate(found) for found in manifest.load(text)]
 
 
 def workload(kind: str, more: str = "replicas: 4", name: str = "web") -> str:
@@ -225,7 +225,8 @@ def export(
     )
     sets["metadata"]["uid"] = "web-6d4c"
     return [
-        stored(manifest.load(manifest.json.dumps(each))[0]) for each in (*pods, deployment, sets)
+        default_and_validate(manifest.load(manifest.json.dumps(each))[0])
+        for each in (*pods, deployment, sets)
     ]
 
 
@@ -299,7 +300,7 @@ def test_every_pod_is_there_made_or_missed_once(
     """For any export and quota, the running, the created and the rejected Pods together equal the
     desired number.
     """
-    quota = stored(manifest.load(QUOTA.replace("'2'", f"'{allowed}'"))[0])
+    quota = default_and_validate(manifest.load(QUOTA.replace("'2'", f"'{allowed}'"))[0])
     found = Creation([], [quota, *export(replicas, *phases)])
     live = sum(phase in {"Running", "Pending"} for phase in phases)
     made = len(found.pods) - len(phases)

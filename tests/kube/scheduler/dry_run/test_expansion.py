@@ -9,7 +9,7 @@ import pytest
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import ApiObject, Pod, PriorityClass
 from k8sedu.kube.scheduler.builders import node
-from k8sedu.kube.scheduler.dry_run.expansion import expanded, pods_of, with_priority
+from k8sedu.kube.scheduler.dry_run.expansion import expanded, pods_of, resolve_priority
 from k8sedu.kube.scheduler.framework.runtime import schedule
 from k8sedu.kube.scheduler.state.cluster import Cluster
 
@@ -123,7 +123,7 @@ def test_priority_comes_from_the_class(spec: dict[str, Any], expected: tuple[int
     """The class sets the priority and the preemption policy; Pods without one use the default
     class; two classes exist in every cluster.
     """
-    found = with_priority(Pod.of({"metadata": {"name": "p"}, "spec": spec}), CLASSES).spec
+    found = resolve_priority(Pod.of({"metadata": {"name": "p"}, "spec": spec}), CLASSES).spec
     assert (found.priority, found.preemption_policy) == expected
 
 

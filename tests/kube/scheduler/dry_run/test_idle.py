@@ -7,7 +7,7 @@ import pytest
 from k8sedu.kube.api import manifest
 from k8sedu.kube.scheduler.builders import node
 from k8sedu.kube.scheduler.dry_run.creation import Creation
-from k8sedu.kube.scheduler.dry_run.plan import stored
+from k8sedu.kube.scheduler.dry_run.plan import default_and_validate
 
 TEMPLATE = (
     "template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: x}], nodeSelector:"
@@ -47,7 +47,7 @@ def test_the_reason_is_told(version: str, kind: str, spec: str, why: str) -> Non
     found = manifest.load(
         f"apiVersion: {version}\nkind: {kind}\nmetadata: {{name: x}}\nspec: {{{spec}}}\n"
     )
-    made = Creation([node("n1")], map(stored, found))
+    made = Creation([node("n1")], map(default_and_validate, found))
     assert (made.pods, made.refused, [(each.found.name, each.why.en) for each in made.idle]) == (
         [],
         [],

@@ -14,7 +14,7 @@ from k8sedu.kube.api.objects import ApiObject, Deployment, Pod, PriorityClass
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.kube.scheduler.config.configuration import Configuration, load
 from k8sedu.kube.scheduler.dry_run.creation import Refusal
-from k8sedu.kube.scheduler.dry_run.plan import Placement, Plan, stored
+from k8sedu.kube.scheduler.dry_run.plan import Placement, Plan, default_and_validate
 
 USUAL = load("kind: KubeSchedulerConfiguration")
 
@@ -145,7 +145,7 @@ def test_what_the_api_server_would_refuse_is_refused() -> None:
     with pytest.raises(
         InvalidError, match=r'Deployment.apps "x" is invalid: \[spec.selector: Required value, '
     ):
-        stored(
+        default_and_validate(
             Deployment.of(
                 {
                     "apiVersion": "apps/v1",

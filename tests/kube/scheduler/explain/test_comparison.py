@@ -5,7 +5,7 @@ import pytest
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.scheduler.config.profiles import default_profile, most_allocated
 from k8sedu.kube.scheduler.explain.comparison import compare
-from k8sedu.kube.scheduler.explain.text import wide
+from k8sedu.kube.scheduler.explain.text import measure_columns
 from k8sedu.kube.scheduler.state.cluster import Cluster
 
 
@@ -87,5 +87,5 @@ def test_the_table_in_both_languages() -> None:
     ):
         text = found.text(language)
         assert words in text
-        assert all(wide(line) <= 100 for line in text.splitlines())
+        assert all(measure_columns(line) <= 100 for line in text.splitlines())
         assert "…" not in text

@@ -10,7 +10,7 @@ import pytest
 from k8sedu.kube.api.objects import Node, Pod, PodSchedulingGate
 from k8sedu.kube.scheduler.config.profiles import default_profile
 from k8sedu.kube.scheduler.explain.explanation import explain
-from k8sedu.kube.scheduler.explain.text import WIDTH, wide
+from k8sedu.kube.scheduler.explain.text import WIDTH, measure_columns
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.validation.defaults import with_defaults
 
@@ -178,7 +178,7 @@ def test_tables_fit_a_terminal(
         found = explain(with_defaults(Pod.of(case.get("pod") or case["pods"][0])), recorded(case))
         for language in ("en", "zh"):
             lines = found.text(language).splitlines()
-            assert all(wide(line) <= WIDTH for line in lines if line != found.message), "\n".join(
-                lines
+            assert all(measure_columns(line) <= WIDTH for line in lines if line != found.message), (
+                "\n".join(lines)
             )
             assert len(lines) <= 22

@@ -7,7 +7,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.scheduler.framework.ties import at_random, first, heap_order, smallest_name
+from k8sedu.kube.scheduler.framework.ties import (
+    first,
+    heap_order,
+    make_random_tie_break,
+    smallest_name,
+)
 
 TOTALS = st.lists(st.integers(0, 3), min_size=1, max_size=12)
 
@@ -16,7 +21,7 @@ TOTALS = st.lists(st.integers(0, 3), min_size=1, max_size=12)
 def test_whoever_is_taken_has_the_highest_total(totals: list[int]) -> None:
     """A tie-break only selects among the nodes with the highest total."""
     names = [f"n{number}" for number in range(len(totals))]
-    for tie_break in (first, smallest_name, at_random(Random(1)), heap_order):
+    for tie_break in (first, smallest_name, make_random_tie_break(Random(1)), heap_order):
         assert totals[tie_break(names, totals)] == max(totals)
 
 
@@ -38,7 +43,7 @@ def test_the_chosen_node_is_the_top_of_a_real_heap(totals: list[int]) -> None:
 @pytest.mark.parametrize("seed", range(3))
 def test_at_random_is_fair(seed: int) -> None:
     """Each of three equal nodes is selected about a third of the time."""
-    choose = at_random(Random(seed))
+    choose = make_random_tie_break(Random(seed))
     taken = Counter(choose(["a", "b", "c", "d"], [5, 5, 1, 5]) for _ in range(3_000))
     assert set(taken) == {0, 1, 3}
     assert all(850 < number < 1_150 for number in taken.values())

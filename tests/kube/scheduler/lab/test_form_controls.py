@@ -7,16 +7,16 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.kube.scheduler.explain.explanation import explain
-from k8sedu.kube.scheduler.lab.form_controls import WRITTEN, Pick, picks
+from k8sedu.kube.scheduler.lab.form_controls import WRITTEN, SpecDropdown, build_dropdowns
 from k8sedu.kube.scheduler.lab.lab_state import LabState, example
 from k8sedu.language import Words
 
 BENCH = LabState.of(*example())
-PICKS = {pick.id: pick for pick in picks(BENCH)}
-LINES = [(pick.id, name) for pick in picks(BENCH) for name in pick.options]
+PICKS = {pick.id: pick for pick in build_dropdowns(BENCH)}
+LINES = [(pick.id, name) for pick in build_dropdowns(BENCH) for name in pick.options]
 
 
-def pick(name: str) -> Pick:
+def pick(name: str) -> SpecDropdown:
     return PICKS[name]
 
 
@@ -54,7 +54,7 @@ def test_what_no_list_has_is_as_written() -> None:
 def test_lists_follow_the_cluster() -> None:
     """A toleration for a new taint on a node can be chosen at once."""
     tainted = BENCH.tainted("n1", "NoSchedule")
-    assert "mine" in {pick.id: pick for pick in picks(tainted)}["tolerations"].options
+    assert "mine" in {pick.id: pick for pick in build_dropdowns(tainted)}["tolerations"].options
     assert "mine" not in pick("tolerations").options
 
 

@@ -15,7 +15,7 @@ from k8sedu.kube.scheduler import (
     schedule,
     score_plugin,
 )
-from k8sedu.kube.scheduler.plugins.own_plugins import checked_rejections
+from k8sedu.kube.scheduler.plugins.own_plugins import validate_rejections
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 
 
@@ -147,7 +147,7 @@ def test_a_class_may_do_everything_and_is_checked_as_well() -> None:
     ):
         schedule(POD, cluster(), default_profile().with_plugin(Wrong))
     with pytest.raises(PluginError, match="returned a dict, expected a list of Rejection"):
-        checked_rejections("Own", {}, None)  # type: ignore[arg-type]  # what it is told is looked at first
+        validate_rejections("Own", {}, None)  # type: ignore[arg-type]  # what it is told is looked at first
 
 
 def test_an_unknown_way_to_normalise() -> None:

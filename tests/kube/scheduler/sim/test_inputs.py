@@ -9,7 +9,7 @@ import pytest
 from k8sedu import scheduler
 from k8sedu.kube.api.objects import Namespace, Pod
 from k8sedu.kube.scheduler.builders import node, pod
-from k8sedu.kube.scheduler.sim.inputs import of_objects, of_workload
+from k8sedu.kube.scheduler.sim.inputs import inputs_from_objects, inputs_from_workload
 from k8sedu.kube.scheduler.sim.settings import RunError, Settings
 from k8sedu.trace import Frozen
 from k8sedu.workload import Job, Machine, Resources, Workload
@@ -32,7 +32,7 @@ def test_a_job_is_a_replica_set_or_a_job_with_its_pods() -> None:
         [Machine("m1", Resources.of(cpu="4", gpu="2"), Frozen(zone="a"))],
         [web, web._replace(name="b", duration_ms=5)],
     )
-    inputs = of_workload(cell, Settings())
+    inputs = inputs_from_workload(cell, Settings())
     kinds = [document["kind"] for document in inputs.objects]
     assert (kinds, inputs.classes) == (["PriorityClass", "Node"], {200: "priority-200"})
     assert [entrance.objects[0]["kind"] for entrance in inputs.entrances] == ["ReplicaSet", "Job"]
@@ -54,7 +54,7 @@ def test_a_pod_is_a_job_of_one_task() -> None:
     default; a Pod with a node is already running.
     """
     other = Pod.of({**pod("web").document(), "metadata": {"name": "web", "namespace": "shop"}})
-    inputs = of_objects(
+    inputs = inputs_from_objects(
         [node("n1", zone="a"), pod("web", cpu="1", node="n1", priority=-2)], [(500, other)]
     )
     assert [job.name for job in inputs.workload.jobs] == ["web", "shop.web"]
@@ -69,7 +69,7 @@ def test_a_pod_is_a_job_of_one_task() -> None:
 def test_names_and_annotations_must_make_sense() -> None:
     """Two Pods with the same name, and a duration that is not a number, are rejected."""
     with pytest.raises(WorkloadError, match="the job 'p' is defined twice"):
-        of_objects([node("n1"), pod("p")], [(0, pod("p"))])
+        inputs_from_objects([node("n1"), pod("p")], [(0, pod("p"))])
     strange = pod("p").evolve(
         metadata=pod("p").metadata.evolve(annotations={"k8sedu/runs-ms": "soon"})
     )
@@ -79,7 +79,7 @@ def test_names_and_annotations_must_make_sense() -> None:
             "the Pod p has the annotation k8sedu/runs-ms 'soon', expected a number of milliseconds"
         ),
     ):
-        of_objects([node("n1"), strange], [])
+        inputs_from_objects([node("n1"), strange], [])
 
 
 @pytest.mark.parametrize("given", [[], [Namespace.of({"metadata": {"name": "shop"}})]])

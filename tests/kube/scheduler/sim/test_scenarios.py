@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.scheduler.sim.scenarios import given_by
+from k8sedu.kube.scheduler.sim.scenarios import read_scenario_arguments
 from k8sedu.kube.scheduler.sim.settings import RunError
 from k8sedu.sim.scenario import parse
 
@@ -20,7 +20,7 @@ pod.new at_ms=700 memory=1Gi priority=-3 tolerations=gpu gates=a/b runs_ms=500 g
 
 def test_a_line_says_all_of_a_node_or_pod() -> None:
     """Every setting is in the right field of the API; a Pod with a time is created then."""
-    given = given_by(parse(FULL, where="full.scenario"))
+    given = read_scenario_arguments(parse(FULL, where="full.scenario"))
     node, old = given.settings["objects"]
     ((at_ms, new),) = given.settings["arrivals"]
     assert (given.seed, given.settings["bind_ms"], at_ms) == (4, 30, 700)
@@ -42,7 +42,7 @@ def test_a_line_says_all_of_a_node_or_pod() -> None:
 
 def test_without_nodes_it_is_a_workload() -> None:
     """Without nodes, the scenario generates a workload from its sizes and its seed."""
-    given = given_by(
+    given = read_scenario_arguments(
         parse("system kube.scheduler\nseed 1\nmachines 3\njobs 5\n", where="w.scenario")
     )
     assert (len(given.settings["workload"].machines), len(given.settings["workload"].jobs)) == (
@@ -65,4 +65,4 @@ def test_without_nodes_it_is_a_workload() -> None:
 def test_what_is_not_known_is_told(text: str, sentence: str) -> None:
     """A scenario for a different system, an unknown setting and an empty value are rejected."""
     with pytest.raises(RunError, match=sentence):
-        given_by(parse(text, where="x.scenario"))
+        read_scenario_arguments(parse(text, where="x.scenario"))

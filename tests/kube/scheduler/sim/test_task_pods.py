@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.scheduler.sim.inputs import Part
+from k8sedu.kube.scheduler.sim.inputs import PlannedPod
 from k8sedu.kube.scheduler.sim.task_pods import TaskPods
 from k8sedu.workload import Job, Resources
 
@@ -20,7 +20,7 @@ def test_a_replacement_runs_the_same_task() -> None:
     """
     task_pods, part = (
         TaskPods(),
-        Part("web/0", Job("web", "ann", Resources()), DOCUMENT, is_replaced=True),
+        PlannedPod("web/0", Job("web", "ann", Resources()), DOCUMENT, is_replaced=True),
     )
     first, second = (Pod.of(task_pods.next_pod(part)) for _ in range(2))
     assert (first.spec.node_name, second.name, second.spec.node_name) == ("n1", "web-0-2", "")
@@ -35,7 +35,9 @@ def test_a_replacement_runs_the_same_task() -> None:
 def test_people_call_pods_by_many_names() -> None:
     """A Pod is found by its key, its name, its task, or the job of a single task."""
     task_pods = TaskPods()
-    task_pods.next_pod(Part("web/0", Job("web", "ann", Resources()), DOCUMENT, is_replaced=False))
+    task_pods.next_pod(
+        PlannedPod("web/0", Job("web", "ann", Resources()), DOCUMENT, is_replaced=False)
+    )
     assert {task_pods.find(name) for name in ("shop/web-0", "web-0", "web/0", "web")} == {
         "shop/web-0"
     }

@@ -17,7 +17,7 @@ from hypothesis.stateful import (
 
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.selectors import parse
-from k8sedu.kube.scheduler.state.neighbours import Condition, PodQuery
+from k8sedu.kube.scheduler.state.neighbors import Condition, PodQuery
 from k8sedu.kube.scheduler.state.snapshot import Snapshot
 from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.kube.scheduler.statuses import SchedulerError

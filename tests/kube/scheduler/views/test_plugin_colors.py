@@ -11,11 +11,11 @@ from k8sedu.kube.scheduler.views.plugin_colors import (
     COLOURS,
     REASONS,
     amount,
-    asked,
     brief,
     colour_of,
-    said,
+    format_requests,
     short_name,
+    summarize_reasons,
 )
 
 
@@ -28,7 +28,7 @@ def test_scorers_of_the_default_profile_are_told_apart() -> None:
 @pytest.mark.parametrize("reason", REASONS)
 def test_a_reason_is_shorter_in_the_picture(reason: str) -> None:
     """Each reason has a short form in both languages, and a single word for very small spaces."""
-    words = said((reason,))
+    words = summarize_reasons((reason,))
     assert len(words.en) <= len(reason)
     assert words.en != words.zh
     assert len(brief((reason,)).en) <= len(words.en)
@@ -36,12 +36,18 @@ def test_a_reason_is_shorter_in_the_picture(reason: str) -> None:
 
 def test_what_is_not_known_is_told_as_it_stands() -> None:
     """The reason of a custom plugin is shown unchanged."""
-    assert said(("node(s) had no GPU",)).en == "node(s) had no GPU"
-    assert said(("Insufficient cpu", "Too many pods")).en == "not enough cpu, too many Pods"
-    assert said(("node(s) had untolerated taint {gpu: yes}",)).en == "taint gpu: yes"
-    assert said(('persistentvolumeclaim "data" not found',)).zh == "它的持久卷申领不存在"
+    assert summarize_reasons(("node(s) had no GPU",)).en == "node(s) had no GPU"
     assert (
-        said(("node(s) didn't satisfy plugin(s) [NodeAffinity]",)).en == "excluded by NodeAffinity"
+        summarize_reasons(("Insufficient cpu", "Too many pods")).en
+        == "not enough cpu, too many Pods"
+    )
+    assert summarize_reasons(("node(s) had untolerated taint {gpu: yes}",)).en == "taint gpu: yes"
+    assert (
+        summarize_reasons(('persistentvolumeclaim "data" not found',)).zh == "它的持久卷申领不存在"
+    )
+    assert (
+        summarize_reasons(("node(s) didn't satisfy plugin(s) [NodeAffinity]",)).en
+        == "excluded by NodeAffinity"
     )
 
 
@@ -61,7 +67,7 @@ def test_amounts_are_those_of_manifests() -> None:
         "1Mi",
         "1.5Gi",
     ]
-    assert asked({"nvidia.com/gpu": 1, "memory": 1024, "cpu": 100}) == [
+    assert format_requests({"nvidia.com/gpu": 1, "memory": 1024, "cpu": 100}) == [
         "cpu 100m",
         "memory 1Ki",
         "nvidia.com/gpu 1",

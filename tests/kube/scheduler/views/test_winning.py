@@ -11,7 +11,7 @@ from support.picture_laws import broken, said, shown
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.lab.laboratory import Laboratory
-from k8sedu.kube.scheduler.views.node_rows import SHORT
+from k8sedu.kube.scheduler.views.node_rows import SHORT_PLUGIN_NAMES
 from k8sedu.stage.animation.document import Frame
 
 BEATS = re.compile(r"(\w+) beats (\w+) by (\d+), (mainly )?because (.*) \(\2: (\w+) −(\d+)")
@@ -99,7 +99,7 @@ def signed(text: str) -> list[int]:
 
 def test_the_scores_on_screen_are_those_of_the_plugins() -> None:
     """In every form and language, a node has its total and its points in one plugin."""
-    plugins = {short: plugin for plugin, short in SHORT.items()}
+    plugins = {short: plugin for plugin, short in SHORT_PLUGIN_NAMES.items()}
     checked = 0
     for lab in (scheduler.lab(), *map(random_lab, range(0, 24, 2))):
         explanation = lab.explanation

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.sim.custom.search.likeness import leaves
+from k8sedu.kube.sim.custom.search.equivalence import leaves
 from k8sedu.kube.sim.custom.small_cluster import SMALL, SmallRun
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.views.cluster.film import film

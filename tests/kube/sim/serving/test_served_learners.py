@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.kube.api.times import as_date_form
 from k8sedu.kube.sim.live import LiveCluster
-from k8sedu.kube.sim.serving.time_shift import log_moved
+from k8sedu.kube.sim.serving.time_shift import shift_log_times
 from k8sedu.kube.sim.settings import Settings
 
 CLOCK_MS = 300 * 86_400_000 + 5 * 3_600_000
@@ -66,7 +66,7 @@ def test_date_shows_the_users_time_in_every_format(live: LiveCluster) -> None:
     form = "%d %b %Y %H:%M:%S"
     wanted = as_date_form(form, live.cluster.now_ms + CLOCK_MS)
     printed = typed(live, f"exec a -- date '+{form}'")
-    assert log_moved(printed.encode(), CLOCK_MS).decode() == wanted
+    assert shift_log_times(printed.encode(), CLOCK_MS).decode() == wanted
 
 
 def test_a_level_of_pod_security_must_exist(live: LiveCluster) -> None:

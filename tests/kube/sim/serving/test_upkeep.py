@@ -25,7 +25,7 @@ def test_a_long_session_is_thinned_out(monkeypatch: pytest.MonkeyPatch) -> None:
             live.go_on(until_us=live.now_us + 5_000_000)
             keeper.run()
     recorder = live.cluster.recording.recorder
-    trace = live.trace(steps=step_archive.renumbered(recorder.trace().steps))
+    trace = live.trace(steps=step_archive.renumber_steps(recorder.trace().steps))
     assert [step.index for step in trace] == list(range(len(trace)))
     assert len(trace.where("command")) == len(trace.parameters.lines) == 2 * ROUNDS
     assert len(trace) < len(recorder)

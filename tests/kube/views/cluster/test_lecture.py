@@ -9,7 +9,7 @@ from support.legibility import unreadable
 
 from k8sedu.kube.views import play
 from k8sedu.stage import Document, Frame
-from k8sedu.stage.animation.lecture import MOST_STEPS
+from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
 from k8sedu.stage.scenes.shapes import Label
 from k8sedu.trace import Trace
 
@@ -37,7 +37,7 @@ def test_any_run_has_a_short_readable_film(name: str, request: pytest.FixtureReq
     run: Trace = request.getfixturevalue(name)
     shown = lecture_of(run)
     lines = len(run.where("command")) + len(run.where("fault"))
-    assert 2 < len(captions(shown)) <= MOST_STEPS + 2 * lines
+    assert 2 < len(captions(shown)) <= MAX_LECTURE_STEPS + 2 * lines
     assert not unreadable(shown)
     end = run[-1].frame
     assert end is not None

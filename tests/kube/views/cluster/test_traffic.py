@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu import kube
 from k8sedu.kube.api.examples import WEB
-from k8sedu.kube.views.cluster.traffic import traffic, traffic_news
+from k8sedu.kube.views.cluster.traffic import classify_traffic_report, traffic
 from k8sedu.kube.views.scaling_run import scaling_run
 from k8sedu.language import Words
 from k8sedu.stage.scenes.shapes import Label
@@ -35,7 +35,7 @@ def test_only_news_are_told() -> None:
     of a series.
     """
     run = reports((50, 0), (60, 0), (120, 0), (125, 40), (125, 90), (125, 90), (20, 90))
-    assert [traffic_news(run, step) for step in run] == [
+    assert [classify_traffic_report(run, step) for step in run] == [
         "traffic",
         "",
         "traffic",
@@ -65,7 +65,7 @@ def test_a_loss_has_its_real_cause(shop: Trace) -> None:
     losses = [
         traffic(shop, step).en
         for step in shop.where("traffic")
-        if traffic_news(shop, step) == "traffic lost"
+        if classify_traffic_report(shop, step) == "traffic lost"
     ]
     assert losses == [
         "**Requests to web are lost.** 4 of 12 Pods do not respond, but still get their share.",

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from k8sedu.raft.sim.experiments import fig16, runner
-from k8sedu.raft.sim.experiments.runner import BLOCK_TRIALS, Block, cut, measure
+from k8sedu.raft.sim.experiments.runner import BLOCK_TRIALS, Block, measure, split_into_blocks
 
 
 def number_trials(block: Block, job: str, *, seed: int) -> list[tuple[str, int, int]]:
@@ -19,7 +19,7 @@ def number_trials(block: Block, job: str, *, seed: int) -> list[tuple[str, int, 
 @pytest.mark.parametrize("trials", [1, 49, 50, 51, 1_000])
 def test_blocks_cover_every_trial_once(trials: int) -> None:
     """For any block size, each trial belongs to exactly one block."""
-    blocks = cut("a", trials)
+    blocks = split_into_blocks("a", trials)
     assert [
         block.first_trial + offset for block in blocks for offset in range(block.trials)
     ] == list(range(trials))
@@ -39,7 +39,7 @@ def test_the_number_of_workers_does_not_matter(monkeypatch: pytest.MonkeyPatch) 
     alone = fig16(["12-24", "50-100"], trials=120, seed=1, workers=1)
     with ThreadPoolExecutor(2) as pool:
         assert fig16(["12-24", "50-100"], trials=120, seed=1, executor=pool) == alone
-    monkeypatch.setattr(runner, "BIG_TRIALS", 1)
+    monkeypatch.setattr(runner, "MIN_PARALLEL_TRIALS", 1)
     assert fig16(["12-24", "50-100"], trials=120, seed=1, workers=2) == alone
 
 

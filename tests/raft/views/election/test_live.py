@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu import raft
 from k8sedu.raft.views.election.live import LiveFilm
-from k8sedu.stage.animation.splice import shared
+from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
 
 ACTIONS = (
@@ -58,5 +58,5 @@ def test_an_action_draws_only_from_its_window_on() -> None:
     lab = raft.lab(size=3, seed=7, duration_ms=4_000)
     before = lab.film
     after = lab.on_action(Event(3_900_000, 0, control="stop_leader"))
-    kept = shared(before.frames, after.frames)
+    kept = count_shared_frames(before.frames, after.frames)
     assert 3_150_000 <= after.frames[kept].time_us <= 3_900_000

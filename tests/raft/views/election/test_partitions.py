@@ -10,7 +10,7 @@ from support.picture_laws import said, shown
 
 from k8sedu import raft
 from k8sedu.raft.views import film
-from k8sedu.raft.views.election.arrangement import between
+from k8sedu.raft.views.election.arrangement import interpolate_point
 from k8sedu.raft.views.election.partitions import cut_off, sides_of
 
 
@@ -97,7 +97,7 @@ def test_a_wall_crosses_no_text(groups: str) -> None:
         boxes = [text.box for text in texts if text.shape.id.startswith(("role/", "left/"))]
         for piece in shown(frame)["wall"].d.split("M")[1:]:
             ends = [tuple(map(float, end.split(","))) for end in piece.split("L")]
-            points = (between(*ends, part / 30) for part in range(31))
+            points = (interpolate_point(*ends, part / 30) for part in range(31))
             assert not any(box.holds(*point) for point in points for box in boxes)
 
 

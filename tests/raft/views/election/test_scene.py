@@ -13,10 +13,10 @@ from support.legibility import Eye, letters
 from support.picture_laws import broken, said, shown
 
 from k8sedu import raft
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.views import election_scene, film
-from k8sedu.raft.views.election.arrangement import between
+from k8sedu.raft.views.election.arrangement import interpolate_point
 from k8sedu.raft.views.election.events import events
 from k8sedu.raft.views.election.scene import FramesError
 from k8sedu.sim.network import Network
@@ -82,7 +82,7 @@ def overlaps(frame: Frame, language: str) -> list[tuple[str, str]]:
     every = letters(frame.scene.shapes, Eye(frame.time_us, "light", language))
     lines = [line for line in every if isinstance(line.shape, Label)]
     arrows = [
-        (own, *between(*leg, part / 40))
+        (own, *interpolate_point(*leg, part / 40))
         for own, shape in shown(frame).items()
         if re.fullmatch(r"vote/.*/line", own)
         for leg in pairwise(corners(shape.d))
@@ -340,13 +340,15 @@ def test_the_labels_of_an_election_are_whole_and_cover_no_arrow(seed: int) -> No
     rest = (
         f"timeout {two}\ndeliver request_vote {two}->{three}\ndeliver append_entries {one}->{three}"
     )
-    document = film(retell(f"timeout {one}\n{votes}\ncrash {three}\nrestart {three}\n{rest}"))
+    document = film(
+        record_schedule(f"timeout {one}\n{votes}\ncrash {three}\nrestart {three}\n{rest}")
+    )
     for frame in (document.frames[-1], document.phone[-1]):
         texts = letters(frame.scene.shapes, Eye(frame.time_us, "light", "en"))
         words = {text.shape.id: said(frame).get(text.shape.id, "") for text in texts}
         notes = [t for t in texts if re.match("voted|candidate|time|election", words[t.shape.id])]
         lines = [corners(s.d)[:2] for own, s in shown(frame).items() if own.startswith("arrow/")]
-        points = [between(*line, part / 60) for line in lines for part in range(61)]
+        points = [interpolate_point(*line, part / 60) for line in lines for part in range(61)]
         assert points
         assert not [t.shape.id for t in notes if any(t.box.holds(*point) for point in points)]
         if any(text.startswith(("and here", "+")) for text in words.values()):

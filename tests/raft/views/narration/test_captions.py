@@ -8,7 +8,7 @@ import pytest
 from k8sedu.language import Words
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import record_schedule
 from k8sedu.raft.drivers.group import CONFIG, Group
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.parameters import Clients
@@ -403,7 +403,7 @@ def test_no_caption_of_a_schedule_has_a_duration(kind: str) -> None:
     ]
     first = ["timeout n1", f"drop {kind} n1->n2", "timeout n1"]
     last = ["heartbeat n1", "deliver heartbeat n1->n2", "timeout n2"]
-    trace = retell("\n".join([*first, *rounds, *last]), lambda: Group(config=config))
+    trace = record_schedule("\n".join([*first, *rounds, *last]), lambda: Group(config=config))
     captions = [frame.scene.caption for frame in film(trace).frames]
     assert any("resets its election timer" in words.en for words in captions)
     assert any("its timer ran out" in words.en for words in captions)

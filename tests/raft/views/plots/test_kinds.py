@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.raft.algorithm.messages import MESSAGE_NAMES
-from k8sedu.raft.views.plots.kinds import look
+from k8sedu.raft.views.plots.kinds import style_of_message
 from k8sedu.stage.scenes.theme import PALETTE
 
 
@@ -12,11 +12,14 @@ def test_every_kind_of_message_has_a_look(kind: str) -> None:
     """Every kind of message has a letter, a colour and a name in both languages; a reply has the
     look of its request.
     """
-    shown = look(kind)
+    shown = style_of_message(kind)
     assert len(shown.letter) == 1
     assert shown.role in PALETTE
     assert shown.words.en
     assert shown.words.zh
     assert (
-        look(kind.removesuffix("_reply") if kind != "client_reply" else "client_request") == shown
+        style_of_message(
+            kind.removesuffix("_reply") if kind != "client_reply" else "client_request"
+        )
+        == shown
     )

@@ -14,7 +14,7 @@ from k8sedu.kube.apiserver.object_history import runs_steadily
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
 from k8sedu.kube.apiserver.service_targets import find_overlooked_pods, selects
 from k8sedu.kube.controllers.services.pod_endpoints import find_port, is_ready
-from k8sedu.kube.proxy.listening import containers_of, declared, is_listening
+from k8sedu.kube.proxy.listening import containers_of, is_listening, list_declared_ports
 from k8sedu.kube.proxy.service_states import ClusterState
 from k8sedu.language import Words, say
 
@@ -207,7 +207,7 @@ def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Ca
         )
     if target in listening or (not listening and is_listening(pod, target, "") is not False):
         return None
-    numbers = ", ".join(map(str, listening or declared(pod)))
+    numbers = ", ".join(map(str, listening or list_declared_ports(pod)))
     note = Words(f"declares {numbers}", f"声明了 {numbers}")
     if listening:
         note = Words(f"listens on {numbers}", f"监听 {numbers}")

@@ -13,8 +13,8 @@ from k8sedu.kube.apiserver.service_targets import selects
 from k8sedu.kube.proxy.service_states import ClusterState, Request, Snapshot
 from k8sedu.kube.proxy.views.in_cluster.causes import FAILURES, UNDECLARED, Cause
 from k8sedu.kube.proxy.views.in_cluster.routing import Diagnosis, choose_node, choose_port, diagnose
-from k8sedu.kube.proxy.views.runs.routing import DOTS, Moment, cut_moments
-from k8sedu.kube.proxy.views.runs.slides import EVENTS, result, slides
+from k8sedu.kube.proxy.views.runs.routing import DOTS_IN_FLIGHT, Moment, cut_moments
+from k8sedu.kube.proxy.views.runs.slides import EVENTS, describe_routing_result, slides
 from k8sedu.kube.proxy.views.service.labels import label_moments
 from k8sedu.kube.proxy.views.service.layout import choose_paper
 from k8sedu.kube.proxy.views.service.moment import (
@@ -210,7 +210,7 @@ def _add_flights(moment: Moment, requests: dict[int, Request]) -> Moment:
     flights = []
     from_us = step.time_us
     # Sample backward, so that the last request is always drawn.
-    stride = len(local_requests) // DOTS + 1
+    stride = len(local_requests) // DOTS_IN_FLIGHT + 1
     for number, request in reversed(local_requests[::-stride]):
         flights.append(Flight(_make_connection(number, request, routing), from_us, request.time_us))
         from_us = request.time_us
@@ -380,5 +380,5 @@ def _iter_state_points(moments: Sequence[Moment], reader: _SnapshotReader) -> It
             main_failure, _ = failures[0]
             ending = _describe_failure(main_failure)
         elif routing.total():
-            ending = result(routing)
+            ending = describe_routing_result(routing)
     yield Point(last_index, "ending", ending)

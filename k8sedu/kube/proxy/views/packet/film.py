@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.packet import Step, Walk
-from k8sedu.kube.proxy.views.course import Moment, moments
 from k8sedu.kube.proxy.views.packet.lecture import walk_lecture
-from k8sedu.kube.proxy.views.packet.scene import drawn_of
+from k8sedu.kube.proxy.views.packet.scene import build_walk_context
 from k8sedu.kube.proxy.views.packet.scene import walk_scene as drawn_scene
 from k8sedu.kube.proxy.views.packet.words import caption
+from k8sedu.kube.proxy.views.walk_pages import Moment, moments
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend
 from k8sedu.stage.scenes.scene import Scene
@@ -56,7 +56,7 @@ def packet_walk_film(
         WalkError: the walk has no steps.
     """
     walk_moments = tuple(_split_into_moments(walk, node))
-    context = drawn_of(walk, node, names)
+    context = build_walk_context(walk, node, names)
     frames = tuple(
         Frame(
             number * STEP_US,
@@ -91,7 +91,7 @@ def packet_scene(walk: Walk, node: Any = None, *, names: Mapping[str, str] | Non
     rewrites = (moment for moment in walk_moments if moment.step and _chooses_endpoint(moment.step))
     key_moment = next(rewrites, walk_moments[-1])
     return drawn_scene(
-        key_moment, drawn_of(walk, node, names), caption=caption(key_moment, walk, node)
+        key_moment, build_walk_context(walk, node, names), caption=caption(key_moment, walk, node)
     )
 
 
@@ -124,10 +124,18 @@ def _build_jumps(walk_moments: tuple[Moment, ...]) -> tuple[Jump, ...]:
 
 
 def _changes_addresses(step: Step) -> bool:
-    return step.verdict.action in CHANGES
+    return step.verdict.action in REWRITING_ACTIONS
 
 
-CHANGES = {"DNAT", "SNAT", "MASQUERADE", "REDIRECT", "connects", "rewritten from", "rewritten to"}
+REWRITING_ACTIONS = {
+    "DNAT",
+    "SNAT",
+    "MASQUERADE",
+    "REDIRECT",
+    "connects",
+    "rewritten from",
+    "rewritten to",
+}
 """Actions that change the addresses of a packet."""
 
 

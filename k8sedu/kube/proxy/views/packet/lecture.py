@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.kube.proxy.packet import PacketError, Step, Walk, socket_of, socket_text
-from k8sedu.kube.proxy.views.course import Row, Visit, unasked
 from k8sedu.kube.proxy.views.packet.words import backends_of
+from k8sedu.kube.proxy.views.walk_pages import Row, Visit, list_unchecked_rules
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import HEIGHT, halo_box, lecture, picture
@@ -20,7 +20,7 @@ from k8sedu.stage.animation.lecture_packet import (
     CARD_W,
     CARD_Y,
     CLIENT_X,
-    MOST_ROWS,
+    MAX_RULE_ROWS,
     PROGRAM_H,
     PROGRAM_W,
     PROGRAM_X,
@@ -31,11 +31,11 @@ from k8sedu.stage.animation.lecture_packet import (
     State,
     address,
     client,
+    draw_backend_box,
+    draw_path_segment,
+    draw_rule_rows,
     machine,
-    program,
     row_y,
-    rules,
-    way,
 )
 from k8sedu.stage.scenes.shapes import Shape
 
@@ -53,7 +53,7 @@ _POD_COLUMN_HEIGHT = HEIGHT - 104
 _POD_GAP = 12
 _ARROW_GAP = 4
 
-ENDS = {
+FAILURE_CAPTIONS = {
     "rejected": Words(
         "**The node rejects it,** and the client knows at once.",
         "**节点拒绝了它，**客户端立刻知道。",
@@ -71,13 +71,13 @@ ENDS = {
     ),
 }
 """Outcome of a packet that does not arrive → the sentence at the end of the film."""
-STOPS = {
+FAILURE_LABELS = {
     "rejected": Words("reject", "拒绝"),
     "dropped": Words("drop", "丢弃"),
     "unserved": Words("no match", "没有匹配的规则"),
     "refused": Words("no program listens", "无人监听"),
 }
-HOW = {
+CHOICE_CAPTIONS = {
     "ipvs": Words("**The IPVS scheduler** picks {pod}.", "**IPVS 调度算法**选中 {pod}。"),
     "nftables": Words("**One random number** picks {pod}.", "**一个随机数**决定：{pod}。"),
     "userspace": Words(
@@ -136,8 +136,8 @@ def walk_lecture(
         (index for index, choice in enumerate(choices) if choice.endpoint == walk.endpoint), 0
     )
     # Scroll just far enough to show the chosen endpoint and the one after it.
-    first_row = max(0, min(chosen_index - MOST_ROWS + 2, len(choices) - MOST_ROWS))
-    visible = choices[first_row : first_row + MOST_ROWS]
+    first_row = max(0, min(chosen_index - MAX_RULE_ROWS + 2, len(choices) - MAX_RULE_ROWS))
+    visible = choices[first_row : first_row + MAX_RULE_ROWS]
     story = Story(
         walk,
         choices=visible,
@@ -182,7 +182,10 @@ def _read_choices_from_rules(choice_steps: list[Step], walk: Walk, node: Any) ->
         first_step.table, first_step.chain, first_step.hook, [Row(0, step) for step in choice_steps]
     )
     shares: dict[str, Words] = {}
-    for text in (*(step.rule for step in choice_steps), *unasked(visit, walk.mode, node)):
+    for text in (
+        *(step.rule for step in choice_steps),
+        *list_unchecked_rules(visit, walk.mode, node),
+    ):
         match = CHOICE.search(text)
         if match is None or "--rcheck" in text:  # --rcheck marks a rule for session affinity
             continue
@@ -214,7 +217,7 @@ def _iter_steps(story: Story) -> Iterator[tuple[str, int, Words]]:
     if chosen_index is not None and walk.endpoint:
         yield from _iter_choice_steps(story, chosen_index)
     if walk.outcome != "delivered" or walk.arrived is None:
-        yield "stop", 0, ENDS.get(walk.outcome, ENDS["dropped"])
+        yield "stop", 0, FAILURE_CAPTIONS.get(walk.outcome, FAILURE_CAPTIONS["dropped"])
         return
     pod = story.pod(walk.endpoint)
     sender = walk.arrived.source
@@ -294,7 +297,7 @@ def _describe_choice(story: Story, choice: Choice) -> Words:
             f"**This rule matches:** it rewrites the destination to {pod}.",
             f"**这条规则匹配：**把目的地址改写为 {pod}。",
         )
-    template = HOW.get(story.walk.mode, HOW["nftables"])
+    template = CHOICE_CAPTIONS.get(story.walk.mode, CHOICE_CAPTIONS["nftables"])
     return Words(template.en.format(pod=pod), template.zh.format(pod=pod))
 
 
@@ -329,9 +332,9 @@ def _draw_step(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
         Words(f"rules of {node}{hidden_note.en}", f"{story.node or '节点'} 的规则{hidden_note.zh}")
     )
     if kind == "stop":
-        text = STOPS.get(walk.outcome, STOPS["dropped"])
-        yield from rules((Rule("stop", text, state="fits"),))
-        yield way("way/in", _CLIENT_RIGHT, (RULES_X - _ARROW_GAP, row_y(0, 1)))
+        text = FAILURE_LABELS.get(walk.outcome, FAILURE_LABELS["dropped"])
+        yield from draw_rule_rows((Rule("stop", text, state="fits"),))
+        yield draw_path_segment("way/in", _CLIENT_RIGHT, (RULES_X - _ARROW_GAP, row_y(0, 1)))
         return
     yield from _draw_choice(story, kind, rules_passed)
 
@@ -344,7 +347,7 @@ def _draw_choice(story: Story, kind: str, rules_passed: int) -> Iterator[Shape]:
         _build_rule(story, choice, number, rules_passed, is_decided=is_decided)
         for number, choice in enumerate(story.choices)
     ]
-    yield from rules(rule_rows, has_halo=kind == "choose")
+    yield from draw_rule_rows(rule_rows, has_halo=kind == "choose")
     reached_endpoint = story.walk.endpoint if kind in {"arrive", "answer"} else ""
     yield from _draw_pods(story, reached_endpoint, is_counted=kind == "answer")
     if kind == "pass":
@@ -373,9 +376,9 @@ def _draw_arrows(rule_y: float, *, is_reply: bool) -> Iterator[Shape]:
     }
     for name, (left, right) in arrows.items():
         if is_reply:
-            yield way(name, right, left, role="green")
+            yield draw_path_segment(name, right, left, role="green")
         else:
-            yield way(name, left, right, role="orange")
+            yield draw_path_segment(name, left, right, role="orange")
 
 
 def _draw_pods(story: Story, reached_endpoint: str, *, is_counted: bool = False) -> Iterator[Shape]:
@@ -388,7 +391,9 @@ def _draw_pods(story: Story, reached_endpoint: str, *, is_counted: bool = False)
             count = story.requests.get(choice.endpoint, 0)
             lines = (Words(plural(count, "request"), f"{count} 个请求"),)
         card = Program(pod, lines, is_lit=choice.endpoint == reached_endpoint)
-        yield from program(card, row_y(number, len(story.choices)), high=_compute_pod_height(story))
+        yield from draw_backend_box(
+            card, row_y(number, len(story.choices)), height=_compute_pod_height(story)
+        )
 
 
 def _compute_pod_height(story: Story) -> float:

@@ -8,15 +8,15 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.packet import Step, Walk
-from k8sedu.kube.proxy.views.course import Moment
+from k8sedu.kube.proxy.views.walk_pages import Moment
 from k8sedu.language import Words
 from k8sedu.stage.scenes.shapes import Circle, Label, Line, Shape
 
 WIDTH = 904.0
-LINE = 416.0
-LETTERS = 14.0
+LINE_Y = 416.0
+FONT_SIZE = 14.0
 _MARGIN = 55
-_LABEL_Y = LINE + 23
+_LABEL_Y = LINE_Y + 23
 _DOT_RADIUS = 6
 _CURRENT_DOT_RADIUS = 8
 
@@ -59,24 +59,26 @@ def station_x(number: int, count: int) -> float:
     return _MARGIN + pitch * number
 
 
-def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
+def draw_progress_line(moment: Moment, path: Sequence[Station]) -> Iterator[Shape]:
     """Draw the whole path as a line with a dot per hook."""
-    count = len(places)
-    reached = [_is_reached(moment, number, is_back=is_back) for _, number, is_back in places]
+    count = len(path)
+    reached = [_is_reached(moment, number, is_back=is_back) for _, number, is_back in path]
     current = max((index for index, is_reached in enumerate(reached) if is_reached), default=0)
-    for index, (label, _, is_back) in enumerate(places):
+    for index, (label, _, is_back) in enumerate(path):
         x = station_x(index, count)
         role = "green" if is_back else "orange"
         stroke = role if index <= current else "line"
         if index:
             previous_x = station_x(index - 1, count)
-            yield Line(f"line/{index}", previous_x, LINE, x, LINE, stroke=stroke, width=3)
+            yield Line(f"line/{index}", previous_x, LINE_Y, x, LINE_Y, stroke=stroke, width=3)
         is_current = index == current
         ink, weight = ("ink", 600) if is_current else ("muted", 400)
-        yield Label(f"stop/{index}/name", x, _LABEL_Y, label, size=LETTERS, fill=ink, weight=weight)
+        yield Label(
+            f"stop/{index}/name", x, _LABEL_Y, label, size=FONT_SIZE, fill=ink, weight=weight
+        )
         fill = stroke if index <= current else "paper"
         radius = _CURRENT_DOT_RADIUS if is_current else _DOT_RADIUS
-        yield Circle(f"stop/{index}", x, LINE, radius, fill=fill, stroke=stroke, width=2, layer=1)
+        yield Circle(f"stop/{index}", x, LINE_Y, radius, fill=fill, stroke=stroke, width=2, layer=1)
 
 
 def _is_reached(moment: Moment, number: int, *, is_back: bool) -> bool:

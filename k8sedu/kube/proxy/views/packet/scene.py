@@ -14,16 +14,30 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from k8sedu.kube.proxy.packet import Step, Walk, socket_text
-from k8sedu.kube.proxy.views.course import ROW, TITLE, Moment, Row, Spot, rule_count
 from k8sedu.kube.proxy.views.packet import geometry
 from k8sedu.kube.proxy.views.packet.arrows import draw_arrowhead, draw_curved_arrow
-from k8sedu.kube.proxy.views.packet.line import Station, stations, whole_way
+from k8sedu.kube.proxy.views.packet.line import Station, draw_progress_line, stations
 from k8sedu.kube.proxy.views.packet.panels import panels
 from k8sedu.kube.proxy.views.packet.words import backends_of
-from k8sedu.kube.proxy.views.pod_boxes import HIGH, LETTERS, PODS, place_of, pod_boxes, pods
-from k8sedu.kube.proxy.views.rule_words import done, short_chain, short_rule, short_text
+from k8sedu.kube.proxy.views.pod_boxes import (
+    FONT_SIZE,
+    POD_HEIGHT,
+    PODS_X,
+    draw_backend_pods,
+    place_of,
+    pod_boxes,
+)
+from k8sedu.kube.proxy.views.rule_words import short_chain, short_rule, short_text, short_verdict
+from k8sedu.kube.proxy.views.walk_pages import (
+    CHAIN_TITLE_HEIGHT,
+    RULE_ROW_HEIGHT,
+    Moment,
+    Row,
+    Spot,
+    rule_count,
+)
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_text
 from k8sedu.stage.scenes.box import Box
@@ -36,16 +50,16 @@ HEIGHT = 448.0
 CLIENT = Box(0, 22, 150, 56)
 SERVICE = Box(0, 132, 150, 60)
 NODE = Box(170, 0, 564, 386)
-LEFT = (184.0, 463.0)
+COLUMN_X = (184.0, 463.0)
 TOP = 38.0
-WIDE = 257.0
-TABLE = 312.0
+RULE_WIDTH = 257.0
+TABLE_Y = 312.0
 METER = Box(572, 352, 148, 10)
-_DIVIDER_Y = TABLE - 14
-_HEADING_Y = TABLE + 2
-_SENT_X = LEFT[0] + 60
-_SWAP_ICON_X = LEFT[0] + 213
-_CURRENT_X = LEFT[0] + 226
+_DIVIDER_Y = TABLE_Y - 14
+_HEADING_Y = TABLE_Y + 2
+_SENT_X = COLUMN_X[0] + 60
+_SWAP_ICON_X = COLUMN_X[0] + 213
+_CURRENT_X = COLUMN_X[0] + 226
 
 
 class _RowPosition(NamedTuple):
@@ -56,7 +70,7 @@ class _RowPosition(NamedTuple):
     column: int
 
 
-class Drawn(NamedTuple):
+class WalkContext(NamedTuple):
     """The data that all pictures of one walk share."""
 
     walk: Walk
@@ -74,10 +88,10 @@ class Drawn(NamedTuple):
         return self.walk.endpoint in self.dead
 
 
-def drawn_of(walk: Walk, node: Any, names: Mapping[str, str] | None) -> Drawn:
+def build_walk_context(walk: Walk, node: Any, names: Mapping[str, str] | None) -> WalkContext:
     """Return the data that all pictures need."""
     rules = rule_count(node, walk.mode) if node is not None else 0
-    return Drawn(
+    return WalkContext(
         walk,
         node,
         names=names or {},
@@ -87,24 +101,24 @@ def drawn_of(walk: Walk, node: Any, names: Mapping[str, str] | None) -> Drawn:
     )
 
 
-def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Scene:
+def walk_scene(moment: Moment, context: WalkContext, *, caption: str | Words = "") -> Scene:
     """Return the picture of one moment."""
     node_shapes = (
-        *_draw_node(moment, drawn),
+        *_draw_node(moment, context),
         *_draw_chains(moment),
-        *_draw_trail(moment, drawn),
-        *_draw_address_table(moment, drawn),
-        *_draw_meter(moment, drawn),
+        *_draw_trail(moment, context),
+        *_draw_address_table(moment, context),
+        *_draw_meter(moment, context),
     )
     shapes = (
-        *_draw_client_and_service(moment, drawn),
+        *_draw_client_and_service(moment, context),
         *node_shapes,
-        *_draw_pods(moment, drawn),
-        *whole_way(moment, drawn.stations),
-        *_draw_packet(moment, drawn),
+        *_draw_pods(moment, context),
+        *draw_progress_line(moment, context.stations),
+        *_draw_packet(moment, context),
     )
-    mode = Words(f"mode {drawn.walk.mode}", f"{drawn.walk.mode} 模式")
-    tops = [box.y for box in pod_boxes(drawn.backends, "")]
+    mode = Words(f"mode {context.walk.mode}", f"{context.walk.mode} 模式")
+    tops = [box.y for box in pod_boxes(context.backends, "")]
     return Scene(
         shapes=shapes,
         caption=caption,
@@ -113,17 +127,19 @@ def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Sc
         height=HEIGHT,
         card_width=0,
         panels=panels(
-            client=CLIENT, service=SERVICE, node=NODE, pod_tops=tops, stations=len(drawn.stations)
+            client=CLIENT, service=SERVICE, node=NODE, pod_tops=tops, stations=len(context.stations)
         ),
     )
 
 
-def _draw_pods(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_pods(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     endpoint = _find_revealed_endpoint(moment, context)
-    yield from pods(context.backends, context.names, chosen=endpoint, dead=context.dead)
+    yield from draw_backend_pods(
+        context.backends, context.names, chosen=endpoint, dead=context.dead
+    )
 
 
-def _find_revealed_endpoint(moment: Moment, context: Drawn) -> str:
+def _find_revealed_endpoint(moment: Moment, context: WalkContext) -> str:
     """Return the chosen endpoint, or "" if the packet is not on its way to the endpoint yet."""
     is_known = moment.is_back or moment.kind in {"arrive", "end"}
     destination = socket_text(moment.packet.destination, moment.packet.destination_port)
@@ -133,32 +149,32 @@ def _find_revealed_endpoint(moment: Moment, context: Drawn) -> str:
 # -- left ------------------------------------------------------------------------------------------
 
 
-def _draw_client_and_service(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_client_and_service(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     """Draw the client and the Service."""
     packet = context.walk.packet
     walk = context.walk
     stroke, width = ("ink", 2) if moment.kind in {"ask", "end"} else ("line", 1.5)
     sender = f"{context.names.get(packet.source, '')} {packet.source}".strip()
-    sender = fit(sender, CLIENT.w - geometry.NAME_MARGINS, LETTERS)
+    sender = fit(sender, CLIENT.w - geometry.NAME_MARGINS, FONT_SIZE)
     yield from named_box(
         Rect("client", *CLIENT, r=8, fill="paper", stroke=stroke, width=width, layer=1),
         TextRow("name", Words("client", "客户端"), geometry.CLIENT_NAME_Y, weight=600),
         TextRow("ip", sender, geometry.CLIENT_ADDRESS_Y, fill="muted"),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
     name = walk.service_port or Words("no Service", "不是 Service")
-    title = fit(name, SERVICE.w - geometry.NAME_MARGINS, LETTERS)
+    title = fit(name, SERVICE.w - geometry.NAME_MARGINS, FONT_SIZE)
     address = socket_text(packet.destination, packet.destination_port)
-    address = fit(address, SERVICE.w - geometry.ADDRESS_MARGINS, LETTERS)
+    address = fit(address, SERVICE.w - geometry.ADDRESS_MARGINS, FONT_SIZE)
     yield from named_box(
         Rect("service", *SERVICE, r=8, fill="tint:blue", stroke="blue", width=2, layer=1),
         TextRow("name", title, geometry.SERVICE_NAME_Y, weight=600),
         TextRow("ip", address, geometry.SERVICE_ADDRESS_Y),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
     for line, note in enumerate(NOTE if walk.mode != "userspace" else NOTE_USERSPACE):
         y = SERVICE.y + geometry.SERVICE_NOTE_Y + geometry.NOTE_PITCH * line
-        yield Label(f"service/note/{line}", CLIENT.middle, y, note, size=LETTERS, fill="muted")
+        yield Label(f"service/note/{line}", CLIENT.middle, y, note, size=FONT_SIZE, fill="muted")
 
 
 NOTE = (
@@ -174,7 +190,7 @@ NOTE_USERSPACE = (
 # -- the node --------------------------------------------------------------------------------------
 
 
-def _draw_node(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_node(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     hook = moment.page[0].visit.hook if moment.page else ""
     hook_note = f" · {hook}" if hook else ""
     direction = Words(" · reply", " · 响应") if moment.is_back else Words("", "")
@@ -188,11 +204,11 @@ def _draw_node(moment: Moment, context: Drawn) -> Iterator[Shape]:
     if context.rules:
         rules = f"{context.rules:,}".replace(",", "\u202f")
         summary = Words(
-            f"{context.walk.mode}, {rules} {inflected(context.rules, 'rule')}",
+            f"{context.walk.mode}, {rules} {inflect(context.rules, 'rule')}",
             f"{context.walk.mode}，{rules} 条规则",
         )
         rows.append(TextRow("rules", summary, y, right=geometry.NODE_PADDING, fill="muted"))
-    return named_box(Rect("node", *NODE, r=10, fill="card", stroke="line"), *rows, size=LETTERS)
+    return named_box(Rect("node", *NODE, r=10, fill="card", stroke="line"), *rows, size=FONT_SIZE)
 
 
 def _draw_chains(moment: Moment) -> Iterator[Shape]:
@@ -204,29 +220,33 @@ def _draw_chains(moment: Moment) -> Iterator[Shape]:
         if moment.kind != "end" and spot.visit.rows[0].number > moment.number + 1:
             continue
         visit = spot.visit
-        x = LEFT[spot.column]
+        x = COLUMN_X[spot.column]
         y = TOP + spot.y
         key = f"{direction}/{visit.hook}/{visit.table}/{visit.chain}"
         chain_name = short_chain(visit.rows[0].step)
         prefix = f"{visit.table} · " if visit.table == "filter" else ""
-        title = Words(*(fit(prefix + text, WIDE, LETTERS) for text in chain_name))
-        yield bold_text(f"chain/{key}", x, y + geometry.TEXT_Y, title, size=LETTERS, layer=1)
+        title = Words(*(fit(prefix + text, RULE_WIDTH, FONT_SIZE) for text in chain_name))
+        yield bold_text(f"chain/{key}", x, y + geometry.TEXT_Y, title, size=FONT_SIZE, layer=1)
         line = 0
         if visit.skipped:
             skipped_note = Words(
                 f"{visit.skipped} more that do not match", f"另有 {visit.skipped} 条不匹配"
             )
-            yield from _draw_note_row(f"{key}/skipped", x, y + TITLE, skipped_note)
+            yield from _draw_note_row(f"{key}/skipped", x, y + CHAIN_TITLE_HEIGHT, skipped_note)
             line = 1
         for row in visit.lines:
             yield from _draw_rule(
-                f"{direction}/{row.number}", row, x, y + TITLE + ROW * line, moment
+                f"{direction}/{row.number}",
+                row,
+                x,
+                y + CHAIN_TITLE_HEIGHT + RULE_ROW_HEIGHT * line,
+                moment,
             )
             line += 1
         if visit.rests:
             is_checked = visit.rows[-1].number <= moment.number
             note = _describe_remaining_rules(spot, is_checked=is_checked)
-            note_y = y + TITLE + ROW * line
+            note_y = y + CHAIN_TITLE_HEIGHT + RULE_ROW_HEIGHT * line
             yield from _draw_note_row(f"{key}/rest", x, note_y, note, is_dashed=is_checked)
 
 
@@ -237,7 +257,7 @@ def _describe_remaining_rules(spot: Spot, *, is_checked: bool) -> Words:
     remaining = spot.visit.rest
     if len(remaining) == 1:
         text = short_text(remaining[0], spot.visit.table)
-        return fit(text, WIDE - geometry.UNCHECKED_RULE_MARGINS, LETTERS)
+        return fit(text, RULE_WIDTH - geometry.UNCHECKED_RULE_MARGINS, FONT_SIZE)
     if is_checked:
         return Words(f"{len(remaining)} more, not checked", f"另有 {len(remaining)} 条，不再检查")
     return Words(f"{len(remaining)} more", f"另有 {len(remaining)} 条")
@@ -247,11 +267,11 @@ def _draw_note_row(
     key: str, x: float, y: float, text: Words, *, is_dashed: bool = True
 ) -> Iterator[Shape]:
     fill, ink = ("card", "muted") if is_dashed else ("paper", "ink")
-    bounds = x, y, WIDE, geometry.RULE_HEIGHT
+    bounds = x, y, RULE_WIDTH, geometry.RULE_HEIGHT
     return named_box(
         Rect(f"row/{key}", *bounds, r=4, fill=fill, stroke="line", dashed=is_dashed, layer=1),
         TextRow("text", text, left=geometry.TEXT_X, fill=ink),
-        size=LETTERS,
+        size=FONT_SIZE,
     )
 
 
@@ -273,7 +293,7 @@ def _draw_rule(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterat
         f"row/{key}",
         x,
         y,
-        WIDE,
+        RULE_WIDTH,
         geometry.RULE_HEIGHT,
         r=4,
         fill=fill,
@@ -286,11 +306,11 @@ def _draw_rule(key: str, row: Row, x: float, y: float, moment: Moment) -> Iterat
     )
     margins = geometry.MISSED_RULE_MARGINS if is_missed else geometry.RULE_MARGINS
     # The estimated width is slightly too large, and the name must stay complete.
-    text = fit(_describe_step(step), 1.05 * (WIDE - margins), LETTERS)
+    text = fit(_describe_step(step), 1.05 * (RULE_WIDTH - margins), FONT_SIZE)
     text_position = (x + geometry.TEXT_X, y + geometry.TEXT_Y)
-    yield body_text(f"row/{key}/text", *text_position, text, size=LETTERS, fill=ink, layer=2)
+    yield body_text(f"row/{key}/text", *text_position, text, size=FONT_SIZE, fill=ink, layer=2)
     if is_missed:
-        center = (x + WIDE - geometry.CROSS_FROM_RIGHT, y + geometry.RULE_HEIGHT / 2)
+        center = (x + RULE_WIDTH - geometry.CROSS_FROM_RIGHT, y + geometry.RULE_HEIGHT / 2)
         yield Icon(f"row/{key}/miss", *center, "cross", size=11, fill="muted", layer=2)
 
 
@@ -299,9 +319,9 @@ def _describe_step(step: Step) -> Words:
     if step.table == "ipvs" and step.verdict.action == "DNAT":
         return Words(*(f"{text} → {step.verdict.target}" for text in rule_text))
     if step.table == "conntrack":
-        return done(step.verdict)
+        return short_verdict(step.verdict)
     if step.table == "routing":
-        effect = done(step.verdict)
+        effect = short_verdict(step.verdict)
         return Words(f"{rule_text.en} → {effect.en}", f"{rule_text.zh} → {effect.zh}")
     return rule_text
 
@@ -331,12 +351,18 @@ def _locate_row(moment: Moment, number: int) -> _RowPosition | None:
         first_line = 1 if spot.visit.skipped else 0
         for line, row in enumerate(spot.visit.lines, first_line):
             if row.number == number:
-                center_y = TOP + spot.y + TITLE + ROW * line + geometry.RULE_HEIGHT / 2
-                return _RowPosition(LEFT[spot.column], center_y, spot.column)
+                center_y = (
+                    TOP
+                    + spot.y
+                    + CHAIN_TITLE_HEIGHT
+                    + RULE_ROW_HEIGHT * line
+                    + geometry.RULE_HEIGHT / 2
+                )
+                return _RowPosition(COLUMN_X[spot.column], center_y, spot.column)
     return None
 
 
-def _draw_trail(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_trail(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     """Draw arrows between matching rows, up to the packet's position on this page."""
     role = "green" if moment.is_back else "orange"
     steps = context.walk.back if moment.is_back else context.walk.steps
@@ -390,8 +416,8 @@ def _draw_jump_arrow(
 ) -> Iterator[Shape]:
     """Draw an arrow between two rules: a loop on the right, or a curve to the other column."""
     direction = 1 if target.column > source.column else -1
-    start_x = source.left if target.column < source.column else source.left + WIDE
-    target_edge = target.left if direction > 0 else target.left + WIDE
+    start_x = source.left if target.column < source.column else source.left + RULE_WIDTH
+    target_edge = target.left if direction > 0 else target.left + RULE_WIDTH
     end_x = target_edge - geometry.ARROW_END_GAP * direction
     if source.column == target.column:
         controls = (start_x + geometry.LOOP_BEND, start_x + geometry.LOOP_BEND)
@@ -403,17 +429,17 @@ def _draw_jump_arrow(
     return draw_curved_arrow(key, start, end, controls, direction=direction, role=role)
 
 
-def _draw_arrow_to_pod(context: Drawn, role: str) -> Iterator[Shape]:
+def _draw_arrow_to_pod(context: WalkContext, role: str) -> Iterator[Shape]:
     box = place_of(context.backends, context.walk.endpoint)
     if box is not None:
         edge = NODE.x + NODE.w
-        y = box.y + HIGH / 2
-        tip_x = PODS - geometry.ARROW_END_GAP
+        y = box.y + POD_HEIGHT / 2
+        tip_x = PODS_X - geometry.ARROW_END_GAP
         yield Path("way/pod", f"M{edge:g} {y:g}L{tip_x - 2:g} {y:g}", stroke=role, width=3)
         yield draw_arrowhead("way/pod/head", tip_x, y, direction=1, role=role)
 
 
-def _draw_packet(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_packet(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     """Draw the packet itself."""
     x, y = _locate_packet(moment, context)
     is_lost = (
@@ -427,7 +453,7 @@ def _draw_packet(moment: Moment, context: Drawn) -> Iterator[Shape]:
     yield message("packet", x, y, kind, text=text, r=12, layer=9)
 
 
-def _locate_packet(moment: Moment, context: Drawn) -> tuple[float, float]:
+def _locate_packet(moment: Moment, context: WalkContext) -> tuple[float, float]:
     if moment.kind == "ask":
         return CLIENT.x + CLIENT.w / 2, CLIENT.y + CLIENT.h + geometry.PACKET_BELOW_CLIENT
     is_without_answer = context.walk.arrived is not None and (
@@ -435,21 +461,21 @@ def _locate_packet(moment: Moment, context: Drawn) -> tuple[float, float]:
     )
     if moment.kind == "arrive" or (moment.kind == "end" and is_without_answer):
         box = place_of(context.backends, context.walk.endpoint)
-        y = box.y + HIGH / 2 if box is not None else geometry.PACKET_WITHOUT_POD_Y
-        return PODS - geometry.PACKET_BEFORE_POD, y
+        y = box.y + POD_HEIGHT / 2 if box is not None else geometry.PACKET_WITHOUT_POD_Y
+        return PODS_X - geometry.PACKET_BEFORE_POD, y
     if moment.kind == "end" and moment.is_back:
         return CLIENT.x + CLIENT.w + geometry.PACKET_BESIDE_CLIENT, CLIENT.y + CLIENT.h / 2
     number = moment.number if moment.step is not None else moment.number - 1
     row = _locate_row(moment, number)
     if row is None:
         return NODE.x + NODE.w / 2, _DIVIDER_Y
-    return row.left + WIDE + geometry.PACKET_BESIDE_RULE, row.center_y
+    return row.left + RULE_WIDTH + geometry.PACKET_BESIDE_RULE, row.center_y
 
 
 # -- its addresses -------------------------------------------------------------------------------
 
 
-def _draw_address_table(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_address_table(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     """Draw the original and the current addresses."""
     original = (
         context.walk.arrived.answer()
@@ -461,12 +487,12 @@ def _draw_address_table(moment: Moment, context: Drawn) -> Iterator[Shape]:
     right = NODE.x + NODE.w - geometry.NODE_PADDING
     yield Line("table/rule", left, _DIVIDER_Y, right, _DIVIDER_Y)
     title = Words("reply", "响应") if moment.is_back else Words("packet", "数据包")
-    yield bold_text("table/title", LEFT[0], _HEADING_Y, title, size=LETTERS)
+    yield bold_text("table/title", COLUMN_X[0], _HEADING_Y, title, size=FONT_SIZE)
     yield muted_text(
-        "table/sent", _SENT_X, _HEADING_Y, Words("as it was sent", "发出时"), size=LETTERS
+        "table/sent", _SENT_X, _HEADING_Y, Words("as it was sent", "发出时"), size=FONT_SIZE
     )
     yield muted_text(
-        "table/now", _CURRENT_X, _HEADING_Y, Words("as it is now", "现在"), size=LETTERS
+        "table/now", _CURRENT_X, _HEADING_Y, Words("as it is now", "现在"), size=FONT_SIZE
     )
     packets = (original, current)
     sources = [socket_text(packet.source, packet.source_port) for packet in packets]
@@ -479,18 +505,18 @@ def _draw_address_row(
     row: int, key: str, label: Words, original: str, current: str
 ) -> Iterator[Shape]:
     y = _HEADING_Y + geometry.TABLE_PITCH * row
-    original_text = fit(original, geometry.ADDRESS_WIDTH, LETTERS)
-    current_text = fit(current, geometry.ADDRESS_WIDTH, LETTERS)
+    original_text = fit(original, geometry.ADDRESS_WIDTH, FONT_SIZE)
+    current_text = fit(current, geometry.ADDRESS_WIDTH, FONT_SIZE)
     is_changed = original != current
     weight = 600 if is_changed else 400
-    yield muted_text(f"{key}/name", LEFT[0], y, label, size=LETTERS)
-    yield muted_text(f"{key}/was", _SENT_X, y, original_text, size=LETTERS)
-    yield body_text(f"{key}/now", _CURRENT_X, y, current_text, size=LETTERS, weight=weight)
+    yield muted_text(f"{key}/name", COLUMN_X[0], y, label, size=FONT_SIZE)
+    yield muted_text(f"{key}/was", _SENT_X, y, original_text, size=FONT_SIZE)
+    yield body_text(f"{key}/now", _CURRENT_X, y, current_text, size=FONT_SIZE, weight=weight)
     if is_changed:
         yield Icon(f"{key}/swap", _SWAP_ICON_X, y, "swap", size=13, fill="orange")
 
 
-def _draw_meter(moment: Moment, context: Drawn) -> Iterator[Shape]:
+def _draw_meter(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     """Draw the number of checked rules and of hops."""
     walk = context.walk
     checks = _count_checks(moment, walk)
@@ -498,11 +524,13 @@ def _draw_meter(moment: Moment, context: Drawn) -> Iterator[Shape]:
     hops = len({(step.hook, step.table, step.chain) for step in steps_so_far})
     x = METER.x
     hops_text = Words(f"chains passed: {hops}", f"经过的链：{hops}")
-    yield muted_text("meter/hops", x, _HEADING_Y, hops_text, size=LETTERS)
+    yield muted_text("meter/hops", x, _HEADING_Y, hops_text, size=FONT_SIZE)
     checks_text = Words(
         f"checked: {checks} of {walk.rules_asked}", f"已检查：{checks} / {walk.rules_asked}"
     )
-    yield bold_text("meter/asked", x, _HEADING_Y + geometry.TABLE_PITCH, checks_text, size=LETTERS)
+    yield bold_text(
+        "meter/asked", x, _HEADING_Y + geometry.TABLE_PITCH, checks_text, size=FONT_SIZE
+    )
     yield Rect("meter", *METER, r=5, fill="paper", stroke="line")
     width = max(0.1, METER.w * checks / max(1, walk.rules_asked))
     yield Rect("meter/done", x, METER.y, width, METER.h, r=5, fill="orange", layer=1)

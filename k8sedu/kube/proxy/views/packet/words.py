@@ -6,23 +6,23 @@ from typing import Any
 
 from k8sedu.kube.proxy.backends import choose
 from k8sedu.kube.proxy.packet import Packet, Reason, Step, Walk, socket_text
-from k8sedu.kube.proxy.views.course import Moment
 from k8sedu.kube.proxy.views.rule_words import short_chain
+from k8sedu.kube.proxy.views.walk_pages import Moment
 from k8sedu.language import Words, plural
 
 
 def caption(moment: Moment, walk: Walk, node: Any = None) -> Words:
     """Return the caption of a moment."""
     if moment.kind == "ask":
-        return asked(walk, node)
+        return describe_departure(walk, node)
     if moment.kind == "arrive":
-        return arrived(walk)
+        return describe_arrival(walk)
     if moment.kind == "end" or moment.step is None:
-        return ended(walk)
-    return stepped(moment.step, _count_misses(moment, walk))
+        return describe_walk_outcome(walk)
+    return describe_walk_step(moment.step, _count_misses(moment, walk))
 
 
-def asked(walk: Walk, node: Any = None) -> Words:
+def describe_departure(walk: Walk, node: Any = None) -> Words:
     """Return the caption at the start: the client does not know which Pod will respond."""
     destination = socket_text(walk.packet.destination, walk.packet.destination_port)
     if not walk.service_port:
@@ -78,7 +78,7 @@ def backends_of(walk: Walk, node: Any) -> tuple[Any, ...]:
     return ()
 
 
-def arrived(walk: Walk) -> Words:
+def describe_arrival(walk: Walk) -> Words:
     """Return the caption for the packet's arrival at the Pod."""
     assert walk.arrived is not None
     source = walk.arrived.source
@@ -98,9 +98,9 @@ def arrived(walk: Walk) -> Words:
     )
 
 
-def ended(walk: Walk) -> Words:
+def describe_walk_outcome(walk: Walk) -> Words:
     """Return the caption for the outcome."""
-    title = ENDS[walk.outcome]
+    title = OUTCOME_TITLES[walk.outcome]
     if walk.is_answered:
         reply_source = socket_text(walk.packet.destination, walk.packet.destination_port)
         return Words(
@@ -112,7 +112,7 @@ def ended(walk: Walk) -> Words:
     return Words(f"**{title.en}:** {reason_en}.", f"**{title.zh}：** {walk.reason.zh}。")
 
 
-ENDS = {
+OUTCOME_TITLES = {
     "delivered": Words("Delivered", "已送达"),
     "rejected": Words("Rejected", "被拒绝"),
     "dropped": Words("Dropped", "被丢弃"),
@@ -121,12 +121,12 @@ ENDS = {
 }
 
 
-def stepped(step: Step, misses: int) -> Words:
+def describe_walk_step(step: Step, misses: int) -> Words:
     """Return the caption of a step, such as a matching rule."""
     chain = short_chain(step)
     misses_note = _describe_misses(misses)
     verdict = step.verdict
-    phrase = MARKED if verdict.target == "KUBE-MARK-MASQ" else SAID.get(verdict.action)
+    phrase = MARKED if verdict.target == "KUBE-MARK-MASQ" else ACTION_CAPTIONS.get(verdict.action)
     if phrase is None:
         text = verdict or step.rule
         return Words(
@@ -169,7 +169,7 @@ MARKED = Words(
     "**It will get a new source address:** chain {chain} marks it for masquerading.",
     "**它稍后需要换源地址：** 链 {chain} 给它打上伪装标记。",
 )
-SAID = {
+ACTION_CAPTIONS = {
     "jump": JUMP,
     "goto": JUMP,
     "DNAT": Words(

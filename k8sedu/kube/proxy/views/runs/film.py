@@ -18,7 +18,7 @@ from k8sedu.kube.proxy.packet import socket_of
 from k8sedu.kube.proxy.views.failover import windows
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.routing import Moment, cut_moments, moments
-from k8sedu.kube.proxy.views.runs.slides import LINE, choose_story, slides
+from k8sedu.kube.proxy.views.runs.slides import SCRIPT_LINE_CAPTION, choose_story, slides
 from k8sedu.kube.proxy.views.service.layout import choose_paper
 from k8sedu.kube.proxy.views.service.parts import PARTS, PARTS_WITH_DIRECT
 from k8sedu.kube.proxy.views.service.scene import PodMenu, routing_scene
@@ -78,7 +78,7 @@ def film(
     """
     timeline = cut_moments(moments(trace, node or only), start_ms=start_ms, end_ms=end_ms)
     story = choose_story(timeline)
-    pods = addresses(trace)
+    pods = map_addresses_to_pods(trace)
     if direct is not None and direct not in pods.values():
         raise WalkError(f"direct is {short(direct)}, expected one of {', '.join(pods.values())}")
     menu = attrgetter("state") if "menus" in more else None
@@ -142,7 +142,7 @@ def _is_routine(step: Step) -> bool:
 play = player_of(film, "play")
 
 
-def addresses(trace: Trace) -> dict[str, str]:
+def map_addresses_to_pods(trace: Trace) -> dict[str, str]:
     """Return address → its current or former Pod."""
     return {
         pod.ip: name
@@ -253,7 +253,7 @@ def _describe_request(detail: Frozen, pods: Mapping[str, str]) -> Words:
 
 SENTENCES: Mapping[str, Words] = {
     **{name: kind.explain("{actor}", {}) for name, kind in FAULTS.by_step().items()},
-    "line": LINE,
+    "line": SCRIPT_LINE_CAPTION,
     "gone": Words(
         "**{actor} is gone,** so packets to its address are lost.",
         "**{actor} 已消失，** 发往它的数据包都会丢失。",
@@ -284,7 +284,7 @@ def table(trace: Trace) -> pd.DataFrame:
 
     `endpoint` is the Pod of a request, and `says` is the caption in the chosen language.
     """
-    pods = addresses(trace)
+    pods = map_addresses_to_pods(trace)
     rows = []
     for step in trace:
         endpoint = str(step.detail.get("endpoint", ""))

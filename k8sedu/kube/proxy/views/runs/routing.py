@@ -40,7 +40,7 @@ from k8sedu.kube.proxy.views.service.moment import (
 from k8sedu.sim.faults import read_faults
 from k8sedu.trace import Frozen, Step, Trace
 
-DOTS = 3
+DOTS_IN_FLIGHT = 3
 """The usual number of dots that are on their way from one client."""
 LONGEST_FLIGHT_US = 600_000
 NEW_SOURCE = ("MASQUERADE", "SNAT", "connects")
@@ -48,7 +48,7 @@ NEW_SOURCE = ("MASQUERADE", "SNAT", "connects")
 LOST = frozenset(("lost", "dropped", "rejected", "refused"))
 
 
-def pictured(trace: Trace) -> tuple[Step, ...]:
+def require_steps_with_frames(trace: Trace) -> tuple[Step, ...]:
     """Return the steps of a run of `kube.proxy.simulate`.
 
     Raises:
@@ -64,7 +64,7 @@ def pictured(trace: Trace) -> tuple[Step, ...]:
     return tuple(trace)
 
 
-def lost(trace: Trace) -> list[Step]:
+def list_lost_requests(trace: Trace) -> list[Step]:
     """Return the lost requests."""
     return [step for step in trace if step.kind == "request" and step.detail.outcome in LOST]
 
@@ -83,7 +83,7 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
     Raises:
         WalkError: the trace is not a run of `kube.proxy.simulate` with frames, or has no such node.
     """
-    steps = pictured(trace)
+    steps = require_steps_with_frames(trace)
     reader = _RunReader(trace, _choose_node(trace, node))
     timeline: list[Moment] = []
     for step in steps:
@@ -122,13 +122,13 @@ def _insert_script_lines(timeline: list[Moment], trace: Trace) -> None:
 
 
 def cut_moments(
-    shown: Sequence[Moment], *, start_ms: float | None, end_ms: float | None
+    timeline: Sequence[Moment], *, start_ms: float | None, end_ms: float | None
 ) -> list[Moment]:
     """Return the moments of a period, with a beginning and an end of its own."""
-    last_us = shown[-1].step.time_us
+    last_us = timeline[-1].step.time_us
     end_us = last_us if end_ms is None else min(round(1_000 * end_ms), last_us)
     start_us = min(round(1_000 * (start_ms or 0)), end_us)
-    past = [shown[0], *(moment for moment in shown[1:] if moment.step.time_us <= end_us)]
+    past = [timeline[0], *(moment for moment in timeline[1:] if moment.step.time_us <= end_us)]
     first_index = bisect_left(past, start_us, 1, key=lambda moment: moment.step.time_us)
 
     def make_boundary(moment: Moment, kind: str, time_us: int) -> Moment:
@@ -149,7 +149,7 @@ def _choose_node(trace: Trace, node: str | None) -> str:
         parameters = trace.parameters
         if parameters.get("outside_per_s") and not parameters.get("external_policy"):
             return str(nodes[0])  # without a policy, all outside traffic enters here
-        losses = Counter(step.detail.node for step in lost(trace))
+        losses = Counter(step.detail.node for step in list_lost_requests(trace))
         return str(max(nodes, key=lambda name: losses[name]))
     if node not in nodes:
         raise WalkError(f"node {node!r} is not in the run{choices(nodes, nothing='')}")
@@ -403,7 +403,7 @@ def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Mom
             if connection.origin == "outside"
             else parameters.requests_per_s
         )
-        flight_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
+        flight_us = min(DOTS_IN_FLIGHT * 1_000_000 // rate, LONGEST_FLIGHT_US)
         from_us = max(step.time_us - flight_us, timeline[last_sync_index].step.time_us)
         # Add the flight to each earlier moment that it overlaps.
         earlier = index

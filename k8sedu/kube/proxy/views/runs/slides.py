@@ -21,7 +21,7 @@ from k8sedu.stage.layout.text_styles import bold_text
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 from k8sedu.stage.scenes.forms import SLIDE
 
-LINE = Words("**The script runs “{script_line}”.**", "**脚本执行“{script_line}”。**")
+SCRIPT_LINE_CAPTION = Words("**The script runs “{script_line}”.**", "**脚本执行“{script_line}”。**")
 EVENTS = {
     "gone": Words("{} is gone.", "{} 已消失。"),
     "connection_broken": Words("A long-lived connection of {} breaks.", "{} 的一个长连接中断。"),
@@ -103,7 +103,7 @@ def _write_caption(moment: Moment) -> Words:
     step, routing = moment
     kind = step.kind
     if kind == "line":
-        return say(*LINE, **step.detail)
+        return say(*SCRIPT_LINE_CAPTION, **step.detail)
     if kind in FAULTS.by_step():
         sentence = fill_caption(FAULTS.by_step()[kind].caption, step.actor, {})
         return Words(f"{sentence.en}.", f"{sentence.zh}。")
@@ -124,11 +124,11 @@ def _write_caption(moment: Moment) -> Words:
 
 
 def _write_ending(moments: Sequence[Moment]) -> Words:
-    """Return the closing caption. Unlike `result`, it also considers the earlier moments."""
+    """Return the closing caption. Unlike `describe_routing_result`, it also considers the earlier moments."""
     routing = moments[-1].routing
     kinds = {step.kind for step, _ in moments}
     if routing.failed:
-        return _describe_outage(moments) or result(routing)
+        return _describe_outage(moments) or describe_routing_result(routing)
     if "gone" in kinds and "kill" not in kinds and routing.total():
         # At a "gone" step, `acting` is the endpoint of the Pod that has just ended.
         at_pod_exits = (state for step, state in moments if step.kind == "gone")
@@ -142,7 +142,7 @@ def _write_ending(moments: Sequence[Moment]) -> Words:
             "Only long-lived connections failed: they broke when their Pod was gone.",
             "只有长连接失败：Pod 消失时，连到它的长连接随之中断。",
         )
-    return result(routing)
+    return describe_routing_result(routing)
 
 
 def _describe_outage(moments: Sequence[Moment]) -> Words | None:
@@ -209,7 +209,7 @@ def _explain_distribution(routing: Routing) -> Words:
     return Words("No connection was opened.", "没有发起任何连接。")
 
 
-def result(routing: Routing) -> Words:
+def describe_routing_result(routing: Routing) -> Words:
     """Return whether connections have failed, and why. The counts are in the picture."""
     if not routing.failed:
         return _explain_distribution(routing)

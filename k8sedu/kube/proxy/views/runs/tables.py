@@ -8,7 +8,7 @@ from typing import NamedTuple
 import pandas as pd
 
 from k8sedu.kube.proxy.frames import frame_of
-from k8sedu.kube.proxy.views.runs.routing import pictured
+from k8sedu.kube.proxy.views.runs.routing import require_steps_with_frames
 from k8sedu.kube.proxy.views.service.moment import address_of
 from k8sedu.language import Words
 from k8sedu.trace import Step, Trace
@@ -29,7 +29,7 @@ class ConnectionRow(NamedTuple):
 
 def connections_of(trace: Trace, last: Step | None = None) -> list[ConnectionRow]:
     """Return the connections in the order of their opening, as they are after the `last` step."""
-    steps = pictured(trace)
+    steps = require_steps_with_frames(trace)
     if last is not None:
         steps = steps[: last.index + 1]
     rows: list[ConnectionRow] = []

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
 from k8sedu.kube.proxy.packet import socket_text
-from k8sedu.kube.proxy.views.service.layout import REST, Layout, Rows
+from k8sedu.kube.proxy.views.service.layout import FOLDED_KEY, Layout, Rows
 from k8sedu.kube.proxy.views.service.moment import (
     Connection,
     Origin,
@@ -25,14 +25,14 @@ from k8sedu.kube.proxy.views.service.moment import (
     has_local_node_port,
 )
 from k8sedu.kube.proxy.views.service.node import RuleRow, share_of
-from k8sedu.kube.proxy.views.service.pods import FROM, Served
+from k8sedu.kube.proxy.views.service.pods import ORIGIN_LABELS, Served
 from k8sedu.kube.proxy.views.service.words import OUTCOMES, STATES, choice_words
-from k8sedu.language import Words, joined, plural, say
+from k8sedu.language import Words, join_with_and, plural, say
 from k8sedu.stage.scenes.descriptions import Fact, StateRow
 
-MOST_NODES = 4
+MAX_UNGROUPED_NODES = 4
 """If there are more other nodes than this, those in the same state share a row."""
-MOST_NAMES = 6
+MAX_NAMES_PER_ROW = 6
 
 
 def describe_routing(
@@ -56,7 +56,7 @@ def describe_routing(
         yield from (_describe_rule(rule, routing.rules, service) for rule in rule_rows)
     yield from (_describe_pod(pod, served[pod.endpoint]) for pod in rows.shown)
     if rows.folded:
-        yield _describe_folded_pods(rows.folded, served[REST])
+        yield _describe_folded_pods(rows.folded, served[FOLDED_KEY])
     if not routing.pods:
         yield StateRow(Words("No Pods", "没有 Pod"), parts="pods")
     yield from _describe_clients(routing)
@@ -116,7 +116,7 @@ def _describe_dns(service: ServiceFacts, slice_states: tuple[tuple[str, State], 
     if service.is_missing or not answers:
         templates = "{name} has no address", "{name} 没有地址"
     name = f"{service.name}.{service.namespace}.svc.cluster.local"
-    return StateRow("DNS", (Fact(say(*templates, name=name, x=joined(answers))),), "dns")
+    return StateRow("DNS", (Fact(say(*templates, name=name, x=join_with_and(answers))),), "dns")
 
 
 @lru_cache(maxsize=64)
@@ -160,12 +160,12 @@ def _describe_rules(
 @lru_cache(maxsize=256)
 def _describe_rule(rule: RuleRow, rules: Rules, service: ServiceFacts) -> StateRow:
     subject = say("Rule for {n} ({e})", "通向 {n}（{e}）的规则", n=rule.pod, e=rule.key)
-    if rule.key == REST:
+    if rule.key == FOLDED_KEY:
         subject = Words("Rules for the other Pods", "通向其余 Pod 的规则")
     facts = []
     if rule.note:
         facts.append(Fact(rule.note))
-    elif rule.key != REST and rule.key not in rules.inside:
+    elif rule.key != FOLDED_KEY and rule.key not in rules.inside:
         facts.append(_make_fact("only for the NodePort", "只用于 NodePort"))
     elif share := share_of(rule, rules, service):
         facts.append(_make_fact("{x} of the new connections", "分到新连接的 {x}", x=share))
@@ -203,7 +203,7 @@ def _describe_folded_pods(pods: tuple[PodFacts, ...], counts: Served) -> StateRo
 
 def _list_counts(counts: Served) -> Iterator[Fact]:
     for origin, count in counts.answered:
-        source = FROM[origin]
+        source = ORIGIN_LABELS[origin]
         english = f"answered {plural(count, 'connection')} {source.en}"
         yield Fact(Words(english, f"响应了 {count} 个连接（{source.zh}）"), "counters")
     if counts.lost:
@@ -232,7 +232,9 @@ def _describe_hosts(hosts: tuple[str, ...], client_node: str, client_node_ip: st
     )
     facts = [_make_fact("the client is on {n}", "客户端位于 {n}", n=node)]
     if names := list(filter(None, hosts)):
-        facts.append(_make_fact("Pods are shown on {n}", "图中的 Pod 位于 {n}", n=joined(names)))
+        facts.append(
+            _make_fact("Pods are shown on {n}", "图中的 Pod 位于 {n}", n=join_with_and(names))
+        )
     return StateRow(Words("Nodes", "节点"), tuple(facts), "nodes")
 
 
@@ -242,7 +244,7 @@ def _describe_other_nodes(nodes: tuple[OtherNode, ...], acting: str) -> Iterator
     """
     groups: dict[object, list[OtherNode]] = {}
     for node in nodes:
-        is_single = len(nodes) <= MOST_NODES or node.name == acting
+        is_single = len(nodes) <= MAX_UNGROUPED_NODES or node.name == acting
         key = node.name if is_single else (node.is_stale, node.problem)
         groups.setdefault(key, []).append(node)
     for first, *similar_nodes in groups.values():
@@ -254,8 +256,8 @@ def _describe_other_nodes(nodes: tuple[OtherNode, ...], acting: str) -> Iterator
 @lru_cache(maxsize=256)
 def _describe_nodes(nodes: tuple[OtherNode, ...], *, is_acting: bool) -> StateRow:
     first = nodes[0]
-    subject = joined(node.name for node in nodes)
-    if len(nodes) > MOST_NAMES:
+    subject = join_with_and(node.name for node in nodes)
+    if len(nodes) > MAX_NAMES_PER_ROW:
         subject = say("{k} more nodes", "另外 {k} 个节点", k=len(nodes))
     state = Words("stale rules", "规则已过时") if first.is_stale else Words("in sync", "规则已同步")
     facts = [Fact(first.problem or state)]
@@ -315,7 +317,9 @@ def _describe_connections(routing: Routing) -> Iterator[StateRow]:
 @lru_cache(maxsize=64)
 def _describe_flights(origins: tuple[Origin, ...]) -> StateRow:
     counts = sorted(Counter(origins).items())
-    facts = (_make_fact("{k} {x}", "{k} 个{x}", k=count, x=FROM[name]) for name, count in counts)
+    facts = (
+        _make_fact("{k} {x}", "{k} 个{x}", k=count, x=ORIGIN_LABELS[name]) for name, count in counts
+    )
     return StateRow(Words("Connections under way", "途中的连接"), tuple(facts), "connections")
 
 
@@ -324,7 +328,7 @@ def _describe_result(connection: Connection, routing: Routing) -> Fact:
     return _make_fact(
         "one {source} was {outcome} at {place}",
         "一个连接（{source}）在 {place} 处{outcome}",
-        source=FROM[connection.origin],
+        source=ORIGIN_LABELS[connection.origin],
         outcome=OUTCOMES[connection.outcome],
         place=pod.name if pod else Words("the rules", "规则"),
     )

@@ -20,16 +20,16 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import SLIDE, Form, Staging
 from k8sedu.stage.scenes.text_metrics import text_width
 
-REST = "more"
+FOLDED_KEY = "more"
 """The key of the rows that stand for all folded endpoints."""
 GROUP_HEAD = 21.0
 GROUP_GAP = 6.0
 POD_GAP = 4.0
-LOWEST_POD = 36.0
-HIGHEST_POD = 56.0
+MIN_POD_HEIGHT = 36.0
+MAX_POD_HEIGHT = 56.0
 REST_HEIGHT = 22.0
 RULES_HEAD = 48.0
-STRIP = 26.0
+STRIP_HEIGHT = 26.0
 """The height of the outside client, and of the row of other nodes."""
 
 INSET = 7
@@ -105,14 +105,14 @@ class Rows(NamedTuple):
     shown: tuple[PodFacts, ...]
     """The Pods with their own rows."""
     folded: tuple[PodFacts, ...]
-    """The Pods that share the row `REST`."""
+    """The Pods that share the row `FOLDED_KEY`."""
     nodes: tuple[tuple[str, Box], ...]
     pods: Mapping[str, Box]
     rules: Mapping[str, Box]
 
     def key(self, endpoint: str) -> str:
         """Return the key of the rows that show an endpoint."""
-        return endpoint if endpoint in self.pods else REST
+        return endpoint if endpoint in self.pods else FOLDED_KEY
 
 
 def bottom(box: Box) -> float:
@@ -135,9 +135,9 @@ def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
     """Return the layout for a form, with room below the node for the further clients."""
     footer_height = 0.0
     if has_outside:
-        footer_height += STRIP + OUTSIDE_GAP
+        footer_height += STRIP_HEIGHT + OUTSIDE_GAP
     if has_others:
-        footer_height += STRIP + OTHERS_GAP
+        footer_height += STRIP_HEIGHT + OTHERS_GAP
     if form.name == "phone":
         form = form._replace(height=PHONE_HEIGHT + footer_height)
     node_bottom = form.height - 1 - footer_height
@@ -145,10 +145,12 @@ def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
     layout = builders[form.name](form, node_bottom)
     if has_outside:
         x = form.width - 1 - OUTSIDE_WIDTH if form.name == "phone" else 1
-        layout = layout._replace(outside=Box(x, node_bottom + OUTSIDE_GAP, OUTSIDE_WIDTH, STRIP))
+        layout = layout._replace(
+            outside=Box(x, node_bottom + OUTSIDE_GAP, OUTSIDE_WIDTH, STRIP_HEIGHT)
+        )
     if has_others:
         width = form.width - 2 if form.name == "phone" else layout.node.w
-        layout = layout._replace(others=Box(1, form.height - 1 - STRIP, width, STRIP))
+        layout = layout._replace(others=Box(1, form.height - 1 - STRIP_HEIGHT, width, STRIP_HEIGHT))
     return layout
 
 
@@ -243,7 +245,7 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
     in_rules = set(routing.rules.endpoints)
     keys = [pod.endpoint for pod in visible if pod.endpoint in in_rules]
     if len(keys) < len(in_rules):
-        keys.append(REST)
+        keys.append(FOLDED_KEY)
     return Rows(visible, folded, nodes, pods, rules=dict(_place_rules(keys, layout)))
 
 
@@ -258,7 +260,9 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
             count = min(count, relevant_count)
     # On a phone, each of three kinds of clients has its own line in a Pod.
     is_tall = layout.form.name == "phone" and layout.outside and layout.others
-    min_height = LOWEST_POD + (EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0)
+    min_height = MIN_POD_HEIGHT + (
+        EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0
+    )
     while (
         _compute_pod_height(ranked[:count], layout.pods, has_folded=count < len(ranked))
         < min_height
@@ -336,7 +340,7 @@ def _compute_pod_height(visible: Sequence[PodFacts], area: Box, *, has_folded: b
     free_height = area.h + GROUP_GAP - node_count * (GROUP_HEAD + GROUP_GAP + 1)
     if has_folded:
         free_height -= REST_HEIGHT + GROUP_GAP
-    return min(HIGHEST_POD, free_height / len(visible) - POD_GAP) if visible else HIGHEST_POD
+    return min(MAX_POD_HEIGHT, free_height / len(visible) - POD_GAP) if visible else MAX_POD_HEIGHT
 
 
 def _place_pods(
@@ -359,7 +363,7 @@ def _place_pods(
         nodes.append((node, Box(area.x, top, area.w, y + 1 - top)))
         y += 1 + GROUP_GAP
     if has_folded:
-        boxes[REST] = Box(area.x + INSET, y, area.w - 2 * INSET, REST_HEIGHT)
+        boxes[FOLDED_KEY] = Box(area.x + INSET, y, area.w - 2 * INSET, REST_HEIGHT)
     return tuple(nodes), boxes
 
 

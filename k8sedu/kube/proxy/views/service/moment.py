@@ -257,7 +257,7 @@ def address_of(endpoint: str) -> str:
     return endpoint.rpartition(":")[0] or endpoint
 
 
-def counted(connections: Iterable[Connection]) -> Counter[Count]:
+def tally_connections(connections: Iterable[Connection]) -> Counter[Count]:
     """Count connections by origin, endpoint and outcome."""
     return Counter(
         Count(connection.origin, connection.endpoint, connection.outcome)
@@ -287,7 +287,7 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
     )
 
 
-def latest(connections: Iterable[Connection]) -> tuple[Connection, ...]:
+def pick_latest_connections(connections: Iterable[Connection]) -> tuple[Connection, ...]:
     """Return the last connection from each origin to each endpoint, in their order."""
     latest_by_route = {
         (connection.origin, connection.endpoint): connection for connection in connections

@@ -14,7 +14,7 @@ from k8sedu.kube.proxy.views.service.labels import (
     name_text,
     text,
 )
-from k8sedu.kube.proxy.views.service.layout import REST, Layout, bottom
+from k8sedu.kube.proxy.views.service.layout import FOLDED_KEY, Layout, bottom
 from k8sedu.kube.proxy.views.service.moment import (
     Origin,
     OtherNode,
@@ -31,14 +31,14 @@ from k8sedu.kube.proxy.views.service.words import (
 )
 from k8sedu.language import Words, plural
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, label_names
-from k8sedu.stage.layout.signs import arrowhead, numbered, thread
+from k8sedu.stage.layout.signs import arrowhead, draw_step_number, thread
 from k8sedu.stage.layout.text_styles import body_right, body_text, bold_right, bold_text, muted_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, widest
 
 STALE = Words("stale", "已过期")
-CHIP = 172.0
+MIN_CHIP_WIDTH = 172.0
 """The least width of another node in the row below the client's node."""
 
 CHIP_GAP = 6
@@ -112,7 +112,7 @@ _MARK_WIDTH = 14
 
 
 class RuleRow(NamedTuple):
-    """One rule, or with the key `REST` all rules that have no room."""
+    """One rule, or with the key `FOLDED_KEY` all rules that have no room."""
 
     key: str
     box: Box
@@ -262,7 +262,7 @@ def _draw_lookup(layout: Layout) -> Iterator[Shape]:
     if layout.form.name == "slide":  # it does not number its steps
         yield text("step/1/text", x + _NOTE_INDENT, y, caption, layout.dns.w, fill="muted")
     else:
-        yield numbered("step/1", (x + _STEP_NUMBER_X, y), 1, caption)
+        yield draw_step_number("step/1", (x + _STEP_NUMBER_X, y), 1, caption)
 
 
 def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]:
@@ -280,7 +280,7 @@ def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]
             "step/2/text", x + _NOTE_INDENT, step_y, caption, INBOUND_TEXT_WIDTH, fill="muted"
         )
     else:
-        yield numbered("step/2", (number_x, step_y), 2, caption)
+        yield draw_step_number("step/2", (number_x, step_y), 2, caption)
     if address:
         size = 16 if layout.form.name == "slide" else 13
         left = number_x - _NOTE_INDENT
@@ -340,7 +340,7 @@ def draw_rules_box(
         parts.append(bold_right("rules/note", note_x, _RULES_TITLE_Y, note, fill="text:bad"))
     if layout.form.name != "slide":
         step_text = choice_words(rules, service)
-        parts.append(numbered("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), 3, step_text))
+        parts.append(draw_step_number("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), 3, step_text))
     if not rules.endpoints:
         caption = Words("no endpoint", "没有端点")
         y = box.h / 2 + _NO_RULES_BELOW_CENTER
@@ -361,7 +361,7 @@ def draw_rule_row(
     """Draw a rule: the share of connections that it gets, and where it sends them."""
     name = f"rule/{row.key}"
     box = row.box
-    is_outside_only = row.key != REST and row.key not in rules.inside
+    is_outside_only = row.key != FOLDED_KEY and row.key not in rules.inside
     role = "purple" if is_outside_only else "orange"
     fill = "tint:vermillion" if row.is_stale else f"tint:{role}"
     stroke = "vermillion" if row.is_stale else role
@@ -401,7 +401,7 @@ def draw_rule_row(
     parts.append(
         text(f"{name}/to", box.w - RULE_PADDING, y, destination, room, anchor="end", size=size)
     )
-    if row.key == REST:
+    if row.key == FOLDED_KEY:
         return Group(name, box.x, box.y, tuple(parts), layer=4)
     label = Words(f"rule for {row.pod}", f"通向 {row.pod} 的规则")
     details = rule_details(row.key, rules, service)
@@ -417,7 +417,7 @@ def share_of(row: RuleRow, rules: Rules, service: ServiceFacts) -> str | Words:
 
 
 def _label_destination(row: RuleRow, form: str, labels: Labels, *, is_brief: bool) -> str | Words:
-    if row.key == REST:
+    if row.key == FOLDED_KEY:
         return Words("the rest" if is_brief else "to other Pods", "到其余 Pod")
     destination = labels[row.pod if form == "slide" else row.key]
     if is_brief or form == "phone" or len(destination) > LONG_DESTINATION:
@@ -431,7 +431,7 @@ def choose_other_nodes(
 ) -> tuple[OtherNode, ...]:
     """Return the nodes that get a box of their own."""
     longest = max(widest(labels[node.name]) for node in nodes)
-    pitch = CHIP + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)
+    pitch = MIN_CHIP_WIDTH + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)
     capacity = int((box.w + CHIP_GAP) // pitch)
     if len(nodes) <= capacity:
         return nodes
@@ -467,7 +467,7 @@ def _draw_other_node(node: OtherNode, box: Box, acting: str, labels: Labels) -> 
     is_summary = node.name.startswith("+")  # the summary of several nodes has a name such as "+3"
     name = "others/more" if is_summary else f"others/{node.name}"
     title: str | Words = node.name
-    if is_summary and (box.w > 1.25 * CHIP or not node.lost):
+    if is_summary and (box.w > 1.25 * MIN_CHIP_WIDTH or not node.lost):
         title = Words(f"{node.name} nodes", f"另 {node.name[1:]} 个节点")
     is_failing = node.is_stale or node.problem
     icon, role = ("cross", "vermillion") if is_failing else ("check", "green")

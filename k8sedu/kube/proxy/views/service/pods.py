@@ -27,9 +27,9 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Detail, Group, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import text_width, widest
 
-WIDE = 150.0
+MIN_WIDE_POD_WIDTH = 150.0
 """The least width of a Pod that has room for two counts on one line."""
-FROM = {
+ORIGIN_LABELS = {
     "client": Words("from the client Pod", "来自客户端 Pod"),
     "outside": Words("from outside", "来自集群外"),
     "others": Words("from other nodes", "来自其他节点"),
@@ -70,26 +70,26 @@ class Served(NamedTuple):
 
 
 @lru_cache(maxsize=64)
-def draw_grounds(
+def draw_node_areas(
     nodes: tuple[tuple[str, Box], ...],
-    own: str,
-    own_ip: str,
+    client_node: str,
+    client_node_ip: str,
     layout: Layout,
     labels: Labels = NO_LABELS,
 ) -> Group:
     """Draw each node as an area with its name."""
     node = layout.node
-    local_pods = next((box for name, box in nodes if name == own), None)
+    local_pods = next((box for name, box in nodes if name == client_node), None)
     outline = thread("node", _trace_node_outline(layout, local_pods), is_arrow=False).shapes[0]
     parts: list[Shape] = [replace(outline, fill="card", stroke="line", width=1)]
     y = bottom(node) - _NODE_NAME_FROM_BOTTOM
-    name = name_text("node/name", node.x + NODE_NAME_X, y, own, labels)
+    name = name_text("node/name", node.x + NODE_NAME_X, y, client_node, labels)
     parts.append(replace(name, weight=600, fill="muted"))
     x = node.x + _NODE_IP_OFFSET + widest(str(name.text), weight=600)
-    if layout.form.name == "page" and x + widest(own_ip) <= LONG_LIVED_X:
-        parts.append(text("node/ip", x, y, own_ip, _NODE_IP_WIDTH, fill="muted"))
+    if layout.form.name == "page" and x + widest(client_node_ip) <= LONG_LIVED_X:
+        parts.append(text("node/ip", x, y, client_node_ip, _NODE_IP_WIDTH, fill="muted"))
     for host, box in nodes:
-        if host != own:
+        if host != client_node:
             parts.append(Rect(f"node/{host}", *box, r=10, fill="card", stroke="line", width=1))
         position = (box.x + NODE_NAME_X, box.y + _NODE_NAME_Y)
         title = name_text(f"node/{host}/name", *position, host, labels)
@@ -129,7 +129,7 @@ def draw_pod_box(
 ) -> Group:
     """Draw a Pod with its state and counts. `size` is the size of its name."""
     name = f"pod/{pod.endpoint}"
-    line_count = max(len(served.answered), 2) if box.w < WIDE else 2
+    line_count = max(len(served.answered), 2) if box.w < MIN_WIDE_POD_WIDTH else 2
     line_ys = _place_lines(box, 3 if is_stacked else line_count)
     # Where the free space of each line ends. Each count moves this to the left.
     line_ends = [float(box.w - _RIGHT_PADDING)] * len(line_ys)
@@ -223,7 +223,7 @@ def _list_details(pod: PodFacts, counts: Served) -> tuple[Detail, ...]:
         (Words("node", "节点"), pod.node or "–"),
         (Words("state", "状态"), state),
     ]
-    details += [(FROM[origin], str(count)) for origin, count in counts.answered]
+    details += [(ORIGIN_LABELS[origin], str(count)) for origin, count in counts.answered]
     if counts.lost:
         details.append((Words("lost", "丢失"), str(counts.lost)))
     if counts.long_lived:
@@ -238,7 +238,7 @@ def draw_rest_box(count: int, served: Served, box: Box, *, are_gone: bool = Fals
     end = box.w - _RIGHT_PADDING
     y = box.h / 2
     # A narrow column has room for one sum; the details have the others.
-    max_sums = 2 if box.w >= WIDE else 1
+    max_sums = 2 if box.w >= MIN_WIDE_POD_WIDTH else 1
     sums = served.answered[:max_sums]
     if served.lost and are_gone:
         lost = Words(f"{served.lost} lost", f"丢失 {served.lost}")
@@ -257,7 +257,7 @@ def draw_rest_box(count: int, served: Served, box: Box, *, are_gone: bool = Fals
         caption = Words(f"+{count} gone", f"{count} 个已消失")
     caption = caption if widest(caption) <= end - TEXT_X else f"+{count}"
     parts.append(text("pod/more/name", TEXT_X, y, caption, end - TEXT_X))
-    answered = [(FROM[origin], str(number)) for origin, number in served.answered]
+    answered = [(ORIGIN_LABELS[origin], str(number)) for origin, number in served.answered]
     details = (*answered, (Words("lost", "丢失"), str(served.lost)))
     label = Words(plural(count, "more Pod"), f"另外 {count} 个 Pod")
     return Group("pod/more", box.x, box.y, tuple(parts), layer=3, label=label, details=details)

@@ -19,7 +19,7 @@ from k8sedu.kube.proxy.views.service import traffic as routing_traffic
 from k8sedu.kube.proxy.views.service.description import describe_direct_connection, describe_routing
 from k8sedu.kube.proxy.views.service.labels import draw_halo, label_moments
 from k8sedu.kube.proxy.views.service.layout import (
-    REST,
+    FOLDED_KEY,
     Layout,
     Rows,
     layout_of,
@@ -65,9 +65,11 @@ def routing_scene(
     rule_rows = tuple(_list_rules(routing, rows))
     counts_by_row = {pod.endpoint: _count_connections(routing, (pod,)) for pod in rows.shown}
     if rows.folded:
-        counts_by_row[REST] = _count_connections(routing, rows.folded)
+        counts_by_row[FOLDED_KEY] = _count_connections(routing, rows.folded)
     shapes: list[Shape] = [
-        routing_pods.draw_grounds(rows.nodes, routing.node, routing.node_ip, layout, routing.labels)
+        routing_pods.draw_node_areas(
+            rows.nodes, routing.node, routing.node_ip, layout, routing.labels
+        )
     ]
     shapes += _draw_objects(routing, rows, layout)
     shapes += _draw_clients(routing, layout)
@@ -157,7 +159,7 @@ def _list_rules(routing: Routing, rows: Rows) -> Iterator[routing_node.RuleRow]:
         pod = routing.pod_at(key)
         if pod is None:
             count = sum(endpoint not in rows.pods for endpoint in rules.inside)
-            row = routing_node.RuleRow(REST, box, "", is_stale=False, size=count)
+            row = routing_node.RuleRow(FOLDED_KEY, box, "", is_stale=False, size=count)
         else:
             row = routing_node.RuleRow(key, box, pod.name, routing.is_stale(key))
         outside = sum(rows.key(endpoint) == key for endpoint in rules.outside)
@@ -202,7 +204,7 @@ def _draw_pods(
     if rows.folded:
         are_gone = all(pod.state == "dead" for pod in rows.folded)
         yield routing_pods.draw_rest_box(
-            len(rows.folded), counts_by_row[REST], rows.pods[REST], are_gone=are_gone
+            len(rows.folded), counts_by_row[FOLDED_KEY], rows.pods[FOLDED_KEY], are_gone=are_gone
         )
 
 

@@ -14,12 +14,18 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.packet import socket_text
-from k8sedu.kube.proxy.views.service.moment import Connection, Flight, PodFacts, Routing, counted
+from k8sedu.kube.proxy.views.service.moment import (
+    Connection,
+    Flight,
+    PodFacts,
+    Routing,
+    tally_connections,
+)
 from k8sedu.kube.proxy.views.service.words import OUTCOMES, STATES, choice_words, explanation
 from k8sedu.language import Words, plural
 
 STEP_US = 1_000_000
-FLIGHT = 5
+FLIGHT_STEPS = 5
 """The number of steps in which a dot travels from its client to its Pod."""
 ONE_BY_ONE = 9
 SAMPLES = 7
@@ -42,7 +48,7 @@ class Beat(NamedTuple):
     stage: Words
 
 
-def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
+def animate_change(before: Routing, after: Routing, caption: Words) -> list[Beat]:
     """Return the steps of a change. The last one shows `after`, with the given caption."""
     current_endpoints = {pod.endpoint for pod in after.pods}
     removed_pods = tuple(
@@ -52,7 +58,7 @@ def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
     acting = changed_pods[0].endpoint if changed_pods else ""
     if before.listed == after.listed:
         acting = acting or ("service" if before.service != after.service else "rules")
-        return [Beat(after._replace(acting=acting), said, POD if changed_pods else RULES)]
+        return [Beat(after._replace(acting=acting), caption, POD if changed_pods else RULES)]
     pods_updated = before._replace(
         pods=(*after.pods, *removed_pods), counts=after.counts, resting=()
     )
@@ -66,7 +72,7 @@ def change(before: Routing, after: Routing, said: Words) -> list[Beat]:
         listed=after.listed, rules=before.rules._replace(is_stale=is_stale), acting="slice"
     )
     beats.append(Beat(slice_updated, _describe_slice_change(before, after), SLICE))
-    return [*beats, Beat(after._replace(acting="rules"), said, RULES)]
+    return [*beats, Beat(after._replace(acting="rules"), caption, RULES)]
 
 
 def _describe_pod_change(changed_pods: Sequence[PodFacts]) -> Words:
@@ -105,13 +111,13 @@ def _describe_slice_change(before: Routing, after: Routing) -> Words:
     )
 
 
-def traffic(
-    before: Routing, after: Routing, connections: Sequence[Connection], said: Words, end_us: int
+def animate_traffic(
+    before: Routing, after: Routing, connections: Sequence[Connection], caption: Words, end_us: int
 ) -> list[Beat]:
     """Return the steps in which new connections travel. The last one is at `end_us`."""
     start = before._replace(resting=())
     animate = _animate_one_connection if len(connections) == 1 else _animate_many_connections
-    return [*animate(start, connections, end_us), Beat(after, said, ARRIVAL)]
+    return [*animate(start, connections, end_us), Beat(after, caption, ARRIVAL)]
 
 
 def _animate_one_connection(
@@ -150,13 +156,13 @@ def _animate_many_connections(
 ) -> Iterator[Beat]:
     """Start one dot per step. It stands for all connections since that of the previous dot."""
     dot_numbers = _sample_connections(len(connections))
-    step_count = len(dot_numbers) + FLIGHT - 1
+    step_count = len(dot_numbers) + FLIGHT_STEPS - 1
     first_us = end_us - step_count * STEP_US
     flights = [
         Flight(
             connections[number - 1],
             first_us + index * STEP_US,
-            first_us + (index + FLIGHT) * STEP_US,
+            first_us + (index + FLIGHT_STEPS) * STEP_US,
         )
         for index, number in enumerate(dot_numbers)
     ]
@@ -164,12 +170,14 @@ def _animate_many_connections(
     arrived_count = 0
     for step in range(step_count):
         last_arrival = None
-        if step >= FLIGHT:
-            counts = counts + counted(connections[arrived_count : dot_numbers[step - FLIGHT]])
-            arrived_count = dot_numbers[step - FLIGHT]
+        if step >= FLIGHT_STEPS:
+            counts = counts + tally_connections(
+                connections[arrived_count : dot_numbers[step - FLIGHT_STEPS]]
+            )
+            arrived_count = dot_numbers[step - FLIGHT_STEPS]
             last_arrival = connections[arrived_count - 1]
         departed_count = dot_numbers[min(step, len(dot_numbers)) - 1] if step else 0
-        oldest_flight = max(step - FLIGHT + 1, 0)
+        oldest_flight = max(step - FLIGHT_STEPS + 1, 0)
         in_flight = tuple(flights[oldest_flight : step + 1])
         departed = tuple(
             connection.origin for connection in connections[arrived_count:departed_count]

@@ -12,7 +12,7 @@ from functools import lru_cache
 from itertools import accumulate, pairwise
 
 from k8sedu.kube.proxy.views.service.labels import draw_mark
-from k8sedu.kube.proxy.views.service.layout import REST, Layout, Rows, outbound, right
+from k8sedu.kube.proxy.views.service.layout import FOLDED_KEY, Layout, Rows, outbound, right
 from k8sedu.kube.proxy.views.service.moment import Connection, Flight, Routing, has_local_node_port
 from k8sedu.kube.proxy.views.service.words import connection_details
 from k8sedu.language import Words
@@ -21,10 +21,10 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Ramp
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Shape
 
-DOT = 6.5
-HIDDEN = 0.15
+DOT_RADIUS = 6.5
+HIDDEN_TIME_SHARE = 0.15
 """The share of its usual time that a dot needs for the distance that it covers below the rules."""
-Way = tuple[Point, ...]
+Polyline = tuple[Point, ...]
 
 LINE_WIDTH = 3
 RESTING_SHARES = (0.4, 0.68, 0.16)
@@ -38,7 +38,7 @@ _DEAD_END_OFFSET = 4
 _DIRECT_LABEL_RISE = 14
 _DIRECT_FORK_FROM_RIGHT = 40
 _DIRECT_BEND_MARGIN = 12
-_HIDING_DEPTH = DOT + 3
+_HIDING_DEPTH = DOT_RADIUS + 3
 
 
 def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
@@ -51,7 +51,7 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
         yield _draw_line("line/outside", layout.from_outside, "purple", LINE_WIDTH)
     is_split = has_local_node_port(routing.rules, routing.service)
     for key, rule in rows.rules.items():
-        role = "orange" if key == REST or key in routing.rules.inside else "purple"
+        role = "orange" if key == FOLDED_KEY or key in routing.rules.inside else "purple"
         if routing.is_stale(key):
             role = "vermillion"
         path = outbound(rule, rows.pods[key], layout)
@@ -86,7 +86,7 @@ def draw_direct_connection(name: str, rows: Rows, layout: Layout) -> Iterator[Sh
             yield Icon("direct/cross", *bend, "cross", size=22, fill="text:vermillion", layer=6)
 
 
-def _trace_direct_path(pod: Box, layout: Layout) -> Way:
+def _trace_direct_path(pod: Box, layout: Layout) -> Polyline:
     start, end = layout.inbound
     _, y = end
     fork = (right(layout.rules) - _DIRECT_FORK_FROM_RIGHT, y)
@@ -95,7 +95,7 @@ def _trace_direct_path(pod: Box, layout: Layout) -> Way:
 
 
 @lru_cache(maxsize=256)
-def _draw_line(name: str, path: Way, role: str, width: float) -> Group:
+def _draw_line(name: str, path: Polyline, role: str, width: float) -> Group:
     return thread(name, path, role=role, width=width, dashed=role == "vermillion", layer=1)
 
 
@@ -114,7 +114,7 @@ def _pod_and_mode(connection: Connection, routing: Routing) -> tuple[str, str]:
     return pod.name if pod is not None else "–", routing.rules.mode
 
 
-def _trace_paths(connection: Connection, rows: Rows, layout: Layout) -> tuple[Way, Way]:
+def _trace_paths(connection: Connection, rows: Rows, layout: Layout) -> tuple[Polyline, Polyline]:
     """Return the way of a connection to the rules, and from there to its Pod if it has one."""
     to_rules = layout.from_outside if connection.origin == "outside" else layout.inbound
     key = rows.key(connection.endpoint)
@@ -128,12 +128,14 @@ def _draw_dot(name: str, position: Point, connection: Connection, pod: str, mode
     label = Words(f"connection {number}", f"第 {number} 个连接")
     details = connection_details(connection, pod, mode)
     return draw_mark(
-        name, *position, connection.origin, r=DOT, layer=2, label=label, details=details
+        name, *position, connection.origin, r=DOT_RADIUS, layer=2, label=label, details=details
     )
 
 
 @lru_cache(maxsize=256)
-def _draw_moving_dot(flight: Flight, to_rules: Way, to_pod: Way, pod: str, mode: str) -> Group:
+def _draw_moving_dot(
+    flight: Flight, to_rules: Polyline, to_pod: Polyline, pod: str, mode: str
+) -> Group:
     """Draw a dot that follows a line with corners. A ramp is straight, so each stretch is the ramp
     of one group, and the groups are nested.
     """
@@ -147,7 +149,7 @@ def _draw_moving_dot(flight: Flight, to_rules: Way, to_pod: Way, pod: str, mode:
         path += (*to_pod[:-1], inside_pod)
     lengths = [math.dist(*stretch) for stretch in pairwise(path)]
     if to_pod:
-        lengths[hidden_index] *= HIDDEN
+        lengths[hidden_index] *= HIDDEN_TIME_SHARE
     span_us = flight.until_us - flight.from_us
     shares = (distance / sum(lengths) for distance in accumulate(lengths, initial=0))
     times_us = [flight.from_us + round(span_us * share) for share in shares]

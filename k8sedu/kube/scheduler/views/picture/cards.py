@@ -10,15 +10,20 @@ from typing import NamedTuple
 from k8sedu.kube.scheduler.views.picture import chips
 from k8sedu.kube.scheduler.views.picture.layout import PADDING, SIGN_WIDTH, THIN_BAR, Area, Slots
 from k8sedu.kube.scheduler.views.picture.texts import LINE, break_lines, fit_clauses, join_clauses
-from k8sedu.language import Words, both, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_right, muted_text
 from k8sedu.stage.scenes.shapes import Group, Icon, Line, Path, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
 from k8sedu.workload.resources import GIB
-from k8sedu.workload.views.decision.amounts import IN_BYTES, IN_THOUSANDTHS, fitting, name_of
+from k8sedu.workload.views.decision.amounts import (
+    IN_BYTES,
+    IN_THOUSANDTHS,
+    choose_fitting_text,
+    name_of,
+)
 from k8sedu.workload.views.decision.board import Amounts, Row, Score, Verdict
-from k8sedu.workload.views.decision.rows import INKS
+from k8sedu.workload.views.decision.rows import VERDICT_COLORS
 
 NO_PODS = Words("no Pods", "没有 Pod")
 UNIT_WIDTH = 36.0
@@ -68,7 +73,7 @@ def draw_node(
         )
     if row.score:
         parts.append(_draw_score(f"score/{row.name}", row.score, style.slots))
-    label = separated((Words("node", "节点"), ", ".join(names)), both(" "))
+    label = join_with_commas((Words("node", "节点"), ", ".join(names)), as_bilingual(" "))
     node = Group(shape_id, *corner, tuple(parts), label=label, details=row.details, menu=row.menu)
     return node, *_draw_arrivals(shape_id, row, corner, style)
 
@@ -195,7 +200,7 @@ def _draw_bar(
     used = sum(amount for _, amount in requests)
     used_text = format_amount(resource, used)
     capacity_text = format_amount(resource, capacity)
-    unit = both("GiB") if resource == "memory" else name_of(resource)
+    unit = as_bilingual("GiB") if resource == "memory" else name_of(resource)
     tooltip = Words(
         f"{unit.en}: {used_text} of {capacity_text} requested",
         f"{unit.zh}：已请求 {used_text}/{capacity_text}",
@@ -212,7 +217,9 @@ def _draw_bar(
         wordings: list[str | Words] = [
             Words(f"{used_text} of {capacity_text}", f"{used_text} / {capacity_text}")
         ]
-        text = fitting([*wordings, f"{used_text}/{capacity_text}"], NUMBERS_WIDTH - OVERHANG)
+        text = choose_fitting_text(
+            [*wordings, f"{used_text}/{capacity_text}"], NUMBERS_WIDTH - OVERHANG
+        )
         parts.append(muted_text(f"{shape_id}/unit", slot.x, y, fit(unit, UNIT_WIDTH)))
         parts.append(muted_right(f"{shape_id}/used", slot.x + slot.w, y, text))
     return tuple(parts)
@@ -260,7 +267,9 @@ def _draw_cut_request(shape_id: str, box: Area) -> Iterator[Shape]:
 @lru_cache(maxsize=1024)
 def _draw_sign(shape_id: str, sign: str, slots: Slots) -> tuple[Shape, ...]:
     x, y, width, _ = slots.verdict
-    icon = Icon(f"{shape_id}/sign", x + SIGN_CENTER_X, y, sign, size=SIGN_SIZE, fill=INKS[sign])
+    icon = Icon(
+        f"{shape_id}/sign", x + SIGN_CENTER_X, y, sign, size=SIGN_SIZE, fill=VERDICT_COLORS[sign]
+    )
     if not slots.has_numbers:
         return (icon,)
     divider_y = y - LINE / 2 - DIVIDER_GAP
@@ -272,7 +281,7 @@ def _draw_reasons(
     shape_id: str, verdict: Verdict, style: Style, *, has_score: bool
 ) -> tuple[Shape, ...]:
     x, y, width, lines = style.slots.verdict
-    fill = f"text:{INKS[verdict.sign]}"
+    fill = f"text:{VERDICT_COLORS[verdict.sign]}"
     if has_score:  # the score takes the first line
         y += LINE
         lines -= 1
@@ -299,15 +308,15 @@ def _draw_reasons(
 def _draw_score(shape_id: str, score: Score, slots: Slots) -> Group:
     """Draw the total, and beside it the plugin that makes the difference."""
     x, y, width, _ = slots.verdict
-    total = separated((score.name, score.total), both(" "))
-    term = separated(score.terms[-1], both(" ")) if score.terms else None
+    total = join_with_commas((score.name, score.total), as_bilingual(" "))
+    term = join_with_commas(score.terms[-1], as_bilingual(" ")) if score.terms else None
     room = width - SIGN_WIDTH - SCORE_GAP
     if term and widest(total, weight=600) + widest(term) > room:
-        total = both(score.total)
+        total = as_bilingual(score.total)
     parts = [bold_text(f"{shape_id}/total", x + SIGN_WIDTH, y, fit(total, room))]
     if term:
         name, points = score.terms[-1]
         room -= widest(total, weight=600) + widest(f" {points}")
-        text = separated((fit(name, room), points), both(" "))
+        text = join_with_commas((fit(name, room), points), as_bilingual(" "))
         parts.append(muted_right(f"{shape_id}/term", x + width, y, text))
     return Group(shape_id, 0, 0, tuple(parts), label=score.about or score.total)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from typing import Any, Literal, NamedTuple
 
-from k8sedu.language import both
+from k8sedu.language import as_bilingual
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.scenes.shapes import Group, Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
@@ -24,7 +24,7 @@ KEY_WIDTH = 17.0
 KEY_SIZE = 12
 KEY_CENTER_X = 12
 LONGEST_NAME = 14
-LONGEST_NUMBER = len("-10-2")
+MAX_SUFFIX_LENGTH = len("-10-2")
 """A longer name with a longer suffix is usually generated, so the Pod goes by its owner's name."""
 DASHED = {"exposed": "vermillion", "victim": "vermillion", "planned": "orange", "lifted": "grey"}
 """State of a Pod → the color of its dashed outline."""
@@ -91,11 +91,11 @@ def _name_chip(pods: Sequence[Task], labels: Labels, detail: Detail) -> str:
     elif first.state or (detail == "names" and _has_plain_name(first)):
         text = labels[first.name]
     has_priority = first.tag and (first.state or detail != "owners")
-    return f"{text} · {both(first.tag).en}" if has_priority else text
+    return f"{text} · {as_bilingual(first.tag).en}" if has_priority else text
 
 
 def _has_plain_name(pod: Task) -> bool:
-    return len(pod.name) <= max(LONGEST_NAME, len(pod.owner) + LONGEST_NUMBER)
+    return len(pod.name) <= max(LONGEST_NAME, len(pod.owner) + MAX_SUFFIX_LENGTH)
 
 
 def flow_chips(chips: Sequence[Chip], room: float) -> list[PlacedChip]:

@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.views.picture.cards import NO_PODS, format_amount, is
 from k8sedu.kube.scheduler.views.picture.chips import group_pods
 from k8sedu.kube.scheduler.views.picture.folding import NodeGroup, count_hidden
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words, both, joined, plural, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_and, join_with_commas, plural, say
 from k8sedu.stage.layout.labels import NO_LABELS
 from k8sedu.stage.scenes.descriptions import Description, Fact, StateRow
 from k8sedu.workload.views.decision.amounts import IN_BYTES, amount, name_of
@@ -30,9 +30,9 @@ from k8sedu.workload.views.decision.board import (
     ZoneCount,
 )
 
-MOST_NAMED_PODS = 4
+MAX_NAMED_PODS = 4
 """If an owner has more Pods than this, they are counted instead of listed."""
-MOST_SIZED_GROUPS = 4
+MAX_SIZED_GROUPS = 4
 """With more owners than this on a node, their shares of the bars are too small to read."""
 STAGE_PARTS = {FILTER: "filter", SCORE: "scores", OUTCOME: "placement"}
 FOOTNOTE_PARTS = {"script": "status", "budgets": "nodes", "labels": "nodes"}
@@ -92,11 +92,11 @@ def _describe_decision(board: Board) -> Iterator[StateRow]:
         heading, *rules = header.select_rules(board.rules).values()
         facts = []
         for rule in rules:
-            text = header.word_rule(rule)
+            text = header.format_rule(rule)
             if rule.state == "acting":
                 text = say("{x} (now)", "{x}（当前）", x=text)
             facts.append(Fact(text))
-        subject = separated(filter(None, (heading.text, heading.aside)))
+        subject = join_with_commas(filter(None, (heading.text, heading.aside)))
         yield StateRow(subject, tuple(facts), "queue")
     if board.chosen:
         yield StateRow(Words("Chosen node", "选中的节点"), (Fact(board.chosen),), "placement")
@@ -109,7 +109,7 @@ def _describe_node(names: tuple[str, ...], row: Row, resources: tuple[str, ...])
     subject = say("Node {x}", "节点 {x}", x=row.name)
     if len(names) > 1:
         templates = "{n} nodes together ({x})", "{n} 个节点合计（{x}）"
-        subject = say(*templates, n=len(names), x=joined(names))
+        subject = say(*templates, n=len(names), x=join_with_and(names))
     notes: list[str | Words] = [row.zone, *row.notes]
     facts = [Fact(note) for note in notes if note]
     present_pods = [pod for pod in row.tasks if pod.state not in {"planned", "lifted"}]
@@ -126,7 +126,7 @@ def _describe_node(names: tuple[str, ...], row: Row, resources: tuple[str, ...])
     total = Words(f"{plural(len(present_pods), 'Pod')} in all", f"共 {len(present_pods)} 个 Pod")
     facts.append(Fact(total if present_pods else NO_PODS))
     chips = group_pods(row.tasks, NO_LABELS)
-    listed_resources = resources if len(chips) <= MOST_SIZED_GROUPS else ()
+    listed_resources = resources if len(chips) <= MAX_SIZED_GROUPS else ()
     facts += (_describe_pods(chip.pods, listed_resources) for chip in chips)
     return StateRow(subject, tuple(facts), "nodes")
 
@@ -135,9 +135,9 @@ def _describe_node(names: tuple[str, ...], row: Row, resources: tuple[str, ...])
 def _describe_pods(pods: tuple[Task, ...], resources: tuple[str, ...] = ()) -> Fact:
     """Describe the Pods of one chip, with their requests for these resources."""
     first = pods[0]
-    names = joined(pod.name for pod in pods)
+    names = join_with_and(pod.name for pod in pods)
     details = []
-    if len(pods) > MOST_NAMED_PODS:
+    if len(pods) > MAX_NAMED_PODS:
         templates = "{n} Pods of {owner} including {pod}", "{owner} 的 {pod} 等 {n} 个 Pod"
         names = say(*templates, n=len(pods), owner=first.owner, pod=first.name)
     elif not first.name.startswith(first.owner):
@@ -150,11 +150,11 @@ def _describe_pods(pods: tuple[Task, ...], resources: tuple[str, ...] = ()) -> F
         details.append(Words("protected by a PodDisruptionBudget", "受干扰预算保护"))
     totals = {name: sum(pod.request[n] for pod in pods) for n, name in enumerate(resources)}
     if any(totals.values()):
-        request = separated(amount(name, total) for name, total in totals.items() if total)
+        request = join_with_commas(amount(name, total) for name, total in totals.items() if total)
         details.append(say("together {x}", "共 {x}", x=request) if len(pods) > 1 else request)
     if not details:
         return Fact(names)
-    return Fact(say("{x} ({y})", "{x}（{y}）", x=names, y=separated(details)))
+    return Fact(say("{x} ({y})", "{x}（{y}）", x=names, y=join_with_commas(details)))
 
 
 def _describe_zone(count: ZoneCount) -> StateRow:
@@ -170,7 +170,7 @@ def _describe_queue(section: Section) -> StateRow:
 
 @lru_cache(maxsize=256)
 def _describe_demand(demand: Demand) -> StateRow:
-    subject = both(demand.task.name)
+    subject = as_bilingual(demand.task.name)
     if demand.task.state == "acting":
         subject = say("Current Pod {x}", "当前 Pod {x}", x=subject)
     return StateRow(subject, tuple(map(Fact, demand.clauses)), "request")
@@ -195,5 +195,5 @@ def _describe_verdict(
 @lru_cache(maxsize=1024)
 def _describe_score(names: tuple[str, ...], score: Score) -> StateRow:
     terms = (score.name, score.total), *score.terms
-    facts = tuple(Fact(separated(term, both(" "))) for term in terms)
+    facts = tuple(Fact(join_with_commas(term, as_bilingual(" "))) for term in terms)
     return StateRow(_name_nodes(names), facts, "scores")

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Container, Hashable, Iterator, Sequence
 from typing import NamedTuple
 
-from k8sedu.language import Words, both, plural, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, plural
 from k8sedu.workload.views.decision.board import Hidden, Row, Score, Verdict
 
 
@@ -18,8 +18,8 @@ def _verdict_reasons(row: Row) -> tuple[Words, ...]:
     return row.verdict.reasons if row.verdict else ()
 
 
-Likeness = Callable[[Row], Hashable]
-LIKENESSES: tuple[Likeness, ...] = (
+GroupingKey = Callable[[Row], Hashable]
+GROUPING_KEYS: tuple[GroupingKey, ...] = (
     lambda row: row.is_down,
     _verdict_sign,
     lambda row: row.is_tainted,
@@ -38,11 +38,11 @@ class NodeGroup(NamedTuple):
     row: Row
 
 
-def fold_nodes(rows: Sequence[Row], subjects: Container[str], most: int) -> list[NodeGroup]:
+def fold_nodes(rows: Sequence[Row], subjects: Container[str], max_lines: int) -> list[NodeGroup]:
     """Return the nodes of each line. Zones never mix, and each of the `subjects` stays alone."""
     lines = _split_line(rows, lambda row: (row.zone, row.name if row.name in subjects else ""))
-    for grouping_key in LIKENESSES:
-        spare_lines = most - len(lines)
+    for grouping_key in GROUPING_KEYS:
+        spare_lines = max_lines - len(lines)
         # The lines with the most Pods are split first, because they show where the Pods run.
         fullest_first = sorted(
             lines, key=lambda line: (-sum(len(row.tasks) for row in line), len(line))
@@ -59,7 +59,7 @@ def fold_nodes(rows: Sequence[Row], subjects: Container[str], most: int) -> list
     return [NodeGroup(tuple(row.name for row in line), _merge_nodes(line)) for line in lines]
 
 
-def _split_line(rows: Sequence[Row], grouping_key: Likeness) -> list[list[Row]]:
+def _split_line(rows: Sequence[Row], grouping_key: GroupingKey) -> list[list[Row]]:
     groups: dict[Hashable, list[Row]] = {}
     for row in rows:
         groups.setdefault(grouping_key(row), []).append(row)
@@ -93,7 +93,9 @@ def _count_notes(rows: Sequence[Row]) -> Iterator[Words]:
     """Yield the notes, problems first. A note that applies to only some nodes gets a count."""
     problems_first = sorted(rows, key=lambda row: (not row.is_down, not row.is_tainted))
     for note, count in Counter(note for row in problems_first for note in row.notes).items():
-        yield note if count == len(rows) else separated((f"{count}×", note), both(" "))
+        yield (
+            note if count == len(rows) else join_with_commas((f"{count}×", note), as_bilingual(" "))
+        )
 
 
 def count_hidden(hidden: Hidden) -> list[Words]:
@@ -123,7 +125,7 @@ def _merge_verdicts(rows: Sequence[Row]) -> Verdict | None:
     if not counts:
         return None
     sign = verdict.sign if verdict and len(set(signs)) == 1 else "dot"
-    return Verdict(sign, (separated(counts),))
+    return Verdict(sign, (join_with_commas(counts),))
 
 
 def _merge_scores(rows: Sequence[Row]) -> Score | None:

@@ -16,7 +16,7 @@ from k8sedu.workload.views.decision.board import Footnote
 INDENT = 76.0
 USUAL_LINES = {"page": 2, "slide": 1, "phone": 3}
 """A footnote gets more lines only if even its shortest wording needs them."""
-MOST_LINES = {"page": 3, "slide": 2, "phone": 6}
+MAX_FOOTNOTE_LINES = {"page": 3, "slide": 2, "phone": 6}
 
 
 def count_lines(footnotes: Iterable[Footnote], form: Form) -> dict[str, int]:
@@ -25,7 +25,7 @@ def count_lines(footnotes: Iterable[Footnote], form: Form) -> dict[str, int]:
     for note in dict.fromkeys(footnotes):
         room = form.width - MARGIN - INDENT
         longest = break_lines(join_clauses(note.wordings[0]), room, USUAL_LINES[form.name])
-        shortest = break_lines(join_clauses(note.wordings[-1]), room, MOST_LINES[form.name])
+        shortest = break_lines(join_clauses(note.wordings[-1]), room, MAX_FOOTNOTE_LINES[form.name])
         lines[note.topic] = max(lines.get(note.topic, 0), len(longest), len(shortest))
     return lines
 

@@ -8,13 +8,13 @@ from functools import lru_cache
 from k8sedu.kube.scheduler.views.picture import chips
 from k8sedu.kube.scheduler.views.picture.layout import MARGIN, PADDING
 from k8sedu.kube.scheduler.views.picture.texts import break_lines, join_clauses
-from k8sedu.language import Words, both, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas
 from k8sedu.stage.layout.labels import NO_LABELS, Labels
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_right, muted_text
 from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.shapes import Group, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
-from k8sedu.workload.views.decision.amounts import fitting
+from k8sedu.workload.views.decision.amounts import choose_fitting_text
 from k8sedu.workload.views.decision.board import Board, Demand, Rule, Section
 from k8sedu.workload.views.decision.scene import clock
 
@@ -135,7 +135,7 @@ def draw_strip(
     note = board.outcome if shows_outcome(board) else board.status
     if note:
         room = form.width - x - (0 if is_phone else QUEUE_WIDTH)
-        text = fitting([note, labels.rewrite(both(note))], room)
+        text = choose_fitting_text([note, labels.rewrite(as_bilingual(note))], room)
         fill = "text:vermillion" if board.is_failing or board.is_harmful else "muted"
         yield body_text("status" if board.status else "outcome", x, y, text, fill=fill, label=note)
         x += widest(text) + SPACE
@@ -180,7 +180,7 @@ def _draw_queue(
 
 def draw_rules(rules: tuple[Rule, ...], form: Form) -> Iterator[Shape]:
     """Draw the plugins or criteria of the current stage in a line at the bottom."""
-    texts = {number: word_rule(rule) for number, rule in select_rules(rules).items()}
+    texts = {number: format_rule(rule) for number, rule in select_rules(rules).items()}
     while len(texts) > 1 and sum(widest(text) + SPACE for text in texts.values()) > form.width:
         del texts[list(texts)[1]]  # drop the earliest rule after the heading
     x = MARGIN
@@ -202,9 +202,9 @@ def select_rules(rules: tuple[Rule, ...]) -> dict[int, Rule]:
     return dict(enumerate(rules[first:], start=first))
 
 
-def word_rule(rule: Rule) -> Words:
+def format_rule(rule: Rule) -> Words:
     """Return a plugin or a criterion with its number, or a heading."""
     if rule.state != "heading":
-        return separated(filter(None, (rule.text, rule.aside)), both(" "))
-    text = separated(filter(None, (rule.text, rule.aside)))
+        return join_with_commas(filter(None, (rule.text, rule.aside)), as_bilingual(" "))
+    text = join_with_commas(filter(None, (rule.text, rule.aside)))
     return Words(f"{text.en}:", f"{text.zh}：")

@@ -17,8 +17,8 @@ from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.workload.views.decision.board import Row
 
-MOST_CARDS = 9
-MOST_ZONES = 4
+MAX_CARDS = 9
+MAX_ZONES = 4
 GAP = 5.0
 MARGIN = 2.0
 PADDING = 8.0
@@ -34,7 +34,7 @@ NOTES_WIDTH = 160.0
 VERDICT_WIDTH = 220.0
 PODS_WIDTH = 190.0
 """In a line, notes and names may grow until the Pods have only this room."""
-MOST_AIR = 60.0
+MAX_EXTRA_HEIGHT = 60.0
 """How much taller than its contents a card may be."""
 EXTRA_HEIGHT_SHARES = 5
 """A card's extra height is divided into this many shares, which go between its parts."""
@@ -117,7 +117,7 @@ class _Contents(NamedTuple):
 def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) -> Grid | None:
     """Return the grid of cards for all states of the nodes in `rows`; None if it has no room."""
     sizes = [len(names) for names in zones.values()]
-    if not 0 < sum(sizes) <= MOST_CARDS:
+    if not 0 < sum(sizes) <= MAX_CARDS:
         return None
     plans = []
     has_scores = any(row.score for row in rows)
@@ -137,7 +137,7 @@ def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) 
         ):
             if contents.height <= height:
                 # On a phone, the cards form one column, so extra height only adds scrolling.
-                extra_height = LINE if area.w < area.h else MOST_AIR
+                extra_height = LINE if area.w < area.h else MAX_EXTRA_HEIGHT
                 slots = _plan_card(
                     contents, rows, width, min(height, contents.height + extra_height)
                 )

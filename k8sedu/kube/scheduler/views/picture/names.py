@@ -12,8 +12,8 @@ NARROW = 100.0
 WIDE = 140.0
 """The minimum width for a name, in a cluster whose cards are wide."""
 OWNER_WIDTH = 120.0
-MOST_WIDE_CARDS = 6
-MOST_WIDE_ZONES = 3
+MAX_WIDE_CARDS = 6
+MAX_WIDE_ZONES = 3
 
 
 class Names:
@@ -29,8 +29,8 @@ class Names:
         owners = set(filter(None, owner_by_pod.values()))
         zone_by_node = {row.name: row.zone for row in rows}
         is_wide = (
-            len(zone_by_node) <= MOST_WIDE_CARDS
-            and len(set(zone_by_node.values())) <= MOST_WIDE_ZONES
+            len(zone_by_node) <= MAX_WIDE_CARDS
+            and len(set(zone_by_node.values())) <= MAX_WIDE_ZONES
         )
         width = WIDE if is_wide else NARROW
         labels = (

@@ -23,13 +23,13 @@ HEADING = 32
 TITLE_SIZE = 15
 LINES = 5
 PHONE_LINES = 2
-USUAL = ("active", "backoff", "unschedulable")
+STANDARD_QUEUES = ("active", "backoff", "unschedulable")
 
 
 def list_queues(boards: Sequence[Board]) -> dict[Words, str]:
     """Return the title and the color of the three usual parts, and of any other one in use."""
     used = {section.title: section.role for board in boards for section in board.queue}
-    return dict(QUEUES[name] for name in USUAL) | used
+    return dict(QUEUES[name] for name in STANDARD_QUEUES) | used
 
 
 def draw_queues(

@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.views.picture.folding import NodeGroup, count_hidden,
 from k8sedu.kube.scheduler.views.picture.layout import GAP, MARGIN, Area, Grid, Slots
 from k8sedu.kube.scheduler.views.picture.names import Names
 from k8sedu.kube.scheduler.views.picture.texts import LINE
-from k8sedu.language import Words, both, say, separated
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.stage.layout.labels import Labels, label_name, label_names
 from k8sedu.stage.layout.sentence_room import fit_caption, fit_headline
 from k8sedu.stage.layout.text_styles import bold_right, bold_text, muted_text
@@ -25,8 +25,8 @@ from k8sedu.workload.views.decision.board import Board, Demand, Row, ZoneCount
 from k8sedu.workload.views.decision.film import DrawBoard
 
 BANNER_LINES = {"page": 4, "slide": 2, "phone": 5}
-HIGHEST_PHONE = 760.0
-LEAST_COUNTED_NAME = 36.0
+MAX_PHONE_HEIGHT = 760.0
+MIN_COUNT_LABEL_WIDTH = 36.0
 """With less room than this, a zone shows its count without saying which Pods are counted."""
 ZONE_RADIUS = 9
 CHOSEN_OUTLINE_WIDTH = 2.5
@@ -86,9 +86,9 @@ class Picture:
             body = queues.draw_queues(board.queue, self._queues, plan.area, form, plan.labels)
         shapes = (*_draw_header(board, plan._replace(form=sized_form), has_queue=has_nodes), *body)
         if title:
-            title = fit_headline(both(title), self._names.all)
+            title = fit_headline(as_bilingual(title), self._names.all)
         if caption:
-            caption = fit_caption(both(caption), self._names.all, form)
+            caption = fit_caption(as_bilingual(caption), self._names.all, form)
         return sized_form.scene(
             shapes,
             title=title,
@@ -113,7 +113,7 @@ class Picture:
             footer_height += LINE
         if form.name == "page" and any(board.rules for board in boards):
             footer_height += header.STRIP
-        height = HIGHEST_PHONE if form.name == "phone" else form.height
+        height = MAX_PHONE_HEIGHT if form.name == "phone" else form.height
         area = Area(MARGIN, top, form.width - 2 * MARGIN, height - top - footer_height)
         grid = self._plan_grid(form, area)
         is_fixed = form.name == "slide" or (form.name == "page" and self._is_live)
@@ -139,7 +139,7 @@ class Picture:
         node_zone_pairs = {(row.name, row.zone) for row in self._rows if row.zone}
         zone_count = len({zone for _, zone in node_zone_pairs})
         has_fixed_zones = len(dict(node_zone_pairs)) == len(node_zone_pairs)
-        if zone_count <= layout.MOST_ZONES and has_fixed_zones:
+        if zone_count <= layout.MAX_ZONES and has_fixed_zones:
             grid = _place_rows(self._rows, form, area, self._names.labels)
             focus_count = max(len(_list_nodes_in_focus(board)) for board in self._boards)
             lines = min(zone_count + focus_count, len(node_zone_pairs))
@@ -174,7 +174,9 @@ def _move_zones_to_notes(board: Board) -> Iterator[Row]:
     }
     for row in board.rows:
         if row.zone:
-            yield row._replace(zone="", notes=(*row.notes, notes.get(row.zone, both(row.zone))))
+            yield row._replace(
+                zone="", notes=(*row.notes, notes.get(row.zone, as_bilingual(row.zone)))
+            )
         else:
             yield row
 
@@ -234,7 +236,9 @@ def _draw_cluster(board: Board, groups: Sequence[NodeGroup], plan: Plan) -> Iter
         yield Rect("chosen", *box, r=CARD_RADIUS, stroke="orange", width=CHOSEN_OUTLINE_WIDTH)
     y = grid.bottom
     if board.hidden.machines:
-        yield muted_text("rest", MARGIN, y + LINE / 2 + 2, separated(count_hidden(board.hidden)))
+        yield muted_text(
+            "rest", MARGIN, y + LINE / 2 + 2, join_with_commas(count_hidden(board.hidden))
+        )
         y += LINE
     yield from footer.draw_footnotes(board.footnotes, plan.footer_lines, y, plan.form, plan.labels)
 
@@ -246,14 +250,14 @@ def _draw_zone(title: str, count: ZoneCount | None, area: Area) -> Group:
     inset = layout.PADDING
     room = (area.w - 3 * inset) / BOLD
     number = count.number if count else ""
-    text = separated((count.pods, number), both(": ")) if count else ""
+    text = join_with_commas((count.pods, number), as_bilingual(": ")) if count else ""
     name = title
     if widest(title) + widest(text) > room:
         name = label_name(title.partition("=")[2], room - widest(number))
     if count and widest(name) + widest(text) > room:
         spare_width = room - widest(name) - widest(number) - widest(": ")
-        text = separated((fit(count.pods, spare_width), number), both(": "))
-        if spare_width < LEAST_COUNTED_NAME:
+        text = join_with_commas((fit(count.pods, spare_width), number), as_bilingual(": "))
+        if spare_width < MIN_COUNT_LABEL_WIDTH:
             text = number  # the rule above also says what is counted
     parts: list[Shape] = [
         Rect(f"{shape_id}/box", 0, 0, area.w, area.h, r=ZONE_RADIUS, fill="tint:grey", opacity=0.5),

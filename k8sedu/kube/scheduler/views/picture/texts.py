@@ -7,13 +7,13 @@ from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from itertools import zip_longest
 
-from k8sedu.language import Words, separated
+from k8sedu.language import Words, join_with_commas
 from k8sedu.stage.layout.labels import label_name
 from k8sedu.stage.scenes.text_metrics import fit, text_width, wrap
 
 LINE = 16.0
 CLAUSE_WIDTHS = (240, 180, 140, 110, 90)
-LEAST_WITH_END = 140
+MIN_WIDTH_WITH_ENDING = 140
 """A narrower clause keeps only its beginning, since a taint's effect would leave no key."""
 KEY_PREFIX = re.compile(r"[a-z0-9-]+(?:\.[a-z0-9-]+)+/")
 SEMICOLON = Words("; ", "；")
@@ -21,7 +21,7 @@ SEMICOLON = Words("; ", "；")
 
 def join_clauses(clauses: Iterable[str | Words]) -> Words:
     """Return clauses with semicolons between them."""
-    return separated(clauses, SEMICOLON)
+    return join_with_commas(clauses, SEMICOLON)
 
 
 @lru_cache(maxsize=1024)
@@ -58,7 +58,7 @@ def fit_clauses(clauses: tuple[Words, ...], room: float, most: int) -> tuple[Wor
 def _cut_clause(clause: Words, width: float) -> Words:
     """Shorten a clause in the middle, because its end has a taint's effect or a label's value."""
     texts = map(_drop_prefixes, clause)
-    if width < LEAST_WITH_END:
+    if width < MIN_WIDTH_WITH_ENDING:
         return Words(*(fit(text, width) for text in texts))
     return Words(*(label_name(text, width) for text in texts))
 

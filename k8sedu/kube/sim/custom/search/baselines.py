@@ -16,7 +16,7 @@ from typing import NamedTuple
 from k8sedu.kube.sim.custom.search.examples import Document
 from k8sedu.kube.sim.custom.search.plans import LATE_S, Lines
 from k8sedu.kube.sim.custom.search.runs import Outcome
-from k8sedu.kube.sim.people import NAME as PERSON
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.sim.grammar import format_time, split_time
 
 PATIENT_US = 10_000_000

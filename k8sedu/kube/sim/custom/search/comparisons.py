@@ -14,20 +14,20 @@ from collections.abc import Iterator
 from itertools import filterfalse
 
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.sim.connection import named
+from k8sedu.kube.sim.connection import format_object_name
 from k8sedu.kube.sim.custom.search.baselines import Baselines
 from k8sedu.kube.sim.custom.search.breaches import Breach, title
-from k8sedu.kube.sim.custom.search.likeness import (
+from k8sedu.kube.sim.custom.search.equivalence import (
     Fields,
     differences,
+    extract_desired_state,
     group_of,
     is_history,
-    wishes_in,
 )
 from k8sedu.kube.sim.custom.search.plans import has_faults, may_repeat
 from k8sedu.kube.sim.custom.search.runs import Outcome, Write
-from k8sedu.kube.sim.people import NAME as PERSON
-from k8sedu.language import Words, inflected, plural
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
+from k8sedu.language import Words, inflect, plural
 
 NEW_US = 10_000_000
 """How long before the end of a run an object or a failure is too new to be judged."""
@@ -129,8 +129,8 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
     """Check the fields of objects that exist once in all runs. A field is arbitrary if it
     differs between the runs without faults.
     """
-    baseline_objects = by_name(baselines.usual())
-    for group, api_object in by_name(outcome).items():
+    baseline_objects = index_unique_objects(baselines.usual())
+    for group, api_object in index_unique_objects(outcome).items():
         if group not in baseline_objects:
             continue
         for path, (value, baseline_value) in differences(
@@ -138,18 +138,22 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
         ).items():
             if path[0] == "status":
                 baseline = baselines.usual()
-                if not reports(outcome, api_object) and not reports(
+                if not controls_status(outcome, api_object) and not controls_status(
                     baseline, baseline_objects[group]
                 ):
                     continue
-            if is_version(outcome, value, baselines.usual(), baseline_value):
+            if is_resource_version_copy(outcome, value, baselines.usual(), baseline_value):
                 continue
             fresh_objects = filter(
-                None, (by_name(other).get(group) for other in _run_with_final_spec(baselines))
+                None,
+                (
+                    index_unique_objects(other).get(group)
+                    for other in _run_with_final_spec(baselines)
+                ),
             )
             if any(path not in differences(api_object, other) for other in fresh_objects):
                 continue
-            delayed_object = by_name(baselines.later(seed=1)).get(group)
+            delayed_object = index_unique_objects(baselines.later(seed=1)).get(group)
             if delayed_object is not None and path not in differences(
                 delayed_object, baseline_objects[group]
             ):
@@ -160,7 +164,9 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
     return None
 
 
-def is_version(outcome: Outcome, value: object, other: Outcome, other_value: object) -> bool:
+def is_resource_version_copy(
+    outcome: Outcome, value: object, other: Outcome, other_value: object
+) -> bool:
     """Return whether a field is a copy of the same object's resourceVersion in both runs."""
     return bool(
         _find_groups_with_version(outcome, value) & _find_groups_with_version(other, other_value)
@@ -176,15 +182,15 @@ def _find_groups_with_version(outcome: Outcome, value: object) -> set[str]:
     }
 
 
-def reports(outcome: Outcome, found: ApiObject) -> bool:
+def controls_status(outcome: Outcome, api_object: ApiObject) -> bool:
     """Return whether the controller is responsible for the status of an object."""
-    return outcome.is_subject(found) or any(
-        write.verb == "status" and write.object.metadata.uid == found.metadata.uid
+    return outcome.is_subject(api_object) or any(
+        write.verb == "status" and write.object.metadata.uid == api_object.metadata.uid
         for write in outcome.own_writes()
     )
 
 
-def by_name(outcome: Outcome) -> dict[str, ApiObject]:
+def index_unique_objects(outcome: Outcome) -> dict[str, ApiObject]:
     """Return the objects that are alone in their group, by this group."""
     objects = outcome.made(or_changed=True)
     counts = Counter(map(group_of, objects))
@@ -219,7 +225,7 @@ def _describe_count_mismatch(api_object: ApiObject, count: int, baseline_count: 
         )
     kind = api_object.KIND
     prefix = f"{name[:-1]}…"
-    verb = inflected(count, "is", "are")
+    verb = inflect(count, "is", "are")
     amount = plural(count, kind)
     return Words(
         f"In the end there {verb} {amount} {prefix}, compared with {baseline_count} without faults.",
@@ -250,7 +256,7 @@ def _is_wanted(outcome: Outcome, api_object: ApiObject) -> bool:
     created still exists.
     """
     call = outcome.call_of(outcome.creation_of(api_object).step)
-    names = set(map(named, outcome.objects))
+    names = set(map(format_object_name, outcome.objects))
     return call is None or call.detail.object in names
 
 
@@ -262,7 +268,9 @@ def undoes(outcome: Outcome, baselines: Baselines) -> Breach | None:
     desired_states: dict[str, list[Fields]] = {}
     for write in outcome.writes:
         if write.actor == PERSON and outcome.is_subject(write.object) and write.verb != "delete":
-            desired_states.setdefault(write.object.metadata.uid, []).append(wishes_in(write.object))
+            desired_states.setdefault(write.object.metadata.uid, []).append(
+                extract_desired_state(write.object)
+            )
     is_undone = all(versions[0] == versions[-1] for versions in desired_states.values())
     was_changed = any(len(versions) > 1 for versions in desired_states.values())
     if has_faults(outcome.lines) or not is_undone or not was_changed:
@@ -356,7 +364,7 @@ def _group_writes(outcome: Outcome, verb: str) -> dict[str, list[Write]]:
     deleted_subjects: set[str] = set()
     for write in outcome.writes:
         if outcome.is_subject(write.object):
-            name = named(write.object)
+            name = format_object_name(write.object)
             deleted_subjects = (
                 deleted_subjects | {name} if write.is_gone else deleted_subjects - {name}
             )

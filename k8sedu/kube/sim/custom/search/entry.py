@@ -11,20 +11,20 @@ from k8sedu.host.progress import doing
 from k8sedu.kube.api import manifest as manifests
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.kube.controllers.custom.controller import Controller, Reconcile
+from k8sedu.kube.sim.custom.search.controller_search import ControllerSearch, Finding, SearchError
 from k8sedu.kube.sim.custom.search.examples import changes, example
-from k8sedu.kube.sim.custom.search.hunt import Finding, Hunt, SearchError
-from k8sedu.kube.sim.custom.search.own_promises import Predicate, promised
+from k8sedu.kube.sim.custom.search.own_promises import Predicate, make_custom_promise
 from k8sedu.kube.sim.custom.search.plans import Person, Story
 from k8sedu.kube.sim.custom.search.promises import PROMISES, Promise
 from k8sedu.kube.sim.custom.search.runs import SmallRun
-from k8sedu.kube.sim.custom.search.sentences import sentence
-from k8sedu.kube.sim.custom.search.users import HABITS
+from k8sedu.kube.sim.custom.search.sentences import explain_breach
+from k8sedu.kube.sim.custom.search.users import OPTIONAL_STORIES
 from k8sedu.kube.sim.custom.small_cluster import SMALL
 from k8sedu.language import Words
 from k8sedu.limits import REPETITIONS, check_numbers
 from k8sedu.trace import Frozen, Step, Trace
 
-Given: TypeAlias = Controller | Reconcile | str | Path
+ControllerSource: TypeAlias = Controller | Reconcile | str | Path
 NAMES = ("web", "blog")
 """The names of the two objects that people create."""
 SEARCHING = Words("Searching for a mistake", "正在查找错误")
@@ -35,7 +35,7 @@ LONGEST_WHOLE_US = 120_000_000
 
 
 def find_mistake(
-    given: Given,
+    given: ControllerSource,
     *,
     definition: str | Path = "",
     watches: Sequence[str] | None = None,
@@ -56,8 +56,10 @@ def find_mistake(
     controller = controller_of(given, definition, watches)
     predicates = (promises,) if callable(promises) else promises
     left_out = (without,) if isinstance(without, str) else tuple(without)
-    all_promises = (*ready_promises(left_out), *map(promised, predicates))
-    hunt = Hunt(controller, all_promises, *people(controller, manifest), without=left_out)
+    all_promises = (*select_built_in_promises(left_out), *map(make_custom_promise, predicates))
+    hunt = ControllerSearch(
+        controller, all_promises, *prepare_users(controller, manifest), without=left_out
+    )
     with doing(SEARCHING), hunt.watchdog.on_duty():
         _check_created(hunt)
         finding = hunt.find(seed=seed, tries=tries)
@@ -67,7 +69,7 @@ def find_mistake(
         return film(hunt, finding)
 
 
-def _check_created(hunt: Hunt) -> None:
+def _check_created(hunt: ControllerSearch) -> None:
     """Make sure that people can create the first object. Otherwise, the controller is never called,
     and the search finds no mistake.
 
@@ -83,7 +85,7 @@ def _check_created(hunt: Hunt) -> None:
         )
 
 
-def _check_repeatable(hunt: Hunt, finding: Finding) -> None:
+def _check_repeatable(hunt: ControllerSearch, finding: Finding) -> None:
     """Run a finding a second time, to make sure that the result is the same.
 
     Raises:
@@ -99,7 +101,7 @@ def _check_repeatable(hunt: Hunt, finding: Finding) -> None:
 
 
 def controller_of(
-    given: Given, definition: str | Path, watches: Sequence[str] | None
+    given: ControllerSource, definition: str | Path, watches: Sequence[str] | None
 ) -> Controller:
     """Return a controller, from a function or the path of a file."""
     settings: dict[str, Any] = {} if watches is None else {"watches": watches}
@@ -112,7 +114,7 @@ def controller_of(
     return Controller(given, **settings)
 
 
-def ready_promises(without: Iterable[str]) -> tuple[Promise, ...]:
+def select_built_in_promises(without: Iterable[str]) -> tuple[Promise, ...]:
     """Return all built-in promises except those named in `without`.
 
     Raises:
@@ -120,12 +122,12 @@ def ready_promises(without: Iterable[str]) -> tuple[Promise, ...]:
     """
     names = (without,) if isinstance(without, str) else tuple(without)
     for name in names:
-        if name not in (valid_names := (*PROMISES, *HABITS)):
+        if name not in (valid_names := (*PROMISES, *OPTIONAL_STORIES)):
             raise SearchError(f"there is no promise {name!r}{choices(valid_names, nothing='')}")
     return tuple(promise for name, promise in PROMISES.items() if name not in names)
 
 
-def people(controller: Controller, manifest: str) -> tuple[dict[str, str], Person, Person]:
+def prepare_users(controller: Controller, manifest: str) -> tuple[dict[str, str], Person, Person]:
     """Return the manifests of two objects, and the commands that people can run on each.
 
     Args:
@@ -177,7 +179,7 @@ def people(controller: Controller, manifest: str) -> tuple[dict[str, str], Perso
     return files, person, other
 
 
-def _rerun_with_frames(hunt: Hunt, finding: Finding) -> Finding:
+def _rerun_with_frames(hunt: ControllerSearch, finding: Finding) -> Finding:
     """Repeat a finding with frames. A whole cluster makes the better film. If the run is too long
     for it, or the controller keeps its promise there, the film shows the small cluster.
     """
@@ -191,7 +193,7 @@ def _rerun_with_frames(hunt: Hunt, finding: Finding) -> Finding:
     return Finding(hunt.run(lines, frames=True), finding.breach)
 
 
-def film(hunt: Hunt, finding: Finding) -> Trace:
+def film(hunt: ControllerSearch, finding: Finding) -> Trace:
     """Return a finding as a run with frames, whose last step says what was wrong."""
     outcome, breach = _rerun_with_frames(hunt, finding)
     last_step = breach.step
@@ -199,7 +201,7 @@ def film(hunt: Hunt, finding: Finding) -> Trace:
     if outcome.is_endless and not breach.has_cause and len(controller_writes) > SHOWN_WRITES:
         last_step = controller_writes[SHOWN_WRITES].step
     steps = outcome.steps[: last_step + 1] if last_step >= 0 else outcome.steps[:-1]
-    explanation = sentence(outcome, breach, hunt.variants.cause_in(outcome.lines))
+    explanation = explain_breach(outcome, breach, hunt.variants.cause_in(outcome.lines))
     detail = Frozen(
         invariant=breach.promise, message=explanation.en, zh=explanation.zh, because=last_step
     )

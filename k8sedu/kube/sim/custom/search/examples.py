@@ -110,7 +110,7 @@ def changes(
             return
 
 
-def edges(spec: Any, schema: Mapping[str, Any]) -> Iterator[Change]:
+def find_edge_cases(spec: Any, schema: Mapping[str, Any]) -> Iterator[Change]:
     """Yield the changes that remove an optional field or a key, set a number to 0, or fill or
     empty a list.
 
@@ -118,7 +118,9 @@ def edges(spec: Any, schema: Mapping[str, Any]) -> Iterator[Change]:
     numbers and strings therefore stay.
 
     >>> inner = {"size": {"type": "integer"}, "note": {"type": "string"}}
-    >>> for edge in edges({"size": 1, "note": "1"}, {"properties": inner, "required": ["size"]}):
+    >>> for edge in find_edge_cases(
+    ...     {"size": 1, "note": "1"}, {"properties": inner, "required": ["size"]}
+    ... ):
     ...     edge.patch()
     {'spec': {'size': 0}}
     {'spec': {'note': None}}

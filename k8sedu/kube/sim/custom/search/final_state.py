@@ -21,18 +21,23 @@ from typing import Any
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.sim.custom.search.baselines import Baselines
 from k8sedu.kube.sim.custom.search.breaches import Breach, title
-from k8sedu.kube.sim.custom.search.comparisons import by_name, is_new, is_version, reports
-from k8sedu.kube.sim.custom.search.examples import Change, Document
-from k8sedu.kube.sim.custom.search.likeness import (
+from k8sedu.kube.sim.custom.search.comparisons import (
+    controls_status,
+    index_unique_objects,
+    is_new,
+    is_resource_version_copy,
+)
+from k8sedu.kube.sim.custom.search.equivalence import (
     Fields,
     differences,
     group_of,
     is_history,
     leaves,
 )
+from k8sedu.kube.sim.custom.search.examples import Change, Document
 from k8sedu.kube.sim.custom.search.plans import has_faults
 from k8sedu.kube.sim.custom.search.runs import Outcome
-from k8sedu.kube.sim.people import NAME as PERSON
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.language import Words, plural, sentences
 
 PROBES = (1, 3)
@@ -134,18 +139,18 @@ def _describe_field_mismatches(
     outcome: Outcome, new: Outcome, baselines: Baselines, specs: Sequence[Document]
 ) -> Iterator[Words]:
     """Describe each field that depends on the spec, and has another value for a new object."""
-    expected = by_name(new)
+    expected = index_unique_objects(new)
     kind = outcome.controller.kind
-    for group, api_object in by_name(outcome).items():
+    for group, api_object in index_unique_objects(outcome).items():
         if group not in expected or is_history(api_object):
             continue
         for path, (value, fresh_value) in differences(api_object, expected[group]).items():
             is_status = path[0] == "status"
-            if (value in EMPTY and fresh_value in EMPTY) or is_version(
+            if (value in EMPTY and fresh_value in EMPTY) or is_resource_version_copy(
                 outcome, value, new, fresh_value
             ):
                 continue
-            if is_status and not reports(new, expected[group]):
+            if is_status and not controls_status(new, expected[group]):
                 continue
             old_values = _collect_differing_values(
                 group, path, new, [baselines.created(spec) for spec in specs[:-1]]
@@ -176,8 +181,8 @@ def _collect_differing_values(
     group: str, path: tuple[str, ...], fresh_run: Outcome, runs: Sequence[Outcome]
 ) -> list[Any]:
     """Return the values of a field in those runs in which it is not the same as in `fresh_run`."""
-    api_object = by_name(fresh_run)[group]
-    others = filter(None, (by_name(run).get(group) for run in runs))
+    api_object = index_unique_objects(fresh_run)[group]
+    others = filter(None, (index_unique_objects(run).get(group) for run in runs))
     diffs = (differences(other, api_object) for other in others)
     return [fields[path][0] for fields in diffs if path in fields]
 
@@ -220,7 +225,7 @@ def _describe_amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Word
         kind = outcome.controller.kind
         number = plural(value, key[0])
         return Words(f"The {kind} has {number}", f"这个 {kind} 有 {value} 个 {key[0]}")
-    name = title(by_name(outcome)[key[0]])
+    name = title(index_unique_objects(outcome)[key[0]])
     field = ".".join(key[1:])
     return Words(f"`{field}` of {name} is {value!r}", f"{name} 的 `{field}` 是 {value!r}")
 
@@ -229,11 +234,13 @@ def _collect_amounts(outcome: Outcome) -> Fields:
     """Return the number of objects of each kind, and the fields of each group's only object."""
     kinds = Counter(api_object.KIND for api_object in filterfalse(is_history, outcome.made()))
     amounts: Fields = {(kind,): number for kind, number in kinds.items()}
-    for group, api_object in by_name(outcome).items():
+    for group, api_object in index_unique_objects(outcome).items():
         if is_history(api_object):
             continue
         for path, value in leaves(api_object.document()):
-            if path[0] != "metadata" and (path[0] != "status" or reports(outcome, api_object)):
+            if path[0] != "metadata" and (
+                path[0] != "status" or controls_status(outcome, api_object)
+            ):
                 amounts[(group, *path)] = value
     return amounts
 
@@ -241,7 +248,7 @@ def _collect_amounts(outcome: Outcome) -> Fields:
 # -- edited children -------------------------------------------------------------------------------
 
 
-def kept_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
+def describe_unreverted_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
     """Describe a field of a child that keeps the value that a person has given it."""
     user_writes = [
         write for write in outcome.writes if write.actor == PERSON and write.verb != "create"
@@ -251,9 +258,9 @@ def kept_edit(outcome: Outcome, baselines: Baselines) -> Words | None:
     edited = user_writes[0].object
     group = group_of(user_writes[0].object)
     is_child = outcome.creation_of(edited).actor in outcome.actors
-    if not is_child or (child := by_name(outcome).get(group)) is None:
+    if not is_child or (child := index_unique_objects(outcome).get(group)) is None:
         return None
-    unedited = by_name(baselines.without("patch")).get(group)
+    unedited = index_unique_objects(baselines.without("patch")).get(group)
     diffs: Mapping[tuple[str, ...], Any] = differences(child, unedited) if unedited else {}
     for path, (value, original) in diffs.items():
         if path[0] not in {"status", "metadata"} and _is_edit(

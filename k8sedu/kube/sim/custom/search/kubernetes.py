@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from k8sedu.kube.api import manifest
 from k8sedu.kube.controllers.registry import CONTROLLERS
-from k8sedu.kube.sim.controller_manager import Make
-from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.controller_manager import ControllerFactory
+from k8sedu.kube.sim.custom.search.controller_search import ControllerSearch
 from k8sedu.kube.sim.custom.search.kubernetes_cases import CASES, Case
 from k8sedu.kube.sim.custom.search.plans import Person
 from k8sedu.kube.sim.custom.search.promises import PROMISES
@@ -39,7 +39,7 @@ class Kubernetes(NamedTuple):
 class KubernetesCluster(SmallLedgerCluster):
     """A small cluster that knows its controllers from the start, so that faults can name them."""
 
-    def controllers(self) -> Mapping[str, Make]:
+    def controllers(self) -> Mapping[str, ControllerFactory]:
         """Return the garbage collector and the controllers that need no real nodes."""
         names = (*filter(NEEDED_FOR.get, NEEDED_FOR), "pod-garbage-collector-controller")
         self._makers |= {name: CONTROLLERS[name].make for name in names}
@@ -58,7 +58,7 @@ class NodesRun(WholeRun):
     SETTINGS = Settings(etcd_members=0, requests_per_s=0, system_objects=True)
 
 
-def search_for(name: str) -> Hunt:
+def search_for(name: str) -> ControllerSearch:
     """Return a search for mistakes in a Kubernetes controller.
 
     Args:
@@ -70,7 +70,9 @@ def search_for(name: str) -> Hunt:
     subject = Kubernetes(name, people[0].value["kind"], case.watches)
     promises = tuple(PROMISES.values())
     run_class = NodesRun if case.needs_nodes else KubernetesRun
-    return Hunt(subject, promises, files, *people, make=run_class, rest_us=case.rest_s * 1_000_000)
+    return ControllerSearch(
+        subject, promises, files, *people, make=run_class, rest_us=case.rest_s * 1_000_000
+    )
 
 
 def _build_person(case: Case, text: str) -> Person:

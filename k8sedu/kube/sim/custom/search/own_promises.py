@@ -26,7 +26,7 @@ from k8sedu.language import Words
 Predicate: TypeAlias = Callable[[dict[str, Any], Api], object]
 
 
-def promised(predicate: Predicate) -> Promise:
+def make_custom_promise(predicate: Predicate) -> Promise:
     """Return a student's function as a promise.
 
     Raises:
@@ -39,7 +39,7 @@ def promised(predicate: Predicate) -> Promise:
     description = first_line.rstrip(".。") or name
 
     def judge(outcome: Outcome, _: Baselines) -> Breach | None:
-        final_state = End(outcome)
+        final_state = FinalStateView(outcome)
         for api_object in outcome.objects:
             if not outcome.is_subject(api_object) or api_object.metadata.deletion_timestamp:
                 continue
@@ -74,7 +74,7 @@ def _explain_violation(predicate: Predicate, api_object: ApiObject, api: Api) ->
     return None if holds or holds is None else "."
 
 
-class End:
+class FinalStateView:
     """A read-only view of the cluster at the end of a run."""
 
     def __init__(self, outcome: Outcome) -> None:

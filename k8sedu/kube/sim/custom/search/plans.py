@@ -145,14 +145,14 @@ def stories(person: Person, other: Person) -> list[Story]:
     return [Story((person.create, *commands)) for commands in after_creation]
 
 
-def one_fault(
+def list_single_faults(
     name: str,
     kinds: Sequence[str],
     interruption: str,
     first: Mapping[Moment, int],
     last: Mapping[Moment, int],
     *,
-    is_own: bool,
+    is_custom: bool,
 ) -> Iterator[str]:
     """Yield a line for each fault in a story.
 
@@ -162,7 +162,7 @@ def one_fault(
         interruption: what a person does immediately before a write.
         first: the number of writes and requests after which the first fault is tried.
         last: the number of writes and requests in the whole story.
-        is_own: whether this is a custom controller, of which a second copy can run.
+        is_custom: whether this is a custom controller, of which a second copy can run.
     """
     for kind in kinds:
         yield f"at 0s delay notifications to {name} about {kind} by {LATE_S}s"
@@ -174,14 +174,16 @@ def one_fault(
     for count in writes:
         yield f"at 0s before write {count} of {name}: {interruption}"
         yield f"at 0s lose response {count} of {name}"
-    if is_own:
+    if is_custom:
         yield f"at 0s repeat notifications to {name} every {LATE_S}s"
         yield f"at 0s run two copies of {name}"
 
 
-def mixture(rng: Random, commands: Sequence[str], faults: Sequence[str], first: str) -> Lines:
+def draw_random_plan(
+    rng: Random, commands: Sequence[str], faults: Sequence[str], first_command: str
+) -> Lines:
     """Return random lines: up to five commands, and up to three faults."""
-    chosen_commands = [first, *rng.choices(commands, k=rng.randint(1, 4))]
+    chosen_commands = [first_command, *rng.choices(commands, k=rng.randint(1, 4))]
     gaps_ms = [rng.choice((5, 200, 1_000, GAP_S * 1_000)) for _ in chosen_commands]
     chosen_faults = rng.sample(faults, min(len(faults), rng.randint(1, 3)))
     return (*chosen_faults, *Story(tuple(chosen_commands)).lines(gaps_ms))

@@ -10,15 +10,24 @@ from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.sim.connection import named
+from k8sedu.kube.sim.connection import format_object_name
 from k8sedu.kube.sim.custom.search.baselines import Baselines
 from k8sedu.kube.sim.custom.search.breaches import Breach, title, title_of
 from k8sedu.kube.sim.custom.search.comparisons import NEW_US, ends_alike, undoes, works_once
-from k8sedu.kube.sim.custom.search.final_state import follows, kept_edit
-from k8sedu.kube.sim.custom.search.likeness import Fields, group_of, is_finished, wishes_in
-from k8sedu.kube.sim.custom.search.repetitions import recreation
-from k8sedu.kube.sim.custom.search.runs import MOST_REQUESTS, MOST_WRITES, Outcome
-from k8sedu.kube.sim.people import NAME as PERSON
+from k8sedu.kube.sim.custom.search.equivalence import (
+    Fields,
+    extract_desired_state,
+    group_of,
+    is_finished,
+)
+from k8sedu.kube.sim.custom.search.final_state import describe_unreverted_edit, follows
+from k8sedu.kube.sim.custom.search.repetitions import find_recreation_loop
+from k8sedu.kube.sim.custom.search.runs import (
+    MAX_CONTROLLER_REQUESTS,
+    MAX_CONTROLLER_WRITES,
+    Outcome,
+)
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.language import Words
 from k8sedu.trace import Step
 
@@ -38,9 +47,9 @@ class Promise(NamedTuple):
 
 def _check_settles(outcome: Outcome, _: Baselines) -> Breach | None:
     """Check that the controller stops writing, and that its last calls succeed."""
-    alive = {named(api_object): api_object for api_object in outcome.objects}
+    alive = {format_object_name(api_object): api_object for api_object in outcome.objects}
     if outcome.is_endless:
-        return recreation(outcome) or (
+        return find_recreation_loop(outcome) or (
             None if is_periodic(outcome) else _describe_endless_loop(outcome, alive)
         )
     for name, failures in _collect_last_failures(outcome).items():
@@ -49,7 +58,7 @@ def _check_settles(outcome: Outcome, _: Baselines) -> Breach | None:
             return Breach(
                 "settles", _describe_failing_calls(alive[name], last_shown), last_shown.index
             )
-    return recreation(outcome)
+    return find_recreation_loop(outcome)
 
 
 def is_periodic(outcome: Outcome) -> bool:
@@ -82,10 +91,10 @@ def _describe_endless_loop(outcome: Outcome, alive: Mapping[str, ApiObject]) -> 
     controller is notified.
     """
     writes = outcome.own_writes()
-    if len(writes) < MOST_WRITES:
+    if len(writes) < MAX_CONTROLLER_WRITES:
         message = Words(
-            f"It does not stop: it has sent {MOST_REQUESTS:,} requests.",
-            f"它停不下来：已经发送了 {MOST_REQUESTS:,} 个请求。",
+            f"It does not stop: it has sent {MAX_CONTROLLER_REQUESTS:,} requests.",
+            f"它停不下来：已经发送了 {MAX_CONTROLLER_REQUESTS:,} 个请求。",
         )
         return Breach("settles", message, len(outcome.steps) - 1)
     call = outcome.call_of(writes[-1].step)
@@ -166,7 +175,7 @@ def _check_keeps_user_fields(outcome: Outcome, _: Baselines) -> Breach | None:
         if not outcome.is_subject(write.object) or write.verb == "delete" or write.is_gone:
             continue
         uid = write.object.metadata.uid
-        fields = wishes_in(write.object)
+        fields = extract_desired_state(write.object)
         if write.actor == PERSON:
             previous = previous_fields.get(uid, {})
             changed = {
@@ -209,8 +218,8 @@ def _check_cleans_up(outcome: Outcome, _: Baselines) -> Breach | None:
                 f"{name} 已被删除，却一直不消失：终结器（finalizer） {finalizers} 还在。",
             )
             return Breach("cleans up", message, -1)
-    gone_names = set(map(named, deleted.values()))
-    gone_names -= set(map(named, outcome.objects))
+    gone_names = set(map(format_object_name, deleted.values()))
+    gone_names -= set(map(format_object_name, outcome.objects))
     remaining_uids = {api_object.metadata.uid for api_object in outcome.objects}
     deletion_step = max(
         write.step for write in outcome.writes if write.object.metadata.uid in deleted
@@ -230,7 +239,9 @@ def _check_cleans_up(outcome: Outcome, _: Baselines) -> Breach | None:
 
 def _check_repairs(outcome: Outcome, baselines: Baselines) -> Breach | None:
     """Check that the controller restores a child that a person has deleted or edited."""
-    message = _describe_lost_child(outcome, baselines) or kept_edit(outcome, baselines)
+    message = _describe_lost_child(outcome, baselines) or describe_unreverted_edit(
+        outcome, baselines
+    )
     if message is None:
         return None
     child = [write.object for write in outcome.writes if write.actor == PERSON][-1]

@@ -7,17 +7,17 @@ controller takes it for missing. This loop has too few writes to count as a busy
 from __future__ import annotations
 
 from k8sedu.kube.sim.custom.search.breaches import Breach, title
-from k8sedu.kube.sim.custom.search.likeness import group_of
+from k8sedu.kube.sim.custom.search.equivalence import group_of
 from k8sedu.kube.sim.custom.search.plans import has_faults
 from k8sedu.kube.sim.custom.search.runs import Outcome, Write
-from k8sedu.kube.sim.people import NAME as PERSON
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.language import Words, duration
 
 AT_ONCE_US = 100_000
 """A creation this soon after a deletion is a reaction to it, not work on a schedule."""
 
 
-def recreation(outcome: Outcome) -> Breach | None:
+def find_recreation_loop(outcome: Outcome) -> Breach | None:
     """Check that the controller does not create the same object again and again, although people
     have done nothing since they created theirs.
     """

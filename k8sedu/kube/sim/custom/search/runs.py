@@ -18,22 +18,22 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.sim.cluster import Cluster
-from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb
 from k8sedu.kube.sim.custom.small_cluster import SMALL, SmallCluster, SmallRecording
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster
-from k8sedu.kube.sim.people import NAME as PERSON
 from k8sedu.kube.sim.places import Moment
 from k8sedu.kube.sim.recording import Recording
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Step, Trace
 
-MOST_WRITES = 150
+MAX_CONTROLLER_WRITES = 150
 """The number of writes after which a controller counts as an endless loop."""
-MOST_REQUESTS = 1_000
+MAX_CONTROLLER_REQUESTS = 1_000
 """The same limit for all of its requests."""
-REST_US = 30_000_000
+SETTLING_TIME_US = 30_000_000
 """How long a run continues after its last line. This gives the controller enough time to retry.
 """
 
@@ -63,10 +63,10 @@ class Ledger(Recording):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.writes: list[Write] = []
-        self._writes_left = MOST_WRITES
+        self._writes_left = MAX_CONTROLLER_WRITES
         self.watchdog: Watchdog | None = None
 
-    def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:
+    def note(self, kind: str, actor: str, *, because: int = UNKNOWN_CAUSE, **detail: Any) -> None:
         """Record a step, unless the function had to be stopped."""
         if self.watchdog is not None and self.watchdog.line:
             raise EndlessError
@@ -253,10 +253,10 @@ def run(
     ledger.watched = controller.name
     ledger.watchdog = watchdog
     is_endless = False
-    faults = [parsed(line) for line in planned]
+    faults = [parse_plan_line(line) for line in planned]
     end_us = end_us or end_of(planned)
     places = live.cluster.places[controller.name]
-    places.plan("request", MOST_REQUESTS, _abort_run)
+    places.plan("request", MAX_CONTROLLER_REQUESTS, _abort_run)
     try:
         with watchdog.run() if watchdog is not None else nullcontext():
             live.go_on(faults, until_us=end_us)
@@ -288,13 +288,13 @@ def _abort_run(_: object) -> None:
     raise EndlessError
 
 
-def end_of(lines: Iterable[str], rest_us: int = REST_US) -> int:
+def end_of(lines: Iterable[str], rest_us: int = SETTLING_TIME_US) -> int:
     """Return when a run with these lines ends: some time after the last one."""
-    return max((parsed(line).at_us for line in lines), default=0) + rest_us
+    return max((parse_plan_line(line).at_us for line in lines), default=0) + rest_us
 
 
 @lru_cache(maxsize=4096)
-def parsed(line: str) -> Fault:
+def parse_plan_line(line: str) -> Fault:
     """Parse a line of a plan."""
     return Fault.parse(line, SYSTEM)
 

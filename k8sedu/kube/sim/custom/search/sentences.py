@@ -12,10 +12,10 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.sim.custom.search.breaches import Breach, title, title_of
 from k8sedu.kube.sim.custom.search.promises import PROMISES
-from k8sedu.kube.sim.custom.search.runs import MOST_WRITES, Outcome
-from k8sedu.kube.sim.custom.search.users import abbreviated
+from k8sedu.kube.sim.custom.search.runs import MAX_CONTROLLER_WRITES, Outcome
+from k8sedu.kube.sim.custom.search.users import abbreviate_long_names
 from k8sedu.kube.sim.faults import fault_of
-from k8sedu.kube.sim.people import NAME as PERSON
+from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.language import Words, duration, sentences
 from k8sedu.trace import Step
 
@@ -33,7 +33,7 @@ _FAULT_DESCRIPTIONS = {
 }
 
 
-def sentence(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> Words:
+def explain_breach(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> Words:
     """Return the reason and the consequence.
 
     Args:
@@ -44,7 +44,7 @@ def sentence(outcome: Outcome, breach: Breach, unusual: Words | None = None) -> 
     if breach.has_cause:
         return breach.says
     if unusual is not None:
-        return sentences(unusual, abbreviated(breach.says))
+        return sentences(unusual, abbreviate_long_names(breach.says))
     explainers = (
         _explain_stale_cache,
         _explain_lost_update,
@@ -193,7 +193,7 @@ def _describe_write(write: Step) -> Words:
 
 def _explain_self_notification(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the controller reacts to its own writes."""
-    hit_write_limit = len(outcome.own_writes()) == MOST_WRITES
+    hit_write_limit = len(outcome.own_writes()) == MAX_CONTROLLER_WRITES
     if not outcome.is_endless or breach.promise != "settles" or not hit_write_limit:
         return None
     return Words(

@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Iterator
 
 from k8sedu.kube.sim.custom.search.plans import Lines, Story, faults_in
-from k8sedu.sim.shrinking import without_pairs, without_pieces
+from k8sedu.sim.shrinking import shrink_by_chunks, shrink_by_pairs
 
 COUNT = re.compile(r"(?<=at 0s )(\D+)(\d+)(?= of )")
 """Matches the number in the line of a fault, such as 3 in `at 0s fail request 3 of web`."""
@@ -32,9 +32,9 @@ def shortest(lines: Lines, breaks: Callable[[Lines], bool]) -> Lines:
     def attempt_with_earlier_faults(candidate: Lines) -> Lines | None:
         return next(filter(breaks, (candidate, *_move_faults_earlier(candidate))), None)
 
-    best = without_pieces(lines, attempt)  # this is cheap, and leaves less for the rest
-    best = without_pairs(
-        without_pieces(best, attempt_with_earlier_faults), attempt_with_earlier_faults
+    best = shrink_by_chunks(lines, attempt)  # this is cheap, and leaves less for the rest
+    best = shrink_by_pairs(
+        shrink_by_chunks(best, attempt_with_earlier_faults), attempt_with_earlier_faults
     )
     best = attempt(_remove_pauses(best)) or best
     while earlier := next(filter(breaks, _move_faults_earlier(best)), None):

@@ -19,9 +19,9 @@ from typing import Any
 from k8sedu.kube.api.objects import Job, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import merge
-from k8sedu.kube.sim.custom.search.comparisons import by_name
-from k8sedu.kube.sim.custom.search.examples import Change, edges
-from k8sedu.kube.sim.custom.search.likeness import differences, is_history
+from k8sedu.kube.sim.custom.search.comparisons import index_unique_objects
+from k8sedu.kube.sim.custom.search.equivalence import differences, is_history
+from k8sedu.kube.sim.custom.search.examples import Change, find_edge_cases
 from k8sedu.kube.sim.custom.search.plans import Lines, Person, Story
 from k8sedu.kube.sim.custom.search.runs import Outcome
 from k8sedu.kube.sim.custom.search.variants import Variants
@@ -29,11 +29,11 @@ from k8sedu.language import Words
 
 LONG_NAMES = "long names"
 NAMESAKES = "namesakes"
-HABITS = (LONG_NAMES, NAMESAKES)
+OPTIONAL_STORIES = (LONG_NAMES, NAMESAKES)
 """The stories that `without` can leave out."""
 LONG_NAME = 63
 """The longest name that still fits into a label, or into the name of a Service."""
-MOST_CHILDREN = 8
+MAX_CHILDREN = 8
 """How many children get a namesake, and how many of their fields a person edits."""
 LABELS = ("labels", "matchLabels")
 """The fields that hold or select labels."""
@@ -41,7 +41,7 @@ WAIT_S = 600
 """How long a person waits."""
 WAITED_CALLS = 60
 """After how many requeued calls a person stops waiting sooner."""
-MOST_CALLS = 1_000
+MAX_WAITED_CALLS = 1_000
 """For how many requeued calls a person waits to see what happens after a Job has expired."""
 
 
@@ -52,7 +52,7 @@ class Users:
         person: what people can do with the first object.
         variants: writes the manifests of the stories.
         usual: returns the run with these lines, this end (0 for the usual one) and this seed.
-        without: the `HABITS` to leave out.
+        without: the `OPTIONAL_STORIES` to leave out.
     """
 
     def __init__(
@@ -78,7 +78,7 @@ class Users:
         for change in person.changes:
             yield Story((self._create_with_change(change),))
             yield Story((self._create_with_change(change), person.undo(change)))
-        for edge in edges(self._spec, self._field_schemas.get("spec") or {}):
+        for edge in find_edge_cases(self._spec, self._field_schemas.get("spec") or {}):
             create = self._create_with_change(edge)
             patch = person.patch(edge)
             if (cause := _describe_edge_case(edge)) is not None:
@@ -127,7 +127,7 @@ class Users:
         creates = (person.create, *map(self._create_with_change, person.changes))
         outcomes = [self._run_baseline(Story((create,)).lines(), 0, 0) for create in creates]
         distinct_edits = dict.fromkeys(self._list_child_edits(outcomes[0], outcomes[1:]))
-        for edit in islice(distinct_edits, MOST_CHILDREN):
+        for edit in islice(distinct_edits, MAX_CHILDREN):
             yield Story((person.create, edit)).lines()
         waits = {_choose_wait_s(outcome): outcome for outcome in reversed(outcomes)}
         for wait_s, outcome in sorted(waits.items()):
@@ -139,12 +139,14 @@ class Users:
         """Yield commands that give a child's field the value that it has with another spec. Such a
         value is valid, and the field clearly belongs to the controller.
         """
-        with_other_seed = by_name(self._run_baseline(first.lines, 0, 1))
-        for group, child in by_name(first).items():
+        with_other_seed = index_unique_objects(self._run_baseline(first.lines, 0, 1))
+        for group, child in index_unique_objects(first).items():
             if first.is_subject(child) or is_history(child) or group not in with_other_seed:
                 continue
             arbitrary = differences(child, with_other_seed[group])
-            for other in filter(None, (by_name(outcome).get(group) for outcome in others)):
+            for other in filter(
+                None, (index_unique_objects(outcome).get(group) for outcome in others)
+            ):
                 for path, values in differences(child, other).items():
                     is_set = None not in values and path not in arbitrary
                     if is_set and path[0] != "status" and "metadata" not in path:
@@ -167,18 +169,18 @@ class Users:
         ordered = {
             (child.KIND, child.key): child for child in (*by_kind.values(), *children.values())
         }
-        for child in islice(ordered.values(), MOST_CHILDREN):
+        for child in islice(ordered.values(), MAX_CHILDREN):
             create_namesake = self._variants.namesake(_to_user_manifest(child))
             yield Story((create_namesake, person.create, *person.back_and_forth, person.delete))
 
 
-def abbreviated(says: Words) -> Words:
+def abbreviate_long_names(message: Words) -> Words:
     """Return a sentence without the middle of each long name.
 
-    >>> abbreviated(Words("Pod web-with-a-looooooooooooong-a", "")).en
+    >>> abbreviate_long_names(Words("Pod web-with-a-looooooooooooong-a", "")).en
     'Pod web-with-a-loo…ong-a'
     """
-    return Words(*(re.sub("o{8,}", "oo…o", text) for text in (says.en, says.zh)))
+    return Words(*(re.sub("o{8,}", "oo…o", text) for text in (message.en, message.zh)))
 
 
 def _describe_edge_case(edge: Change) -> Words | None:
@@ -244,10 +246,10 @@ def _choose_wait_s(outcome: Outcome) -> int:
     if not pause_s:
         return max(WAIT_S, expired_s)
     requeued_s = min(max(WAIT_S, 3 * pause_s), WAITED_CALLS * pause_s)
-    return round(max(requeued_s, min(expired_s, MOST_CALLS * pause_s))) + 1
+    return round(max(requeued_s, min(expired_s, MAX_WAITED_CALLS * pause_s))) + 1
 
 
-def visits(person: Person, outcome: Outcome) -> Iterator[Story]:
+def plan_foreign_pod(person: Person, outcome: Outcome) -> Iterator[Story]:
     """Yield a story in which a person creates a Pod with the same labels as a Pod of the
     controller.
     """
@@ -258,7 +260,7 @@ def visits(person: Person, outcome: Outcome) -> Iterator[Story]:
             return
 
 
-def deletions(person: Person, outcome: Outcome) -> list[Story]:
+def plan_child_deletions(person: Person, outcome: Outcome) -> list[Story]:
     """Return a story for each kind of child, in which a person deletes the first one."""
     first_by_kind = {
         write.object.KIND: named_for_kubectl(write.object)

@@ -18,7 +18,7 @@ from k8sedu.kube.proxy.views import (
     pod_boxes,
     walk_table,
 )
-from k8sedu.kube.proxy.views.packet.words import stepped
+from k8sedu.kube.proxy.views.packet.words import describe_walk_step
 
 
 @pytest.mark.parametrize("mode", ["iptables", "ipvs", "nftables", "userspace"])
@@ -100,11 +100,13 @@ def test_the_chinese_caption_has_no_english_reason(walks: dict[str, Walk], mode:
     """The caption has both languages for each choice, lookup or scheduler of any mode."""
     for step in (*walks[mode].steps, *walks[mode].back):
         if step.is_match:
-            chinese = stepped(step, 0).zh
+            chinese = describe_walk_step(step, 0).zh
             assert not re.search(r"drew|stays|chose|is in|known connection", chinese), chinese
 
 
 def test_a_pod_that_is_not_ready_is_not_orange() -> None:
     """Orange is the rule that matches; such a Pod is vermillion, as in the Service's picture."""
-    (box,) = pod_boxes.pods([Backend("10.244.1.2", 8080, is_ready=False)], {}, chosen="")
+    (box,) = pod_boxes.draw_backend_pods(
+        [Backend("10.244.1.2", 8080, is_ready=False)], {}, chosen=""
+    )
     assert box.shapes[0].stroke == "vermillion"

@@ -14,8 +14,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.endless_loops import LineLimit
 from k8sedu.kube.api.kinds import UnknownKindError
 from k8sedu.kube.controllers.custom.controller import Controller
-from k8sedu.kube.sim.custom.search.entry import people, ready_promises
-from k8sedu.kube.sim.custom.search.hunt import Hunt, SearchError
+from k8sedu.kube.sim.custom.search.controller_search import ControllerSearch, SearchError
+from k8sedu.kube.sim.custom.search.entry import prepare_users, select_built_in_promises
 from k8sedu.kube.views.cluster.failures import violation
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Trace
@@ -48,10 +48,12 @@ def test_a_mistake_is_found_and_named(name: str) -> None:
     assert found[-1].frame is not None
 
 
-def hunt(name: str) -> Hunt:
+def hunt(name: str) -> ControllerSearch:
     """Return the search for a right controller."""
     controller = Controller.load(FOLDER / f"right/{name}.py", definition=SHOP)
-    return Hunt(controller, ready_promises(()), *people(controller, ""))
+    return ControllerSearch(
+        controller, select_built_in_promises(()), *prepare_users(controller, "")
+    )
 
 
 @pytest.mark.parametrize("name", MISTAKES)
@@ -146,11 +148,11 @@ def test_a_search_can_begin_with_a_manifest() -> None:
     """It replaces the example, and the second object is a copy with another name."""
     shop = "{apiVersion: example.com/v1, kind: Shop, metadata: {name: blog}, spec: {size: 0}}"
     controller = Controller(one_pod, definition=SHOP)
-    files, person, other = people(controller, shop)
+    files, person, other = prepare_users(controller, shop)
     assert (list(files), person.name, other.name) == (["blog.yaml", "web.yaml"], "blog", "web")
     assert other.value["spec"] == {"size": 0}
     with pytest.raises(SearchError, match="the manifest has no Shop"):
-        people(controller, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}")
+        prepare_users(controller, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}")
 
 
 @pytest.mark.parametrize(
@@ -248,7 +250,7 @@ def test_a_wrong_kind_is_named() -> None:
 
 def test_a_function_that_never_ends_is_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
     """The sentence names the line, because nothing happens in the cluster meanwhile."""
-    monkeypatch.setattr("k8sedu.host.endless_loops.MOST_S", 0.3)
+    monkeypatch.setattr("k8sedu.host.endless_loops.MAX_RUN_S", 0.3)
     monkeypatch.setattr("k8sedu.kube.sim.custom.caller.LineLimit", lambda: LineLimit(10**12))
 
     def waits(shop: dict[str, Any], api: Any) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from k8sedu.kube.sim.custom.search.examples import changes, edges, example
+from k8sedu.kube.sim.custom.search.examples import changes, example, find_edge_cases
 from k8sedu.kube.validation.custom_resources import problems
 
 FIELDS: dict[str, tuple[dict[str, Any], Any, list[Any]]] = {
@@ -56,5 +56,5 @@ def test_edges_are_what_the_schema_allows() -> None:
         ({"required": ["size"]}, [{"spare": 0}, {"spare": None}, *of_maps]),
         ({}, [{"spare": 0}, *of_maps]),
     ):
-        found = edges(example(schema), schema | required)
+        found = find_edge_cases(example(schema), schema | required)
         assert [edge.patch()["spec"] for edge in found] == expected

@@ -7,7 +7,7 @@ from typing import NamedTuple
 import pytest
 
 from k8sedu.kube.controllers.registry import CONTROLLERS
-from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.custom.search.controller_search import ControllerSearch
 from k8sedu.kube.sim.custom.search.kubernetes import search_for
 from k8sedu.kube.sim.custom.search.kubernetes_cases import CASES
 from k8sedu.kube.sim.custom.search.plans import Lines, Story, has_faults
@@ -107,7 +107,7 @@ def lines_of(name: str, fault: str, *commands: str) -> Lines:
     return (*faults, *Story(("apply web.yaml", *commands)).lines())
 
 
-def breach(search: Hunt, lines: Lines) -> str:
+def breach(search: ControllerSearch, lines: Lines) -> str:
     """Return what a run breaks, or "" if there is nothing or if it is explained."""
     found = search.judge(search.run(lines) if has_faults(lines) else search.usual(lines))
     known = EXPLAINED.get(search.controller.name)

@@ -15,10 +15,10 @@ import pytest
 from k8sedu import kube
 from k8sedu.host import progress
 from k8sedu.kube.controllers.custom.controller import Controller
-from k8sedu.kube.sim.custom.search.entry import people, ready_promises
-from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.custom.search.controller_search import ControllerSearch
+from k8sedu.kube.sim.custom.search.entry import prepare_users, select_built_in_promises
 from k8sedu.kube.sim.custom.search.plans import Story, faults_in
-from k8sedu.kube.sim.custom.search.sentences import sentence
+from k8sedu.kube.sim.custom.search.sentences import explain_breach
 
 FOLDER = Path(__file__).parents[3] / "custom_controllers"
 SITE = (FOLDER / "site.yaml").read_text(encoding="utf-8")
@@ -181,10 +181,15 @@ MISTAKES = {
 """The name of a controller and its mistake → the mistake."""
 
 
-def hunt(file: Path, without: tuple[str, ...] = (), definition: str = SITE) -> Hunt:
+def hunt(file: Path, without: tuple[str, ...] = (), definition: str = SITE) -> ControllerSearch:
     """Return the search for the controller in a file."""
     controller = Controller.load(file, definition=definition)
-    return Hunt(controller, ready_promises(without), *people(controller, ""), without=without)
+    return ControllerSearch(
+        controller,
+        select_built_in_promises(without),
+        *prepare_users(controller, ""),
+        without=without,
+    )
 
 
 def planted(name: str, folder: Path) -> Path:
@@ -197,7 +202,7 @@ def planted(name: str, folder: Path) -> Path:
     return folder / file
 
 
-def is_calm(search: Hunt) -> bool:
+def is_calm(search: ControllerSearch) -> bool:
     """Return whether no run without faults breaks a promise."""
     plans = (lines for lines in search.plans(seed=0, tries=0) if not faults_in(lines))
     return all(search.judge(search.usual(lines)) is None for lines in plans)
@@ -211,7 +216,7 @@ def test_a_mistake_is_blamed_for_its_cause(name: str, tmp_path: Path) -> None:
     found = search.find(seed=0, tries=0)
     assert found is not None
     lines = found.outcome.lines
-    said = sentence(*found, search.variants.cause_in(lines))
+    said = explain_breach(*found, search.variants.cause_in(lines))
     assert mistake.says in said.en.replace("**", "")
     assert said.zh.endswith("。")
     assert found.breach.promise == mistake.promise
@@ -248,7 +253,9 @@ def remembers(site: dict[str, Any], api: Any) -> None:
 def test_a_record_of_the_past_is_not_a_mistake() -> None:
     """Counters, histories and passwords may differ from those of a new object."""
     controller = Controller(remembers, definition=SITE, watches=["ConfigMap"])
-    search = Hunt(controller, ready_promises(()), *people(controller, ""))
+    search = ControllerSearch(
+        controller, select_built_in_promises(()), *prepare_users(controller, "")
+    )
     for command in search.person.back_and_forth[::2]:
         assert search.judge(search.run(Story((search.person.create, command)).lines())) is None
 

@@ -1,0 +1,399 @@
+"""Find the files beside a notebook that belong to it: tables, pictures, and modules with helpers.
+
+A file belongs to the notebook if its text names it, such as `import helpers` or
+`pd.read_csv("rain.csv")`. A folder belongs to it with all its files, because a loop may create
+their names. Students get a file only if the text that they see names it. Files that are named only
+in solutions and hidden checks are available to the checks, but not to the answers. Modules and data
+that a student hands in with a notebook belong to it even if it does not name them. A
+hidden file such as `.env` belongs only to a student's notebook, and only if the notebook names it.
+
+An instructor's notebook can also list `files` and `hidden_files` in its metadata. A file that only
+a mark scheme or a written solution names stays hidden, even if students get the rest of its folder.
+
+The files are stored in the notebook's metadata. So every process and every copy has them, and a
+notebook with a changed file counts as changed.
+
+Left out: files that a notebook reads from other places, such as the student's downloads. If a file
+with the same name belongs to the notebook, it is used instead.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import sys
+import weakref
+from base64 import b64decode, b64encode
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import chdir, contextmanager, suppress
+from functools import lru_cache
+from itertools import islice
+from pathlib import Path, PurePosixPath
+from tempfile import mkdtemp
+from typing import Any
+from unicodedata import normalize
+from urllib.parse import unquote
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
+from k8sedu.host.files import write_whole
+from k8sedu.language import plural
+
+BYTES_MAX = 10_000_000
+FILES_MAX = 100
+KEY = "beside"
+HIDDEN_KEY = "beside_hidden"
+IGNORED_FILES = re.compile(
+    r"\._.*|\.DS_Store|\.git.*|\.ipynb_checkpoints|\.venv|__pycache__|__MACOSX"
+    r"|.*\.(?:ipynb(?:\..*)?|secret|pyc)|.*_misconceptions\.py|(?:timestamp|late)\.txt"
+)
+"""Files that never belong to a notebook: those that tools leave behind, notebooks (unless it runs
+them with `%run`), keys, an assignment's misconceptions, and notes on the submission time.
+"""
+DOCUMENTS = re.compile(
+    r".*\.(?:pdf|html?|docx?|odt|pptx?|png|jpe?g|heic|gif|mp4|zip)", re.IGNORECASE
+)
+"""Files that students hand in for a person. They belong to a notebook only if it names them."""
+PATHS = re.compile(
+    r"""(?P<quote>["'])(?P<path>(?:[^"'\n]*[/\\])?(?P<file>[^"'/\\\n]+))(?P=quote)"""
+)
+OPENS_FOLDER = (
+    r"(?:\b(?:chdir|listdir|scandir|walk|glob|Path|join)\(|sys\.path\.(?:append\(|insert\(\d+,))\s*"
+)
+ENTRIES_MAX = 5_000
+"""Maximum number of entries that are read in a folder."""
+IMPORTS = re.compile(r"^\s*(?:from|import)\s(.*)", re.MULTILINE)
+
+
+class FilesError(NotebookError):
+    """The files beside a notebook are too large."""
+
+
+def read(
+    path: Path, *, is_instructors: bool = False, others: Mapping[str, Path] | None = None
+) -> bytes:
+    """Return a notebook's bytes, with the files that belong to the notebook stored in its metadata.
+    These files are chosen from `others`, which a student handed in with it, or by default from the
+    files in the same folder.
+
+    Raises:
+        NotebookError: the notebook cannot be read.
+        FilesError: the files are too large.
+    """
+    content = nb.read_bytes(path)
+    is_handed_in = others is not None
+    others = list_candidate_files(path.parent) if others is None else others
+    others = {name: file for name, file in others.items() if file != path}
+    if is_instructors:  # a hidden file may have passwords
+        others = {name: file for name, file in others.items() if not name.startswith(".")}
+    if not others:
+        return content
+    try:
+        notebook = nb.parse(content, name=path.name)
+        visible_text = "\n".join(map(visible, notebook.cells)) if is_instructors else ""
+    except NotebookError:
+        return content  # the caller reports the error
+    if _has_files(notebook) and _decode_all_files(content):
+        return content  # a copy that already contains its files
+    files = _read_mentioned_files(others, "\n".join(cell.source for cell in notebook.cells))
+    if is_handed_in:
+        with suppress(FilesError):  # the named files are enough
+            files = _read_contents(_select_data_files(others), already_read=files)
+    released = _read_mentioned_files(others, visible_text) if is_instructors and files else files
+    if is_instructors:
+        public = _read_listed_files(notebook, "files", path.parent)
+        private = _read_listed_files(notebook, "hidden_files", path.parent)
+        secret = {*private, *_find_scheme_only_files(notebook, released, visible_text)}
+        released = {name: file for name, file in released.items() if name not in secret} | public
+        files = files | public | private
+    hidden = {name: file for name, file in files.items() if name not in released}
+    return _embed_files(notebook, {KEY: released, HIDDEN_KEY: hidden}) if files else content
+
+
+def files_of(notebook: Notebook) -> Mapping[str, bytes]:
+    """Return the files that belong to a notebook, by their paths relative to its folder. Files that
+    students must not see are left out.
+    """
+    return _decode_files(notebook.content, KEY) if _has_files(notebook) else {}
+
+
+def all_files_of(notebook: Notebook) -> Mapping[str, bytes]:
+    """Return the files that belong to a notebook, with those that students must not see."""
+    return _decode_all_files(notebook.content) if _has_files(notebook) else {}
+
+
+def paths_of(notebook: Notebook, path: Path) -> list[Path]:
+    """Return the path of a notebook, and the paths of all files that were read with it."""
+    names = _decode_all_files(notebook.content) if _has_files(notebook) else {}
+    return [path, *(path.parent / name for name in names)]
+
+
+def _has_files(notebook: Notebook) -> bool:
+    return f'"{KEY}'.encode() in notebook.content
+
+
+@lru_cache(maxsize=8)  # the whole class shares one assignment
+def _decode_files(content: bytes, key: str) -> Mapping[str, bytes]:
+    metadata = nb.parse(content).data.get("metadata")
+    section = metadata.get("k8sedu") if isinstance(metadata, dict) else None
+    files = section.get(key) if isinstance(section, dict) else None
+    if not isinstance(files, dict):
+        return {}
+    return {
+        name: b64decode(text)
+        for name, text in files.items()
+        if isinstance(text, str) and _is_inside(name)
+    }
+
+
+def _decode_all_files(content: bytes) -> Mapping[str, bytes]:
+    return {**_decode_files(content, HIDDEN_KEY), **_decode_files(content, KEY)}
+
+
+def write(files: Mapping[str, bytes], folder: Path) -> None:
+    """Write the files into a folder."""
+    for name, content in files.items():
+        path = folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(path, content)
+
+
+@contextmanager
+def reachable(notebook: Notebook | None) -> Iterator[None]:
+    """Let the instructor's code open and import the files beside the notebook."""
+    if notebook is None or not (_has_files(notebook) and _decode_all_files(notebook.content)):
+        yield
+        return
+    folder = _Folder(notebook.content).name
+    loaded_modules = {*sys.modules}
+    search_path = [*sys.path]
+    sys.path.insert(0, folder)
+    try:
+        with chdir(folder):
+            yield
+    finally:
+        sys.path[:] = search_path
+        for name in sorted({*sys.modules} - loaded_modules):
+            file = getattr(sys.modules[name], "__file__", None)
+            if file and file.startswith(folder):
+                del sys.modules[name]
+
+
+@lru_cache(maxsize=4)
+class _Folder:
+    """A folder with a notebook's files. It is deleted when it leaves the cache, or when this
+    process ends; `TemporaryDirectory` would warn about both.
+    """
+
+    def __init__(self, content: bytes) -> None:
+        self.name = mkdtemp(prefix="k8sedu-")
+        weakref.finalize(self, shutil.rmtree, self.name, ignore_errors=True)
+        write(_decode_all_files(content), Path(self.name))
+
+
+def localize_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[str, ...]:
+    r"""Return code in which each path to a file with one of these names, such as
+    `C:\Users\ada\rain.csv`, is replaced by the path from the notebook.
+
+    A file name without a folder is not replaced if the code also names the folder, because the code
+    may join the two.
+
+    >>> localize_paths(["read('/content/drive/Rain.csv')"], {"data/rain.csv": b""})
+    ("read('data/rain.csv')",)
+    >>> localize_paths(["read(join('data', 'rain.csv'))"], {"data/rain.csv": b""})
+    ("read(join('data', 'rain.csv'))",)
+    """
+    path_by_file_name = {PurePosixPath(name).name.casefold(): name for name in names}
+    code = "\n".join(cells) if names else ""
+    in_named_folder = {
+        name
+        for name in names
+        if "/" in name
+        and re.search(rf"""["'/\\]{re.escape(PurePosixPath(name).parent.name)}[/\\]*["']""", code)
+    }
+
+    def replace_path(match: re.Match[str]) -> str:
+        name = path_by_file_name.get(match["file"].casefold())
+        is_kept = name is None or match["path"] in names
+        if is_kept or (name in in_named_folder and match["path"] == match["file"]):
+            return match[0]
+        return f"{match['quote']}{name}{match['quote']}"
+
+    return tuple(PATHS.sub(replace_path, cell) for cell in cells) if names else tuple(cells)
+
+
+# -- which files belong to a notebook --------------------------------------------------------------
+
+
+def list_candidate_files(folder: Path) -> dict[str, Path]:
+    """Return the files and folders that may belong to a notebook in this folder, by name."""
+    with os.scandir(folder) as entries:
+        return {
+            normalize("NFC", entry.name): Path(entry.path)
+            for entry in entries
+            if (entry.name.endswith(".ipynb") or not IGNORED_FILES.fullmatch(entry.name))
+            and not entry.is_symlink()
+        }
+
+
+def find_added_files(folder: Path, released: Collection[str]) -> dict[str, Path]:
+    """Return the files and folders that a student has added to the `released` files, also inside the
+    folders of these files.
+    """
+    top_level_names = {name.partition("/")[0] for name in released}
+    paths: dict[str, Path] = {}
+    for name, path in list_candidate_files(folder).items():
+        paths |= _expand_folders({name: path}) if name in top_level_names else {name: path}
+    return {name: path for name, path in paths.items() if name not in released}
+
+
+def _read_mentioned_files(candidates: Mapping[str, Path], text: str) -> dict[str, bytes]:
+    """Return the contents of the files that a text names. If one of them is a module or a package,
+    include the files that it names.
+    """
+    text = normalize("NFC", text)
+    mentioned: dict[str, Path] = {}
+    while newly_mentioned := {
+        name: path
+        for name, path in candidates.items()
+        if name not in mentioned and _is_mentioned(text, path, name)
+    }:
+        mentioned |= newly_mentioned
+        text += "".join(
+            path.read_text(encoding="utf-8", errors="replace")
+            for path in _expand_folders(newly_mentioned).values()
+            if path.suffix in (".py", ".ipynb")
+        )
+    return _read_contents(mentioned)
+
+
+def _read_listed_files(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
+    """Return the contents of the files and folders that a notebook's metadata lists."""
+    names = notebook.homework.get(key)
+    safe_names = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
+    return _read_contents({name: folder / name for name in safe_names})
+
+
+def _find_scheme_only_files(
+    notebook: Notebook, files: Collection[str], visible_text: str
+) -> list[str]:
+    """Return the files that mark schemes or written solutions link to, and no visible text."""
+    texts = (
+        cell.source if cell.kind == "markdown" else nb.inside_region(cell.source, nb.SCHEME)
+        for cell in notebook.cells
+    )
+    text = normalize("NFC", unquote("\n".join(texts)))
+    # A solution that reads a file needs it in the sandbox.
+    code = (nb.remove_region(cell.source, nb.SCHEME) for cell in notebook.cells if cell.is_answer)
+    public_text = normalize("NFC", unquote("\n".join((visible_text, *code))))
+
+    def is_needed(name: str) -> bool:
+        return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", public_text))
+
+    def is_linked(name: str) -> bool:
+        link = rf"""[("'](?:\./)?{re.escape(name)}"""
+        return bool(DOCUMENTS.fullmatch(name) or re.search(link, text))
+
+    return [name for name in files if name in text and not is_needed(name) and is_linked(name)]
+
+
+def _select_data_files(candidates: Mapping[str, Path]) -> dict[str, Path]:
+    """Return the files and folders that code may read: all but documents and hidden ones."""
+    return {
+        name: path
+        for name, path in candidates.items()
+        if not DOCUMENTS.fullmatch(name) and not IGNORED_FILES.fullmatch(name) and name[0] != "."
+    }
+
+
+def _expand_folders(entries: Mapping[str, Path]) -> dict[str, Path]:
+    """Return these files, and the files in these folders, by their paths from the notebook."""
+    return {
+        normalize("NFC", (name / file.relative_to(path)).as_posix()): file
+        for name, path in entries.items()
+        for file in _list_files(path)
+    }
+
+
+def _read_contents(
+    entries: Mapping[str, Path], *, already_read: Mapping[str, bytes] = {}
+) -> dict[str, bytes]:
+    """Return the contents of these files and folders, together with those `already_read`.
+
+    Raises:
+        FilesError: the files are too large.
+    """
+    paths = {
+        name: path for name, path in _expand_folders(entries).items() if name not in already_read
+    }
+    size = sum(path.stat().st_size for path in paths.values()) + sum(
+        map(len, already_read.values())
+    )
+    if size > BYTES_MAX or len(paths) + len(already_read) > FILES_MAX:
+        actual = f"{plural(len(paths), 'file')} with {size / 1e6:.0f} MB"
+        limit = f"{FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
+        raise FilesError(
+            f"the notebook uses {', '.join(sorted(entries))}: {actual}, expected at most {limit}"
+        )
+    contents = {name: path.read_bytes() for name, path in paths.items()}
+    return dict(sorted({**already_read, **contents}.items()))
+
+
+def _is_mentioned(text: str, path: Path, name: str) -> bool:
+    """Return True if a text names a file or a folder, or imports it."""
+    stem = name.removesuffix(".py")
+    is_folder = path.is_dir()
+    if stem not in text:
+        return False
+    if name.endswith(".ipynb"):
+        return bool(re.search(rf"""%run\s+(?:-\w+\s+)*["']?(?:\./)?{re.escape(name)}""", text))
+    if is_folder or path.suffix == ".py":
+        imported = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
+        if stem in imported:
+            return True
+    word = re.escape(name)
+    quoted = rf"""(["'`]){word}\1"""
+    if is_folder:
+        return bool(re.search(rf"(?<![\w.-]){word}/|{OPENS_FOLDER}{quoted}", text))
+    return bool(re.search(rf"(?<![\w.-]){word}(?![\w-])" if "." in name else quoted, text))
+
+
+def _list_files(path: Path) -> list[Path]:
+    """Return the file, or all files in a folder. If the folder contains notebooks, return none of
+    them, because it does not belong to this notebook.
+    """
+    if path.is_file():
+        return [path]
+    files = []
+    for entry in islice(path.rglob("*"), ENTRIES_MAX):
+        folders = entry.relative_to(path).parent.parts
+        if entry.is_file() and not entry.is_symlink() and not any(map(_is_ignored, folders)):
+            files.append(entry)
+    if any(file.suffix in (".ipynb", ".secret") for file in files):
+        return []
+    return [file for file in files if not _is_ignored(file.name)]
+
+
+def _is_ignored(name: str) -> bool:
+    return name.startswith(".") or bool(IGNORED_FILES.fullmatch(name))
+
+
+def _embed_files(notebook: Notebook, groups: Mapping[str, Mapping[str, bytes]]) -> bytes:
+    """Return the notebook's bytes with these files in its metadata."""
+    data: dict[str, Any] = dict(notebook.data)
+    metadata = dict(data.get("metadata") or {})
+    section = metadata.get("k8sedu")
+    encoded = {
+        key: {name: b64encode(content).decode() for name, content in files.items()}
+        for key, files in groups.items()
+        if files
+    }
+    metadata["k8sedu"] = {**(section if isinstance(section, dict) else {}), **encoded}
+    return nb.to_text({**data, "metadata": metadata}).encode()
+
+
+def _is_inside(name: str) -> bool:
+    """Return True if a path leads to a file below the notebook's folder."""
+    parts = PurePosixPath(name).parts
+    return bool(parts) and not name.startswith("/") and ".." not in parts and "\\" not in name

@@ -1,0 +1,260 @@
+"""The menus of the laboratory, and the command for each click. You can also type everything that
+you can click.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+from functools import lru_cache
+from itertools import compress, product
+from typing import NamedTuple, TypeAlias
+
+from k8sedu.kube.sim.faults import FAULTS
+from k8sedu.kube.views.cluster.custom_controllers import (
+    group_controllers_by_box,
+    list_custom_controllers,
+)
+from k8sedu.kube.views.cluster.names import find_in_frame, label_object
+from k8sedu.language import Words
+from k8sedu.stage.animation.document import Action
+from k8sedu.stage.scenes.scene import Scene
+from k8sedu.stage.scenes.shapes import Shape
+from k8sedu.trace import Frozen, Trace
+
+WHY = "why"
+OPEN = "open"
+VIEWS = {
+    "cluster": Words("← whole cluster", "← 整个集群"),
+    "routing": Words("← routing", "← 路由"),
+    "scheduling": Words("← scheduling", "← 调度"),
+    "scaling": Words("← load", "← 负载"),
+    "memory": Words("← memory", "← 内存"),
+}
+"""The pictures of a lab → the button that leads back to each. An action of this name opens it."""
+OUTAGES = {"lose-power": "stop", "lose-network": "cut off", "lose-space": "fill disk"}
+"""Actions after which the lab runs until the node's status changes → their faults. An action
+with the name of the fault itself runs only as long as a typed line.
+"""
+DISK_FAULTS = ("fill disk", "free disk")
+NODE_STATES = ("cut", "short", "cordoned")
+_CORDON = Action("cordon", Words("cordon it", "标记为不可调度（cordon）"))
+_UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）"))
+_DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
+
+
+def _list_fault_actions(*menus: str) -> tuple[Action, ...]:
+    """Return the faults that these menus offer. While a fault is active, a menu offers only the
+    recovery from it.
+
+    >>> [action.name for action in _list_fault_actions("node-off")]
+    ['start']
+    """
+    kinds = [(kind, menu) for menu in menus for kind in FAULTS if menu in kind.menus]
+    names = {kind.name for kind, _ in kinds}
+    return tuple(
+        Action(kind.name, kind.menus[menu])
+        for kind, menu in kinds
+        if kind.undo is None or kind.undo.name not in names
+    )
+
+
+def _build_node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
+    """Yield the menu of a running node for each combination of its states. The reverse of every
+    action that is in effect comes first.
+    """
+    outage_of = {verb: action for action, verb in OUTAGES.items()}
+    for flags in product((False, True), repeat=len(NODE_STATES)):
+        states = tuple(compress(NODE_STATES, flags))
+        faults = _list_fault_actions(*(f"node-{state}" for state in states), "node")
+        fault_actions = [
+            fault._replace(name=outage_of.get(fault.name, fault.name)) for fault in faults
+        ]
+        actions = (
+            (_UNCORDON, *fault_actions, _DRAIN)
+            if "cordoned" in states
+            else (*fault_actions, _CORDON, _DRAIN)
+        )
+        yield "-".join(("node", *states)), actions
+
+
+MENUS: Mapping[str, tuple[Action, ...]] = {
+    "pod": (
+        Action("delete", Words("delete it", "删除它")),
+        Action(WHY, Words("why does it exist?", "它为什么存在？")),
+        Action("scheduling", Words("show its scheduling", "查看它的调度")),
+    ),
+    "service": (Action("routing", ""),),
+    **dict(_build_node_menus()),
+    **{menu: _list_fault_actions(menu) for menu in ("node-off", "part", "part-stopped")},
+    "owner": (
+        Action("more", Words("one more Pod", "多一个 Pod")),
+        Action("less", Words("one fewer Pod", "少一个 Pod")),
+        Action("undo", Words("undo the last rollout", "回滚上次上线（undo）")),
+    ),
+    "plane": (Action(OPEN, ""),),
+}
+"""Name of a shape's menu → its actions."""
+
+PARTS = {
+    "part/scheduler": "kube-scheduler",
+    "part/manager": "kube-controller-manager",
+    "part/api": "kube-apiserver",
+    "part/kubelet/": "kubelet/",
+    "part/proxy/": "kube-proxy/",
+    "server/": "",
+    "etcd/": "",
+    "node/": "",
+}
+"""Prefix of a shape's ID → prefix of the component's real name."""
+Menu: TypeAlias = tuple[str, str | Words | None]
+"""The name of a menu, and the label of its shape."""
+
+
+class _CachedShape(NamedTuple):
+    key: tuple[Shape, Menu | None]
+    with_menu: Shape
+
+
+class Menus:
+    """Adds menus to the scenes of one film. A shape that does not change remains the same object,
+    which makes the film fast to encode.
+    """
+
+    def __init__(self) -> None:
+        """Start without any shapes."""
+        self._cache: dict[str, _CachedShape] = {}
+
+    def add_to(self, scene: Scene, frame: Frozen, *, filled: Collection[str] = ()) -> Scene:
+        """Return the scene with menus for Pods, nodes, components and owners of Pods. `filled` are
+        the nodes whose disk was filled, which a frame shows only after the kubelet's next check.
+        """
+        shapes, card = (
+            tuple(self._attach_menu(shape, _choose_menu(shape, frame, filled)) for shape in part)
+            for part in (scene.shapes, scene.card)
+        )
+        return replace(scene, shapes=shapes, card=card)
+
+    def _attach_menu(self, shape: Shape, menu: Menu | None) -> Shape:
+        key = (shape, menu)
+        cached = self._cache.get(shape.id)
+        if cached is not None and cached.key == key:
+            return cached.with_menu
+        if menu is not None:
+            name, label = menu
+            shape = replace(shape, menu=name, label=label)
+        self._cache[shape.id] = _CachedShape(key, shape)
+        return shape
+
+
+def filled_disks(trace: Trace, step: int) -> set[str]:
+    """Return the nodes whose disk was filled and not freed again, up to a step."""
+    last_faults = {
+        fault_step.actor: kind
+        for fault_step in trace.where("fault")
+        if fault_step.index <= step and (kind := _fault_kind(fault_step.detail.text)) in DISK_FAULTS
+    }
+    return {node for node, kind in last_faults.items() if kind == "fill disk"}
+
+
+@lru_cache(maxsize=256)
+def _fault_kind(line: str) -> str:
+    return FAULTS.name_in(line)
+
+
+def _choose_menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
+    kind, _, name = shape.id.partition("/")
+    if shape.id == "plane" and shape.label:
+        return "plane", shape.label
+    if kind == "pod" and pod_of(name) in frame.pods and "/" not in name.partition("#")[2]:
+        return "pod", shape.label
+    if kind == "service" and name in frame.services:
+        return "service", f"Service {label_object(name)}"
+    if kind == "node" and name in frame.nodes:
+        return _choose_node_menu(frame.nodes[name], is_filled=name in filled), name
+    if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
+        return "owner", label_object(name.partition("/")[2])
+    is_running = _is_component_running(shape.id, frame)
+    if is_running is None:
+        return None
+    menu_name = "part" if is_running else "part-stopped"
+    return menu_name, shape.label or name
+
+
+def _choose_node_menu(node: Frozen, *, is_filled: bool) -> str:
+    if not node.has_power:
+        return "node-off"
+    states = (not node.is_reachable, is_filled, node.unschedulable)
+    return "-".join(("node", *compress(NODE_STATES, states)))
+
+
+def _is_component_running(shape: str, frame: Frozen) -> bool | None:
+    """Return whether the component that a shape shows is running, or None if the shape does not
+    show a component that can be stopped.
+    """
+    prefix, _, name = shape.partition("/")
+    if prefix == "etcd":
+        return bool(frame.etcd.members[name]) if name in frame.etcd.members else None
+    kind, _, node = name.partition("/")
+    if prefix == "part" and kind in {"kubelet", "proxy"} and node in frame.nodes:
+        return bool(frame.nodes[node][kind]) if frame.nodes[node].has_power else None
+    component = frame.components.get(_find_component_name(shape, frame))
+    return None if component is None else bool(component.works)
+
+
+def command_for_click(action: str, shape: str, frame: Frozen) -> str:
+    """Return the command for a click on a shape.
+
+    >>> (
+    ...     command_for_click("drain", "node/node-1", Frozen()),
+    ...     command_for_click("stop", "part/proxy/node-1", Frozen()),
+    ... )
+    ('drain node-1 --ignore-daemonsets --force', 'stop kube-proxy/node-1')
+    >>> command_for_click("delete", "pod/shop/web-x", Frozen())
+    'delete pod web-x -n shop'
+    """
+    if shape.startswith("pod/"):
+        return f"delete pod {_format_name_arguments(pod_of(shape))}"
+    if shape.startswith("owner/"):
+        return _write_owner_command(action, shape.removeprefix("owner/"), frame)
+    options = " --ignore-daemonsets --force" if action == "drain" else ""
+    return f"{OUTAGES.get(action, action)} {_find_component_name(shape, frame)}{options}"
+
+
+def _find_component_name(shape: str, frame: Frozen) -> str:
+    """Return the real name of the component or node that a shape shows; "" for any other shape."""
+    if names := group_controllers_by_box(list_custom_controllers(frame)).get(
+        shape.removeprefix("part/")
+    ):
+        return names[0]
+    prefix = next((prefix for prefix in PARTS if shape.startswith(prefix)), None)
+    return "" if prefix is None else PARTS[prefix] + shape.removeprefix(prefix)
+
+
+def pod_of(shape: str) -> str:
+    """Return the key of the Pod that a shape shows. If several Pods had the same name, the shape's
+    ID tells them apart.
+
+    >>> pod_of("pod/default/db-0#4510")
+    'default/db-0'
+    """
+    return shape.removeprefix("pod/").partition("#")[0]
+
+
+def _format_name_arguments(key: str) -> str:
+    namespace, _, name = key.partition("/")
+    return name if namespace == "default" else f"{name} -n {namespace}"
+
+
+def _write_owner_command(action: str, owner: str, frame: Frozen) -> str:
+    """Return the line that scales an owner or undoes its rollout. For a ReplicaSet, the line names
+    the Deployment that owns it, because the Deployment would revert a change to the ReplicaSet.
+    """
+    kind, _, key = owner.partition("/")
+    while parent := find_in_frame(frame, kind, key).get("owner"):
+        kind, _, key = parent.partition("/")
+    target = f"{kind.lower()}/{_format_name_arguments(key)}"
+    if action == "undo":
+        return f"rollout undo {target}"
+    replicas = find_in_frame(frame, kind, key).get("replicas", 1) + (1 if action == "more" else -1)
+    return f"scale {target} --replicas={max(0, replicas)}"
