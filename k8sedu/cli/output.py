@@ -4,8 +4,8 @@ A file is written in one step at the end, so an interrupted command leaves the o
 Messages about written files go to standard error; standard output has only the result, so another
 program can read it.
 
-A command that writes has the decorator `guard_outputs` and calls `claim` for each of its files before the
-long work starts; `k8sedu/outputs/claims.py` decides whether the file may be replaced.
+A command that writes has the decorator `guard_outputs` and calls `claim` for each of its files
+before the long work starts; `k8sedu/outputs/claims.py` decides whether the file may be replaced.
 """
 
 from __future__ import annotations

@@ -78,9 +78,9 @@ class Agreement:
     same result.
 
     >>> agreement = Agreement()
-    >>> agreement.applied("n1", Applied(1, 1, "n1.1.1", 1, 2, -1, 77))
+    >>> agreement.check_applied_entry("n1", Applied(1, 1, "n1.1.1", 1, 2, -1, 77))
     ''
-    >>> agreement.applied("n2", Applied(1, 1, "n1.1.1", 1, 2, -1, 78))
+    >>> agreement.check_applied_entry("n2", Applied(1, 1, "n1.1.1", 1, 2, -1, 78))
     'members_apply_the_same: n2 has the hash 78 after index 1, n1 had 77.'
     """
 
@@ -95,7 +95,7 @@ class Agreement:
         self.answered: dict[int, int] = {}
         """Index → the revision that was acknowledged to a client."""
 
-    def applied(self, member: str, result: Applied) -> str:
+    def check_applied_entry(self, member: str, result: Applied) -> str:
         """Check an entry that a member has just applied."""
         for invariant in ENTRY_INVARIANTS:
             violation = invariant(self, member, result)

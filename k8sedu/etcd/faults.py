@@ -260,7 +260,7 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
         )
 
 
-FAULTS_BY_STEP = FAULTS.by_step() | {
+FAULTS_BY_STEP = FAULTS.index_by_step() | {
     f"client_{name}": FAULTS[name] for name in ("crash", "restart", "pause", "resume")
 }
 """Kind of step → the kind of fault that it records."""

@@ -1,9 +1,10 @@
 """Stop a student's code that never ends, by counting its lines or its processor time.
 
 Simulated time does not pass while a function computes, so no simulated timeout can stop it.
-`LineLimit` counts lines, which gives the same result on every machine, even in a browser. `limit_cpu_time`
-and `Watchdog` count processor time, for code whose lines are slow or that catches every error. They
-do not use wall-clock time, so the same answer gets the same grade on a busy machine.
+`LineLimit` counts lines, which gives the same result on every machine, even in a browser.
+`limit_cpu_time` and `Watchdog` count processor time, for code whose lines are slow or that catches
+every error. They do not use wall-clock time, so the same answer gets the same grade on a busy
+machine.
 
 Left out: limits on memory, which the sandbox sets, and a loop inside a built-in function, such as
 `sum(itertools.count())`.
@@ -203,8 +204,8 @@ def interrupt(thread: int) -> None:
 class Watchdog:
     """Limits the processor time of each run of a controller, and finds the line that it is in.
 
-    Unlike `limit_cpu_time`, it needs no signal, so it also works when the function has a thread of its
-    own.
+    Unlike `limit_cpu_time`, it needs no signal, so it also works when the function has a thread of
+    its own.
 
     Args:
         file: the file that contains the controller's function.

@@ -58,7 +58,7 @@ GRACE_S = 0.5
 are killed.
 """
 
-ExecutorT = TypeVar("Given")
+ExecutorT = TypeVar("ExecutorT")
 """The type of a caller's executor, which need not be a subclass of
 `concurrent.futures.Executor`.
 """

@@ -94,7 +94,7 @@ class Changes(Write):
     ) -> None:
         api_request = ApiRequest(verb_of(request, place), place, None, request.query)
         super().__init__(
-            server, RestApi(server).with_body(request, api_request), now_ms, guard=guard
+            server, RestApi(server).attach_body(request, api_request), now_ms, guard=guard
         )
 
 

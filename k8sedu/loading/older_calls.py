@@ -5,11 +5,11 @@ module when the module is loaded. A row is right only if the meaning is the same
 """
 
 KEYWORDS = {
-    "k8sedu.borg.sim.estimates": {"Estimates.hear": {"news": "differences"}},
+    "k8sedu.borg.sim.estimates": {"Estimates.record_usage": {"news": "differences"}},
     "k8sedu.borg.sim.machines": {"Machines": {"told": "on_event"}},
     "k8sedu.borg.sim.masters": {"Masters": {"told": "on_event", "settled": "on_commit"}},
     "k8sedu.borg.sim.polls": {"Polls": {"told": "on_event"}},
-    "k8sedu.borg.sim.scheduling": {"SchedulerProcess.hear": {"how": "status"}},
+    "k8sedu.borg.sim.scheduling": {"SchedulerProcess.record_reachability": {"how": "status"}},
     "k8sedu.borg.sim.world": {"World.considered": {"chosen": "chosen_machine"}},
     "k8sedu.cli.kube.route.request": {
         "request_of": {"wish": "options"},
@@ -24,8 +24,8 @@ KEYWORDS = {
         "_Current.enter": {"spoken": "language_code"},
         "_Current.add": {"posed": "exercise"},
     },
-    "k8sedu.docker.sim.run": {"Run.happen": {"order": "command"}},
-    "k8sedu.etcd.agreement": {"Agreement.applied": {"now": "result"}},
+    "k8sedu.docker.sim.run": {"Run.apply_plan_line": {"order": "command"}},
+    "k8sedu.etcd.agreement": {"Agreement.check_applied_entry": {"now": "result"}},
     "k8sedu.etcd.lab.lease_actions": {"CrashMarkers.handle": {"m": "moment"}},
     "k8sedu.etcd.sim.clients": {"Client": {"habit": "behavior"}},
     "k8sedu.etcd.store.ranges": {"arrange": {"found": "kvs"}},
@@ -38,7 +38,9 @@ KEYWORDS = {
     "k8sedu.homework.reports.similarity": {"page": {"found": "similar_pairs"}},
     "k8sedu.homework.reports.sweep": {"differences": {"found": "scores"}},
     "k8sedu.homework.reports.trial": {"differences": {"found": "findings"}},
-    "k8sedu.homework.submissions.matching": {"SenderMatcher.twins": {"by": "sender"}},
+    "k8sedu.homework.submissions.matching": {
+        "SenderMatcher.list_possible_senders": {"by": "sender"}
+    },
     "k8sedu.kube.controllers.autoscaling.controller": {
         "Options": {"patience": "cpu_initialization"}
     },
@@ -106,7 +108,7 @@ KEYWORDS = {
     "k8sedu.kube.kubectl.verbs": {"Verb": {"patience": "default_timeout"}},
     "k8sedu.kube.kubelet.probing": {
         "Prober.may_ask": {"found": "container_status"},
-        "Prober.meet": {"found": "container_status"},
+        "Prober.track_container": {"found": "container_status"},
     },
     "k8sedu.kube.practice.tasks.waiting_for_a_name": {"waits_for": {"real": "dependency"}},
     "k8sedu.kube.proxy.conntrack": {"Conntrack.clean": {"told": "lines"}},
@@ -125,16 +127,16 @@ KEYWORDS = {
     },
     "k8sedu.kube.proxy.ipvs.graceful": {
         "TerminatingServers.follow": {"told": "operations"},
-        "TerminatingServers.cut": {"told": "operations"},
         "TerminatingServers.check": {"told": "operations"},
+        "TerminatingServers.delete_now": {"told": "operations"},
     },
     "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
     "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script"}},
     "k8sedu.kube.proxy.sim.cluster": {"ServiceCluster.create": {"found": "api_object"}},
     "k8sedu.kube.proxy.sim.manifests": {"read_manifests": {"given": "sources"}},
     "k8sedu.kube.proxy.sim.recording": {
-        "Recording.opened": {"line": "connection_number"},
-        "Recording.broken": {"line": "connection_number"},
+        "Recording.record_connection_opened": {"line": "connection_number"},
+        "Recording.record_connection_broken": {"line": "connection_number"},
     },
     "k8sedu.kube.proxy.sim.script_runner": {
         "ScriptRunner.do": {"happening": "event"},
@@ -143,7 +145,7 @@ KEYWORDS = {
     "k8sedu.kube.proxy.views.modes": {"modes_scene": {"at": "hops_done"}},
     "k8sedu.kube.proxy.views.packet.scene": {"walk_scene": {"drawn": "context"}},
     "k8sedu.kube.proxy.views.runs.routing": {"cut_moments": {"shown": "timeline"}},
-    "k8sedu.kube.rest.api": {"RestApi.with_body": {"asked": "api_request"}},
+    "k8sedu.kube.rest.api": {"RestApi.attach_body": {"asked": "api_request"}},
     "k8sedu.kube.rest.attached_runs": {"run_warnings": {"asked": "request"}},
     "k8sedu.kube.rest.default_class": {"class_warnings": {"asked": "request"}},
     "k8sedu.kube.rest.discovery": {"storage_hash": {"found": "resource"}},
@@ -166,9 +168,9 @@ KEYWORDS = {
         "Chapter.of": {"bench": "state"},
     },
     "k8sedu.kube.scheduler.lab.form_controls": {
-        "SpecDropdown.chosen": {"bench": "state"},
         "SpecDropdown.control": {"bench": "state"},
         "SpecDropdown.put": {"bench": "state"},
+        "SpecDropdown.find_selected_option": {"bench": "state"},
     },
     "k8sedu.kube.scheduler.plugins.inter_pod_affinity": {
         "pods_by_domain": {"question": "query"},
@@ -198,9 +200,9 @@ KEYWORDS = {
     "k8sedu.kube.views.cluster.work": {"is_everywhere": {"found": "daemon_set"}},
     "k8sedu.protocol.random_search": {"_Archive.visit_rare": {"dice": "random"}},
     "k8sedu.protocol.sim.recording": {
-        "Recording.happen": {"heard": "on_step"},
         "Recording.restart": {"heard": "on_step"},
-        "Recording.take": {"heard": "on_step"},
+        "Recording.play_event": {"heard": "on_step"},
+        "Recording.record_steps": {"heard": "on_step"},
     },
     "k8sedu.publishing.website.build": {"build": {"told": "on_progress"}},
     "k8sedu.raft.sim.clients": {"Client": {"habits": "settings"}},
@@ -231,14 +233,23 @@ KEYWORDS = {
     "k8sedu.stage.walkthroughs.sentences": {"read_sentences": {"given": "sentences"}},
     "k8sedu.web.pages.execution": {"execute": {"told": "on_progress"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
-    "k8sedu.workload.readers.rows": {"RowCollector.sift": {"make": "convert"}},
+    "k8sedu.workload.readers.rows": {"RowCollector.convert_rows": {"make": "convert"}},
     "k8sedu.workload.views.lecture": {"schedule_lecture": {"shown": "steps"}},
 }
 """Module → function, method or class → older keyword → today's."""
 
 MEMBERS = {
+    "k8sedu.borg.cluster_state.allocs": {"Allocs": {"inside": "tasks_in()"}},
     "k8sedu.borg.cluster_state.cell": {"Cell": {"room": "free_capacity"}},
-    "k8sedu.borg.master.reachability": {"Reachability": {"begin_anew": "reset()"}},
+    "k8sedu.borg.cluster_state.quota": {"Quota": {"granted": "total_granted()"}},
+    "k8sedu.borg.master.cached_copy": {"CachedCopy": {"say_unreachable": "mark_unreachable()"}},
+    "k8sedu.borg.master.reachability": {
+        "Reachability": {
+            "begin_anew": "reset()",
+            "missed": "record_missed_poll()",
+            "answered": "record_answered_poll()",
+        }
+    },
     "k8sedu.borg.scheduling.equivalence_classes": {
         "EquivalenceClass": {"asked": "requests", "other": "other_kind"}
     },
@@ -251,9 +262,32 @@ MEMBERS = {
         },
         "Table": {"seen": "versions"},
     },
+    "k8sedu.borg.sim.estimates": {
+        "Estimates": {"hear": "record_usage()", "look": "update_reservations()"}
+    },
+    "k8sedu.borg.sim.machines": {"Machines": {"reach": "set_reachable()"}},
+    "k8sedu.borg.sim.polls": {"Polls": {"deal": "assign_shards()"}},
+    "k8sedu.borg.sim.scheduling": {"SchedulerProcess": {"hear": "record_reachability()"}},
     "k8sedu.borg.sim.world": {"World": {"desk": "scheduler_process"}},
+    "k8sedu.borg.views.verdicts": {"Examination": {"checked": "add_verdict()"}},
+    "k8sedu.cli.kube.run.watching": {"Source": {"failed": "record_failure()"}},
+    "k8sedu.course.steps.predictions": {"Question": {"told": "format_answer()"}},
+    "k8sedu.docker.sim.recording": {
+        "HostRecorder": {"fly": "move_packet()", "land": "remove_packet()"}
+    },
+    "k8sedu.docker.sim.run": {"Run": {"happen": "apply_plan_line()"}},
+    "k8sedu.etcd.agreement": {"Agreement": {"applied": "check_applied_entry()"}},
     "k8sedu.etcd.etcdserver.replica": {
-        "Replica": {"ask_again": "retry_requests()", "take_back": "take_dropped_proposals()"}
+        "Replica": {
+            "ask_again": "retry_requests()",
+            "take_back": "take_dropped_proposals()",
+            "stamped": "stamp_response()",
+        }
+    },
+    "k8sedu.etcd.inspection.reconstruction": {"Member": {"flushed": "read_flushed_state()"}},
+    "k8sedu.etcd.lab.lease_actions": {
+        "LeaseAction": {"held": "find_target_lease()"},
+        "CrashMarkers": {"moved": "move_crash()"},
     },
     "k8sedu.etcd.sim.clients": {
         "Client": {
@@ -271,6 +305,26 @@ MEMBERS = {
     "k8sedu.etcd.store.watchers": {
         "Watcher": {"kept": "unsent_response", "tells_progress": "needs_progress"}
     },
+    "k8sedu.etcd.views.leadership": {"Leadership": {"recolored": "renumber_elections()"}},
+    "k8sedu.etcd.views.term_revision.layout": {"Sheet": {"shown": "opacity_from()"}},
+    "k8sedu.etcd.views.trees.index": {"Node": {"moved": "move_to()"}},
+    "k8sedu.homework.answers.places": {"Places": {"of_all": "locate_cells()"}},
+    "k8sedu.homework.judges.workloads.strategies": {"Plan": {"usual": "normalize_names()"}},
+    "k8sedu.homework.marking.late": {"LatePolicy": {"checked": "validate()"}},
+    "k8sedu.homework.proxies.lending": {
+        "Lender": {"packed": "serialize()", "used": "run_operation()"}
+    },
+    "k8sedu.homework.proxies.surroundings": {"Surroundings": {"shared": "keep_in_sync()"}},
+    "k8sedu.homework.reports.collect": {"Collected": {"told": "summarize()"}},
+    "k8sedu.homework.sandbox.time_left": {"Account": {"allowed": "limit_next_run()"}},
+    "k8sedu.homework.submissions.matching": {"SenderMatcher": {"twins": "list_possible_senders()"}},
+    "k8sedu.homework.submissions.students": {"Directory": {"same": "find_same_student()"}},
+    "k8sedu.kube.apiserver.handling.writes": {
+        "Write": {"recorded": "record_ownership()", "shown": "to_request_version()"}
+    },
+    "k8sedu.kube.apiserver.services.addresses": {
+        "ServiceAddresses": {"given": "allocate_for_create()", "changed": "allocate_for_update()"}
+    },
     "k8sedu.kube.controllers.autoscaling.controller": {
         "Options": {"patience": "cpu_initialization"}
     },
@@ -281,11 +335,21 @@ MEMBERS = {
     "k8sedu.kube.controllers.nodes.node_lifecycle": {
         "NodeLifecycleController": {"patience": "config"}
     },
-    "k8sedu.kube.controllers.nodes.zone_disruption": {"Zones": {"pace": "rates"}},
+    "k8sedu.kube.controllers.nodes.zone_disruption": {
+        "Zones": {"pace": "rates", "meet": "ensure_queue()"},
+        "TaintQueue": {"again": "requeue()"},
+    },
+    "k8sedu.kube.controllers.runtime.expectations": {
+        "Expectations": {"created": "observe_creation()", "deleted": "observe_deletion()"}
+    },
     "k8sedu.kube.controllers.runtime.loop": {"Loop": {"hear": "run_informers()"}},
     "k8sedu.kube.controllers.runtime.pod_control": {"PodControl": {"tell": "record_event()"}},
+    "k8sedu.kube.controllers.runtime.workqueue": {"Backoff": {"failed": "record_failure()"}},
+    "k8sedu.kube.controllers.services.change_times": {
+        "TriggerTimeTracker": {"of": "compute_trigger_time()"}
+    },
     "k8sedu.kube.controllers.services.selected_pods": {
-        "SelectedPods": {"tell": "call_on_change()"}
+        "SelectedPods": {"tell": "call_on_change()", "of": "pods_of()"}
     },
     "k8sedu.kube.images.shell.running": {
         "Frame": {"private": "skippable"},
@@ -304,13 +368,15 @@ MEMBERS = {
             "works_ms": "unknown.works_ms",
         },
     },
+    "k8sedu.kube.images.shell.script_clock": {"ScriptClock": {"work_on": "pause_busy_script()"}},
     "k8sedu.kube.kubectl.call": {
-        "Call": {"home": "default_namespace"},
+        "Call": {"home": "default_namespace", "with_cause": "add_change_cause()"},
         "PendingCommand": {"too_late": "timeout_message"},
     },
     "k8sedu.kube.kubectl.command": {"Unfinished": {"rest": "pending"}},
     "k8sedu.kube.kubectl.draining": {"Draining": {"asked": "evictions"}},
     "k8sedu.kube.kubectl.verbs": {"Verb": {"patience": "default_timeout"}},
+    "k8sedu.kube.kubelet.guesses": {"Guesses": {"about": "list_reported()"}},
     "k8sedu.kube.kubelet.pod_workers": {
         "PodWorkers": {
             "allocatable": "allocation.allocatable",
@@ -320,6 +386,11 @@ MEMBERS = {
             "usage": "eviction.usage()",
         }
     },
+    "k8sedu.kube.kubelet.probing": {
+        "Prober": {"meet": "track_container()", "hear": "count_result()", "rest": "skip_until()"}
+    },
+    "k8sedu.kube.kubelet.runtime": {"ContainerRuntime": {"asked": "find_responder()"}},
+    "k8sedu.kube.kubelet.sim.api_link": {"ApiLink": {"miss": "handle_missing_heartbeats()"}},
     "k8sedu.kube.kubelet.sim.node_run": {
         "NodeRun": {
             "control": "state.control",
@@ -361,13 +432,56 @@ MEMBERS = {
             "verdict": "syncer.generator.eviction",
         }
     },
+    "k8sedu.kube.lab.plan": {"Runs": {"noticed": "extend_until_noticed()"}},
+    "k8sedu.kube.practice.served": {
+        "Work": {"inspected": "inspect_folder()"},
+        "ServedTask": {"with_endpoint": "insert_endpoint()"},
+    },
     "k8sedu.kube.proxy.iptables.conditions": {"State": {"doubts": "unknown", "is_so": "assume()"}},
     "k8sedu.kube.proxy.iptables.rules": {"Rule": {"objection": "first_mismatch()"}},
     "k8sedu.kube.proxy.iptables.tables": {"ServiceTables": {"left": "unused_chains"}},
+    "k8sedu.kube.proxy.ipvs.graceful": {"TerminatingServers": {"cut": "delete_now()"}},
     "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.proxy.lab.lab_state": {
+        "LabState": {
+            "copied": "clone()",
+            "tell": "sync_node()",
+            "turn_to": "switch_mode()",
+            "keep_clients": "set_affinity()",
+        }
+    },
+    "k8sedu.kube.proxy.netfilter_path": {
+        "NetfilterPath": {
+            "routed": "route_packet()",
+            "redirected": "rewrite_known_destination()",
+            "masqueraded": "masquerade_source()",
+        }
+    },
+    "k8sedu.kube.proxy.sim.proxies": {"ModeProxy": {"known": "list_endpoints()"}},
+    "k8sedu.kube.proxy.sim.recording": {
+        "Recording": {
+            "started": "record_pod_start()",
+            "died": "record_pod_death()",
+            "opened": "record_connection_opened()",
+            "broken": "record_connection_broken()",
+        }
+    },
+    "k8sedu.kube.proxy.views.service.moment": {
+        "Routing": {
+            "sent": "count_sent()",
+            "unanswered": "count_unanswered()",
+            "misreported": "list_misreported_pods()",
+        }
+    },
+    "k8sedu.kube.rest.api": {"RestApi": {"with_body": "attach_body()"}},
+    "k8sedu.kube.rest.credentials": {"Credentials": {"with_token": "fill_token_secret()"}},
     "k8sedu.kube.rest.messages": {"Request": {"says": "has_flag()"}},
     "k8sedu.kube.rest.routes": {"Place": {"door": "subresource"}},
     "k8sedu.kube.scheduler.lab.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.scheduler.lab.form_controls": {
+        "SpecDropdown": {"chosen": "find_selected_option()"}
+    },
+    "k8sedu.kube.scheduler.lab.lab_state": {"LabState": {"decides": "active_profile()"}},
     "k8sedu.kube.scheduler.plugins.spread_constraints": {"Constraint": {"question": "query()"}},
     "k8sedu.kube.scheduler.preemption.evaluator": {
         "Preemption": {"was_looked_for": "was_eligible"}
@@ -389,22 +503,85 @@ MEMBERS = {
         "Occupancy": {"store": "add_images()", "unstore": "remove_images()"}
     },
     "k8sedu.kube.scheduler.state.pods": {"PodInfo": {"kin": "group"}},
-    "k8sedu.kube.sim.autoscaling": {
-        "Delays": {"look_s": "sync_period_s", "metrics_s": "metric_resolution_s"}
+    "k8sedu.kube.scheduler.views.run_cycle": {
+        "RunCycle": {
+            "nominated": "show_nomination()",
+            "refused": "show_refusal()",
+            "assumed": "show_assumption()",
+        }
     },
+    "k8sedu.kube.sim.autoscaling": {
+        "Delays": {"look_s": "sync_period_s", "metrics_s": "metric_resolution_s"},
+        "Run": {"look": "sync_autoscaler()"},
+    },
+    "k8sedu.kube.sim.cluster": {"ApiServers": {"connected": "choose_server()"}},
     "k8sedu.kube.sim.component": {"Component": {"hear": "sync_caches()"}},
+    "k8sedu.kube.sim.containers": {"Containers": {"printed": "read_output()"}},
     "k8sedu.kube.sim.controller_manager": {"ControllerManager": {"hear": "sync_caches()"}},
-    "k8sedu.kube.sim.disks": {"Disks": {"hear": "sync_caches()"}},
+    "k8sedu.kube.sim.custom.search.baselines": {
+        "Baselines": {
+            "created": "run_created_with()",
+            "usual": "run_without_faults()",
+            "later": "run_delayed()",
+            "patient": "run_with_long_gaps()",
+            "without": "run_without_verb()",
+        }
+    },
+    "k8sedu.kube.sim.custom.search.controller_search": {
+        "ControllerSearch": {
+            "in_whole_cluster": "copy_for_whole_cluster()",
+            "usual": "run_baseline()",
+        }
+    },
+    "k8sedu.kube.sim.custom.search.runs": {"Outcome": {"made": "list_created_objects()"}},
+    "k8sedu.kube.sim.custom.search.users": {
+        "Users": {
+            "with_specs": "plan_unusual_specs()",
+            "with_children": "plan_child_disturbances()",
+        }
+    },
+    "k8sedu.kube.sim.disks": {
+        "Disks": {"hear": "sync_caches()", "in_use": "list_volumes_in_use()"}
+    },
+    "k8sedu.kube.sim.kubelet": {
+        "Kubelet": {
+            "see": "handle_pod()",
+            "say": "resend_status()",
+            "begin_anew": "restart_process()",
+        }
+    },
     "k8sedu.kube.sim.kubelets": {"Kubelets": {"hear": "sync_caches()"}},
     "k8sedu.kube.sim.metrics_server": {"Metrics": {"hear": "sync_caches()"}},
     "k8sedu.kube.sim.proxies": {"Proxies": {"hear": "sync_caches()"}},
     "k8sedu.kube.sim.scheduler": {"Scheduler": {"hear": "sync_caches()"}},
+    "k8sedu.kube.sim.scheduler_client": {"SchedulerClient": {"ask_for": "fetch_current_pod()"}},
+    "k8sedu.kube.sim.serving.broadcast": {"Listener": {"look": "check_disconnected()"}},
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
+    "k8sedu.kube.sim.static_pods": {"Runner": {"say": "resend_status()"}},
+    "k8sedu.kube.views.lecture_moments": {"Names": {"some": "describe_pods()"}},
+    "k8sedu.markup.browser": {"Visit": {"opened": "open_offline()"}},
+    "k8sedu.markup.embedding": {"Files": {"embedded": "embed_files()"}},
+    "k8sedu.markup.notebook": {"Cell": {"says": "is_marked_as()"}},
+    "k8sedu.protocol.sim.recording": {
+        "Recording": {"happen": "play_event()", "take": "record_steps()"}
+    },
+    "k8sedu.protocol.sim.world": {"World": {"wind": "schedule_timer()"}},
+    "k8sedu.protocol.state_space": {"StateSpace": {"checked": "check_and_note()"}},
+    "k8sedu.protocol.views.cards": {"Accents": {"of": "color_of()"}},
+    "k8sedu.protocol.views.film": {"FilmBuilder": {"short": "build_slides()"}},
+    "k8sedu.publishing.website.voting": {"Poll": {"checked": "validate()"}},
+    "k8sedu.quiz.edition": {"Edition": {"says": "translate()"}},
+    "k8sedu.quiz.typesetting": {"Block": {"moved": "shift()"}},
     "k8sedu.raft.algorithm.progress": {"Progress": {"sent": "record_sent()"}},
     "k8sedu.raft.algorithm.state": {
         "State": {"hear_leader": "on_leader_message()", "patience_ticks": "timeout_min_ticks"}
     },
-    "k8sedu.raft.drivers.client": {"ClientSessions": {"nobody_asks": "record_command()"}},
+    "k8sedu.raft.drivers.client": {
+        "ClientSessions": {"nobody_asks": "record_command()", "answered": "record_answer()"}
+    },
+    "k8sedu.raft.safety.checker": {
+        "Checker": {"crashed": "record_crash()", "restarted": "observe_restart()"}
+    },
     "k8sedu.raft.sim.clients": {"Client": {"habits": "settings", "search": "target_rng"}},
     "k8sedu.raft.sim.replicas": {
         "Member": {"born_us": "started_us"},
@@ -418,10 +595,43 @@ MEMBERS = {
             "together": "write_batch",
         }
     },
+    "k8sedu.raft.views.election.lane_notes": {"Annotator": {"drawn": "draw_notes()"}},
+    "k8sedu.raft.views.plots.canvas": {"Canvas": {"in_points": "convert_to_points()"}},
+    "k8sedu.raft.written.calling": {"Functions": {"watched": "guard_against_loops()"}},
+    "k8sedu.raft.written.node": {"Review": {"of": "review_decision()"}},
     "k8sedu.sim.grammar": {"Form": {"shown": "placeholder"}, "Part": {"nothing": "default"}},
-    "k8sedu.sim.kinds": {"Kinds": {"beyond": "fallback", "shown": "by_step()"}},
+    "k8sedu.sim.kinds": {
+        "Kinds": {"beyond": "fallback", "shown": "index_by_step()", "by_step": "index_by_step()"}
+    },
     "k8sedu.sim.network": {"Wire": {"become": "configure()"}},
+    "k8sedu.stage.browser.encoding": {"Encoder": {"sayings": "encode_surroundings()"}},
+    "k8sedu.stage.export.powerpoint": {"Pictures": {"said": "caption_markup()"}},
+    "k8sedu.stage.rendering.marks": {
+        "Pen": {"says": "resolve_text()"},
+        "Mark": {"moved": "shift_by()"},
+    },
+    "k8sedu.stage.widgets.shared_scripts": {
+        "SharedScripts": {"for_output": "choose_script_element()"}
+    },
+    "k8sedu.swarm.mode.manager": {"Manager": {"committed": "handle_commit()"}},
+    "k8sedu.swarm.mode.scheduler": {"Round": {"assigned": "assign_task()"}},
+    "k8sedu.swarm.sim.agents": {"Agent": {"told": "receive_assignment()"}},
+    "k8sedu.swarm.sim.classic": {"World": {"wanted": "build_run_request()"}},
+    "k8sedu.swarm.sim.ledger": {
+        "Ledger": {
+            "submitted": "record_submission()",
+            "made": "record_new_task()",
+            "assigned": "record_assignment()",
+            "refused": "record_refusal()",
+            "ended": "record_end()",
+            "given_up": "record_cancellation()",
+        }
+    },
+    "k8sedu.swarm.sim.services": {"World": {"obey": "submit_order()"}},
+    "k8sedu.web.live.cells": {"PageStdout": {"give": "send_pending()"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
+    "k8sedu.workload.readers.rows": {"RowCollector": {"sift": "convert_rows()"}},
+    "k8sedu.workload.views.decision.board": {"Task": {"held": "held_amount()"}},
 }
 """Module → class → older member → today's, as a path from the instance. Methods end with `()`."""
 

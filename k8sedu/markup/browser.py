@@ -145,7 +145,7 @@ class Visit:
         if not url.startswith(("file:", "blob:", "data:", "about:")):
             self.outside.append(url)
 
-    def opened(self, file: Path, query: str = "") -> Page:
+    def open_offline(self, file: Path, query: str = "") -> Page:
         """Open a local file without network access."""
         self.page.context.set_offline(True)
         self.page.goto(file.resolve().as_uri() + query)

@@ -82,7 +82,7 @@ class Files:
     unnamed: list[str] = field(default_factory=list)
     """The embedded pictures without alternative text."""
 
-    def embedded(self, html: str) -> str:
+    def embed_files(self, html: str) -> str:
         """Return HTML that contains everything it shows, or a notice in its place."""
         return ELEMENT.sub(self._embed_in_element, html)
 

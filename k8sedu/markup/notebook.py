@@ -46,12 +46,12 @@ class Cell:
         kind = str(self.metadata.get("slideshow", {}).get("slide_type", ""))
         return "" if kind == "-" else kind
 
-    def says(self, *names: str) -> bool:
+    def is_marked_as(self, *names: str) -> bool:
         """Return whether the cell has one of these words as a tag or as its slide type.
 
         >>> (
-        ...     Cell("a", "code", "", {"tags": ["fragment"]}).says("fragment"),
-        ...     Cell("a", "code", "").says("skip"),
+        ...     Cell("a", "code", "", {"tags": ["fragment"]}).is_marked_as("fragment"),
+        ...     Cell("a", "code", "").is_marked_as("skip"),
         ... )
         (True, False)
         """

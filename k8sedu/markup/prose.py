@@ -97,7 +97,7 @@ class Prose(mistune.HTMLRenderer):
         )
         if self.folder is None:
             return html
-        return Files(self.folder, self.attachments, self.unnamed).embedded(html)
+        return Files(self.folder, self.attachments, self.unnamed).embed_files(html)
 
     def inline_math(self, text: str) -> str:
         """Return an inline formula."""

@@ -115,7 +115,7 @@ class _Search:
                         # Most successors are known, and need no second check.
                         if (
                             successor not in parents
-                            and (checked_state := space.checked(successor)) not in parents
+                            and (checked_state := space.check_and_note(successor)) not in parents
                         ):
                             parents[checked_state] = state
                             next_level.append(checked_state)
@@ -135,7 +135,7 @@ class _Search:
         with suppress(BrokenError):
             for state, successor in pairwise(reversed(path)):
                 moves = list(self._space.moves(state))
-                successors = list(map(self._space.checked, self._space.successors(state)))
+                successors = list(map(self._space.check_and_note, self._space.successors(state)))
                 run.play(self._convert_to_event(run, moves[successors.index(successor)]))
             before = run
             for event in self._list_possible_events(before):

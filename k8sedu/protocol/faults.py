@@ -86,7 +86,7 @@ def timeout(world: World, *, node: str, timer: str | None = None) -> None:
 def set_timer(world: World, *, node: str, in_us: int, timer: str | None = None) -> None:
     """Let a running timer of the node fire after this time."""
     if name := world.running_timer(node, timer):
-        world.wind(node, name, in_us)
+        world.schedule_timer(node, name, in_us)
         world.record("set_timer", node, timer=name, in_us=in_us)
 
 
@@ -103,7 +103,7 @@ def set_timeout(
     if name:
         world.ranges[node, name] = min_us, max_us
         if world.running_timer(node, name):
-            world.wind(node, name, world.draw(node, min_us, max_us))
+            world.schedule_timer(node, name, world.draw(node, min_us, max_us))
         world.record("set_timeout", node, timer=name, min_us=min_us, max_us=max_us)
 
 

@@ -146,7 +146,7 @@ class StateSpace:
                 successors.append(successor)
         return successors
 
-    def checked(self, state: int) -> int:
+    def check_and_note(self, state: int) -> int:
         """Check the invariants in a new state, and return the state with their notes.
 
         Raises:

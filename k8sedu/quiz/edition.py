@@ -47,7 +47,7 @@ class Edition(NamedTuple):
     @property
     def title(self) -> str:
         """The topic and the code, which keeps two quizzes on one topic apart."""
-        return f"{self.says(self.topic.title)} {self.code}"
+        return f"{self.translate(self.topic.title)} {self.code}"
 
     def sheet_code(self, variant: Variant) -> str:
         """Return the code that tells which sheet and key belong together. It depends on everything
@@ -64,14 +64,16 @@ class Edition(NamedTuple):
         words = (localize(text, language) for text in texts for language in LANGUAGES)
         return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
-    def says(self, text: Text, *values: object) -> str:
+    def translate(self, text: Text, *values: object) -> str:
         """Return a text in this language. With `values`, it is a template."""
         translation = localize(text, self.language)
         return translation.format(*values) if values else translation
 
     def feedback(self, choice: Choice) -> str:
         """Return the reply to a student who has picked a choice."""
-        return self.says(CORRECT if choice.is_right else NOT_QUITE, self.says(choice.reason))
+        return self.translate(
+            CORRECT if choice.is_right else NOT_QUITE, self.translate(choice.reason)
+        )
 
     def pools(self) -> Iterator[tuple[int, list[Entry]]]:
         """Yield the number of each question, from 1, with all its variants."""

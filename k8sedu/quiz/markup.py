@@ -39,15 +39,15 @@ def _render_inline_code(line: str) -> str:
 def question_html(edition: Edition, entry: Entry, source: str) -> str:
     """Return a question with its whole situation; `source` is the address of the figure."""
     variant = entry.variant
-    listing = edition.says(variant.listing)
-    description = edition.says(variant.description).replace("`", "").replace("\n", " ")
+    listing = edition.translate(variant.listing)
+    description = edition.translate(variant.description).replace("`", "").replace("\n", " ")
     image = (
         f'<img src="{escape(source)}" alt="{escape(description)}"'
         f' width="{variant.figure.width:.0f}" style="max-width: 100%; height: auto;">'
     )
-    situation = paragraphs(edition.says(variant.situation))
+    situation = paragraphs(edition.translate(variant.situation))
     code = f"<pre>{escape(listing, quote=False)}</pre>" if listing else ""
-    prompt = paragraphs(edition.says(entry.question.text))
+    prompt = paragraphs(edition.translate(entry.question.text))
     return f"{situation}{code}<p>{image}</p>{prompt}"
 
 

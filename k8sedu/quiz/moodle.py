@@ -26,7 +26,7 @@ def write(edition: Edition) -> bytes:
         for variant in edition.variants
     ]
     for number, entries in edition.pools():
-        name = f"{edition.says(QUESTION, number)} ({entries[0].question.kind})"
+        name = f"{edition.translate(QUESTION, number)} ({entries[0].question.kind})"
         # Without a context such as $course$, the path suits the question banks of every version.
         path = "/".join(part.replace("/", "//") for part in (edition.title, name))
         add(add(root, "question", type="category"), "category/text", path)
@@ -39,7 +39,7 @@ def write(edition: Edition) -> bytes:
 def _variant_name(edition: Edition, entry: Entry) -> str:
     """Pad the number, because the question bank sorts by name."""
     digits = len(str(len(edition.variants)))
-    return edition.says(VARIANT, str(entry.number).zfill(digits))
+    return edition.translate(VARIANT, str(entry.number).zfill(digits))
 
 
 def _build_question(edition: Edition, entry: Entry, title: str, figure: bytes) -> ET.Element:
@@ -54,10 +54,10 @@ def _build_question(edition: Edition, entry: Entry, title: str, figure: bytes) -
     add(element, "shuffleanswers", "true")
     add(element, "answernumbering", "ABCD")
     add(element, "showstandardinstruction", "0")
-    reason = paragraphs(edition.says(entry.question.right.reason))
+    reason = paragraphs(edition.translate(entry.question.right.reason))
     add(add(element, "incorrectfeedback", format="html"), "text", reason)
     for choice in entry.question.choices:
         answer = add(element, "answer", fraction="100" if choice.is_right else "0", format="html")
-        add(answer, "text", paragraphs(edition.says(choice.text)))
+        add(answer, "text", paragraphs(edition.translate(choice.text)))
         add(add(answer, "feedback", format="html"), "text", paragraphs(edition.feedback(choice)))
     return element

@@ -108,13 +108,13 @@ def _build_assessment(edition: Edition) -> ET.Element:
     _add_fields(add(assessment, "qtimetadata"), cc_maxattempts="1")
     groups = add(assessment, "section", ident="root_section")
     for number, entries in edition.pools():
-        title = f"{edition.says(QUESTION, number)} ({entries[0].question.kind})"
+        title = f"{edition.translate(QUESTION, number)} ({entries[0].question.kind})"
         group = add(groups, "section", ident=f"{name}_{number}", title=title)
         selection = add(group, "selection_ordering/selection")
         add(selection, "selection_number", "1")
         add(selection, "selection_extension/points_per_item", "1")
         for entry in entries:
-            item_title = f"{title} · {edition.says(VARIANT, entry.number)}"
+            item_title = f"{title} · {edition.translate(VARIANT, entry.number)}"
             item = add(group, "item", ident=f"{name}_{number}_{entry.number}", title=item_title)
             _fill_item(item, edition, entry)
     return root
@@ -135,12 +135,13 @@ def _fill_item(item: ET.Element, edition: Edition, entry: Entry) -> None:
     choice_list = add(response, "render_choice")
     for label, choice in choices.items():
         _add_html(
-            add(choice_list, "response_label", ident=label), paragraphs(edition.says(choice.text))
+            add(choice_list, "response_label", ident=label),
+            paragraphs(edition.translate(choice.text)),
         )
     right = next(label for label, choice in choices.items() if choice.is_right)
     item.append(_build_scoring_rules(choices, right))
     replies = {f"{label}_fb": edition.feedback(choice) for label, choice in choices.items()}
-    replies[INCORRECT] = edition.says(entry.question.right.reason)
+    replies[INCORRECT] = edition.translate(entry.question.right.reason)
     for name, text in replies.items():
         _add_html(add(add(item, "itemfeedback", ident=name), "flow_mat"), paragraphs(text))
 

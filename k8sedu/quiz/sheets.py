@@ -67,7 +67,7 @@ def size_of(paper: str) -> tuple[float, float]:
 def write(edition: Edition, paper: str) -> bytes:
     """Return the students' sheets. Each topic of each variant begins on a new page."""
     size = size_of(paper)
-    title = edition.says(edition.topic.title)
+    title = edition.translate(edition.topic.title)
     for font_size in SIZES:
         sheets = [
             _paginate_variant(edition, variant, font_size, _content_height(size))
@@ -77,7 +77,7 @@ def write(edition: Edition, paper: str) -> bytes:
             break
     framed: list[Block] = []
     for number, (variant, pages) in enumerate(zip(edition.variants, sheets, strict=True), 1):
-        heading = (title, edition.says(VARIANT, number))
+        heading = (title, edition.translate(VARIANT, number))
         framed += _frame_pages(edition, pages, heading, size, edition.sheet_code(variant))
     return pdf(framed, size, edition.title, SUBJECT.format(len(edition.variants)))
 
@@ -85,12 +85,12 @@ def write(edition: Edition, paper: str) -> bytes:
 def write_key(edition: Edition, paper: str) -> bytes:
     """Return the key: the right letters of all variants, then the reason for every choice."""
     size = size_of(paper)
-    title = edition.says(KEY, edition.says(edition.topic.title))
-    origin = edition.says(ORIGIN, __version__, edition.seed, edition.generator)
+    title = edition.translate(KEY, edition.translate(edition.topic.title))
+    origin = edition.translate(ORIGIN, __version__, edition.seed, edition.generator)
     blocks = [paragraph(origin, TEXT_WIDTH, KEY_SIZE), Block(8)]
     blocks += _typeset_answer_table(edition)
     for number, variant in enumerate(edition.variants, 1):
-        heading = paragraph(edition.says(VARIANT, number), TEXT_WIDTH, 11, "bold").moved(0, 14)
+        heading = paragraph(edition.translate(VARIANT, number), TEXT_WIDTH, 11, "bold").shift(0, 14)
         first, *others = (
             _typeset_explanation(edition, *numbered) for numbered in enumerate(variant.questions, 1)
         )
@@ -118,14 +118,14 @@ def _frame_pages(
         (_typeset_left_and_right(*heading, 14, "bold"), Block(3), rule(TEXT_WIDTH))
     )
     for number, page in enumerate(pages, 1):
-        page_label = edition.says(PAGE, number, len(pages))
-        footer = _typeset_left_and_right(edition.says(SET, code), page_label, 8, "plain")
-        full_page = overlay_blocks(header, page.moved(0, HEADER), footer.moved(0, footer_y))
-        yield full_page.moved((paper_width - TEXT_WIDTH) / 2, MARGIN)
+        page_label = edition.translate(PAGE, number, len(pages))
+        footer = _typeset_left_and_right(edition.translate(SET, code), page_label, 8, "plain")
+        full_page = overlay_blocks(header, page.shift(0, HEADER), footer.shift(0, footer_y))
+        yield full_page.shift((paper_width - TEXT_WIDTH) / 2, MARGIN)
 
 
 def _typeset_left_and_right(left: str, right: str, size: float, face: Face) -> Block:
-    at_right = paragraph(right, TEXT_WIDTH, size, face).moved(
+    at_right = paragraph(right, TEXT_WIDTH, size, face).shift(
         TEXT_WIDTH - width(right, size, face), 0
     )
     return overlay_blocks(paragraph(left, TEXT_WIDTH, size, face), at_right)
@@ -149,30 +149,32 @@ def _paginate_variant(
 def _typeset_section(
     edition: Edition, variant: Variant, size: float, first_number: int
 ) -> Iterator[Block]:
-    name = _typeset_blank_field(edition.says(NAME), 290, size)
-    student_id = _typeset_blank_field(edition.says(STUDENT), 195, size).moved(305, 0)
-    yield overlay_blocks(name, student_id).moved(0, 8)
-    yield paragraph(edition.says(ADVICE), TEXT_WIDTH, size).moved(0, size)
-    for text in edition.says(variant.situation).splitlines():
-        yield paragraph(text, TEXT_WIDTH, size).moved(0, 0.7 * size)
-    if code := edition.says(variant.listing):
-        yield listing(code, TEXT_WIDTH - INDENT, size).moved(INDENT, 0.6 * size)
+    name = _typeset_blank_field(edition.translate(NAME), 290, size)
+    student_id = _typeset_blank_field(edition.translate(STUDENT), 195, size).shift(305, 0)
+    yield overlay_blocks(name, student_id).shift(0, 8)
+    yield paragraph(edition.translate(ADVICE), TEXT_WIDTH, size).shift(0, size)
+    for text in edition.translate(variant.situation).splitlines():
+        yield paragraph(text, TEXT_WIDTH, size).shift(0, 0.7 * size)
+    if code := edition.translate(variant.listing):
+        yield listing(code, TEXT_WIDTH - INDENT, size).shift(INDENT, 0.6 * size)
     figure = variant.figure
     zoom = size / FIGURE_LETTERS
     marks = tuple(flatten_to_marks(figure.shapes, Pen(0, "light", edition.language)))
     drawing = Drawing((TEXT_WIDTH - zoom * figure.width) / 2, 0, marks, zoom)
-    yield Block(zoom * figure.height, (drawing,)).moved(0, 0.8 * size)
+    yield Block(zoom * figure.height, (drawing,)).shift(0, 0.8 * size)
     for number, question in enumerate(variant.questions, first_number):
-        prompt = _typeset_item(f"{number}.", edition.says(question.text), TEXT_WIDTH, size)
-        choices = _typeset_choices([edition.says(choice.text) for choice in question.choices], size)
-        yield stack_blocks((prompt, choices.moved(INDENT, 0))).moved(0, 1.1 * size)
+        prompt = _typeset_item(f"{number}.", edition.translate(question.text), TEXT_WIDTH, size)
+        choices = _typeset_choices(
+            [edition.translate(choice.text) for choice in question.choices], size
+        )
+        yield stack_blocks((prompt, choices.shift(INDENT, 0))).shift(0, 1.1 * size)
 
 
 def _typeset_blank_field(label: str, total_width: float, size: float) -> Block:
     """Return a label with a line to write on."""
     start = width(label, size) + 6
     return overlay_blocks(
-        paragraph(label, total_width, size), rule(total_width - start).moved(start, 1.3 * size)
+        paragraph(label, total_width, size), rule(total_width - start).shift(start, 1.3 * size)
     )
 
 
@@ -180,7 +182,7 @@ def _typeset_item(label: str, text: str, total_width: float, size: float) -> Blo
     body = stack_blocks(paragraph(line, total_width - INDENT, size) for line in text.splitlines())
     overhang = 0.7 * size * (len(label) - 2) if label.endswith(".") else 0  # aligns 9. and 10.
     return overlay_blocks(
-        paragraph(label, INDENT, size, "bold").moved(-overhang, 0), body.moved(INDENT, 0)
+        paragraph(label, INDENT, size, "bold").shift(-overhang, 0), body.shift(INDENT, 0)
     )
 
 
@@ -205,7 +207,7 @@ def _typeset_choices(texts: Sequence[str], size: float) -> Block:
             ascii_uppercase[index], text, total_width / columns - box_width, size
         )
         x = index % columns * total_width / columns
-        cells.append(overlay_blocks(checkbox, choice.moved(box_width, 0)).moved(x, 0.3 * size))
+        cells.append(overlay_blocks(checkbox, choice.shift(box_width, 0)).shift(x, 0.3 * size))
     return stack_blocks(
         overlay_blocks(*cells[start : start + columns]) for start in range(0, len(cells), columns)
     )
@@ -220,11 +222,11 @@ def _typeset_answer_table(edition: Edition) -> Iterator[Block]:
     cell_width = TEXT_WIDTH / columns
     cells = []
     for number, variant in enumerate(edition.variants, 1):
-        name = paragraph(edition.says(VARIANT, number), TEXT_WIDTH, 10)
+        name = paragraph(edition.translate(VARIANT, number), TEXT_WIDTH, 10)
         letters = listing("   ".join(map(_right_letters, variant.sections)), cell_width - 86, 11)
-        code = paragraph(edition.says(SET, edition.sheet_code(variant)), TEXT_WIDTH, 8)
-        cell = overlay_blocks(name, letters.moved(72, -1), code.moved(0, 14))
-        cells.append(cell.moved((number - 1) % columns * cell_width, 6))
+        code = paragraph(edition.translate(SET, edition.sheet_code(variant)), TEXT_WIDTH, 8)
+        cell = overlay_blocks(name, letters.shift(72, -1), code.shift(0, 14))
+        cells.append(cell.shift((number - 1) % columns * cell_width, 6))
     return (
         overlay_blocks(*cells[start : start + columns]) for start in range(0, len(cells), columns)
     )
@@ -236,11 +238,11 @@ def _right_letters(section: Variant) -> str:
 
 def _typeset_explanation(edition: Edition, number: int, question: Question) -> Block:
     """Return a question with the reason for each choice, the right one first."""
-    blocks = [_typeset_item(f"{number}.", edition.says(question.text), TEXT_WIDTH, KEY_SIZE)]
+    blocks = [_typeset_item(f"{number}.", edition.translate(question.text), TEXT_WIDTH, KEY_SIZE)]
     lettered = zip(ascii_uppercase, question.choices, strict=False)
     for letter, choice in sorted(lettered, key=lambda pair: not pair[1].is_right):
-        reply = edition.feedback(choice) if choice.is_right else edition.says(choice.reason)
-        text = f"{edition.says(choice.text)} — {reply}"
+        reply = edition.feedback(choice) if choice.is_right else edition.translate(choice.reason)
+        text = f"{edition.translate(choice.text)} — {reply}"
         label = f"✓{letter}" if choice.is_right else f"✗{letter}"
-        blocks.append(_typeset_item(label, text, TEXT_WIDTH - INDENT, KEY_SIZE).moved(INDENT, 1))
-    return stack_blocks(blocks).moved(0, 4)
+        blocks.append(_typeset_item(label, text, TEXT_WIDTH - INDENT, KEY_SIZE).shift(INDENT, 1))
+    return stack_blocks(blocks).shift(0, 4)

@@ -65,7 +65,7 @@ class Block(NamedTuple):
     height: float
     parts: tuple[Span | Drawing, ...] = ()
 
-    def moved(self, dx: float, dy: float) -> Block:
+    def shift(self, dx: float, dy: float) -> Block:
         """Return the block shifted. Its height grows by the space above it."""
         parts = tuple(part._replace(x=part.x + dx, y=part.y + dy) for part in self.parts)
         return Block(self.height + dy, parts)
@@ -75,7 +75,7 @@ def stack_blocks(blocks: Iterable[Block]) -> Block:
     """Return blocks below each other, as one."""
     stack = Block(0)
     for block in blocks:
-        stack = overlay_blocks(stack, block.moved(0, stack.height))
+        stack = overlay_blocks(stack, block.shift(0, stack.height))
     return stack
 
 
@@ -228,7 +228,7 @@ class _Page(Artist):
             else:
                 canvas = Canvas(renderer, self._height, zoom=part.zoom, real_text=True)
                 canvas.draw(
-                    mark.moved(part.x / part.zoom, part.y / part.zoom) for mark in part.marks
+                    mark.shift_by(part.x / part.zoom, part.y / part.zoom) for mark in part.marks
                 )
 
     def _draw_span(self, renderer: RendererBase, span: Span) -> None:

@@ -422,7 +422,7 @@ class Kinds(Shorthands[Fault]):
         """Return the fault that ends this one, or None if there is no such fault."""
         return self[fault.kind].end(fault)
 
-    def by_step(self) -> dict[str, Kind]:
+    def index_by_step(self) -> dict[str, Kind]:
         """Return kind of step → the kind of fault that it records, for faults with a caption."""
         # In reverse, so that the first fault wins if several share a step, as `partition` and
         # `block` do.

@@ -27,7 +27,7 @@ class SlideOverflowError(BrowserError):
 
 def open_deck(visit: Visit, file: Path) -> Any:
     """Open the deck in print layout with all slides and their films."""
-    page = visit.opened(file, "?print-pdf")
+    page = visit.open_offline(file, "?print-pdf")
     page.wait_for_function("() => window.k8seduDeck")
     page.evaluate("() => k8seduDeck.ready")
     page.wait_for_selector(".pdf-page", state="attached")

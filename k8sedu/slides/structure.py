@@ -154,7 +154,7 @@ def deck_of(
     """Arrange the cells of a notebook with outputs on slides."""
     language = language or notebook.language
     contents = contents_of(notebook, theme=theme, language=language, left_out=("skip", *LEFT_OUT))
-    is_manual = any(content.cell.says("slide", "subslide") for content in contents)
+    is_manual = any(content.cell.is_marked_as("slide", "subslide") for content in contents)
     pieces = [
         piece
         for content in contents
@@ -227,17 +227,17 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
     step = 0
     used_lines = 0.0
     for piece, needed_lines in zip(pieces, _lines_needed(pieces), strict=True):
-        if piece.cell.says("notes"):
+        if piece.cell.is_marked_as("notes"):
             (slides[-1].notes if slides else early_notes).append(piece.notes)
             continue
-        if slides and piece.cell.says(HANDOUT_ONLY):
+        if slides and piece.cell.is_marked_as(HANDOUT_ONLY):
             slides[-1].handout_blocks = piece.blocks
             continue
         if not (piece.blocks or piece.heading):
             continue
         has_only_heading = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
         # A heading stays with its content, and a short fragment with what it comments on.
-        max_lines = LINES_PER_SLIDE + 2 if piece.cell.says("fragment") else LINES_PER_SLIDE
+        max_lines = LINES_PER_SLIDE + 2 if piece.cell.is_marked_as("fragment") else LINES_PER_SLIDE
         is_full = (
             needed_lines is not None
             and used_lines + needed_lines > max_lines
@@ -247,14 +247,16 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
         is_overflow = starts_slide and not (is_manual or piece.heading)
         if starts_slide or not slides:
             slides.append(_start_slide(piece, slides, is_subslide=is_subslide and bool(slides)))
-            slides[-1].is_answer = piece.cell.says("answer") and not is_overflow
+            slides[-1].is_answer = piece.cell.is_marked_as("answer") and not is_overflow
             column = 0
             step = 0
             used_lines = 0.0
-        if piece.cell.says("column"):
+        if piece.cell.is_marked_as("column"):
             column += 1
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
-        waits_for_click = piece.cell.says("fragment") or (is_all_answer and slides[-1].question)
+        waits_for_click = piece.cell.is_marked_as("fragment") or (
+            is_all_answer and slides[-1].question
+        )
         if waits_for_click and not is_overflow:  # turning the slide is its click
             step += 1
         used_lines += piece.lines
@@ -268,7 +270,7 @@ def _add_blocks(slide: Slide, piece: Piece, *, step: int, column: int) -> None:
     blocks = list(piece.blocks)
     if piece.heading and slide.cell != piece.cell.id:  # the slide already has its own heading
         blocks.insert(0, Block("prose", f"<h3>{piece.heading}</h3>", piece.cell.id))
-    is_answer = piece.cell.says("answer")
+    is_answer = piece.cell.is_marked_as("answer")
     slide.blocks += [
         replace(block, fragment=step > 0, step=step, column=column, is_answer=is_answer)
         for block in blocks
@@ -310,7 +312,7 @@ def _decide_slide_break(piece: Piece, *, is_manual: bool, is_full: bool) -> tupl
     one.
     """
     if is_manual:
-        return piece.cell.says("slide", "subslide"), piece.cell.says("subslide")
+        return piece.cell.is_marked_as("slide", "subslide"), piece.cell.is_marked_as("subslide")
     if piece.level in {1, 2}:
         return True, False
     return is_full or piece.level == 3, True
@@ -356,7 +358,7 @@ def _may_ask(slide: Slide) -> bool:
 
 def _convert_cell(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
     cell, results, _ = content
-    if cell.says("notes"):
+    if cell.is_marked_as("notes"):
         yield Piece(
             cell,
             level=0,
@@ -382,7 +384,7 @@ def _convert_code_cell(cell: Cell, results: Sequence[RenderedOutput], code_langu
     results = [result for result in results if 'class="k8sedu-details"' not in result.html[:200]]
     results = [output for result in results for output in _separate_films(result)]
     lines = sum(_estimate_output_height(result) for result in results)
-    is_scrolled = cell.metadata.get("scrolled") is True or cell.says(*SCROLLED)
+    is_scrolled = cell.metadata.get("scrolled") is True or cell.is_marked_as(*SCROLLED)
     if (
         is_scrolled
         and lines > LINES_PER_SLIDE
@@ -396,7 +398,7 @@ def _convert_code_cell(cell: Cell, results: Sequence[RenderedOutput], code_langu
         for result in results
         if result.kind != "fold"
     ]
-    if not cell.says(*HIDDEN_INPUT) and cell.source.strip():
+    if not cell.is_marked_as(*HIDDEN_INPUT) and cell.source.strip():
         blocks.insert(
             0, Block("code", highlight_code(_strip_semicolon(cell.source), code_language), cell.id)
         )

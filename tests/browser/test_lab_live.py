@@ -115,13 +115,13 @@ sys.path.append({str(Path(__file__).parents[1])!r})
 from browser.lanes import lanes
 from k8sedu.course import lessons
 from k8sedu.stage import Explorer
-from k8sedu.stage.animation.splice import continued
+from k8sedu.stage.animation.splice import splice_films
 
 def answer(event):
     kept = event.step + 1
     rest = lanes(crash_us=700_000, plays=True, until=kept + 2)
     rest = replace(rest, frames=rest.frames[kept:], phone=rest.phone[kept:], until=2)
-    return continued(lab.film, rest, kept=kept)
+    return splice_films(lab.film, rest, kept=kept)
 
 lab = Explorer(lanes(), answer)
 lessons.task("""

@@ -13,14 +13,14 @@ from k8sedu.host.interrupts import INTERRUPTED, defer_ctrl_c, exit_on_ctrl_c
 
 LEAVING = """
 import signal, sys
-from k8sedu.host.interrupts import leaving
+from k8sedu.host.interrupts import exit_on_ctrl_c
 
 class Deaf:
     def __del__(self):
         signal.raise_signal(signal.SIGINT)  # what is raised here, Python swallows
 
 signal.signal(signal.SIGINT, signal.default_int_handler)
-with leaving("Gone."):
+with exit_on_ctrl_c("Gone."):
     Deaf()
 print("not reached")
 """

@@ -35,11 +35,11 @@ for run in runs:
     print(sha256(Path("run.jsonl").read_bytes()).hexdigest())
 """
 LIMIT = """
-from k8sedu.host.endless_loops import TooLongError, at_most
+from k8sedu.host.endless_loops import TooLongError, limit_cpu_time
 
 try:
-    with at_most(0.1):
-        with at_most(30):
+    with limit_cpu_time(0.1):
+        with limit_cpu_time(30):
             pass
         while True:
             pass
@@ -133,7 +133,7 @@ def test_piped_output_escapes_what_the_code_page_lacks(windows: Windows) -> None
 
 
 def test_a_loop_is_stopped_without_signals(windows: Windows) -> None:
-    """`at_most` has a timer, which a nested limit gives back."""
+    """`limit_cpu_time` has a timer, which a nested limit gives back."""
     assert windows.run("python", "-c", LIMIT) == "it took longer than 0.1 s\n"
 
 

@@ -51,8 +51,8 @@ Path("class.csv").write_text(text, encoding="cp1250")
 assert all("Dvořák" in read_saved(Path(name), ()).text for name in ("class.xlsx", "class.csv"))
 """,
     "sandbox": """
-from k8sedu.homework.sandbox.webassembly.deno import program
-assert Path(program()).is_file()
+from k8sedu.homework.sandbox.webassembly.deno import find_deno
+assert Path(find_deno()).is_file()
 """,
     "serve": """
 import grpc, re2, wsproto

@@ -54,7 +54,9 @@ OTHER_NAMES = {"min": "max", "max": "min", "any": "all", "all": "any", "sorted":
 
 
 class _Rounds:
-    """Ends an endless loop. `limit_cpu_time` rings only once, and an exam then calls the next case."""
+    """Ends an endless loop. `limit_cpu_time` rings only once, and an exam then calls the next
+    case.
+    """
 
     left = MOST_ROUNDS
 

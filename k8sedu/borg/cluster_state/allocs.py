@@ -26,7 +26,7 @@ class Allocs:
     >>> allocs = Allocs()
     >>> allocs.open(pair)
     >>> allocs.put(web, pair)
-    >>> allocs.left(pair)[0], allocs.inside(pair), web in allocs
+    >>> allocs.left(pair)[0], allocs.tasks_in(pair), web in allocs
     (1000, (Task(web/0),), True)
     """
 
@@ -42,7 +42,7 @@ class Allocs:
         """Add a new, empty alloc."""
         self._tasks_by_alloc[alloc] = {}
 
-    def inside(self, alloc: Task) -> tuple[Task, ...]:
+    def tasks_in(self, alloc: Task) -> tuple[Task, ...]:
         """Return the tasks in an alloc; for a task that is not an alloc, the result is empty."""
         return tuple(self._tasks_by_alloc.get(alloc, ()))
 

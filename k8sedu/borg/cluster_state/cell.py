@@ -204,7 +204,7 @@ class Cell:
         index = self._machine_of.get(task, -1)
         if index < 0:
             raise CellError(f"cannot remove {task.name}, because it is not running")
-        if self.allocs.inside(task):
+        if self.allocs.tasks_in(task):
             raise CellError(f"{task.name} is an alloc that still has tasks; remove them first")
         self.free_capacity.give(index, self._current_share(task))
         del self._machine_of[task]

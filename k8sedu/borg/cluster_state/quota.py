@@ -77,7 +77,7 @@ class Quota:
         """Return why a job would be rejected, or "" if the job would be admitted."""
         if job.priority == FREE_PRIORITY:
             return ""
-        quota = self.granted(job.user, job.priority, now_s=now_s)
+        quota = self.total_granted(job.user, job.priority, now_s=now_s)
         remaining = tuple(map(sub, quota, self.used(job.user, job.priority)))
         for name, request, available, total in zip(
             COLUMNS, job.total(), remaining, quota, strict=True
@@ -93,7 +93,7 @@ class Quota:
         """Release the quota of a dead job."""
         self._jobs.pop(name, None)
 
-    def granted(self, user: str, priority: int, *, now_s: int) -> Vector:
+    def total_granted(self, user: str, priority: int, *, now_s: int) -> Vector:
         """Return the sum of a user's current grants at a priority."""
         valid = (
             grant
@@ -116,7 +116,7 @@ class Quota:
     def check(self, *, now_s: int) -> None:
         """Assert that no user's admitted jobs exceed their valid grants. O(jobs²)."""
         for job in self._jobs.values():
-            quota = self.granted(job.user, job.priority, now_s=now_s)
+            quota = self.total_granted(job.user, job.priority, now_s=now_s)
             if job.priority == FREE_PRIORITY or not any(quota):
                 continue
             usage = self.used(job.user, job.priority)

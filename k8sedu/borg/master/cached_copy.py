@@ -91,7 +91,7 @@ class CachedCopy:
             ):
                 self.cell.reserve(task, reservation)
 
-    def say_unreachable(self, machine: str, *, on: bool) -> None:
+    def mark_unreachable(self, machine: str, *, on: bool) -> None:
         """Mark a machine as unreachable or reachable. No new task is placed on an unreachable
         machine.
         """

@@ -31,7 +31,12 @@ class Reachability:
     assumes that all machines answer.
 
     >>> watch = Reachability(missed_max=2, drain_every_ms=5_000)
-    >>> watch.missed("m1"), watch.missed("m1"), watch.missed("m2"), watch.missed("m2")
+    >>> (
+    ...     watch.record_missed_poll("m1"),
+    ...     watch.record_missed_poll("m1"),
+    ...     watch.record_missed_poll("m2"),
+    ...     watch.record_missed_poll("m2"),
+    ... )
     (False, True, False, True)
     >>> watch.due(now_ms=0), watch.due(now_ms=1_000), watch.due(now_ms=5_000)
     ('m1', None, 'm2')
@@ -59,7 +64,7 @@ class Reachability:
         """
         self._last_drain_ms: int | None = None
 
-    def missed(self, machine: str) -> bool:
+    def record_missed_poll(self, machine: str) -> bool:
         """Count a missed poll; return True if it makes the machine unreachable."""
         self.counts[machine] = count = self.counts.get(machine, 0) + 1
         if count != self.missed_max:
@@ -67,7 +72,7 @@ class Reachability:
         self.silent[machine] = None
         return True
 
-    def answered(self, machine: str) -> bool:
+    def record_answered_poll(self, machine: str) -> bool:
         """Record an answered poll; return True if the machine had been unreachable."""
         was_silent = self.counts.pop(machine, 0) >= self.missed_max
         self.silent.pop(machine, None)

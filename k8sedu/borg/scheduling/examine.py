@@ -91,8 +91,8 @@ class Examiner:
     # -- many machines -----------------------------------------------------------------------------
 
     def examine(self, group: EquivalenceClass, where: MachineSelection = ALL) -> Scores:
-        """Return the scores of these machines; `INFEASIBLE_SCORE` for those that are not feasible. The whole
-        calculation takes a dozen operations on columns.
+        """Return the scores of these machines; `INFEASIBLE_SCORE` for those that are not feasible.
+        The whole calculation takes a dozen operations on columns.
         """
         feasible = check_feasibility(group, where)
         self.feasibility_checks += len(feasible)
@@ -152,8 +152,8 @@ class Examiner:
     # -- one machine -------------------------------------------------------------------------------
 
     def examine_one(self, group: EquivalenceClass, at: int) -> float:
-        """Return the score of one machine, or `INFEASIBLE_SCORE`. The score is the same as in the result of
-        `examine`, but this function avoids the overhead of columns.
+        """Return the score of one machine, or `INFEASIBLE_SCORE`. The score is the same as in the
+        result of `examine`, but this function avoids the overhead of columns.
         """
         self.feasibility_checks += 1
         evicts = group.evicts

@@ -53,7 +53,7 @@ def victims(
         shortfall = {row: lack - freed[row] for row, lack in shortfall.items() if lack > freed[row]}
         # The order alone decides (section 3.2), so a victim may free nothing that is missing. An
         # evicted alloc takes its tasks with it (section 2.4).
-        to_evict += [*cell.allocs.inside(candidate), candidate]
+        to_evict += [*cell.allocs.tasks_in(candidate), candidate]
     return None if shortfall else tuple(to_evict)
 
 

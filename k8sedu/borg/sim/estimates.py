@@ -46,13 +46,13 @@ class Estimates:
             }
         )
 
-    def hear(self, differences: Iterable[Difference]) -> None:
+    def record_usage(self, differences: Iterable[Difference]) -> None:
         """Store the usage of tasks from new reports."""
         for difference in differences:
             for task, status in difference.changed.items():
                 self._usage[task] = vector(status.used)
 
-    def look(self, state: CellState, *, now_s: int) -> None:
+    def update_reservations(self, state: CellState, *, now_s: int) -> None:
         """Update every reservation by one step. O(tasks)."""
         running = {placement.task: placement.job for placement in state.books.placed()}
         stopped_tasks = [task for task in self._first_seen_s if task not in running]

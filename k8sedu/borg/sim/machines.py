@@ -123,7 +123,7 @@ class Machines:
         self.told("machine_restart", name, {})
         return True
 
-    def reach(self, name: str, *, on: bool) -> bool:
+    def set_reachable(self, name: str, *, on: bool) -> bool:
         """Disconnect a machine or connect it again; its tasks keep running. Return False if nothing
         changes.
         """

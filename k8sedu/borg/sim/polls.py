@@ -50,7 +50,7 @@ class Polls:
         self.heard: Callable[[str, str], None] = _ignore_reachability
         """Called with (machine, "answers" or "silent") when a machine stops or starts answering."""
 
-    def deal(self) -> None:
+    def assign_shards(self) -> None:
         """Divide the borglets among the running replicas."""
         running_replicas = [name for name in self.masters.names if self.masters.is_up(name)]
         machines_by_shard = (
@@ -68,7 +68,7 @@ class Polls:
         state = self.masters.state
         assert state is not None
         self.elections += 1
-        self.deal()
+        self.assign_shards()
         self.watch.reset(name for name in self.machines.borglets if not state.books.is_up(name))
         for name in self.machines.borglets:
             self.heard(name, "answers")
@@ -97,7 +97,7 @@ class Polls:
         }
         self.told("poll", self.masters.ready or "", detail)
         for machine in silent:
-            if self.watch.missed(machine) and state.books.is_up(machine):
+            if self.watch.record_missed_poll(machine) and state.books.is_up(machine):
                 self.heard(machine, "silent")
                 self.told("unreachable", machine, {"missed": self.watch.missed_max})
         self.news = all_differences
@@ -129,7 +129,7 @@ class Polls:
                 continue
             answer_count += 1
             lines += report.items
-            if self.watch.answered(machine):
+            if self.watch.record_answered_poll(machine):
                 self.heard(machine, "answers")
             difference = shard.receive(report)
             if difference is not None:

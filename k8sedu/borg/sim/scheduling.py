@@ -118,7 +118,7 @@ class SchedulerProcess:
         """
         self._unfetched_changes.append((tasks, machines))
 
-    def hear(self, machine: str, status: str) -> None:
+    def record_reachability(self, machine: str, status: str) -> None:
         """Record that a machine is "silent" or "answers" again, to update the copy before the next
         pass.
         """
@@ -203,7 +203,7 @@ class SchedulerProcess:
     def _apply_reachability(self) -> None:
         assert self.copy is not None
         for machine, status in self._reachability_changes.items():
-            self.copy.say_unreachable(machine, on=status == "silent")
+            self.copy.mark_unreachable(machine, on=status == "silent")
         self._reachability_changes.clear()
 
     def _create_scheduler(self) -> None:

@@ -86,7 +86,7 @@ class World:
             rng=stream(seed, "scheduler"),
             listener=self,
         )
-        self.polls.heard = self.scheduler_process.hear
+        self.polls.heard = self.scheduler_process.record_reachability
         self.opened = self.env.event()
         """Triggered when the first master is ready. Before that, no job can be submitted.
         """
@@ -111,7 +111,7 @@ class World:
 
     def run(self) -> None:
         """Run the simulation to the end."""
-        self.polls.deal()
+        self.polls.assign_shards()
         self.masters.start()
         for process in (
             self.scheduler_process.run(),
@@ -172,8 +172,8 @@ class World:
         """Update the usage estimates with the last round of polls."""
         state = self.masters.state
         if self.settings.reclamation and state is not None:
-            self.estimates.hear(self.polls.news)
-            self.estimates.look(state, now_s=self.now_us // 1_000_000)
+            self.estimates.record_usage(self.polls.news)
+            self.estimates.update_reservations(state, now_s=self.now_us // 1_000_000)
 
     def _checkpoint_periodically(self) -> Generator[simpy.Event, Any, None]:
         while True:
@@ -351,7 +351,7 @@ class World:
             and self.masters.ready is not None
             and not detail.get("leader")
         ):
-            self.polls.deal()
+            self.polls.assign_shards()
         self.note(kind, actor, detail)
         if kind == "master_ready":
             if not self.opened.triggered:
@@ -409,15 +409,15 @@ class World:
             self.note("scheduler_up" if on else "scheduler_down", SCHEDULER, {})
 
     def _disconnect_machine(self, fault: Fault) -> None:
-        self.machines.reach(fault.arguments.node, on=False)
+        self.machines.set_reachable(fault.arguments.node, on=False)
         if fault.arguments.get("until_us") is not None:
             self._call_later(
                 fault.arguments.until_us - self.now_us,
-                lambda: self.machines.reach(fault.arguments.node, on=True),
+                lambda: self.machines.set_reachable(fault.arguments.node, on=True),
             )
 
     def _reconnect_machine(self, fault: Fault) -> None:
-        self.machines.reach(fault.arguments.node, on=True)
+        self.machines.set_reachable(fault.arguments.node, on=True)
 
     def _partition_replicas(self, fault: Fault) -> None:
         self.masters.partition(fault.arguments.groups)

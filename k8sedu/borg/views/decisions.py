@@ -135,7 +135,7 @@ class Decision:
 
     def _add_verdict(self, row: Row) -> Row:
         reason, _ = self.verdicts[row.name]
-        return self.examination.checked(row, reason, self._victims_on(row.name))
+        return self.examination.add_verdict(row, reason, self._victims_on(row.name))
 
     def _add_score(self, row: Row) -> Row:
         _, total = self.verdicts[row.name]

@@ -65,7 +65,7 @@ class RunHistory:
         self._groups = self._group_moves(list(self._follow_tasks()))
         self._causes = [self._collect_causes(group) for group in self._groups]
 
-    def tell(self, examined: str = "") -> History:
+    def list_events(self, examined: str = "") -> History:
         """Return the events. The rows already say why the task `examined` waits."""
         faults = [step for step in self._steps if step.kind in SCRIPTED]
         events = [Event(step.time_us, FAULT, _describe_fault(step, step.actor)) for step in faults]

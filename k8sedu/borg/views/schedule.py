@@ -345,5 +345,5 @@ def _explain_end(trace: Trace, end: Moment, boards: CellBoards, history: RunHist
     elif not board.is_failing:
         explanation = history.name_causes() or explanation
     return end._replace(
-        board=board._replace(history=history.tell(task)), title=title, caption=explanation
+        board=board._replace(history=history.list_events(task)), title=title, caption=explanation
     )

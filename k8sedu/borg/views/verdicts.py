@@ -47,7 +47,7 @@ class Examination:
         self.penalties = penalties_of(frame)
         self._counts_reservations = boards.parameters.reclamation and not is_prod(self.priority)
 
-    def checked(self, row: Row, reason: str, victims: Sequence[str] | None) -> Row:
+    def add_verdict(self, row: Row, reason: str, victims: Sequence[str] | None) -> Row:
         """Return a row with its verdict; `reason` is empty for a feasible machine."""
         verdict = (
             self._build_rejection(row, reason)

@@ -71,7 +71,7 @@ def command(
         groups=explicit_groups,
         listed_groups=class_list_groups,
     )
-    for line in collection.told(class_list.students):
+    for line in collection.summarize(class_list.students):
         click.echo(escape_controls(line))
     arguments = [str(output)]
     if students:

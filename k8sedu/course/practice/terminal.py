@@ -171,12 +171,12 @@ class TaskTerminal:
         self.hints = min(self.hints + 1, len(self.task.hints))
         if not self.hints:
             return Reply(Words("This task has no hints.", "这道题没有提示。").in_())
-        return Reply(self.cluster.with_endpoint(self.task.hints[self.hints - 1].in_()))
+        return Reply(self.cluster.insert_endpoint(self.task.hints[self.hints - 1].in_()))
 
     def _show_solution(self) -> Reply:
         self._has_seen_solution = True
         text = solution_text(self.task, seed=self.seed, clock_ms=self.cluster.work().clock_ms)
-        return Reply(self.cluster.with_endpoint(text))
+        return Reply(self.cluster.insert_endpoint(text))
 
     def _open_replay(self) -> Reply:
         path = write_replay(

@@ -110,7 +110,7 @@ class Card(anywidget.AnyWidget):
             return
         self._is_in_lab = is_carried
         self._extension_check = extension_check()
-        self._script = SCRIPTS.for_output(PAGE_SCRIPT, "k8seduMountCards")
+        self._script = SCRIPTS.choose_script_element(PAGE_SCRIPT, "k8seduMountCards")
         self._display_handle = display(
             self._build_mime_bundle(), raw=True, display_id=True, metadata=self._build_metadata()
         )

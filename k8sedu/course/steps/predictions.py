@@ -63,10 +63,12 @@ class Question(NamedTuple):
     choices: tuple[Words, ...] = ()
     unit: str = ""
 
-    def told(self, answer: Answer) -> str:
+    def format_answer(self, answer: Answer) -> str:
         """Return an answer as text in the current language.
 
-        >>> Question(Words("Who?", "谁？"), "choice", (Words("nobody", "没有人"),)).told("nobody")
+        >>> Question(Words("Who?", "谁？"), "choice", (Words("nobody", "没有人"),)).format_answer(
+        ...     "nobody"
+        ... )
         'nobody'
         """
         names = {choice.en: choice.in_() for choice in self.choices}
@@ -166,12 +168,12 @@ class Prediction:
         if self._answer is not None:
             rows.append(
                 f"<p>{PREDICTED.in_()}:"
-                f" <strong>{escape(self.question.told(self._answer))}</strong></p>"
+                f" <strong>{escape(self.question.format_answer(self._answer))}</strong></p>"
             )
         return f'{STYLE}<div class="k8sedu-prediction k8sedu-question">{"".join(rows)}</div>'
 
     def __repr__(self) -> str:
-        text = NOTHING.in_() if self._answer is None else self.question.told(self._answer)
+        text = NOTHING.in_() if self._answer is None else self.question.format_answer(self._answer)
         return f"{self.question.text.in_()} {PREDICTED.in_()}: {text}"
 
 
@@ -185,8 +187,8 @@ class Comparison(NamedTuple):
         """Return the lines to show: the prediction, if there is one, and the result."""
         question = self.prediction.question
         answer = self.prediction.answer
-        happened = question.told(_to_answer(self.happened))
-        rows = [] if answer is None else [(PREDICTED.in_(), question.told(answer))]
+        happened = question.format_answer(_to_answer(self.happened))
+        rows = [] if answer is None else [(PREDICTED.in_(), question.format_answer(answer))]
         return [*rows, (HAPPENED.in_(), happened)]
 
     def _ipython_display_(self) -> None:

@@ -171,7 +171,7 @@ def _run_plan(
     }
     run = Run(Recorder("docker", seed=seed, parameters=parameters, frames=frames), setting, seed)
     for fault, command in zip(ordered, commands, strict=True):
-        run.env.process(run.happen(fault, command))
+        run.env.process(run.apply_plan_line(fault, command))
     with run.scribe.recorder.running(total_ms * 1_000):
         run.env.run(until=total_ms * 1_000)
     run.scribe.note(total_ms * 1_000, "end", "host")

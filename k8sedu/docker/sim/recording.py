@@ -41,7 +41,7 @@ class HostRecorder:
             self._host_snapshot = self._snapshot_host()
         self.recorder.record(time_us, kind, actor, detail, self._build_frame())
 
-    def fly(
+    def move_packet(
         self,
         number: int,
         kind: str,
@@ -76,7 +76,7 @@ class HostRecorder:
             back=reply_path,
         )
 
-    def land(self, number: int) -> None:
+    def remove_packet(self, number: int) -> None:
         """Remove a packet that has arrived or was lost."""
         del self.packets[str(number)]
 

@@ -58,7 +58,7 @@ class Run:
         """The simulated time in microseconds."""
         return int(self.env.now)
 
-    def happen(self, fault: Fault, command: Command | None) -> Any:
+    def apply_plan_line(self, fault: Fault, command: Command | None) -> Any:
         """Apply one line of the plan."""
         yield self.env.timeout(fault.at_us)
         if command is not None:
@@ -274,13 +274,13 @@ class Run:
                 kind = "answered" if index == len(reply_hops) - 1 else "answer"
                 self._record_hop(kind, number, origin, reply_hops[: index + 1], path)
                 yield self.env.timeout(HOP_US)
-        self.scribe.land(number)
+        self.scribe.remove_packet(number)
 
     def _record_hop(
         self, kind: str, number: int, origin: str, hops: tuple[Hop, ...], path: Walk
     ) -> None:
         before = hops[-2].packet if len(hops) > 1 else None
-        self.scribe.fly(number, kind, origin, hops[-1], before, container=path.container)
+        self.scribe.move_packet(number, kind, origin, hops[-1], before, container=path.container)
         self.scribe.note_hop(self.now_us, kind, number)
 
 

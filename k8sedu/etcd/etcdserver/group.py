@@ -325,7 +325,7 @@ class Group:
             MemberInfo(member_number(name), name, clientURLs=client_urls(name))
             for name in self.disks
         )
-        response: MemberListResponse = replica.stamped(MemberListResponse(Header(), members))
+        response: MemberListResponse = replica.stamp_response(MemberListResponse(Header(), members))
         return response
 
     def _transfer_leadership(self, replica: Replica, ticket: Ticket) -> None:
@@ -351,7 +351,7 @@ class Group:
                 continue
             try:
                 response = leader.etcd.read(ticket.request, now_ms=self.now_ms)
-                ticket.response = receiver.stamped(
+                ticket.response = receiver.stamp_response(
                     response._replace(header=Header(receiver.etcd.store.revision))
                 )
             except EtcdError as refusal:
@@ -360,7 +360,7 @@ class Group:
         for name, ticket in self._transfers:
             replica = self.running[name]
             if replica.node.leader == f"n{ticket.request.targetID}":
-                ticket.response = replica.stamped(
+                ticket.response = replica.stamp_response(
                     MoveLeaderResponse(Header(replica.etcd.store.revision))
                 )
         self._transfers = [

@@ -264,15 +264,15 @@ class Replica:
         response = self._etcd.apply(entry.index, entry.term, request, now_ms=now_ms)
         ticket = self.proposed.pop(request_id, None)
         if ticket is not None:
-            ticket.response = self.stamped(response)
+            ticket.response = self.stamp_response(response)
 
     def _answer_read(self, ticket: Ticket, now_ms: int) -> None:
         try:
-            ticket.response = self.stamped(self.etcd.read(ticket.request, now_ms=now_ms))
+            ticket.response = self.stamp_response(self.etcd.read(ticket.request, now_ms=now_ms))
         except EtcdError as refusal:
             ticket.response = refusal
 
-    def stamped(self, response: Any) -> Any:
+    def stamp_response(self, response: Any) -> Any:
         """Return a response with the current term and, for a status, the state of Raft."""
         if isinstance(response, EtcdError):
             return response

@@ -32,7 +32,9 @@ def database_frame(member: Member) -> Frozen:
     Raises:
         BoltError, MemberError: the file is damaged.
     """
-    return Frozen({**store_frame(member.flushed().store), "pages": pages_frame(member.bolt)})
+    return Frozen(
+        {**store_frame(member.read_flushed_state().store), "pages": pages_frame(member.bolt)}
+    )
 
 
 def pages_frame(bolt: Bolt) -> Frozen:

@@ -108,7 +108,7 @@ class Member(NamedTuple):
             for entry in entries
         )
 
-    def flushed(self) -> Server:
+    def read_flushed_state(self) -> Server:
         """Return the member in the state of its backend, without later entries from the log."""
         if isinstance(self.bolt, NoDatabase):
             return read_state(self.snapshots, self.log, release=str(self.server.store.release))

@@ -77,7 +77,7 @@ class LeaseAction(NamedTuple):
             )
         return self.now.leader
 
-    def held(self) -> LeaseState:
+    def find_target_lease(self) -> LeaseState:
         """Return the lease that was clicked, or else the newest one of the chosen client."""
         if self.name:
             matches = [lease for lease in self.now.leases.values() if str(lease.lease) == self.name]
@@ -221,7 +221,7 @@ def _register_client(action: LeaseAction, lease_state: LeaseState) -> list[Fault
 
 
 def _attach_key(action: LeaseAction) -> list[Fault]:
-    lease_state = action.held()
+    lease_state = action.find_target_lease()
     folder = (
         lease_state.keys[0].rpartition("/")[0]
         if lease_state.keys
@@ -236,7 +236,7 @@ def _attach_key(action: LeaseAction) -> list[Fault]:
 
 
 def _detach_key(action: LeaseAction) -> list[Fault]:
-    lease_state = action.held()
+    lease_state = action.find_target_lease()
     if not lease_state.keys:
         raise LaboratoryError(
             Words(
@@ -250,17 +250,17 @@ def _detach_key(action: LeaseAction) -> list[Fault]:
 
 
 def _revoke_lease(action: LeaseAction) -> list[Fault]:
-    lease_state = action.held()
+    lease_state = action.find_target_lease()
     return action.requests(action.sender(lease_state), [words_of("revoke", lease_state.lease)])
 
 
 def _start_renewing(action: LeaseAction) -> list[Fault]:
-    lease_state = action.held()
+    lease_state = action.find_target_lease()
     return action.requests(action.sender(lease_state), [words_of("keep", lease_state.lease)])
 
 
 def _stop_renewing(action: LeaseAction) -> list[Fault]:
-    lease_state = action.held()
+    lease_state = action.find_target_lease()
     if lease_state.renewal in ("unwanted", "stopped"):
         raise LaboratoryError(
             Words(
@@ -372,7 +372,7 @@ class CrashMarkers:
             cross, f"{MOVE}{moment.actor}/{number}", positions, moment.time_us / 1000, unit="ms"
         )
 
-    def moved(self, control: str, to_ms: float) -> tuple[int, list[Fault]]:
+    def move_crash(self, control: str, to_ms: float) -> tuple[int, list[Fault]]:
         """Return the time from which the plan changes when a cross moves, and its faults from then.
 
         Raises:

@@ -324,7 +324,7 @@ class LeaseLaboratory(Explorer):
 
     def _drag_crash(self, control: str, to_ms: float) -> Document:
         """Move a crash, keep all other faults, and play from the crash."""
-        fork_us, faults = CrashMarkers(RERUNS.parameters_of(self.trace).faults).moved(
+        fork_us, faults = CrashMarkers(RERUNS.parameters_of(self.trace).faults).move_crash(
             control, to_ms
         )
         to_us = round(to_ms * 1000)

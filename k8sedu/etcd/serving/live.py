@@ -323,7 +323,7 @@ class LiveGroup:
             stream.replica.etcd.hub.close(stream.number)
 
     def _stamp_response(self, stream: Stream, response: WatchResponse) -> WatchResponse:
-        stamped_response: WatchResponse = stream.replica.stamped(response)
+        stamped_response: WatchResponse = stream.replica.stamp_response(response)
         return stamped_response
 
     # -- the clock ---------------------------------------------------------------------------------

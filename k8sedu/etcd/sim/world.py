@@ -461,7 +461,7 @@ class Cluster(World):
         )
         if self.agreement is not None:
             applied = Applied.of(entry, request_id, previous_revision, member.etcd.store)
-            self.judge(self.agreement.applied(member.name, applied))
+            self.judge(self.agreement.check_applied_entry(member.name, applied))
         sender = member.askers.pop(request_id, None)
         if sender is not None:
             self.answer(member, sender, response, index=entry.index)

@@ -144,7 +144,7 @@ class Leadership(NamedTuple):
         is_known = index < len(self.reigns) and self.reigns[index].term == term
         return self.reigns[index].role if is_known else "grey"
 
-    def recolored(self, time_us: int) -> Leadership:
+    def renumber_elections(self, time_us: int) -> Leadership:
         """Return the same leadership, in which the leader at a time has won the first election."""
         earlier_elections = max(self.at(time_us).elections - 1, 0)
         reigns = (

@@ -3,8 +3,8 @@
 `own_code` is the notebook as *Restart and Run All* runs it: every code cell, in its place. Nothing
 is selected, so whatever holds in Jupyter holds here.
 
-`repair_own_code` is for a notebook that loses points in this way. It repairs what students often do to
-cells: they write an answer into a text cell or above the untouched answer cell, move or change a
+`repair_own_code` is for a notebook that loses points in this way. It repairs what students often do
+to cells: they write an answer into a text cell or above the untouched answer cell, move or change a
 locked cell, or use a name that a cell with checks binds, too.
 """
 
@@ -120,7 +120,7 @@ def _restore_locked_cells(released_cells: Places, submitted: Notebook) -> Iterat
     """Yield the assignment's locked cells as they were released, with the student's seed."""
     seeds = (
         cell.source
-        for cell, place in zip(submitted.cells, released_cells.of_all(submitted), strict=True)
+        for cell, place in zip(submitted.cells, released_cells.locate_cells(submitted), strict=True)
         if place is not None and released_cells.cells[place].purpose == "seed"
     )
     for cell, text in zip(released_cells.cells, released_cells.texts, strict=True):
@@ -135,7 +135,7 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
     direct_tests = {
         name for name, test in assignment.splits.items() if test.live and test.live.direct
     }
-    positions = released_cells.of_all(submitted)
+    positions = released_cells.locate_cells(submitted)
     manual_answers = find_manually_graded_code(released_cells, submitted)
     present_cells = [
         released_cells.cells[place]

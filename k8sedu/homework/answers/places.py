@@ -61,7 +61,7 @@ class Places(NamedTuple):
         )
         return self.ids.get(str(raw.get("id"))) if place is None else place
 
-    def of_all(self, submitted: Notebook) -> list[int | None]:
+    def locate_cells(self, submitted: Notebook) -> list[int | None]:
         """Return the position in the assignment of each cell of a notebook."""
         return list(map(self.of, submitted.cells, submitted.data["cells"]))
 
@@ -125,7 +125,7 @@ def find_manually_graded_code(released_cells: Places, submitted: Notebook) -> di
     }
     if not manual_places:
         return {}
-    positions = released_cells.of_all(submitted)
+    positions = released_cells.locate_cells(submitted)
     place_by_number: dict[int, int] = {}
     above = -1
     for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):

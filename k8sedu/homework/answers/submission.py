@@ -122,8 +122,8 @@ class Prepared(NamedTuple):
 
 def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
     """Prepare a submission for grading: as Jupyter runs it, or with `is_lenient`, with the repairs
-    of `own_code.repair_own_code`, with paths to the files beside it, and with parameters that no cell can
-    change.
+    of `own_code.repair_own_code`, with paths to the files beside it, and with parameters that no
+    cell can change.
     """
     cells_by_id = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
     extract_code = repair_own_code if is_lenient else own_code

@@ -83,7 +83,9 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
         if part.is_sure or (part.place >= 0 and released_cells.cells[part.place].is_manual):
             parts_by_answer.get(released_cells.answer_at(part.place), []).append(part)
     empty = [name for name, answer in parts_by_answer.items() if not answer]
-    is_foreign = bool(empty) and all(place is None for place in released_cells.of_all(submitted))
+    is_foreign = bool(empty) and all(
+        place is None for place in released_cells.locate_cells(submitted)
+    )
     parts_by_answer |= {
         name: _find_misplaced_answer(name, released_cells, parts, is_foreign=is_foreign)
         for name in empty

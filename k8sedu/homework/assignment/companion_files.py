@@ -238,8 +238,8 @@ def list_candidate_files(folder: Path) -> dict[str, Path]:
 
 
 def find_added_files(folder: Path, released: Collection[str]) -> dict[str, Path]:
-    """Return the files and folders that a student has added to the `released` files, also inside the
-    folders of these files.
+    """Return the files and folders that a student has added to the `released` files, also inside
+    the folders of these files.
     """
     top_level_names = {name.partition("/")[0] for name in released}
     paths: dict[str, Path] = {}

@@ -43,7 +43,7 @@ class LatePolicy(NamedTuple):
     extensions: Mapping[str, datetime | None] = {}
     """Students with their own deadline; None for a student without one."""
 
-    def checked(self) -> LatePolicy:
+    def validate(self) -> LatePolicy:
         """Return the policy unchanged if it is valid.
 
         Raises:

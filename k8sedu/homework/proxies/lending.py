@@ -54,7 +54,9 @@ class Lender:
         self.objects: list[Any] = []
         self._numbers: dict[int, int] = {}
 
-    def packed(self, value: Any, *, by_value: Any = None, shared: Mapping[int, int] = {}) -> bytes:
+    def serialize(
+        self, value: Any, *, by_value: Any = None, shared: Mapping[int, int] = {}
+    ) -> bytes:
         """Return a value as a pickle. `shared` has the numbers of the containers that the sandbox
         knows, by ID. `by_value` is sent even if the sandbox has its original.
         """
@@ -127,7 +129,7 @@ class Lender:
             is_local or module.partition(".")[0] in LENT_PACKAGES or file.startswith(self._folder)
         )
 
-    def used(self, number: int, verb: str, arguments: Any, options: Any) -> Any:
+    def run_operation(self, number: int, verb: str, arguments: Any, options: Any) -> Any:
         """Do with an object what the student's code has asked for, if that is allowed."""
         target = self.objects[number]
         if verb in ("getattr", "setattr"):

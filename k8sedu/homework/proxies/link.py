@@ -242,7 +242,7 @@ class Link:
         if time.process_time() > self._deadline_s and not (self._depth or self._is_syncing):
             self.stop(make_refusal("time", f"longer than {self._allowed_s:g} s"))
         if verb == "call" and self.notes_calls:
-            self.calls.append(hash(self.lender.packed(arguments)))
+            self.calls.append(hash(self.lender.serialize(arguments)))
         reply = self._run_request(verb, arguments, by_value=bool(by_value))
         if "stopped" in reply:
             with self._stop_if_unreadable():
@@ -309,7 +309,7 @@ class Link:
         try:
             if self._depth > DEPTH_MAX:
                 raise RecursionError("the test and the notebook call each other too deeply")
-            value = self.lender.used(number, verb, arguments, options)
+            value = self.lender.run_operation(number, verb, arguments, options)
             # SimPy's classes in the sandbox add to an event's callbacks. That is no test's data.
             return self._pack_message(
                 (False, value), is_watched=not is_of_simpy(self.lender.objects[number])
@@ -407,14 +407,14 @@ class Link:
     ) -> bytes:
         """Return a message with a value, and with what has happened to the shared containers."""
         if self._is_busy:
-            return self.lender.packed((value, None))
+            return self.lender.serialize((value, None))
         shared = self._shared
         if self._needs_reset:
             shared.drop()
         with self._mark_busy():
             site = current_site(CHANGES)
             if by_value or (is_watched and self.isolates(site)):
-                value = self.lender.packed(value)  # a pickle of its own shares nothing
+                value = self.lender.serialize(value)  # a pickle of its own shares nothing
             changed = shared.find_changed()
             self.views.look_for_changes()
             containers = containers_in([value, *changed.values()])
@@ -425,7 +425,7 @@ class Link:
             }
             contents = {number: container.copy() for number, container in changed.items()}
             dropped = None if self._needs_reset else shared.drop_unused()
-            data = self.lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
+            data = self.lender.serialize((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
             if is_watched:
                 self.watch(value, site)

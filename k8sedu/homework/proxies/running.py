@@ -118,7 +118,7 @@ class Tests:
                 ):
                     self.around.prepare(live._replace(steps=()) if is_again else live)
                     self._watch_views(live.whole if with_hidden else live.visible)
-                    with self.around.shared(live):
+                    with self.around.keep_in_sync(live):
                         exec(live.whole if with_hidden else live.visible, names)
                 if self._link.failure is not None:
                     raise self._link.failure

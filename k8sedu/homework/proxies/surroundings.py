@@ -166,7 +166,7 @@ class Surroundings:
                 self.names.pop(name, None)
 
     @contextmanager
-    def shared(self, live: LiveTest) -> Iterator[None]:
+    def keep_in_sync(self, live: LiveTest) -> Iterator[None]:
         """Keep both sides in step while a test runs, and afterwards undo its patches of modules."""
         self._bound = {name: dict.get(self.names, name, ABSENT) for name in live.shared}
         self._patches = {

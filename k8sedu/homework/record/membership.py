@@ -39,7 +39,9 @@ def find_former_ids(facts: Facts, class_list: Sequence[Student]) -> FormerIds:
     listed_ids = {student.id for student in class_list}
     former_ids = {student: set(names) for student, names in facts.policy.former_ids.items()}
     for old_id in sorted(set(facts.policy.students) - listed_ids):
-        student = directory.find(old_id) or directory.same(facts.class_list.get(old_id))
+        student = directory.find(old_id) or directory.find_same_student(
+            facts.class_list.get(old_id)
+        )
         if student and not _is_namesake(facts, old_id, student):
             former_ids.setdefault(student.id, set()).update({old_id}, former_ids.pop(old_id, ()))
     return {student: tuple(sorted(names - listed_ids)) for student, names in former_ids.items()}

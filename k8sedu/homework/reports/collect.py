@@ -58,7 +58,7 @@ class Collected(NamedTuple):
     assignment: str
     submissions: tuple[Submission, ...]
 
-    def told(self, students: Sequence[Student] = ()) -> Iterator[str]:
+    def summarize(self, students: Sequence[Student] = ()) -> Iterator[str]:
         """Return a summary: the number of students who handed in, and those who are missing,
         unknown or duplicate, or who handed in another student's notebook.
         """

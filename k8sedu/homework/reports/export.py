@@ -85,7 +85,9 @@ def match_to_class_list(
     unlisted_ids = []
     earlier = {student.id: student for student in before}
     for result in results:
-        student = directory.find(result.student) or directory.same(earlier.get(result.student))
+        student = directory.find(result.student) or directory.find_same_student(
+            earlier.get(result.student)
+        )
         if student or not students:
             listed_results.append(result._replace(student=student.id) if student else result)
         else:
@@ -119,7 +121,9 @@ def expect_current_penalties(
     old_directory = Directory(graded_with)
     for student in students:
         old_entry = (
-            old_directory.find(student.id) or old_directory.same(student) or Student(student.id)
+            old_directory.find(student.id)
+            or old_directory.find_same_student(student)
+            or Student(student.id)
         )
         if student.id in penalized_ids and student.due not in ("", old_entry.due):
             raise ExportError(

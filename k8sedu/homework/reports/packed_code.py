@@ -6,8 +6,8 @@ A student may hide a copied solution in this way. So every long string, number a
 in an answer is decoded and decompressed in the usual ways, one after the other, until the result is
 Python code.
 
-Left out: strings that the student's own functions decode. `executes_packed_code` finds such answers, too,
-but not what they run.
+Left out: strings that the student's own functions decode. `executes_packed_code` finds such
+answers, too, but not what they run.
 """
 
 from __future__ import annotations

@@ -188,8 +188,8 @@ def find_grade_column(
         assignment_name: the assignment's name on the platform, or whole words of it.
         max_points: the maximum number of points.
         scale: convert the grades if the platform has a different maximum.
-        is_chosen: the user has named the column, so its grades may be replaced even if `assignment_name`
-            is not its full name.
+        is_chosen: the user has named the column, so its grades may be replaced even if
+        `assignment_name` is not its full name.
 
     Raises:
         ExportError: several columns match, a column with only a similar name already has grades,

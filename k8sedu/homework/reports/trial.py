@@ -62,8 +62,8 @@ SHARE_MAX = 1 / 20
 share of the points.
 """
 COPIER_INTERVAL = 2
-"""One of every `COPIER_INTERVAL` seeds is used for a student who copies. A single copy may be lucky, so the
-check uses all of them together.
+"""One of every `COPIER_INTERVAL` seeds is used for a student who copies. A single copy may be
+lucky, so the check uses all of them together.
 """
 CHUNK = COPIER_INTERVAL + 1
 """Number of consecutive students that one process tests, because a student who copies needs the

@@ -75,8 +75,8 @@ def clamp_limits(limits: Limits, max_limits: Mapping[str, int]) -> Limits:
 
 
 def find_heavy_imports(job: Job) -> list[str]:
-    r"""Return the packages of `contents.HEAVY_PACKAGES` that the cells or the modules beside them name, or
-    that an argument needs.
+    r"""Return the packages of `contents.HEAVY_PACKAGES` that the cells or the modules beside them
+    name, or that an argument needs.
 
     >>> from k8sedu.homework.sandbox.job import Cell
     >>> find_heavy_imports(
@@ -125,7 +125,8 @@ def find_heavy_imports(job: Job) -> list[str]:
 
 
 def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None) -> bytes:
-    """Return a job in the worker's format. `imports` is the result of `find_heavy_imports`, if it is known.
+    """Return a job in the worker's format. `imports` is the result of `find_heavy_imports`, if it
+    is known.
 
     Raises:
         SandboxError: JSON cannot represent a value in the job.

@@ -61,7 +61,9 @@ class Talk:
     def __init__(self, sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool) -> None:
         self._account = time_left.account()
         self._sandboxed = sandboxed
-        self._job, run_limits = self._account.allowed(job, host.clamp_limits(limits, allowed()))
+        self._job, run_limits = self._account.limit_next_run(
+            job, host.clamp_limits(limits, allowed())
+        )
         self._limits = limits
         self._wall_s = run_limits.wall_s
         self._cpu_s = run_limits.cpu_s

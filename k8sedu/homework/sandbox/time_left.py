@@ -43,7 +43,7 @@ class Account:
         """Return True if no time is left for another run."""
         return self._spent_s >= limits.wall_s * (1 + SPARE_RATIO)
 
-    def allowed(self, job: Job, limits: Limits) -> tuple[Job, Limits]:
+    def limit_next_run(self, job: Job, limits: Limits) -> tuple[Job, Limits]:
         """Return the job and its limits for the next run."""
         remaining_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
         rerun_limit_s = limits.cell_s * RERUN_RATIO

@@ -140,7 +140,7 @@ class SenderMatcher:
         )
         return (note,)
 
-    def twins(self, sender: Sender) -> tuple[str, ...]:
+    def list_possible_senders(self, sender: Sender) -> tuple[str, ...]:
         """Return the ids of all students who may be the sender, if the names do not settle it."""
         reading = self._interpret_names(sender)
         return reading.students if self.is_listed and not reading.is_sure else ()

@@ -367,7 +367,7 @@ def group_by_student(
             name = student or file_name(entry.sender.called)
             if student:
                 fault = entry.fault
-            elif candidates := matcher.twins(entry.sender):
+            elif candidates := matcher.list_possible_senders(entry.sender):
                 fault = _explain_ambiguous_sender(name, candidates, entry.sender)
                 ambiguity_faults |= dict.fromkeys(candidates, fault)
             else:

@@ -146,7 +146,7 @@ class Directory:
         matches = self.all_called(name)
         return matches[0] if len(matches) == 1 else None
 
-    def same(self, student: Student | None) -> Student | None:
+    def find_same_student(self, student: Student | None) -> Student | None:
         """Find a student from another list of the same class, using any data that both lists
         contain.
         """

@@ -4,9 +4,9 @@ Each kind has four names: `Pod` in a manifest, `pods` in a URL, `po` on the comm
 `/registry/pods/…` in etcd. Two kinds have a different name in etcd for historical reasons: nodes
 are `minions`, and ReplicationControllers are `controllers`. The names are in `resources.txt`.
 
-Left out: most conversions between the versions of a kind. Versions in `EQUIVALENT_VERSIONS` have the same fields
-and share a class, those in `CONVERTED` are converted. Any other unknown version becomes a plain
-`ApiObject`.
+Left out: most conversions between the versions of a kind. Versions in `EQUIVALENT_VERSIONS` have
+the same fields and share a class, those in `CONVERTED` are converted. Any other unknown version
+becomes a plain `ApiObject`.
 """
 
 from __future__ import annotations

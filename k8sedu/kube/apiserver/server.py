@@ -327,7 +327,7 @@ class ApiServer:
         if self.capacity is not None:
             self.capacity.admit(completed, None)
         if isinstance(completed, Service):
-            completed = self.addresses.given(completed, rng=self.rng)
+            completed = self.addresses.allocate_for_create(completed, rng=self.rng)
         for quota in quotas:
             self.storage.replace(quota, quota)
         if cls.BUILT_IN == DEFINITION:
@@ -462,7 +462,7 @@ class ApiServer:
         if is_ready_for_removal(new):
             return self._remove_object(old, new)
         if isinstance(new, Service) and isinstance(old, Service):
-            new = self.addresses.changed(new, old, rng=self.rng)
+            new = self.addresses.allocate_for_update(new, old, rng=self.rng)
         if cls.BUILT_IN == DEFINITION and not status:
             new = cls.of(refresh_definition_status(new.document()))
         stored = self.storage.replace(old, new)

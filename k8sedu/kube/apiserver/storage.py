@@ -98,8 +98,8 @@ class Storage:
         self._decoded: dict[bytes, tuple[int, ApiObject]] = {}
         """Key → the latest revision that was decoded, and its object."""
         self._past = OrderedDict[tuple[bytes, int], ApiObject]()
-        """The previous version of each object in the last `MAX_PAST_VERSIONS` changes, by key and revision.
-        Watches need these versions.
+        """The previous version of each object in the last `MAX_PAST_VERSIONS` changes, by key and
+        revision. Watches need these versions.
         """
         self._lists: dict[bytes, tuple[ApiObject, ...]] = {}
         self._lists_revision = self.store.revision

@@ -122,7 +122,9 @@ def each_document(
             yield document
             continue
         try:
-            yield from send(call, document._replace(document=call.with_cause(document.document)))
+            yield from send(
+                call, document._replace(document=call.add_change_cause(document.document))
+            )
         except ApiError as error:
             for cause in error.details.get("causes", ()):
                 cause["message"] = add_field_hints(cause["message"], document)

@@ -199,7 +199,7 @@ class Call(NamedTuple):
         """The suffix of a message about a dry run."""
         return {"none": "", "client": " (dry run)", "server": " (server dry run)"}[self.dry_run]
 
-    def with_cause(self, document: Any) -> Any:
+    def add_change_cause(self, document: Any) -> Any:
         """Return an object or a merge patch with the annotation of `--record`, if it is given."""
         annotation_patch = {"metadata": {"annotations": {CHANGE_CAUSE: self.cause}}}
         return PATCHES["merge"](document, annotation_patch) if self.cause else document
@@ -213,7 +213,7 @@ class Call(NamedTuple):
         if self.cause and (subresource or kind == "json"):  # these cannot carry the annotation
             patched = self._replace(cause="").patch(found, patch, kind, subresource)
             return self.patch(patched, {})
-        patch = self.with_cause(patch)
+        patch = self.add_change_cause(patch)
         if self.is_dry:
             return self.server.kinds.read(PATCHES[kind](found.document(), patch))
         return self.server.patch(found, patch, kind, subresource)

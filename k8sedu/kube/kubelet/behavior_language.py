@@ -185,8 +185,8 @@ def read_scenario(text: str) -> Scenario:
     (Run(ends_after_ms=40000, exit_code=1, is_oom=False), False)
     >>> read_scenario("app: leeks 20Mi/s")
     Traceback (most recent call last):
-    k8sedu.kube.kubelet.behavior_language.BehaviorError: "leeks 20Mi/s" of app is not a known phrase; did you
-    mean "leaks 20Mi/s"?
+    k8sedu.kube.kubelet.behavior_language.BehaviorError: "leeks 20Mi/s" of app is not a known
+    phrase; did you mean "leaks 20Mi/s"?
 
     Raises:
         BehaviorError: a line has no name, or a phrase is unknown.

@@ -43,8 +43,9 @@ MAX_SERVER_LOG_LINES = 10_000
 """The maximum number of lines about requests that a log keeps."""
 MAX_CATCH_UP_ROUNDS = 20_000
 LAST_ROUNDS = 1_000
-"""A skipped loop catches up with at most `MAX_CATCH_UP_ROUNDS` rounds at once. If it is further behind,
-only about the `LAST_ROUNDS` newest follow, and those in between are missing from its output.
+"""A skipped loop catches up with at most `MAX_CATCH_UP_ROUNDS` rounds at once. If it is further
+behind, only about the `LAST_ROUNDS` newest follow, and those in between are missing from its
+output.
 """
 ENDLESS_HOOK_MS = 3_600_000
 """The assumed duration of a hook that never ends. The grace period ends earlier."""

@@ -62,7 +62,7 @@ class Guesses:
             sentences.append(sentence)
             self.pending.append((container, sentence))
 
-    def about(self, container: str) -> list[str]:
+    def list_reported(self, container: str) -> list[str]:
         """Return all sentences that have been reported about a container."""
         groups = (sentences for (name, _), sentences in self._reported.items() if name == container)
         return [sentence for sentences in groups for sentence in sentences]

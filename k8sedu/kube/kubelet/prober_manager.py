@@ -153,7 +153,7 @@ class ProberManager:
         container = prober.find(status)
         if container is None or status.phase in FINISHED:
             return False
-        changed = prober.meet(container)
+        changed = prober.track_container(container)
         if prober.is_over(pod, container):
             del self.probers[prober.container.name, prober.kind]
             return changed
@@ -180,8 +180,8 @@ class ProberManager:
             )
             return changed
         if self.is_brief and attempt.answer and prober.result and prober.kind != "startup":
-            prober.hear(answer=True)
-            prober.rest(
+            prober.count_result(answer=True)
+            prober.skip_until(
                 self.runtime.next_answer_ms(
                     prober.container_id, prober.kind, port=prober.port, now_ms=now_ms
                 )
@@ -197,7 +197,7 @@ class ProberManager:
     ) -> bool:
         """Count a result, with an event if it is a failure. Return whether the verdict changes."""
         if not answer:
-            is_refused = self.runtime.asked(prober.container_id, prober.port) is None
+            is_refused = self.runtime.find_responder(prober.container_id, prober.port) is None
             is_refused = is_refused or misses_pod(pod, prober.probe)
             behavior = self.runtime.behavior(prober.container.name)
             default_status = (
@@ -224,4 +224,4 @@ class ProberManager:
                     field=prober.find_field(pod, **failure_kind),
                 )
             )
-        return prober.hear(bool(answer))
+        return prober.count_result(bool(answer))

@@ -207,7 +207,7 @@ class Prober:
             self.tick_ms += self.period_ms * ((now_ms - self.tick_ms) // self.period_ms + 1)
         self.next_ms = self.tick_ms
 
-    def rest(self, until_ms: int | None) -> None:
+    def skip_until(self, until_ms: int | None) -> None:
         """Skip all probes before `until_ms`, because the results are known and change nothing."""
         periods = NEVER if until_ms is None else -(-(until_ms - self.tick_ms) // self.period_ms)
         self.next_ms = self.tick_ms = self.tick_ms + self.period_ms * max(periods, 0)
@@ -237,7 +237,7 @@ class Prober:
             and not restarts_after(self.container, pod.spec, ended.exit_code)
         )
 
-    def meet(self, container_status: ContainerStatus) -> bool:
+    def track_container(self, container_status: ContainerStatus) -> bool:
         """Check whether the container was replaced or has terminated. Return whether the result has
         changed.
         """
@@ -301,7 +301,7 @@ class Prober:
         """Return the HTTP status of a page, or None if this simulation does not know the program,
         or if a scenario sets the result of the probe.
         """
-        record = runtime.asked(self.container_id, self.port)
+        record = runtime.find_responder(self.container_id, self.port)
         is_set = record is None or self.kind in runtime.behavior(record.name).answers
         is_known = runtime.has_network and not is_set
         return runtime.page_status(self.port, page, now_ms) if is_known else None
@@ -351,7 +351,7 @@ class Prober:
         """Whether the latest probe has failed, or could not run."""
         return self._last_answer is False or bool(self.error)
 
-    def hear(self, answer: bool) -> bool:  # noqa: FBT001 (yes or no is what it is about)
+    def count_result(self, answer: bool) -> bool:  # noqa: FBT001 (yes or no is what it is about)
         """Count a single result. Return whether the overall result has changed.
 
         >>> prober = Prober(
@@ -359,7 +359,7 @@ class Prober:
         ...     "readiness",
         ...     now_ms=0,
         ... )
-        >>> [prober.hear(answer) and prober.result for answer in (True, False, False)]
+        >>> [prober.count_result(answer) and prober.result for answer in (True, False, False)]
         [True, False, False]
         """
         if self.is_waiting:

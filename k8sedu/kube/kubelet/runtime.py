@@ -373,7 +373,7 @@ class ContainerRuntime:
         running = self.seen.running
         return next((record for record in running if self.behavior(record.name).port == port), None)
 
-    def asked(self, container_id: str, port: int) -> ContainerRecord | None:
+    def find_responder(self, container_id: str, port: int) -> ContainerRecord | None:
         """Return the container that responds to a probe. If the probe has a port, this is the
         container that listens there, or None if all containers listen on other ports.
         """
@@ -399,7 +399,7 @@ class ContainerRuntime:
 
     def ask(self, container_id: str, kind: ProbeKind, *, port: int = 0, now_ms: int) -> Answer:
         """Run a probe in a container or on a port of its Pod, and return the result."""
-        record = self.asked(container_id, port)
+        record = self.find_responder(container_id, port)
         return record is not None and self.behavior(record.name).answer(
             kind, int((now_ms - record.started_ms) * self.pace(record.name))
         )
@@ -429,7 +429,7 @@ class ContainerRuntime:
         >>> runtime.delay_ms(app, port=80), runtime.delay_ms(app, port=0)
         (1500, 0)
         """
-        record = self.asked(container_id, port) if port else None
+        record = self.find_responder(container_id, port) if port else None
         if record is None:
             return 0
         return self.behavior(record.name).answer_ms + self.queues_ms.get(record.name, 0)
@@ -440,7 +440,7 @@ class ContainerRuntime:
         """Return the time when the result of a probe may next change if the containers keep
         behaving as they do now.
         """
-        record = self.asked(container_id, port)
+        record = self.find_responder(container_id, port)
         if record is None:
             return None
         pace = self.pace(record.name)

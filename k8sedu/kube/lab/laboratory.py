@@ -295,7 +295,7 @@ class Laboratory(Explorer):
         """
         line = _parse_line(text, now_us)
         new_plan = plan.then(line, run_us=RUN_AFTER_ACTION_US)
-        self.history.change(self._runs.noticed(new_plan, line.arguments.target))
+        self.history.change(self._runs.extend_until_noticed(new_plan, line.arguments.target))
         self.printed = Result((line.format(SYSTEM),))
         return self._play_new_line(plan, now_us)
 

@@ -167,7 +167,7 @@ class Runs:
         if not cluster.is_over:
             self._checkpoints.take(running, time_us, faults=lines, without=cluster.counters)
 
-    def noticed(self, plan: Plan, node: str) -> Plan:
+    def extend_until_noticed(self, plan: Plan, node: str) -> Plan:
         """Return the plan, extended until the status of a node shows the fault in its last line, or
         until it is clear that the control plane does not notice.
         """

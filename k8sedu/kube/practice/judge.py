@@ -178,7 +178,8 @@ def session_of(
     task: Task, session: Session, *, seed: int, clock_ms: int | None = None
 ) -> tuple[Fault, ...]:
     """Return the lines of a good or a wrong session, with times since the cluster started. A served
-    cluster has other generated names, so its session needs its `clock_ms`, as in `prepare_task_cluster`.
+    cluster has other generated names, so its session needs its `clock_ms`, as in
+    `prepare_task_cluster`.
 
     Raises:
         TaskError: the session is a script, which only `rehearsal.work_of` can run.

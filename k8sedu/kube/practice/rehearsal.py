@@ -77,7 +77,7 @@ def _run_script_line(cluster: ServedTask, line: str, home: Path) -> str:
         return ""
     cluster.skip(PAUSE_S)
     if program in cluster.task.programs:
-        return run_program(cluster.with_endpoint(line), folder=cluster.folder, home=home).error
+        return run_program(cluster.insert_endpoint(line), folder=cluster.folder, home=home).error
     if program != "kubectl":
         return f"{program} is not one of the task's programs"
     with cluster.changed:  # the student may have only the built-in kubectl

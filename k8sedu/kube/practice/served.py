@@ -45,10 +45,10 @@ class Work(NamedTuple):
             clock_ms=self.clock_ms,
             files=self.files,
             certificate=self.certificate,
-            folder=self.inspected(),
+            folder=self.inspect_folder(),
         )
 
-    def inspected(self) -> Folder:
+    def inspect_folder(self) -> Folder:
         """Return the student's folder, with the output of the task's inspections."""
         if not self.task.programs:
             return NO_FOLDER
@@ -100,7 +100,7 @@ class ServedTask(ServedCluster):
         """The simulated time that corresponds to the real clock, without the pauses."""
         return self.live.now_us if self.is_paused else super().now_us
 
-    def with_endpoint(self, text: str) -> str:
+    def insert_endpoint(self, text: str) -> str:
         """Return a command or a hint with the URL of this cluster's etcd in place of `ENDPOINT`."""
         return text.replace(f"={ENDPOINT}", f"={self._endpoint}")
 

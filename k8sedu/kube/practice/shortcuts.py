@@ -175,7 +175,7 @@ class _Trial:
     def __init__(self, task: Task, session: Session, *, seed: int) -> None:
         self._task = task
         self._work = work_of(task, session, seed=seed)
-        self._folder = self._work.inspected()
+        self._folder = self._work.inspect_folder()
         self._checkpoints = Checkpoints(ACCESSES)
         self._live = self._replay_session()
         self.now = State(self._live)

@@ -10,12 +10,10 @@ Read in this order:
 5. `node`: `route(packet, node, mode)` follows a packet through a node; `routes`: only the result
 6. `cluster`, `addressing`: nodes, Pods and Services from manifests, and the client and target of a
    request
-7. `reach`, `client_result`, `listening`: the result that the client sees, which depends on more than a
-   node's rules
-8. `faults`, `sim`, `frames`: Pods fail and are replaced, and each node syncs at its own time;
-   `service_states`: a Service in a whole cluster
-9. `views`: one request as a film, four modes side by side, and charts of load, failovers and costs
-10. `lab`: an interactive Service
+7. `reach`, `client_result`, `listening`: the result that the client sees, which depends on more
+than a node's rules 8. `faults`, `sim`, `frames`: Pods fail and are replaced, and each node syncs at
+its own time; `service_states`: a Service in a whole cluster 9. `views`: one request as a film, four
+modes side by side, and charts of load, failovers and costs 10. `lab`: an interactive Service
 
 It needs only the standard library, so it also runs in a browser.
 

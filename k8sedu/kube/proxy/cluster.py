@@ -457,7 +457,7 @@ def _allocate_missing_addresses(
     """
     if service.spec.cluster_ip not in {"", "None"}:
         return service.evolve(spec=service.spec.evolve(cluster_ips=(service.spec.cluster_ip,)))
-    return addresses.changed(service, service, rng=rng)
+    return addresses.allocate_for_update(service, service, rng=rng)
 
 
 def _ips_of_service(service: Service) -> Iterator[str]:

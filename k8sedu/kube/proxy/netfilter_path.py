@@ -188,7 +188,7 @@ class NetfilterPath:
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
         )
         if self.is_local(packet.source) and not packet.in_interface:
-            result = self.hook("OUTPUT", self.routed(packet))
+            result = self.hook("OUTPUT", self.route_packet(packet))
             result = self._run_postrouting(result)
         else:
             interface = packet.in_interface or self.settings.interface_of(packet.source)
@@ -198,7 +198,7 @@ class NetfilterPath:
             if self.is_local(result.packet.destination):
                 return self._rewrite_known_source(self.hook("INPUT", result.packet), "INPUT")
             result = self._run_postrouting(
-                self.hook("FORWARD", self.routed(result.packet, tell="FORWARD"))
+                self.hook("FORWARD", self.route_packet(result.packet, tell="FORWARD"))
             )
         if not result.verdict and self.is_local(result.packet.destination):
             result = self.hook("INPUT", result.packet._replace(in_interface="lo", out_interface=""))
@@ -211,16 +211,16 @@ class NetfilterPath:
         if result.verdict:
             return result
         return self._rewrite_known_source(
-            self.hook("POSTROUTING", self.routed(result.packet)), "POSTROUTING"
+            self.hook("POSTROUTING", self.route_packet(result.packet)), "POSTROUTING"
         )
 
     def hook(self, hook: Hook, packet: Packet) -> HookResult:
         """Run one hook: conntrack if it applies here, then the mode's rules."""
         if hook in {"PREROUTING", "OUTPUT"}:
-            packet = self.redirected(packet, hook)
+            packet = self.rewrite_known_destination(packet, hook)
         return self.ask(hook, packet)
 
-    def routed(self, packet: Packet, tell: Hook = "") -> Packet:
+    def route_packet(self, packet: Packet, tell: Hook = "") -> Packet:
         """Return the packet with the interface through which it leaves the node.
 
         If `tell` names a hook, record the routing decision as a step at that hook.
@@ -245,7 +245,7 @@ class NetfilterPath:
 
     # -- conntrack -----------------------------------------------------------------------
 
-    def redirected(self, packet: Packet, hook: Hook) -> Packet:
+    def rewrite_known_destination(self, packet: Packet, hook: Hook) -> Packet:
         """If the connection is known, rewrite the destination as was done for its first packet."""
         self.asked += 1
         if self.sent is None:
@@ -297,7 +297,7 @@ class NetfilterPath:
         """
         return self.conntrack.find(packet.answer(), now_ms=self.now_ms) is None
 
-    def masqueraded(self, packet: Packet, *, is_random: bool) -> Packet:
+    def masquerade_source(self, packet: Packet, *, is_random: bool) -> Packet:
         """Replace the source with the node's address, with a port that no other connection to this
         destination uses.
         """

@@ -191,7 +191,7 @@ class RestApi(Handler):
             usage = metrics_api.answer(request, place, self.server, self.nodes.metrics)
             return 200, usage, (metrics_api.MADE_UP,)
         old_object = fetch_object_before_change(api_request, self.server)
-        parse = partial(self.with_body, request)
+        parse = partial(self.attach_body, request)
         try:
             reply = self.handle(api_request, now_ms=now_ms, parse=parse)
         except NotFoundError as error:
@@ -307,7 +307,7 @@ class RestApi(Handler):
 
     # -- resources ---------------------------------------------------------------------------------
 
-    def with_body(self, request: Request, api_request: ApiRequest) -> ApiRequest:
+    def attach_body(self, request: Request, api_request: ApiRequest) -> ApiRequest:
         """Return a request for the handler with the body of the HTTP request."""
         place = api_request.place
         _check_method(request.method, place)

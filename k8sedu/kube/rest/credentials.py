@@ -176,16 +176,16 @@ class Credentials:
         """
         kind = type(item).BUILT_IN
         if kind == "Secret":
-            return self.with_token(server, item, now_ms=now_ms)
+            return self.fill_token_secret(server, item, now_ms=now_ms)
         if kind == "ServiceAccount":  # its Secret may have come first, in the same manifest
             for secret in server.storage.all(Secret, item.namespace):
                 if account_of(secret) == item.name and "token" not in secret.data:
-                    self.with_token(server, secret, now_ms=now_ms)
+                    self.fill_token_secret(server, secret, now_ms=now_ms)
         if kind == "CertificateSigningRequest":
             return server.update(requested_by(item, user))
         return item
 
-    def with_token(self, server: Any, secret: Any, *, now_ms: int) -> Any:
+    def fill_token_secret(self, server: Any, secret: Any, *, now_ms: int) -> Any:
         """Return a Secret with the token of the service account that its annotation names. If the
         account does not exist, the Secret stays as it is, and the tokens controller deletes it.
         """

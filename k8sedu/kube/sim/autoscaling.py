@@ -301,7 +301,7 @@ class Run:
         if now_ms % self.metrics.resolution_ms == 0:
             self.metrics.scrape(self._collect_readings())
         if now_ms and now_ms % (1_000 * self.delays.sync_period_s) == 0:
-            self.look(now_ms)
+            self.sync_autoscaler(now_ms)
 
     def _collect_readings(self) -> dict[str, PodReadings]:
         """Return the last readings of the kubelets, for Pods that were ready at that time."""
@@ -313,7 +313,7 @@ class Run:
                 readings[f"default/{name}"] = PodReadings(LABELS, {"web": reading})
         return readings
 
-    def look(self, now_ms: int) -> None:
+    def sync_autoscaler(self, now_ms: int) -> None:
         """Sync the autoscaler, which may change the number of Pods."""
         replicas = len(self.members)
         behavior = self.hpa.spec.behavior

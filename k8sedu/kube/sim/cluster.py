@@ -436,7 +436,7 @@ class Cluster:
         """
         if node and not self.kubelets.is_reachable(node):
             raise UnavailableError
-        return self.api_servers.connected(name)
+        return self.api_servers.choose_server(name)
 
     def component_statuses(self) -> ApiServer:
         """Return a server with the current health of the control plane."""
@@ -573,7 +573,7 @@ class ApiServers:
             for watch in server.watches.values():
                 watch.fail(UnavailableError())
 
-    def connected(self, name: str) -> tuple[str, ApiServer]:
+    def choose_server(self, name: str) -> tuple[str, ApiServer]:
         """Return the server with this name if it is running. Otherwise return the next one in turn,
         as a load balancer does.
 

@@ -104,7 +104,7 @@ class Containers:
         if worker is None or not worker.runtime.commands.guesses.is_on:
             return []
         worker.runtime.commands.catch_up(self.cluster.now_ms)
-        guesses = worker.runtime.commands.guesses.about(container)
+        guesses = worker.runtime.commands.guesses.list_reported(container)
         record = worker.runtime.seen.find(container)
         if record is not None and record.reason == "StartError":
             return guesses  # no program has run, so the real log is empty, too
@@ -119,7 +119,7 @@ class Containers:
             guesses.append(OPEN_LINE)
         return guesses
 
-    def printed(self, pod: Pod, container: str) -> tuple[str, int | None]:
+    def read_output(self, pod: Pod, container: str) -> tuple[str, int | None]:
         """Return what a container has printed, and for how long it has been running in
         milliseconds, or None if it is not running.
         """

@@ -174,7 +174,7 @@ class Disks:
         if self.mounted.get(node, {}).pop(uid, None) is not None:
             self.tell(node)
 
-    def in_use(self, node: str) -> tuple[str, ...]:
+    def list_volumes_in_use(self, node: str) -> tuple[str, ...]:
         """Return the volumes in use, as in the node's status."""
         return tuple(
             sorted({name for names in self.mounted.get(node, {}).values() for name in names})

@@ -87,7 +87,7 @@ class Evictor:
         self._preemptor_uids.pop(pod.metadata.uid, None)
 
     def _delete_victim(self, victim: Pod, preemptor: Pod) -> None:
-        current = self.scheduler.ask_for(victim)
+        current = self.scheduler.fetch_current_pod(victim)
         if current is None or current.metadata.deletion_timestamp:
             return  # the victim is already terminating, perhaps for a different reason
         message = "default-scheduler: preempting to accommodate a higher priority pod"

@@ -159,7 +159,7 @@ class Kubelet:
 
     # -- changes in the API ------------------------------------------------------------------------
 
-    def see(self, pod: Pod) -> None:
+    def handle_pod(self, pod: Pod) -> None:
         """Handle a new or changed Pod of this node."""
         uid = pod.metadata.uid
         is_new = pod.metadata.uid not in self.workers.workers
@@ -361,7 +361,7 @@ class Kubelet:
                 self.reporter.remove(self.pods[uid])
         self._schedule_workers()
 
-    def say(self, uid: str) -> None:
+    def resend_status(self, uid: str) -> None:
         """Send the status of a Pod again, even if it has not changed."""
         if uid in self.workers.workers:
             self.reporter.send_status(uid, self.workers.workers[uid].pod.status)
@@ -375,7 +375,9 @@ class Kubelet:
     def renew(self) -> None:
         """Send a heartbeat and the status of the node."""
         if self.can_speak:
-            self.node_status.renew(self.workers.conditions, self.disks.in_use(self.name))
+            self.node_status.renew(
+                self.workers.conditions, self.disks.list_volumes_in_use(self.name)
+            )
 
     def _release_resources(self, uid: str) -> None:
         """Release the volumes and the address of a Pod."""
@@ -404,7 +406,7 @@ class Kubelet:
         for worker in self.workers.workers.values():
             worker.runtime.lose_power(self.cluster.now_ms)
 
-    def begin_anew(self) -> None:
+    def restart_process(self) -> None:
         """Restart the kubelet. It has lost its state, but resumes managing running containers."""
         self.workers.restart(now_ms=self.cluster.now_ms)
         self._schedule_workers()

@@ -154,7 +154,7 @@ class Kubelets:
         if change.new is None:
             kubelet.forget(change.object)
         else:
-            kubelet.see(change.new)
+            kubelet.handle_pod(change.new)
 
     def catch_up(self, name: str) -> None:
         """Process all Pods on the node of a restarted or reconnected kubelet."""
@@ -168,7 +168,7 @@ class Kubelets:
         for uid in removed_uids:
             kubelet.forget(kubelet.pods[uid])
         for pod in bound_pods.values():
-            kubelet.see(pod)
+            kubelet.handle_pod(pod)
 
     def is_reachable(self, node: str) -> bool:
         """Return whether this node can reach the control plane."""

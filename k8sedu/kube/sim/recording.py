@@ -292,8 +292,8 @@ class Recording:
         return self._steps.get(found.metadata.resource_version, UNKNOWN_CAUSE)
 
     def forget_old_versions(self) -> None:
-        """Forget which steps wrote the oldest object versions, so that no more than `MAX_REMEMBERED_VERSIONS`
-        are remembered.
+        """Forget which steps wrote the oldest object versions, so that no more than
+        `MAX_REMEMBERED_VERSIONS` are remembered.
         """
         excess = max(0, len(self._steps) - MAX_REMEMBERED_VERSIONS)
         for version in list(self._steps)[:excess]:

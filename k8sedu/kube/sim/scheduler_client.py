@@ -89,7 +89,7 @@ class SchedulerClient:
             pod.name, node, namespace=pod.namespace, uid=pod.metadata.uid, now_ms=self.now_ms
         )
 
-    def ask_for(self, pod: Pod) -> Pod | None:
+    def fetch_current_pod(self, pod: Pod) -> Pod | None:
         """Return the current version of a Pod from the API server, or None if the Pod was deleted
         or replaced. This may raise `ApiError`.
         """

@@ -34,7 +34,7 @@ def set_running(cluster: Cluster, target: str, *, is_on: bool) -> None:
 def _switch_node(kubelet: Kubelet, *, is_on: bool) -> None:
     if is_on and not kubelet.has_power:
         kubelet.has_power = True
-        kubelet.begin_anew()
+        kubelet.restart_process()
     elif not is_on and kubelet.has_power:
         kubelet.lose_power()
 
@@ -42,7 +42,7 @@ def _switch_node(kubelet: Kubelet, *, is_on: bool) -> None:
 def _switch_kubelet(kubelet: Kubelet, *, is_on: bool) -> None:
     kubelet.works = is_on
     if is_on:
-        kubelet.begin_anew()
+        kubelet.restart_process()
 
 
 def catch_up_after_recovery(cluster: Cluster, name: str) -> None:

@@ -30,7 +30,7 @@ class Runner(Protocol):
     def run(self, pod: Pod) -> None:
         """Start or update a Pod."""
 
-    def say(self, uid: str) -> None:
+    def resend_status(self, uid: str) -> None:
         """Send the status of a Pod again."""
 
 
@@ -85,7 +85,7 @@ class StaticPods:
             kubelet.cluster.later(RETRY_US, lambda: self._create_mirror(uid))
             return
         kubelet.pods[uid] = mirror
-        kubelet.say(uid)
+        kubelet.resend_status(uid)
 
     def see(self, mirror: Pod) -> None:
         """Handle a changed mirror Pod. The static Pod does not change. A deleted mirror Pod is

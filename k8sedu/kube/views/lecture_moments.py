@@ -178,7 +178,7 @@ class Names(NamedTuple):
         """The names of all Pods."""
         return [self.pod(Frozen(owner=name, images=(image,))) for name, image in self.versions]
 
-    def some(self, frame: Frozen, keys: Sequence[str]) -> Words:
+    def describe_pods(self, frame: Frozen, keys: Sequence[str]) -> Words:
         """Return a number of Pods in words, such as "A v2 Pod" or "2 v2 Pods"."""
         names = {self.pod(frame.pods[key]) for key in keys}
         name = f"{names.pop()[:LONGEST_NAME]} " if len(names) == 1 else ""
@@ -415,7 +415,7 @@ def _describe_replacement(trace: Trace, moment: Moment, names: Names) -> Caption
     dead = [key for _, key in map(object_of, evictions) if old.get(key) in GONE]
     if not dead or not new_pods:
         return None
-    pods = names.some(moment.after, new_pods)
+    pods = names.describe_pods(moment.after, new_pods)
     verb = inflect(len(new_pods), "replaces", "replace")
     seconds = _seconds_since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
     en = f"**{pods.en} {verb}** the lost ones after {seconds / 60:.0f} min."
@@ -448,7 +448,7 @@ def _describe_pod_changes(_: Trace, moment: Moment, names: Names) -> CaptionWith
         shows_count = bool(after.get("services"))
     else:
         return None
-    pods = names.some(after, keys)
+    pods = names.describe_pods(after, keys)
     suffix = serving if shows_count else Words("", "")
     en = f"**{pods.en} {verb.en}.**{suffix.en}"
     zh = f"**{pods.zh} {verb.zh}。**{suffix.zh}"
@@ -460,11 +460,11 @@ def _describe_rollout_step(
 ) -> Words:
     """Say that new Pods are ready, so that old ones can stop."""
     version = names.pod(frame.pods[ready[0]])
-    old_pods = names.some(frame, stopping)
+    old_pods = names.describe_pods(frame, stopping)
     new_keys = [
         key for key in list_serving_pods(frame) if names.pod(frame.pods[key]) == version
     ] or ready
-    new_pods = names.some(frame, new_keys)
+    new_pods = names.describe_pods(frame, new_keys)
     state = Words("serving", "应答") if frame.get("services") else Words("ready", "就绪")
     verb = inflect(len(new_keys), "is", "are")
     old_lowercase = old_pods.en[0].lower() + old_pods.en[1:]
@@ -500,7 +500,7 @@ def _describe_pending_pods(_: Trace, moment: Moment, names: Names) -> CaptionWit
     waiting = [key for key in moment.became("Pending") if key not in old]
     if not waiting:
         return None
-    pods = names.some(moment.after, waiting)
+    pods = names.describe_pods(moment.after, waiting)
     return Words(
         f"**{pods.en} {inflect(len(waiting), 'has', 'have')} no node.**",
         f"**{pods.zh} 还没有节点。**",

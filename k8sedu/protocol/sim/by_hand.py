@@ -61,7 +61,7 @@ class ManualRun:
         self.moves: list[Move] = []
         self._in_flight: dict[int, Frozen] = {}
         self.recording.extras = lambda: {"in_flight": tuple(self._in_flight.values())}
-        self.recording.happen(None, self._put_in_flight)
+        self.recording.play_event(None, self._put_in_flight)
         for move in moves:
             self._make_move(move)
 
@@ -140,7 +140,7 @@ class ManualRun:
         elif move.verb == "restart":
             self.recording.restart(move.target, self._put_in_flight)
         elif move.verb == "timeout":
-            self.recording.happen(Timeout(move.target, move.timer), self._put_in_flight)
+            self.recording.play_event(Timeout(move.target, move.timer), self._put_in_flight)
         else:
             self._apply_message_move(move.verb, int(move.target))
 
@@ -155,7 +155,7 @@ class ManualRun:
         elif recording.nodes[envelope.to].status == "down":
             recording.record("message_lost", envelope.to, why="down", **envelope)
         else:
-            recording.happen(Deliver(recording.messages[number]), self._put_in_flight)
+            recording.play_event(Deliver(recording.messages[number]), self._put_in_flight)
 
     def _put_in_flight(self, step: Step) -> None:
         for message, _ in step.sent:

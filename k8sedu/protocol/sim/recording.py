@@ -74,7 +74,7 @@ class Recording:
 
     # -- events ------------------------------------------------------------------------------------
 
-    def happen(self, event: Event | None, on_step: Callable[[Step], None]) -> None:
+    def play_event(self, event: Event | None, on_step: Callable[[Step], None]) -> None:
         """Play an event, or start all nodes for None. The callback gets the step of each handler
         before it is recorded, so that it can pass the messages on.
         """
@@ -88,7 +88,7 @@ class Recording:
             violation = error.violation
         steps = [*self.run.steps]
         self.run.steps.clear()
-        self.take(steps, on_step)
+        self.record_steps(steps, on_step)
         if violation is not None:
             self.report(violation)
 
@@ -106,7 +106,7 @@ class Recording:
     def restart(self, name: str, on_step: Callable[[Step], None]) -> None:
         """Restart a node that is down."""
         self.run.down = tuple(other for other in self.run.down if other != name)
-        self.happen(Crash(name), on_step)
+        self.play_event(Crash(name), on_step)
 
     def set_status(self, name: str, status: str) -> None:
         """Show a node as up, down or paused from the next step on."""
@@ -144,7 +144,9 @@ class Recording:
             **extra_details,
         )
 
-    def take(self, steps: list[Step], on_step: Callable[[Step], None] = lambda _: None) -> None:
+    def record_steps(
+        self, steps: list[Step], on_step: Callable[[Step], None] = lambda _: None
+    ) -> None:
         """Record the steps of a run. The starts of all nodes are one step."""
         starts = [step for step in steps if step.kind == "start"]
         if starts:

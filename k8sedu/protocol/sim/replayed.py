@@ -34,7 +34,7 @@ def trace_of(counterexample: Counterexample, *, title: str | Words = "") -> Trac
             run.play(event)
     recording = Recording(counterexample.system, title=title)
     recording.is_unkind = counterexample.is_unkind
-    recording.take(run.steps)
+    recording.record_steps(run.steps)
     violation = guard.unmet or counterexample.violation
     recording.report(violation, is_cut_short=guard.unmet is not None, **clock_of(run.steps[-1]))
     return recording.recorder.trace()

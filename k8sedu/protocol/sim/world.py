@@ -69,7 +69,7 @@ class World:
     def happen(self, event: Event | None) -> None:
         """Play an event, or start all nodes for None. A violation ends the run."""
         self.recording.now_us = self.now_us
-        self.recording.happen(event, self._schedule_effects)
+        self.recording.play_event(event, self._schedule_effects)
         if self.recording.violation is not None:
             self.agenda.stop()
 
@@ -81,7 +81,7 @@ class World:
             self._due_us.pop((step.node, name), None)
             if span:
                 low_us, high_us = self._find_timer_range(step.node, name, span)
-                self.wind(step.node, name, self.draw(step.node, low_us, high_us))
+                self.schedule_timer(step.node, name, self.draw(step.node, low_us, high_us))
 
     # -- nodes -------------------------------------------------------------------------------------
 
@@ -179,7 +179,7 @@ class World:
         local_us = low_us + int(self._timer_rngs[node].random() * (high_us - low_us + 1))
         return local_us * MILLION // self._speeds[node]
 
-    def wind(self, node: str, timer: str, in_us: int) -> None:
+    def schedule_timer(self, node: str, timer: str, in_us: int) -> None:
         """Schedule a timer to fire after this time, replacing its earlier deadline."""
         due_us = self._due_us[node, timer] = self.now_us + in_us
         self.after(in_us, lambda _: self._expire_timer(node, timer, due_us))
@@ -208,7 +208,9 @@ class World:
         self._speeds[node] = MILLION + ppm
         for (owner, name), due_us in list(self._due_us.items()):
             if owner == node and due_us > self.now_us:
-                self.wind(node, name, (due_us - self.now_us) * old_speed // self._speeds[node])
+                self.schedule_timer(
+                    node, name, (due_us - self.now_us) * old_speed // self._speeds[node]
+                )
 
     def _find_timer_range(
         self, node: str, timer: str, span: tuple[float, float]

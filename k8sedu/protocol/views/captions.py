@@ -50,7 +50,7 @@ OLD_MESSAGE_STEPS = 6
 """The caption mentions the age of a message that was sent at least this many steps earlier."""
 SEMICOLON = Words("; ", "；")
 HEADLINES = {
-    **{step: kind.caption for step, kind in FAULTS.by_step().items()},
+    **{step: kind.caption for step, kind in FAULTS.index_by_step().items()},
     "start": Words("All nodes start", "所有节点启动"),
     "deliver": Words(
         "{n} receives {message_kind} from {sender}", "{n} 收到 {sender} 的 {message_kind}"

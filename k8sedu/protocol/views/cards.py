@@ -46,7 +46,7 @@ class Accents(NamedTuple):
     blamed: tuple[str, ...] = ()
     call: int = -1
 
-    def of(self, variable: str) -> str:
+    def color_of(self, variable: str) -> str:
         """Return the color that marks a variable, or nothing."""
         if variable in self.blamed:
             return "bad"
@@ -117,7 +117,7 @@ def _draw_highlight(slot_id: str, node: Frozen, slot: Slot, accents: Accents) ->
         lines = lines[: len(node.calls)]
         # `call` is negative: it counts from the latest request, and may have scrolled out of view.
         lines = [lines[accents.call]] if -accents.call <= len(lines) else []
-    if lines and (accent := accents.of(slot.variable)):
+    if lines and (accent := accents.color_of(slot.variable)):
         bounds = (
             slot.x - 3,
             slot.y + (lines[0] - 0.5) * LINE_HEIGHT,

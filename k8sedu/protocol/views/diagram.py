@@ -27,7 +27,7 @@ MIN_ROW_HEIGHT = 22.0
 """The minimum height of a row."""
 MARK_COLORS = {"outcome": "grey", "mistake": "bad"}
 SIGNS = {
-    **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.by_step().items()},
+    **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.index_by_step().items()},
     "timer": ("clock", Words("{timer} timer", "{timer} 计时器")),
     "crash": ("bolt", Words("crash", "崩溃")),
     "crash_restart": ("bolt", Words("crash, restart", "崩溃，重启")),

@@ -43,7 +43,7 @@ LAB_ROWS = 9
 MAX_TITLE_RULE_LENGTH = 48
 """The maximum length of a rule in the title."""
 MARKS = {
-    **{step: kind.icon for step, kind in FAULTS.by_step().items() if kind.icon},
+    **{step: kind.icon for step, kind in FAULTS.index_by_step().items() if kind.icon},
     "crash": "bolt",
     "crash_restart": "bolt",
     "calm": "heal",
@@ -108,7 +108,7 @@ def film(
         builder.captions[-1] = append_advice(builder.captions[-1], advice)
     page_frames = tuple(builder.frames(PAGE))
     phone_frames = LazyFrames(len(rows), lambda: builder.frames(PHONE))
-    slides = None if trace.parameters.is_lab else builder.short()
+    slides = None if trace.parameters.is_lab else builder.build_slides()
     return Document(
         title=builder.title,
         frames=page_frames,
@@ -165,7 +165,7 @@ class FilmBuilder:
                 is_key=number in self.story,
             )
 
-    def short(self) -> Document:
+    def build_slides(self) -> Document:
         """Return the film for a slide."""
         return lecture(self.title, list(self.frames(SLIDE, list(self.story))))
 

@@ -62,14 +62,14 @@ class VotingError(K8sEduError, ValueError):
 class Poll(NamedTuple):
     """A question with its choices.
 
-    >>> Poll("Who leads?", ("n1", "n2")).checked().choices
+    >>> Poll("Who leads?", ("n1", "n2")).validate().choices
     ('n1', 'n2')
     """
 
     question: str
     choices: tuple[str, ...]
 
-    def checked(self) -> Poll:
+    def validate(self) -> Poll:
         """Return the poll if it is valid.
 
         Raises:
@@ -93,7 +93,7 @@ class Voting:
         self, poll: Poll, *, host: str = "127.0.0.1", port: int = 0, language: str | None = None
     ) -> None:
         """Listen and serve the pages. Port 0 selects a free port."""
-        self.poll = poll.checked()
+        self.poll = poll.validate()
         self.language = language
         self.votes: dict[str, int] = {}
         self.id = secrets.token_hex(8)

@@ -40,7 +40,9 @@ the 6 cores that `urgent` lacks there, but the two lowest do not.
 """
 PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
 SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
-"""The `LEGACY_VICTIM_REQUESTS` of generator 2: the first Pod is evicted with the second, the third, or alone."""
+"""The `LEGACY_VICTIM_REQUESTS` of generator 2: the first Pod is evicted with the second, the third,
+or alone.
+"""
 LEFT = 186
 CARD = 101
 ROW = 62

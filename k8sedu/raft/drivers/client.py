@@ -92,7 +92,7 @@ class ClientSessions:
         for client in self.clients.values():
             client.asked.pop(server, None)
 
-    def answered(
+    def record_answer(
         self, name: str, *, server: str, serial: int, answer: str, now: int
     ) -> Operation | None:
         """Record a server's answer; return None if the client did not send the request to this

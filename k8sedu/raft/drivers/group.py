@@ -186,7 +186,7 @@ class Group:
         if self.nodes.pop(name, None) is None:
             return False
         self.clientele.forget_server(name)
-        self.checker.crashed(name)
+        self.checker.record_crash(name)
         self.listener("crash", name, {})
         storage = self.hosts[name].storage
         lost_writes = storage.lose_writes()
@@ -209,7 +209,7 @@ class Group:
             return False
         self.nodes[name] = self.hosts[name].boot()
         self.listener("restart", name, {})
-        self._record_violation(self.checker.restarted(self.nodes[name]))
+        self._record_violation(self.checker.observe_restart(self.nodes[name]))
         return True
 
     def _do_compact(self, action: Action) -> bool:
@@ -442,7 +442,7 @@ class Group:
         client = self.clientele.clients.get(answer.client)
         command = "" if client is None else client.command
         now = len(self.actions)
-        operation = self.clientele.answered(
+        operation = self.clientele.record_answer(
             answer.client, server=server, serial=answer.serial, answer=answer.text, now=now
         )
         if operation is None:

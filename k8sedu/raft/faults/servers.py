@@ -28,7 +28,7 @@ def crash(world: World, *, node: str) -> None:
     server = world.servers[node]
     if server.status != "stopped":
         if world.checker is not None:
-            world.checker.crashed(node)
+            world.checker.record_crash(node)
         server.crash()
         lost_writes = server.storage.lose_writes()
         world.touch(server)
@@ -51,7 +51,7 @@ def _boot_server(world: World, server: Server) -> Violation | None:
     world.touch(server)
     world.arm(server)
     world.record("restart", server.name)
-    return None if world.checker is None else world.checker.restarted(server.node)
+    return None if world.checker is None else world.checker.observe_restart(server.node)
 
 
 @shared.pause.does

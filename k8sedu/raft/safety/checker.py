@@ -91,7 +91,7 @@ class Checker:
                 return self._record_violation(invariant.name, message, change, now)
         return None
 
-    def crashed(self, name: str) -> None:
+    def record_crash(self, name: str) -> None:
         """Record that a server lost its memory; its term, vote and log are compared after the
         restart.
         """
@@ -99,7 +99,7 @@ class Checker:
             role="follower", truncations=-1, commit_index=0, last_applied=0
         )
 
-    def restarted(self, server: Server) -> Violation | None:
+    def observe_restart(self, server: Server) -> Violation | None:
         """Check a crashed server after its restart, which is a new object read from disk."""
         self.history.servers[server.id] = server
         return self.observe(server)
@@ -157,12 +157,12 @@ def check(trace: Trace, *, invariants: Sequence[str] | None = None) -> list[Viol
 def _observe_frame(checker: Checker, server: FrameServer) -> Violation | None:
     if server.status == "stopped":
         if server.id in checker.history.seen:
-            checker.crashed(server.id)
+            checker.record_crash(server.id)
         return None
     if server.id not in checker.history.seen:
         checker.adopt(server)
         return None
-    return checker.restarted(server)
+    return checker.observe_restart(server)
 
 
 @cache

@@ -1,12 +1,11 @@
 """Raft in time: whole groups with networks, disks, clocks, clients and faults, recorded as traces.
 
 1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
-2. `server`, `clients`, `world`, `initial_state` - the actors in a run; see also `k8sedu.raft.parameters`
-   and `k8sedu.raft.faults`
-   (`pacing` finds the times of lines that have none, and `processes` turns users' code into lines)
-3. `experiments` - the measurements of the papers, repeated
-4. `replicas` - a few servers in another system's simulation, such as the replicated state of a
-   cluster manager
+2. `server`, `clients`, `world`, `initial_state` - the actors in a run; see also
+`k8sedu.raft.parameters` and `k8sedu.raft.faults` (`pacing` finds the times of lines that have none,
+and `processes` turns users' code into lines) 3. `experiments` - the measurements of the papers,
+repeated 4. `replicas` - a few servers in another system's simulation, such as the replicated state
+of a cluster manager
 
 The same seed and parameters give the same trace on every machine.
 """
@@ -220,7 +219,7 @@ def _create_world(parameters: Parameters, recorder: Recorder, *, seed: int, chec
     for name in (state.name for state in initial_states if state.is_down):
         servers[name].crash()
         if checker is not None:
-            checker.crashed(name)
+            checker.record_crash(name)
     world = World(
         servers, wire=Wire(parameters.network), seed=seed, recorder=recorder, checker=checker
     )

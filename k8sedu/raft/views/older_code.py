@@ -19,7 +19,7 @@ from k8sedu.stage.layout.labels import label_names
 
 MOST_OF = dict.fromkeys(sorted(DETAILS), MAX_DETAILS_PER_TOPIC)
 RANKS = dict.fromkeys(MOST_OF, 1) | dict.fromkeys(
-    (*FAULTS.by_step(), *sorted(OUTCOMES), "become_leader"), 0
+    (*FAULTS.index_by_step(), *sorted(OUTCOMES), "become_leader"), 0
 )
 
 

@@ -50,7 +50,7 @@ def _build_table(functions: Functions, kind: type) -> dict[str, Any]:
     answer_numbers: dict[str, int] = {}
     order: list[int] = []
     try:
-        with functions.watched():
+        with functions.guard_against_loops():
             for situation in situations(kind):
                 text = json.dumps(_encode_decision(situation, functions.decide(*situation)))
                 order.append(answer_numbers.setdefault(text, len(answer_numbers)))

@@ -109,7 +109,7 @@ class Functions:
         }
 
     @contextmanager
-    def watched(self) -> Iterator[None]:
+    def guard_against_loops(self) -> Iterator[None]:
         """Return a context that also stops the loops that counting cannot stop: those that sleep,
         and those that catch every error.
         """

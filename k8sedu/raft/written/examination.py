@@ -126,7 +126,7 @@ def examine(
     except CodeError as error:
         return Examination(error.words, None, 0)
     try:
-        with functions.watched():
+        with functions.guard_against_loops():
             examination = _compare_and_search(functions, names, schedules=schedules, seed=seed)
     except CodeError as error:
         examination = Examination(error.words, None, 0, error.call)

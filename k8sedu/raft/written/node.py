@@ -40,7 +40,9 @@ class Review:
         self.calls: list[FailedCall] = []
         """The calls with a wrong answer, in their order."""
 
-    def of(self, state: State, request: Any, decision: Decision) -> tuple[Decision, Any]:
+    def review_decision(
+        self, state: State, request: Any, decision: Decision
+    ) -> tuple[Decision, Any]:
         """Return the answer to use, and the mistake in it, if any."""
         mistake = figure_2.mistake(state, request, decision)
         if mistake is None:
@@ -108,7 +110,7 @@ class WrittenNode(Node):
         request = request_of(message)
         decision = self.functions.decide(state, request)
         if self.review is not None:
-            decision, mistake = self.review.of(state, request, decision)
+            decision, mistake = self.review.review_decision(state, request, decision)
             if mistake is not None:
                 self.note("mistake", en=mistake.en, zh=mistake.zh)
         self.voted_for = decision.voted_for

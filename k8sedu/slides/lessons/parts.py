@@ -75,8 +75,8 @@ def read_parts(
     parts: list[Part] = []
     for cell in notebook.cells:
         base_part = Part(kind="text", cell=cell.id)
-        is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT)
-        is_notes = cell.says("notes")
+        is_skipped = cell.is_marked_as("skip", *LEFT_OUT, *HIDDEN_OUTPUT)
+        is_notes = cell.is_marked_as("notes")
         if section := sections.get(cell.id):
             base_part = replace(
                 base_part, cues=section.cues.get(language, ()), picture=section.picture
@@ -154,7 +154,7 @@ def _is_discussed_code(cell: Cell) -> bool:
     other code only sets up a run.
     """
     is_listing = ONE_TEXT.fullmatch(cell.source) or DEFINITION.fullmatch(cell.source)
-    return bool(is_listing) and not cell.says(*HIDDEN_INPUT)
+    return bool(is_listing) and not cell.is_marked_as(*HIDDEN_INPUT)
 
 
 def _read_outputs(base_part: Part, outputs: Sequence[Output]) -> Iterator[Part]:

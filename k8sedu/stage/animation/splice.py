@@ -1,8 +1,8 @@
 """Continue a film after a fork: keep its frames before the fork, and draw only the rest.
 
 The past of a run does not change when the reader acts. So a lab draws the film of the rest, and
-`splice_films` joins the two. The player finds out with `count_shared_frames` which frames it has already sent. An
-action then costs the same, however long the reader has played.
+`splice_films` joins the two. The player finds out with `count_shared_frames` which frames it has
+already sent. An action then costs the same, however long the reader has played.
 """
 
 from __future__ import annotations

@@ -8,8 +8,8 @@ Shapes are identified by numbers, the positions of their ids in `ids`. This is a
 order, which agrees with the order in each scene, including shapes that appear later.
 
 The keys of a frame are t (time), k (kind), a (actor), c (caption), e (description), p (panels),
-s (new and changed shapes), x (removed shapes), r (reset), and those of `Encoder.sayings`.
-`decoding` reverses the encoding in Python.
+s (new and changed shapes), x (removed shapes), r (reset), and those of
+`Encoder.encode_surroundings`. `decoding` reverses the encoding in Python.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ NUMBERS = frozenset({int, float})
 READ_SURROUNDINGS = attrgetter(
     "subtitle", "focus", "details", "title", "axis", "stages", "stage", "handles", "viewport"
 )
-"""Reads the fields of a scene that `Encoder.sayings` encodes. They seldom change."""
+"""Reads the fields of a scene that `Encoder.encode_surroundings` encodes. They seldom change."""
 
 
 class TableSizes(NamedTuple):
@@ -308,7 +308,7 @@ class Encoder:
             surroundings = READ_SURROUNDINGS(frame.scene)
             texts = {"c": self.text(frame.scene.caption)}
             if surroundings != old_surroundings:
-                texts |= self.sayings(frame.scene)
+                texts |= self.encode_surroundings(frame.scene)
             for key, value in texts.items():
                 if last_frame.get(key) != value:
                     step[key] = last_frame[key] = value
@@ -341,7 +341,7 @@ class Encoder:
         self._description = description
         return step
 
-    def sayings(self, scene: Scene) -> dict[str, Json]:
+    def encode_surroundings(self, scene: Scene) -> dict[str, Json]:
         """Return the encoded texts around the picture, except the caption."""
         return {
             "u": self.text(scene.subtitle),

@@ -130,7 +130,9 @@ class Pages:
     @property
     def title(self) -> str:
         """The title of the whole animation."""
-        return self.options.own_title or self._make_pen(self.first).says(self.document.title)
+        return self.options.own_title or self._make_pen(self.first).resolve_text(
+            self.document.title
+        )
 
     @property
     def captions(self) -> list[str]:
@@ -220,10 +222,10 @@ class Pages:
     def _title_at(self, step: int) -> str:
         default_title = "" if self.document.is_walkthrough else self.document.title
         title = self.document.frames[step].scene.title or default_title
-        return self.options.own_title or self._make_pen(step).says(title)
+        return self.options.own_title or self._make_pen(step).resolve_text(title)
 
     def _caption_at(self, step: int) -> str:
-        return self._make_pen(step).says(self.document.frames[step].scene.caption)
+        return self._make_pen(step).resolve_text(self.document.frames[step].scene.caption)
 
     def _wrap_title(self, step: int) -> list[str]:
         text = self._title_at(step) if self.options.title else ""

@@ -90,14 +90,16 @@ class Pictures:
         """Return whether a step is a walkthrough's sentence with `answer=True`, or follows one."""
         return any(frame.is_answer for frame in self._pages.document.frames[: step + 1])
 
-    def said(self, step: int) -> str:
+    def caption_markup(self, step: int) -> str:
         """Return the caption of a step, with `**` around its bold parts."""
         frame = self._pages.document.frames[step]
         return text_at(frame.scene.caption, frame.time_us, self._pages.language)
 
     def caption(self, step: int, box: Box, size: float) -> Iterator[TextBox]:
         """Yield the caption of a step, if it has one."""
-        runs = tuple(Run(text, size, is_bold=bold) for text, bold in strong_parts(self.said(step)))
+        runs = tuple(
+            Run(text, size, is_bold=bold) for text, bold in strong_parts(self.caption_markup(step))
+        )
         if runs:
             yield TextBox(f"{self._prefix}#caption", box, (Paragraph(runs),))
 

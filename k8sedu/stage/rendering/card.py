@@ -68,11 +68,15 @@ def _draw_row(
     label, value = row
     ink = pen.colour("ink")
     if not label:
-        yield text_mark(name, position, pen.says(value), ink)
+        yield text_mark(name, position, pen.resolve_text(value), ink)
         return
-    yield text_mark(name, position, pen.says(label), pen.colour("muted"))
+    yield text_mark(name, position, pen.resolve_text(label), pen.colour("muted"))
     yield text_mark(
-        f"{name}/value", (position[0] + width, position[1]), pen.says(value), ink, anchor="end"
+        f"{name}/value",
+        (position[0] + width, position[1]),
+        pen.resolve_text(value),
+        ink,
+        anchor="end",
     )
 
 
@@ -93,7 +97,11 @@ def _lay_out_rows(
     y = 26.0
     max_y = height - LINE / 2
     for label, value in rows:
-        lines = [(label, value)] if label else [("", line) for line in wrap(pen.says(value), width)]
+        lines = (
+            [(label, value)]
+            if label
+            else [("", line) for line in wrap(pen.resolve_text(value), width)]
+        )
         if y + LINE * (len(lines) - 1) > max_y:
             ellipsis = ("", "…")
             return layout if y > max_y else [*layout, (ellipsis, y)]

@@ -114,7 +114,8 @@ def combine_themes_in_html(light: str, dark: str) -> str:
 def combine_themes_in_svg(light: str, dark: str) -> str:
     """Return one SVG that follows the color scheme of the page around its `<img>`.
 
-    Unlike `combine_themes_in_html`, this works in an untrusted notebook, where Jupyter removes `<style>`.
+    Unlike `combine_themes_in_html`, this works in an untrusted notebook, where Jupyter removes
+    `<style>`.
     """
     opening_tag = light[: light.index(">") + 1]
     dark = ID_OR_REFERENCE.sub(r"\1\2-dark", dark)

@@ -56,7 +56,7 @@ class Pen(NamedTuple):
         """Return a number at the pen's time."""
         return number_at(value, self.time_us)
 
-    def says(self, value: Text | None) -> str:
+    def resolve_text(self, value: Text | None) -> str:
         """Return a string at the pen's time, in its language."""
         return text_at(value or "", self.time_us, self.language)
 
@@ -66,7 +66,7 @@ class Pen(NamedTuple):
 
     def text(self, value: Text | None) -> str:
         """Return a string at the pen's time, escaped for SVG."""
-        return escape(self.says(value))
+        return escape(self.resolve_text(value))
 
     def colour(self, role: str | None) -> str:
         """Return the color of a role in the pen's theme."""
@@ -139,7 +139,7 @@ class Mark(NamedTuple):
         """The whole text of the mark; empty unless its kind is "text"."""
         return "".join(run.text for run in self.style.runs)
 
-    def moved(self, dx: float, dy: float, opacity: float = 1.0) -> Mark:
+    def shift_by(self, dx: float, dy: float, opacity: float = 1.0) -> Mark:
         """Return the mark shifted, and with its opacity multiplied."""
         name, kind, x, y, numbers, style, mark_opacity = self
         return Mark(
@@ -185,8 +185,8 @@ def flatten_to_marks(
 ) -> Iterator[Mark]:
     """Yield the visible marks of shapes, the lowest first.
 
-    `origin` and `opacity` apply to all shapes together. `without` has the ids of shapes and marks to
-    leave out.
+    `origin` and `opacity` apply to all shapes together. `without` has the ids of shapes and marks
+    to leave out.
 
     >>> node = Group("n1", 100, 50, (Circle("n1/body", 0, 0, 30, fill="term-1"),))
     >>> (mark,) = flatten_to_marks((node,), Pen(0, "light", "en"))
@@ -205,9 +205,9 @@ def flatten_to_marks(
                 )
             else:
                 parts = (part for part in token_parts(shape, pen) if part.id not in without)
-                yield from (part.moved(*position, total_opacity) for part in parts)
+                yield from (part.shift_by(*position, total_opacity) for part in parts)
         else:
-            yield mark_of(shape, pen).moved(*origin, opacity)
+            yield mark_of(shape, pen).shift_by(*origin, opacity)
 
 
 def sort_by_layer(shapes: tuple[Shape, ...]) -> list[Shape]:
@@ -330,8 +330,8 @@ def _style_of(shape: Shape, pen: Pen) -> Style:
 
 
 def _make_label_mark(label: Label, pen: Pen) -> Mark:
-    run = Run(pen.says(label.text), label.weight)
-    tooltip = pen.says(label.label) if label.label else ""
+    run = Run(pen.resolve_text(label.text), label.weight)
+    tooltip = pen.resolve_text(label.label) if label.label else ""
     style = Style(
         pen.colour(label.fill),
         pen.colour(label.halo),

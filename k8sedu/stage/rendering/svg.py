@@ -77,7 +77,7 @@ def still(
     )
     if scene.card_width:
         parts.append(_draw_card(scene, pen, (margin, top), selected))
-    label = name or pen.says(scene.caption).replace("**", "")
+    label = name or pen.resolve_text(scene.caption).replace("**", "")
     if scene.description:
         label = describe_scene(scene, time_us, title=title, language=language)
     return _write_document(parts, width, height, pen, label)
@@ -87,7 +87,7 @@ def bare_still(scene: Scene, time_us: float, *, label: str, theme: Theme) -> str
     """Return only the shapes of a scene, for a slide that has words of its own."""
     pen = Pen(time_us, theme, None)
     shapes = f'<g transform="translate(2,2)">{_draw_stage(scene, pen)}</g>'
-    label = join_sentences([label, pen.says(join_rows(scene.description))])
+    label = join_sentences([label, pen.resolve_text(join_rows(scene.description))])
     return _write_document([shapes], scene.width + 4, scene.height + 4, pen, label)
 
 

@@ -135,7 +135,7 @@ class Reader:
         picture = next(iter(self._pictures()))
         owner = picture.look_up(text.rpartition("@")[2].strip()) if "@" in text else None
         if owner and owner.is_thing:
-            texts = (mark.text.en for mark in picture.list_belongings(owner) if mark.text)
+            texts = (mark.text.en for mark in picture.list_thing_shapes(owner) if mark.text)
             distinct_texts = list(dict.fromkeys(texts))
             return f"; {owner.text} has {', '.join(distinct_texts[:MAX_SUGGESTED_NAMES])}"
         drawn_parts = self._parts.find_drawn(picture.scene.shapes) - {TITLE, CAPTION}

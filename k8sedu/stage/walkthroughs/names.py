@@ -168,7 +168,7 @@ class Picture:
         if not marks or not references:
             return None
         if neighbor.is_thing:
-            neighbor_marks = self.list_belongings(neighbor)
+            neighbor_marks = self.list_thing_shapes(neighbor)
             neighbor_labels = [mark for mark in marks if mark in neighbor_marks]
             marks = neighbor_labels or [
                 mark for mark in marks if self._is_near_thing(mark, references)
@@ -183,7 +183,7 @@ class Picture:
             is_thing=False,
         )
 
-    def list_belongings(self, name: Name) -> list[Footprint]:
+    def list_thing_shapes(self, name: Name) -> list[Footprint]:
         """Return the shapes of the things with a name."""
         patterns = [compile_pattern(thing.ids) for thing in self.find_things(name)]
         return [mark for mark in self.marks if any(ids.match(mark.shape.id) for ids in patterns)]

@@ -282,7 +282,9 @@ class Explorer(Player):
         """
 
     def _replay_call(self, event: Event) -> Document | None:
-        """Repeat a recorded call of a method marked with `records_call`. The method shows its own film."""
+        """Repeat a recorded call of a method marked with `records_call`. The method shows its own
+        film.
+        """
         method: Any = getattr(type(self), event.shape or "", None)
         if not getattr(method, "is_told", False):
             raise K8sEduError(f"a lab has no action {event.shape!r}")

@@ -433,7 +433,9 @@ class Player(anywidget.AnyWidget):
             attributes = f' data-beside="{self.key}" data-live="{live}" data-clock="{self.clock}"'
             if self.recipe:
                 attributes += f' data-recipe="{escape(self.recipe)}"'
-        script = SCRIPTS.for_output(script_element(), "k8seduMountFilms") if picture else ""
+        script = (
+            SCRIPTS.choose_script_element(script_element(), "k8seduMountFilms") if picture else ""
+        )
         encoded = self._encode_output() if picture else self.encoded()
         return page_part(self.film, attributes, encoded=encoded, script=script, picture=picture)
 

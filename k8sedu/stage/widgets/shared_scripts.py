@@ -48,7 +48,7 @@ class SharedScripts:
         png = shell.display_formatter.formatters["image/png"]
         png.for_type_by_name("k8sedu.stage.plots.charts", "Chart", lambda _: None)
 
-    def for_output(self, script: str, function: str) -> str:
+    def choose_script_element(self, script: str, function: str) -> str:
         """Return a script element for the next output, or one that only calls its function."""
         if self._cells is None:
             return script

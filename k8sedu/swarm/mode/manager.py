@@ -84,7 +84,7 @@ class Manager:
         """Record the state of a task from a node's report."""
         self.reports[task_id] = (state, message)
 
-    def committed(self, changes: Iterable[Change], *, now_ms: int) -> None:
+    def handle_commit(self, changes: Iterable[Change], *, now_ms: int) -> None:
         """Handle a committed batch. The scheduler runs after a short time without changes."""
         for change in changes:
             self._mark_affected_services(change)

@@ -111,7 +111,7 @@ class Round:
             decisions += Group(self, tasks).place()
         return decisions
 
-    def assigned(self, task: Task, info: NodeInfo, message: str) -> Task:
+    def assign_task(self, task: Task, info: NodeInfo, message: str) -> Task:
         """Assign a task to a node."""
         assigned_task = task._replace(
             node=info.node.name, state="assigned", message=message, since_ms=self.now_ms
@@ -135,7 +135,7 @@ class Round:
                 {task.node: pipeline.explain()},
             )
         return Decision(
-            self.assigned(task, info, "scheduler confirmed task can run on preassigned node"),
+            self.assign_task(task, info, "scheduler confirmed task can run on preassigned node"),
             {task.node: ""},
         )
 
@@ -229,7 +229,7 @@ class Group:
         placed_count = 0
         while ranking and self.left and placed_count < count and index >= 0:
             info = ranking[index % len(ranking)]
-            task = self.round.assigned(self.left.pop(0), info, "scheduler assigned task to node")
+            task = self.round.assign_task(self.left.pop(0), info, "scheduler assigned task to node")
             self.decisions.append(Decision(task, {}))
             placed_count += 1
             if placed_count < count:

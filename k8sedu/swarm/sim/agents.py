@@ -106,7 +106,7 @@ class Agent:
 
     # -- assignments -------------------------------------------------------------------------------
 
-    def told(self, task: Task) -> None:
+    def receive_assignment(self, task: Task) -> None:
         """Handle a new desired state for a task on this node."""
         if not self.is_up or task.task_id in self.over or task.is_over:
             return

@@ -189,7 +189,7 @@ class World:
         error.
         """
         job = self._job_of(task)
-        request = self.wanted(task, job)
+        request = self.build_run_request(task, job)
         rejections = verdicts(request, self.known.values())
         try:
             ranking = select(request, self.known.values(), self.chosen["strategy"], rng=self.rng)
@@ -228,7 +228,7 @@ class World:
         if job.duration_ms is not None:
             self.env.process(self._run_container(task, job.duration_ms, host, self.lives[host]))
 
-    def wanted(self, task: str, job: Job) -> Wanted:
+    def build_run_request(self, task: str, job: Job) -> Wanted:
         """Return the `docker run` request for a task."""
         constraints = tuple(f"{key}=={value}" for key, value in job.constraints.items())
         return Wanted(
@@ -342,7 +342,7 @@ class World:
             if not self._handle_docker_run(task, rescheduled=True):
                 self.waiting.remove(task)
                 self.scribe.withdraw(task)
-                self.known[name] = put(self.wanted(task, job), self.known[name])
+                self.known[name] = put(self.build_run_request(task, job), self.known[name])
 
     def _return_host(self, name: str) -> None:
         """Bring a host back up, with its containers stopped. Containers that run on a different

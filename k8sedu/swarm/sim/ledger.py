@@ -42,7 +42,7 @@ class Ledger:
         """Return the job for one version of a service."""
         return self.jobs[service if version == 1 else f"{service}@{version}"]
 
-    def submitted(self, now_us: int, service: Service, order: str) -> None:
+    def record_submission(self, now_us: int, service: Service, order: str) -> None:
         """Record a new service, or a new version of a service. Its tasks are recorded later, one by
         one.
         """
@@ -50,7 +50,7 @@ class Ledger:
         detail = {"version": service.version, "image": service.spec.image, "order": order}
         self.scribe.submit(now_us, job._replace(tasks=0), **detail, replicas=service.replicas)
 
-    def made(self, task: Task) -> None:
+    def record_new_task(self, task: Task) -> None:
         """Record a new task."""
         job = self.job_of(task.service, task.version)
         index = task.slot - 1 if task.slot else self.nodes.index(task.node)
@@ -64,7 +64,7 @@ class Ledger:
         self.names[task.task_id] = name
         self.scribe.enqueue(name, job)
 
-    def assigned(self, now_us: int, task: Task, verdicts: dict[str, str]) -> bool:
+    def record_assignment(self, now_us: int, task: Task, verdicts: dict[str, str]) -> bool:
         """Record the node of a task. Return False if the machine is down and the managers have not
         noticed yet.
         """
@@ -78,14 +78,14 @@ class Ledger:
         )
         return True
 
-    def refused(self, now_us: int, task: Task, verdicts: dict[str, str]) -> None:
+    def record_refusal(self, now_us: int, task: Task, verdicts: dict[str, str]) -> None:
         """Record that no node can take a task now."""
         name = self.names.get(task.task_id, "")
         if name in self.scribe.queue:
             self._record_verdicts(name, verdicts)
             self.scribe.refuse(now_us, name, reasons_of(verdicts.values()))
 
-    def ended(self, now_us: int, task: Task, state: str) -> None:
+    def record_end(self, now_us: int, task: Task, state: str) -> None:
         """Record the end of a container: finished, shut down, or failed."""
         name = self.names.pop(task.task_id, "")
         if name in self.scribe.cluster:
@@ -95,7 +95,7 @@ class Ledger:
             else:
                 self.scribe.finish(now_us, name)
 
-    def given_up(self, task: Task) -> None:
+    def record_cancellation(self, task: Task) -> None:
         """Record that a pending task was cancelled."""
         name = self.names.get(task.task_id, "")
         if name in self.scribe.queue:

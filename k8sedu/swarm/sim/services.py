@@ -118,7 +118,7 @@ def run(world: World, orders: list[Order], faults: tuple[Fault, ...], *, duratio
     _check_orders(orders, world)
     world.start()
     for order in orders:
-        world.env.process(world.obey(order))
+        world.env.process(world.submit_order(order))
     for fault in faults:
         world.env.process(world.happen(fault))
     with world.scribe.recorder.running(duration_ms * 1_000, lambda: world.env.now):
@@ -262,7 +262,7 @@ class World:
         self._observe_changes(changes)
         if self.manager is not None:
             self.in_flight = max(0, self.in_flight - 1)
-            self.manager.committed(changes, now_ms=self.now_ms)
+            self.manager.handle_commit(changes, now_ms=self.now_ms)
             if not self.in_flight:
                 self.kick()
 
@@ -320,18 +320,18 @@ class World:
         if old == task:
             return
         if old is None and not task.is_over:
-            self.ledger.made(task)
+            self.ledger.record_new_task(task)
         if task.state == "assigned" and (old is None or old.state != "assigned"):
-            self.ledger.assigned(self.now_us, task, self.verdicts.pop(task.task_id, {}))
+            self.ledger.record_assignment(self.now_us, task, self.verdicts.pop(task.task_id, {}))
         elif (
             task.state == "pending"
             and old is not None
             and old.message != task.message
             and task.task_id in self.verdicts
         ):
-            self.ledger.refused(self.now_us, task, self.verdicts.pop(task.task_id))
+            self.ledger.record_refusal(self.now_us, task, self.verdicts.pop(task.task_id))
         if not task.is_wanted and STATES[task.state] < STATES["assigned"]:
-            self.ledger.given_up(task)
+            self.ledger.record_cancellation(task)
         if self.chosen["tells_states"] and old is not None and task.state != "assigned":
             self._record_state_change(old, task)
         if task.node:
@@ -354,7 +354,9 @@ class World:
         old = self.seen_services.get(service.name)
         self.seen_services[service.name] = service
         if old is None or (old.version < service.version and service.status != "rollback_started"):
-            self.ledger.submitted(self.now_us, service, "create" if old is None else "update")
+            self.ledger.record_submission(
+                self.now_us, service, "create" if old is None else "update"
+            )
         if old is not None and old.status != service.status and service.status:
             detail = {
                 "service": service.name,
@@ -371,7 +373,7 @@ class World:
     def _send_assignment(self, task: Task) -> Any:
         """Send a task's desired state to its node."""
         yield self.env.timeout(self.luck.randint(*ASSIGNMENT_DELAY_US))
-        self.agents[task.node].told(self.seen[task.task_id])
+        self.agents[task.node].receive_assignment(self.seen[task.task_id])
 
     # -- reports of nodes --------------------------------------------------------------------------
 
@@ -387,11 +389,11 @@ class World:
         """Handle the end of a container."""
         del message
         self.frames.mark(self)
-        self.ledger.ended(self.now_us, task, state)
+        self.ledger.record_end(self.now_us, task, state)
 
     # -- commands and faults -----------------------------------------------------------------------
 
-    def obey(self, order: Order) -> Any:
+    def submit_order(self, order: Order) -> Any:
         """Send a user's command to the leader, and retry until it is committed."""
         yield self.env.timeout(order.at_ms * 1_000)
         was_refused = False

@@ -105,7 +105,7 @@ def report(compute: Callable[[], object], show: Show) -> bool:
                 output = None if value is None else choose_display_form(value)
         except BaseException as error:  # every mistake of a reader is reported in one sentence
             output = "error", describe_cell_error(error)
-        stdout.give()
+        stdout.send_pending()
         if output:
             show(*output)
         for path in filter(Path.is_file, Path(folder).iterdir()):
@@ -232,10 +232,10 @@ class PageStdout(io.TextIOBase):
         if self.length > MAX_OUTPUT_LENGTH:
             raise CellError(TOO_MUCH.in_(language()).format(MAX_OUTPUT_LENGTH))
         if time.monotonic() - self.given_s > SEND_INTERVAL_S:
-            self.give()
+            self.send_pending()
         return len(text)
 
-    def give(self) -> None:
+    def send_pending(self) -> None:
         """Send the text that has been printed since the last call to the page."""
         if self.waiting:
             self.show("text", self.waiting)

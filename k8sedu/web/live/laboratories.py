@@ -267,8 +267,8 @@ class PageLabs:
 
 
 def connect(post: Callable[[str], None]) -> Callable[[str], None]:
-    """Return the function that handles messages from the page; see `PageLabs`. The limits of a page are
-    set before the first cell runs. Laboratories do not need them, so they do not wait until the
+    """Return the function that handles messages from the page; see `PageLabs`. The limits of a page
+    are set before the first cell runs. Laboratories do not need them, so they do not wait until the
     limits are set.
     """
     return PageLabs(post, cache(set_limits)).hear

@@ -90,7 +90,7 @@ def _render_below(source_cell: Cell, part: str, lesson: Sequence[str], language:
         return (
             cell(example_in(source_cell.source, lesson)) if TRY_IT.match(source_cell.source) else ""
         )
-    if source_cell.says("try-it"):
+    if source_cell.is_marked_as("try-it"):
         return cell(source_cell.source)
     if recipe := re.search(rf'{LIVE} data-recipe="([^"]*)"', part):
         name = json.loads(unescape(recipe[1]))[0]

@@ -103,7 +103,9 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
         # Use the last visible cell that assigns the variable, up to the cell after the task.
         positions = []
         for index, cell in enumerate(code[: entry.task["cell"] + 2]):
-            if card["variable"] in assigned_names(cell.source) and not cell.says(*HIDDEN_INPUT):
+            if card["variable"] in assigned_names(cell.source) and not cell.is_marked_as(
+                *HIDDEN_INPUT
+            ):
                 positions = [index]
     return range(positions[0], positions[-1] + 1) if positions else range(0)
 

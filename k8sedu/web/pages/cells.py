@@ -46,7 +46,7 @@ def contents_of(
     folder = notebook.path.absolute().parent
     drafts = [
         _extract_macros(cell, folder)
-        if cell.says(*left_out)
+        if cell.is_marked_as(*left_out)
         else _render_draft(cell, folder, theme)
         for cell in notebook.cells
     ]
@@ -68,7 +68,7 @@ def contents_of(
             remarks.extend(f"cell {cell.id!r} (number {number}): {reason}" for reason in reasons)
             if html.strip():
                 results.append(output._replace(html=html))
-        if not cell.says(*left_out):
+        if not cell.is_marked_as(*left_out):
             contents.append(Content(cell, results, list(dict.fromkeys(remarks))))
     return contents
 
@@ -105,13 +105,13 @@ def _render_draft(cell: Cell, folder: Path, theme: str) -> Content:
 def _embed_files(output: RenderedOutput, files: Files) -> RenderedOutput:
     if output.kind not in {"prose", "html", "table"}:
         return output
-    return output._replace(html=files.embedded(output.html))
+    return output._replace(html=files.embed_files(output.html))
 
 
 def _render_outputs(cell: Cell, theme: str) -> list[RenderedOutput]:
-    if cell.says("notes"):
+    if cell.is_marked_as("notes"):
         return [RenderedOutput("code", highlight_code(cell.source))]
-    if cell.says(*HIDDEN_OUTPUT):
+    if cell.is_marked_as(*HIDDEN_OUTPUT):
         return []
     if not cell.has_run and cell.source.strip():
         return [RenderedOutput("missing", remark(NOT_RUN))]

@@ -89,7 +89,7 @@ def render_draft_outputs(cell: Cell, theme: Theme) -> list[RenderedOutput]:
     has_chart = any(output["output_type"] == "display_data" for output in cell.outputs)
     for output in cell.outputs:
         is_stream = output["output_type"] == "stream"
-        if _is_stderr(output) and not cell.says(*KEPT_STDERR):
+        if _is_stderr(output) and not cell.is_marked_as(*KEPT_STDERR):
             continue
         if has_chart and _only_names_artists(output):
             continue
@@ -120,7 +120,7 @@ def _only_names_artists(output: Mapping[str, Any]) -> bool:
 
 def list_stderr_warnings(cell: Cell) -> list[str]:
     """Return the first line of each text that a cell wrote to stderr, unless a tag keeps it."""
-    warnings = () if cell.says(*KEPT_STDERR) else filter(_is_stderr, cell.outputs)
+    warnings = () if cell.is_marked_as(*KEPT_STDERR) else filter(_is_stderr, cell.outputs)
     texts = [
         TERMINAL_COLOUR.sub("", join_text_field(output["text"])).strip() for output in warnings
     ]

@@ -179,7 +179,7 @@ def _render_cell(content: Content, code_language: str, language: str, *, is_live
         return f'<section class="prose" id="{escape(cell.id, quote=True)}">{html}</section>'
     if not cell.source.strip():
         return ""
-    code = "" if cell.says(*HIDDEN_INPUT) else highlight_code(cell.source, code_language)
+    code = "" if cell.is_marked_as(*HIDDEN_INPUT) else highlight_code(cell.source, code_language)
     results = _fold_answer(_render_results(content, is_live=is_live), language)
     return f'<section class="cell" id="{escape(cell.id, quote=True)}">{code}{results}</section>'
 

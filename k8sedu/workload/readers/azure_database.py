@@ -101,7 +101,7 @@ def _read_database(
     kind = machine_id if machine_id is not None else _choose_machine_kind(database)
     types: dict[int, Resources | None] = {}
     type_rows = _read_rows(database, "vmType", None)
-    parsed_types = collector.sift(
+    parsed_types = collector.convert_rows(
         f"{file}: vmType", type_rows, lambda row: _parse_vm_type(row, kind, machine)
     )
     for type_id, is_for_kind, size in parsed_types:
@@ -112,7 +112,7 @@ def _read_database(
             f"{file}: no VM type can run on machines of kind {kind}; choose a different machineId"
         )
     skipped_types: list[int] = []
-    jobs = collector.sift(
+    jobs = collector.convert_rows(
         f"{file}: vm",
         _read_rows(database, "vm", limit),
         _make_vm_parser(types, UniqueNames("vmId"), skipped_types),

@@ -88,7 +88,9 @@ def parse(files: Iterable[tuple[str, Iterable[str]]], *, largest: Resources = LA
     collector = RowCollector()
     events: list[Event] = []
     for name, lines in files:
-        events += collector.sift(name, _read_objects(lines), lambda row: _parse_event(row, largest))
+        events += collector.convert_rows(
+            name, _read_objects(lines), lambda row: _parse_event(row, largest)
+        )
     machines, notes = _collect_machines(events, largest)
     jobs, job_notes = _collect_jobs(events)
     return collector.reading(machines, jobs, notes=(*notes, *job_notes))

@@ -81,9 +81,11 @@ def parse(
     except TableError as error:
         raise ReadingError(str(error)) from None
     collector = RowCollector()
-    machines = collector.sift(node_file, node_table, _make_machine_parser(UniqueNames("sn")))
+    machines = collector.convert_rows(
+        node_file, node_table, _make_machine_parser(UniqueNames("sn"))
+    )
     machine_rows = collector.rows
-    jobs = collector.sift(pod_file, pod_table, _make_pod_parser(UniqueNames("name")))
+    jobs = collector.convert_rows(pod_file, pod_table, _make_pod_parser(UniqueNames("name")))
     for file, kind, rows in (
         (node_file, "machine", machine_rows),
         (pod_file, "pod", collector.rows - machine_rows),

@@ -114,7 +114,7 @@ def parse(lines: Iterable[str], *, where: str = "workload") -> Reading:
             machines.extend(_parse_machines(line, machine_names))
         return line
 
-    collector.sift(where, _parse_lines(lines), add_line)
+    collector.convert_rows(where, _parse_lines(lines), add_line)
     return collector.reading(
         machines, jobs, faults=tuple(faults), notes=tuple(_warn_of_missing_units(machines, jobs))
     )

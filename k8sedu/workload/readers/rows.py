@@ -79,7 +79,7 @@ class RowCollector:
 
     >>> collector = RowCollector()
     >>> rows = [(2, {"n": "5"}), (3, {"n": "x"})]
-    >>> collector.sift("a.csv", rows, lambda row: read_integer(row, "n"))
+    >>> collector.convert_rows("a.csv", rows, lambda row: read_integer(row, "n"))
     [5]
     >>> collector.rows, [str(row) for row in collector.bad]
     (2, ["a.csv, line 3, column n: got 'x', expected a whole number of 0 or more"])
@@ -89,7 +89,7 @@ class RowCollector:
         self.rows = 0
         self.bad: list[BadRow] = []
 
-    def sift(
+    def convert_rows(
         self, file: str, rows: Iterable[tuple[int, Any]], convert: Callable[[Any], Any]
     ) -> list[Any]:
         """Convert each row with `convert`, and drop results that are None. A row that already is a

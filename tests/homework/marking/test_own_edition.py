@@ -62,7 +62,7 @@ def mixed_class(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Two students have an edition with 6 points, and one has the next edition with 10."""
     monkeypatch.chdir(tmp_path)
     for module in (sources, variants):
-        monkeypatch.setattr(module, "own", lambda: {"mini": tmp_path / NEW})
+        monkeypatch.setattr(module, "list_built_in_assignments", lambda: {"mini": tmp_path / NEW})
     Path("course.secret").write_bytes(SECRET)
     publish(LENIENT, ("half(7), 4", "half(8), 4"))
     publish(OLD, CORRECTED)

@@ -169,8 +169,8 @@ PACKING_VARIANTS: dict[str, Callable[[SyntheticCell, Any, int], int]] = {
 
 
 def round_up_requests(job: BorgJob, maximum: Sequence[int]) -> BorgJob:
-    """Return a job with CPU and memory rounded up to the next power of two, but at most `maximum`, the
-    size of a machine.
+    """Return a job with CPU and memory rounded up to the next power of two, but at most `maximum`,
+    the size of a machine.
 
     >>> job = BorgJob("web", "ann", Resources.of(cpu="1.1", memory="5Gi"))
     >>> round_up_requests(job, [16_000, 64 * GIB]).limit.named

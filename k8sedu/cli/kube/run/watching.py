@@ -82,7 +82,7 @@ class Source:
         try:
             return self.connection.list(cls, **{**options, "namespace": self.namespace})
         except ApiError as error:
-            self.failed(error)
+            self.record_failure(error)
             raise
 
     def watch(self, cls: type[ApiObject], *, resource_version: str, **_: Any) -> RemoteWatch:
@@ -91,13 +91,13 @@ class Source:
         self._watch = RemoteWatch(self, cls, resource_version)
         return self._watch
 
-    def failed(self, error: ApiError) -> None:
+    def record_failure(self, error: ApiError) -> None:
         """Count a failure, and begin the pause before the next request."""
         now_s = time.monotonic()
         if now_s - self._due_s > BACKOFF_RESET_S:
             self._backoff.forget(self)
         # The random part keeps the controllers of a class from all returning at the same moment.
-        pause_s = self._backoff.failed(self) / 1000 * self._random.uniform(1, 1.25)
+        pause_s = self._backoff.record_failure(self) / 1000 * self._random.uniform(1, 1.25)
         self._failure = error
         self._due_s = now_s + max(pause_s, retry_after_s(error))
         if not isinstance(error, ExpiredError):  # an old version is routine
@@ -149,7 +149,7 @@ class RemoteWatch:
             try:
                 self._watch_once()
             except ApiError as error:
-                self.source.failed(error)
+                self.source.record_failure(error)
                 self._closed.wait(self.source.pause_s)
                 if not isinstance(error, UnavailableError | TooManyRequestsError):
                     self._deliver_event(WatchEvent("ERROR", error.status()))

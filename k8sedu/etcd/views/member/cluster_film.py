@@ -28,7 +28,7 @@ from k8sedu.stage.signatures import animation
 from k8sedu.trace import Trace
 
 WRITES = frozenset({"put", "delete_range", "txn", "lease_revoke", "compact"})
-_FAULTS_BY_STEP = FAULTS.by_step()
+_FAULTS_BY_STEP = FAULTS.index_by_step()
 
 
 @animation

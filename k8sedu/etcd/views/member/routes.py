@@ -1,8 +1,8 @@
 """The path of each step through a member, with its caption.
 
 A path is a sequence of hops between the parts in `member_scene`, each with its stage of a write; 0
-for none. The film and the figure use the same captions. Steps that are not in `ROUTE_FINDERS` (such as
-heartbeats and single acknowledgments) are not shown.
+for none. The film and the figure use the same captions. Steps that are not in `ROUTE_FINDERS` (such
+as heartbeats and single acknowledgments) are not shown.
 
 Source: etcd 3.5, server/etcdserver/raft.go (start: save, then send, then apply), v3_server.go,
 server/storage/mvcc/watchable_store.go.

@@ -145,7 +145,7 @@ class Sheet:
         top = min(self.rows.top + height, self.rows.base)
         self.rows = self.rows._replace(writes=self.rows.writes + height, top=top)
 
-    def shown(self, time_us: int, right: float) -> Ramp:
+    def opacity_from(self, time_us: int, right: float) -> Ramp:
         """Return the opacity of something that is true from a time on, and that waits until the
         playhead has reached `right`.
         """
@@ -165,7 +165,7 @@ class Sheet:
             if not self.notes.is_free(box) or not _is_within(box, spot.within):
                 continue
             self.notes.keep_clear(box)
-            style["opacity"] = self.shown(time_us, box.x + box.w - AHEAD)
+            style["opacity"] = self.opacity_from(time_us, box.x + box.w - AHEAD)
             for number, line in enumerate(lines):
                 shape_id = f"{name}/{number}" if number else name
                 y = spot.y + LINE * number

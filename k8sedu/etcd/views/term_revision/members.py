@@ -216,14 +216,14 @@ class Lane:
         text = str(cell.revision)
         width = widest(text)
         x = box.x + min(TEXT_INSET, max((box.w - width) / 2, 2))
-        opacity = sheet.shown(cell.start_us, x + width)
+        opacity = sheet.opacity_from(cell.start_us, x + width)
         spots = [Spot(x, box.level, within=box._replace(w=box.w - 2))]
         self.notes.write(f"{shape_id}/revision", [text], spots, fill=ink, opacity=opacity)
         # Only the first cell of a term that has room gets the crown.
         if cell.role not in ("", self._crown_role) and box.w >= width + CROWN_ROOM:
             self._crown_role = cell.role
             position = (x + width + CROWN_CENTER, box.level)
-            opacity = sheet.shown(cell.start_us, x + width + CROWN_END)
+            opacity = sheet.opacity_from(cell.start_us, x + width + CROWN_END)
             sheet.over.append(
                 Icon(f"{shape_id}/crown", *position, "crown", size=13, fill=ink, opacity=opacity)
             )
@@ -234,7 +234,7 @@ class Lane:
         box = self._place_cell(cell.start_us, end_us)
         spots = [Spot(box.x + dx, box.level, within=box) for dx in (TEXT_INSET, PAST_SIGN)]
         for text in words.list_absence_wordings(cell.state, cell.revision):
-            opacity = sheet.shown(cell.start_us, box.x + PAST_SIGN + widest(text))
+            opacity = sheet.opacity_from(cell.start_us, box.x + PAST_SIGN + widest(text))
             if self.notes.write(
                 f"{shape_id}/away", [text], spots, fill="text:bad", opacity=opacity
             ):

@@ -248,7 +248,9 @@ class Staircase:
         top = dot_y if self.is_crowded else rows.writes
         bend_y = rows.log - GUIDE_BEND
         chip_top = rows.log - CHIP / 2
-        path = f"M{format_svg_number(x)},{format_svg_number(top)}V{format_svg_number(bend_y)}L{format_svg_number(chip_x)},{format_svg_number(chip_top)}"
+        start = f"M{format_svg_number(x)},{format_svg_number(top)}"
+        end = f"L{format_svg_number(chip_x)},{format_svg_number(chip_top)}"
+        path = f"{start}V{format_svg_number(bend_y)}{end}"
         return Path(self._make_id("guide", entry), path, stroke="tint:grey", width=1, dashed=True)
 
     def _find_reign_edges(self, entry: Entry) -> tuple[float, float]:

@@ -102,7 +102,7 @@ class Node(NamedTuple):
         left, right = self.edges[offset : offset + 2]
         return Box(left, self.box.y, right - left, self.box.h)
 
-    def moved(self, x: float) -> Node:
+    def move_to(self, x: float) -> Node:
         """Return the node with its left edge at x."""
         edges = [edge + x - self.box.x for edge in self.edges]
         return self._replace(edges=edges, box=self.box._replace(x=x))
@@ -221,7 +221,7 @@ class IndexLayout:
                     child_boxes[0].middle + child_boxes[-1].middle - node.box.w
                 ) / 2
         edges = spread(ideal_xs, widths, left, right + GAP)
-        self.rows[number] = [node.moved(round(x)) for node, x in zip(row, edges, strict=True)]
+        self.rows[number] = [node.move_to(round(x)) for node, x in zip(row, edges, strict=True)]
         self.placed |= {node.name: node for node in self.rows[number]}
 
 

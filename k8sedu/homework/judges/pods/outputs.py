@@ -234,8 +234,8 @@ class Explains(Judge):
         self.place = place
         self.is_changed = is_changed
         self.is_strict = is_strict
-        """False in editions up to 0.4.0, which accept any output that is `MAX_MISSING_LINES` lines short, but no
-        comments.
+        """False in editions up to 0.4.0, which accept any output that is `MAX_MISSING_LINES` lines
+        short, but no comments.
         """
 
     def fault(self, value: Any) -> str:

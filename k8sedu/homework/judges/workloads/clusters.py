@@ -43,8 +43,8 @@ from k8sedu.stage.browser.embedding import page_part
 from k8sedu.trace import Frozen, Step, Trace
 
 ANY_SIZE = Capacity(2**31)
-"""A judge's cluster accepts any number of replicas, because `run_within_limits` has stricter limits and tells
-the student about them.
+"""A judge's cluster accepts any number of replicas, because `run_within_limits` has stricter limits
+and tells the student about them.
 """
 PODS_MAX = 100
 """Maximum number of Pods that all controllers together may request; a reasonable answer needs a

@@ -100,7 +100,7 @@ class Plan(NamedTuple):
         }
         return {**images, **ports, self.app: USUAL}
 
-    def usual(self, text: str) -> Plan | None:
+    def normalize_names(self, text: str) -> Plan | None:
         """Return the same rollout with the usual names, and without the lines about images that do
         not run. Return None if the usual names would change its meaning.
         """
@@ -176,7 +176,7 @@ def _normalize_names(deployment: ApiObject, plan: Plan) -> tuple[str, Plan, dict
     """
     names = plan.names
     text = normalize_names([normalize_deployment(deployment)], names)
-    normalized_plan = plan.usual(text[0]) if text else None
+    normalized_plan = plan.normalize_names(text[0]) if text else None
     if text is None or normalized_plan is None:
         return to_text(plain(deployment)), plan, {}
     return text[0], normalized_plan, names

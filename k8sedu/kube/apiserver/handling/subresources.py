@@ -45,7 +45,7 @@ def scale(changes: Write) -> ApiObject:
     if replicas < 0:
         problem = invalid("spec.replicas", replicas, "must be greater than or equal to 0")
         raise InvalidError.of_kind("Scale", "autoscaling", old.name, [problem])
-    document = changes.shown(old)
+    document = changes.to_request_version(old)
     version = (
         new_scale.get("metadata", {}).get("resourceVersion")
         or document["metadata"]["resourceVersion"]
@@ -53,7 +53,7 @@ def scale(changes: Write) -> ApiObject:
     spec_path, _ = replica_paths
     replicas_patch = patch_at(spec_path.split("."), replicas)
     new = merge(document, {**replicas_patch, "metadata": {"resourceVersion": version}})
-    return changes.change(document, changes.recorded(document, new))
+    return changes.change(document, changes.record_ownership(document, new))
 
 
 def evict(changes: Write) -> Document:
@@ -84,9 +84,9 @@ def finalize(changes: Write) -> Document:
     finalizers = tuple(spec.get("finalizers") or ())
     if old.metadata.deletion_timestamp and not finalizers:
         changes.server.finalize_namespace(old.name)
-        return changes.shown(old)
+        return changes.to_request_version(old)
     new = old.evolve(spec=old.spec.evolve(finalizers=finalizers))
-    return changes.shown(changes.server.update(new, subresource="finalize"))
+    return changes.to_request_version(changes.server.update(new, subresource="finalize"))
 
 
 def bind(changes: Write) -> Document:

@@ -145,7 +145,7 @@ class Write:
             name, operation, version, fields=frozenset(), time=time, subresource=subresource
         )
 
-    def recorded(self, old: Document, new: Document) -> Document:
+    def record_ownership(self, old: Document, new: Document) -> Document:
         """Return an updated object in which this request's manager owns the changed fields."""
         return track_update(old, new, client=self.manager(), schema=self.place.resource.schema)
 
@@ -163,7 +163,7 @@ class Write:
         """Create an object."""
         document = self._add_namespace(self._validate_document(self.request.body))
         if self.request.program:
-            document = self.recorded({"metadata": {}}, self._add_defaults(document))
+            document = self.record_ownership({"metadata": {}}, self._add_defaults(document))
         return self._store_new(document)
 
     def _add_namespace(self, document: Document) -> Document:
@@ -175,12 +175,12 @@ class Write:
 
     def _add_defaults(self, document: Document) -> Document:
         """Return a document with its defaults, which belong to the client's field manager, too."""
-        return self.shown(with_defaults(object_of(document, self.place.resource)))
+        return self.to_request_version(with_defaults(object_of(document, self.place.resource)))
 
     def _prepare_update(self, new: Document, old: Document) -> Document:
         """Return the part of a client's change that this endpoint stores, with its managers."""
         new = self._keep_managers(self._add_defaults(self._add_namespace(new)), old)
-        return self.recorded(old, restrict_update(new, old, self.place))
+        return self.record_ownership(old, restrict_update(new, old, self.place))
 
     def _validate_document(self, document: Any) -> Document:
         """Return the validated document, and record warnings about it."""
@@ -265,7 +265,7 @@ class Write:
         )
         return stored
 
-    def shown(self, found: ApiObject) -> Document:
+    def to_request_version(self, found: ApiObject) -> Document:
         """Return an object in the API version of the request."""
         return to_requested_version(
             found.document(), self.place.resource.version, self.place.resource.kind
@@ -281,7 +281,7 @@ class Write:
                 f" ({self.place.name})"
             )
         self._check_replacement(document["metadata"])
-        old = self.shown(self.old())
+        old = self.to_request_version(self.old())
         return self.change(old, self._prepare_update(document, old))
 
     def _check_replacement(self, metadata: Mapping[str, Any]) -> None:
@@ -362,7 +362,7 @@ class Write:
         if patch_type == "strategic" and self.place.resource.cls.IS_CUSTOM:
             accepted = (name for name in (*PATCH_TYPES, APPLY) if "strategic" not in name)
             raise UnsupportedMediaTypeError(*accepted)
-        old = self.shown(self.old())
+        old = self.to_request_version(self.old())
         if patch_type == "merge" and not isinstance(patch, Mapping):
             raise BadRequestError(f"error decoding patch: {no_mapping(patch)}")
         try:
@@ -478,7 +478,7 @@ class Write:
                 None, document | {"metadata": metadata}, client=manager, force=force, schema=schema
             )
             return self._store_new(self._normalize_document(new)), True
-        old = self.shown(stored)
+        old = self.to_request_version(stored)
         version = document["metadata"].get("resourceVersion")
         if version and version != old["metadata"]["resourceVersion"]:
             raise ConflictError.of(self.place.resource.cls, self.place.name)

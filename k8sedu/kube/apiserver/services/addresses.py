@@ -79,7 +79,7 @@ class ServiceAddresses:
             else []
         )
 
-    def given(self, found: Service, *, rng: Random) -> Service:
+    def allocate_for_create(self, found: Service, *, rng: Random) -> Service:
         """Return a new Service with all its allocated values.
 
         Raises:
@@ -89,7 +89,7 @@ class ServiceAddresses:
         self.give(document, rng=rng)
         return Service.of(document)
 
-    def changed(self, new: Service, old: Service, *, rng: Random) -> Service:
+    def allocate_for_update(self, new: Service, old: Service, *, rng: Random) -> Service:
         """Return a changed Service with all its allocated values. Missing addresses and ports are
         allocated, and those that the Service no longer uses are released.
 

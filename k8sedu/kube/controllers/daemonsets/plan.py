@@ -1,10 +1,10 @@
 """The changes that a DaemonSet makes on each node: it creates a Pod, deletes one, or replaces an
 old one.
 
-`plan_daemons` keeps one daemon on every matching node. `plan_daemon_update` replaces old daemons in one of two ways.
-Without a surge, the old Pod is deleted first, and the node has no daemon until the new one runs;
-`maxUnavailable` limits how many nodes are in this state at once. With `maxSurge`, the new Pod is
-created first, and the node has two daemons for a while.
+`plan_daemons` keeps one daemon on every matching node. `plan_daemon_update` replaces old daemons in
+one of two ways. Without a surge, the old Pod is deleted first, and the node has no daemon until the
+new one runs; `maxUnavailable` limits how many nodes are in this state at once. With `maxSurge`, the
+new Pod is created first, and the node has two daemons for a while.
 
 So a node does not always have exactly one daemon: during an update it may have none or two.
 
@@ -193,8 +193,8 @@ class Pair(NamedTuple):
 
 
 def plan_daemon_update(placement: Placement) -> Plan:
-    """Return the next step of a rolling update. After old Pods are deleted, `plan_daemons` creates the new
-    ones.
+    """Return the next step of a rolling update. After old Pods are deleted, `plan_daemons` creates
+    the new ones.
 
     Raises:
         NotFoundError: with a surge, an old Pod is on a deleted node; the update waits until the Pod

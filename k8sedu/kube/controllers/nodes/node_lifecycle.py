@@ -414,12 +414,12 @@ class NodeLifecycleController:
                 if not self._try_swap_taints(
                     node, [EVICTION_TAINTS[ready.status]], outdated, now_ms
                 ):
-                    queue.again(name)
+                    queue.requeue(name)
         self._plan_taints(now_ms)
 
     def _taint_queue_of(self, node: Node) -> TaintQueue:
         """Return the taint queue of the node's zone."""
-        return self.zones.meet(self._zone_by_node[node.name])
+        return self.zones.ensure_queue(self._zone_by_node[node.name])
 
     def _try_swap_taints(
         self, node: Node, add: Iterable[Taint], remove: Iterable[Taint], now_ms: int

@@ -99,7 +99,7 @@ class TaintQueue:
         self._added.pop(name, None)
         self._waiting.pop(name, None)
 
-    def again(self, name: str) -> None:
+    def requeue(self, name: str) -> None:
         """Queue a node again after its taint could not be written."""
         self._waiting[name] = None
 
@@ -137,7 +137,7 @@ class Zones:
         self.states: dict[str, ZoneState] = {}
         self.queues: dict[str, TaintQueue] = {}
 
-    def meet(self, zone: str) -> TaintQueue:
+    def ensure_queue(self, zone: str) -> TaintQueue:
         """Return the queue of a zone. Create it if necessary."""
         if zone not in self.states:
             self.states[zone] = "Initial"

@@ -36,7 +36,7 @@ class Expectations:
     ...     expectations.are_met("default/web", now_ms=300_001),
     ... )
     (False, True)
-    >>> expectations.created("default/web")
+    >>> expectations.observe_creation("default/web")
     >>> expectations.are_met("default/web", now_ms=0)
     True
     """
@@ -52,13 +52,13 @@ class Expectations:
         """Record the writes that the controller is about to make for an owner."""
         self._expected[key] = Expected(creations, frozenset(deletions), now_ms)
 
-    def created(self, key: str, number: int = 1) -> None:
+    def observe_creation(self, key: str, number: int = 1) -> None:
         """Count creations that were observed or that failed."""
         expected = self._expected.get(key)
         if expected is not None:
             self._expected[key] = expected._replace(creations=expected.creations - number)
 
-    def deleted(self, key: str, uid: str) -> None:
+    def observe_deletion(self, key: str, uid: str) -> None:
         """Count a deletion that was observed or that failed."""
         expected = self._expected.get(key)
         if expected is not None and uid in expected.deletions:

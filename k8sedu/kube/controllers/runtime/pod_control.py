@@ -56,7 +56,7 @@ class PodControl:
             try:
                 yield from self._create_batch(owner, pods[start : start + size], now_ms)
             except ApiError:
-                self.expectations.created(owner.key, len(pods) - start)
+                self.expectations.observe_creation(owner.key, len(pods) - start)
                 raise
             start += size
 
@@ -99,7 +99,7 @@ class PodControl:
                     Pod, pod.name, namespace=pod.namespace, uid=pod.metadata.uid, now_ms=now_ms
                 )
             except ApiError as error:
-                self.expectations.deleted(owner.key, pod.metadata.uid)
+                self.expectations.observe_deletion(owner.key, pod.metadata.uid)
                 if not isinstance(error, NotFoundError | ConflictError):  # it still exists
                     failure = failure or error
                 continue
@@ -119,9 +119,9 @@ class PodControl:
     def notice(self, change: Change[Pod], key: str) -> None:
         """Count an observed creation or deletion towards the expected ones."""
         if change.type == "added":
-            self.expectations.created(key)
+            self.expectations.observe_creation(key)
         if change.new is None or change.new.metadata.deletion_timestamp:
-            self.expectations.deleted(key, change.object.metadata.uid)
+            self.expectations.observe_deletion(key, change.object.metadata.uid)
 
 
 def batches(number: int) -> Iterator[int]:

@@ -36,10 +36,10 @@ class Backoff:
     """The delay before an item is retried, which doubles with each consecutive failure.
 
     >>> backoff = Backoff(base_ms=5, longest_ms=1_000_000)
-    >>> [backoff.failed("a") for _ in range(4)], backoff.failed("b")
+    >>> [backoff.record_failure("a") for _ in range(4)], backoff.record_failure("b")
     ([5, 10, 20, 40], 5)
     >>> backoff.forget("a")
-    >>> backoff.failed("a")
+    >>> backoff.record_failure("a")
     5
     """
 
@@ -48,7 +48,7 @@ class Backoff:
         self.longest_ms = longest_ms
         self._failures: dict[Hashable, int] = {}
 
-    def failed(self, item: Hashable) -> int:
+    def record_failure(self, item: Hashable) -> int:
         """Count a failure, and return the delay until the next attempt."""
         failures = self._failures.get(item, 0)
         self._failures[item] = failures + 1
@@ -167,7 +167,7 @@ class WorkQueue(Generic[Item]):
         """Add an item after a failure. It is delayed until its back-off has passed and the bucket
         has a token. Return the delay.
         """
-        delay_ms = max(self.backoff.failed(item), self.bucket.reserve(now_ms=now_ms))
+        delay_ms = max(self.backoff.record_failure(item), self.bucket.reserve(now_ms=now_ms))
         self.add_after(item, delay_ms, now_ms=now_ms)
         return delay_ms
 

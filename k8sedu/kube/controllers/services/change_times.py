@@ -33,7 +33,7 @@ class TriggerTimeTracker:
     def __init__(self) -> None:
         self._seen: dict[str, Seen] = {}
 
-    def of(self, service: Service, pods: Iterable[Pod]) -> str:
+    def compute_trigger_time(self, service: Service, pods: Iterable[Pod]) -> str:
         """Return the time of the earliest change since the last sync, or "" if nothing has changed.
         The first sync returns the creation time of the Service.
         """

@@ -116,8 +116,8 @@ class EndpointsController:
             yield from self._delete_endpoints(old, now_ms)
             return
         if makes_endpoints(service):
-            pods = self.selected.of(service)
-            changed_at = self.times.of(service, pods)
+            pods = self.selected.pods_of(service)
+            changed_at = self.times.compute_trigger_time(service, pods)
             subsets = repack_subsets(
                 entry for pod in pods for entry in _list_addresses(pod, service)
             )

@@ -130,8 +130,8 @@ class EndpointSliceController:
             self.times.forget(key)
         if service is None or not makes_endpoints(service):
             return
-        pods = self.selected.of(service)
-        changed_at = self.times.of(service, pods)
+        pods = self.selected.pods_of(service)
+        changed_at = self.times.compute_trigger_time(service, pods)
         existing = [
             endpoint_slice
             for endpoint_slice in self.slices.cache.by("service", key)

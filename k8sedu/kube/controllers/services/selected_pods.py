@@ -43,7 +43,7 @@ class SelectedPods:
         self.services.handlers.append(lambda change: add(change.object.key))
         self.pods.handlers.append(on_change)
 
-    def of(self, service: Service) -> list[Pod]:
+    def pods_of(self, service: Service) -> list[Pod]:
         """Return the Pods that a Service selects, sorted by name."""
         selector = selectors.of_labels(service.spec.selector)
         return sort_pods_by_name(

@@ -197,7 +197,7 @@ class Script:
         while self.clock.count_step():
             if self.exit_code is not None or not self._run_step(inside):
                 return
-        self.clock.work_on()
+        self.clock.pause_busy_script()
 
     def stop(self) -> None:
         """Stop the script, because its container has terminated."""

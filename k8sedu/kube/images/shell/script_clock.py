@@ -5,8 +5,8 @@ from __future__ import annotations
 MAX_PAUSE_DOUBLINGS = 20
 BUSY_MS = 1_000
 """If a script runs too long without a pause, the simulation pauses it for a second. Each further
-pause is twice as long as the last one, with at most `MAX_PAUSE_DOUBLINGS` doublings. So an endless loop
-cannot block the simulation.
+pause is twice as long as the last one, with at most `MAX_PAUSE_DOUBLINGS` doublings. So an endless
+loop cannot block the simulation.
 """
 MAX_SCRIPT_STEPS = 10_000
 """A script that executes more steps than this without a pause counts as always busy."""
@@ -84,7 +84,7 @@ class ScriptClock:
         else:
             self.background_ms = max(self.background_ms, self.now_ms + takes_ms)
 
-    def work_on(self) -> None:
+    def pause_busy_script(self) -> None:
         """Pause a script that has run too long without a pause."""
         self.next_ms = self.now_ms + (BUSY_MS << min(self.busy_rounds, MAX_PAUSE_DOUBLINGS))
         self.busy_rounds += 1

@@ -144,7 +144,7 @@ class ApiLink:
 
     # -- while the network is down -----------------------------------------------------------------
 
-    def miss(self) -> None:
+    def handle_missing_heartbeats(self) -> None:
         """React to a node whose heartbeats are missing."""
         state = self.state
         control = self.state.control

@@ -90,7 +90,7 @@ class NodeRun:
         """Do everything that is due."""
         self.state.now_ms = now_ms
         self.load.serve()
-        self.api.miss()
+        self.api.handle_missing_heartbeats()
         for happening in self.state.workers.step(now_ms):
             self.api.follow(happening)
         for name in self.load.requests:

@@ -70,7 +70,9 @@ def is_not_replaced(app: str, namespace: str) -> Check:
 def list_upgrade_mistakes(
     app: str, namespace: str, good_revision: int, expected_values: Mapping[str, str]
 ) -> tuple[Mistake, ...]:
-    """Return the tempting answers. `good_revision` is the right revision, and `expected_values` the right values."""
+    """Return the tempting answers. `good_revision` is the right revision, and `expected_values` the
+    right values.
+    """
     fixed_tag = expected_values["image.tag"]
     upgrade = f"helm upgrade {app} ./chart -n {namespace}"
     rollback = f"helm rollback {app} {good_revision} -n {namespace}"

@@ -27,8 +27,8 @@ CHANGES = (
     ("Deployment", "a new variable", "新增的环境变量", "CHANGED_IN_THE_BASE"),
     ("Service", "a new annotation", "新增的注解", "changed-in-the-base"),
 )
-"""What `add_base_changes` adds to a copy of the base: the kind, the change in both languages, and the text
-that must appear in the overlay's output.
+"""What `add_base_changes` adds to a copy of the base: the kind, the change in both languages, and
+the text that must appear in the overlay's output.
 """
 PATCH = """\
 apiVersion: apps/v1

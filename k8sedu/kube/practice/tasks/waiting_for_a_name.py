@@ -22,8 +22,8 @@ OUTAGE_S = 90
 
 
 def waits_for(app: str, dependency: str) -> Check:
-    """Check that new Pods of an application do not start during an outage of `dependency`, and that they
-    start afterwards. A fixed `sleep` fails one of the two.
+    """Check that new Pods of an application do not start during an outage of `dependency`, and that
+    they start afterwards. A fixed `sleep` fails one of the two.
     """
 
     def problem(attempt: Attempt) -> Words | None:

@@ -151,10 +151,10 @@ class IptablesPath(NetfilterPath):
                 if self.is_untracked:
                     self.sent = None
                 else:
-                    packet = self.redirected(packet, hook)
+                    packet = self.rewrite_known_destination(packet, hook)
             elif table == "reroute":
                 # The node's own packets are routed before OUTPUT, so DNAT can outdate their route.
-                packet = self.routed(packet)
+                packet = self.route_packet(packet)
             elif not self._walker.has_effect(table, hook):
                 continue
             # Only the first packet of a tracked connection sees the nat table. That is why all

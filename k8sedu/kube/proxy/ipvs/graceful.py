@@ -56,7 +56,7 @@ class TerminatingServers:
                 continue
             if real is not None:
                 # The endpoint has returned while its server was terminating.
-                self.cut(server, real, operations)
+                self.delete_now(server, real, operations)
             server.add(RealServer(*desired_endpoints[address]))
             operations["real added"] += 1
         for address, real in existing.items():
@@ -71,9 +71,9 @@ class TerminatingServers:
             self._terminating[real] = server
             operations["real quiesced"] += 1
         else:
-            self.cut(server, real, operations)
+            self.delete_now(server, real, operations)
 
-    def cut(self, server: VirtualServer, real: RealServer, operations: Counter[str]) -> None:
+    def delete_now(self, server: VirtualServer, real: RealServer, operations: Counter[str]) -> None:
         """Delete a real server now."""
         self._terminating.pop(real, None)
         server.remove(real)
@@ -93,4 +93,4 @@ class TerminatingServers:
         self._checked_ms = now_ms
         for real, server in tuple(self._terminating.items()):
             if not real.connections:
-                self.cut(server, real, operations)
+                self.delete_now(server, real, operations)

@@ -147,7 +147,7 @@ class IpvsPath(NetfilterPath):
         )
         if self.is_local(after_nat.destination):
             return self._follow_input(after_nat)
-        result = self._run_table("filter", "FORWARD", self.routed(after_nat, tell="FORWARD"))
+        result = self._run_table("filter", "FORWARD", self.route_packet(after_nat, tell="FORWARD"))
         if result.verdict:
             return result
         return HookResult(self._leave_node(self._restore_virtual_address(result.packet, "FORWARD")))
@@ -157,7 +157,7 @@ class IpvsPath(NetfilterPath):
         the rules that mark packets.
         """
         after_nat = self._run_nat_table(
-            "OUTPUT", self._restore_client_address(self.routed(packet), "OUTPUT")
+            "OUTPUT", self._restore_client_address(self.route_packet(packet), "OUTPUT")
         )
         director_result = self._pass_to_director(after_nat, "OUTPUT")
         if director_result is not None:
@@ -217,14 +217,16 @@ class IpvsPath(NetfilterPath):
 
     def _send_from_node(self, packet: Packet) -> HookResult:
         """Send the packet out as if the node had sent it."""
-        result = self._run_table("filter", "OUTPUT", self.routed(packet._replace(in_interface="")))
+        result = self._run_table(
+            "filter", "OUTPUT", self.route_packet(packet._replace(in_interface=""))
+        )
         return result if result.verdict else HookResult(self._leave_node(result.packet))
 
     def _leave_node(self, packet: Packet) -> Packet:
         """Run the last hook. The rules masquerade new connections, and conntrack rewrites known
         ones.
         """
-        packet = self.routed(packet)
+        packet = self.route_packet(packet)
         if self.sent is None:
             return self._run_nat_table("POSTROUTING", packet)
         return self._rewrite_known_source(HookResult(packet), "POSTROUTING").packet
@@ -238,7 +240,7 @@ class IpvsPath(NetfilterPath):
         if self.sent is not None and self._is_original_direction(packet):
             self._record_conntrack_step(hook, packet, KNOWN)
             return packet
-        return self.redirected(packet, hook)
+        return self.rewrite_known_destination(packet, hook)
 
     def _is_original_direction(self, packet: Packet) -> bool:
         """Return whether a packet belongs to a known connection and goes from the client to the

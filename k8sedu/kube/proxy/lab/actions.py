@@ -132,7 +132,7 @@ def _report_connections(state: LabState, name: Words) -> Chapter:
 
 
 def _sync_node(state: LabState, _: Event) -> Chapter:
-    state.tell()
+    state.sync_node()
     caption = Words(
         "**The node has synced:** its rules lead only to ready Pods.",
         "**节点已同步：** 规则只通向就绪的 Pod。",
@@ -151,7 +151,7 @@ def _scale_pods(state: LabState, event: Event) -> Chapter:
 
 
 def _switch_mode(state: LabState, event: Event) -> Chapter:
-    state.turn_to(str(event.value))
+    state.switch_mode(str(event.value))
     caption = Words(
         f"**kube-proxy restarts in {state.mode} mode,** while the Service stays the same.",
         f"**kube-proxy 以 {state.mode} 模式重启，** Service 没有变。",
@@ -160,7 +160,7 @@ def _switch_mode(state: LabState, event: Event) -> Chapter:
 
 
 def _set_affinity(state: LabState, event: Event) -> Chapter:
-    state.keep_clients(_parse_number(event))
+    state.set_affinity(_parse_number(event))
     timeout_s = state.affinity_seconds
     caption = Words(
         f"**A client keeps its Pod for {timeout_s} s** after its last connection.",

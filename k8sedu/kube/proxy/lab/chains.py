@@ -40,7 +40,7 @@ def walk_to(state: LabState, endpoint: str) -> Walk:
                 f"现在没有规则通向 {endpoint}；请转到最后一步，再点击其中的规则",
             ).in_()
         )
-    scratch = state.copied()
+    scratch = state.clone()
     packet = scratch.packet(is_outside=endpoint not in rules.inside)
     for attempt in range(TRIES):
         packet = packet._replace(source_port=60_000 + attempt)

@@ -63,7 +63,7 @@ class LabState:
     >>> state.kill("web-1")
     >>> sum(state.is_lost(walk) for walk in state.send(100)) > 0
     True
-    >>> state.tell()
+    >>> state.sync_node()
     >>> sum(state.is_lost(walk) for walk in state.send(100))
     0
     """
@@ -107,7 +107,7 @@ class LabState:
 
     node: ProxyNode
 
-    def copied(self) -> LabState:
+    def clone(self) -> LabState:
         """Return an independent copy."""
         # Connections and API objects never change, so the copy shares them.
         shared = (self.opened, self._slices, *self.pods.values())
@@ -143,7 +143,7 @@ class LabState:
         self.unready.pop(name, None)
         if not passes:
             self.unready[name] = None
-        self.tell()
+        self.sync_node()
 
     def start(self, name: str) -> None:
         """Replace a dead Pod with a new one that has a new address, and update the node.
@@ -153,7 +153,7 @@ class LabState:
         """
         self._require_pod(name)
         self._add_pod(name)
-        self.tell()
+        self.sync_node()
 
     def scale(self, count: int) -> None:
         """Change the number of running Pods, remove the dead ones, and update the node.
@@ -169,9 +169,9 @@ class LabState:
         names = (f"web-{number}" for number in range(1, 2 * MAX_PODS + 2))
         while len(self.pods) < count:
             self._add_pod(next(name for name in names if name not in self.pods))
-        self.tell()
+        self.sync_node()
 
-    def tell(self) -> None:
+    def sync_node(self) -> None:
         """Send the Service and its current endpoints to the node, and update the node's rules."""
         cluster = ProxyCluster([self._build_service(), *self.living()])
         self.node.drop(*self._slices)
@@ -180,7 +180,7 @@ class LabState:
         self.node.sync(now_ms=self.now_ms)
         self._reset_counts()
 
-    def turn_to(self, mode: str) -> None:
+    def switch_mode(self, mode: str) -> None:
         """Restart kube-proxy in a different mode, with the current endpoints.
 
         Raises:
@@ -188,14 +188,14 @@ class LabState:
         """
         self.mode = _check_mode(mode)
         self.node = self._start_proxy_node()
-        self.tell()
+        self.sync_node()
 
-    def keep_clients(self, seconds: int) -> None:
+    def set_affinity(self, seconds: int) -> None:
         """Set the timeout of ClientIP session affinity in seconds; 0 disables it."""
         if not 0 <= seconds <= LONGEST_AFFINITY_S:
             raise LabError(f"got an affinity of {seconds} s, expected 0 to {LONGEST_AFFINITY_S}")
         self.affinity_seconds = seconds
-        self.tell()
+        self.sync_node()
 
     def route_by(self, policy: str, *, is_external: bool = False) -> None:
         """Set the internal or the external traffic policy: Cluster for all endpoints, Local for
@@ -210,7 +210,7 @@ class LabState:
             self.external_policy = policy
         else:
             self.policy = policy
-        self.tell()
+        self.sync_node()
 
     # -- requests ----------------------------------------------------------------------------------
 

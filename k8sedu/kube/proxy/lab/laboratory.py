@@ -137,7 +137,7 @@ class Laboratory(Explorer):
     def _add_chapter_after(self, index: int, event: Event) -> None:
         dropped_count = len(self.chapters) - 1 - index
         session = self.history.done.first(index + 1)
-        chapter = apply_action(session.chapters[-1].state.copied(), event)
+        chapter = apply_action(session.chapters[-1].state.clone(), event)
         self.history.change(session.followed_by(chapter, self.language))
         self.show(replace(self.history.run, notice=describe_replaced_actions(dropped_count)))
 

@@ -63,7 +63,7 @@ class NftablesPath(NetfilterPath):
         self._state = State(
             table,
             self.is_local,
-            masquerade=lambda packet: self.masqueraded(packet, is_random=True),
+            masquerade=lambda packet: self.masquerade_source(packet, is_random=True),
             rng=rng,
             affinity=affinity,
             now_ms=now_ms,

@@ -84,10 +84,10 @@ class Client:
             outcome = self._classify_outcome(walk)
             if outcome == "answered" and walk.endpoint != endpoint:
                 endpoint = walk.endpoint
-                recording.opened(self, connection_number, endpoint)
+                recording.record_connection_opened(self, connection_number, endpoint)
             elif outcome != "answered":
                 if endpoint:
-                    recording.broken(self, connection_number, walk, endpoint)
+                    recording.record_connection_broken(self, connection_number, walk, endpoint)
                 endpoint = ""
                 if self.given.protocol == "TCP":
                     self._close_connection(packet, is_reset=True)

@@ -159,7 +159,7 @@ class ServiceCluster(Cluster):
         kubelet = self.kubelets.on[node]
         if self.recording.has_begun:
             self.kubelets.sync_caches()
-            self.recording.started(pod, kubelet.addresses.of(pod.metadata.uid))
+            self.recording.record_pod_start(pod, kubelet.addresses.of(pod.metadata.uid))
         else:
             kubelet.adopt(pod)
 

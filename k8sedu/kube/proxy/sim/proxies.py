@@ -65,7 +65,7 @@ class ModeProxy(Proxy):
         """Whether the proxy has pending changes."""
         return bool(self.news) or self.is_syncing
 
-    def known(self) -> tuple[str, ...]:
+    def list_endpoints(self) -> tuple[str, ...]:
         """Return the endpoints in its current rules."""
         tracker = self.tracker
         pairs = ((port, tracker.backends.get(name, ())) for name, port in tracker.ports.items())
@@ -142,7 +142,7 @@ class ModeProxy(Proxy):
             written=write_count,
             took_ms=self.cluster.given.sync_us // 1_000,
             is_full=self.syncs == 1,
-            known=self.known(),
+            known=self.list_endpoints(),
             **routes,
         )
 

@@ -83,14 +83,14 @@ class Recording(ClusterRecording):
         if kind := _name_transition(before, after):
             self.note(kind, pod.name, ip=after.ip, node=after.node)
 
-    def started(self, pod: Pod, ip: str) -> None:
+    def record_pod_start(self, pod: Pod, ip: str) -> None:
         """Record that a node has started a Pod, which now has an address."""
         self.pods[pod.name] = Frozen(
             ip=ip, node=pod.spec.node_name, state="starting", is_ready=False
         )
         self.note("start", pod.name, ip=ip, node=pod.spec.node_name)
 
-    def died(self, pod: Pod) -> None:
+    def record_pod_death(self, pod: Pod) -> None:
         """Record the sudden death of a Pod, which no component has noticed yet."""
         before = self.pods[pod.name]
         self.pods[pod.name] = before.evolve(state="dead", is_ready=False)
@@ -138,7 +138,9 @@ class Recording(ClusterRecording):
         self._last_request = Frozen(detail)
         self._record_service_step("request", client.name, self._last_request)
 
-    def opened(self, client: Sender, connection_number: int, endpoint: str) -> None:
+    def record_connection_opened(
+        self, client: Sender, connection_number: int, endpoint: str
+    ) -> None:
         """Record the start of a long-lived connection."""
         self._open_connections[f"{client.name}/{connection_number}"] = endpoint
         self.note(
@@ -150,7 +152,9 @@ class Recording(ClusterRecording):
             line=connection_number,
         )
 
-    def broken(self, client: Sender, connection_number: int, walk: Walk, endpoint: str) -> None:
+    def record_connection_broken(
+        self, client: Sender, connection_number: int, walk: Walk, endpoint: str
+    ) -> None:
         """Record that a long-lived connection broke."""
         self._open_connections[f"{client.name}/{connection_number}"] = ""
         self.note(
@@ -200,7 +204,7 @@ def _name_transition(before: Frozen, after: Frozen) -> str:
 
 def _freeze_proxy(proxy: ModeProxy) -> Frozen:
     return Frozen(
-        known=proxy.known(),
+        known=proxy.list_endpoints(),
         is_stale=proxy.is_stale,
         is_syncing=proxy.is_syncing,
         syncs=proxy.syncs,

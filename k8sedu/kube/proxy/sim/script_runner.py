@@ -40,7 +40,7 @@ class ScriptRunner:
     def kill(self, name: str) -> None:
         """Kill a Pod without a grace period."""
         pod = self._require_running_pod(name)
-        self.cluster.recording.died(pod)
+        self.cluster.recording.record_pod_death(pod)
         self.cluster.kubelets.on[pod.spec.node_name].kill(pod)
 
     def terminate(self, name: str) -> None:

@@ -111,7 +111,8 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
 
-    `list_lost_requests` counts the requests that this node sent to the dead endpoint in the meantime.
+    `list_lost_requests` counts the requests that this node sent to the dead endpoint in the
+    meantime.
 
     Raises:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.

@@ -61,7 +61,7 @@ class Chapter(NamedTuple):
         """Run the scheduler on a state."""
         cluster = state.cluster()
         pod = state.candidate()
-        profile = state.decides()
+        profile = state.active_profile()
         explanation = explain(pod, cluster, profile)
         return cls(
             state,

@@ -32,7 +32,7 @@ class SpecDropdown(NamedTuple):
     fields: tuple[str, ...]
     options: Mapping[str, tuple[Words, Part]]
 
-    def chosen(self, state: LabState) -> str:
+    def find_selected_option(self, state: LabState) -> str:
         """Return the option that matches the Pod's spec."""
         current_fields = self._read_fields(state)
         return next(
@@ -63,7 +63,7 @@ class SpecDropdown(NamedTuple):
 
     def control(self, state: LabState) -> Choice:
         """Return the control for this list."""
-        selected = self.chosen(state)
+        selected = self.find_selected_option(state)
         entries = [(name, label) for name, (label, _) in self.options.items()]
         if selected == WRITTEN:
             entries.append((WRITTEN, Words("as written below", "如下所写")))

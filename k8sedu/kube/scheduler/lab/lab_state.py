@@ -112,7 +112,7 @@ class LabState(NamedTuple):
         """Return the Pod with the defaults of the API server."""
         return with_defaults(self.pod)
 
-    def decides(self) -> Profile:
+    def active_profile(self) -> Profile:
         """Return the active profile. Your own profiles are adapted to the release."""
         custom = next((profile for profile in self.own if profile.name == self.profile), None)
         return (

@@ -185,9 +185,13 @@ def _build_kube_side(trace: Trace, pop: Step, cells: CellBoards, featured: Seque
     moments = list(cycle.begin())
     if cycle.victims:
         moments.append(
-            _mark_nominated_node(cycle.nominated(cycle.outcome), moments[-1], len(cycle.victims))
+            _mark_nominated_node(
+                cycle.show_nomination(cycle.outcome), moments[-1], len(cycle.victims)
+            )
         )
-    build_last_moment = cycle.assumed if cycle.outcome.kind == "assume" else cycle.refused
+    build_last_moment = (
+        cycle.show_assumption if cycle.outcome.kind == "assume" else cycle.show_refusal
+    )
     last = build_last_moment(cycle.outcome)
     # The nodes keep their verdicts, and only their Pods change.
     pods = {row.name: row.tasks for row in last.board.rows}

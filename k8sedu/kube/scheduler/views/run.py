@@ -272,9 +272,9 @@ def _show_step(
     elif step.kind == "pop":
         yield from cycle.begin()
     elif step.kind == "nominate":
-        yield cycle.nominated(step)
+        yield cycle.show_nomination(step)
     elif step.index == cycle.outcome.index:
-        yield cycle.assumed(step) if step.kind == "assume" else cycle.refused(step)
+        yield cycle.show_assumption(step) if step.kind == "assume" else cycle.show_refusal(step)
     elif _is_binding(step):
         cycle.catch_up(step)
         moment = _show_binding(step, boards, created_us)

@@ -106,7 +106,7 @@ class RunCycle:
         if self.outcome.kind == "assume" and self.outcome.detail.score is not None:
             yield self._show_scores()
 
-    def nominated(self, step: Step) -> Moment:
+    def show_nomination(self, step: Step) -> Moment:
         """Return the moment in which PostFilter has chosen a node and its victims."""
         verdict = nodes.build_candidate_verdict(self.victims, is_chosen=True)
         rows = tuple(
@@ -132,7 +132,7 @@ class RunCycle:
             step, "nominate", nodes.format_nomination_title(self.name, self.node, self.victims), why
         )
 
-    def refused(self, step: Step) -> Moment:
+    def show_refusal(self, step: Step) -> Moment:
         """Return the moment in which the Pod goes back to the queue."""
         pod_with_message = self.pod._replace(about=step.detail.message)
         self.board = self.board._replace(task=pod_with_message)
@@ -159,7 +159,7 @@ class RunCycle:
         self.catch_up(step)
         return self._build_moment(step, "refuse", title, why)
 
-    def assumed(self, step: Step) -> Moment:
+    def show_assumption(self, step: Step) -> Moment:
         """Return the moment in which the scheduler counts the Pod on its node."""
         counts = self._evidence.count_zones(self.boards.labels, self.node)
         self.board = self.board._replace(zone_counts=counts, chosen=self.node)

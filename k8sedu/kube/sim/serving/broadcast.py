@@ -79,7 +79,7 @@ class Listener:
             self.left = b""
             self.is_gone = True
 
-    def look(self) -> None:
+    def check_disconnected(self) -> None:
         """Check whether the client has disconnected."""
         try:
             self.is_gone = not self.connection.recv(1)
@@ -171,7 +171,7 @@ class Broadcaster:
                 if events:
                     listener.send_now(events, now_ms)
                 elif is_check_due:
-                    listener.look()
+                    listener.check_disconnected()
             with self._progress:
                 self._sent_version, _ = seen_marker
                 self._progress.notify_all()

@@ -402,7 +402,9 @@ class ServedCluster:
         """
         with self.changed:
             self.catch_up()
-            text, age_ms = self.live.people.containers.printed(self._fetch_pod(place), container)
+            text, age_ms = self.live.people.containers.read_output(
+                self._fetch_pod(place), container
+            )
         return shift_log_times(text.encode(), self._epoch_ms).decode(), age_ms
 
     def connect(self, place: Place, port: int) -> PodConnection:

@@ -94,8 +94,8 @@ def shift_log_times(text: bytes, by_ms: int) -> bytes:
 
 
 def shift_text_times(text: str, by_ms: int) -> str:
-    """Like `shift_log_times`, for a file or the output of a command, which may contain bytes that are not
-    text.
+    """Like `shift_log_times`, for a file or the output of a command, which may contain bytes that
+    are not text.
     """
     data = text.encode(errors="surrogateescape")
     return shift_log_times(data, by_ms).decode(errors="surrogateescape")

@@ -375,8 +375,8 @@ WRITES: dict[tuple[str, str], CaptionFunction] = {
     **pod_reports.WRITES,
     **storage.WRITES,
 }
-"""Kind of object and of step → the function that returns its caption. `describe_any_write` handles the
-rest.
+"""Kind of object and of step → the function that returns its caption. `describe_any_write` handles
+the rest.
 """
 
 

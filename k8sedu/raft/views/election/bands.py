@@ -96,7 +96,9 @@ def build_scrubber_marks(
     """
     span_us = max(1, end_us - events[0].last.time_us)
     fault_styles = {
-        step: (kind.icon, kind.caption) for step, kind in FAULTS.by_step().items() if kind.icon
+        step: (kind.icon, kind.caption)
+        for step, kind in FAULTS.index_by_step().items()
+        if kind.icon
     }
     styles = {**fault_styles, **MARK_STYLES}
     placed: list[Mark] = []
@@ -154,7 +156,7 @@ def build_jump_buttons(events: Sequence[Event], *, is_live: bool = False) -> tup
     """Return the buttons, each with its steps. Buttons without steps are left out, except in a
     laboratory, where they must not appear and disappear.
     """
-    faults = FAULTS.by_step()
+    faults = FAULTS.index_by_step()
     notable = [
         (number, event) for number, event in enumerate(events) if not event.kinds <= HEARTBEATS
     ]

@@ -62,7 +62,7 @@ class CloseUp(NamedTuple):
 def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
     """Yield a close-up for each short round of a window that has room to its right."""
     axis = grid.axis
-    fault_kinds = FAULTS.by_step()
+    fault_kinds = FAULTS.index_by_step()
     gap = max(LEAST_GAP, grid.box.w / GAPS_PER_AXIS)
     for vote in rounds(course.window.beats):
         left = round(max(grid.x(vote.end_us) + gap, axis.right - WIDEST), 1)

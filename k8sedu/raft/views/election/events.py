@@ -56,7 +56,7 @@ class Event(NamedTuple):
 def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
     """Group the steps of a trace into events, beginning with the step at the index `first`."""
     groups: list[Event] = []
-    fault_kinds = FAULTS.by_step()
+    fault_kinds = FAULTS.index_by_step()
     before = trace[first - 1].frame if first else None
     for step in trace[first:]:
         if groups and step.kind not in fault_kinds and _is_same_event(groups[-1].last, step):

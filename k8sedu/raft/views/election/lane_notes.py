@@ -90,7 +90,7 @@ SIMULTANEOUS_US = 50
 
 def fault_words(step: Step) -> Words | None:
     """Return what a fault does; None if the step is not a fault."""
-    kind = FAULTS.by_step().get(step.kind)
+    kind = FAULTS.index_by_step().get(step.kind)
     if step.kind == "violation":
         return Words("an invariant is violated", "违反了不变式")
     if step.kind == "network":
@@ -140,9 +140,9 @@ class Annotator:
         axis_us = course.window.end_us - course.window.start_us
         self.short = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
 
-    def drawn(self, *, is_crowded: bool = False) -> Group:
+    def draw_notes(self, *, is_crowded: bool = False) -> Group:
         """Return the marks and labels. On crowded lanes, the faults get their room first."""
-        kinds = FAULTS.by_step()
+        kinds = FAULTS.index_by_step()
         faults = [step for step in self.steps if step.kind in kinds or step.kind == "violation"]
         self._mark_elections(faults)
         for step in faults:
@@ -162,7 +162,7 @@ class Annotator:
         if not is_crowded:
             unnamed = [step for step in faults if not self._label_fault(step)]
             if not self._label_crowded_faults(unnamed, is_brief=False):
-                return Annotator(self.course, self.grid).drawn(is_crowded=True)
+                return Annotator(self.course, self.grid).draw_notes(is_crowded=True)
         self._label_step_downs()
         self._label_silences()
         self._label_last_heartbeats()

@@ -73,7 +73,7 @@ class _PointFinder:
     def __init__(self, beats: Sequence[Beat], setting: Setting) -> None:
         self.beats = beats
         self.setting = setting
-        self.faults = FAULTS.by_step()
+        self.faults = FAULTS.index_by_step()
         nodes = frame_of(beats[0].event.last)["nodes"].values()
         self.committed = max(node["commit_index"] for node in nodes)
         self.dropped: dict[Any, str] = {}

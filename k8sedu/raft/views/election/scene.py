@@ -192,7 +192,7 @@ class Stage:
     def _draw_window(self, course: Course, grid: Lanes) -> Iterator[Shape]:
         yield draw_lanes(course, grid, self.setting.full_us)
         yield draw_brackets(course, grid)
-        yield Annotator(course, grid).drawn()
+        yield Annotator(course, grid).draw_notes()
         yield from grid.axis.shapes()
         yield from self._draw_more_lanes(grid)
         yield from draw_arrow_key(course, grid)

@@ -39,7 +39,9 @@ from k8sedu.trace import Step
 COUNT_Y = 275.0
 COUNT_SIZE = 17.0
 DOT_PITCH = 17.0
-GROUP_LANE_KINDS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.by_step()})
+GROUP_LANE_KINDS = frozenset(
+    {"become_leader", "become_follower", "violation", *FAULTS.index_by_step()}
+)
 """The kinds of steps that change the group's lane, or get a mark on it."""
 VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_request_vote_reply"})
 
@@ -102,7 +104,7 @@ def _draw_marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -
         if step.kind == "become_leader":
             yield draw_event_sign(f"leader/{step.time_us}/{step.index}", position, "crown", "blue")
         elif tooltip := fault_words(step):
-            kind = FAULTS.by_step().get(step.kind)
+            kind = FAULTS.index_by_step().get(step.kind)
             icon = (kind.icon or "bolt") if kind else "alert"
             color = "bad" if step.kind in HARMFUL else "ink"
             yield draw_event_sign(

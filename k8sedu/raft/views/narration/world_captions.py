@@ -451,7 +451,7 @@ def message_duplicated(m: Moment) -> Words:
 
 def explain_fault_step(m: Moment) -> Words:
     """Return a fault's own caption; empty for a step that is not a fault."""
-    kind = FAULTS.by_step().get(m.step.kind)
+    kind = FAULTS.index_by_step().get(m.step.kind)
     if kind is None:
         return Words("", "")
     if m.step.kind == "unsafe_disk" and not m.get("writes"):

@@ -472,7 +472,7 @@ class Canvas:
                 clip_on=False,
             )
 
-    def in_points(self, x: float, y: float) -> tuple[float, float]:
+    def convert_to_points(self, x: float, y: float) -> tuple[float, float]:
         """Convert data coordinates to points from the lower left corner of the Axes; axes can be
         logarithmic.
         """

@@ -133,7 +133,7 @@ def _label_curves(canvas: Canvas, curves: Sequence[Curve], colors: dict[str, str
             for share in LABEL_SHARES
             if (time_ms := curve.quantile(share)) is not None
         ]
-        boxes = [(*canvas.in_points(*position), width) for position in positions]
+        boxes = [(*canvas.convert_to_points(*position), width) for position in positions]
         free_indexes = [
             index
             for index, box in enumerate(boxes)

@@ -196,7 +196,7 @@ def _mark_incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float
     """Mark every line of the script, every fault and every new leader: with an icon at the `height`
     of its server if the lane shows what it means, and otherwise with a label above the chart.
     """
-    fault_kinds = FAULTS.by_step()
+    fault_kinds = FAULTS.index_by_step()
     vertical_lines: list[tuple[float, str]] = []
     points: list[Point] = []
     marks: list[TimelineEvent] = []

@@ -50,7 +50,7 @@ class Task(NamedTuple):
     lent: Amounts = ()
     """With reclamation, the part of its request in which other tasks are drawn."""
 
-    def held(self, resource: int) -> int:
+    def held_amount(self, resource: int) -> int:
         """Return how much of a resource the task requests and has not lent."""
         return self.request[resource] - (self.lent[resource] if self.lent else 0)
 

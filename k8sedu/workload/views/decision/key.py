@@ -52,7 +52,7 @@ def draw_gauges(own: str, row: Row, layout: Layout) -> Iterator[Shape]:
         for name, value, fill in layers:
             width = value * bar.scale
             yield Rect(f"{own}/{name}/{bar.resource}", bar.x, y, width, height, fill=fill)
-        if sum(task.held(index) for task in row.tasks) > row.capacity[index]:
+        if sum(task.held_amount(index) for task in row.tasks) > row.capacity[index]:
             # A new master counts whole limits at first, so the blocks cover the machine's edge.
             x = bar.x + row.capacity[index] * bar.scale
             ends = x, layout.bar_y - 2, x, y + height

@@ -304,4 +304,4 @@ def _lay_out_bars(board: Board, rows: Sequence[Row], left: float, right: float) 
 
 
 def _amount_in_use(row: Row, resource: int) -> int:
-    return sum(task.held(resource) for task in row.tasks if task.state != "planned")
+    return sum(task.held_amount(resource) for task in row.tasks if task.state != "planned")

@@ -157,7 +157,7 @@ def _find_unlabeled(
         block = cast("Rect | None", shapes.get(shape_id))
         letter = None
         # A block of merged tasks has the id of the first one, but may hold other jobs, too.
-        is_alone = task.held(0) * bar.scale >= THIN
+        is_alone = task.held_amount(0) * bar.scale >= THIN
         width = cast("float", block.w) if block and is_alone else 0
         if block and width >= max(widest(task.letter) + 2, THIN):
             center = cast("float", block.x) + width / 2, middle
@@ -274,12 +274,12 @@ def _lay_out_blocks(row: Row, resource: int, bar: Bar, terms: Terms) -> Iterator
     tasks = [task for task in row.tasks if task.request[resource]]
 
     def merge_key(task: Task) -> tuple[str, str]:
-        is_thin = task.held(resource) * bar.scale < THIN
+        is_thin = task.held_amount(resource) * bar.scale < THIN
         return (task.role + task.pattern, task.state) if is_thin else (task.name, "alone")
 
     for _, neighbors in groupby(tasks, merge_key):
         group = list(neighbors)
-        width = sum(task.held(resource) for task in group) * bar.scale
+        width = sum(task.held_amount(resource) for task in group) * bar.scale
         task = group[0]
         if len(group) > 1:
             count = join_with_commas((str(len(group)), terms.tasks), as_bilingual(" "))

@@ -168,7 +168,7 @@ def _iter_stale_bands(trace: Trace) -> Iterator[Band]:
 
 
 def _build_marks(trace: Trace) -> tuple[Mark, ...]:
-    icons = {name: (kind.icon, kind.caption) for name, kind in FAULTS.by_step().items()}
+    icons = {name: (kind.icon, kind.caption) for name, kind in FAULTS.index_by_step().items()}
     icons["connection_broken"] = "alert", Words("a connection breaks", "连接中断")
     marks = []
     for step in trace:
@@ -190,7 +190,7 @@ def _is_lost(step: Step) -> bool:
 
 
 def _build_jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
-    change_kinds = {*FAULTS.by_step(), "gone", "endpoints_changed"}
+    change_kinds = {*FAULTS.index_by_step(), "gone", "endpoints_changed"}
     changes = tuple(index for index, step in enumerate(steps) if step.kind in change_kinds)
     syncs = tuple(index for index, step in enumerate(steps) if step.kind == "synced")
     losses = tuple(index for index, step in enumerate(steps) if _is_lost(step))
@@ -252,7 +252,7 @@ def _describe_request(detail: Frozen, pods: Mapping[str, str]) -> Words:
 
 
 SENTENCES: Mapping[str, Words] = {
-    **{name: kind.explain("{actor}", {}) for name, kind in FAULTS.by_step().items()},
+    **{name: kind.explain("{actor}", {}) for name, kind in FAULTS.index_by_step().items()},
     "line": SCRIPT_LINE_CAPTION,
     "gone": Words(
         "**{actor} is gone,** so packets to its address are lost.",

@@ -74,7 +74,7 @@ def _iter_story_points(moments: Sequence[Moment]) -> Iterator[Point]:
             topic += outcome
         elif step.kind == "delete" or (step.kind == "synced" and step.actor == routing.node):
             role = "outcome"
-        elif step.kind not in EVENTS and step.kind not in FAULTS.by_step():
+        elif step.kind not in EVENTS and step.kind not in FAULTS.index_by_step():
             continue
         caption = _write_caption(moments[index])
         if step.kind == "delete" and step.detail.ip in ends_us:
@@ -104,8 +104,8 @@ def _write_caption(moment: Moment) -> Words:
     kind = step.kind
     if kind == "line":
         return say(*SCRIPT_LINE_CAPTION, **step.detail)
-    if kind in FAULTS.by_step():
-        sentence = fill_caption(FAULTS.by_step()[kind].caption, step.actor, {})
+    if kind in FAULTS.index_by_step():
+        sentence = fill_caption(FAULTS.index_by_step()[kind].caption, step.actor, {})
         return Words(f"{sentence.en}.", f"{sentence.zh}。")
     if kind != "request":
         return Words(*(text.format(step.actor) for text in EVENTS[kind]))
@@ -124,7 +124,9 @@ def _write_caption(moment: Moment) -> Words:
 
 
 def _write_ending(moments: Sequence[Moment]) -> Words:
-    """Return the closing caption. Unlike `describe_routing_result`, it also considers the earlier moments."""
+    """Return the closing caption. Unlike `describe_routing_result`, it also considers the earlier
+    moments.
+    """
     routing = moments[-1].routing
     kinds = {step.kind for step, _ in moments}
     if routing.failed:

@@ -278,14 +278,14 @@ def _describe_clients(routing: Routing) -> Iterator[StateRow]:
     if service.cluster_ip:
         facts.append(_name_destination(service.cluster_ip, service.port))
     if "client" in origins:
-        facts += _count_sent(routing.sent("client"), routing.unanswered("client"))
+        facts += _count_sent(routing.count_sent("client"), routing.count_unanswered("client"))
     if routing.kept_open is not None:
         facts.append(_count_long_lived(routing.own_long_lived))
     yield StateRow(_name_client(routing.client), tuple(facts), "clients")
     if service.node_port:
         facts = [_name_destination(routing.node_ip, service.node_port)]
         if "outside" in origins:
-            facts += _count_sent(routing.sent("outside"), routing.unanswered("outside"))
+            facts += _count_sent(routing.count_sent("outside"), routing.count_unanswered("outside"))
         yield StateRow(Words("Outside client", "集群外的客户端"), tuple(facts), "clients")
 
 

@@ -187,11 +187,11 @@ class Routing(NamedTuple):
             and outcome in {None, key.outcome}
         )
 
-    def sent(self, origin: Origin) -> int:
+    def count_sent(self, origin: Origin) -> int:
         """Return the number of connections that a client has opened."""
         return self.total(origin=origin) + self.departed.count(origin)
 
-    def unanswered(self, origin: Origin) -> int:
+    def count_unanswered(self, origin: Origin) -> int:
         """Return the number of a client's connections that got no answer."""
         return self.total(origin=origin) - self.total(origin=origin, outcome="answered")
 
@@ -210,7 +210,7 @@ class Routing(NamedTuple):
 
     def find_subject(self) -> PodFacts | None:
         """Return the Pod that the headline is about, if any. It always has its own row."""
-        if misreported := self.misreported():
+        if misreported := self.list_misreported_pods():
             return next((pod for pod in misreported if pod.endpoint == self.acting), misreported[0])
         dead = (pod for pod in self.pods if pod.state == "dead")
         dead_in_rules = [pod for pod in dead if pod.endpoint in self.rules.endpoints]
@@ -226,7 +226,7 @@ class Routing(NamedTuple):
         is_outdated = self.rules.is_stale and self.listed.get(endpoint) != "ready"
         return pod is not None and (pod.state == "dead" or is_outdated or bool(pod.problem))
 
-    def misreported(self) -> list[PodFacts]:
+    def list_misreported_pods(self) -> list[PodFacts]:
         """Return the Pods whose readiness the EndpointSlice does not have right yet."""
         published = self.published_unready()
         return [

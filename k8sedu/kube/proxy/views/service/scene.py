@@ -131,10 +131,10 @@ def _draw_objects(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shap
 
 def _draw_clients(routing: Routing, layout: Layout) -> Iterator[Shape]:
     has_traffic = "client" in routing.origins
-    sent = routing.sent("client") if has_traffic else None
+    sent = routing.count_sent("client") if has_traffic else None
     tool = "curl" if routing.service.protocol == "TCP" else "nc -u"
     command = f"{tool} {routing.service.name}"
-    lost = routing.unanswered("client")
+    lost = routing.count_unanswered("client")
     yield routing_node.draw_client_box(routing.client, command, sent, lost, layout.client)
     if routing.kept_open is not None:
         pod = routing.pod_at(routing.kept_open)
@@ -145,8 +145,10 @@ def _draw_clients(routing: Routing, layout: Layout) -> Iterator[Shape]:
     if has_traffic and layout.form.name == "page":
         yield routing_node.draw_dot_note(layout)
     if layout.outside is not None:
-        sent = routing.sent("outside") if "outside" in routing.origins else None
-        yield routing_node.draw_outside_box(sent, routing.unanswered("outside"), layout.outside)
+        sent = routing.count_sent("outside") if "outside" in routing.origins else None
+        yield routing_node.draw_outside_box(
+            sent, routing.count_unanswered("outside"), layout.outside
+        )
     if layout.others is not None:
         yield routing_node.draw_other_nodes(
             routing.others, routing.acting, layout.others, routing.labels

@@ -112,7 +112,7 @@ def headline(routing: Routing, *, names_others: bool = True) -> Words:
     Without `names_others`, the other nodes are only counted, as in a picture without room for them.
     """
     pod = routing.find_subject()
-    if pod is not None and routing.misreported():
+    if pod is not None and routing.list_misreported_pods():
         return _describe_lagging_slice(pod)
     if pod is not None and pod.state == "dead":
         return Words(

@@ -53,7 +53,7 @@ class Baselines(NamedTuple):
             return []
         return [write.object.document().get("spec") or {} for write in writes_since_creation]
 
-    def created(self, spec: Document, seed: int = 0) -> Outcome:
+    def run_created_with(self, spec: Document, seed: int = 0) -> Outcome:
         """Return the run in which a person only creates the first object, with this spec. With
         another seed, the run also has other times, addresses and random numbers.
         """
@@ -62,11 +62,11 @@ class Baselines(NamedTuple):
         line = f"at {start_s}s {self.create(spec)}"
         return self.run((line,), self.outcome.end_us, seed)
 
-    def usual(self) -> Outcome:
+    def run_without_faults(self) -> Outcome:
         """Return the same run without faults."""
         return self.run(self._build_command_lines(), self.outcome.end_us, 0)
 
-    def later(self, seed: int = 0) -> Outcome:
+    def run_delayed(self, seed: int = 0) -> Outcome:
         """Return a run in which people do everything later. A fault may cost time: a nightly backup
         is not missing if the night was over before the controller was notified. With another seed,
         the run also has other addresses and random numbers.
@@ -75,14 +75,14 @@ class Baselines(NamedTuple):
             self._build_command_lines(delay_us=LATE_S * 1_000_000), self.outcome.end_us, seed
         )
 
-    def patient(self) -> Outcome:
+    def run_with_long_gaps(self) -> Outcome:
         """Return a run in which people wait for the controller after each command. In this run, it
         has the most work.
         """
         lines = self._build_command_lines(gap_us=PATIENT_US)
         return self.run(lines, self.outcome.end_us + PATIENT_US * max(0, len(lines) - 1), 0)
 
-    def without(self, verb: str) -> Outcome:
+    def run_without_verb(self, verb: str) -> Outcome:
         """Return the run without faults, and without the commands that have this verb."""
         lines = tuple(line for line in self._build_command_lines() if f" {verb} " not in line)
         return self.run(lines, self.outcome.end_us, 0)

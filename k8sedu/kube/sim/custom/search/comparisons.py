@@ -51,7 +51,7 @@ def _list_command_effects(outcome: Outcome) -> list[tuple[str, ...]]:
 def _is_comparable(outcome: Outcome, baselines: Baselines) -> bool:
     """Return whether a run has faults, and its commands have the same effects without them."""
     return has_faults(outcome.lines) and _list_command_effects(
-        baselines.usual()
+        baselines.run_without_faults()
     ) == _list_command_effects(outcome)
 
 
@@ -62,8 +62,8 @@ def ends_alike(outcome: Outcome, baselines: Baselines) -> Breach | None:
     """Check that the same objects exist at the end as in the runs without faults."""
     if not _is_comparable(outcome, baselines):
         return None
-    for group, breach in _find_count_mismatches(outcome, baselines.usual()):
-        others = (baselines.later(), *_run_with_final_spec(baselines))
+    for group, breach in _find_count_mismatches(outcome, baselines.run_without_faults()):
+        others = (baselines.run_delayed(), *_run_with_final_spec(baselines))
         if all(group in dict(_find_count_mismatches(outcome, other)) for other in others):
             return breach
     return _find_field_mismatch(outcome, baselines)
@@ -72,7 +72,7 @@ def ends_alike(outcome: Outcome, baselines: Baselines) -> Breach | None:
 def _run_with_final_spec(baselines: Baselines) -> list[Outcome]:
     """Return the run of an object that is created in its final state, if people have changed it."""
     specs = baselines.specs()
-    return [baselines.created(specs[-1])] if len(specs) > 1 else []
+    return [baselines.run_created_with(specs[-1])] if len(specs) > 1 else []
 
 
 def _list_result_objects(outcome: Outcome) -> list[ApiObject]:
@@ -82,7 +82,7 @@ def _list_result_objects(outcome: Outcome) -> list[ApiObject]:
     has_several_commands = sum(step.kind == "command" for step in outcome.steps) > 1
     return [
         api_object
-        for api_object in outcome.made()
+        for api_object in outcome.list_created_objects()
         if not (has_several_commands and is_history(api_object))
     ]
 
@@ -129,7 +129,7 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
     """Check the fields of objects that exist once in all runs. A field is arbitrary if it
     differs between the runs without faults.
     """
-    baseline_objects = index_unique_objects(baselines.usual())
+    baseline_objects = index_unique_objects(baselines.run_without_faults())
     for group, api_object in index_unique_objects(outcome).items():
         if group not in baseline_objects:
             continue
@@ -137,12 +137,14 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
             api_object, baseline_objects[group]
         ).items():
             if path[0] == "status":
-                baseline = baselines.usual()
+                baseline = baselines.run_without_faults()
                 if not controls_status(outcome, api_object) and not controls_status(
                     baseline, baseline_objects[group]
                 ):
                     continue
-            if is_resource_version_copy(outcome, value, baselines.usual(), baseline_value):
+            if is_resource_version_copy(
+                outcome, value, baselines.run_without_faults(), baseline_value
+            ):
                 continue
             fresh_objects = filter(
                 None,
@@ -153,7 +155,7 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
             )
             if any(path not in differences(api_object, other) for other in fresh_objects):
                 continue
-            delayed_object = index_unique_objects(baselines.later(seed=1)).get(group)
+            delayed_object = index_unique_objects(baselines.run_delayed(seed=1)).get(group)
             if delayed_object is not None and path not in differences(
                 delayed_object, baseline_objects[group]
             ):
@@ -192,7 +194,7 @@ def controls_status(outcome: Outcome, api_object: ApiObject) -> bool:
 
 def index_unique_objects(outcome: Outcome) -> dict[str, ApiObject]:
     """Return the objects that are alone in their group, by this group."""
-    objects = outcome.made(or_changed=True)
+    objects = outcome.list_created_objects(or_changed=True)
     counts = Counter(map(group_of, objects))
     return {
         group_of(api_object): api_object
@@ -275,7 +277,7 @@ def undoes(outcome: Outcome, baselines: Baselines) -> Breach | None:
     was_changed = any(len(versions) > 1 for versions in desired_states.values())
     if has_faults(outcome.lines) or not is_undone or not was_changed:
         return None
-    baseline = baselines.without("patch")
+    baseline = baselines.run_without_verb("patch")
     leftover = _find_extra_object(outcome, baseline)
     missing = _find_extra_object(baseline, outcome)
     if leftover is not None:
@@ -298,8 +300,8 @@ def _find_extra_object(outcome: Outcome, other: Outcome) -> ApiObject | None:
     other one, or None. History does not count, nor do objects that were created shortly
     before the end.
     """
-    objects = list(filterfalse(is_history, outcome.made()))
-    other_objects = list(filterfalse(is_history, other.made()))
+    objects = list(filterfalse(is_history, outcome.list_created_objects()))
+    other_objects = list(filterfalse(is_history, other.list_created_objects()))
     our_counts = Counter(map(group_of, objects))
     their_counts = Counter(map(group_of, other_objects))
     for api_object in objects:
@@ -321,8 +323,10 @@ def works_once(outcome: Outcome, baselines: Baselines) -> Breach | None:
         ("create", Words("created", "创建")),
         ("delete", Words("deleted", "删除")),
     ):
-        for group, extra_write in _find_extra_writes(outcome, baselines.usual(), verb).items():
-            baseline_runners = (baselines.later, baselines.patient)
+        for group, extra_write in _find_extra_writes(
+            outcome, baselines.run_without_faults(), verb
+        ).items():
+            baseline_runners = (baselines.run_delayed, baselines.run_with_long_gaps)
             if all(
                 group in _find_extra_writes(outcome, run_baseline(), verb)
                 for run_baseline in baseline_runners

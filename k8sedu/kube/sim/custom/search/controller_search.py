@@ -114,7 +114,7 @@ class ControllerSearch:
             lambda lines, end_us, seed: self.run(lines, end_us=end_us, seed=seed)
         )
 
-    def in_whole_cluster(self) -> ControllerSearch:
+    def copy_for_whole_cluster(self) -> ControllerSearch:
         """Return the same search in a cluster with nodes, etcd and all other controllers."""
         people = self.person, self.other
         search = ControllerSearch(
@@ -150,7 +150,7 @@ class ControllerSearch:
             )
         return outcome
 
-    def usual(self, lines: Lines, end_us: int = 0, seed: int = 0) -> Outcome:
+    def run_baseline(self, lines: Lines, end_us: int = 0, seed: int = 0) -> Outcome:
         """Return the run of lines without faults, with which other runs are compared. The latest
         results are cached.
         """
@@ -185,7 +185,7 @@ class ControllerSearch:
 
     def _check_promises(self, outcome: Outcome) -> Breach | None:
         create = self.variants.create if isinstance(self.controller, Controller) else None
-        baselines = Baselines(outcome, self.usual, create, self.person.name)
+        baselines = Baselines(outcome, self.run_baseline, create, self.person.name)
         promises = self.promises
         if self.variants.has_namesake(outcome.lines):  # the controller cannot do its job there
             promises = tuple(
@@ -226,7 +226,7 @@ class ControllerSearch:
         return None
 
     def _try_plan(self, lines: Lines) -> Finding | None:
-        outcome = self.run(lines) if has_faults(lines) else self.usual(lines)
+        outcome = self.run(lines) if has_faults(lines) else self.run_baseline(lines)
         breach = self.judge(outcome)
         return None if breach is None else Finding(outcome, breach)
 
@@ -241,11 +241,11 @@ class ControllerSearch:
         """
         person = self.person
         is_custom = isinstance(self.controller, Controller)
-        creation_run = self.usual(Story((person.create,)).lines())
-        users = Users(person, self.variants, self.usual, self._excluded_stories)
+        creation_run = self.run_baseline(Story((person.create,)).lines())
+        users = Users(person, self.variants, self.run_baseline, self._excluded_stories)
         basic_stories = stories(person, self.other)
         with_neighbor = Story((person.create, self.other.create, person.delete))
-        unusual = users.with_specs() if is_custom else ()
+        unusual = users.plan_unusual_specs() if is_custom else ()
         fault_free = (
             *basic_stories,
             with_neighbor,
@@ -255,7 +255,7 @@ class ControllerSearch:
         plans = sorted(dict.fromkeys(map(Story.lines, fault_free)), key=len)
         yield CHANGING, len(plans), plans
 
-        plans = list(users.with_children()) if is_custom else []
+        plans = list(users.plan_child_disturbances()) if is_custom else []
         yield DISTURBING, len(plans), plans
 
         basic_stories[1:1] = plan_child_deletions(
@@ -286,7 +286,7 @@ class ControllerSearch:
         for lines in map(Story.lines, basic_stories):
             yield lines
             already_tried = creation_run.passed if len(lines) > 1 else Counter()
-            totals = self.usual(lines).passed
+            totals = self.run_baseline(lines).passed
             interruption = self.person.interruption
             if len(lines) == 1:
                 for count in range(1, totals["write"] + 1):

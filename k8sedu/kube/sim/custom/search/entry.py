@@ -76,7 +76,7 @@ def _check_created(hunt: ControllerSearch) -> None:
     Raises:
         SearchError: the API server rejects the object.
     """
-    outcome = hunt.usual(Story((hunt.person.create,)).lines())
+    outcome = hunt.run_baseline(Story((hunt.person.create,)).lines())
     if not any(outcome.is_subject(write.object) for write in outcome.writes):
         answer = next(step for step in outcome.steps if step.kind == "answer")
         raise SearchError(
@@ -185,7 +185,7 @@ def _rerun_with_frames(hunt: ControllerSearch, finding: Finding) -> Finding:
     """
     lines = finding.outcome.lines
     if finding.outcome.end_us <= LONGEST_WHOLE_US:
-        full_search = hunt.in_whole_cluster()
+        full_search = hunt.copy_for_whole_cluster()
         outcome = full_search.run(lines, frames=True)
         breach = full_search.judge(outcome)
         if breach is not None and breach.promise == finding.breach.promise:

@@ -59,7 +59,7 @@ def follows(outcome: Outcome, baselines: Baselines) -> Breach | None:
         dict(leaves(spec)).get(path) for spec in earlier_specs for path in zero_paths
     ):
         return None  # after scaling to 0, what once waited for a Pod may stay
-    fresh_run = baselines.created(specs[-1])
+    fresh_run = baselines.run_created_with(specs[-1])
     mismatches = (
         *_describe_object_mismatches(outcome, fresh_run, baselines, earlier_specs),
         *_describe_field_mismatches(outcome, fresh_run, baselines, specs),
@@ -91,7 +91,7 @@ def _describe_spec_change(old: Document, new: Document) -> Words:
 
 def _count_groups(outcome: Outcome) -> Counter[str]:
     """Return how many objects each group has at the end, without those that record the past."""
-    return Counter(map(group_of, filterfalse(is_history, outcome.made())))
+    return Counter(map(group_of, filterfalse(is_history, outcome.list_created_objects())))
 
 
 def _describe_object_mismatches(
@@ -102,12 +102,12 @@ def _describe_object_mismatches(
     expected = _count_groups(fresh_run)
     kind = outcome.controller.kind
     for run, counts, other_counts in ((outcome, actual, expected), (fresh_run, expected, actual)):
-        for api_object in filterfalse(is_history, run.made()):
+        for api_object in filterfalse(is_history, run.list_created_objects()):
             group = group_of(api_object)
             if counts[group] <= other_counts[group] or is_new(run, api_object):
                 continue
             if all(
-                _count_groups(baselines.created(spec))[group] == expected[group]
+                _count_groups(baselines.run_created_with(spec))[group] == expected[group]
                 for spec in earlier_specs
             ):
                 continue
@@ -153,13 +153,15 @@ def _describe_field_mismatches(
             if is_status and not controls_status(new, expected[group]):
                 continue
             old_values = _collect_differing_values(
-                group, path, new, [baselines.created(spec) for spec in specs[:-1]]
+                group, path, new, [baselines.run_created_with(spec) for spec in specs[:-1]]
             )
             if not old_values or (
                 is_status and value not in old_values
             ):  # a status may record the past
                 continue
-            if _collect_differing_values(group, path, new, [baselines.created(specs[-1], seed=1)]):
+            if _collect_differing_values(
+                group, path, new, [baselines.run_created_with(specs[-1], seed=1)]
+            ):
                 continue  # the value is random
             field = ".".join(path)
             is_stale = value in old_values and value is not None
@@ -203,7 +205,9 @@ def _describe_ignored_zero(
     """
     if any(name.endswith("]") for name in path):
         return None  # a merge patch cannot change an item of a list
-    runs = [baselines.created(merge(spec, Change(path, number).patch())) for number in PROBES]
+    runs = [
+        baselines.run_created_with(merge(spec, Change(path, number).patch())) for number in PROBES
+    ]
     probes = [_collect_amounts(run) for run in runs]
     field = ".".join(("spec", *path))
     status_last = sorted(_collect_amounts(outcome).items(), key=lambda item: "status" in item[0])
@@ -232,7 +236,9 @@ def _describe_amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Word
 
 def _collect_amounts(outcome: Outcome) -> Fields:
     """Return the number of objects of each kind, and the fields of each group's only object."""
-    kinds = Counter(api_object.KIND for api_object in filterfalse(is_history, outcome.made()))
+    kinds = Counter(
+        api_object.KIND for api_object in filterfalse(is_history, outcome.list_created_objects())
+    )
     amounts: Fields = {(kind,): number for kind, number in kinds.items()}
     for group, api_object in index_unique_objects(outcome).items():
         if is_history(api_object):
@@ -260,7 +266,7 @@ def describe_unreverted_edit(outcome: Outcome, baselines: Baselines) -> Words | 
     is_child = outcome.creation_of(edited).actor in outcome.actors
     if not is_child or (child := index_unique_objects(outcome).get(group)) is None:
         return None
-    unedited = index_unique_objects(baselines.without("patch")).get(group)
+    unedited = index_unique_objects(baselines.run_without_verb("patch")).get(group)
     diffs: Mapping[tuple[str, ...], Any] = differences(child, unedited) if unedited else {}
     for path, (value, original) in diffs.items():
         if path[0] not in {"status", "metadata"} and _is_edit(

@@ -266,7 +266,7 @@ def _describe_lost_child(outcome: Outcome, baselines: Baselines) -> Words | None
         return None  # it has been replaced
     baseline_objects = [
         api_object
-        for api_object in baselines.without("delete").objects
+        for api_object in baselines.run_without_verb("delete").objects
         if not is_finished(api_object)
     ]
     if group_of(deleted) not in map(group_of, baseline_objects):

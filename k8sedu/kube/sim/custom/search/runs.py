@@ -186,7 +186,7 @@ class Outcome(NamedTuple):
         """Return whether the controller is called with objects of this kind."""
         return self.controller.kind == found.KIND
 
-    def made(self, *, or_changed: bool = False) -> list[ApiObject]:
+    def list_created_objects(self, *, or_changed: bool = False) -> list[ApiObject]:
         """Return the objects at the end that the controller or a person has created, but not the
         objects of other controllers. With `or_changed`, any write counts.
         """

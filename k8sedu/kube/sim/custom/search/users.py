@@ -71,7 +71,7 @@ class Users:
 
     # -- with their own object ---------------------------------------------------------------------
 
-    def with_specs(self) -> Iterator[Story]:
+    def plan_unusual_specs(self) -> Iterator[Story]:
         """Yield the stories in which the object has an unusual spec or name."""
         person = self._person
         causes = self._variants.causes
@@ -121,7 +121,7 @@ class Users:
 
     # -- with the children -------------------------------------------------------------------------
 
-    def with_children(self) -> Iterator[Lines]:
+    def plan_child_disturbances(self) -> Iterator[Lines]:
         """Yield the runs that depend on the objects that the controller creates."""
         person = self._person
         creates = (person.create, *map(self._create_with_change, person.changes))
