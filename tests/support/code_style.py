@@ -14,10 +14,10 @@ ALIAS_TABLES = {"older_calls.py", "older_parameters.py", "older_paths.py"}
 FUNCTION_LINES = 80
 USUAL_FUNCTION_LINES = 25
 
-PACKED_ASSIGNMENTS = 2_858
-NESTED_CONDITIONALS = 144
-PARTICIPLE_NAMES = 1_450
-NESTED_F_STRINGS = 86
+PACKED_ASSIGNMENTS = 0
+NESTED_CONDITIONALS = 0
+PARTICIPLE_NAMES = 173
+NESTED_F_STRINGS = 0
 """How often the package still breaks each style rule. These numbers may fall, but never rise."""
 
 PARTICIPLE = re.compile(

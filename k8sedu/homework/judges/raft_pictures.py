@@ -20,7 +20,7 @@ from k8sedu.homework.judges.pictures import (
     box_rows,
     side_by_side,
 )
-from k8sedu.homework.judges.raft import GroupSetup
+from k8sedu.homework.judges.raft_schedules import GroupSetup
 from k8sedu.language import Words, join_with_and, say
 from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.counterexamples.schedule_trace import record_schedule
