@@ -257,12 +257,7 @@ def _read_download(
         options["students"], [*(owner.student for owner in owners), *store.expected]
     )
     assignment, published = _load_assignment(options, entries, store)
-    if store.assignment not in ("", assignment.name):
-        new_table = table_for(assignment.name)
-        advice = f"so use a separate table for {assignment.name!r}, such as -o {new_table}"
-        raise click.ClickException(
-            f"{output} contains the grades of {store.assignment!r}, {advice}"
-        )
+    _refuse_other_assignment(store, assignment.name, output)
     former_ids = membership.find_former_ids(store.facts, class_list)
     students = membership.add_former_ids(class_list, former_ids)
     known_groups = membership.merge_groups(
@@ -313,6 +308,15 @@ def _read_download(
         policy=policy,
         settings=settings,
     )
+
+
+def _refuse_other_assignment(store: Store, name: str, output: Path) -> None:
+    if store.assignment not in ("", name):
+        new_table = table_for(name)
+        advice = f"so use a separate table for {name!r}, such as -o {new_table}"
+        raise click.ClickException(
+            f"{output} contains the grades of {store.assignment!r}, {advice}"
+        )
 
 
 def _list_recorded_owners(store: Store) -> list[Owner]:
