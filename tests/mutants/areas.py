@@ -113,11 +113,17 @@ AREAS = {
             f"{MARKING}/results.py::*Result.*",
             f"{MARKING}/late.py::LatePolicy.*",
             f"{MARKING}/late.py::days_begun",
-            f"{MARKING}/hands.py::*",
+            f"{MARKING}/manual_points.py::*",
         ),
         tuple(
             f"tests/{MARKING}/test_{name}.py"
-            for name in ("marking_points", "tries", "results_sums", "late_penalty", "hands_marks")
+            for name in (
+                "marking_points",
+                "tries",
+                "results_sums",
+                "late_penalty",
+                "manual_points_marks",
+            )
         ),
     ),
     "record": Area(

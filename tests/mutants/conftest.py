@@ -1,5 +1,7 @@
-"""Leave this folder out of the suite if its optional packages are not installed."""
+"""Leave out the files that need mutmut if that optional package is not installed."""
 
 from importlib.util import find_spec
 
-collect_ignore_glob = [] if find_spec("mutmut") else ["*.py"]
+collect_ignore = (
+    [] if find_spec("mutmut") else ["__main__.py", "mutations.py", "test_mutations.py", "trials.py"]
+)

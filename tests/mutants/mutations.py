@@ -32,7 +32,7 @@ KINDS = (
 )
 CHANGEABLE = (cst.BaseExpression, cst.BaseSmallStatement, cst.ComparisonTarget, cst.BaseCompOp)
 OPPOSITES = {"min": "max", "max": "min", "any": "all", "all": "any"}
-CHECK_HELPERS = ("_check_node", "_check_under", "_with_depth")
+CHECK_HELPERS = ("_check_node", "_check_under", "_walk_with_depth")
 FIELD = m.Attribute() | m.Subscript()
 # Without its call of super(), a method's code would not fit the function that it replaces.
 OWN_CALL = m.Call(func=~m.Attribute(value=m.Call(m.Name("super"))))
