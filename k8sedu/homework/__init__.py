@@ -1,25 +1,20 @@
 """Homework that grades itself: you write an assignment once as a notebook, release a copy to each
 student, and grade the answers in a sandbox.
 
-Read the files in this order:
+Read in this order:
 
-1. `notebook`, `seeds` - a homework notebook as data; each student's own parameters
-2. `judging`, `checking`, `judges` - what counts as a right answer, and the two functions for
-   writing tests
-3. `split`, `assignment`, `sources`, `roster`, `release` - tests split into call and judge; the
-   instructor's notebook; the class. `scopes`, `proxies` and `conversation` run each test on
-   proxies of the student's objects
-4. `places`, `own_code`, `written`, `submission` - finding a student's answers, wherever they are in
-   the notebook
-5. `evidence`, `marking`, `tries`, `results`, `late` - running one submission in the sandbox
-   and judging it
-6. `grade`, `record`, `visible`, `manual` - grading a whole class; the facts from which its grades
-   are derived; the checks that students can run at home; answers graded by hand
-7. `feedback`, `export`, `gradebook`, `similarity` - feedback pages, exports to learning platforms,
-   and a search for copied code
-8. `drafts`, `stills`, `parts`, `trial`, `sweep`, `mistakes`, `variants` - writing an assignment,
-   and testing it before a class gets it; `from_nbgrader`, `importing` - notebooks of other
-   tools
+1. `assignment` - the instructor's notebook. Begin with `notebook` and `seeds` (a notebook as data,
+   and each student's own parameters), then `judging` and `checking` (what counts as a right answer,
+   and the two functions for writing tests), then `split` (tests split into call and judge)
+2. `judges` - the judges for each system
+3. `submissions`, `tables` - the class list, and who submitted which file
+4. `answers` - finding a student's answers, wherever they are in the notebook
+5. `sandbox`, `proxies` - isolating a student's code, and running each test on proxies of its
+   objects
+6. `marking`, `remarks` - grading one submission or a whole class, and the faults and flags found
+7. `record` - the facts from which the grades are derived
+8. `reports`, `exchange` - testing an assignment before a class gets it, releases, grading by hand,
+   feedback pages, exports to learning platforms, and a search for copied code
 
 >>> from k8sedu import homework
 >>> homework.check("a majority of five", lambda: 5 // 2 + 1, 3)

@@ -46,7 +46,7 @@ def html(markdown: str) -> str:
     elements: list[str] = []
 
     def stash_formula(formula: str, tex: str, *, is_displayed: bool) -> str:
-        # `with_values` must not replace the braces of LaTeX.
+        # `substitute_values` must not replace the braces of LaTeX.
         source = mistune.escape(formula).replace("{", "&#123;")
         element = mathml(tex, is_displayed=is_displayed) or source
         elements.append(element.replace("<math", f'<math alttext="{source}"', 1))

@@ -107,7 +107,9 @@ def config_of(notebook: Notebook) -> dict[str, Any]:
 
 
 def listed_files(notebook: Notebook) -> dict[str, list[str]]:
-    """Return the files for students and for the tests, as `beside` reads them from metadata."""
+    """Return the files for students and for the tests, as `companion_files` reads them from
+    metadata.
+    """
     config = config_of(notebook)
     lists = {"files": config.get("files"), "hidden_files": config.get("autograder_files")}
     return {

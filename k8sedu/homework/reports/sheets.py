@@ -189,7 +189,7 @@ def find_grade_column(
         max_points: the maximum number of points.
         scale: convert the grades if the platform has a different maximum.
         is_chosen: the user has named the column, so its grades may be replaced even if
-        `assignment_name` is not its full name.
+            `assignment_name` is not its full name.
 
     Raises:
         ExportError: several columns match, a column with only a similar name already has grades,

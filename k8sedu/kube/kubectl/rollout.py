@@ -1,7 +1,7 @@
 """`kubectl rollout`: shows the progress of an update, and pauses, restarts or reverts it.
 
 `rollout status` waits until the last Pod of the new template is available, so a script can stop if
-an update fails. `build_rollback_patch` does not restore an old revision. It writes the old template
+an update fails. `rollout undo` does not restore an old revision. It writes the old template
 into the Deployment, and the controller rolls that out as a new revision.
 
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/rollout, pkg/polymorphichelpers

@@ -4,25 +4,29 @@ No function reads a clock: each one takes the time as an argument and returns va
 order:
 
 1. `behavior`, `behavior_language`, `observed`, `runtime`: short descriptions of what containers do,
-and what the container runtime reports about them 2. `restarts`, `actions`: whether a container is
-restarted, and the next steps for a Pod 3. `killing`, `syncing`, `image_manager`: how the kubelet
-carries out these steps, including waits and grace periods; `kuberuntime_manager` has the state that
-outlasts a sync 4. `probing`, `prober_manager`, `exec_probes`: startup, liveness and readiness
-probes 5. `container_status`, `phase`, `conditions`, `status`, `status_generator`: the status of a
-Pod; `status_manager`: whether the API server has received it 6. `pleg`: the changes that the
-runtime reports; `pod_sync_status`, `pod_updates`, `alarm`: the stage of a Pod, and the time of its
-next sync; `pod_syncer`, `worker`: all of this for one Pod 7. `cgroups`, `thresholds`, `eviction`,
-`image_gc`, `usage`: the effects of requests and limits, and what the kubelet evicts or deletes when
-the node runs short of resources 8. `volumes`, `file_modes`, `configuration`, `mounting`: the files
-that the containers of a Pod share, how long these are kept, and the containers' configuration 9.
-`commands`: what a container's command does; `shell`: how a script runs; `server`: commands that you
-run in a container; `known_images`, `port_server`: what well-known images do, and which of a Pod's
-containers answers a request; `guesses`, `program_settings`: what is assumed about other images;
-`load`: what happens when a container receives more requests than it can answer 10. `pod_workers`:
-the workers of all Pods on a node, which the simulated cluster uses; `admission`,
-`allocation_manager`: which Pods are admitted; `memory`, `eviction_monitor`: what happens when the
-node is full; `work_queue`: which Pod is synced next 11. `sim`, `faults`, `story`, `views`: a single
-node, the faults you can cause, an example, and its film
+   and what the container runtime reports about them
+2. `restarts`, `actions`: whether a container is restarted, and the next steps for a Pod
+3. `killing`, `syncing`, `image_manager`: how the kubelet carries out these steps, including waits
+   and grace periods; `kuberuntime_manager` has the state that outlasts a sync
+4. `probing`, `prober_manager`, `exec_probes`: startup, liveness and readiness probes
+5. `container_status`, `phase`, `conditions`, `status`, `status_generator`: the status of a Pod;
+   `status_manager`: whether the API server has received it
+6. `pleg`: the changes that the runtime reports; `pod_sync_status`, `pod_updates`, `alarm`: the
+   stage of a Pod, and the time of its next sync; `pod_syncer`, `worker`: all of this for one Pod
+7. `cgroups`, `thresholds`, `eviction`, `image_gc`, `usage`: the effects of requests and limits, and
+   what the kubelet evicts or deletes when the node runs short of resources
+8. `volumes`, `kube.images.file_modes`, `configuration`, `mounting`: the files that the containers
+   of a Pod share, how long these are kept, and the containers' configuration
+9. `commands`: what a container's command does; `kube.images.shell`: how a script runs; `server`:
+   commands that you run in a container; `kube.images.known_images`, `port_server`: what well-known
+   images do, and which of a Pod's containers answers a request; `guesses`, `program_settings`: what
+   is assumed about other images; `load`: what happens when a container receives more requests than
+   it can answer
+10. `pod_workers`: the workers of all Pods on a node, which the simulated cluster uses; `admission`,
+    `allocation_manager`: which Pods are admitted; `memory`, `eviction_monitor`: what happens when
+    the node is full; `work_queue`: which Pod is synced next
+11. `sim`, `faults`, `story`, `views`: a single node, the faults you can cause, an example, and its
+    film
 
 In this example, the only container of a Pod crashes after ten seconds. These are the kubelet's
 actions in the first twenty seconds:

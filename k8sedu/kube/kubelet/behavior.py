@@ -2,8 +2,8 @@
 how it reacts to SIGTERM.
 
 This model of the kubelet does not run real programs. Instead, a few facts describe each container,
-and the runtime uses them to compute when the state of the container changes. `words` reads these
-facts from a line such as `app: serves after 3s, exits 1 at 40s`.
+and the runtime uses them to compute when the state of the container changes. `behavior_language`
+reads these facts from a line such as `app: serves after 3s, exits 1 at 40s`.
 
 Left out: the requests that a container sends to others.
 """

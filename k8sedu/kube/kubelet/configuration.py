@@ -57,7 +57,7 @@ def _prefix_error_field(path: str) -> Iterator[None]:
         raise
 
 
-def lookup_empty_object(kind: str, namespace: str, name: str) -> Mapping[str, str]:  # noqa: ARG001 (as every `Known`)
+def lookup_empty_object(kind: str, namespace: str, name: str) -> Mapping[str, str]:  # noqa: ARG001 (as every `ObjectDataLookup`)
     """Return an empty object for every name. A kubelet without an API server uses this."""
     return EMPTY
 

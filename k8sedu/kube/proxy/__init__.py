@@ -11,9 +11,11 @@ Read in this order:
 6. `cluster`, `addressing`: nodes, Pods and Services from manifests, and the client and target of a
    request
 7. `reach`, `client_result`, `listening`: the result that the client sees, which depends on more
-than a node's rules 8. `faults`, `sim`, `frames`: Pods fail and are replaced, and each node syncs at
-its own time; `service_states`: a Service in a whole cluster 9. `views`: one request as a film, four
-modes side by side, and charts of load, failovers and costs 10. `lab`: an interactive Service
+   than a node's rules
+8. `faults`, `sim`, `frames`: Pods fail and are replaced, and each node syncs at its own time;
+   `service_states`: a Service in a whole cluster
+9. `views`: one request as a film, four modes side by side, and charts of load, failovers and costs
+10. `lab`: an interactive Service
 
 It needs only the standard library, so it also runs in a browser.
 

@@ -8,19 +8,21 @@ Read in this order:
 3. `component`, `worker`: the interface of all programs, the cluster as they see it, and the timing
    of a controller's loop
 4. `controller_manager`; `scheduler`, `scheduler_client`, `scheduler_loop`, `evictor`,
-   `volume_binder`; `proxies`, `routing`;
-   `clients`, `kubectl_user`: the programs and users; `traffic`, `metrics_server`: load from
-   outside, and the measurement of its CPU usage - `nodes`, `kubelet`, `kubelets`: the machines;
-   `node_status`, `pod_reporter`: the reports that their kubelets send; `pod_addresses`, `disks`,
-   `static_pods`: the resources of their Pods 5. `faults`: everything that can break, each fault as
-   one value; `places`: the moments in the work of a component at which some of them happen 6.
-   `recording`, `pictures`: the record of a run: steps with their causes, and frames 7. `live`: a
-   cluster that you can continue; `run`: a complete run as a trace; `search`: finds a run that
-   violates an invariant 8. `custom`: controllers that you write yourself 9. `autoscaling`: an
-   autoscaler and its load without the rest of the cluster, fast enough for sliders and simulated
-   days 10. `serving/`: the same cluster in real time, for the real kubectl; `unknown_images`,
-   `placeholder_secrets`, `idle_operators`, `assumed_provisioners`, `start_warnings`: its guesses
-   about applications
+   `volume_binder`; `proxies`, `routing`; `clients`, `kubectl_user`: the programs and users;
+   `traffic`, `metrics_server`: load from outside, and the measurement of its CPU usage; `nodes`,
+   `kubelet`, `kubelets`: the machines; `node_status`, `pod_reporter`: the reports that their
+   kubelets send; `pod_addresses`, `disks`, `static_pods`: the resources of their Pods
+5. `faults`: everything that can break, each fault as one value; `places`: the moments in the work
+   of a component at which some of them happen
+6. `recording`, `pictures`: the record of a run: steps with their causes, and frames
+7. `live`: a cluster that you can continue; `run`: a complete run as a trace; `search`: finds a run
+   that violates an invariant
+8. `custom`: controllers that you write yourself
+9. `autoscaling`: an autoscaler and its load without the rest of the cluster, fast enough for
+   sliders and simulated days
+10. `serving/`: the same cluster in real time, for the real kubectl; `unknown_images`,
+    `placeholder_secrets`, `idle_operators`, `assumed_provisioners`, `start_warnings`: its guesses
+    about applications
 
 Source: kubernetes 1.35; each file names its source.
 """

@@ -14,8 +14,8 @@ time.
     at 0s    before write 2 of shop-controller: delete pod web-0
     at 1.5s  request POST /api/v1/namespaces/default/pods by kubectl {"metadata":{"name":"web"}}
 
-See `kube.sim.faults` for all faults, `kube.kubelet.words` for the behavior of images, and
-`kube.sim.load` for request rates. A command after `before write` runs immediately before a
+See `kube.sim.faults` for all faults, `kube.kubelet.behavior_language` for the behavior of images,
+and `kube.sim.load` for request rates. A command after `before write` runs immediately before a
 component's write, not at a fixed time. The last line is a request of a program to the API server. A
 served cluster records such requests, so that you can run the same session again. All other lines
 are kubectl commands.

@@ -2,10 +2,11 @@
 
 1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
 2. `server`, `clients`, `world`, `initial_state` - the actors in a run; see also
-`k8sedu.raft.parameters` and `k8sedu.raft.faults` (`pacing` finds the times of lines that have none,
-and `processes` turns users' code into lines) 3. `experiments` - the measurements of the papers,
-repeated 4. `replicas` - a few servers in another system's simulation, such as the replicated state
-of a cluster manager
+   `k8sedu.raft.parameters` and `k8sedu.raft.faults` (`pacing` finds the times of lines that have
+   none, and `processes` turns users' code into lines)
+3. `experiments` - the measurements of the papers, repeated
+4. `replicas` - a few servers in another system's simulation, such as the replicated state of a
+   cluster manager
 
 The same seed and parameters give the same trace on every machine.
 """

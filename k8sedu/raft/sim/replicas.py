@@ -251,7 +251,7 @@ class Replicas:
         if wait_ticks >= NEVER_TICKS:
             return
         due_us = member.started_us + (member.node.now_ticks + wait_ticks) * self.tick_us
-        # A postponed timer keeps its pending call: `_wake` notices that it is early.
+        # A postponed timer keeps its pending call: `_run_alarm` notices that it is early.
         if member.wake_us is None or due_us < member.wake_us or member.wake_us <= int(self.env.now):
             member.wake_us = due_us
             self.env.process(self._run_alarm(member, member.epoch, due_us))

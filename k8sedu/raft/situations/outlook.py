@@ -213,7 +213,8 @@ def _find_future_leader_logs(servers: Sequence[GivenServer]) -> set[Terms]:
 
 
 def predict_fates(servers: Sequence[GivenServer]) -> tuple[Fate, ...]:
-    """Return the fate of every entry, ordered by term and index. The servers are `checked` ones.
+    """Return the fate of every entry, ordered by term and index. The servers come from
+    `check_and_fill_terms`.
 
     In Figure 8 (c), entry 2 of term 2 is on a majority, but it may be overwritten:
 

@@ -3,10 +3,10 @@ were rejected.
 
 Each machine is a box with a column per resource. A task is a block in every column, as high as its
 share of the machine; the empty part is free. Blocks are identified by the task's name, so a task
-moves smoothly from the queue to its machine and back. They keep their place (`places`). While the
-manager looks for a machine, each box shows why it was rejected, or its score; the chosen one has a
-thick border and a check mark. A task that was removed leaves a dashed outline, which fades with the
-next step.
+moves smoothly from the queue to its machine and back. They keep their place (`block_positions`).
+While the manager looks for a machine, each box shows why it was rejected, or its score; the chosen
+one has a thick border and a check mark. A task that was removed leaves a dashed outline, which
+fades with the next step.
 
 Left out: more than 24 machines. The first 24 are drawn and the rest are counted; use a chart for a
 cell of thousands.

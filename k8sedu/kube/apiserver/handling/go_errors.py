@@ -91,7 +91,7 @@ NO_QUANTITY = (
 NO_SUFFIX = "unable to parse quantity's suffix"
 
 
-def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (as `wrong_type`)
+def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (as `describe_wrong_type`)
     """Return the message for an invalid quantity. It depends on the letters: those in `64mi` all
     occur in valid units, but the B in `64MB` does not.
 

@@ -3,7 +3,7 @@
 A DaemonSet has no `replicas` field: the number of its Pods depends on the nodes. A new node gets
 its daemon, a node with changed labels may lose it, and a cordoned node keeps it.
 
-The module `plan_daemons` decides and `pods` builds the Pods. This module reads the actual state and
+The module `plan` decides and `pods` builds the Pods. This module reads the actual state and
 carries out the decisions.
 
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.

@@ -78,9 +78,8 @@ def date(inside: Inside, words: list[str]) -> Output:
     if not inside.environment.get("TZ", "UTC").endswith("UTC"):
         unknown.append("TZ")
     notices = (f'this simulation ignores {", ".join(unknown)} in "date"',) if unknown else ()
-    if (
-        date_format
-    ):  # a served cluster recognizes only the usual format, and shifts it on its way out
+    # A served cluster recognizes only the usual format, and shifts it on its way out.
+    if date_format:
         return Output(
             f"{as_date_form(date_format, inside.now_ms + inside.files.clock_ms)}\n", notices=notices
         )

@@ -111,7 +111,7 @@ def failover_table(traces: Traces) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
 
-    `list_lost_requests` counts the requests that this node sent to the dead endpoint in the
+    The column `lost` counts the requests that this node sent to the dead endpoint in the
     meantime.
 
     Raises:

@@ -9,8 +9,10 @@ Read in this order:
 4. `cluster`: a variant of the cluster in `kube.sim`; `scheduler`: its scheduler, which records its
    loop (`kube.sim.scheduler_loop`); `replacements`: when an owner replaces a Pod
 5. `faults`, `recording`, `pod_step_writer`, `frames`, `sources`: failures, and the content of the
-trace 6. `scenarios`: nodes and Pods as lines of a file; the folder `scenarios` next to this one has
-examples 7. `experiments`: how large can a cluster be?
+   trace
+6. `scenarios`: nodes and Pods as lines of a file; the folder `scenarios` next to this one has
+   examples
+7. `experiments`: how large can a cluster be?
 
 Source: kubernetes 1.35, pkg/scheduler.
 """

@@ -78,7 +78,7 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     cycle = cycle_at(kube_run, pop, nodes)
     assert cycle is not None, "the cycle has an outcome"
     verdicts = cell_frame_of(borg_outcomes[task]).verdicts
-    assert verdicts is not None, "`_outcomes` returns only steps with verdicts"
+    assert verdicts is not None, "`_find_first_outcomes` returns only steps with verdicts"
     featured = _choose_featured_machines(verdicts, cycle.verdicts, cycle.node)
     return Pair(
         task,

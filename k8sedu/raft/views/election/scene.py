@@ -289,7 +289,7 @@ class Stage:
         shapes: list[Shape] = []
         group_key = account.group, account.reigns, frame["blocked"], ring, self._grid
         for name, node in frame["nodes"].items():
-            # This inlines `_keep`, because it runs for every server in every frame.
+            # This inlines `_draw_cached`, because it runs for every server in every frame.
             key = node, group_key
             cached_key, server_shapes = self._shape_cache.get(name, (None, ()))
             if cached_key != key:
