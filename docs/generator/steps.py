@@ -182,7 +182,7 @@ def _runs_of_other_faults(runs: list[Trace]) -> Iterator[Trace]:
     covered = {step.kind for run in runs for step in run}
     if system == "etcd":
         covered |= KINDS["raft"]
-    for step, kind in vocabulary_of(system).by_step().items():
+    for step, kind in vocabulary_of(system).index_by_step().items():
         if step not in covered:
             # A fault that refuses the sample arguments is listed among the rarer kinds.
             with suppress(K8sEduError):
@@ -200,7 +200,7 @@ def _of_protocol(run: Trace, step: Step) -> Words:
 def _of_etcd(run: Trace, step: Step) -> Words:
     if run.system == "etcd-store":
         return story_captions.caption(step)
-    fault = vocabulary_of("etcd").by_step().get(step.kind)
+    fault = vocabulary_of("etcd").index_by_step().get(step.kind)
     if fault is not None and step.kind not in KINDS["raft"]:
         return fault.explain(step.actor, step.detail)
     return member_captions.sentence([step]) or _of_raft(run, step)

@@ -95,7 +95,7 @@ class _StepKinds(Mapping[str, frozenset[str]]):
     def __getitem__(self, system: str) -> frozenset[str]:
         kinds = _MODEL_STEPS[system].split()
         if system in _FAULT_MODULES:
-            kinds.extend(resolve_name(_FAULT_MODULES[system]).FAULTS.by_step())
+            kinds.extend(resolve_name(_FAULT_MODULES[system]).FAULTS.index_by_step())
         return frozenset(kinds)
 
     def __iter__(self) -> Iterator[str]:

@@ -36,7 +36,7 @@ def visit(browser: Any) -> Iterator[Visit]:
 
 def opened(visit: Visit, html: str, folder: Path) -> Any:
     (folder / "it.html").write_text(html, encoding="utf-8")
-    return visit.opened(folder / "it.html")
+    return visit.open_offline(folder / "it.html")
 
 
 def test_each_key_shows_the_next_part(visit: Visit, tmp_path: Path) -> None:

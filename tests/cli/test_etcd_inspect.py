@@ -231,7 +231,7 @@ def test_a_saved_snapshot_opens_like_a_directory(data: bytes, tmp_path: Path) ->
     (tmp_path / "snapshot.db").write_bytes(data)
     code, output, error = run(tmp_path / "snapshot.db", "--json")
     found, whole = json.loads(output), load(CONFORMANCE / "datadir")
-    server = whole.flushed()
+    server = whole.read_flushed_state()
     assert (code, error) == (0, "")
     assert (found["revision"], found["compacted_revision"], found["leases"]) == (
         43,

@@ -380,12 +380,12 @@ def test_the_pause_has_a_limit_and_starts_over(
     source = watching.Source(connect(), "", lambda: None)
     monkeypatch.setattr(watching, "time", type("Clock", (), {"monotonic": lambda: now_s}))
     for expected in (0.8, 1.6, 3.2, 6.4, 12.8, 25.6, 30, 30):
-        source.failed(ApiError("down"))
+        source.record_failure(ApiError("down"))
         assert expected <= source.pause_s <= expected * 1.25
-    source.failed(ApiError("busy", details={"retryAfterSeconds": 50}))
+    source.record_failure(ApiError("busy", details={"retryAfterSeconds": 50}))
     assert source.pause_s == 50
     now_s = 200.0
-    source.failed(ApiError("down"))
+    source.record_failure(ApiError("down"))
     assert source.pause_s <= 1
 
 

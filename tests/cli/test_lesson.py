@@ -91,4 +91,4 @@ def test_a_notebook_written_by_hand_is_kept(votes):
 def test_pages_and_decks_hide_a_cell_that_spells_out_an_answer(code, is_hidden):
     """A notebook written by hand needs no tag for that."""
     (cell,) = prepare_for_publishing(Notebook(Path("talk.ipynb"), (Cell("a", "code", code),))).cells
-    assert cell.says("hide-input") == is_hidden
+    assert cell.is_marked_as("hide-input") == is_hidden

@@ -29,7 +29,7 @@ def sound() -> Agreement:
     """Return a correct history."""
     agreement = Agreement()
     for member in ("n1", "n2"):
-        assert [agreement.applied(member, one) for one in GOOD] == ["", "", ""]
+        assert [agreement.check_applied_entry(member, one) for one in GOOD] == ["", "", ""]
     agreement.acknowledge(5, 6)
     return agreement
 
@@ -47,7 +47,7 @@ def sound() -> Agreement:
 )
 def test_a_planted_violation_is_caught(law: str, now: Applied) -> None:
     """The message begins with the name of the invariant and contains the member."""
-    complaint = sound().applied("n3", now)
+    complaint = sound().check_applied_entry("n3", now)
     assert complaint.startswith(f"{law}: n3 ")
 
 

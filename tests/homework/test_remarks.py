@@ -49,7 +49,7 @@ def test_a_file_name_does_not_decide_who_has_submitted(etcd_class: Any, tmp_path
     tasks = [task_of(etcd_class.assignment, submission, Settings()) for submission in sent]
     results = map(mark_task, pickle.loads(pickle.dumps(tasks)))
     assert [result.status for result in results] == ["refused", "missing", "refused"]
-    assert next(Collected("etcd", tuple(sent)).told()) == "2 students have submitted etcd"
+    assert next(Collected("etcd", tuple(sent)).summarize()) == "2 students have submitted etcd"
 
 
 @pytest.mark.parametrize("sentence", [*UNANSWERED, *BLOCKED, *sorted(UNEARNED)])

@@ -44,10 +44,10 @@ def test_each_question_has_a_category_with_all_its_variants(edition: Edition) ->
             texts = (variant.situation, variant.listing, asked.text)
             assert seen(element.findtext("questiontext/text")) == "".join(map(edition.says, texts))
             for choice, answer in zip(asked.choices, element.findall("answer"), strict=True):
-                assert seen(answer.findtext("text")) == edition.says(choice.text)
+                assert seen(answer.findtext("text")) == edition.translate(choice.text)
                 assert answer.get("fraction") == ("100" if choice is asked.right else "0")
                 feedback = seen(answer.findtext("feedback/text"))
-                assert feedback.endswith(edition.says(choice.reason))
+                assert feedback.endswith(edition.translate(choice.reason))
                 assert feedback.startswith(("Correct", "正确")) == choice.is_right
 
 
@@ -58,7 +58,7 @@ def test_a_question_brings_its_own_figure(edition: Edition) -> None:
     for variant, element in zip(edition.variants, elements, strict=True):
         html = element.findtext("questiontext/text", "")
         ((name, alt),) = re.findall(r'<img src="@@PLUGINFILE@@/([^"]+)" alt="([^"]+)"', html)
-        assert unescape(alt) == edition.says(variant.description)
+        assert unescape(alt) == edition.translate(variant.description)
         file = b64decode(element.findtext(f"questiontext/file[@name='{name}'][@path='/']", ""))
         picture = Image.open(io.BytesIO(file)).convert("L")
         assert picture.size == (2 * variant.figure.width, 2 * variant.figure.height)

@@ -56,9 +56,9 @@ def test_each_group_picks_one_variant_and_scores_it(edition: Edition) -> None:
             assert seen(item) == "".join(map(edition.says, texts))
             labels = item.findall(".//{*}response_label")
             for choice, label in zip(asked.choices, labels, strict=True):
-                assert seen(label) == edition.says(choice.text)
+                assert seen(label) == edition.translate(choice.text)
                 own = edition.feedback(choice)
-                wrong = (0, [own, edition.says(asked.right.reason)])
+                wrong = (0, [own, edition.translate(asked.right.reason)])
                 expected = (100, [own]) if choice.is_right else wrong
                 assert answered(item, label.attrib["ident"]) == expected
 

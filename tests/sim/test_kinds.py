@@ -46,7 +46,7 @@ def test_a_new_fault_of_a_new_system_is_one_value() -> None:
     assert scenario.faults[1] == flood("n1", level=3, at_ms=20_000)
     Kinds(flood).do(world, scenario.faults[1])
     assert world == {"n1": 3}
-    assert Kinds(crash, flood).by_step()["flood"].icon == "alert"
+    assert Kinds(crash, flood).index_by_step()["flood"].icon == "alert"
 
 
 def test_a_kind_looks_like_a_function() -> None:

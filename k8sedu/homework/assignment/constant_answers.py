@@ -119,7 +119,7 @@ def identify_call(call: Callable[[], Any]) -> tuple[str, str]:
     ...     identify_call(lambda: find_constant_functions([]))[0],
     ...     identify_call(lambda: IGNORES_ARGUMENTS),
     ... )
-    ('unearned', ('', ''))
+    ('find_constant_functions', ('', ''))
     """
     code = call.__code__
     names = call.__globals__

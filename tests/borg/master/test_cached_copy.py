@@ -88,7 +88,7 @@ def test_an_unreachable_machine_and_a_crashed_pair_are_constraints() -> None:
     state.apply(encode_change("place", task="web/0", machine="m1"))
     state.apply(encode_change("fail", task="web/0", machine="m1"))
     copy = CachedCopy(state, PendingQueue())
-    copy.say_unreachable("m2", on=True)
+    copy.mark_unreachable("m2", on=True)
     scheduler = Scheduler(copy.cell, rng=Random(0))
     reasons = {
         name: [why_not(scheduler.group(copy.task(state, name).requirement), at) for at in range(3)]
@@ -98,7 +98,7 @@ def test_an_unreachable_machine_and_a_crashed_pair_are_constraints() -> None:
         "web/0": ["is not crashed!=web/0", "is not unreachable!=yes", ""],
         "web/1": ["", "is not unreachable!=yes", ""],
     }
-    copy.say_unreachable("m2", on=False)
+    copy.mark_unreachable("m2", on=False)
     assert scheduler.decide(copy.task(state, "web/0")) is not None
     assert [
         why_not(scheduler.group(copy.task(state, "web/1").requirement), at) for at in range(3)

@@ -13,15 +13,15 @@ def silent(watch: Reachability, *machines: str) -> None:
     """Let these machines miss the required number of polls."""
     for machine in machines:
         for _ in range(watch.missed_max):
-            watch.missed(machine)
+            watch.record_missed_poll(machine)
 
 
 def test_a_machine_is_unreachable_after_several_polls_in_a_row() -> None:
     """A response in between restarts the count, and the event is reported once."""
     watch = Reachability(missed_max=3)
-    assert [watch.missed("m1") for _ in range(2)] == [False, False]
-    assert not watch.answered("m1")
-    assert [watch.missed("m1") for _ in range(5)] == [False, False, True, False, False]
+    assert [watch.record_missed_poll("m1") for _ in range(2)] == [False, False]
+    assert not watch.record_answered_poll("m1")
+    assert [watch.record_missed_poll("m1") for _ in range(5)] == [False, False, True, False, False]
 
 
 def test_one_machine_is_given_up_at_once_and_the_next_after_a_pause() -> None:
@@ -37,7 +37,7 @@ def test_whoever_answers_before_its_turn_is_spared() -> None:
     watch = Reachability(drain_every_ms=5_000)
     silent(watch, "m1", "m2")
     assert watch.due(now_ms=0) == "m1"
-    assert watch.answered("m2")
+    assert watch.record_answered_poll("m2")
     assert watch.due(now_ms=60_000) is None
 
 
@@ -53,12 +53,12 @@ def test_a_new_master_begins_to_count_anew_and_knows_who_was_given_up() -> None:
     marked as down is reported.
     """
     watch = Reachability(missed_max=2)
-    watch.missed("m1")
+    watch.record_missed_poll("m1")
     silent(watch, "m2")
     watch.reset(["m3"])
-    assert not watch.missed("m1")
+    assert not watch.record_missed_poll("m1")
     assert not watch.silent
-    assert watch.answered("m3")
+    assert watch.record_answered_poll("m3")
     assert watch.due(now_ms=0) is None
 
 
@@ -72,9 +72,9 @@ def test_numbers_without_sense_are_refused(missed_max: int, drain_every_ms: int)
 def test_a_new_master_does_not_wait_for_the_old_ones_pause() -> None:
     """It also assumes that a machine was reachable until it misses a poll."""
     reachability = Reachability(missed_max=1)
-    reachability.missed("m1")
+    reachability.record_missed_poll("m1")
     assert reachability.due(now_ms=0) == "m1"
     reachability.reset()
-    assert not reachability.answered("m2")
-    reachability.missed("m2")
+    assert not reachability.record_answered_poll("m2")
+    reachability.record_missed_poll("m2")
     assert reachability.due(now_ms=1) == "m2"

@@ -131,7 +131,7 @@ def test_the_log_makes_up_for_a_backend_that_is_late(folder: str, root: int) -> 
     data[place : place + len(form) + 8] = form + fnv1a(form).to_bytes(8, "little")
     late = assemble(whole.name, Bolt(bytes(data)), whole.log, whole.snapshots)
     assert late.flushed_index < whole.flushed_index
-    assert late.flushed().store.revision < late.server.store.revision
+    assert late.read_flushed_state().store.revision < late.server.store.revision
     ignored = {"flushed_index": 0, "members": {}}
     assert {**late.to_json(), **ignored} == {**whole.to_json(), **ignored}
 

@@ -41,7 +41,9 @@ def test_the_pages_of_a_real_file(conformance_path: Path) -> None:
         page = frame.pages[name]
         revisions += [row[0] for row in page.records]
         name = page.next
-    assert revisions == [str(revision) for revision, _ in member.flushed().store.backend.items()]
+    assert revisions == [
+        str(revision) for revision, _ in member.read_flushed_state().store.backend.items()
+    ]
     for page in frame.pages.values():
         assert page["keys"] == (
             page["keys"]
@@ -53,7 +55,7 @@ def test_the_pages_of_a_real_file(conformance_path: Path) -> None:
 def test_the_frame_has_the_form_of_the_models() -> None:
     """The frame of a real file has the same names and types as that of the model."""
     member = load(CONFORMANCE / "datadir")
-    real, model = database_frame(member), store_frame(member.flushed().store)
+    real, model = database_frame(member), store_frame(member.read_flushed_state().store)
     assert shape({**real, "pages": 0}) == shape({**model, "pages": 0})
     one, other = (next(iter(frame["pages"].pages.values())) for frame in (real, model))
     assert shape(one) == shape(other)

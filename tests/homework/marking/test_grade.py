@@ -421,7 +421,7 @@ def test_an_extension_is_kept() -> None:
 def test_a_rule_that_makes_no_sense_is_told(policy: LatePolicy) -> None:
     """Invalid percentages and dates without a time zone are rejected."""
     with pytest.raises(LateError):
-        policy.checked()
+        policy.validate()
     with pytest.raises(LateError, match="expected a form such as"):
         read_date("tomorrow")
 

@@ -68,6 +68,6 @@ def test_an_extension_never_shortens_the_time() -> None:
 def test_a_rule_has_percentages_and_a_time_zone(fields: dict[str, Any]) -> None:
     """0 and 100 percent are valid, and nothing beyond them."""
     for valid in (LatePolicy(), LatePolicy(DUE, per_day=100, at_least=100)):
-        assert valid.checked() is valid
+        assert valid.validate() is valid
     with pytest.raises(LateError):
-        LatePolicy(**fields).checked()
+        LatePolicy(**fields).validate()

@@ -92,7 +92,7 @@ def test_each_platforms_archive_is_sorted(
     found = collect(
         zipped(tmp_path, files), tmp_path / "in", students=CLASS, zone=zone_of("America/New_York")
     )
-    assert list(found.told())[:2] == ["3 students have submitted etcd", "1 is missing: s06"]
+    assert list(found.summarize())[:2] == ["3 students have submitted etcd", "1 is missing: s06"]
     again = submissions(tmp_path / "in", assignment="etcd", students=CLASS)
     assert [one.path and one.path.relative_to(tmp_path / "in").as_posix() for one in again] == [
         "s01/etcd/etcd.ipynb",
@@ -122,7 +122,7 @@ def test_what_is_odd_is_told_and_kept(tmp_path: Path, notebook: Any) -> None:
         "s06.ipynb": notebook("s01"),
         "s99.ipynb": notebook("s99"),
     }
-    told = "\n".join(collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS).told())
+    told = "\n".join(collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS).summarize())
     for words in (
         "s04.png was submitted",
         "s05 contains 2 notebooks",
@@ -209,7 +209,7 @@ def test_all_that_a_platform_hands_out_was_handed_in(tmp_path: Path, notebook: A
     }
     groups = {"Default group": ("s06",)}
     told = "\n".join(
-        collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS, groups=groups).told()
+        collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS, groups=groups).summarize()
     )
     assert told.startswith(
         "4 students have submitted etcd\nlook at s04: HW_s04_attempt_2026-12-01-12-00-00.txt was"
@@ -246,7 +246,7 @@ def test_a_folder_packed_anew_is_the_same_download(tmp_path: Path, notebook: Any
         "__MACOSX/submissions 2/._x": b"x"
     }
     found = collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS)
-    assert list(found.told()) == ["2 students have submitted etcd", "2 are missing: s05, s06"]
+    assert list(found.summarize()) == ["2 students have submitted etcd", "2 are missing: s05, s06"]
 
 
 def test_students_pack_as_they_like(tmp_path: Path, notebook: Any) -> None:
@@ -300,7 +300,7 @@ def test_two_of_one_name_are_told_apart_or_asked_for(tmp_path: Path, etcd_class:
     archive = zipped(
         tmp_path, {"wangwei_2_11_etcd.ipynb": etcd_class.hand_in({}, student="everyone").content}
     )
-    assert list(collect(archive, tmp_path / "in", students=both).told()) == [
+    assert list(collect(archive, tmp_path / "in", students=both).summarize()) == [
         "1 student has submitted etcd",
         "1 is missing: w1",
     ]

@@ -28,5 +28,5 @@ def test_thresholds_are_upstreams(conformance_path: Path) -> None:
         prober.result = INITIAL[prober.kind]
         assert prober.result is SAID[case["initial"]]
         for answer, expected in zip(case["results"], case["state_after"], strict=True):
-            prober.hear(answer == "S")
+            prober.count_result(answer == "S")
             assert prober.result is SAID[expected], case["name"]

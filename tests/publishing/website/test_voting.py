@@ -191,7 +191,7 @@ def test_a_question_that_nobody_can_answer_is_refused(
 ) -> None:
     """The error is raised before the vote starts."""
     with pytest.raises(VotingError, match=r"expected|the question is empty"):
-        Poll(question, choices).checked()
+        Poll(question, choices).validate()
 
 
 def test_a_port_in_use_is_told(voting: Voting) -> None:

@@ -20,7 +20,7 @@ def test_one_request_at_a_time(clientele):
     assert first.entry == "c1:1 x=1"
     assert clientele.begin("c1", "x=2", is_log_entry=True, now=2) is None
     first.asked["n1"] = True
-    clientele.answered("c1", server="n1", serial=1, answer="1", now=3)
+    clientele.record_answer("c1", server="n1", serial=1, answer="1", now=3)
     assert clientele.begin("c1", "x=2", is_log_entry=True, now=4).entry == "c1:2 x=2"
 
 
@@ -29,20 +29,20 @@ def test_only_asked_servers_answer(clientele):
     the request and has not crashed since.
     """
     client = clientele.begin("c1", "x=1", is_log_entry=True, now=1)
-    assert clientele.answered("c1", server="n1", serial=1, answer="1", now=2) is None
+    assert clientele.record_answer("c1", server="n1", serial=1, answer="1", now=2) is None
     client.asked |= {"n1": True, "n2": True}
     clientele.forget_server("n1")
-    assert clientele.answered("c1", server="n1", serial=1, answer="1", now=2) is None
-    assert clientele.answered("c1", server="n2", serial=7, answer="1", now=2) is None
-    assert clientele.answered("c1", server="n2", serial=1, answer="1", now=2).answered == 2
-    assert clientele.answered("c1", server="n2", serial=1, answer="1", now=3) is None
+    assert clientele.record_answer("c1", server="n1", serial=1, answer="1", now=2) is None
+    assert clientele.record_answer("c1", server="n2", serial=7, answer="1", now=2) is None
+    assert clientele.record_answer("c1", server="n2", serial=1, answer="1", now=2).answered == 2
+    assert clientele.record_answer("c1", server="n2", serial=1, answer="1", now=3) is None
 
 
 def test_commands_without_client_may_take_effect(clientele):
     """A value that no client wrote is valid if it comes from a command in the log."""
     read = clientele.begin("c1", "x?", is_log_entry=False, now=2)
     read.asked["n1"] = True
-    operation = clientele.answered("c1", server="n1", serial=1, answer="7", now=3)
+    operation = clientele.record_answer("c1", server="n1", serial=1, answer="7", now=3)
     assert not clientele.explains(operation)
     clientele.record_command("x=7", now=1)
     assert clientele.explains(operation)

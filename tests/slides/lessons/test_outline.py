@@ -45,11 +45,11 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
     ]
     outputs = {each.id: outputs_of(lesson, each, language) for each in sections}
     cells = lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, language).cells
-    notes = "\n".join(cell.source for cell in cells if cell.says("notes"))
-    visible = [cell for cell in cells if not cell.says("notes", "skip")]
+    notes = "\n".join(cell.source for cell in cells if cell.is_marked_as("notes"))
+    visible = [cell for cell in cells if not cell.is_marked_as("notes", "skip")]
     for cell in visible:
         assert not re.search(r"\.simulate\(|\.lab\(|lessons\.\w|from k8sedu", cell.source), cell.id
-        if cell.says("slide"):
+        if cell.is_marked_as("slide"):
             assert heading_of(cell.source)[1], cell.id
         if 'class="cue' in cell.source and not cell.id.startswith("keep"):
             assert width_of(cell.source) <= 6 * LETTERS_PER_LINE, cell.id
@@ -80,7 +80,9 @@ def test_a_formula_keeps_its_introduction_and_its_picture() -> None:
     question = {"metadata": {"part": {"kind": "question", "text": "**How many?**\n\n= 3"}}}
     written = (Cell("a", "markdown", "# A"), Cell("b", "markdown", text), Cell("c", "code", ""))
     cells = lecture_of(Notebook(lesson.path, written), {"c": [question]}, lesson, "en").cells
-    _, first, second = "".join(cell.source for cell in cells if not cell.says("notes")).split("## ")
+    _, first, second = "".join(
+        cell.source for cell in cells if not cell.is_marked_as("notes")
+    ).split("## ")
     for piece in ("Two meet if:", "$$R", "![Sets]"):
         assert piece in first
         assert piece not in second
@@ -107,8 +109,8 @@ def slides_of(*texts: str, **outputs: list[Any]) -> list[list[Cell]]:
     lesson = source.read_lesson_source("pod")
     slides: list[list[Cell]] = []
     for cell in lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, "en").cells:
-        slides += [[]] * cell.says("slide")
-        slides[-1] += [] if cell.says("notes") else [cell]
+        slides += [[]] * cell.is_marked_as("slide")
+        slides[-1] += [] if cell.is_marked_as("notes") else [cell]
     return slides[1:]
 
 
@@ -158,7 +160,7 @@ def test_the_picture_of_an_answer_stays_an_answer() -> None:
     written = (Cell(text.picture, "code", ""), Cell(text.id, "markdown", "## So\n\nA **term**."))
     outputs = {text.picture: [question, PICTURE, answer]}
     cells = lecture_of(Notebook(lesson.path, written), outputs, lesson, "en").cells
-    assert [cell.says("answer") for cell in cells if cell.outputs] == [True, True]
+    assert [cell.is_marked_as("answer") for cell in cells if cell.outputs] == [True, True]
 
 
 def test_an_answer_announces_its_list_once() -> None:
@@ -193,6 +195,8 @@ def test_a_solution_is_an_answer_on_as_few_slides_as_possible(
     task = {"kind": "task", "text": "**Count.**\ndone: It counts."}
     solution = task | {"kind": "solution", "code": "```python\n" + "n += 1\n" * lines + "```"}
     slides = slides_of("task", task=[{"metadata": {"part": part}} for part in (task, solution)])
-    answers = ["".join(cell.source for cell in slide if cell.says("answer")) for slide in slides]
+    answers = [
+        "".join(cell.source for cell in slide if cell.is_marked_as("answer")) for slide in slides
+    ]
     assert [text.count("n += 1") for text in answers] == per_slide
     assert "It counts." in answers[-1]

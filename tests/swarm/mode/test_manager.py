@@ -24,7 +24,7 @@ def settle(store: Store, manager: Manager, now_ms: int) -> int:
         if not changes:
             return count
         store.apply(encode_batch(changes))
-        manager.committed(changes, now_ms=now_ms)
+        manager.handle_commit(changes, now_ms=now_ms)
         manager.schedule_ms = now_ms  # the debounce has its own test
     raise AssertionError("the leader never comes to rest")
 
@@ -185,7 +185,7 @@ def test_the_scheduler_waits_until_it_is_quiet_but_not_for_ever() -> None:
     manager.work(now_ms=0)  # the first run, which is immediate
     due = []
     for now_ms in (1_000, 1_040, *range(1_080, 2_100, 40)):
-        manager.committed([], now_ms=now_ms)
+        manager.handle_commit([], now_ms=now_ms)
         due.append(manager.schedule_ms)
     assert due[:2] == [1_000 + DEBOUNCE_MS, 1_040 + DEBOUNCE_MS]
     assert due[-1] is not None

@@ -57,7 +57,11 @@ def test_metadata_and_tags_say_the_same() -> None:
     by_type = Cell("a", "code", "", {"slideshow": {"slide_type": "fragment"}})
     by_tag = Cell("b", "code", "", {"tags": ["fragment"]})
     neither = Cell("c", "code", "", {"slideshow": {"slide_type": "-"}})
-    assert [cell.says("fragment") for cell in (by_type, by_tag, neither)] == [True, True, False]
+    assert [cell.is_marked_as("fragment") for cell in (by_type, by_tag, neither)] == [
+        True,
+        True,
+        False,
+    ]
     assert neither.slide_type == ""
 
 

@@ -14,7 +14,7 @@ def test_backoff_doubles_to_its_longest() -> None:
     controllers.
     """
     backoff = Backoff()
-    delays = [backoff.failed("a") for _ in range(60)]
+    delays = [backoff.record_failure("a") for _ in range(60)]
     assert delays[:19] == [min(1000000, 5 * 2**failures) for failures in range(19)]
     assert delays[-1] == 1_000_000
     assert backoff.failures("a") == 60

@@ -32,8 +32,8 @@ def test_the_earliest_change_since_the_last_look_counts() -> None:
     later that of a Pod; without a change, there is none.
     """
     times = TriggerTimeTracker()
-    assert times.of(SERVICE, [pod("a", "01")])[-3:] == "05Z"
-    assert times.of(SERVICE, [pod("a", "09"), pod("b", "07")])[-3:] == "07Z"
-    assert times.of(SERVICE, [pod("a", "09"), pod("b", "07")]) == ""
+    assert times.compute_trigger_time(SERVICE, [pod("a", "01")])[-3:] == "05Z"
+    assert times.compute_trigger_time(SERVICE, [pod("a", "09"), pod("b", "07")])[-3:] == "07Z"
+    assert times.compute_trigger_time(SERVICE, [pod("a", "09"), pod("b", "07")]) == ""
     times.forget(SERVICE.key)
-    assert times.of(SERVICE, [])[-3:] == "05Z"
+    assert times.compute_trigger_time(SERVICE, [])[-3:] == "05Z"

@@ -64,4 +64,4 @@ def test_names_and_pods(cluster: Any) -> None:
     cluster.pod("c", app="other")
     selected.pods.run(now_ms=0)
     assert heard == ["default/web", "default/web", "default/web"]
-    assert [each.name for each in selected.of(found)] == ["a", "b"]
+    assert [each.name for each in selected.pods_of(found)] == ["a", "b"]

@@ -17,7 +17,7 @@ def test_requests_are_lost_until_the_node_is_told(mode: str) -> None:
     state.send(60)
     assert 0 < state.lost < 60
     assert state.dead == {"10.244.1.10:8080"}
-    state.tell()
+    state.sync_node()
     state.send(60)
     assert (state.sent, state.lost, state.dead) == (60, 0, frozenset({"10.244.1.10:8080"}))
 
@@ -46,9 +46,9 @@ def test_a_new_pod_has_another_address() -> None:
 def test_affinity_keeps_a_client_and_local_keeps_a_node() -> None:
     """With session affinity or policy Local, requests go to fewer Pods."""
     state = LabState.of()
-    state.keep_clients(10_800)
+    state.set_affinity(10_800)
     assert len({walk.endpoint for walk in state.send(40)}) == 1
-    state.keep_clients(0)
+    state.set_affinity(0)
     state.route_by("Local")
     assert {walk.endpoint for walk in state.send(40)} == {"10.244.1.10:8080", "10.244.1.11:8080"}
 
@@ -65,7 +65,7 @@ def test_a_copy_goes_its_own_way() -> None:
     choices.
     """
     state = LabState.of(mode="userspace")
-    other = state.copied()
+    other = state.clone()
     other.kill("web-1")
     assert state.is_up("10.244.1.10:8080")
     assert other.node.mode("userspace").is_up("10.244.1.10:8080") is False  # type: ignore[attr-defined]  # the mode's own

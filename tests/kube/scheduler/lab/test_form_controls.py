@@ -26,7 +26,7 @@ def test_what_is_picked_is_found_again(name: str, line: str) -> None:
     again restores it.
     """
     chosen = pick(name).put(BENCH, line)
-    assert pick(name).chosen(chosen) == line
+    assert pick(name).find_selected_option(chosen) == line
     assert explain(chosen.candidate(), chosen.cluster()).nodes
     assert pick(name).put(chosen, "none").pod.document() == BENCH.pod.document()
 
@@ -36,9 +36,12 @@ def test_picks_leave_each_other_alone() -> None:
     the other.
     """
     both = pick("pod_affinity").put(pick("node_affinity").put(BENCH, "must disk=ssd"), "apart")
-    assert pick("node_affinity").chosen(both) == "must disk=ssd"
-    assert pick("pod_affinity").chosen(both) == "apart"
-    assert pick("node_affinity").chosen(pick("pod_affinity").put(both, "none")) == "must disk=ssd"
+    assert pick("node_affinity").find_selected_option(both) == "must disk=ssd"
+    assert pick("pod_affinity").find_selected_option(both) == "apart"
+    assert (
+        pick("node_affinity").find_selected_option(pick("pod_affinity").put(both, "none"))
+        == "must disk=ssd"
+    )
 
 
 def test_what_no_list_has_is_as_written() -> None:

@@ -105,4 +105,4 @@ def test_the_box_takes_one_pod(state: LabState) -> None:
 def test_every_profile_decides_in_every_release(state: LabState, name: str, release: str) -> None:
     """Every combination of profile and release in the lists gives a result."""
     chosen = state._replace(profile=name, release=release)
-    assert explain(chosen.candidate(), chosen.cluster(), chosen.decides()).node
+    assert explain(chosen.candidate(), chosen.cluster(), chosen.active_profile()).node

@@ -187,7 +187,7 @@ def test_the_lanes_mark_every_fault_and_leader_up_to_now(seed: int) -> None:
     a crown may make way, for the dot of its timeout.
     """
     run, _, frames = random_run(seed)
-    kinds = {"become_leader": "leader"} | dict.fromkeys(FAULTS.by_step(), "fault")
+    kinds = {"become_leader": "leader"} | dict.fromkeys(FAULTS.index_by_step(), "fault")
     marked = [step for step in run if step.kind in kinds]
     for frame, _ in frames[::5]:
         axis, shapes = frame.scene.axis, shown(frame)

@@ -92,7 +92,7 @@ def wild_runs() -> list[Trace]:
 def test_every_step_of_every_run_has_a_sentence_of_its_own(wild_runs: list[Trace]) -> None:
     """In random runs, every step has a specific caption instead of the default one."""
     met = frozenset(step.kind for trace in wild_runs for step in trace)
-    assert met <= CAPTIONS.keys() | FAULTS.by_step().keys()
+    assert met <= CAPTIONS.keys() | FAULTS.index_by_step().keys()
     assert len(met) >= 45, "the runs are too tame to say so"
 
 

@@ -17,7 +17,7 @@ def test_the_text_of_a_rule_is_on_the_node(mode: str, policy: str, seconds: int)
     """Apart from its comment, each line is a rule of the node, in the chain that it names."""
     state = LabState.of(mode=mode, pods=4)
     state.route_by(policy)
-    state.keep_clients(seconds)
+    state.set_affinity(seconds)
     routing, kernel = state.routing(), state.node.mode(mode)
     lines = [
         line

@@ -109,7 +109,7 @@ def lines_of(name: str, fault: str, *commands: str) -> Lines:
 
 def breach(search: ControllerSearch, lines: Lines) -> str:
     """Return what a run breaks, or "" if there is nothing or if it is explained."""
-    found = search.judge(search.run(lines) if has_faults(lines) else search.usual(lines))
+    found = search.judge(search.run(lines) if has_faults(lines) else search.run_baseline(lines))
     known = EXPLAINED.get(search.controller.name)
     if found is None or (
         known is not None
@@ -175,7 +175,7 @@ def test_a_failed_deletion_is_repeated() -> None:
     person, change = search.person, search.person.changes[0]
     commands = (person.create, person.patch(change), person.undo(change))
     usual = tuple(f"at {place}s {command}" for place, command in enumerate(commands, 1))
-    number = search.usual(usual).passed["request"]
+    number = search.run_baseline(usual).passed["request"]
     for count in range(number - 3, number + 1):
         lines = (f"at 0s fail request {count} of replicaset-controller", *usual)
         assert search.judge(search.run(lines)) is None, lines

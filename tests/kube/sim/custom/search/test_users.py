@@ -205,7 +205,7 @@ def planted(name: str, folder: Path) -> Path:
 def is_calm(search: ControllerSearch) -> bool:
     """Return whether no run without faults breaks a promise."""
     plans = (lines for lines in search.plans(seed=0, tries=0) if not faults_in(lines))
-    return all(search.judge(search.usual(lines)) is None for lines in plans)
+    return all(search.judge(search.run_baseline(lines)) is None for lines in plans)
 
 
 @pytest.mark.parametrize("name", MISTAKES)
@@ -279,7 +279,7 @@ def test_a_schema_can_limit_the_name(tmp_path: Path) -> None:
     limited = hunt(file, definition=SITE.replace(marker, limit + marker))
     for search, lengths in ((limited, {40}), (hunt(file, ("long names",)), set())):
         first = (lines for lines in islice(search.plans(0, 0), 20) if len(lines) == 1)
-        runs = [search.usual(lines) for lines in first if "long-name" in lines[0]]
+        runs = [search.run_baseline(lines) for lines in first if "long-name" in lines[0]]
         assert {len(run.writes[0].object.name) for run in runs} == lengths
         assert not any(map(search.judge, runs))
     too_long = limited.variants.create(limited.person.value["spec"], name="a" * 41)
