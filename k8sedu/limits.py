@@ -214,12 +214,14 @@ def _check_number(name: str, value: Any) -> None:
     if isinstance(value, float) and not math.isfinite(value):
         raise LimitError(f"{name} is {value}, expected a finite number")
     if isinstance(value, int | float):
-        if abs(value) > MIB and abs(value) >= 10**DIGITS.most:  # the first test is faster
+        # Any small bound would do in the first test, which only avoids computing the power.
+        if abs(value) > MIB and abs(value) >= 10**DIGITS.most:
             raise DIGITS.error(f"{name} is {shown(value)}")
     elif isinstance(value, Mapping):
         for key, inner in value.items():
             _check_number(key if isinstance(key, str) else name, inner)
     elif isinstance(value, tuple | list):
+        # The items of a named tuple are reported under the names of their fields.
         names = getattr(value, "_fields", [name] * len(value))
         for inner_name, inner in zip(names, value, strict=True):
             _check_number(inner_name, inner)
@@ -233,6 +235,7 @@ def check_digits(text: str) -> None:
     """
     if len(text) <= DIGITS.most:
         return
+    # Too many digits in a row, unless they continue a word such as a name or a hash.
     if match := re.search(rf"(?<!\w)\d{{{DIGITS.most + 1},}}", text):
         digits = match[0]
         raise DIGITS.error(f"the number {digits[:12]}… has {len(digits):,} digits")

@@ -5,6 +5,9 @@ Each action is added to the plan of the run at the displayed time, and the run i
 The history up to this time stays the same; only later events change (`k8sedu.borg.sim.plans`).
 "Undo" removes the last action.
 
+A `Moment` is what one frame of the film shows, so both have the same index. One step of the trace
+can have several moments, such as the stages of a decision.
+
 Left out: cutting links between replicas, which lesson 1 shows.
 """
 
@@ -93,18 +96,20 @@ class Laboratory(Explorer):
 
     def __init__(self, plan: Plan, *, language: str | None = None) -> None:
         """Open the laboratory with a plan."""
-        self.draft = Draft(cores=4, tasks=1) if plan.template else Draft()
+        is_small_cell = bool(plan.template)  # see `Plan.small`
+        self.draft = Draft(cores=4, tasks=1) if is_small_cell else Draft()
+        """The job that the controls describe, and that "Submit" will add."""
         self.language = language
         self.history = History(plan, Plan.run)
         run_moments = list(moments(self.trace, shown_steps(self.trace), self._make_boards()))
         # The small cell opens once all of its jobs have been considered. That is the second-to-last
         # moment, because the last one only marks the end of the run.
-        self._opening_us = run_moments[-2].time_us if plan.template else None
+        self._opening_us = run_moments[-2].time_us if is_small_cell else None
         self._moments = tuple(self._insert_opening(run_moments))
         first_film = self._add_controls(build_scheduling_film(self._moments, is_live=True))
-        start = len(self._moments) - 2 if plan.template else None
+        start = len(self._moments) - 2 if is_small_cell else None
         super().__init__(replace(first_film, start=start), self._handle_event)
-        self.has_new_start = bool(plan.template)
+        self.has_new_start = is_small_cell
 
     @records_call
     def start_as_before(self) -> None:
@@ -156,6 +161,7 @@ class Laboratory(Explorer):
             return None
         self.history.change(PLAN_CHANGES[action](self, event))
         if action in {"order", "preemption"}:
+            # These settings apply to the whole run, so its past changes, too.
             return self._redraw_film(0, event.time_us)
         film = self._play_consequence(
             event, job=self.plan.jobs[-1].name if action == "submit" else ""
@@ -170,8 +176,10 @@ class Laboratory(Explorer):
 
         `job` is the job that the action submitted, if any.
         """
-        film = self._redraw_film(event.time_us + 1, event.time_us)
-        first = self._count_frames_before(event.time_us + 1)
+        # The frames up to and including the time of the action stay as they are.
+        after_action_us = event.time_us + 1
+        film = self._redraw_film(after_action_us, event.time_us)
+        first = self._count_frames_before(after_action_us)
         until = find_consequence(self._moments, first, job=job)
         if (event.shape or "").startswith("machine/") and self._moments[until].kind in AFTERMATH:
             film, until = self._insert_summary(film, first, until)
@@ -212,13 +220,15 @@ class Laboratory(Explorer):
         kept_count = self._count_frames_before(since_us)
         steps = shown_steps(self.trace)
         if kept_count:
-            later_steps = self.trace[self.trace.at(since_us - 1).index + 1 :]
+            last_kept_step = self.trace.at(since_us - 1)
+            later_steps = self.trace[last_kept_step.index + 1 :]
             steps = [step for step in later_steps if step.kind not in HIDDEN_STEP_KINDS]
         new_moments = list(moments(self.trace, steps, self._make_boards()))
         film = self._splice_film(
             kept_count, new_moments if kept_count else self._insert_opening(new_moments)
         )
-        return replace(film, start=max(self._count_frames_before(now_us + 1) - 1, 0))
+        current_frame = self._count_frames_before(now_us + 1) - 1
+        return replace(film, start=max(current_frame, 0))
 
     def _insert_opening(self, run_moments: Moments) -> Moments:
         """Add the moment on which the lab opens to those of the whole run."""
@@ -233,7 +243,7 @@ class Laboratory(Explorer):
         ]
 
     def _splice_film(self, kept_count: int, new_moments: Moments) -> Document:
-        """Return the film with its first `kept_count` moments, followed by `new_moments`."""
+        """Replace all but the first `kept_count` of the lab's moments, and return the new film."""
         self._moments = (*self._moments[:kept_count], *new_moments)
         return self._add_controls(
             splice_films(

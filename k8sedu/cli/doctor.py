@@ -41,6 +41,7 @@ class Part(NamedTuple):
     purpose: str
     remedy: str
     find: Callable[[], str | None]
+    """Returns the part's version or path, or None if it is missing."""
     required: bool = False
 
 
@@ -78,7 +79,7 @@ def command(as_json: bool) -> None:
         click.echo(json.dumps({"ok": ok, "parts": [finding._asdict() for finding in findings]}))
     else:
         click.echo(report(findings))
-    sys.exit(not ok)
+    sys.exit(not ok)  # True is exit code 1
 
 
 def report(findings: list[Finding]) -> str:
@@ -314,6 +315,7 @@ def chinese_font() -> str | None:
         errors="replace",
         check=False,
     ).stdout
+    # Each line has the names of one family, separated by commas.
     return next((line.split(",")[0] for line in sorted(families.splitlines())), None)
 
 

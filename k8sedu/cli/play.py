@@ -2,6 +2,9 @@
 
 The file needs no network and no Python, so you can mail it, put it into a talk, or open it in a
 lecture room.
+
+`k8sedu follow` uses `play_file`, too. `options["follow"]` is None if nothing is followed, and empty
+if the user has named no object. Only `follow` sets `options["format"]`, the version of its JSON.
 """
 
 from __future__ import annotations
@@ -175,6 +178,7 @@ def command(file: Path, **options: Any) -> None:
     if name is None and options["duration"] is not None:
         raise click.UsageError("Got --duration without --follow; a scenario sets its own duration.")
     if name and name.endswith((".yaml", ".yml", ".json")) and Path(name).is_file():
+        # In `play --follow a.yaml b.yaml`, click takes the first file for the name.
         files = [name, str(file), *map(str, options["more"])]
         raise _suggest_follow(click.get_current_context(), files)
     play_file(file, options)
@@ -209,7 +213,8 @@ def play_file(file: Path, options: dict[str, Any]) -> Verdict | None:
         if verdict:  # with --json, standard output holds only the list
             click.echo(f"\n{verdict.text(options['language'])}", err=as_json)
         return verdict
-    if file.suffix == ".html":  # it would be its own output, but this error is more helpful
+    if file.suffix == ".html":
+        # This raises "… is a page", which helps more than `claim`'s refusal to replace an input.
         run_of(file, manager=manager)
     stem = file.resolve().stem if file.is_dir() else file.stem
     requested_path = options["output"] or Path(f"{stem}.html")
@@ -249,18 +254,18 @@ def _read_export_choices(options: dict[str, Any]) -> Choices:
     if options["short"]:
         values["short"] = True
     choices = cast("Choices", values)
-    options_of(choices)
+    options_of(choices)  # raises an error for invalid choices
     return choices
 
 
 def _create_player(trace: Trace, file: Path, options: dict[str, Any]) -> Player:
     system_of(trace.system)  # reports a file from a later version
     view = options["view"]
-    if trace.system == "etcd" and view in {None, "members"}:  # this command's name and default
+    if trace.system == "etcd" and view in {None, "members"}:
+        # The command's default view, "members", is called "election" in the library.
         view = "election"
-    animations = {
-        system_view.animation for system_view in verbs_of(trace.system).views.values()
-    } - {""}
+    system_views = verbs_of(trace.system).views.values()
+    animations = {system_view.animation for system_view in system_views if system_view.animation}
     view_options = {name: options[name] for name in ("start", "end", "language", "theme")}
     if options["follow"] is not None:
         view = view or "follow"
@@ -324,7 +329,8 @@ def _print_summary(
 def _print_command_problems(trace: Trace, verdict: Verdict | None) -> None:
     """Print the errors and warnings with which a cluster has answered the run's commands."""
     for step in trace.where("answer"):
-        command = trace[step.detail.because].detail.text
+        command_step = trace[step.detail.because]
+        command = command_step.detail.text
         if verdict and command.startswith("apply "):
             # The verdict has the rejected objects, with their lines.
             for line in step.detail.problem.splitlines():

@@ -2,6 +2,9 @@
 
 The seed is kept in the output folder. So a second call, for another language or more variants,
 gives the same exam, and does not replace the key of sheets that are already printed.
+
+A *generator* is a version of the algorithm that draws variants from a seed. The seed file holds
+`SEED`, or `SEED --generator N` if the seed's length does not imply the generator.
 """
 
 from __future__ import annotations
@@ -25,6 +28,8 @@ if TYPE_CHECKING:
     from k8sedu.quiz.edition import Edition
 
 FORMATS = ("pdf", "moodle", "qti")
+_MIN_SECRET_SEED = 10**9
+"""Students could find a smaller seed by trying."""
 
 
 class File(NamedTuple):
@@ -103,6 +108,7 @@ def command(
     seed_file = output / f"{name}.seed"
     stored_seed, stored_generator = _read_stored_seed(seed_file)
     if generator is None and seed in (None, stored_seed):
+        # The stored seed gives the same quiz only with the stored generator.
         generator = stored_generator
     stem = name if language == "en" else f"{name}-{language}"
     files = {
@@ -130,8 +136,9 @@ def command(
     if quiz.generator == LEGACY:
         note("these variants of 0.4.0 are easier to guess; for a new exam, use a new folder")
     elif generator is None and quiz.seed not in SEEDS:
+        # `SEEDS` is the range of random seeds, so this one is the user's own.
         note(f"to repeat a quiz that 0.4.0 made from this seed, add --generator {LEGACY}")
-    if seed is not None and abs(seed) < 10**9:
+    if seed is not None and abs(seed) < _MIN_SECRET_SEED:
         note(
             f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a"
             " new folder"

@@ -87,9 +87,13 @@ SYSTEMS: Mapping[str, System] = {
 _SYSTEM_LINE = re.compile(r"\s*system\s+\S+\s*", re.IGNORECASE)
 _WORKLOAD_LINE = re.compile(r"\s*(?:machines?|job)\s", re.IGNORECASE)
 _MANIFEST = r"(?:.*\n)*?(?:apiVersion|kind):"
+"""Matches a text with a line that begins with `apiVersion:` or `kind:`."""
 _MANIFEST_KEY = re.compile(r'^(?:[ -]*|[ ]*[\[{].*?)"?(?:apiVersion|kind)"? *:', re.MULTILINE)
-"""Also matches JSON and indented YAML, but no line of a scenario that quotes an object."""
+"""Like `_MANIFEST`, but also matches `  - kind:` and `{"kind":`. It matches no line of a scenario
+that quotes an object.
+"""
 _OTHER_FILE_TYPES = (
+    # `[^\0]*` skips any text, and `(?:.*\n){0,5}?` up to five lines.
     (r"\s*<(?:!doctype|html)", "a page; open it in a browser"),
     (r'\s*\{[^\0]*"nbformat"', "a notebook; open it with “k8sedu lab”"),
     (
@@ -97,6 +101,7 @@ _OTHER_FILE_TYPES = (
         "a list of events from Google's cluster trace; “k8sedu schedule compare” reads it",
     ),
     (r"\s*<(?:svg|\?xml)", "a picture; open it in a browser"),
+    # The row of a step, such as `[0,1500,"…`.
     (r'\s*\[\d+,\d+,"', "a saved run without its first line, which names the system"),
     (
         r"(?:.*\n){0,5}?\s*\*(?:raw|mangle|nat|filter)\s*$",
@@ -193,9 +198,8 @@ def _load_or_simulate(file: Path, manager: str) -> Trace:
         return Trace.load(file)
     text = _read_source(file)
     if text.count("\n") > LINES.most:
-        _reject_other_file_types(
-            text[:MIB], file.name
-        )  # a long file is more likely of another kind
+        # Such a long file is more likely of another kind than an oversized scenario.
+        _reject_other_file_types(text[:MIB], file.name)
     scenario.check_size(text, file.name)
     if _is_workload(text):
         return _run_workload(text, file.name, manager)
@@ -295,6 +299,9 @@ def _is_workload(text: str) -> bool:
 
 
 def _run_workload(text: str, name: str, manager: str) -> Trace:
+    """Run a workload. Its text is parsed twice: for the machines and jobs, and as a scenario for
+    the settings (`plain.PLAYED`) and the faults (`at …`).
+    """
     reading = plain.parse(text.split("\n"), where=name)
     if reading.bad:
         raise PlayError(str(reading.bad[0]))

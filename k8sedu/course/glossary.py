@@ -26,8 +26,13 @@ LEAD = Words(
     "The terms of the course, in alphabetical order.", "课程里的术语，按英文字母顺序排列。"
 )
 GLOSSARY_LINK = re.compile(rf"\[([^\]]+)\]\({re.escape(FILE)}#[^)]*\)")
+"""Matches `[Pods](glossary.ipynb#Pod "…")`, and captures its text."""
 PROTECTED = re.compile(
-    r"```.*?```|`[^`]*`|!?\[[^\]]*\]\([^)]*\)|<[^>]+>|\$[^$]+\$|^#.*?$|^    .*?$|https?://\S+",
+    r"```.*?```|`[^`]*`"  # code
+    r"|!?\[[^\]]*\]\([^)]*\)"  # a link or an image
+    r"|<[^>]+>|\$[^$]+\$"  # an HTML tag, or a formula
+    r"|^#.*?$|^    .*?$"  # a heading, or indented code
+    r"|https?://\S+",
     re.DOTALL | re.MULTILINE,
 )
 """Matches text in which terms do not become links."""
@@ -114,8 +119,10 @@ def add_glossary_links(texts: list[str], language: str, *, lesson: str = "") -> 
     """
     results = [GLOSSARY_LINK.sub(r"\1", text) for text in texts]
     relevant = [term for term in terms() if term.name.en not in OTHER_SENSES.get(lesson, ())]
+    # Longer terms go first, so that a term inside another one does not take its link.
     for term in sorted(relevant, key=lambda term: -len(term.name.in_(language))):
-        # All forms of a term have these letters, and most texts do not: no pattern is needed there.
+        # A quick test before the slow pattern. The stem lacks what differs between a term's forms:
+        # its first letter may be a capital, and a final "y" may become "ies".
         stem = term.name.in_(language).split()[0].removesuffix("y")[1:]
         for index, text in enumerate(results):
             position = _find_first_use(text, term, language) if stem in text else None
@@ -135,6 +142,7 @@ def _find_first_use(text: str, term: Term, language: str) -> tuple[int, int] | N
     for match in re.finditer(rf"({stars})?{term.pattern(language)}({stars})?", text):
         opening_stars, closing_stars = match.group(1, 2)
         is_bold = opening_stars is not None
+        # Unequal stars mean that the term is only one end of an emphasized phrase.
         if opening_stars != closing_stars or (is_everyday and not is_bold):
             continue
         protected = (part.span() for part in PROTECTED.finditer(text))
@@ -177,8 +185,9 @@ def text_html(cells: dict[str, str]) -> str:
     """Return Markdown cells as HTML with the anchors that Jupyter gives to cells and headings."""
 
     def add_anchor(heading: re.Match[str]) -> str:
-        anchor = escape(unescape(heading[2]).replace(" ", "-"))
-        return f'<{heading[1]} id="{anchor}">{heading[2]}</{heading[1]}>'
+        tag, title = heading.groups()
+        anchor = escape(unescape(title).replace(" ", "-"))
+        return f'<{tag} id="{anchor}">{title}</{tag}>'
 
     parts = (f'<div id="cell-id={name}">{html_of(text)[0]}</div>' for name, text in cells.items())
     return re.sub(r"<(h\d)>(.*?)</\1>", add_anchor, "".join(parts))
@@ -224,7 +233,7 @@ def read_with_glossary_links(path: Path, language: str) -> str:
     """Return the text of a lesson's file with its links to the glossary."""
     content: Any = json.loads(path.read_text(encoding="utf-8"))
     cells = [cell for cell in content["cells"] if cell["cell_type"] == "markdown"]
-    lesson = path.stem.partition("_")[2]
+    _, _, lesson = path.stem.partition("_")  # without the number in front
     texts = add_glossary_links(["".join(cell["source"]) for cell in cells], language, lesson=lesson)
     for cell, text in zip(cells, texts, strict=True):
         cell["source"] = text.splitlines(keepends=True)

@@ -18,10 +18,14 @@ from k8sedu.markup.notebook import Cell, Notebook
 
 STEP = re.compile(r'lessons\.step\("([\w-]+)"\)')
 BEGINS = re.compile(r'lessons\.begin\((?P<name>"[^"]*")(?:.*source=(?P<file>"[^"]*"))?')
+"""Matches `lessons.begin("votes"`, and a later `source="votes.md"`. The groups keep the quotes."""
 EDITION = re.compile(r"lessons\.begin\([^)]*\bedition\s*=\s*(\d+)")
 SHOWS_ANSWER = re.compile(
     r"""\blessons\.(?:ask|task)\(|\b(?:ask|task)\(\s*[rf]?(?:\"{3}|'{3})|^\s*\(x\) """, re.MULTILINE
 )
+"""Matches code that gives an answer away: a call of `lessons.ask` or `lessons.task`, a bare `ask`
+or `task` with a triple-quoted text, or a line that marks the right choice with `(x)`.
+"""
 
 
 def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
@@ -40,6 +44,7 @@ def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
     places = instruction_places(lesson)
     ordered: list[dict[str, Any]] = []
     for section in lesson.sections:
+        # A task's instruction goes above the code that the reader is to edit.
         ordered += [
             _build_instruction_cell(lesson.step(task))
             for task in places
@@ -65,6 +70,7 @@ def _write_begin_call(lesson: Source, language: str) -> str:
     if lesson.edition > 1:
         arguments.append(f"edition={lesson.edition}")
     if not lesson.is_ours:
+        # A translated notebook is in a subfolder, such as `zh/`.
         file = lesson.path.name if language == "en" else f"../{lesson.path.name}"
         arguments.append(f"source={json.dumps(file, ensure_ascii=False)}")
     return f"from k8sedu.course import lessons\n\nlessons.begin({', '.join(arguments)})"

@@ -15,19 +15,25 @@ from k8sedu.markup.embedding import file_to_data_uri
 
 PICTURE = re.compile(
     r"(`+)(?s:.*?)\1"  # code stays as it is
+    # What precedes an address: `![alt](`, `<img src="` or `[label]: `. URLs are skipped.
     r"""|(?P<start>!\[.*?\]\(<?|<img\s[^>]*?\bsrc=["']?|^ *\[[^]^]+\]: +<?)(?![a-z]{2,}:|//)"""
+    # A path with a picture's suffix. It may contain parentheses, as in `plot (1).png`.
     r"""(?P<address>(?:[^()<>"\n]|\([^()\n]*\))+?\.(?:png|jpe?g|gif|svg|webp))(?![\w./])""",
     re.IGNORECASE | re.MULTILINE,
 )
+"""Matches a local picture in Markdown, or a piece of code, for which `address` is None."""
 GROUP = r"\s*\{((?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*)\}"
+"""Captures the content of `{…}`, which may have two more levels of braces."""
 MACRO = re.compile(rf"\\(?:(?:re)?newcommand|def)\{{?(\\[A-Za-z]+)\}}?(?:\[(\d)\])?{GROUP}")
+r"""Captures the name, the number of arguments and the body of `\newcommand{\half}[1]{#1/2}`."""
 
 
 def copy_name(source: Path, language: str, address: str) -> str:
     """Return where `k8sedu lab` keeps a picture. Its own address might lead out of the student's
     folder, or to another lesson's picture.
     """
-    return f".pictures/{source.stem}/{language}/{quote(address, safe='')[-200:]}"
+    file_name = quote(address, safe="")[-200:]  # file systems limit the length of a name
+    return f".pictures/{source.stem}/{language}/{file_name}"
 
 
 def find_pictures(text: str, source: Path, language: str) -> dict[str, Path | None]:
@@ -60,6 +66,7 @@ def expand_macros(tex: str, definitions: str) -> str:
     """
     # A later macro may use an earlier one.
     for name, count, body in reversed(MACRO.findall(definitions)):
+        # Turn the body into a template for `re.sub`, in which each argument is a group of `call`.
         template = body.replace("\\", "\\\\")
         for number in range(1, int(count or 0) + 1):
             template = template.replace(f"#{number}", rf"\g<{number}>")

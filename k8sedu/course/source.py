@@ -52,9 +52,13 @@ ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 """What the notebook format allows as the id of a cell."""
 FENCED = re.compile(r"```python\n(.*)\n```", re.DOTALL)
 LINK = re.compile(r"\[([^\]]*)\]\(lesson:([^)]*)\)")
+"""`[text](lesson:NAME)`. A `#` in the text becomes the lesson's number, and no text its title."""
 REFERENCE_LINK = re.compile(r"\[([^\]]*)\]\(reference:([^)#]*)#?([^)]*)\)")
+"""`[text](reference:PAGE#SECTION)`; the text and the section are optional."""
 ADDRESS = re.compile(r"\]\((https?://(?:[^()\s]|\([^()\s]*\))+)")
+"""Captures the web address of a Markdown link, which may itself contain parentheses."""
 FILE_NAME = re.compile(r"""["'(](?:\.\.?/)?((?:\w[\w .%-]{0,80}/)*\w[\w .%-]{0,80})(?=["')#])""")
+"""Captures what may be a relative path in a string or a link: `"data/a.csv"`, `(../notes.pdf)`."""
 SAME_ADDRESS = re.compile(r"\]\(same:([^)]*)\)")
 """`[论文](same:2)` links to the second web address in the section's English text."""
 
@@ -207,6 +211,7 @@ class Source:
         """
         # With the lines of the source, a traceback shows the place that the author has to edit.
         tree = ast.increment_lineno(ast.parse(step.code), step.code_line - 1)
+        # `exec` returns no value, so a final expression is taken out and evaluated separately.
         last: ast.expr = ast.Constant(None)
         if tree.body and isinstance(tree.body[-1], ast.Expr) and not step.code.endswith(";"):
             last = tree.body[-1].value
@@ -287,6 +292,7 @@ def parse(text: str, path: Path) -> Source:
     >>> parse("<!-- text title -->\n# Votes", Path("votes.md")).sections[0].texts
     {'en': '# Votes'}
     """
+    # Each group is one section: its own marker, followed by those of its languages.
     groups: list[list[_Part]] = []
     for part in _split_at_markers(text, path):
         if part.words[0] in KINDS:
@@ -305,14 +311,17 @@ class _Part(NamedTuple):
     path: Path
     line: int
     words: list[str]
+    """The words of the marker: a kind, an id and options, or only a language."""
     lines: list[str]
     cues: list[str]
+    """The texts of the part's `<!-- slide: ... -->` lines."""
 
     @property
     def body(self) -> str:
         return "\n".join(self.lines).rstrip().lstrip("\n")
 
     def error(self, problem: str, below: int = 0) -> SourceError:
+        """Return an error for the line that is `below` lines under the marker."""
         return SourceError(f"{self.path}:{self.line + below}: {problem}")
 
 
@@ -368,9 +377,10 @@ def _parse_section(parts: list[_Part]) -> Section:
     for part in translations:
         if kind == "cell":
             raise part.error(f"the cell {name!r} cannot have a text; make it a step")
-        if part.words[0] in texts or not part.body:
-            raise part.error(f"expected exactly one text in {part.words[0]!r} for {name!r}")
-        texts[part.words[0]] = part.body
+        language = part.words[0]
+        if language in texts or not part.body:
+            raise part.error(f"expected exactly one text in {language!r} for {name!r}")
+        texts[language] = part.body
     code, code_line = ("", 0) if kind == "text" else _extract_code(head)
     cues = {"en": head.cues} | {part.words[0]: part.cues for part in translations}
     section = Section(

@@ -33,8 +33,9 @@ STEP_MS = 1_000
 """Time between two actions. Whole seconds are easy to read."""
 NONE = "none"
 ANY = "any"
+"""Two choices for the host port: publish no port, or let Docker choose one."""
 SUGGESTED_COMMANDS = ("docker run -d -p 8080:80 --name web nginx", "outside curl 192.168.0.10:8080")
-"""Suggested commands."""
+"""What the prompt offers before the reader has typed anything."""
 MENUS = {
     "container": (
         Action("stop", Words("docker stop", "docker stop")),
@@ -69,6 +70,7 @@ class Laboratory(Explorer):
             "from": OUTSIDE,
             "to": "",
         }
+        """The id of each menu → its selected value."""
         self.printed: str | Words = ""
         """The output of the last command."""
         self._rejected = ""
@@ -105,7 +107,7 @@ class Laboratory(Explorer):
         Raises:
             CommandError, PortError: the command is not valid.
         """
-        read(command)
+        read(command)  # raises an error before the plan changes
         self._add_to_plan(request(command, at_ms=self._next_ms()))
 
     def type(self, line: str) -> str | Words:
@@ -139,9 +141,9 @@ class Laboratory(Explorer):
         before = self.plan
         self.history.change(fork(before, self.now_us, fault))
         self.printed = _find_command_output(self.trace, fault.at_us)
-        self._show_last_action(
-            plays=True, notice=describe_replaced_actions(len(before) + 1 - len(self.plan))
-        )
+        kept_count = len(self.plan) - 1  # without the new line
+        notice = describe_replaced_actions(len(before) - kept_count)
+        self._show_last_action(plays=True, notice=notice)
 
     def _show_last_action(self, *, plays: bool = False, notice: str | Words = "") -> None:
         """Show the run from the first step that results from the last line of the plan."""
@@ -157,6 +159,7 @@ class Laboratory(Explorer):
             title=Words("One host: the lab", "一台宿主机：实验"),
             language=self.language,
         )
+        # The last step only marks the end of the run, so it is left out unless it is the only one.
         without_end = full_film.frames[: len(self.trace) - 1] or full_film.frames
         frame = self.trace[min(step, len(self.trace) - 1)].frame or Frozen()
         return replace(
@@ -169,12 +172,14 @@ class Laboratory(Explorer):
         )
 
     def _build_controls(self, frame: Frozen) -> tuple[Control, ...]:
+        """Return the controls for a frame, and reset each pick that is no longer on offer."""
         senders = (
             OUTSIDE,
             HOST,
             *(name for name, state in frame.containers.items() if state.address),
         )
-        targets = (*_list_targets(frame), "203.0.113.9:443")
+        internet_server = "203.0.113.9:443"
+        targets = (*_list_targets(frame), internet_server)
         for field, options in (("from", senders), ("to", targets)):
             if self.picks[field] not in options:
                 self.picks[field] = options[0]
@@ -280,7 +285,7 @@ def run_line(picks: dict[str, Any], *, taken: tuple[str, ...]) -> str:
     """
     image = picks["image"]
     port = USUAL[picks["image"]][0]
-    stem = image.rpartition("-")[2]
+    stem = image.rpartition("-")[2]  # "peer" for hyperledger/fabric-peer
     name = next(
         f"{stem}-{number}" for number in range(1, len(taken) + 2) if f"{stem}-{number}" not in taken
     )

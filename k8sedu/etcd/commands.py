@@ -62,6 +62,7 @@ FORMS = {
 NOT_WHOLE = Words(" with a whole number", "，其中的数须为整数")
 
 _WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s"]+')
+"""Matches a string in double quotes, which may have backslash escapes, or a bare word."""
 _ALARM_ACTIONS = {"list": "GET", "disarm": "DEACTIVATE"}
 _SIGNS = {"=": "EQUAL", "!=": "NOT_EQUAL", ">": "GREATER", "<": "LESS"}
 _TARGETS = {
@@ -223,7 +224,8 @@ def _parse_comparison(words: list[str]) -> Compare:
     operand: dict[str, Any] = {
         field: _take_text(words) if field == "value" else _take_integer(words)
     }
-    return Compare(key, target.upper(), _SIGNS[sign], **operand)  # type: ignore[arg-type]  # looked up in the two tables above
+    # The two tables have validated the strings, which mypy cannot know.
+    return Compare(key, target.upper(), _SIGNS[sign], **operand)  # type: ignore[arg-type]
 
 
 def _parse_operations(words: list[str]) -> tuple[Any, ...]:

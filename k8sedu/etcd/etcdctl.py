@@ -18,13 +18,21 @@ from k8sedu.sim.settings import whole_number_rule
 
 _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
+"""A condition of etcdctl, `mod("key") = "2"`: target, quoted key, operator and operand."""
 _LOOKS_LIKE_ETCDCTL = re.compile(rf"{_PROGRAM}|(?:del|compaction|lease)\b|.*\s--\w")
+"""A line that begins with `etcdctl` or with a verb that only it has, or contains an `--option`."""
 _TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn(?:[ \t]+(?:-i|--interactive))?[ \t]*(?=<<|\n|$)")
+"""The beginning of a transaction that reads its standard input, such as `etcdctl txn -i`."""
 _ONE_LINE_TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn[ \t]+(?=(?:if|then)\s)")
+"""The `txn` of `txn if … then …`."""
 _QUOTED_WORD = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|\S)+""")
+"""A word as in a shell: a space inside quotes does not end it."""
 _SHORT_COMPARE = re.compile(r'(\w+)\s+("(?:[^"\\]|\\.)*"|[^\s=!<>]+)\s*(!=|[=<>])\s*(.+)')
+"""A condition of a short command, `mod key = 2`, with the same groups as `_COMPARE`."""
 _QUOTED_INPUT = re.compile(r"<<<\s*'(.*)'", re.DOTALL)
+"""Captures the text of `<<< 'text'`."""
 _HERE_DOCUMENT = re.compile(r"<<-?\s*['\"]?(\w+)['\"]?[ \t]*\n(.*?)\s*\1", re.DOTALL)
+"""Captures the delimiter and the text of `<<EOF`, lines of text, `EOF`."""
 _TARGETS = {
     "c": "create",
     "create_revision": "create",
@@ -71,10 +79,12 @@ def short_form(command: str) -> str:
         CommandError: the command is for `etcdctl`, but is invalid or has an unsupported option.
     """
     text = command.strip()
+    # A short `grant ID TTL` needs translating only if its TTL is not a plain number.
     if (grant := re.fullmatch(r"(grant\s+\S+)\s+(.+)", text)) and not grant[2].isdecimal():
         with suppress(K8sEduError):
             read_integer = whole_number_rule()  # also converts a unit, as in "2m"
             return f"{grant[1]} {read_integer('ttl_s', grant[2])}"
+    # Any other valid short command stays as it is.
     with suppress(CommandError):
         parse(text)
         return command
@@ -92,6 +102,7 @@ def short_form(command: str) -> str:
 
 
 def _translate_command(text: str) -> str | None:
+    """Return the short command, or None if the text does not look like one for etcdctl."""
     if start := _TXN.match(text):
         return _translate_txn(_extract_stdin(text[start.end() :]))
     if start := _ONE_LINE_TXN.match(text):
@@ -122,6 +133,7 @@ def _translate_one_line_txn(text: str) -> str:
 
 def _normalize_condition(text: str) -> str:
     """Translate a condition. `==` is what a Python programmer writes for `=`."""
+    # Replace only a `==` that is the first equals sign outside quotes.
     line = re.sub(r'^((?:"[^"]*"|[^"=])*)==', r"\1=", text)
     if _COMPARE.match(line):
         return _translate_condition(line)
@@ -182,6 +194,7 @@ def _translate_condition(line: str) -> str:
 
 def _translate_request(line: str) -> str:
     arguments, options = _split_options(shlex.split(re.sub(f"^{_PROGRAM}", "", line)))
+    # The names of the lease commands have two words, such as `lease grant`.
     length = 2 if arguments[:1] == ["lease"] else 1
     name = " ".join(arguments[:length])
     arguments = arguments[length:]
@@ -191,6 +204,7 @@ def _translate_request(line: str) -> str:
             english = f"the model does not support the option {option} of {name}"
             raise CommandError(Words(english, f"模型不支持 {name} 的 {option} 选项"))
     if verb in ("get", "delete", "watch") and len(arguments) == 2:
+        # etcdctl's second key is the end of a range.
         arguments.insert(1, "to")
     elif verb == "grant":
         arguments.insert(0, "0")  # with the ID 0, the server chooses one
@@ -223,7 +237,7 @@ def _translate_options(verb: str, options: dict[str, str]) -> list[str]:
         words += ["from" if verb == "watch" else "at", options["--rev"]]
     if "--lease" in options:
         words += ["lease", _convert_lease_id(options["--lease"])]
-    consistency = options.get("--consistency", "l")
+    consistency = options.get("--consistency", "l")  # linearizable or serializable
     if consistency not in ("l", "s"):
         english = f"got the consistency {consistency!r}, expected l or s"
         raise CommandError(Words(english, f"一致性级别是 {consistency!r}，应为 l 或 s"))
@@ -231,6 +245,7 @@ def _translate_options(verb: str, options: dict[str, str]) -> list[str]:
 
 
 def _convert_lease_id(text: str) -> str:
+    """Convert a lease ID from etcdctl's hexadecimal to the decimal of the short commands."""
     if not re.fullmatch(r"[0-9a-fA-F]+", strip_point(text)):
         english = f"got the lease ID {text!r}, expected a hexadecimal number"
         raise CommandError(Words(english, f"租约 ID 是 {text!r}，应为十六进制数"))

@@ -1,5 +1,8 @@
 """The faults of an etcd cluster: all of Raft's, requests as etcd commands, and clients that crash
 or pause.
+
+`@kind.does` gives a kind of fault its effect on a cluster, and `kind.do` carries an effect out.
+`world.people` has the clients by name; any other `node` is a member.
 """
 
 from __future__ import annotations
@@ -50,6 +53,7 @@ PHRASES = {
 }
 _COMMAND_LINES = (*commands.FORMS.values(), "keep ID", "leave ID", "unwatch", "use MEMBER")
 _SENDER = re.compile(r"([^\W\d][\w.-]*)\s*[:：]\s*(.*)")
+"""Splits `c2: get a` into the client's name and its command."""
 
 
 @shared.crash.does
@@ -111,6 +115,7 @@ def clock_drift(world: Cluster, *, node: str, ppm: int) -> None:
     second.
     """
     servers.clock_drift.do(world, node=node, ppm=ppm)
+    # The pending alarm was computed for the clock's old speed.
     world.members[node].lease_alarm_us = None
     world.arm_leases(world.members[node])
 
@@ -124,6 +129,7 @@ def request(world: Cluster, *, data: str, node: str | None = None) -> None:
     elif verb != "use" or role not in ROLES:
         world.people[node].do(data)
     elif member := find_holder(world, role, status="up", named=()):
+        # In a command such as `use leader`, the role stands for the member that has it now.
         world.people[node].do(f"use {member}")
     else:
         world.record("client_request", "", command=data, accepted=False, why=f"no {role}")
@@ -148,6 +154,8 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     ]
     size = len(members.voters)
     release = world.members[leader.name].etcd.store.release
+    # To add a member, older releases need all voters, and newer ones a majority of the new size.
+    # To remove an active member, the remaining active ones must be a majority of the new size.
     needed = majority(size + 1) if release.adds_with_a_member_down else size
     adds = any(name not in members.members for name in (*voters, *learners))
     removes = any(name not in voters for name in active)
@@ -163,6 +171,7 @@ def _read_phrase(line: str) -> str:
     command = rephrase(line, COMMAND_PHRASES)[0]
     verb, space, arguments = command.partition(" ")
     verb = verb.lower()
+    # A complete phrase has been translated by now, so its words remain only if it is incomplete.
     is_phrase = verb in ("attach", "detach") or "lease" in arguments.split()
     for phrase in COMMAND_PHRASES:
         if is_phrase and phrase.startswith(f"{verb} "):
@@ -195,12 +204,14 @@ class ClusterFaults(GroupFaults):
         if not sender_match:
             self._check_colon(command)
             return command or text
+        # Recognize `n1: crash`, which should be `crash n1`.
         if self.name_in(rephrase(f"{verb} {sender}", self.phrases)[0]):
             raise FaultError(f"{text!r} is a fault, expected its verb first: '{verb} {sender} …'")
         suggestion = suggest_lines(verb, (*_COMMAND_LINES, *COMMAND_PHRASES))
         raise FaultError(f"unknown command {verb!r} for {sender}, expected {suggestion}")
 
     def _check_colon(self, text: str) -> None:
+        """Raise an error for a line such as `c2 get a`."""
         name, _, command = text.partition(" ")
         if command.partition(" ")[0] in VERBS and not self.name_in(text):
             raise FaultError(

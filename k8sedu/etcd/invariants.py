@@ -5,6 +5,10 @@ Each is a pure predicate of two frames of a store, before and after a step
 sentence that describes the violation. Frames are plain data, so the same predicates check a running
 model, a saved trace, the directory of a real etcd, and a student's answer.
 
+A frame writes a revision as `MAIN.SUB`: the transaction, and the change within it. The index leaves
+out `.0`, and adds `t` for a tombstone, which records a deletion. A key's `lives` are its
+generations, each with the revisions from a creation to a deletion.
+
 Invariants between members and clients cannot be checked in a single store. `agreement` checks them
 during a run; their names and descriptions are here too, so that one table contains all of etcd's
 guarantees.
@@ -179,7 +183,7 @@ def _unescape_key(key: str) -> bytes:
 
 def pages_are_in_order(_: Frozen | None, now: Frozen) -> str:
     """The revisions are in order within and across pages, as watches require."""
-    numbers = [_parse_revision(row[0]) for row in _iter_records(now)]
+    numbers = [_parse_revision(revision) for revision, *_ in _iter_records(now)]
     for previous, current in pairwise(numbers):
         if previous >= current:
             main, sub = current
@@ -190,7 +194,7 @@ def pages_are_in_order(_: Frozen | None, now: Frozen) -> str:
 def revisions_have_no_gaps_inside(_: Frozen | None, now: Frozen) -> str:
     """The records of a transaction after the compacted revision are numbered 0, 1, 2, …"""
     subs: dict[int, list[int]] = {}
-    for main, sub in (_parse_revision(row[0]) for row in _iter_records(now)):
+    for main, sub in (_parse_revision(revision) for revision, *_ in _iter_records(now)):
         subs.setdefault(main, []).append(sub)
     for main, numbers in subs.items():
         if main > now.compact_revision and numbers != list(range(len(numbers))):
@@ -263,8 +267,8 @@ def leases_point_to_live_keys(_: Frozen | None, now: Frozen) -> str:
 
 
 BETWEEN_REQUESTS = frozenset({"start", "answer", "refused"})
-"""The steps of a story between requests; during a request, the index is one step ahead of the
-pages.
+"""The kinds of steps of `run_commands` that lie between requests. Only these are checked, because
+during a request, the index is one step ahead of the pages.
 """
 
 

@@ -210,6 +210,7 @@ class Parameters(NamedTuple):
         """Every client with its behavior: those of `clients`, then those that the script names."""
         names = self.clients.names
         senders = {fault.arguments["node"] for fault in self.faults if fault.kind == "request"}
+        # A request's node is a new client unless it is a member, a role or the script's own client.
         for name in sorted(senders - {None, CLIENT, *ROLES}):
             if not _MEMBER.fullmatch(name):
                 names.setdefault(name, "operator")
@@ -235,6 +236,7 @@ class Parameters(NamedTuple):
         if parsed.clients.operators:
             clients += (CLIENT,)
         members = parsed.names
+        # The cached `_check_fault` does not know the duration, so late faults are reported here.
         late = (fault for fault in parsed.faults if fault.at_us > parsed.duration_us)
         check_faults(
             late, nodes=(*members, *clients), duration_us=parsed.duration_us, system="etcd"

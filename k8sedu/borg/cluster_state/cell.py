@@ -11,6 +11,8 @@ limits. A batch task cannot evict tasks above it, and other tasks count with the
 level consists of the priority below which tasks may be evicted, and whether the other tasks count
 with their limits. The first two levels evict nothing: they show whether a place is really free.
 
+An *alloc* is a task that only reserves resources, in which other tasks then run.
+
 Every change of a machine increases its version (`free_capacity`). A scheduler's cached score of a
 machine is valid until the version changes.
 
@@ -95,8 +97,8 @@ class Cell:
         self.scored = [
             row for row in range(len(COLUMNS) - 1) if rows and self.capacity[row].min() > 0
         ]
-        """The rows that count in a score: resources that every machine has. Ports do not count,
-        because they are plentiful.
+        """The rows that count in a score: resources that every machine has. Ports, the last row, do
+        not count, because they are plentiful.
         """
         self.up: BoolArray = np.ones(len(rows), dtype=bool)
         self.gains = 0
@@ -116,6 +118,7 @@ class Cell:
         self.attributes: dict[tuple[str, str], BoolArray] = {}
         self.domains = Domains(self.machines)
         self.allocs = Allocs()
+        # Each of these dictionaries is an ordered set.
         self._tasks_by_machine: list[dict[Task, None]] = [{} for _ in rows]
         self._machine_of: dict[Task, int] = {}
         self._task_count_by_priority: dict[int, int] = {}
@@ -387,7 +390,9 @@ class Cell:
     def _compute_share(
         self, priority: int, limit: Vector, reservation: Vector | None = None
     ) -> IntArray:
-        """Return (levels, resources): how much a task reduces the free capacity at each level."""
+        """Return a task's share: how much it reduces each level's free capacity, as an array of
+        shape (levels, resources). The array may be cached, so the caller must not change it.
+        """
         if (
             reservation is None
             and (cached_share := self._share_cache.get((priority, limit))) is not None

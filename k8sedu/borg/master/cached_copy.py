@@ -9,6 +9,8 @@ master's state.
 Two facts become constraints here. A machine that does not answer gets the attribute `unreachable`,
 which every task avoids. And a task avoids a machine on which it has crashed.
 
+`state.books` is the master's record of the machines, and of which task runs where.
+
 Source: Verma et al., EuroSys 2015, sections 3.2 (the four steps), 3.4 (the copy) and 4 (crash
 pairs).
 Left out: several schedulers at once.
@@ -25,7 +27,7 @@ from k8sedu.borg.scheduling.queue import PendingQueue
 
 UNREACHABLE = Constraint("unreachable", "yes", wanted=False)
 CRASHED = "crashed"
-"""The attribute of a machine on which a task has crashed."""
+"""The key of a machine's attribute whose value is the name of a task that has crashed there."""
 
 
 class CachedCopy:
@@ -72,6 +74,7 @@ class CachedCopy:
         given).
         """
         task_names = list(dict.fromkeys(tasks))
+        # Machines are updated before placements, because no task can join a machine that is down.
         for name in task_names:
             self._remove_if_outdated(state, name)
         for machine in machines:
@@ -164,6 +167,7 @@ class CachedCopy:
         """Put a task in the same place as in the master's state: on a machine or in the queue."""
         machine = state.books.where(name)
         if machine is None and name not in state.pending:
+            # The task neither runs nor waits, so the copy can forget it.
             self.tasks.pop(name, None)
             return
         task = self.task(state, name)

@@ -80,6 +80,7 @@ class Aftermath:
 
     def _examine_task(self, task: str) -> Decision:
         """Return the explanation of why a pending task waits after the last step."""
+        # With the kind "follow", the verdicts are computed from the frame instead of being read.
         steps = [self.steps[-1]._replace(kind="follow")]
         return Decision(self.boards, self.frame, task, steps, (self.machine, *self.placed.values()))
 
@@ -181,17 +182,14 @@ class Aftermath:
                 f"{first_task} got there first in the scan of the queue",
                 f"扫描队列时，{first_task} 最先得到它",
             )
-            return self._build_title(
-                Words(f"and gets {task_names.en}", f"得到了 {task_names.zh}")
-            ), [reason, status]
-        if self.frame.machines[self.machine].up:
+            consequence = Words(f"and gets {task_names.en}", f"得到了 {task_names.zh}")
+        elif self.frame.machines[self.machine].up:
             reason = Words("The scheduler may use it again", "调度器又可以使用它了")
-            return self._build_title(Words("but has no new task yet", "但还没有新任务")), [
-                reason,
-                status,
-            ]
-        reason = Words("The master had no task on it", "主控在它上面没有任务")
-        return self._build_title(Words("but no task is lost", "但没有任务丢失")), [reason, status]
+            consequence = Words("but has no new task yet", "但还没有新任务")
+        else:
+            reason = Words("The master had no task on it", "主控在它上面没有任务")
+            consequence = Words("but no task is lost", "但没有任务丢失")
+        return self._build_title(consequence), [reason, status]
 
 
 def _name_or_count(names: Sequence[str], noun: Words | None = None) -> Words:

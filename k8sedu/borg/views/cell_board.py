@@ -1,6 +1,9 @@
 """A frame of a Borg run as a board: the pending queue by band, the machines, and the master.
 
 The rows show the master's records. If a borglet really does something else, the row says so.
+
+`frame.more` has the parts that only Borg has. In it, `ready` names the replica that is the working
+master, if any. A borglet `works` if its machine is on, and `answers` if it is also reachable.
 """
 
 from __future__ import annotations
@@ -63,9 +66,10 @@ PLACING = Terms(
     tasks=Words("tasks", "个任务"),
 )
 PREEMPTING = PLACING._replace(
-    headings=(*PLACING.headings[:3], Words("Preemption", "抢占")),
-    stages=(*PLACING.stages[:3], Words("preemption", "抢占")),
+    headings=(*PLACING.headings[:-1], Words("Preemption", "抢占")),
+    stages=(*PLACING.stages[:-1], Words("preemption", "抢占")),
 )
+"""The labels of a decision with victims: only the last stage has another name."""
 BAND_STYLES = {
     "monitoring": (Words("monitoring", "监控"), Words("monitor", "监控"), "green"),
     "production": (Words("production", "生产"), Words("prod", "生产"), "blue"),
@@ -116,6 +120,7 @@ class CellBoards:
         self._tasks: dict[str, Task] = {}
         self._queued_tasks: dict[tuple[str, State], Task] = {}
         self._owners = group_jobs(parameters)
+        """Job → its owner: the job itself, unless it is a replica from a manifest."""
         owners = dict.fromkeys(self._owners.values())
         self._letters = {owner: _spell_number(number) for number, owner in enumerate(owners)}
         self._attributes = choose_attributes(parameters)
@@ -312,6 +317,7 @@ class CellBoards:
             if name == parts.ready:
                 symbol = symbol._replace(state="master")
             elif replica.role != "follower":
+                # A leader that is not yet the working master is still drawn as a candidate.
                 symbol = symbol._replace(state="down" if replica.role == "down" else "candidate")
             menu = REPLICA_DOWN if replica.role == "down" else REPLICA_UP
             yield symbol._replace(menu=menu if self._is_live else None)

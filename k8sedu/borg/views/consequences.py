@@ -37,15 +37,18 @@ def find_consequence(moments: Sequence[Moment], first: int, *, job: str = "") ->
             if moment.kind in {"place", "refuse"} and moment.actor == f"{job}/0":
                 return index
         return last
+    # A stopped scheduler is a cause, too, although no later moment is its effect.
     cause_kinds = {*EFFECT_KINDS, "scheduler_down"}
     cause = next((index for index, moment in later_moments if moment.kind in cause_kinds), first)
     effect = _find_effect(moments, cause)
     if effect is None:
         # If the cell stays stuck, the end of the run shows that nothing comes of the action.
-        is_stuck = any(moment.board.is_failing for moment in moments[cause : cause + 2])
+        cause_and_next = moments[cause : cause + 2]
+        is_stuck = any(moment.board.is_failing for moment in cause_and_next)
         return last if is_stuck else cause
     if not _is_machine_change(moments[cause]):
         return effect
+    # The master has noticed the machine's change. Include the scheduler's reaction to it.
     effect_us = moments[effect].time_us
     reactions = [
         index
@@ -76,9 +79,11 @@ def find_next_placement(
     moments: Sequence[Moment], task: str, now_us: int
 ) -> tuple[int, int] | None:
     """Return the first and the last moment of the next decision that places a task, if any."""
+    # The first moment at or after `now_us`.
     first = bisect_right(moments, now_us - 1, key=lambda moment: moment.time_us)
     for last in range(first, len(moments)):
         if moments[last].kind == "place" and moments[last].actor == task:
+            # All stages of a decision belong to the same step of the trace.
             stages = (
                 index
                 for index in range(first, last + 1)

@@ -60,7 +60,7 @@ class Decision:
         self.chosen, self.verdicts = self._read_verdicts(before)
         """The chosen machine (or ""), and machine → (why it is not feasible, its score)."""
         self.feasible = [name for name, (reason, _) in self.verdicts.items() if not reason]
-        self._victims: dict[str, list[str] | None] = {self.chosen: self.victims}
+        self._victims_by_machine: dict[str, list[str] | None] = {self.chosen: self.victims}
         first = [*first, self.chosen, *runs.rank_by_relevance(self.verdicts)]
         rules = read_constraints(boards.parameters, task.rpartition("/")[0])
         tested_keys = tuple(rule.key for rule in rules)
@@ -93,6 +93,7 @@ class Decision:
             rows=tuple(map(self._add_score, rows)), stage=SCORE, chosen=self.chosen
         )
         yield self._make_moment("scoring", board, *self._describe_scoring())
+        # Each step but the last evicts one more victim; the last one places the task.
         for victim_count, step in enumerate(self.steps, start=1):
             yield self._make_outcome_moment(board, step, self.victims[:victim_count])
 
@@ -106,6 +107,9 @@ class Decision:
             yield self._make_moment("check", board, *self._describe_verdict(row))
 
     def _read_verdicts(self, before: CellFrame) -> tuple[str, runs.Verdicts]:
+        """Return the chosen machine and the verdicts that the last step records. If it has none for
+        this task, compute verdicts without scores from the frame; no machine is chosen then.
+        """
         last = self.steps[-1]
         verdicts = frame_of(last).verdicts
         if last.kind in {"place", "refuse"} and verdicts and verdicts.task == self.task:
@@ -127,11 +131,14 @@ class Decision:
     # -- the rows ----------------------------------------------------------------------------------
 
     def _victims_on(self, name: str) -> list[str] | None:
+        """Return the tasks that would be preempted on a machine; None if the machine is not
+        feasible, or if the victims are unknown.
+        """
         reason, score = self.verdicts[name]
-        if name not in self._victims and not reason:
+        if name not in self._victims_by_machine and not reason:
             row = self.boards.row(self.examination.frame, name)
-            self._victims[name] = self.examination.victims(row, score)
-        return self._victims.get(name)
+            self._victims_by_machine[name] = self.examination.victims(row, score)
+        return self._victims_by_machine.get(name)
 
     def _add_verdict(self, row: Row) -> Row:
         reason, _ = self.verdicts[row.name]
@@ -320,6 +327,7 @@ class Decision:
     def _explain_spreading(self) -> Words | None:
         """Name the machine that would have won without spreading, if that is another one."""
         spread = self.examination.spread
+        # Add the penalty back. The chosen machine comes first, so that it wins a tie.
         raw_scores = {
             name: round(self._score_of(name) + spread(name), 3)
             for name in (self.chosen, *self.feasible)

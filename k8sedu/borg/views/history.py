@@ -32,7 +32,9 @@ from k8sedu.workload.views.reasons import reason_words
 DISPLACEMENT = FAULT + 1
 PLACEMENT = FAULT + 2
 SUPERSEDED = FAULT + 3
-"""The ranks of events. A placement is superseded if none of its tasks is still there."""
+"""The ranks of events. If not all events fit, those with the lowest ranks are shown. A placement is
+superseded if none of its tasks is still there.
+"""
 SCRIPTED = (FAULTS | {NO_EFFECT, "scorer"}) - {"machine_down", "machine_up"}
 """The kinds of steps that a script causes. The two others are what the master concludes later."""
 DEPARTURES = {
@@ -62,14 +64,15 @@ class RunHistory:
         self._owners = group_jobs(trace.parameters)
         self._last_frame = frame_of(trace[-1])
         self._departures: dict[str, Step] = {}
-        self._groups = self._group_moves(list(self._follow_tasks()))
-        self._causes = [self._collect_causes(group) for group in self._groups]
+        """Task → the step in which it left its machine, unless it has been placed again since."""
+        self._move_groups = self._group_moves(list(self._follow_tasks()))
+        self._causes_per_group = [self._collect_causes(group) for group in self._move_groups]
 
     def list_events(self, examined: str = "") -> History:
         """Return the events. The rows already say why the task `examined` waits."""
         faults = [step for step in self._steps if step.kind in SCRIPTED]
         events = [Event(step.time_us, FAULT, _describe_fault(step, step.actor)) for step in faults]
-        events += map(self._describe_moves, self._groups, self._causes)
+        events += map(self._describe_moves, self._move_groups, self._causes_per_group)
         events += self._describe_losses()
         events += self._describe_refusals(examined)
         events.sort(key=lambda event: event.time_us)
@@ -77,7 +80,9 @@ class RunHistory:
 
     def name_causes(self) -> Words | None:
         """Return a sentence with the main kinds of causes; None if there was never a choice."""
-        names = [kind.value for kind in Cause if any(kind in causes for causes in self._causes)]
+        names = [
+            kind.value for kind in Cause if any(kind in causes for causes in self._causes_per_group)
+        ]
         if not names:
             return None
         english = join_with_and(name.en for name in names[:MAX_CAUSES]).en
@@ -85,6 +90,7 @@ class RunHistory:
         return Words(f"Decided by {english}.", f"决定因素：{chinese}。")
 
     def _follow_tasks(self) -> Iterator[Move]:
+        """Yield every placement, and fill `_departures` along the way."""
         victims: dict[str, list[str]] = {}
         for step in self._steps:
             if step.kind in DEPARTURES:
@@ -96,6 +102,7 @@ class RunHistory:
                 yield Move(step, self._departures.pop(task, None), tuple(victims.pop(task, ())))
 
     def _group_moves(self, moves: Sequence[Move]) -> list[list[Move]]:
+        """Group the moves that share an event. Drop those whose task and victims have all ended."""
         alive = set(self._last_frame.queue)
         alive.update(
             task for machine in self._last_frame.machines.values() for task in machine.tasks
@@ -137,6 +144,7 @@ class RunHistory:
             causes[Cause.PRIORITY] = Words(
                 f"priority {priority} > {victim_priority}", f"优先级 {priority} > {victim_priority}"
             )
+        # Restore the order of `Cause`, because only the first few causes are shown.
         return {kind: causes[kind] for kind in Cause if kind in causes}
 
     def _describe_moves(self, moves: Sequence[Move], causes: Causes) -> Event:
@@ -234,6 +242,7 @@ def _describe_fault(step: Step, subject: str | Words) -> Words:
     elif step.kind.startswith("replica"):
         subject = say("replica {name}", "副本 {name}", name=subject)
     _, sentence = KINDS[step.kind]
+    # These sentences have a positional placeholder, but `say` needs a named one.
     return say(sentence.en.format("{x}"), sentence.zh.format("{x}"), x=subject)
 
 

@@ -156,11 +156,12 @@ def shown_steps(trace: Trace) -> list[Step]:
 
 
 def _find_reclaiming_polls(trace: Trace) -> Iterator[Step]:
-    """Yield the polls at which the reserved cores have fallen noticeably."""
+    """Yield the polls at which the reserved cores have fallen noticeably, as "reclaim" steps."""
     last_shown: dict[str, int] = {}
     for step in trace.where("poll"):
         estimates = estimates_of(frame_of(step)).items()
         reserved = {task: estimate.reservation.get("cpu", 0) for task, estimate in estimates}
+        # Compare the same tasks, each with its peak, so that a finished task is not a fall.
         last_shown = {task: max(last_shown.get(task, 0), cores) for task, cores in reserved.items()}
         if sum(reserved.values()) < (1 - MIN_RECLAIMED_SHARE) * sum(last_shown.values()):
             last_shown = reserved
@@ -185,6 +186,7 @@ def moments(trace: Trace, steps: Sequence[Step], boards: CellBoards) -> Iterator
         elif step.kind == "reclaim":
             yield _show_reclaiming(step, boards)
         elif step.kind not in KINDS_WITHOUT_CHANGE:
+            # Preemptions that no decision follows are shown as events of their own.
             yield from (
                 _make_event_moment(other_step, boards) for other_step in (*preemptions, step)
             )
@@ -322,12 +324,9 @@ def _assign_roles(run_moments: Moments) -> Iterator[Moment]:
     featured = next(
         (moment for kind in kinds for moment in run_moments if moment.kind == kind), run_moments[0]
     )
+    stage_kinds = {"scan", "feasibility", "scoring"}
     for moment in run_moments:
-        is_stage = moment.step == featured.step and moment.kind in {
-            "scan",
-            "feasibility",
-            "scoring",
-        }
+        is_stage = moment.step == featured.step and moment.kind in stage_kinds
         yield moment._replace(role="detail") if is_stage else moment
 
 

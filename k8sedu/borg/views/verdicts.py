@@ -4,6 +4,10 @@ A run records the reason, the total score and its penalties. The free room follo
 and so do the victims of a task that the reader only follows, or of a run that was saved up to
 0.6.0. The scheduler decides on its own copy of the cell, though. Where the frame does not bear out
 the verdict, the row gives the recorded verdict without numbers.
+
+A total score is the packing score minus two penalties: for spreading, and for the victims.
+Throughout, `victims` is empty if no task has to go, and None if the victims are unknown. A
+`resource` is an index into `boards.resources`.
 """
 
 from __future__ import annotations
@@ -46,6 +50,7 @@ class Examination:
         self.priority = boards.job(task).priority
         self.penalties = penalties_of(frame)
         self._counts_reservations = boards.parameters.reclamation and not is_prod(self.priority)
+        """Whether this task sees the others by their reservations instead of their limits."""
 
     def add_verdict(self, row: Row, reason: str, victims: Sequence[str] | None) -> Row:
         """Return a row with its verdict; `reason` is empty for a feasible machine."""
@@ -55,7 +60,8 @@ class Examination:
             else self._build_feasible_verdict(row, victims)
         )
         if row.verdict is not None and reason not in {reasons.DOWN, reasons.UNREACHABLE}:
-            # The master has not noticed the failure yet, so the scheduler still counts on it.
+            # A row has a verdict beforehand only if its machine has failed. The master has not
+            # noticed that yet, so the scheduler still counts on the machine.
             failure = row.verdict.reasons[0]
             all_reasons = (*verdict.reasons, failure)
             brief = join_with_commas((verdict.brief or all_reasons[0], failure))
@@ -70,6 +76,7 @@ class Examination:
         """
         if score is not None and row.name in self.penalties:
             return list(self.penalties[row.name].victims)
+        # Nothing is recorded, so evict tasks from the lowest priority up until there is room.
         shortfall = self._compute_shortfall(row, row.tasks)
         names = []
         for running_task in reversed(row.tasks):
@@ -82,6 +89,7 @@ class Examination:
         if any(lack > 0 for lack in shortfall.values()):
             return None
         if self.frame.more.scheduler.scorer == "epvm":
+            # E-PVM's scores have no bound, so they cannot confirm the guess as below.
             return None if self._counts_reservations and names else names
         if score is None:
             return names
@@ -97,7 +105,9 @@ class Examination:
         cost = penalties.eviction if penalties else self._estimate_eviction_cost(victims)
         spread = self.spread(machine)
         count = Words(plural(len(victims), "victim"), f"抢占 {len(victims)} 个")
-        terms = [(PACKING, format_signed_score(round(total, 2) + cost + round(spread, 2)))]
+        # Computed from rounded numbers, so that the terms on screen add up to the total.
+        rounded_packing = round(total, 2) + cost + round(spread, 2)
+        terms = [(PACKING, format_signed_score(rounded_packing))]
         if round(spread, 2):
             terms.append((SPREADING, format_signed_score(-spread)))
         if victims:
@@ -194,6 +204,7 @@ class Examination:
             if self.boards.resources[resource] in lacking
         }
         if len(occupied_amounts) < len(lacking):
+            # The frame has enough of a resource that the scheduler found lacking.
             brief = reason_words(reason)
             full_text = say("{lack} in the scheduler's copy", "调度器的缓存中 {lack}", lack=brief)
             return Verdict("cross", (full_text,), brief)
@@ -217,7 +228,7 @@ class Examination:
         return verdict
 
     def _held_by(self, running_task: Task) -> Amounts:
-        """Return what a running task holds: its limit for prod, and else its reservation."""
+        """Return what a running task holds from the examined task's point of view."""
         if self._counts_reservations:
             return self.boards.reservation(self.frame, running_task.name)
         return running_task.request
@@ -241,7 +252,9 @@ class Examination:
         return {resource: lack for resource, lack in lacks.items() if lack > 0}
 
     def _estimate_eviction_cost(self, victims: Sequence[str]) -> float:
-        """Return the cost of victims in a run that does not record it."""
+        """Return the cost of victims in a run that does not record it. Each counts as 1 plus a
+        thousandth of its priority, as in `weights.eviction_cost`.
+        """
         thousandths = sum(1_000 + self.boards.job(name).priority for name in victims)
         return float(Weights().eviction * thousandths / 1_000)
 

@@ -64,6 +64,7 @@ def command(directories: tuple[Path, ...], *, release: str, as_json: bool) -> No
         for directory in directories
         for member in members_in(directory)
     ]
+    # `check` maps each guarantee to a sentence about its violation, which is empty if it holds.
     violations = {
         name: sentence for name, sentence in comparison.check(members).items() if sentence
     }
@@ -164,6 +165,7 @@ def _describe_keys(member: Member) -> Iterator[str]:
     ]
     width = min(max([24, *(len(key) for key, _, _ in rows)]), WIDEST_KEY)
     history_width = max([32, *(len(history) for _, history, _ in rows)])
+    # The next heading, "version", is two characters wider than its column.
     history_heading = "revisions (t: deleted)".ljust(history_width - 2)
     yield f"\n{'keys':{width}}  {history_heading}  version  lease  value"
     for key, history, kv in rows:
@@ -175,6 +177,7 @@ def _describe_keys(member: Member) -> Iterator[str]:
 
 
 def _format_history(generations: Iterable[Sequence[str]]) -> str:
+    """Join a key's revisions. A bar separates its generations, each of which a deletion ends."""
     text = " | ".join(" ".join(generation) for generation in generations if generation)
     if len(text) <= MAX_HISTORY_WIDTH:
         return text

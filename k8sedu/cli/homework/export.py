@@ -1,5 +1,9 @@
 """`k8sedu homework export FORM grades.csv`: export marks to Gradescope, Canvas, Moodle, Blackboard
 or nbgrader.
+
+`form` names the platform. A grade is *unsettled* while it still needs a check or an instructor's
+decision. `store.rule` has the options that `grade` has saved, and an *edition* is one version of
+the assignment.
 """
 
 from __future__ import annotations
@@ -92,6 +96,7 @@ def command(
     from k8sedu.homework.reports import export
     from k8sedu.homework.submissions import sources
 
+    # For the autograder, GRADES may name an assignment instead of a table of grades.
     is_assignment = (
         grades.suffix == ".ipynb"
         or (str(grades) in sources.list_built_in_assignments() and not grades.exists())
@@ -249,6 +254,9 @@ def _write_autograder(
     *,
     by_edition: bool,
 ) -> None:
+    """Write the archive for Gradescope. With `by_edition`, which is for the course's own
+    assignments, it includes all published editions.
+    """
     from k8sedu.homework.assignment import seeds
     from k8sedu.homework.reports import autograder, own_files, requirements, variants
     from k8sedu.host.files import write_whole
@@ -277,13 +285,8 @@ def _write_autograder(
                 f" group has {group_points:g}; Gradescope accepts only one mark per group",
                 err=True,
             )
-    count = len(
-        [
-            result
-            for result in autograder.one_result_per_submission(results)
-            if result.status != "missing"
-        ]
-    )
+    submissions = autograder.one_result_per_submission(results)
+    count = sum(result.status != "missing" for result in submissions)
     grades_note = f", with the grades of {plural(count, 'submission')}" if results else ""
     click.echo(f"{target}: the autograder of {assignment.name} for Gradescope{grades_note}")
 

@@ -1,4 +1,8 @@
-"""The options that `k8sedu homework grade` remembers, and the dates of single students."""
+"""The options that `k8sedu homework grade` remembers, and the dates of single students.
+
+`store.rule` has the saved options, and `Facts` is the grade record. A `Matter` is what an
+instructor's decision is about: here, an extension or the time of a submission.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +72,7 @@ def choose_late_rule(
     previous_due = facts.policy.late_rule.due
     is_saved = click.get_current_context().get_parameter_source("due") is ParameterSource.DEFAULT
     if rule.zone:
-        zone_of(rule.zone)  # an unknown zone must not be recorded
+        zone_of(rule.zone)  # raises an error for an unknown zone, before it is recorded
     if is_saved and is_same_moment(rule.due, previous_due):
         return rule._replace(due=previous_due)  # this machine may be in another zone
     if rule.due and rule.due.is_wall_clock and not rule.zone:
@@ -101,10 +105,12 @@ def record_dates(
         is_extension = matter is Matter.EXTENSION
         dates = {identify_student(name, people): text for name, text in options[option]}
         for student, text in dates.items():
+            # For an extension, `NO_DEADLINE` is a real choice, so another word withdraws it.
             reset_word = CLASS if is_extension else NO_DEADLINE
             if text.strip().lower() in ("", reset_word):
                 decisions.withdraw(facts, facts.decisions(matter, student), signature)
                 continue
+            # An extension belongs to the student, but a submission time to one notebook.
             notebook = "" if is_extension else _find_timed_notebook(facts, student, download)
             date = read_own_date(student, text)
             decisions.set_date(facts, student, matter, date, signature, notebook=notebook)
@@ -130,6 +136,7 @@ def _find_timed_notebook(facts: Facts, student: str, download: Sequence[Attempt]
 
 
 def _note_early_deadlines(facts: Facts) -> None:
+    """Print the students whose extension has no effect, because the class's deadline is later."""
     students = []
     for student in facts.policy.students:
         policy = late_policy_for(facts, student)

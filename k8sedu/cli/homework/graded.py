@@ -1,4 +1,9 @@
-"""How the commands open the results of `grade`, and how they replace its table."""
+"""How the commands open the results of `grade`, and how they replace its table.
+
+The grades are recorded in a `Store` beside the table, which is only written from that record.
+`outputs()` guards the user's files: a command declares what it `reads`, `keeps` and `updates`, and
+must `claim` a path before writing to it.
+"""
 
 from __future__ import annotations
 
@@ -94,7 +99,8 @@ def changing_grades(grades: Path, *inputs: Path, class_list: Path | None = None)
         outputs().reads(*inputs)
         path = claim_table(grades, store)
     with store.transaction():
-        with store.transaction():  # its end logs the changed points, which the table shows
+        # The changed points are logged when the inner transaction ends, and the table needs them.
+        with store.transaction():
             yield store
         write_grades(path, store, students_of(class_list, store))
 
@@ -160,6 +166,7 @@ def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> Iter
 
 
 def _can_grade_from_record(store: Store, grade: Grade) -> bool:
+    """Return whether the checks can run without the folder of submissions."""
     from k8sedu.homework.record.attempts import find_unusable_resubmission
 
     if find_unusable_resubmission(store.facts, grade.result.student):

@@ -97,23 +97,25 @@ def command(
     if check:
         _expect_no_faults(path, _find_all_faults(path, seed_count))
         return
-    if not Path(notebook).is_file() and not outputs().force:
+    is_built_in = not Path(notebook).is_file()
+    if is_built_in and not outputs().force:
         path = _edition_of_class(path, output, language)
     homework = assignment.load(path)
     if questions:
         homework = parts.part_of(homework, questions, suffix="zh" if language == "zh" else "")
-        if Path(notebook).is_file():
+        if not is_built_in:
             homework = parts.link_to_whole(homework, path)
     _expect_no_faults(path, assignment.rehearse(homework))
     class_list = _read_class(students, platform)
     student_ids = [*(student.id for student in class_list), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
+    # Claim every output first, so that a refusal leaves no partial release behind.
     outputs().reads(*paths_of(homework.notebook, path))
     archive = _claim_archive(output) if platform else None
     _claim_notebooks(homework, student_ids, output)
     content = homework.notebook.content
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
-    if (part or Path(notebook).is_file()) and homework.splits:
+    if (part or not is_built_in) and homework.splits:
         for sentence in trial.notes_on_solutions(homework, with_faults=True):
             note(sentence)
     if not secret.exists():
@@ -185,6 +187,7 @@ def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
     editions = [
         owners.read_owner(path).edition for path in sorted(folder.glob(f"*/{current.name}"))
     ]
+    # If the folder has several editions, the most common one counts.
     earlier = sources.find_edition(current.stem, mode(editions)) if editions else None
     path = sources.translation(earlier or current, language)
     if path != current:
@@ -263,12 +266,14 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
         click.echo(f"note: no test and no person awards points for {', '.join(ungraded)}")
     wrong_answers = trial.wrong_answers(path)
     answers = trial.misconceptions(wrong_answers, path.stem)
-    is_seeded = homework.is_seeded or not homework.is_live
-    is_seeded = is_seeded and (bool(count) or trial.reads_the_seed(homework))
+    # One seed is enough unless the students get different parameters.
+    can_vary = homework.is_seeded or not homework.is_live
+    is_seeded = can_vary and (bool(count) or trial.reads_the_seed(homework))
     all_seeds = range(count) if count else trial.SEEDS
     seeds = all_seeds if is_seeded else all_seeds[:1]
     submissions = trial.students(answers, seeds)
     scope = f" with the parameters of {plural(len(seeds), 'student')}" if is_seeded else ""
+    # An answer that should lose no question is an alternative solution, not a misconception.
     correct = sum(not lost_questions for _, lost_questions in answers.values())
     kinds = (
         "the reference solutions, the empty notebook, constant functions, copies,"
@@ -282,6 +287,7 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
         )
         _print_weak_tests(homework)
     except (AssignmentError, SplitError):
+        # Do not let the error hide the faults that are already known.
         if not faults:
             raise
     if is_seeded and (identical := sorted(mistakes.find_unparameterized_questions(homework))):

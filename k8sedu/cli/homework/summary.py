@@ -133,6 +133,8 @@ def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -
         elif current is None or current.digest != present[student].digest:
             students[SUPERSEDED].append(student)
         elif current.at == now and not current.amends:
+            # This call has recorded the notebook. Without both submission times, it is unclear
+            # whether one from another download is newer.
             rivals = [
                 other for other in list_attempts(facts, student) if other.folder != current.folder
             ]

@@ -1,7 +1,8 @@
 """`kubectl` in the student's shell, on a machine without the real one.
 
-The judge repeats each command later, when the student may have edited its files. So the cluster
-gets its own copy of each file that a command reads, in a folder such as `draft-3`.
+To check a solution, the task's judge replays each command later, when the student may have edited
+its files. So the cluster gets its own copy of each file that a command reads, in a folder such as
+`draft-3`.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ class BuiltInKubectl:
 
     def answer(self, command: Command) -> Reply:
         """Run a command, or return more output of a command that waits."""
-        with self._served.changed:
+        with self._served.changed:  # the cluster's lock
             if command.words[0] == MORE:
                 return self._take_output(int(command.words[1]))
             self._served.catch_up()
@@ -57,7 +58,9 @@ class BuiltInKubectl:
             text = f"kubectl {text}"
         live.files.update(self.files)
         step = self._served.steps
+        # `ask` answers a command that only reads; `type` runs any other.
         result = live.ask(text) or live.type(text)
+        # An error should name the student's file, not its copy.
         self._unread[step] = [
             result._replace(problem=result.problem.replace(self._draft_folder, ""))
         ]
@@ -68,6 +71,9 @@ class BuiltInKubectl:
             self._unread[step].append(result)
 
     def _take_output(self, step: int) -> Reply:
+        """Return and forget a command's unread output. While the command waits, the reply has the
+        request with which the shell asks for more.
+        """
         results = self._unread.pop(step, None)
         if results is None:
             return Reply(err="error: the task's cluster was replaced", code=1)
@@ -85,18 +91,20 @@ class BuiltInKubectl:
     def _rewrite_file_arguments(self, command: Command) -> Iterator[str]:
         """Yield the arguments of a command, with the names of the copies instead of its files."""
         words = iter(command.words[1:])
-        is_logs = "logs" in command.words[1:4]
+        is_logs = "logs" in command.words[1:4]  # the verb may follow `-n NAMESPACE`
         flags = FILE_FLAGS[1:] if is_logs else FILE_FLAGS  # for `logs`, -f means follow
         for word in words:
             flag, equals, value = word.partition("=")
             if flag in flags and not equals:
                 value = next(words, "")
             if word == "--":
+                # The remaining words are a container's command.
                 yield from (word, *words)
             elif flag in flags and value:
                 key, equals, path = value.rpartition("=")  # as in --from-file=KEY=PATH
                 yield from (flag, f"{key}{equals}{self._copy_input(path, command)}")
             elif word.startswith("-f") and "-f" in flags and word[2:]:
+                # The path is attached, as in `-fweb.yaml`.
                 yield from ("-f", self._copy_input(word[2:], command))
             else:
                 yield word
@@ -113,9 +121,11 @@ class BuiltInKubectl:
         elif original.is_file():
             text = read_text(original)
             if self._served.live.files.get(path) == text:
+                # The cluster already has this file, unchanged.
                 return path
             self.files[name] = text
         else:
+            # No copy has this name, so kubectl will report the missing file.
             return f"{self._draft_folder}{path}"
         return name
 

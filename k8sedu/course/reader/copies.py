@@ -29,6 +29,7 @@ RECORD = ".k8sedu-lessons.json"
 """The file in the student's folder that records the copies: relative path → digest."""
 PROGRESS = (".k8sedu-progress.json", ".k8sedu-predictions.json", sessions.FILE)
 NUMBER = re.compile(r"(?:^|(?<=/))\d+_(?=[^/]+\.ipynb$)")
+"""Matches the number in a lesson's path: the `03_` of `zh/03_lease.ipynb`."""
 
 
 class LessonsError(K8sEduError, LookupError):
@@ -109,6 +110,7 @@ def copy_files(edition: Mapping[str, Path], target: Path) -> tuple[str, ...]:
         newest = digest(content)
         if not copy.exists() or digest(copy.read_bytes()) != newest:
             if copy.exists() and not is_unchanged(copy, name, record.get(name)):
+                # The student's edits stay. Report them only if the original has changed, too.
                 if record.get(name) != newest:
                     outdated.append(name)
                 continue
@@ -139,6 +141,7 @@ class _Renumbering:
         self._edition = edition
         self._target = target
         self._by_name = {NUMBER.sub("", name): name for name in edition if NUMBER.search(name)}
+        """A lesson's path without its number → its path in this edition."""
         self._record = read_record(target / RECORD)
 
     def carry_over(self) -> list[str]:
@@ -190,6 +193,7 @@ class _Renumbering:
             write_whole(file, json.dumps(updated, ensure_ascii=False) + "\n")
 
     def _add_renamed_keys(self, entries: Any, folder: PurePosixPath) -> Any:
+        """Copy each entry "NOTEBOOK LAB" to the notebook's new name, unless that has an entry."""
         if not isinstance(entries, dict):
             return entries
         added = {}

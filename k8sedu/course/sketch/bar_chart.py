@@ -1,4 +1,7 @@
-"""Compare amounts: horizontal bars that start at zero, each with its value."""
+"""Compare amounts: horizontal bars that start at zero, each with its value.
+
+A `Form` is the layout for one width of screen. `KEY` is the look of what is highlighted.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +31,7 @@ BAR_HEIGHT = 20.0
 HEADING_HEIGHT = 26.0
 _ROW_GAP = 10
 _UNIT = re.compile(r"(?<=[(（])[^()（）\d]+(?=[)）]$)|per second|每秒")
+"""Matches the unit of a measure: the `s` of "duration (s)", but nothing in "lost (of 750)"."""
 
 
 def bars(
@@ -67,7 +71,7 @@ def _draw_measures(
 ) -> tuple[list[Shape], float]:
     """Return the shapes of all measures, and their total height."""
     names = [name for amounts in measures.values() for name in amounts]
-    name_width = name_column(names, WIDEST_NAME, form)
+    name_width = name_column(names, WIDEST_NAME, form)  # 0 if the names go above the bars
     shapes: list[Shape] = []
     top = 0.0
     for number, (measure, amounts) in enumerate(measures.items()):
@@ -77,11 +81,17 @@ def _draw_measures(
         peers = _amounts_in_unit(measures, measure)
         if name_width:
             rows, top = _draw_bars_beside_names(
-                prefix, amounts, highlighted, form, peers=peers, name_width=name_width, top=top
+                prefix,
+                amounts,
+                highlighted,
+                form,
+                scale_amounts=peers,
+                name_width=name_width,
+                top=top,
             )
         else:
             rows, top = _draw_bars_below_names(
-                prefix, amounts, highlighted, form, peers=peers, top=top
+                prefix, amounts, highlighted, form, scale_amounts=peers, top=top
             )
         shapes += [*heading, *rows]
         top += _ROW_GAP
@@ -111,7 +121,7 @@ def _draw_bars_beside_names(
     highlighted: set[str],
     form: Form,
     *,
-    peers: list[float],
+    scale_amounts: list[float],
     name_width: float,
     top: float,
 ) -> tuple[list[Shape], float]:
@@ -123,7 +133,9 @@ def _draw_bars_beside_names(
     shapes: list[Shape] = [
         Line(f"{prefix}/zero", zero_x, top, zero_x, bottom, stroke="grey", width=1)
     ]
-    for row, (name, length) in enumerate(_scale_bars(amounts, peers, form.width - zero_x).items()):
+    for row, (name, length) in enumerate(
+        _scale_bars(amounts, scale_amounts, form.width - zero_x).items()
+    ):
         look = KEY if name in highlighted else PLAIN
         y = top + row_height * (row + 0.5)
         shapes += paragraph(f"{prefix}/name/{row}", 0, y, KEY.lines(name, name_width), look)
@@ -137,30 +149,35 @@ def _draw_bars_below_names(
     highlighted: set[str],
     form: Form,
     *,
-    peers: list[float],
+    scale_amounts: list[float],
     top: float,
 ) -> tuple[list[Shape], float]:
     """Return each bar below its name, and their lower edge."""
     shapes: list[Shape] = []
+    zero_x = 1
+    name_x = 9
     y = top
-    for row, (name, length) in enumerate(_scale_bars(amounts, peers, form.width - 1).items()):
+    for row, (name, length) in enumerate(
+        _scale_bars(amounts, scale_amounts, form.width - zero_x).items()
+    ):
         look = KEY if name in highlighted else PLAIN
-        lines = lines_of(name, look, form.width - 9, form)
-        shapes += paragraph(
-            f"{prefix}/name/{row}", 9, y + LINE_HEIGHT * len(lines) / 2, lines, look
-        )
-        y += LINE_HEIGHT * len(lines) + 2
+        lines = lines_of(name, look, form.width - name_x, form)
+        name_height = LINE_HEIGHT * len(lines)
+        shapes += paragraph(f"{prefix}/name/{row}", name_x, y + name_height / 2, lines, look)
+        y += name_height + 2
         shapes += _draw_bar(
-            prefix, row, amounts[name], look, x=1, y=y + BAR_HEIGHT / 2, length=length
+            prefix, row, amounts[name], look, x=zero_x, y=y + BAR_HEIGHT / 2, length=length
         )
         y += BAR_HEIGHT + _ROW_GAP
-    return [Line(f"{prefix}/zero", 1, top, 1, y - 5, stroke="grey", width=1), *shapes], y
+    return [Line(f"{prefix}/zero", zero_x, top, zero_x, y - 5, stroke="grey", width=1), *shapes], y
 
 
-def _scale_bars(amounts: Mapping[str, float], peers: list[float], width: float) -> dict[str, float]:
+def _scale_bars(
+    amounts: Mapping[str, float], scale_amounts: list[float], width: float
+) -> dict[str, float]:
     """Return the length of each bar, so that all bars of its unit fit, with their numbers."""
-    max_length = width - max(KEY.width(_format_amount(amount)) for amount in peers) - 10
-    largest = max(peers) or 1
+    max_length = width - max(KEY.width(_format_amount(amount)) for amount in scale_amounts) - 10
+    largest = max(scale_amounts) or 1
     return {name: max_length * amount / largest for name, amount in amounts.items()}
 
 

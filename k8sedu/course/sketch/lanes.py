@@ -1,4 +1,8 @@
-"""Show what happened when: one lane for each actor, on a linear time axis."""
+"""Show what happened when: one lane for each actor, on a linear time axis.
+
+An event is a dot, and a state a bar. A text goes inside its bar if it fits, and otherwise below the
+lane. A `Form` is the layout for one width of screen. `KEY` is the look of what is decisive.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ class Happening(NamedTuple):
 
     start_us: int
     end_us: int | None
+    """None for an event."""
     text: str
     look: Look
 
@@ -89,7 +94,7 @@ def _draw_timeline(
     name_width = name_column(lanes, WIDEST_NAME, form)
     start_us = min(item.start_us for item in items)
     end_us = max(item.end_us or item.start_us for item in items)
-    end_us = max(end_us, start_us + 1_000)
+    end_us = max(end_us, start_us + 1_000)  # a single instant still needs an axis
     axis = TimeAxis(start_us, end_us, name_width + EDGE, form.width - EDGE, 0, 0)
     shapes: list[Shape] = []
     top = 0.0
@@ -129,7 +134,7 @@ def _draw_lane(
     """Return the shapes of one lane, and its lower edge."""
     shapes: list[Shape] = [Line(f"{prefix}/line", axis.left, y, axis.right, y, width=1)]
     event_xs = [axis.x(item.start_us) for item in lane if item.end_us is None]
-    below: list[tuple[float, str, Happening]] = []
+    below: list[tuple[float, str, Happening]] = []  # x, shape id and item of each text below
     for number, item in enumerate(lane):
         key = f"{prefix}/{number}"
         left = axis.x(item.start_us)
@@ -138,6 +143,7 @@ def _draw_lane(
             shapes += _draw_dot(key, left, y, item.look)
         else:
             shapes.append(_draw_bar(key, left, right, y, item.look))
+        # A dot at the start of the bar pushes the text to the right.
         text_left = left + (14 if left in event_xs else 6)
         text_right = text_left + item.look.width(item.text)
         covers_dot = any(
@@ -207,6 +213,7 @@ def _choose_ticks(axis: TimeAxis, form: Form) -> list[tuple[int, str]]:
     ticks = list(axis.ticks())
     if form is WIDE or len(ticks) > 1:
         return ticks
+    # An axis of about twice the length has more ticks in the same period.
     finer = list(axis._replace(right=2 * axis.right).ticks())
     return [finer[0], finer[-1]]
 

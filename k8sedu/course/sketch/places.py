@@ -1,4 +1,7 @@
-"""Show what is where: boxes such as nodes or logs, with the things in them."""
+"""Show what is where: boxes such as nodes or logs, with the things in them.
+
+A `Form` is the layout for one width of screen. `KEY` is the look of what is highlighted.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +44,7 @@ MARKS = {
     look_of("faint"): Words("dashed", "虚线"),
 }
 _IMAGE = re.compile(r"([a-z][\w./-]*):(?:\d|v\d[\w.-]*|\d+\.[\w.-]+)")
-"""An image with its version. A longer plain number is taken for a port."""
+"""An image with its version: `web:2`, `web:v10` or `nginx:1.27`. `web:80` is taken for a port."""
 
 
 class Thing(NamedTuple):
@@ -117,6 +120,7 @@ def _draw_cases(
             shapes += box_shapes
             top += height + GAP
         top += GAP
+    # No gaps follow the last box, but its outline needs one more pixel.
     return shapes, top - 2 * GAP + 1
 
 
@@ -128,7 +132,8 @@ def _color_images(texts: Sequence[str]) -> dict[str, str]:
     """Return the color that animations and charts give to each image among these texts."""
     versions: dict[str, list[str]] = {}
     for match in filter(None, map(_IMAGE.fullmatch, sorted(texts))):
-        versions.setdefault(match[1], []).append(match[0])
+        image, repository = match.group(0, 1)
+        versions.setdefault(repository, []).append(image)
     return dict(pair for images in versions.values() for pair in color_versions(images).items())
 
 
@@ -142,7 +147,9 @@ def _apply_version_color(item: Thing, colors: Mapping[str, str]) -> Thing:
 def _draw_box(
     prefix: str, name: str, things: Sequence[Thing], form: Form, *, name_width: float, top: float
 ) -> tuple[list[Shape], float]:
-    """Return the shapes of one box, and its height."""
+    """Return the shapes of one box, and its height. The name is to the left of the things, or above
+    them if `name_width` is 0.
+    """
     lines = lines_of(name, KEY, name_width or form.width - 3 * PADDING, form)
     below_name = top + GAP + LINE_HEIGHT * len(lines) + PADDING
     if name_width:

@@ -3,6 +3,9 @@
 An answer consists of positions, such as "the third choice". So it is stored with an outline of the
 question as the reader saw it. If it is unclear which of today's choices the reader meant, the
 question is asked again.
+
+An outline's "right" is the correct answer. In a question of the type "rows", the reader assigns one
+of the "places" to each row.
 """
 
 from __future__ import annotations
@@ -18,6 +21,7 @@ Outline: TypeAlias = Mapping[str, Any]
 MIN_REWORDING_SIMILARITY = 0.4
 """The similarity from which one text counts as a rewording of another."""
 WORD = re.compile(r"[\u4e00-\u9fff]|[^\W\u4e00-\u9fff]+")
+"""Matches one Chinese character, or a word in any other script."""
 
 
 def outline(form: Mapping[str, Any]) -> dict[str, Any]:
@@ -78,6 +82,7 @@ def _migrate_choice(answer: int, before: Outline, now: Outline) -> int:
 
 
 def _migrate_order(answer: list[int], before: Outline, now: Outline) -> list[int] | None:
+    # A correct answer stays correct when the items are reworded.
     if answer == before["right"] and sorted(before["labels"]) != sorted(now["labels"]):
         return list(now["right"])
     pairs = _match_labels(before["labels"], now["labels"])
@@ -86,6 +91,7 @@ def _migrate_order(answer: list[int], before: Outline, now: Outline) -> list[int
 
 
 def _migrate_rows(answer: list[int], before: Outline, now: Outline) -> list[int]:
+    # A correct answer stays correct when the rows are reworded.
     if answer == before["right"] and sorted(before["labels"]) != sorted(now["labels"]):
         return list(now["right"])
     rows = _match_labels(now["labels"], before["labels"])

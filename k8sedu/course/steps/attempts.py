@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from k8sedu.markup.needed import assigned_names
 
 HIDDEN = re.compile(r"lessons\.(step|instruct)\(.*\)")
+"""Matches the code of a lesson's hidden cells."""
 
 
 class CellRun(NamedTuple):
@@ -90,6 +91,8 @@ class TaskCode:
             return self.variable in assigned_names(run.code)
         if self.cell_of(run) in self.others or run.code in self.others.values():
             return False
+        # What remains is an edited cell of the task, or one that the reader has added. If the
+        # task has no cells of its own, any such cell counts.
         return not self.own or self.cell_of(run) in self.own or self.is_named_in(run)
 
     def is_attempt(self, run: CellRun) -> bool:
@@ -105,6 +108,7 @@ class TaskCode:
             return sum(earlier.code == run.code for earlier in KERNEL.runs) > 1
         if self.cell_of(run) in self.own or self.variable in assigned_names(run.code):
             return True
+        # Code with a syntax error assigns nothing, so naming the variable is enough.
         return run.has_failed and self.is_named_in(run)
 
     def drops_variable(self, run: CellRun) -> bool:

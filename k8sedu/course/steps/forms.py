@@ -3,6 +3,9 @@ choose the reply to an answer.
 
 All texts in a form are HTML. Replies are chosen in the browser (`card.js`), so they also work on a
 page without a kernel.
+
+`markup` explains the marks, such as `(x)` and `->`. A question without any has the type "words",
+and accepts any text.
 """
 
 from __future__ import annotations
@@ -22,11 +25,14 @@ from k8sedu.text.mathml import mathml
 
 Form: TypeAlias = dict[str, Any]
 NUMBER = re.compile(r"(?P<low>-?[\d.,]+)(?: to (?P<high>-?[\d.,]+))?(?: (?P<unit>\S.*))?")
+"""Matches `3`, `1,500 ms` or `600 to 700 ms`."""
 SAYS_RIGHT = re.compile(
     r"(?:Right|Correct|对|正确|回答正确|没错)(?:[.!:。！：]|(?P<comma>[,，]))\s*"
 )
 SAYS_WRONG = re.compile(r"(?:Not quite|Wrong|不太对|不对)(?:[.!:。！：]|(?P<comma>[,，]))\s*")
+"""These two match the verdict with which a reply begins, such as "Right." or "Not quite,"."""
 RULE = re.compile(r"(\d+) < (\d+)")
+"""`2 < 1` marks the reply for a reader who puts item 2 before item 1."""
 
 # By default, mistune refuses the `data:` address of an SVG picture.
 _renderer = mistune.HTMLRenderer(escape=False, allow_harmful_protocols=True)
@@ -202,6 +208,7 @@ def _build_rows_form(marked: Marked) -> Form:
 
 
 def _render_replies(marked: Marked) -> Form:
+    # Mark → key in the form. In a row, the key "right" already holds the correct place.
     names = {"right": "reply", "less": "less", "more": "more"}
     return {
         name: _render_reply(marked.text(mark), is_right=mark == "right")

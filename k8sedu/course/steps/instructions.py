@@ -35,11 +35,12 @@ def cells_to_edit(lesson: Source, task: Section) -> list[Section]:
     if not assigning_indexes:
         return []
     task_index = sections.index(task)
-    # A cell further down belongs to a later experiment, unless there is no other.
-    last = min(
+    # Prefer the nearest cell above the task or directly below it. A cell further down belongs to
+    # a later experiment, unless there is no other.
+    nearest = min(
         assigning_indexes, key=lambda index: (index > task_index + 1, abs(index - task_index))
     )
-    first = last
+    first = last = nearest
     while sections[first - 1].kind == "cell":
         first -= 1
     while last < task_index and sections[last + 1].kind == "cell":
@@ -65,6 +66,7 @@ def instruction_places(lesson: Source) -> dict[str, str]:
         if not cells or ast.unparse(task_arguments(task.code)["text"]) != "TEXT":
             continue
         between = lesson.sections[lesson.sections.index(cells[0]) : index]
+        # The instruction must not move above prose or a question's answer, on which it may build.
         if between and all(
             section.kind != "text" and ".reveal(" not in section.code for section in between
         ):

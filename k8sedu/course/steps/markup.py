@@ -33,9 +33,9 @@ from textwrap import dedent
 from typing import NamedTuple
 
 MARK = re.compile(
-    r"(?P<mark>\((?: |x)\)|\d+\.|="
+    r"(?P<mark>\((?: |x)\)|\d+\.|="  # `( )`, `(x)`, `1.` or `=`
     r"|(?:hint|solution|done|right|less|more|places|not yet(?: [\w-]+)?|\d+ < \d+):)"
-    r"(?: +(?P<text>.*))?"
+    r"(?: +(?P<text>.*))?"  # the rest of the line
 )
 ROW = re.compile(r"(?P<text>\S.* -> .*)")
 
@@ -103,6 +103,7 @@ def parts(text: str) -> Marked:
         match = None if in_code or in_formula else MARK.fullmatch(line)
         if not in_code and _opens_or_closes_formula(line):
             in_formula = not in_formula
+        # An arrow is ordinary text unless `places:` has come before.
         row = ROW.fullmatch(line) if any(mark == "places" for mark, _, _ in items) else None
         if match:
             current_lines = []

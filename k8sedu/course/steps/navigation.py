@@ -2,6 +2,9 @@
 
 The reader chooses a path on the first screen. Until then, they are on the core path, unless most of
 the lessons that they have begun are electives.
+
+Here, a `Path` is an order of lessons, not a file. `PATHS` has the two orders of the whole course:
+Raft first, which follows the lessons' numbers, and Kubernetes first.
 """
 
 from __future__ import annotations
@@ -35,6 +38,7 @@ HOMEWORK = Words(
 )
 END = Words("This was the last lesson on your path.", "这是你这条路线上的最后一课。")
 MAP = LESSONS[0]
+"""The notebook with the first screen. Its progress entry stores the chosen path as "order"."""
 PREVIEW = {"k8sedu": {"preview": True}}
 """The metadata of an output that is stored in the generated notebook."""
 
@@ -91,12 +95,13 @@ def standing_of(done: Mapping[str, Any]) -> CourseProgress:
     'borg'
     """
     chosen_path = path_of(done)
-    latest = next(reversed(list(done)), "")
+    latest = next(reversed(list(done)), "")  # the most recent lesson is stored last
     next_on = {
         path: _find_unfinished(path, latest if path == chosen_path else "", done)
         for path in (CORE, *PATHS)
     }
     if chosen_path == CORE and latest in ELECTIVE_NAMES and not _is_finished(named(latest), done):
+        # Let the reader finish an elective before returning to the core path.
         next_on[CORE] = named(latest)
     visited = [lesson for lesson in lessons_of(PATHS[0]) if lesson.name in done]
     finished = frozenset(lesson.name for lesson in visited if _is_finished(lesson, done))

@@ -7,6 +7,14 @@ read-only or the file is from a newer release, only the notebook stores the answ
 A question or a task is stored under the id of its step. Release 0.3.0 stored it under its text;
 `earlier_texts.json` has the id for each of these texts, and never changes. In a notebook without
 steps, the id is the first wording, and a later wording is recognized by its cell.
+
+A lesson's entry has these keys:
+
+- "answers": id → the reader's answer.
+- "asked": id → the outline of the question as it was answered (see `answer_migration`).
+- "worded": id → the latest text and cell of a question or task outside a step.
+- "tasks": the ids of the solved tasks.
+- "finished", and for the map, the chosen "order" of the lessons.
 """
 
 from __future__ import annotations
@@ -60,12 +68,13 @@ class Progress:
         name = self._step or self._resolve_id(text)
         if self._step or name != text or not self.is_on:
             return name
+        # Neither a step nor a text of 0.3.0 gives an id, so look for an earlier wording.
         entry = self._read_entry()
         name = _match_wording(text, self._cell_position, _read_dict(entry, "worded"))
         self._wordings = {name: {"text": text, "place": self._cell_position}}
         is_stored = name in _read_dict(entry, "answers") or name in entry.get("tasks", [])
         if is_stored and _read_dict(entry, "worded").get(name) != self._wordings[name]:
-            self._update_entry()
+            self._update_entry()  # stores the new wording
         return name
 
     def answer(self, question: str, form: Mapping[str, Any] | None = None) -> Any:
@@ -123,6 +132,7 @@ class Progress:
         return dict(read(self.folder).get(self.lesson, {}))
 
     def _update_entry(self, **change: Any) -> None:
+        """Store these keys of the lesson's entry, and the current wordings, if that is possible."""
         if not self.is_on or not self.lesson:
             return
         try:

@@ -5,6 +5,9 @@
 
 The film and the answer appear as soon as the reader has answered and the cell with `reveal` has
 run, in either order.
+
+A `Card` is the widget: its attribute `card` has the content, and `state` what the reader has done.
+`Progress.is_on` is false while a page or a deck is built, when there is no reader.
 """
 
 from __future__ import annotations
@@ -54,10 +57,10 @@ class Question:
         """The values of the run, as soon as they are known."""
         self.lab_pause: tuple[Explorer, int] | None = None
         """The lab beside the question, and the time at which the lab waits."""
-        self._answer = marked.answer
+        self._explanation = marked.answer
         self._progress = progress
         self.id = progress.id_of(self.name)
-        self.explained: dict[str, Any] = {"form": self.form, "answer": html(self._answer)}
+        self.explained: dict[str, Any] = {"form": self.form, "answer": html(self._explanation)}
         """The form and the explanation, with the values of the run as soon as they are known."""
         earlier = progress.answer(self.id, self.form)
         state = dict(SKIPPED) if earlier == SKIPPED else {"answer": earlier}
@@ -119,7 +122,7 @@ class Question:
     def _substitute_values(self, values: Mapping[str, object]) -> None:
         self.values = values
         self.explained = substitute_values(
-            {"form": self.form, "answer": html(self._answer)}, values
+            {"form": self.form, "answer": html(self._explanation)}, values
         )
 
     def _store_answer(self) -> None:
@@ -174,7 +177,8 @@ class Reveal:
         self.question = question
         self.after = after
         self.shown = [picture if callable(picture) else displayable(picture) for picture in shown]
-        answer = html(question._answer) if holds else _explain_changed_result(question)
+        answer = html(question._explanation) if holds else _explain_changed_result(question)
+        # The type "words" has no right answer, so a changed experiment does not judge the reader's.
         form = question.form if holds else {**question.form, "type": "words"}
         content = substitute_values(
             {"form": form, "answer": answer, "question": question.card.key}, values
@@ -184,6 +188,7 @@ class Reveal:
         waiting_message = TASK_FIRST.in_() if after else ""
         self.card = Card("answer", content, plain=plain, state={"waits": waiting_message})
         self.places: list[Any] = []
+        """The outputs that are reserved for the pictures until the reader has answered."""
         self._cell = cell_id()
         self._execution = getattr(current_shell(), "execution_count", 0)
 
@@ -263,7 +268,7 @@ def _explain_changed_result(question: Question) -> str:
     if form["type"] == "choice":
         original = f"<p>{form['choices'][form['right']]['label']}</p>"
     # With the values of the changed run, a text about the original one would be false.
-    texts = (original, html(question._answer))
+    texts = (original, html(question._explanation))
     still_true = "".join(text for text in texts if not re.search(r"\{\w+\}", text))
     heading = f"<p>{ORIGINAL.in_()}</p>" if still_true else ""
     return f"<p>{CHANGED.in_()}</p>{heading}{still_true}"

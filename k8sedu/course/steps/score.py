@@ -63,6 +63,7 @@ class Tally(NamedTuple):
             return UNSEEN
         if not all(question.is_answered for question in self.questions):
             return OPEN
+        # A skipped question counts as answered above, but has no answer.
         if any(question.answer is None for question in self.questions):
             return SKIPPED_ALL
         return None if all(task.is_done for task in self.tasks) else UNSOLVED
@@ -149,6 +150,7 @@ class Score:
     def _list_retry_questions(self) -> list[Question]:
         """Return the missed questions, and those of the round that the reader is in."""
         missed = self.tally.missed
+        # The card's queue has the ids of the questions that the reader is trying again.
         queue = self.card.state.get("queue") or ()
         return [
             question

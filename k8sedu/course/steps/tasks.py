@@ -9,6 +9,9 @@ the picture then receive the same result, so that they cannot disagree.
 
 The verdict always describes the current lab or code. Only the point for a solved task is
 remembered. A failed check shows "Not yet" only after the reader has attempted the task.
+
+A task's *subject* is a lab (usually an `Explorer`) or, as a string, the name of a variable. The
+verdict on its card is "right", "open" for "Not yet", or None while there is nothing to say.
 """
 
 from __future__ import annotations
@@ -72,7 +75,7 @@ class Task:
         self._is_new = True
         """Whether the cell that first set the task is still running."""
         self._event_count = 0
-        self._due_step: int | None = None
+        self._consequence_step: int | None = None
         """The step that shows the consequence of the reader's last action."""
         self.name = self._text.name
         self.id = progress.id_of(self.name)
@@ -97,7 +100,9 @@ class Task:
         self.run: Callable[[Any], object] | None = None
         """Turns the variable's value into what is checked and drawn."""
         self._checked_values: list[object] = []
-        """What the latest check received; empty if the attempt could not be run."""
+        """What the latest check received, as the only item, because that may be None. Empty if the
+        attempt could not be run.
+        """
         self.result = ResultPicture()
         self.slide: Callable[[Any], object] | None = None
         """Draws the solution for a deck."""
@@ -139,7 +144,7 @@ class Task:
         is_lab = isinstance(on, Explorer)
         if on is not self._subject and not isinstance(on, str):
             self._is_attempted = False
-            self._due_step = None
+            self._consequence_step = None
             self._clear_verdict()
         self._check = check
         self._subject = on
@@ -184,18 +189,20 @@ class Task:
         lab.observe(self._after_move, "step")
         self._event_count = len(lab.events)
         if lab.kept:
-            # The restored actions may all belong to an earlier task on this lab.
+            # The lab has restored the reader's actions. They count as an attempt only at its first
+            # task, because they may all belong to that one.
             self._is_attempted |= cards.posed[0].card is self.card
             self._check_when_seen()
             if self.is_done and self.card.state.get("verdict") == "open":
                 # The playhead is not stored, and the reader may have played on to solve the task.
-                self._due_step = len(lab.film.frames) - 1
+                self._consequence_step = len(lab.film.frames) - 1
                 self._show_verdict()
 
     def _follow_code(self) -> None:
         KERNEL.watch()
         KERNEL.listeners.append(self._after_cell)
         if self._is_new and (self._code.own or self._code.others):
+            # The reader may have edited and run the code above before this task's cell ran.
             self._is_new = False
             attempts = list(filter(self._code.is_attempt, KERNEL.runs))
             if attempts:
@@ -240,7 +247,7 @@ class Task:
         if isinstance(lab, Explorer):
             # Without a start, as after "undo", the browser keeps its time and chooses the step.
             keeps_time = lab.is_watched and lab.film.start is None and not lab.film.plays
-            self._due_step = 0 if keeps_time else lab.pause_step
+            self._consequence_step = 0 if keeps_time else lab.pause_step
             if lab.is_watched and lab.step < lab.pause_step:
                 self._clear_verdict()
                 return
@@ -251,9 +258,9 @@ class Task:
         be a passing state, or the time before the action.
         """
         lab = self._subject
-        if self._due_step is None or lab.is_acting or lab.is_watched:
+        if self._consequence_step is None or lab.is_acting or lab.is_watched:
             return
-        if lab.step >= self._due_step:
+        if lab.step >= self._consequence_step:
             self._show_verdict()
         else:
             self._clear_verdict()
@@ -277,7 +284,7 @@ class Task:
             subject = value if self.run is None else self.run(value)
             self._checked_values = [subject]
         elif isinstance(subject, Explorer):
-            visible_step = max(subject.step, self._due_step or 0) if step is None else step
+            visible_step = max(subject.step, self._consequence_step or 0) if step is None else step
             subject = subject.on_screen(visible_step)
         result = self._check(subject)
         if isinstance(result, str):
@@ -360,7 +367,7 @@ class Task:
             problems.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
         if isinstance(self._subject, Explorer):
-            self._due_step = self._subject.pause_step
+            self._consequence_step = self._subject.pause_step
         if not self.judge().is_done:
             problems.append(f"{self.name!r} is not solved by its own solution")
         elif isinstance(self._subject, str) and (reason := self.result.find_problem(self.judged)):

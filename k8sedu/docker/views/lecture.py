@@ -1,6 +1,9 @@
 """A run of a Docker host on slides that you can read from the last row of a lecture hall: the
 packet, the published port that matches, and the container that answers.
 
+`first_hops` maps a packet's number to the step in which it was sent, before any rule has changed
+its addresses. `frame.rows` has the published ports.
+
 Left out: the network card, the netfilter hooks and the bridge, and all ports and containers after
 the fourth.
 """
@@ -42,6 +45,7 @@ from k8sedu.trace import Frozen, Step
 DETAILS = frozenset({"asks", "answered"})
 """The start and end of a request. They matter less than the matching rule or the failure."""
 RIGHT = PROGRAM_X + PROGRAM_W / 2 + 22
+"""The right edge of the machine's outline."""
 
 
 class Places(NamedTuple):
@@ -110,8 +114,10 @@ def _has_rows(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> boo
 
 
 def classify_step(step: Step) -> str:
-    """Return the kind of moment that a step shows. For a packet, the kind depends on the sender and
-    on what happens to the packet.
+    """Return the kind of moment that a step shows, or an empty string if it gets no slide.
+
+    A request from outside is shown as "asks", "rewritten" and "answered". Any other packet is shown
+    only on delivery: as "inside" if it reaches a container, and otherwise as "leaves".
     """
     if "packet" not in step.detail:
         return step.kind

@@ -6,7 +6,11 @@ table that changes its destination, the bridge, a container. A thin line connect
 table with its container, so that you see how complex the table becomes. The contents of the packet
 are below, and a rewritten address is marked.
 
-Left out: more than 12 containers and 10 rows; the others are only counted.
+A container's *place* is the number of its slot, which sets its position and color. But
+`packet.place` names the hop at which a packet is, and `packet.way` its hops so far. A *role* is a
+color of the theme. The center of a box is at (`middle`, `level`).
+
+Left out: more than 12 containers and 9 rows; the others are only counted.
 """
 
 from __future__ import annotations
@@ -31,6 +35,7 @@ HEIGHT = 464.0
 FONT_SIZE = 14.0
 ROWS = 9
 CONTAINERS = 12
+"""The maximum numbers of table rows and of containers that are drawn."""
 ROLES = (*VERSION_COLORS, "green")
 """The colors of running containers, so none of them may mean waiting or failing."""
 
@@ -497,6 +502,7 @@ def locate_packet(packet: Frozen, boxes: Mapping[str, Box]) -> tuple[float, floa
         place = sender_places.get(packet.origin, f"container {packet.origin}")
     if place.startswith("container "):
         box = boxes.get(place.removeprefix("container "))
+        # If the container is not drawn, the packet goes to the note "and N more containers".
         return (
             (box.x - 12, box.level)
             if box
@@ -520,6 +526,7 @@ SPOTS: Mapping[str, tuple[float, float]] = {
 """Place on a packet's path → the position of the packet in the picture."""
 
 NARROW = FONT_SIZE * LETTERS_ACROSS
+"""The width of the picture on a phone."""
 PHONE_Y_OFFSET = 124.0
 PANELS = (
     # The client is above the host, and the network card above the table.

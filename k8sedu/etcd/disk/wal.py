@@ -262,6 +262,8 @@ class _Reader:
             payload, end, padding = frame
             try:
                 message = decode(RECORD, payload)
+                # Encoding again reveals damage that decoding tolerates. A CRC record has no data to
+                # check; `_add_record` compares its checksum.
                 is_intact = encode(RECORD, message) == payload and (
                     message.type == CRC or crc32c(message.data, self.crc) == message.crc
                 )
@@ -304,6 +306,7 @@ class _Reader:
                 " and metadata."
             )
         if message.type == CRC:
+            # The first record may continue any checksum, because older segments may be deleted.
             if message.data or (self.records and message.crc != self.crc):
                 raise WalError(
                     f"{location}: found a segment that continues checksum {message.crc:08x}, expected"
@@ -333,6 +336,7 @@ class _Reader:
         which a new leader has overwritten.
         """
         entry = _decode_strictly(ENTRY, data, location)
+        # An entry may neither overwrite a committed one nor leave a gap.
         if (
             entry.Index <= self.state.commit
             or entry.Index < 1
@@ -381,6 +385,8 @@ class _Reader:
                 f"{location}: found a snapshot in term {self.state.term}, expected"
                 f" {self.highest_term}, the term of the newest entries."
             )
+        # Only a leader's snapshot can be ahead of the log or disagree with it. Terms before
+        # `after_index` are unknown, and index 0 is the empty snapshot with which a log begins.
         matches_log = self._term_at(snapshot.index) == snapshot.term
         conflicts = snapshot.index >= self.after_index and snapshot.index != 0 and not matches_log
         if snapshot.index > self.last_index or conflicts:
@@ -424,9 +430,11 @@ def _frame_at(
     end = offset + HEADER_BYTES + size + padding
     is_aligned = (end - offset) % 8 == 0
     expected_top_byte = _PADDED_FLAG | padding if padding else 0
-    if len(header) == HEADER_BYTES and is_aligned and top_byte == expected_top_byte and size:
+    has_valid_header = len(header) == HEADER_BYTES and is_aligned and top_byte == expected_top_byte
+    if has_valid_header and size:
         if end <= len(data) and not any(data[end - padding : end]):
             return data[offset + HEADER_BYTES : end - padding], end, padding
+        # A damaged length can look like a truncated record, so the record must confirm its size.
         if is_last and _is_record_prefix(data[offset + HEADER_BYTES :], size):
             return Torn(name, offset)
     elif is_last and len(header) < HEADER_BYTES:
@@ -461,10 +469,11 @@ def _is_record_prefix(tail: bytes, size: int) -> bool:
             varint_bytes += 1
             if tail[offset - 1] < 0x80:
                 break
-            if varint_bytes > 9:
+            if varint_bytes > 9:  # a 64-bit number ends with its tenth byte at the latest
                 return False
         numbers.append(number)
     _, _, data_bytes = numbers
+    # The two sizes must agree, and no more than the padding may follow the record.
     return offset + data_bytes == size and len(tail) < size + 8
 
 

@@ -33,6 +33,7 @@ from k8sedu.host.operating_system import (
 from k8sedu.host.operating_system import sync_folder as sync_folder  # noqa: PLC0414 (a public name here)
 
 _SEGMENT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.wal")
+"""`SEQUENCE-FIRST_INDEX.wal`, with both numbers in hexadecimal."""
 
 
 class Segment(NamedTuple):
@@ -82,6 +83,7 @@ def read_folder(folder: Path, *, after_index: int = 0) -> Contents:
             f"{folder}: the log begins at entry {all_segments[0].first_index}, expected {after_index + 1}"
             " or earlier."
         )
+    # Start with the segment that has the entry `after_index`, or else with the oldest one.
     first = max(
         position
         for position, segment in enumerate(all_segments)
@@ -150,6 +152,7 @@ class WalFolder:
             for record in contents.records
             if record.segment == last_segment.path.name
         )
+        # Zeros after the last record, as in a file that etcd has preallocated, must go, too.
         if contents.torn is not None or last_segment.path.stat().st_size != intact_bytes:
             _truncate_torn_tail(
                 last_segment.path, contents.torn or Torn(last_segment.path.name, intact_bytes)

@@ -6,6 +6,9 @@ a request can be committed, it is committed when `ask` returns. Other requests w
 a majority; call `tick` to let time pass. The driver of the group adds a lock, a clock and folders;
 tests add random faults.
 
+*Lockstep* is a shortcut for a healthy group in memory. If all members have the same log, the leader
+commits a write without any messages, and `_catch_up` later copies the entry to the followers.
+
 As in etcd, a member stops immediately if a write to its disk fails, because it could not keep its
 promises.
 
@@ -114,9 +117,9 @@ class Group:
     """The members of one cluster; `epoch_ms` is its start time, which keeps request IDs unique
     across restarts.
 
-    With `followers_wait`, followers copy new entries only when they are needed, such as when the
-    leader stops or a client reads `running`. This is faster, but `told` is not called for each
-    commit.
+    `told` is a listener for the members' events. With `followers_wait`, followers copy new entries
+    only when they are needed, such as when the leader stops or a client reads `running`. This is
+    faster, but `told` is not called for each commit.
 
     >>> from k8sedu.etcd.api import PutRequest
     >>> group = Group({name: MemoryDisk(("n1", "n2", "n3")) for name in ("n1", "n2", "n3")})
@@ -186,7 +189,9 @@ class Group:
 
     @property
     def running(self) -> dict[str, Replica]:
-        """The running members by name."""
+        """The running members by name. Reading this lets the followers catch up, and ends the
+        lockstep; `_running` has neither effect.
+        """
         self._catch_up()
         self._lockstep_leader = None  # the caller may change a member
         return self._running
@@ -270,9 +275,8 @@ class Group:
         )
         self.running[name] = replica
         self._notify_listener(name, "start")
-        self._process_ready(
-            replica, replica.node.tick(0)
-        )  # apply known committed entries immediately
+        # A tick of no time makes the member apply the entries that it knows to be committed.
+        self._process_ready(replica, replica.node.tick(0))
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -391,9 +395,8 @@ class Group:
         the last call.
         """
         answered = [ticket for ticket in self._internal_tickets if ticket.response is not None]
-        self._internal_tickets = [
-            ticket for ticket in self._internal_tickets if ticket.response is None
-        ][-MAX_INTERNAL_TICKETS:]
+        pending = [ticket for ticket in self._internal_tickets if ticket.response is None]
+        self._internal_tickets = pending[-MAX_INTERNAL_TICKETS:]
         return answered
 
     def settle(self) -> None:
@@ -432,12 +435,15 @@ class Group:
         self._lockstep_leader = leader
         self._new_entries.append(lockstep.commit(leader.node, proposal))
         self._save_and_apply(leader, leader.node.output())
+        # A follower answers its client only once it has applied the entry itself.
         if proposer is not leader or not self._followers_wait:
             self._catch_up()
         return True
 
     def _find_lockstep_leader(self) -> Replica | None:
-        """Return the leader if all members are running and have the same log."""
+        """Return the leader if all members are running and have the same log. Also set
+        `_lockstep_end_index`.
+        """
         replicas = self._running.values()
         leader = next((replica for replica in replicas if replica.node.role == "leader"), None)
         if leader is None or not self._is_in_memory or len(replicas) != len(self.disks):

@@ -99,10 +99,12 @@ class Replica:
         restart.
         """
         self.unsent: list[Ticket] = []
+        """Requests that have not been passed to Raft yet."""
         self.returned: list[Ticket] = []
         """Proposals that a former leader returned; they are sent again when there is a new leader.
         """
         self.proposed: dict[str, Ticket] = {}
+        """Writes that wait for their entry to be applied, by request ID."""
         self.asked: dict[str, list[Ticket]] = {}
         """Reads that wait for the leader's commit index, by the context of their request."""
         self.confirmed: list[tuple[int, Ticket]] = []
@@ -129,6 +131,7 @@ class Replica:
         ticket = Ticket(request)
         try:
             if isinstance(request, LeaseGrantRequest) and not request.ID:
+                # The ID 0 asks the server to choose one, which must not be 0 itself.
                 request = request._replace(ID=self._next_number() % MAX_LEASE_ID + 1)
             ticket.request = self._etcd.prepare(request)
         except EtcdError as refusal:
@@ -182,6 +185,7 @@ class Replica:
         if target == self.name:
             return self.node.propose(*proposals)
         term = self.node.term
+        # Forward the writes. The leader gives each entry its index and term.
         return Ready(
             messages=tuple(
                 Message("propose", self.name, target, term, entries=(Entry(0, 0, data=proposal),))
@@ -251,7 +255,8 @@ class Replica:
         if ready.committed:
             self._committed += [(entry, now_ms) for entry in ready.committed]
             if self.proposed or self._etcd.hub.watchers:
-                self.etcd  # noqa: B018 (applies them: a client waits for responses or events)
+                # A client waits for responses or events, and reading `etcd` applies the entries.
+                self.etcd  # noqa: B018
         for read in ready.reads:
             self.confirmed += [(read.index, ticket) for ticket in self.asked.pop(read.context, ())]
         if self.confirmed:
@@ -328,6 +333,7 @@ def proposal_target(node: Node) -> str | None:
     the known leader, or None.
     """
     if node.role == "leader":
+        # A leader that is handing over, or is no longer a voter, accepts no proposals.
         return node.id if node.transferee is None and node.is_voter else None
     return node.leader
 

@@ -90,7 +90,7 @@ def terms_never_fall(members: Sequence[Member]) -> str | None:
 
 
 def revision_only_grows(members: Sequence[Member]) -> str | None:
-    """Check that the revision never decreases along a log, even if the term changes."""
+    """Check that each entry raises the revision by 0 or 1, even if the term changes."""
     for member in members:
         points = member.points()
         for previous, point in pairwise(points):
@@ -112,9 +112,9 @@ def same_state_at_same_index(members: Sequence[Member]) -> str | None:
         left_store = left.server.store
         right_store = right.server.store
         has_same_index = left.server.consistent_index == right.server.consistent_index
-        if has_same_index and (left_store.revision, left_store.hash_kv().hash) != (
-            right_store.revision,
-            right_store.hash_kv().hash,
+        if has_same_index and (
+            (left_store.revision, left_store.hash_kv().hash)
+            != (right_store.revision, right_store.hash_kv().hash)
         ):
             return (
                 f"{left.name} and {right.name} have different data at index"

@@ -3,8 +3,8 @@
     member = load("/var/lib/etcd")
     member.server.store.range("/registry/pods/", "/registry/pods0")
 
-This module finds and opens the files; `bolt`, `wal`, `snapshot` and `member` interpret them. Use a
-copy, or stop the member first, since a running member may write at the same time.
+This module finds and opens the files; `bolt`, `wal`, `snapshot` and `reconstruction` interpret
+them. Use a copy, or stop the member first, since a running member may write at the same time.
 
 A snapshot from `etcdctl snapshot save` is a single file, and opens in the same way.
 
@@ -89,6 +89,7 @@ def load(folder: Path | str, *, release: str = "") -> Member:
         return assemble(
             name, _newest_database(database, snapshots, log), log, snapshots, release=release
         )
+    # Only a member of the model has no database: it keeps its state in its snapshots.
     if identify(NoDatabase(), log.metadata, {}).member_id not in MODEL_MEMBERS:
         raise MemberError(
             f"{root}: the member's database, {database.relative_to(root)}, is missing."
@@ -145,6 +146,7 @@ def _newest_database(database: Path, snapshots: Mapping[str, RaftSnapshot], log:
     member stopped before it could install it.
     """
     bolt = Bolt(database.read_bytes(), name=str(database))
+    # A snapshot file counts only if the log has a record that confirms it.
     confirmed_indexes = {marker.index for marker in log.snapshots}
     newest_index = max(
         (

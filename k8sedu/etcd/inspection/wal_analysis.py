@@ -31,6 +31,7 @@ from k8sedu.etcd.inspection.reconstruction import describe
 from k8sedu.etcd.wire.protobuf import Message, ProtobufError, decode
 
 Status: TypeAlias = Literal["counts", "overwritten", "torn"]
+"""A record "counts" if it is complete, and no later entry has replaced it."""
 PartName: TypeAlias = Literal["length", "type", "crc", "data", "padding"]
 
 PART_NAMES: tuple[PartName, ...] = ("length", "type", "crc", "data", "padding")
@@ -134,6 +135,7 @@ def parts_of(raw: bytes) -> tuple[Part, ...]:
     if not raw:
         return ()
     parts = [Part("length", 0, min(HEADER_BYTES, len(raw)))]
+    # The header's last byte describes the padding, and is not part of the size.
     size = int.from_bytes(raw[: HEADER_BYTES - 1], "little")
     end = min(HEADER_BYTES + size, len(raw))
     offset = HEADER_BYTES
@@ -229,6 +231,7 @@ def _find_overwritten(contents: Contents) -> dict[int, int]:
         if record.kind != "entry":
             continue
         index = _index_of(record)
+        # A new entry replaces the one with its index, and all later ones.
         while live_entries and live_entries[-1][0] >= index:
             _, earlier_number = live_entries.pop()
             overwritten[earlier_number] = number
@@ -249,6 +252,7 @@ def _build_torn_piece(number: int, torn: Torn, data: bytes, crc: int) -> Piece:
     if len(header) == HEADER_BYTES and size:
         declared_bytes = HEADER_BYTES + size + _read_padding(header)
     else:
+        # The header itself is incomplete or unwritten, so the size is unknown.
         declared_bytes = max(HEADER_BYTES, len(tail))
     raw = tail[:declared_bytes]
     payload = raw[HEADER_BYTES:]

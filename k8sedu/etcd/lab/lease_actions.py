@@ -48,6 +48,7 @@ class LeaseAction(NamedTuple):
 
     now_ms: float
     name: str
+    """The lease, client or member that was clicked; empty for a button, which uses `picks`."""
     picks: Mapping[str, Any]
     past: Sequence[Moment]
     """The latest moments up to the action."""
@@ -116,6 +117,7 @@ class LeaseAction(NamedTuple):
 
     def sender(self, held: LeaseState) -> str:
         """Return the client of a lease if it runs, and otherwise any client that does."""
+        # The lease's own client sorts first.
         clients = sorted(self.now.frame["clients"], key=lambda name: name != held.client)
         running = [name for name in clients if not self.is_stopped(name)]
         if not running:
@@ -179,6 +181,7 @@ def _restart_client(action: LeaseAction) -> list[Fault]:
     lease_state = next(
         (lease_state for lease_state in past_leases if lease_state.client == client), None
     )
+    # To register again, the client needs an earlier lease whose ID is still free, and a leader.
     if lease_state is None or not action.now.leader or lease_state.lease in action.now.leases:
         return faults
     return faults + _register_client(action, lease_state)
@@ -244,6 +247,7 @@ def _detach_key(action: LeaseAction) -> list[Fault]:
                 f"租约 {lease_state.lease} 上没有可解绑的键，请先绑定一个。",
             ).in_()
         )
+    # A put without a lease detaches the key.
     return action.requests(
         action.sender(lease_state), [words_of("put", lease_state.keys[-1], "up")]
     )
@@ -320,6 +324,7 @@ def horizon_us(action: str, now: Moment) -> int:
     """Return how long a run must continue after an action for its leases to expire, if they do."""
     if "lease_revoke" not in CONSEQUENCES[action] or action == "revoke_lease":
         return 0
+    # The run is not extended for a TTL of more than a minute.
     ttl_s = max((lease.ttl_s for lease in now.leases.values() if lease.ttl_s <= 60), default=0)
     # An election takes a second or two, and adds another one to every TTL.
     margin_s = 5 if CONSEQUENCES[action] == CRASH_CONSEQUENCES else 2
@@ -329,6 +334,7 @@ def horizon_us(action: str, now: Moment) -> int:
 def consequence(film: Document, action: str, time_us: int) -> int:
     """Return the step at which the film pauses after an action; its end if nothing comes of it."""
     first = film.step_at(time_us) + 1
+    # An early KeepAlive is blanked, not removed, so that positions still match the frames.
     kinds = [
         "" if frame.kind == "keep_alive" and frame.time_us < time_us + MIN_PLAY_US else frame.kind
         for frame in film.frames[first:]
@@ -393,6 +399,7 @@ class CrashMarkers:
                     f"{node} 不能在 {to_ms:g} ms 崩溃，崩溃必须位于它的两次重启之间。",
                 ).in_()
             )
+        # Fork just before the earlier of the two times, so that neither crash is in the kept past.
         fork_us = min(old_crash.at_us, new_crash.at_us) - 1
         plan = (new_crash if fault is old_crash else fault for fault in self.faults)
         return fork_us, [fault for fault in plan if fault.at_us > fork_us]
@@ -412,4 +419,5 @@ class CrashMarkers:
             if is_same_node and fault is not crash:
                 yield fault.at_us
             if is_same_node and fault.end_us > fault.at_us:
+                # A crash with an end time includes its restart.
                 yield fault.end_us

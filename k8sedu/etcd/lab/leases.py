@@ -6,6 +6,9 @@ current moment; only the future is replaced. The animation then plays on to the 
 You can do the same from a cell: `lab.grant(7, ttl_s=5)`, `lab.wait(2)`, `lab.crash("c1")`. Such a
 call does not move the time; only `wait` and `back` do.
 
+A *scene* is a predefined plan; the scene "own" stands for the user's own actions. `history.done` is
+the current trace, and `history.run` its `LiveFilm`.
+
 Left out: text input, so a lecturer needs no keyboard; `LeaseLaboratory.ask` accepts any command.
 """
 
@@ -173,6 +176,7 @@ class LeaseLaboratory(Explorer):
     def wait(self, seconds: float) -> None:
         """Go to a later time, and extend the run if necessary."""
         goal_ms = self.now_ms + seconds * 1000
+        # Leave at least a second of the run after the new time.
         if goal_ms + 1_000 > self.trace.parameters["duration_us"] / 1000:
             self.history.change(rerun(self.trace, duration_us=round((goal_ms + FUTURE_MS) * 1000)))
         self._show_time(next_stop(self.trace, goal_ms * 1000))
@@ -252,9 +256,8 @@ class LeaseLaboratory(Explorer):
         self.picks["scene"] = "own"
         empty = simulate_lease_plan((), size=self.trace.parameters["size"], seed=self.trace.seed)
         self.history = History(empty, _IncrementalRenderer().film)
-        self._show_time(
-            self.history.run.document.frames[_find_start_step(self._build_film())].time_us
-        )
+        start_step = _find_start_step(self._build_film())
+        self._show_time(self.history.run.document.frames[start_step].time_us)
         # Calls that began at the end of the example follow each other; others have their own times.
         first_call_us = self.events[0].time_us if self.events else original_us
         is_consecutive = first_call_us == example_us
@@ -386,9 +389,11 @@ def _find_divergence_us(old_trace: Trace, new_trace: Trace) -> int:
     """Return a time before which two runs are the same."""
     old = RERUNS.parameters_of(old_trace)
     new = RERUNS.parameters_of(new_trace)
-    settings = [parameters._replace(faults=(), duration_us=0) for parameters in (old, new)]
-    if old_trace.seed != new_trace.seed or settings[0] != settings[1]:
+    old_settings = old._replace(faults=(), duration_us=0)
+    new_settings = new._replace(faults=(), duration_us=0)
+    if old_trace.seed != new_trace.seed or old_settings != new_settings:
         return 0
+    # The runs agree until the first fault that they do not share, or until one of them ends.
     pairs = enumerate(zip(old.faults, new.faults, strict=False))
     shortest = min(len(old.faults), len(new.faults))
     common_count = next(

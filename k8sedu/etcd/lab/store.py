@@ -16,7 +16,7 @@ from dataclasses import replace
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, commands_in, words_of
 from k8sedu.etcd.sim.replay import Replay
-from k8sedu.etcd.views.trees.captions import narrate_moment as told_of
+from k8sedu.etcd.views.trees.captions import narrate_moment
 from k8sedu.etcd.views.trees.film import OPEN, Story
 from k8sedu.etcd.views.trees.generations import AT
 from k8sedu.etcd.views.trees.moments import Moment
@@ -130,6 +130,7 @@ class Laboratory(Explorer):
         }
         """The scenario, and the parts of the command that the control "do" runs."""
         self.revision = 0
+        """The revision at which "do" reads or compacts; 0 reads the newest one."""
         self._story = Story.of(self.trace)
         super().__init__(self._build_film_at_end(), self._handle_lab_event)
 
@@ -213,6 +214,7 @@ class Laboratory(Explorer):
         return moments[-1] if event.is_playing else moments[min(event.step, len(moments) - 1)]
 
     def _read_key(self, key: str, revision: int, event: Event) -> Document:
+        """Add a `get` of a key at a revision; 0 means the newest one."""
         last = self._story.moments[-1]
         command = words_of("get", key, "at", revision) if revision else words_of("get", key)
         film = self._append_commands(command, event=event)
@@ -235,6 +237,7 @@ class Laboratory(Explorer):
     def _append_commands(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
         start = len(self.trace)
+        # The film's first jump lists the steps at which requests begin.
         request_steps = self.film.jumps[0].steps if self.film.jumps else ()
         later_commands = (
             0 if event.is_playing else len(request_steps) - bisect_right(request_steps, event.step)
@@ -261,11 +264,11 @@ class Laboratory(Explorer):
         put_positions = [
             number for number, line in enumerate(self.lines) if line.startswith("put ")
         ]
-        start = (
-            request_steps[min(put_positions[-1] + 1, len(request_steps) - 1)].index
-            if put_positions
-            else 0
-        )
+        start = 0
+        if put_positions:
+            # If the scenario ends with a put, play that put itself.
+            first_played = min(put_positions[-1] + 1, len(request_steps) - 1)
+            start = request_steps[first_played].index
         return replace(
             film,
             start=start,
@@ -306,7 +309,7 @@ class Laboratory(Explorer):
                 return prompt._replace(printed=message)
         if last.kind == "refused":
             return prompt._replace(printed=last.detail["message"], failed=True)
-        return prompt._replace(printed=told_of(last).title) if last.command else prompt
+        return prompt._replace(printed=narrate_moment(last).title) if last.command else prompt
 
     def _build_controls(self, prompt: Prompt) -> tuple[Control, ...]:
         last = self._story.moments[-1]
@@ -359,6 +362,7 @@ def _describe_undo(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
     'Undone: compact 2'
     """
     if before[: len(after)] != after or before == after:
+        # The undone change did not append commands; it loaded a scenario, for example.
         return Words("Undone: the earlier commands are back", "已撤销：恢复之前的命令")
     commands = "; ".join(before[len(after) :])
     return Words(f"Undone: {commands}", f"已撤销：{commands}")

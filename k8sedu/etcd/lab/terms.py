@@ -4,6 +4,9 @@ members.
 Every action adds a fault to the run at the time on screen. The past stays the same, and the
 animation plays on to what follows from the action.
 
+`history.done` is the current `Run`, and `history.run` its animation. A *beat* is an event of the
+run that the animation shows, such as a write or a change of role.
+
 Left out: choosing the writes. Open the lab on your own run with `term_lab(trace=...)`.
 """
 
@@ -73,11 +76,12 @@ NETWORK_ACTIONS = {
 }
 """Whether a member is isolated → the action that changes that."""
 MENUS = {
-    menu_of(status, is_cut=is_cut): (*actions, cable)
+    menu_of(status, is_cut=is_cut): (*actions, network_action)
     for status, actions in STATUS_ACTIONS.items()
-    for is_cut, cable in NETWORK_ACTIONS.items()
+    for is_cut, network_action in NETWORK_ACTIONS.items()
 }
 DELAY_US = 250_000
+"""The longest delay of an action on a paused step; see `_effective_time_us`."""
 MIN_PLAY_US = 1_000_000
 """How long an action that changes no revision and no leader plays at least."""
 REPAIRS = ("restart", "resume", "reconnect")
@@ -186,7 +190,7 @@ class TermLaboratory(Explorer):
         return self._play_period("terms", start_us, end_us)
 
     @property
-    def _course(self) -> TermHistory:
+    def _term_history(self) -> TermHistory:
         return self.history.done.drawn.course
 
     def _jump_to_consequence(self, film: Document) -> None:
@@ -211,7 +215,7 @@ class TermLaboratory(Explorer):
     def _perform_action(self, action: str, name: str, now_us: int) -> Document:
         """Fork the run with an action, and return the animation that plays to its consequence."""
         now_us = self._effective_time_us(now_us)
-        members = self._course.at(now_us).members
+        members = self._term_history.at(now_us).members
         faults = RERUNS.parameters_of(self.trace).faults
         new_faults = _faults_for_action(
             action, _validate_action(action, name, members), members, faults, now_us
@@ -226,13 +230,13 @@ class TermLaboratory(Explorer):
             now_us,
         )
         film = self.history.run
+        # One action can add several faults, all at the same time.
+        dropped_count = len({fault.at_us for fault in later_faults if fault.kind != "request"})
         return replace(
             film,
             plays=True,
-            until=film.step_at(_consequence_us(self._course, action, name, now_us)),
-            notice=describe_replaced_actions(
-                len({fault.at_us for fault in later_faults if fault.kind != "request"})
-            ),
+            until=film.step_at(_consequence_us(self._term_history, action, name, now_us)),
+            notice=describe_replaced_actions(dropped_count),
         )
 
     def _effective_time_us(self, now_us: int) -> int:
@@ -260,7 +264,7 @@ class TermLaboratory(Explorer):
         return replace(self.history.run, start=self.history.run.step_at(action_us))
 
     def _find_leader(self, now_us: int) -> str:
-        if leader := self._course.leaders.at(now_us).leader:
+        if leader := self._term_history.leaders.at(now_us).leader:
             return leader
         raise TermLabError(
             Words(
@@ -271,7 +275,9 @@ class TermLaboratory(Explorer):
 
     def _find_last_stopped(self, now_us: int) -> str:
         down = {
-            member.name for member in self._course.at(now_us).members if member.status == "stopped"
+            member.name
+            for member in self._term_history.at(now_us).members
+            if member.status == "stopped"
         }
         if not down:
             raise TermLabError(
@@ -279,7 +285,7 @@ class TermLaboratory(Explorer):
                     "No member is down now; stop one first.", "现在没有已停止的成员，请先停止一个。"
                 ).in_()
             )
-        past_events = reversed(self._course.leaders.between(0, now_us))
+        past_events = reversed(self._term_history.leaders.between(0, now_us))
         return next(
             event.actor for event in past_events if event.kind == "crash" and event.actor in down
         )
@@ -381,6 +387,7 @@ def _consequence_us(course: TermHistory, action: str, name: str, now_us: int) ->
     else:
         # Wait for the second write without this member; the first if there was no leader.
         awaited_beats = changes[:1] if leadership.is_gap else changes[1:2]
+    # If none of that happens, wait for the last change of role, or else just play for a while.
     if not awaited_beats:
         role_changes = [beat for beat in later_beats if beat.kind.startswith("become_")]
         awaited_beats = role_changes[-1:]

@@ -79,7 +79,15 @@ PHRASES = {
     501: "Not Implemented",
     503: "Service Unavailable",
 }
-HTTP_STATUS = {3: 400, 5: 404, 8: 429, 9: 400, 11: 400, 12: 501, 14: 503}
+HTTP_STATUS = {
+    3: 400,  # INVALID_ARGUMENT
+    5: 404,  # NOT_FOUND
+    8: 429,  # RESOURCE_EXHAUSTED
+    9: 400,  # FAILED_PRECONDITION
+    11: 400,  # OUT_OF_RANGE
+    12: 501,  # UNIMPLEMENTED
+    14: 503,  # UNAVAILABLE
+}
 """gRPC status → HTTP status; 500 for the others."""
 
 
@@ -248,6 +256,7 @@ def _parse_field(name: str, item: Any, default: Any) -> Any:
         )
     if name in ("success", "failure"):
         return tuple(_parse_operation(element) for element in _require_list(item))
+    # A scalar field has the type of its default value.
     return _READERS[type(default)](item)
 
 
@@ -271,6 +280,7 @@ def _parse_enum(names: tuple[str, ...], item: Any) -> str:
     """Parse the value of an enumeration, given by name or by number."""
     if isinstance(item, str) and item in names:
         return item
+    # Only the first digits are compared, because `int` fails for thousands of them.
     if not str(item).isdecimal() or int(str(item)[:9]) >= len(names):
         raise BadRequestError(f"got {str(item)[:40]!r}, expected one of {', '.join(names)}")
     return names[int(item)]

@@ -49,6 +49,7 @@ SYSTEM = "etcd-store"
 
 
 @suggests_keywords
+# Only the types of the sizes are checked here; each tree reports a size that is too small.
 @Reader(
     SimulationError, order=whole_number_rule(-math.inf), page_records=whole_number_rule(-math.inf)
 ).serves()
@@ -134,6 +135,7 @@ class Replay:
         commands = tuple(map(short_form, commands_in(lines)))
         shared_count = self._count_shared_commands(commands)
         requests = [parse(command) for command in commands[shared_count:]]
+        # Without new commands, the run is a prefix of the recorded steps, and needs no rewinding.
         if requests and shared_count < len(self._commands):
             self._rewind_to(shared_count)
         for command, request in zip(commands[shared_count:], requests, strict=True):
@@ -159,6 +161,7 @@ class Replay:
             with suppress(EtcdError):
                 _execute_request(server, parse(command))
             _drain_watches(server)
+        # The trees have logged their splits and merges, which the next command must not report.
         for events in (server.store.index.events, server.store.backend.events):
             if events:
                 events.clear()
@@ -194,18 +197,19 @@ class _CommandRunner:
         self.steps = steps
         self.store = server.store
         self.walk = Frozen(command="", key="", nodes=(), revisions=(), pages=())
-        self.account: Frozen | None = None
+        """The path of the current request through the two trees so far."""
+        self.txn_record: Frozen | None = None
         """The trace of the current transaction; see `txn_trace`."""
         if steps:
-            self.picture = steps[-1].expect_frame().without("walk", "txn")
+            self.shown_store = steps[-1].expect_frame().without("walk", "txn")
         else:
-            self.picture = store_frame(self.store)
+            self.shown_store = store_frame(self.store)
             self._record_step("start", {})
 
     def run(self, command: str, request: Any) -> None:
         """Run one request, from command to response."""
         self.walk = Frozen(command=command, key="", nodes=(), revisions=(), pages=())
-        self.account = (
+        self.txn_record = (
             txn_trace.trace_before_txn(request) if isinstance(request, TxnRequest) else None
         )
         self._record_step("ask", {"command": command})
@@ -219,17 +223,17 @@ class _CommandRunner:
         try:
             response = _execute_request(self.server, request)
         except EtcdError as refusal:
-            if self.account:
-                self.account = txn_trace.trace_after_refusal(self.account, refusal)
+            if self.txn_record:
+                self.txn_record = txn_trace.trace_after_refusal(self.txn_record, refusal)
             self._record_step("refused", {"message": refusal.message, "code": refusal.code})
             return
         if isinstance(request, RangeRequest):
             self._show_read(request, response)
         else:
             self._show_changes(request)
-        if self.account is not None:
-            self.account = txn_trace.trace_after_operations(
-                self.account, response, revision=self.store.revision
+        if self.txn_record is not None:
+            self.txn_record = txn_trace.trace_after_operations(
+                self.txn_record, response, revision=self.store.revision
             )
         detail = {"revision": self.store.revision, **_summarize_response(request, response)}
         if updates := _drain_watches(self.server):
@@ -240,7 +244,7 @@ class _CommandRunner:
 
     def _record_step(self, kind: str, detail: dict[str, Any]) -> None:
         index = len(self.steps)
-        frame = self.picture.evolve(walk=self.walk, txn=self.account)
+        frame = self.shown_store.evolve(walk=self.walk, txn=self.txn_record)
         self.steps.append(
             Step(
                 index,
@@ -311,21 +315,22 @@ class _CommandRunner:
     # -- writing -----------------------------------------------------------------------------------
 
     def _show_comparisons(self, request: TxnRequest) -> None:
-        self.account = txn_trace.trace_after_comparisons(self.store, request)
-        verdicts = tuple(row["holds"] for row in self.account["txn"]["compare"])
+        self.txn_record = txn_trace.trace_after_comparisons(self.store, request)
+        verdicts = tuple(row["holds"] for row in self.txn_record["txn"]["compare"])
         self._record_step("compare", {"verdicts": verdicts, "succeeded": all(verdicts)})
 
     def _frame_after(self, request: Any) -> Frozen:
         """Return the store after a request. A write reads only the paths that it has changed."""
-        if self.store.revision > self.picture["revision"]:
-            return written_frame(self.store, self.picture)
+        if self.store.revision > self.shown_store["revision"]:
+            return written_frame(self.store, self.shown_store)
         if isinstance(request, DeleteRangeRequest | TxnRequest):
-            return self.picture
-        return store_frame(self.store, self.picture)
+            # Without a new revision, these requests have changed nothing.
+            return self.shown_store
+        return store_frame(self.store, self.shown_store)
 
     def _show_changes(self, request: Any) -> None:
         """Show the changes of the index, then those of the pages."""
-        before = self.picture
+        before = self.shown_store
         after = self._frame_after(request)
         index_events = self.store.index.events or []
         page_events = self.store.backend.events or []
@@ -344,11 +349,12 @@ class _CommandRunner:
         is_write = after["revision"] > before["revision"]
         revisions = tuple(str(revision) for revision, _ in self.store.news) if is_write else ()
         self.walk = self.walk.evolve(revisions=revisions)
-        self.picture = before.evolve(index=after["index"], keys=after["keys"])
+        # For one step, the new index is shown with the old pages.
+        self.shown_store = before.evolve(index=after["index"], keys=after["keys"])
         if after["index"] is not before["index"]:
             kind = "index_compact" if isinstance(request, CompactionRequest) else "index_change"
             self._record_step(kind, {"revisions": revisions, **index_counts})
-        self.picture = after
+        self.shown_store = after
         self.walk = self.walk.evolve(pages=self._list_pages_to(map(_parse_revision, revisions)))
         holes = 0 if is_write else len(_collect_revisions(before) - _collect_revisions(after))
         kind = "pages_compact" if isinstance(request, CompactionRequest) else "pages_append"
@@ -369,7 +375,8 @@ def _parse_revision(text: str) -> Revision:
 
 
 def _collect_revisions(frame: Frozen) -> set[str]:
-    return {row[0] for page in frame["pages"]["pages"].values() for row in page["records"]}
+    pages = frame["pages"]["pages"].values()
+    return {revision for page in pages for revision, *_ in page["records"]}
 
 
 def _count_events(events: Iterable[Any], kind: str) -> int:

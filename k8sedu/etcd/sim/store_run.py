@@ -62,6 +62,7 @@ def _add_restarts(steps: list[Step], trace: Trace) -> tuple[Step, ...]:
     """Insert the crashes and restarts of members between the requests."""
     for fault in (step for step in trace if step.kind in ("crash", "restart")):
         position = bisect_right(steps, fault.time_us, key=lambda step: step.time_us)
+        # Move on to the beginning of the next request, so that none is interrupted.
         while position < len(steps) and steps[position].kind != "ask":
             position += 1
         previous = steps[position - 1]
@@ -73,8 +74,9 @@ def _add_restarts(steps: list[Step], trace: Trace) -> tuple[Step, ...]:
 
 def _extract_requests(trace: Trace) -> Iterator[tuple[Step, str]]:
     """Yield each write when it is first applied, and each read that saw the newest revision."""
+    # The step that applies a write has only the request's ID, so remember each ID's command.
     commands = {}
-    last_applied = (0, 0)
+    last_applied = (0, 0)  # term and index
     revision = 1
     for step in trace:
         detail = step.detail
@@ -93,6 +95,7 @@ def _extract_requests(trace: Trace) -> Iterator[tuple[Step, str]]:
             yield step._replace(detail=detail.evolve(revision=revision)), command
         elif command and detail.get("revision") == revision:
             if step.kind == "receive_client_request" and command.startswith("watch "):
+                # The client appends its number for the watch: `watch a as 1`.
                 yield step, command.rpartition(" as ")[0]
             elif step.kind == "client_reply" and _is_read(step):
                 yield step, command
@@ -101,6 +104,7 @@ def _extract_requests(trace: Trace) -> Iterator[tuple[Step, str]]:
 def _is_read(reply: Step) -> bool:
     """Return whether the store has answered a read, if only with an error about its revision."""
     detail = reply.detail
+    # Only the reply to a write has the index of a log entry.
     return not detail["index"] and ("kvs" in detail or detail.get("code") == CompactedError.code)
 
 
@@ -112,4 +116,5 @@ def _escape_separators(command: str) -> str:
         escaped = quoted.replace("#", r"\u0023").replace(";", r"\u003b")
         return word[0] if escaped == quoted else escaped
 
+    # A word is a string in double quotes, or has neither spaces nor quotes.
     return re.sub(r'"(?:[^"\\]|\\.)*"|[^\s"]+', escape, command)

@@ -122,6 +122,7 @@ class _Writer:
         self._record_step(verb, {"command": command, **detail})
 
     def _record_step(self, kind: str, detail: dict[str, object]) -> None:
+        # The frame selects the newest record.
         selected = len(dissect_log(self.segments)) - 1
         rows = tuple((name, data.hex()) for name, data in self.segments)
         self.recorder.record(
@@ -144,6 +145,7 @@ class _Writer:
             raise LogStoryError(f"got entry {index}, expected 1 to {self.last_index + 1}.")
         request = " ".join(arguments[2:])
         data = encode_request(parse(request), request_id=index) if request else b""
+        # The last of the entries that this one overwrites; 0 if it overwrites none.
         replaced = self.last_index if index <= self.last_index else 0
         size_bytes = self._extend_segment(
             self.encoder.save((LogEntry(Term=term, Index=index, Data=data),), None)

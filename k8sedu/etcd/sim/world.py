@@ -9,6 +9,11 @@ leader changed; send events to watchers; set the alarm for the next lease.
 A client can send requests to any member. Members other than the leader forward writes to the
 leader, and answer when they apply the entry from the log.
 
+A client's request travels in the `context` of a message, as `CLIENT:SERIAL COMMAND`. Its *asker* is
+the client to answer; an empty `RequestSender()` means that none waits. `cause` and `detail` are the
+kind and the data of the step to record, so carrying out an empty `Ready()` records a step without
+output from Raft. `member.standing()` returns a member's term, revisions and applied index for it.
+
 Source: etcd 3.5, server/etcdserver/server.go (run, applyAll, revokeExpiredLeases), v3_server.go;
 server/etcdserver/api/v3rpc/watch.go.
 Left out: authentication.
@@ -51,7 +56,9 @@ LEASE_CHECK_MS = 500
 RAFT_ENTRY_STEPS = {"change": "member_change"}
 """Kind of entry that the store does not execute → the kind of its step."""
 
-MEMBER_INVARIANTS = tuple(name for name, each in INVARIANTS.items() if each.scope == "member")
+MEMBER_INVARIANTS = tuple(
+    name for name, invariant in INVARIANTS.items() if invariant.scope == "member"
+)
 """The invariants that read more of a member than its store."""
 
 _MEMBER_STEP_KINDS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "disk_written"})
@@ -101,8 +108,11 @@ class Cluster(World):
     ) -> None:
         super().__init__({**members}, **raft)
         self.is_strict = is_strict
+        """Whether membership changes that endanger the majority are refused."""
         self.legacy_requests = legacy_requests
+        """Whether requests are handled as in k8sedu 0.6.0, to repeat a stored run."""
         self.races = stream(self.seed, "races")
+        """The random numbers that decide which waiting message a member handles first."""
         self._unapplied: dict[str, RequestSender] = {}
         """The ID of each write that no member has applied yet → its client."""
         self.members = members
@@ -113,6 +123,7 @@ class Cluster(World):
         self._checked: dict[str, Frozen] = {}
         """Member → its last frame that passed the invariants."""
         self._valid_changes: deque[tuple[Frozen | None, Frozen]] = deque(maxlen=4)
+        """The latest changes of a store that passed the invariants, as (before, after)."""
 
     def add_client(self, client: SimulatedClient) -> None:
         """Add a client."""
@@ -229,6 +240,7 @@ class Cluster(World):
         try:
             request = member.etcd.prepare(request)
             if member.etcd.quota.is_exceeded_by(request):
+                # The write is refused, and the alarm NOSPACE goes into the log instead.
                 self.submit(
                     member, member.etcd.alarm(), RequestSender(), cause=cause, detail=detail
                 )
@@ -409,6 +421,9 @@ class Cluster(World):
         self.arm_leases(member)
 
     def _apply_entries(self, member: Member, entries: Iterable[Entry]) -> None:
+        """Apply committed entries. Those that the store already has, as after a restart, are
+        skipped, and share one step.
+        """
         skipped = []
         for entry in entries:
             if entry.index <= member.etcd.consistent_index:
@@ -421,6 +436,7 @@ class Cluster(World):
             self._record_skipped(member, skipped)
 
     def _record_skipped(self, member: Member, skipped: list[int]) -> None:
+        """Record a step for these indexes, and empty the list."""
         self.record_member(
             member, "entries_skipped", **member.standing(), first=skipped[0], last=skipped[-1]
         )
@@ -452,6 +468,7 @@ class Cluster(World):
             entry_detail["change"] = entry.data
         writer = self._unapplied.pop(request_id, None)
         if writer is not None and not self.people[writer.client].waits_for(writer.serial):
+            # The write takes effect although its client has stopped waiting.
             entry_detail["late_for"] = (writer.client, int(writer.serial))
         self.record_member(
             member,
@@ -471,6 +488,7 @@ class Cluster(World):
         reads = [*member.reads, *new]
         member.reads = [read for read in reads if read.index > applied]
         for read in reads:
+            # A read that has timed out is no longer in `reading`.
             if read.index <= applied and member.reading.pop(read.context, 0):
                 _, session, command = read.context.split(" ", 2)
                 client, _, serial = session.partition(":")
@@ -526,9 +544,11 @@ class Cluster(World):
     def _handle_lease_alarm(self, alarm: tuple[Any, int]) -> None:
         member, epoch = alarm
         if member.epoch != epoch or member.lease_alarm_us != self.now_us:
+            # The member has crashed since, or another alarm has replaced this one.
             return
         member.lease_alarm_us = None
         if not member.is_free or not member.etcd.lessor.is_primary:
+            # A leader that is up but not free is writing to disk; see `_expired_during_write`.
             member.missed_expiry = member.status == "up" and member.etcd.lessor.is_primary
             return  # the alarm is set again after a pause or a promotion
         member.node.now_ticks = member.ticks_at(self.now_us)

@@ -39,6 +39,7 @@ BEFORE_KEYS = {"put", "get", "delete", "watch", "to", "mod", "create", "version"
 """The words of a command that are followed by a key."""
 KEYWORDS = {*FORMS, *BEFORE_KEYS, "prefix", "serializable"}
 _WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
+"""Matches a string in double quotes, which may have backslash escapes, or a bare word."""
 _MAX_COMMAND_WORDS = 24
 
 
@@ -50,6 +51,7 @@ def printable(text: str) -> str:
     """
     if not text.strip():
         return f'"{text[:1]}"'
+    # An invisible word joiner separates adjacent asterisks.
     return re.sub(r"\*(?=\*)", "*\u2060", CONTROL.sub("·", text))
 
 
@@ -58,11 +60,12 @@ def shared_folder(frame: StoreFrame) -> str:
     nodes = frame["index"]["nodes"]
     # Keys are sorted, so all of them share what the smallest and the largest have in common.
     outer_keys = []
-    for side in (0, -1):
+    for side in (0, -1):  # descend to the leftmost leaf, then to the rightmost
         node = nodes[frame["index"]["root"]]
         while node["children"]:
             node = nodes[node["children"][side]]
         outer_keys.append(node["keys"][side] if node["keys"] else "")
+    # Compare the two keys folder by folder, without their last segments.
     pairs = zip(*(key.split("/")[:-1] for key in outer_keys), strict=False)
     folder = "".join(f"{name}/" for name, _ in takewhile(lambda pair: pair[0] == pair[1], pairs))
     return folder if len(folder) >= LONG_FOLDER else ""
@@ -86,6 +89,7 @@ def _add_folder(label: str, relative_path: str, width: float) -> str:
     'check…10:8080'
     """
     folder, slash, subpath = relative_path.partition("/")
+    # This helps only a label that has lost its beginning, including the whole folder.
     if not slash or not label.startswith("…") or label.strip("…") not in subpath:
         return label
     ending = label.removeprefix("…")
@@ -112,7 +116,7 @@ def widen_labels(labels: Labels, width: float) -> Labels:
 def list_key_forms(key: str, labels: Labels) -> Iterator[str]:
     """Yield a key in ever shorter forms, from the whole key to its label."""
     yield spell_out(key)
-    if labels.tooltip(key):
+    if labels.tooltip(key):  # only a shortened key has one
         yield from (widen_labels(labels, width)[key] for width in VALUE_WIDTHS)
     else:
         yield label_key(key, labels)
@@ -150,6 +154,7 @@ def fit_command(command: str, labels: Labels, width: float) -> str:
     text = spell_out(command)
     for value_width in VALUE_WIDTHS:
         fitted = fit_keys(as_bilingual(text), labels, width).en
+        # A new ellipsis means that a key was cut, and values are to be shortened before that.
         if text_width(fitted) <= width and fitted.count("…") == text.count("…"):
             return fitted
         text = label_command(command, spell_labels(labels), value_width)

@@ -179,12 +179,15 @@ def _find_next_reign(current: Reign, step: Step) -> Reign | None:
         elected = following._replace(
             leader=step.actor, term=step.detail["term"], elections=current.elections + 1
         )
+        # A late winner of an older term does not replace the newer leader.
         return elected if elected.term >= current.term else None
     if step.actor != last_leader:
         return None
     is_paused = current.cause == "pause"
     if step.kind == "resume":
         return following._replace(leader=last_leader) if is_paused else None
+    # The step is one of `ENDINGS`. It begins a new gap even during a pause, after which the old
+    # leader can no longer return by resuming.
     return following._replace(leader="") if current.leader or is_paused else None
 
 
@@ -196,8 +199,10 @@ def read_incident(step: Step) -> Incident:
     )
     verb = kind.name
     if step.kind == "network":
+        # The keys of the detail are the settings that have changed, such as loss.
         verb = ", ".join(step.detail)
     elif step.kind == "partition" and "sender" in step.detail:
+        # A partition with a sender cuts only one direction of a link.
         verb = "block"
     icon = kind.icon or "bolt"
     return Incident(

@@ -20,6 +20,7 @@ from k8sedu.trace.moments import time_in
 from k8sedu.trace.run import Moment
 from k8sedu.trace.view_options import takes
 
+# Each table's columns, with their types.
 ANSWERS = {"revision": "Int64", "events": "object", "txn_reads": "string"}
 COMMANDS = {name: raft.REQUESTS[name] for name in ("time_ms", "command", "outcome", "result")}
 LEASES = {
@@ -50,7 +51,7 @@ def term_table(trace: Trace) -> pd.DataFrame:
     """Return Raft's table of terms, with the number of each term's committed `entries` and the
     `revision` after them.
     """
-    entries: dict[int, dict[int, int]] = {}
+    entries: dict[int, dict[int, int]] = {}  # term → log index → revision after that entry
     for step in _list_apply_steps(trace):
         entries.setdefault(step.detail["term"], {})[step.detail["index"]] = step.detail["revision"]
     table = raft.term_table(trace)
@@ -77,6 +78,7 @@ def request_table(trace: Trace) -> pd.DataFrame:
     apply_steps = {step.detail["request"]: step for step in reversed(_list_apply_steps(trace))}
     rows = []
     for row, request_step, reply in raft.requests(trace):
+        # A write without a reply ends when it is applied.
         final_step = reply or apply_steps.get(request_step.detail.get("request"))
         if (
             final_step is None
@@ -164,7 +166,7 @@ def record_table(trace: Trace, *, at: Moment | None = None) -> pd.DataFrame:
 
 
 def _list_apply_steps(trace: Trace) -> list[Step]:
-    """Return the steps at which a member applies a log entry."""
+    """Return the steps at which a member applies a log entry. Only they have "changed"."""
     return [step for step in trace if "changed" in step.detail]
 
 
@@ -198,12 +200,14 @@ def _add_events(row: Row, events: tuple[tuple[str, str, str, int], ...]) -> None
 def _list_watch_rows(trace: Trace) -> list[Row]:
     """Return a row for each watch, from the time at which a member first receives it."""
     rows = []
-    clients: dict[str, dict[int, Row]] = {}
+    clients: dict[str, dict[int, Row]] = {}  # client → number of an open watch → its row
     for step in trace:
         detail = step.detail
         command = detail["command"] if step.kind == "receive_client_request" else ""
+        # The actor of a received request is the member; that of a watch's events is the client.
         watches = clients.setdefault(detail["client"] if command else step.actor, {})
         if command.startswith("watch "):
+            # The client appends its number for the watch: `watch a as 1`.
             line, _, number = command.rpartition(" as ")
             if int(number) not in watches:  # otherwise the watch resumes on another member
                 columns = {"client": detail["client"], "command": line, "result": "", "events": ()}

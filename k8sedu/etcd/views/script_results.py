@@ -38,6 +38,7 @@ class Result(NamedTuple):
     time_us: int
     headline: Words
     topic: str
+    """A key that is equal for similar results, such as all successful puts. It is not shown."""
     command: str = ""
     answer: Frozen = Frozen()
     steps: tuple[int, ...] = ()
@@ -60,6 +61,7 @@ def find_results(trace: Trace, labels: Labels = NO_LABELS) -> list[Result]:
 def _describe_other_lines(trace: Trace) -> Iterator[Result]:
     for event in events_with_lines(trace):
         step = event.steps[0]
+        # Requests have their results already, and `KINDS` are the faults that took effect.
         if not event.line or event.line.startswith("request ") or step.kind in KINDS:
             continue
         if "caption" in step.detail:
@@ -82,6 +84,8 @@ def _answer_requests(trace: Trace, requests: Sequence[Fault], labels: Labels) ->
         command = fault.arguments["data"]
         verb = command.partition(" ")[0]
         quoted = quote_command(command, labels, QUOTED_PX)
+        # Match the line with the first request for its command from its time on. That request is
+        # removed, so that a repeated line gets the next one.
         candidates = histories.get(command, [])
         position = next(
             (n for n, steps in enumerate(candidates) if steps[0].time_us >= fault.at_us), None
@@ -112,7 +116,11 @@ def _describe_unsent(verb: str, quoted: str) -> Words:
 
 
 def _follow_requests(trace: Trace) -> dict[str, list[list[Step]]]:
-    """Return command → the steps of each request with that command."""
+    """Return command → the steps of each request with that command.
+
+    The two other dictionaries refer to the same lists of steps: a reply finds its list by client
+    and command, and an applied entry by the request's ID.
+    """
     histories: dict[str, list[list[Step]]] = {}
     steps_by_sender: dict[tuple[str, str], list[Step]] = {}
     unapplied: dict[str, list[Step]] = {}

@@ -1,4 +1,11 @@
-"""Format the result of a request as text or as JSON data."""
+"""Format the result of a request as text or as JSON data.
+
+`request.wish` has the command's options, and `request.asked` the resolved client and target. There
+is one `Outcome` per request sent. It has one branch, none if no rule was reached, or several if a
+dump's rules test something unknown; `branch.needs` then lists the assumed conditions. A `Walk` is
+the packet's path through the rules. `seen.outcome` says what became of the packet, and
+`seen.client` what the client observes.
+"""
 
 from __future__ import annotations
 
@@ -42,12 +49,11 @@ def as_text(request: Request, outcomes: list[Outcome], language: str) -> Iterato
     if first.seen.client != "answered":
         label = _localize(Words("The client sees: ", "客户端看到："), language)
         yield label + _localize(SIGHTS[first.seen.client], language)
-    is_unanswered = first.seen.client == "timed out" and first.seen.outcome in {
-        "delivered",
-        "unserved",
-    }
+    has_arrived = first.seen.outcome in {"delivered", "unserved"}
+    is_unanswered = has_arrived and first.seen.client == "timed out"
     ending = f"{first.seen.outcome} without a response" if is_unanswered else first.seen.outcome
-    yield f"{ending}: {_localize(first.seen.reason, language)}{_describe_pod_at(request, _find_endpoint(first))}"
+    reason = _localize(first.seen.reason, language)
+    yield f"{ending}: {reason}{_describe_pod_at(request, _find_endpoint(first))}"
     yield from _format_counts(request, outcomes)
 
 
@@ -135,6 +141,7 @@ def as_data(request: Request, outcomes: list[Outcome]) -> dict[str, Any]:
     """Return the first request in full and the counts of all requests."""
     resolved = request.asked
     first = outcomes[0]
+    # The empty values stay unless there is exactly one branch, so that the keys are always there.
     data = {
         "mode": request.wish.mode,
         "node": resolved.client.node,

@@ -1,5 +1,7 @@
 """Send the request through kube-proxy rules built from manifests, or through the rules of a
 dump.
+
+A *dump* is the output of `iptables-save` on a real node. It has rules, but no Pods or nodes.
 """
 
 from __future__ import annotations
@@ -59,7 +61,7 @@ from k8sedu.kube.proxy.reach import (
 )
 
 ADDRESS = re.compile(r"\d+(?:\.\d+){3}|::|\[")
-"""Matches a target that is an IP address and not a name."""
+"""Matches a target that is an IP address and not a name: `10.96.0.1`, `fd00::1` or `[…]:80`."""
 WITHOUT_ADDRESS = (
     "A dump does not contain the node's addresses. Pass them with --address if node ports or"
     " masquerading matter."
@@ -84,6 +86,7 @@ class RouteOptions:
     addresses: tuple[str, ...]
     routes: tuple[str, ...]
     via: str
+    """The interface on which the packet enters the node; empty if it is not given."""
     release: str
     count: int
     seed: int
@@ -131,6 +134,7 @@ class Request(NamedTuple):
     def _send_once(self, node: ProxyNode | NodeFromDump, number: int, rng: Random) -> Outcome:
         resolved = self.asked
         if number and resolved.target.others:
+            # The name has several addresses, and each later connection picks one at random.
             ip, port = rng.choice(resolved.target.others)
             resolved = resolved._replace(target=resolved.target.at(ip, port))
         packet = packet_of(
@@ -184,6 +188,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             resolver=dns_settings_of(client, cluster),
         )
     except ExternalNameError as error:
+        # The name leads out of the cluster, so the target has no known address or port.
         resolved = RequestContext(
             client,
             Target("", 0, "", error.found.name),
@@ -192,6 +197,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             are_enforced=are_enforced,
         )
         return Request(options, resolved, observe_external_target(resolved, error.found))
+    # Only an IPv6 address contains a colon.
     if (":" in client.ip) != (":" in target.ip):
         raise RouteError(
             f"client {client.ip} and target {target.ip} belong to different IP families, so no"
@@ -246,6 +252,7 @@ def _client_of_dump(options: RouteOptions, cluster: ProxyCluster) -> Client:
     """Return the client if only a dump is given. A dump has no names, so the client is an IP
     address, or the node itself if `--address` is set.
     """
+    # As in kubectl, "no" and "po" are short for node and pod. An address may end in "/24".
     kind = options.source.partition("/")[0]
     if kind in {"node", "nodes", "no"} and options.addresses:
         return client_of(options.addresses[0].partition("/")[0], cluster)

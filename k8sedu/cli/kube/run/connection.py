@@ -84,6 +84,7 @@ def error_of(status: Mapping[str, Any]) -> ApiError:
     """
     reason = str(status.get("reason", ""))
     message = str(status.get("message", ""))
+    # An unknown reason falls back on the first class with the same HTTP code.
     error_class = ERRORS_BY_REASON.get(reason) or next(
         (
             candidate
@@ -232,7 +233,8 @@ class Connection:
             through = f" through the proxy {self._proxy}" if self._proxy else ""
             return f"{self.address} does not answer{through} ({cause})"
         settings = "proxy-url in the kubeconfig, or else HTTPS_PROXY, HTTP_PROXY and NO_PROXY"
-        refusal = cause.partition("Tunnel connection failed: ")[2]
+        # Python's HTTP client reports the proxy's status only in the text of its error.
+        _, _, refusal = cause.partition("Tunnel connection failed: ")
         if refusal.startswith("407"):
             return self._explain_proxy_login()
         if refusal:
@@ -257,6 +259,7 @@ class Connection:
         if exception.status == 407 and self._proxy:
             return UnavailableError(self._explain_proxy_login())
         if status is None or status.get("kind") != "Status":
+            # The body is plain text or a page, so build a Status from it.
             detail = _shorten_response(
                 exception.body or exception.reason or "", MAX_EXPLANATION_LENGTH
             )
@@ -390,5 +393,6 @@ def _describe_cause(error: BaseException) -> str:
         if isinstance(candidate, Exception)
     ]:
         inner = wrapped[0]
+    # Remove everything up to "[Errno 111] " or "[SSL: …] ", and a final " (_ssl.c:1006)".
     text = re.sub(r"^.*\[(Errno|WinError|SSL)[^]]*\] | \(_ssl\.c:\d+\)$", "", str(inner))
     return _shorten_response(text, MAX_EXPLANATION_LENGTH) or type(inner).__name__

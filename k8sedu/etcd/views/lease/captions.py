@@ -1,6 +1,9 @@
 """The words of the lease picture: a headline for the run so far, and a sentence for each moment.
 
 The bold beginning of a sentence stands alone on a slide.
+
+`moment.former` and `moment.before` are the leader and the leases just before a moment.
+`moment.lease` is the lease that it is about, or 0. A *lane* is a lease's row in the picture.
 """
 
 from __future__ import annotations
@@ -49,7 +52,9 @@ def fit_names(sentence: Words, moment: Moment, width: float = HEADLINE_ROOM) -> 
 
 
 def list_titles(shown: Sequence[Moment], *, has_grants: bool = True) -> list[Title]:
-    """Return the title of each moment: the latest turning point, or else the state."""
+    """Return the title of each moment: the latest turning point, or else the state. Without
+    `has_grants`, a grant does not count as a turning point.
+    """
     titles: list[Title] = []
     turning_point: Words | None = None
     for moment in shown:
@@ -96,6 +101,7 @@ def headline(moment: Moment, earlier: Words | None) -> Words | None:
             f"Lease {lease} was granted with a TTL of {ttl_s} s",
             f"已发放租约 {lease}，TTL 为 {ttl_s} 秒",
         )
+    # The earlier headline is out of date once the leader, the log or a lease's renewal changes.
     if moment.leader != moment.former or kind == "entries_lost":
         return None
     before = moment.before.get(moment.lease)
@@ -255,6 +261,7 @@ def _describe_key_changes(moment: Moment) -> Words:
             ("the key stays", "这个键会一直保留"),
         )
     if len(moment.changes) > 1:
+        # One key with two changes has left one lease and joined another.
         return _join_caption(
             (f"{key} moves to lease {lease}", f"{key} 改绑到租约 {lease}"),
             ("a key belongs to at most one lease", "一个键最多属于一个租约"),
@@ -372,7 +379,8 @@ def _find_overdue(moments: Sequence[Moment]) -> Moment | None:
         return None
     expiries = {moment.lease: moment for moment in moments if moment.kind == "lease_expired"}
     for lease, lease_state in last.leases.items():
-        # A new leader starts the countdown again.
+        # `endings` has the proposed revocations. Once a new leader has restarted the countdown, the
+        # lease is no longer stuck.
         is_stuck = lease_state.endings and (lease_state.has_expired or not last.leader)
         if is_stuck and lease in expiries and last.time_us - expiries[lease].time_us > SECOND_US:
             return expiries[lease]
@@ -416,6 +424,7 @@ def explain_end(shown: Sequence[Moment]) -> tuple[Title, Words]:
                 f"租约 {lease} 已到期：写入键不会续约",
             )
     if end.lease in last.leases:
+        # A new lease has been granted with the same ID.
         title = Words(
             f"Lease {lease} was removed at {time}; only then was its ID free",
             f"租约 {lease} 在 {time} 被移除，此后它的 ID 才能再用",
@@ -529,6 +538,7 @@ def _explain_fault_effect(moment: Moment) -> tuple[str, str]:
     if not moment.leader:
         return "there is no leader, so no lease counts down", "没有领导者，租约不倒计时"
     if not moment.former:
+        # The gap has ended without an election, so a paused leader has resumed.
         return "it still has its old deadlines", "它仍然记得原来的到期时间"
     return f"{moment.leader} keeps counting down", f"{moment.leader} 继续倒计时"
 

@@ -1,4 +1,8 @@
-"""The picture of leases in words: each lease with its client and its keys, and the history."""
+"""The picture of leases in words: each lease with its client and its keys, and the history.
+
+A *lane* is a lease's row in the picture, and a `Life` is what happens to that lease. A string such
+as "leases" or "clients" after a text names the parts of the picture that show the fact.
+"""
 
 from __future__ import annotations
 
@@ -67,6 +71,7 @@ KEY_STATE_TEXTS = {
     "detached": Words("{key} (detached at {b})", "{key}（{b} 时解绑）"),
     "free": Words("{key} (has had no lease since {a})", "{key}（自 {a} 起没有租约，仍然存在）"),
 }
+"""A key's state, which is empty while it is attached → a text on its period from `a` to `b`."""
 _START = attrgetter("start_us")
 
 
@@ -131,11 +136,13 @@ def _describe_lane(life: Life, moment: Moment) -> Iterator[StateRow]:
     if lease_state:
         status = RENEWALS[lease_state.renewal]
     elif ends := [end for end in life.ends if end.step <= moment.step]:
+        # The lease is gone, so describe it as it was just before its end.
         lease_state = ends[-1].before[life.lease]
         status = state_fact("revoked and gone", "已撤销，不再存在")
         if ends[-1].is_expiry:
             status = state_fact("expired and gone", "已到期，不再存在")
     else:
+        # The lease has not been granted yet.
         return
     facts = [state_fact("TTL {t} s", "TTL 为 {t} 秒", t=lease_state.ttl_s)]
     if lease_state.client:
@@ -181,6 +188,7 @@ def _find_key_period(periods: Sequence[KeyPeriod], now_us: int) -> KeyPeriod | N
 def _describe_key(life: Life, key: str, now_us: int) -> Fact:
     period = _find_key_period(life.keys[key], now_us)
     assert period is not None
+    # `how` says how a period ends: "deleted" or "detached".
     state = period.how if period.end_us <= now_us else ""
     free_period = _find_key_period(life.free.get(key, ()), now_us)
     if state and free_period and free_period.start_us >= period.end_us:

@@ -3,6 +3,9 @@
 A short run is one window of time. In a long run, each window repeats the second half of the one
 before, so the cause of an expiry is still in the picture when the keys go.
 
+A window has a *lane*, or row, for each of its `chosen` leases. The lease ID 0 stands for no lease.
+A *reading* is a `LeaseRun`, and the *story* consists of the key steps, which become slides.
+
 Left out: steps for the KeepAlives of leases without a lane.
 """
 
@@ -106,6 +109,7 @@ class LeaseRun(NamedTuple):
             for position, moment in enumerate(all_moments)
             if moment.kind in ANSWERS
         }
+        # A `leave` has no request to match, but the end of the renewal already shows it.
         leave_commands = {
             f"leave {moment.lease}" for moment in all_moments if moment.kind == "renewal_ends"
         }
@@ -118,6 +122,7 @@ class LeaseRun(NamedTuple):
             elif result.command not in leave_commands:
                 last = self.moments[bisect_right(self.moments, result.time_us, key=_TIME) - 1]
                 all_moments.append(_moment_of_line(result, last))
+        # Among moments at the same time, the end of the run stays last.
         all_moments.sort(key=lambda moment: (moment.time_us, moment.kind in ("end", "violation")))
         return self._replace(moments=tuple(all_moments))
 
@@ -235,22 +240,28 @@ class _Film:
         self.is_live = is_live
         self.handles = handles
         self.periods: list[tuple[list[Moment], int]] = []
+        """For each window, its moments and the end of its time axis."""
         self.windows: dict[tuple[int, str], Window] = {}
         self._window_in = cache(self._draw_period)
         self.steps: list[_Step] = []
+        # A lab's run is still open, so it has neither an ending nor a story.
         all_moments = [] if is_live else reading.between(start_us, end_us)
         ending = explain_end(all_moments) if all_moments else None
         self.subject = ending[0].lease if ending else 0
+        """The lease that the last headline is about."""
         half_us = TICKS_PER_WINDOW * reading.tick_us // 2
         first = _find_window_number(from_us - start_us, half_us)
         last = _find_window_number(end_us - start_us, half_us)
         for number in range(first, last + 1):
             window_start_us = start_us + number * half_us
+            # The axis of a single window ends with the run.
             window_end_us = window_start_us + 2 * half_us if last else end_us
             self.periods.append(
                 (reading.between(window_start_us, min(window_end_us, end_us)), window_end_us)
             )
-            self._add_steps(window_start_us + half_us if number else -1, is_last=number == last)
+            # The previous window has shown the first half; the first window shows everything.
+            shown_until_us = window_start_us + half_us if number else -1
+            self._add_steps(shown_until_us, is_last=number == last)
         self.story: list[Point] = []
         if ending:
             title, why = ending
@@ -319,6 +330,7 @@ class _Film:
         def draw(position: int) -> Frame:
             step = self.steps[position]
             frame = self._draw_frame(step, form, step.caption)
+            # A lease without a lane borrows the last one, so a handle's cross may not be drawn.
             is_borrowed = step.moment.lease not in (0, *self._draw_window(step.window, form).chosen)
             handles = [
                 handle for index, handle in handles_of(step.window) if index <= step.moment.step
@@ -360,6 +372,7 @@ class _Film:
 
 def _find_window_number(elapsed_us: int, half_us: int) -> int:
     """Return the first window that contains a time. A new window begins every `half_us`."""
+    # Window n covers the halves n and n + 1. A time on a boundary belongs to the earlier half.
     halves_before = (elapsed_us - 1) // half_us
     return max(halves_before - 1, 0)
 
@@ -429,12 +442,9 @@ def _find_points(steps: Sequence[_Step]) -> Iterator[Point]:
             # No step before it has shown a cause.
             text = say("**{title}.**", "**{title}。**", title=step.title.text)
         change_kinds = sorted({change.how for change in moment.changes})
-        yield Point(
-            position,
-            role,
-            text,
-            f"{moment.kind} {change_kinds} {moment.result.topic if moment.result else ''}",
-        )
+        # Similar steps get the same topic.
+        topic = f"{moment.kind} {change_kinds} {moment.result.topic if moment.result else ''}"
+        yield Point(position, role, text, topic)
     last = steps[-1]
     text = say("**{title}.**", "**{title}。**", title=last.title.text)
     yield Point(len(steps) - 1, "ending", last.caption if last.moment.kind == "violation" else text)
