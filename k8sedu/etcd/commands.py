@@ -64,7 +64,7 @@ NOT_WHOLE = Words(" with a whole number", "，其中的数须为整数")
 _WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s"]+')
 """Matches a string in double quotes, which may have backslash escapes, or a bare word."""
 _ALARM_ACTIONS = {"list": "GET", "disarm": "DEACTIVATE"}
-_SIGNS = {"=": "EQUAL", "!=": "NOT_EQUAL", ">": "GREATER", "<": "LESS"}
+_OPERATORS = {"=": "EQUAL", "!=": "NOT_EQUAL", ">": "GREATER", "<": "LESS"}
 _TARGETS = {
     "mod": "mod_revision",
     "create": "create_revision",
@@ -217,15 +217,15 @@ def _parse_txn(words: list[str]) -> TxnRequest:
 def _parse_comparison(words: list[str]) -> Compare:
     target = words.pop(0)
     key = _take_text(words)
-    sign = words.pop(0)
+    operator = words.pop(0)
     field = _TARGETS.get(target, "")
-    if not field or sign not in _SIGNS:
+    if not field or operator not in _OPERATORS:
         raise ValueError("no comparison")
     operand: dict[str, Any] = {
         field: _take_text(words) if field == "value" else _take_integer(words)
     }
     # The two tables have validated the strings, which mypy cannot know.
-    return Compare(key, target.upper(), _SIGNS[sign], **operand)  # type: ignore[arg-type]
+    return Compare(key, target.upper(), _OPERATORS[operator], **operand)  # type: ignore[arg-type]
 
 
 def _parse_operations(words: list[str]) -> tuple[Any, ...]:

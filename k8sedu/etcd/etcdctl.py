@@ -140,8 +140,8 @@ def _normalize_condition(text: str) -> str:
     short = _SHORT_COMPARE.fullmatch(line)
     if not short:
         raise _make_condition_error(text, "mod KEY = 2")
-    target, key, sign, operand = short.groups()
-    return f"{_TARGETS.get(target, target)} {key} {sign} {words_of(*shlex.split(operand))}"
+    target, key, operator, operand = short.groups()
+    return f"{_TARGETS.get(target, target)} {key} {operator} {words_of(*shlex.split(operand))}"
 
 
 def _make_condition_error(text: str, example: str) -> CommandError:
@@ -185,19 +185,19 @@ def _translate_condition(line: str) -> str:
     match = _COMPARE.fullmatch(line)
     if not match:
         raise _make_condition_error(line, 'mod("key") = "2"')
-    target, key, sign, operand = match.groups()
+    target, key, operator, operand = match.groups()
     value = words_of(*shlex.split(operand))
     if target == "lease":
         value = _convert_lease_id(value)
-    return f"{_TARGETS.get(target, target)} {words_of(*shlex.split(key))} {sign} {value}"
+    return f"{_TARGETS.get(target, target)} {words_of(*shlex.split(key))} {operator} {value}"
 
 
 def _translate_request(line: str) -> str:
     arguments, options = _split_options(shlex.split(re.sub(f"^{_PROGRAM}", "", line)))
     # The names of the lease commands have two words, such as `lease grant`.
-    length = 2 if arguments[:1] == ["lease"] else 1
-    name = " ".join(arguments[:length])
-    arguments = arguments[length:]
+    name_length = 2 if arguments[:1] == ["lease"] else 1
+    name = " ".join(arguments[:name_length])
+    arguments = arguments[name_length:]
     verb = _VERBS.get(name, name)
     for option in options:
         if option not in _OPTIONS.get(verb, ()):
@@ -219,12 +219,12 @@ def _split_options(words: list[str]) -> tuple[list[str], dict[str, str]]:
     options: dict[str, str] = {}
     remaining = iter(words)
     for word in remaining:
-        name, sign, value = word.partition("=")
+        name, equals, value = word.partition("=")
         if word == "--":
             arguments.extend(remaining)
         elif not word.startswith("-"):
             arguments.append(word)
-        elif name in _WITH_VALUE and not sign:
+        elif name in _WITH_VALUE and not equals:
             options[name] = next(remaining, "")
         else:
             options[name] = value

@@ -144,7 +144,7 @@ class CellBoards:
         extras = self.parameters.extras.get(job_name, {})
         request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
         band = band_of(job.priority).name
-        _, tag, role = BAND_STYLES[band]
+        _, tag, color = BAND_STYLES[band]
         priority = Words(f"priority {job.priority}", f"优先级 {job.priority}")
         description = join_with_commas(
             (name, user_words(job.user), priority, describe_needs(self.resources, request))
@@ -153,7 +153,7 @@ class CellBoards:
         return Task(
             name,
             request,
-            self._user_colors.get(job.user, role),
+            self._user_colors.get(job.user, color),
             tag,
             about=description,
             pattern=PATTERNS[band],
@@ -264,8 +264,8 @@ class CellBoards:
         entries = []
         for band in BANDS:
             if self._is_live or band in present:
-                _, tag, role = BAND_STYLES[band.name]
-                fill = "tint:grey" if self._user_colors else f"tint:{role}"
+                _, tag, color = BAND_STYLES[band.name]
+                fill = "tint:grey" if self._user_colors else f"tint:{color}"
                 entries.append(KeyEntry(tag, fill, PATTERNS[band.name]))
         return (tuple(entries),) if entries else ()
 
@@ -304,9 +304,9 @@ class CellBoards:
             lowest = str(self.job(group[-1]).priority)
             highest = str(self.job(group[0]).priority)
             priorities = lowest if lowest == highest else f"{lowest}–{highest}"
-            title, _, role = BAND_STYLES[band.name]
+            title, _, color = BAND_STYLES[band.name]
             priority_label = _label_priorities(priorities, title)
-            sections.append(Section(title, role, tasks, priority_label, has_users=True))
+            sections.append(Section(title, color, tasks, priority_label, has_users=True))
         return tuple(sections)
 
     def _build_replicas(self, parts: BorgParts) -> Iterator[Replica]:

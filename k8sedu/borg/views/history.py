@@ -65,7 +65,7 @@ class RunHistory:
         self._last_frame = frame_of(trace[-1])
         self._departures: dict[str, Step] = {}
         """Task → the step in which it left its machine, unless it has been placed again since."""
-        self._move_groups = self._group_moves(list(self._follow_tasks()))
+        self._move_groups = self._group_moves(list(self._find_moves()))
         self._causes_per_group = [self._collect_causes(group) for group in self._move_groups]
 
     def list_events(self, examined: str = "") -> History:
@@ -89,7 +89,7 @@ class RunHistory:
         chinese = join_with_and(name.zh for name in names[:MAX_CAUSES]).zh
         return Words(f"Decided by {english}.", f"决定因素：{chinese}。")
 
-    def _follow_tasks(self) -> Iterator[Move]:
+    def _find_moves(self) -> Iterator[Move]:
         """Yield every placement, and fill `_departures` along the way."""
         victims: dict[str, list[str]] = {}
         for step in self._steps:

@@ -139,12 +139,12 @@ def find_student(grades: Path, store: Store, name: str, *, allows_everyone: bool
 
 def describe_unsettled(table: Path, store: Store, grades: Sequence[Grade]) -> list[str]:
     """Return lines that say whose grades are unsettled, why, and which commands settle them."""
-    students_by_doubt: dict[str, list[str]] = {}
+    students_by_reason: dict[str, list[str]] = {}
     for grade in grades:
-        for doubt in grade.result.unsettled:
-            students_by_doubt.setdefault(doubt, []).append(grade.result.student)
+        for reason in grade.result.unsettled:
+            students_by_reason.setdefault(reason, []).append(grade.result.student)
     lines = [
-        f"unsettled: {', '.join(names)}: {doubt}" for doubt, names in students_by_doubt.items()
+        f"unsettled: {', '.join(names)}: {reason}" for reason, names in students_by_reason.items()
     ]
     return [*map(one_line, lines), *suggest_settling(table, store, grades)]
 
@@ -220,14 +220,14 @@ def claim_table(grades: Path, store: Store) -> Path:
         )
     _expect_closed(grades)
     is_intact = store.has_written(grades) or is_unchanged(grades, own_files.GRADES)
-    is_changed = not is_intact and is_edited(grades, own_files.GRADES)
+    was_edited = not is_intact and is_edited(grades, own_files.GRADES)
     path = claim(grades, own_files.GRADES)
     outputs().updates(grades)
-    change = (
+    first_edit = (
         "" if is_intact else next(describe_table_edits(grades, store.readable(), store.history), "")
     )
-    if (change or is_changed) and (backup := set_aside(path, "")):
-        detail = f": {change}" if change else ""
+    if (first_edit or was_edited) and (backup := set_aside(path, "")):
+        detail = f": {first_edit}" if first_edit else ""
         click.echo(
             f"note: {grades} was changed by hand{detail}. The old file is now {backup}", err=True
         )

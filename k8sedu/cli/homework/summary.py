@@ -79,7 +79,7 @@ def print_open_answers(output: Path, results: Sequence[Result]) -> None:
         )
 
 
-def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str]) -> None:
+def _print_changed(output: Path, results: Sequence[Result], call_times: Collection[str]) -> None:
     """Print the students whose points this call has changed, with their previous points, and those
     whose notebook has different parameters than the assignment generates now.
     """
@@ -88,7 +88,7 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
     changes = []
     for result in results:
         change = result.change
-        if change and change.at in runs:
+        if change and change.at in call_times:
             changes.append(f"{result.student} ({change.before:g} → {change.after:g})")
     if changes:
         hint = ""
@@ -123,24 +123,26 @@ def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -
     """Print the students for whom other downloads matter. `now` is the time of this call."""
     from k8sedu.homework.record.attempts import choose_attempt, list_attempts
 
-    present = {member: attempt for attempt in download for member in facts.team_of(attempt.student)}
-    students: dict[str, list[str]] = {ELSEWHERE: [], SUPERSEDED: [], UNORDERED: []}
+    downloaded = {
+        member: attempt for attempt in download for member in facts.team_of(attempt.student)
+    }
+    students_by_remark: dict[str, list[str]] = {ELSEWHERE: [], SUPERSEDED: [], UNORDERED: []}
     for student in facts.policy.students:
-        current = choose_attempt(facts, student)
-        if student not in present:
-            if current and not current.fault:
-                students[ELSEWHERE].append(student)
-        elif current is None or current.digest != present[student].digest:
-            students[SUPERSEDED].append(student)
-        elif current.at == now and not current.amends:
+        counted = choose_attempt(facts, student)
+        if student not in downloaded:
+            if counted and not counted.fault:
+                students_by_remark[ELSEWHERE].append(student)
+        elif counted is None or counted.digest != downloaded[student].digest:
+            students_by_remark[SUPERSEDED].append(student)
+        elif counted.at == now and not counted.amends:
             # This call has recorded the notebook. Without both submission times, it is unclear
             # whether one from another download is newer.
             rivals = [
-                other for other in list_attempts(facts, student) if other.folder != current.folder
+                other for other in list_attempts(facts, student) if other.folder != counted.folder
             ]
-            if any(not other.fault and None in (other.time, current.time) for other in rivals):
-                students[UNORDERED].append(student)
-    for remark, names in students.items():
+            if any(not other.fault and None in (other.time, counted.time) for other in rivals):
+                students_by_remark[UNORDERED].append(student)
+    for remark, names in students_by_remark.items():
         if names:
             prefix = "note on" if remark is ELSEWHERE else "look at"
             click.echo(one_line(f"{prefix} {_list_briefly(names)}: {remark}"))

@@ -78,20 +78,20 @@ def _draw_measures(
         prefix = f"measure/{number}"
         heading = heading_of(prefix, measure, top + 10, form)
         top += HEADING_HEIGHT + LINE_HEIGHT * (len(heading) - 1)
-        peers = _amounts_in_unit(measures, measure)
+        scale_amounts = _amounts_in_unit(measures, measure)
         if name_width:
             rows, top = _draw_bars_beside_names(
                 prefix,
                 amounts,
                 highlighted,
                 form,
-                scale_amounts=peers,
+                scale_amounts=scale_amounts,
                 name_width=name_width,
                 top=top,
             )
         else:
             rows, top = _draw_bars_below_names(
-                prefix, amounts, highlighted, form, scale_amounts=peers, top=top
+                prefix, amounts, highlighted, form, scale_amounts=scale_amounts, top=top
             )
         shapes += [*heading, *rows]
         top += _ROW_GAP

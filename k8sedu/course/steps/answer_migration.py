@@ -94,9 +94,9 @@ def _migrate_rows(answer: list[int], before: Outline, now: Outline) -> list[int]
     # A correct answer stays correct when the rows are reworded.
     if answer == before["right"] and sorted(before["labels"]) != sorted(now["labels"]):
         return list(now["right"])
-    rows = _match_labels(now["labels"], before["labels"])
-    places = _match_labels(before["places"], now["places"])
-    return [places[answer[rows[row]]] for row in range(len(now["labels"]))]
+    old_row_of = _match_labels(now["labels"], before["labels"])
+    new_place_of = _match_labels(before["places"], now["places"])
+    return [new_place_of[answer[old_row_of[row]]] for row in range(len(now["labels"]))]
 
 
 def _match_labels(

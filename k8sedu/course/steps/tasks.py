@@ -165,7 +165,7 @@ class Task:
         if self._after_action in getattr(self._subject, "listeners", ()):
             self._subject.listeners.remove(self._after_action)
             if isinstance(self._subject, Explorer):
-                self._subject.unobserve(self._after_move, "step")
+                self._subject.unobserve(self._after_playhead_move, "step")
 
     def show(self) -> None:
         """Display the task, and check it after each action or each cell."""
@@ -186,7 +186,7 @@ class Task:
             return
         cards = LabCards.of(lab)
         cards.add(LabExercise(self.id, self.card, self._controls))
-        lab.observe(self._after_move, "step")
+        lab.observe(self._after_playhead_move, "step")
         self._event_count = len(lab.events)
         if lab.kept:
             # The lab has restored the reader's actions. They count as an attempt only at its first
@@ -253,7 +253,7 @@ class Task:
                 return
         self._show_verdict()
 
-    def _after_move(self, _change: object) -> None:
+    def _after_playhead_move(self, _change: object) -> None:
         """Judge the step at which the reader has stopped. An earlier step than the consequence may
         be a passing state, or the time before the action.
         """

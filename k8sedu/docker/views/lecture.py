@@ -247,7 +247,7 @@ def _draw_slide(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> I
     detail = step.detail
     host = frame.host.address
     yield from machine(Words(f"machine {host}", f"机器 {host}"), right=RIGHT)
-    is_lit = kind in {"rewritten", "answered"}
+    passes_rule = kind in {"rewritten", "answered"}
     port = _find_host_port(step, first_hops)
     if "packet" in detail:
         yield from _draw_sender(first_hops[detail.packet], step)
@@ -256,16 +256,16 @@ def _draw_slide(step: Step, layout: Places, first_hops: Mapping[int, Step]) -> I
     if kind in {"inside", "leaves"}:
         yield from _draw_container_rule(step, frame)
     else:
-        matching_port = port if is_lit or kind == "conflict" else 0
+        matching_port = port if passes_rule or kind == "conflict" else 0
         yield from draw_rule_rows(
             _build_rules(frame, layout, matching_port), has_halo=kind in {"rewritten", "conflict"}
         )
-    reached = detail.get("container") if is_lit or kind == "inside" else None
+    reached = detail.get("container") if passes_rule or kind == "inside" else None
     yield from _draw_containers(frame, layout, {reached, step.actor if kind == "run" else None})
     if kind == "conflict" and step.actor in layout.containers:
         refused = Program(layout.labels[step.actor], (Words("refused", "被拒绝"),), is_dead=True)
         yield from draw_backend_box(refused, *_locate_container(layout, step.actor))
-    if is_lit and port in layout.ports and detail.container in layout.containers:
+    if passes_rule and port in layout.ports and detail.container in layout.containers:
         rule_y = row_y(layout.ports[port], len(layout.ports))
         container_y, _ = _locate_container(layout, detail.container)
         yield from _draw_arrows(rule_y, container_y, is_reply=kind == "answered")

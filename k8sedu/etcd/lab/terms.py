@@ -367,13 +367,13 @@ def _format_partition(member: MemberProgress, members: tuple[MemberProgress, ...
     return f"partition {member.name} | {others}"
 
 
-def _consequence_us(course: TermHistory, action: str, name: str, now_us: int) -> int:
+def _consequence_us(term_history: TermHistory, action: str, name: str, now_us: int) -> int:
     """Return when the consequence of an action is on screen: a member has caught up, the revision
     has grown without it, or the leader has stepped down for lack of a quorum.
     """
-    later_beats = course.beats(now_us + 1, course.leaders.end_us)
+    later_beats = term_history.beats(now_us + 1, term_history.leaders.end_us)
     changes = [beat for beat in later_beats if beat.is_change]
-    leadership = course.leaders.at(now_us - 1)
+    leadership = term_history.leaders.at(now_us - 1)
     if action in REPAIRS:
         catch_ups = [
             beat for beat in later_beats if beat.kind == "caught_up" and beat.actor == name

@@ -356,9 +356,11 @@ class _CommandRunner:
             self._record_step(kind, {"revisions": revisions, **index_counts})
         self.shown_store = after
         self.walk = self.walk.evolve(pages=self._list_pages_to(map(_parse_revision, revisions)))
-        holes = 0 if is_write else len(_collect_revisions(before) - _collect_revisions(after))
+        removed_count = (
+            0 if is_write else len(_collect_revisions(before) - _collect_revisions(after))
+        )
         kind = "pages_compact" if isinstance(request, CompactionRequest) else "pages_append"
-        self._record_step(kind, {"revisions": revisions, "removed": holes, **page_counts})
+        self._record_step(kind, {"revisions": revisions, "removed": removed_count, **page_counts})
 
 
 def _find_revisions(store: Any, request: RangeRequest, main: int) -> Iterable[Revision]:

@@ -35,15 +35,15 @@ def store_run(trace: Trace) -> Trace:
     run = run_commands([_escape_separators(command) for _, command in requests], **settings)
     ends = [step for step in run if step.kind in ("answer", "refused")]
     steps = [_note_faults(run[0], trace)]
-    for (cause, _), end in zip(requests, ends, strict=True):
-        if end.expect_frame()["revision"] != cause.detail["revision"]:
+    for (cluster_step, _), end in zip(requests, ends, strict=True):
+        if end.expect_frame()["revision"] != cluster_step.detail["revision"]:
             raise SimulationError(
-                f"the members have different histories at {cause.time_ms:g} ms, so one store cannot"
+                f"the members have different histories at {cluster_step.time_ms:g} ms, so one store cannot"
                 " show this run; use the view 'member'."
             )
         # The steps of a request are one microsecond apart, and time never runs backward.
         for step in run[len(steps) : end.index + 1]:
-            time_us = max(cause.time_us - (end.index - step.index), steps[-1].time_us)
+            time_us = max(cluster_step.time_us - (end.index - step.index), steps[-1].time_us)
             steps.append(step._replace(time_us=time_us))
     return replace(run, steps=_add_restarts(steps, trace))
 

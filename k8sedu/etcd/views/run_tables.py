@@ -200,12 +200,12 @@ def _add_events(row: Row, events: tuple[tuple[str, str, str, int], ...]) -> None
 def _list_watch_rows(trace: Trace) -> list[Row]:
     """Return a row for each watch, from the time at which a member first receives it."""
     rows = []
-    clients: dict[str, dict[int, Row]] = {}  # client → number of an open watch → its row
+    watches_by_client: dict[str, dict[int, Row]] = {}  # client → number of an open watch → its row
     for step in trace:
         detail = step.detail
         command = detail["command"] if step.kind == "receive_client_request" else ""
         # The actor of a received request is the member; that of a watch's events is the client.
-        watches = clients.setdefault(detail["client"] if command else step.actor, {})
+        watches = watches_by_client.setdefault(detail["client"] if command else step.actor, {})
         if command.startswith("watch "):
             # The client appends its number for the watch: `watch a as 1`.
             line, _, number = command.rpartition(" as ")

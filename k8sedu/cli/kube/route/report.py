@@ -64,8 +64,8 @@ def _localize(words: Words, language: str) -> str:
 def _format_conditions(branch: Branch, language: str) -> str:
     """Return the conditions for a path as an if-clause."""
     conditions = [
-        _localize(question.yes if holds else question.no, language)
-        for question, holds in branch.needs
+        _localize(condition.yes if holds else condition.no, language)
+        for condition, holds in branch.needs
     ]
     if language == "zh":
         return "如果 " + "，且 ".join(conditions)
@@ -92,9 +92,9 @@ def _format_walk(request: Request, walk: Walk) -> Iterator[str]:
 def _format_step(step: Step, *, explain: bool) -> Iterator[str]:
     position = f"{step.chain} {step.number or ''}".strip()
     sign = " " if step.is_match else "×"
-    reason = step.verdict if step.is_match else step.why
-    why = f" ({step.why})" if step.why and step.is_match else ""
-    yield f"{sign} {step.hook or '-':<12}{step.table:<14}{position:<33} {reason}{why}".rstrip()
+    result = step.verdict if step.is_match else step.why
+    remark = f" ({step.why})" if step.why and step.is_match else ""
+    yield f"{sign} {step.hook or '-':<12}{step.table:<14}{position:<33} {result}{remark}".rstrip()
     if explain and step.rule:
         yield f"      {step.rule}"
 
@@ -184,8 +184,8 @@ def _result_as_data(result: Seen) -> dict[str, Any]:
     }
 
 
-def _condition_as_data(question: UnknownCondition, holds: bool) -> dict[str, Any]:
-    return (question.yes if holds else question.no)._asdict()
+def _condition_as_data(condition: UnknownCondition, holds: bool) -> dict[str, Any]:
+    return (condition.yes if holds else condition.no)._asdict()
 
 
 def _branch_as_data(request: Request, branch: Branch) -> dict[str, Any]:
