@@ -67,9 +67,9 @@ class Cage:
             command = bubblewrap.command(descriptor, preload=preload, files=accounts)
             return spawn_zygote(command, pass_fds=[descriptor, *accounts.values()])
 
-    def refusal(self, said: str, *, starts: bool) -> str:
+    def refusal(self, said: str, *, starts: bool, exit_code: int = 0) -> str:
         """Return the cause and the remedy for the last message of a zygote that does not work."""
-        return troubles.explain_bwrap_failure(said, starts=starts)
+        return troubles.explain_bwrap_failure(said, starts=starts, exit_code=exit_code)
 
     def run(self, job: Job, limits: Limits) -> Outcome:
         """Run one job. It returns an outcome, whatever the student's code does."""
@@ -132,8 +132,12 @@ class _Zygote:
             greeting = b""
         if greeting != b"ready":
             lines = self.close().decode(errors="replace").strip().splitlines()
-            default_message = f"it exited with {self.process.returncode} and gave no reason"
-            message = lines[-1][:300] if lines else default_message
+            if not lines:
+                exit_code = self.process.returncode
+                message = f"it exited with {exit_code} and gave no reason"
+                raise SandboxError(cage.refusal(message, starts=False, exit_code=exit_code))
+            message = lines[-1][:300]
+            # Only Python prints "[Errno", so the sandbox around it has started.
             raise SandboxError(cage.refusal(message, starts="[Errno" in message))
         self.threads = clock.list_threads(self.process.pid)
         """The threads of the sandbox itself, which belong to no job."""

@@ -84,7 +84,7 @@ class Landlock(Cage):
             start_new_session=True,  # without the terminal
         )
 
-    def refusal(self, said: str, *, starts: bool) -> str:
+    def refusal(self, said: str, *, starts: bool, exit_code: int = 0) -> str:  # noqa: ARG002 (as in `Cage`)
         """Return the last message of a zygote that does not work."""
         action = "isolate students' code" if starts else "start a sandbox"
         return f"Landlock cannot {action} on this machine ({said})"

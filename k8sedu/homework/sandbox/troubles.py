@@ -22,6 +22,9 @@ KERNEL = Path("/proc/sys")
 CONTAINER = (Path("/.dockerenv"), Path("/run/.containerenv"))
 """Files that Docker and Podman create in every container."""
 
+KILLED_EXIT_CODE = -9
+"""The exit code after SIGKILL, which the kernel sends when memory runs out."""
+
 PROFILE = (
     "abi <abi/4.0>, include <tunables/global>"
     " profile bwrap /usr/bin/bwrap flags=(unconfined) { userns, }"
@@ -76,35 +79,41 @@ PROBLEM_BY_MESSAGE = {
     "MemoryError": "memory",
     "Too many open files": "files",
     "Bad file descriptor": "files",
-    "ended with -9 ": "memory",
-    "ended with -": "broken",
     "find source path": "hidden",
     "execvp": "hidden",
     "(ENOSPC)": "switched off",
 }
-"""Messages that identify the problem by themselves. All others say only that something is
-forbidden, not why.
+"""Messages of bubblewrap, Python and the system that identify the problem by themselves. All others
+say only that something is forbidden, not why.
 """
 
 
-def explain_bwrap_failure(message: str, *, starts: bool) -> str:
+def explain_bwrap_failure(message: str, *, starts: bool, exit_code: int = 0) -> str:
     """Return bubblewrap's last message, the cause and the solution. If `starts` is set, bubblewrap
-    itself works, but the program inside does not.
+    itself works, but the program inside does not. Pass `exit_code` if it has printed nothing.
     """
     failure = (
         "starts on this machine, but cannot isolate students' code"
         if starts
         else "cannot start a sandbox on this machine"
     )
-    return f"bubblewrap {failure} ({message}): {find_remedy(message)}"
+    return f"bubblewrap {failure} ({message}): {find_remedy(message, exit_code=exit_code)}"
 
 
 def find_remedy(
-    message: str, *, kernel: Path = KERNEL, container: tuple[Path, ...] = CONTAINER
+    message: str,
+    *,
+    exit_code: int = 0,
+    kernel: Path = KERNEL,
+    container: tuple[Path, ...] = CONTAINER,
 ) -> str:
     """Return the cause and the solution, based on bubblewrap's last message and the kernel's
-    settings.
+    settings. If it has printed nothing, a negative `exit_code` names the signal that ended it.
     """
+    if exit_code == KILLED_EXIT_CODE:
+        return REMEDIES["memory"]
+    if exit_code < 0:
+        return REMEDIES["broken"]
     return REMEDIES[_identify_problem(message, kernel, container)]
 
 

@@ -20,6 +20,7 @@ from k8sedu.cli import main
 from k8sedu.homework import sandbox
 from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, SandboxError, Value
+from k8sedu.homework.sandbox.interface import Needs
 from k8sedu.homework.sandbox.troubles import REMEDIES, find_remedy
 
 WITHOUT_RIGHTS = """#!{python}
@@ -159,7 +160,6 @@ def test_a_shared_machines_limits_are_kept(megabytes: int, says: str) -> None:
             "switched off",
         ),
         ("bwrap: Can't find source path /home/ada/python: Permission denied", "", "hidden"),
-        ("it ended with -9 and gave no reason", "container", "memory"),
         (TOO_OLD, "", "old"),
         (REFUSED, "kernel/apparmor_restrict_unprivileged_userns=1", "apparmor"),
         (REFUSED, "kernel/unprivileged_userns_clone=0", "switched off"),
@@ -254,3 +254,14 @@ def test_a_package_that_only_the_grader_has_is_told(
     assert "the package 'only_here' is installed, but the sandbox does not see it" in " ".join(
         result.flags
     )
+
+
+@pytest.mark.needs("bubblewrap")
+@pytest.mark.parametrize(("signal", "problem"), [("KILL", "memory"), ("TERM", "broken")])
+def test_a_silent_exit_is_explained_by_its_signal(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, signal: str, problem: str
+) -> None:
+    """If bubblewrap dies without a message, the signal determines the advice."""
+    put(tmp_path, f"#!/bin/sh\nkill -{signal} $$\n", monkeypatch)
+    with pytest.raises(SandboxError, match=REMEDIES[problem]):
+        Cage().start(b"", Limits(), Needs(imports=[], starts_programs=False))
