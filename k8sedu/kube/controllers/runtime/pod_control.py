@@ -111,9 +111,11 @@ class PodControl:
     def record_event(
         self, owner: ApiObject, reason: str, message: str, now_ms: int, *, warns: bool = False
     ) -> None:
-        """Record an event, as a warning if `warns` is set."""
+        """Record an event, as a warning if `warns` is set or the reason names a failure."""
         if self.events is not None:
-            kind: Literal["Normal", "Warning"] = "Warning" if warns else "Normal"
+            # Reasons are Kubernetes' own identifiers, such as FailedCreate.
+            is_warning = warns or reason.startswith("Failed")
+            kind: Literal["Normal", "Warning"] = "Warning" if is_warning else "Normal"
             self.events.write(owner, reason, message, type=kind, now_ms=now_ms)
 
     def notice(self, change: Change[Pod], key: str) -> None:

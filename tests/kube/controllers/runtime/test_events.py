@@ -9,6 +9,7 @@ import pytest
 from k8sedu.kube.api.objects import Event, Namespace
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.events import BURST, COMBINED, EventRecorder
+from k8sedu.kube.controllers.runtime.pod_control import PodControl
 
 
 @pytest.fixture
@@ -74,3 +75,11 @@ def test_what_was_lost_is_counted(server: ApiServer) -> None:
         for reason, text in (("Same", "again"), ("Other", "for the first time"))
     ]
     assert [event.count for event in later if event is not None] == [BURST + 6, 2]
+
+
+@pytest.mark.parametrize(("reason", "kind"), [("FailedCreate", "Warning"), ("Resumed", "Normal")])
+def test_a_failure_is_a_warning_by_default(server: ApiServer, reason: str, kind: str) -> None:
+    """A caller of `PodControl` need not pass `warns` for a reason that begins with Failed."""
+    control = PodControl(server, EventRecorder(server, "test"))
+    control.record_event(server.get(Namespace, "default"), reason, "message", 0)
+    assert [event.type for event in server.list(Event).items] == [kind]
