@@ -10,7 +10,12 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from k8sedu.errors import K8sEduError
 from k8sedu.limits import DEPTH, DIGITS
+
+
+class JsonLimitError(K8sEduError, json.JSONDecodeError):
+    """The text is nested too deeply, or has a number that is too long."""
 
 
 def loads(text: str, **options: Any) -> Any:
@@ -29,14 +34,14 @@ def loads(text: str, **options: Any) -> Any:
     try:
         value = json.loads(text, **options)
     except RecursionError:
-        raise json.JSONDecodeError(describe_nesting_limit(), text, 0) from None
+        raise JsonLimitError(describe_nesting_limit(), text, 0) from None
     except ValueError as error:
         if "integer string conversion" not in str(error):  # Python has no class for this error
             raise
-        raise json.JSONDecodeError(f"a number has more than {DIGITS}", text, 0) from None
+        raise JsonLimitError(f"a number has more than {DIGITS}", text, 0) from None
     # counting brackets is much faster than walking, and is enough for most texts
     if text.count("[") + text.count("{") > DEPTH.most and is_too_deep(value):
-        raise json.JSONDecodeError(describe_nesting_limit(), text, 0)
+        raise JsonLimitError(describe_nesting_limit(), text, 0)
     return value
 
 

@@ -102,11 +102,27 @@ def details_of(cls: type[ApiObject], name: str) -> dict[str, Any]:
     return {part: value for part, value in parts if value}
 
 
+class WrongType(NamedTuple):
+    """A JSON value that does not fit the type of its field in Go."""
+
+    json_type: str
+    field: str
+    go_type: str
+    number: float | None = None
+    """The value, if it is a fraction or is too large for the field."""
+
+    def __str__(self) -> str:
+        value = self.json_type if self.number is None else f"{self.json_type} {self.number}"
+        return f"json: cannot unmarshal {value} into Go struct field {self.field} of type {self.go_type}"
+
+
 class BadRequestError(ApiError, ValueError):
     """The request itself is not valid, regardless of the state of the cluster."""
 
     code = 400
     reason = "BadRequest"
+    decoding_cause: WrongType | str = ""
+    """Why the fields of the body cannot be decoded, if that is the problem."""
 
 
 class ForbiddenError(ApiError, PermissionError):

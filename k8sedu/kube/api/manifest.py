@@ -224,8 +224,7 @@ def explained(text: str, error: YamlError) -> tuple[int, str]:
     """
     if other_format := recognize_format(text):
         return other_format
-    is_syntax_error = error.problem.startswith("not valid YAML")
-    typo = find_typo(text, error.line) if is_syntax_error else None
+    typo = find_typo(text, error.line) if error.syntax_problem else None
     line, description = typo or (error.line, "")
     if description:
         return line, f"not valid YAML: {description}"

@@ -117,24 +117,6 @@ def _to_document(api_object: ApiObject, stored: ApiObject | None) -> dict[str, A
     return document
 
 
-def _assign_namespace(api_object: ApiObject, namespace: str) -> ApiObject:
-    meta = api_object.metadata
-    body_namespace = meta.namespace
-    if not api_object.NAMESPACED:
-        return (
-            api_object.evolve(metadata=meta.without("namespace"))
-            if meta.gives("namespace")
-            else api_object
-        )
-    if namespace and body_namespace and body_namespace != namespace:
-        raise BadRequestError(WRONG_NAMESPACE)
-    return (
-        api_object
-        if body_namespace
-        else api_object.evolve(metadata=meta.evolve(namespace=namespace or "default"))
-    )
-
-
 def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
     """Parse a document into an object.
 

@@ -21,7 +21,7 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.schema.served import why_not_served
 from k8sedu.kube.api.schema.unknown import unknown_fields
-from k8sedu.kube.apiserver.handling.go_errors import describe_wrong_type
+from k8sedu.kube.apiserver.handling.go_errors import find_wrong_type
 from k8sedu.kube.kubectl.call import Call
 
 Document = dict[str, Any]
@@ -112,8 +112,8 @@ def _check_metadata(source: str, metadata: Document) -> None:
             continue
         for name, value in values.items():
             if not isinstance(value, str | None):
-                message = describe_wrong_type("Pod", "v1", f"metadata.{field}.{name}", value)
-                raise CommandError(f'unable to decode "{source}": {message.partition(": ")[2]}')
+                wrong_type = find_wrong_type("Pod", "v1", f"metadata.{field}.{name}", value)
+                raise CommandError(f'unable to decode "{source}": {wrong_type}')
 
 
 def add_field_hints(message: str, sent_manifest: Manifest) -> str:

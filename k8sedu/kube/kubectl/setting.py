@@ -22,7 +22,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Container, PodSpec
 from k8sedu.kube.api.patches import patch_at
 from k8sedu.kube.api.quantity import QuantityError, parse
-from k8sedu.kube.apiserver.handling.go_errors import describe_invalid_quantity
+from k8sedu.kube.apiserver.handling.go_errors import explain_invalid_quantity
 from k8sedu.kube.apiserver.printing.pod_specs import path_of_spec, spec_of
 from k8sedu.kube.kubectl.call import Call, Note, OutputItem
 from k8sedu.kube.kubectl.changing import NO_TARGET, for_each_target
@@ -207,9 +207,7 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
         try:
             parse(amount)
         except QuantityError:
-            raise CommandError(
-                describe_invalid_quantity("Pod", "v1", "", amount).partition(": ")[2]
-            ) from None
+            raise CommandError(explain_invalid_quantity(amount)) from None
 
     def change(container: Container) -> Patch:
         current = container.resources.document()

@@ -326,6 +326,7 @@ class RestApi(Handler):
             patch_type=patch_type,
             program=program_of(request.header("user-agent")),
             duplicates=tuple(prefix + text for text in duplicates_in(request)),
+            is_yaml="yaml" in request.header("content-type"),
         )
 
     def _parse_patch(self, request: Request, place: Place) -> tuple[str, Any]:

@@ -7,7 +7,6 @@ concepts, "Field validation".
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -21,7 +20,7 @@ from k8sedu.kube.apiserver.handling.decoding import (
 from k8sedu.kube.apiserver.handling.go_errors import invalid_json
 from k8sedu.kube.rest import protobuf
 from k8sedu.kube.rest.messages import Request
-from k8sedu.text.json_input import describe_nesting_limit, loads
+from k8sedu.text.json_input import JsonLimitError, describe_nesting_limit, loads
 
 ACCEPTED_MEDIA_TYPES = (
     "application/json",
@@ -81,7 +80,7 @@ def _build_decoding_error(error: Exception, body: bytes, kind: str) -> BadReques
     object, otherwise as numbers.
     """
     if isinstance(error, YamlError):
-        problem = error.problem.removeprefix("not valid YAML: ")
+        problem = error.syntax_problem or error.problem
         reason = f"yaml: line {error.line}: {problem}" if error.line > 1 else f"yaml: {problem}"
     else:
         reason = f"couldn't get version/kind; json parse error: {error}"
@@ -110,11 +109,9 @@ def json_of(body: bytes, *, merges: bool = False) -> Any:
     text = body.decode(errors="replace")
     try:
         return loads(text, object_pairs_hook=_merge_duplicates if merges else None)
+    except JsonLimitError as error:  # Go has no message for our own limits
+        raise BadRequestError(error.msg) from None
     except json.JSONDecodeError as error:
-        is_python_message = error.msg.startswith(("Expecting", "Unterminated", "Unexpected"))
-        if error.pos == 0 and not is_python_message:
-            # One of our own limits was exceeded, for which Go has no message.
-            raise BadRequestError(error.msg) from None
         raise BadRequestError(invalid_json(text, error)) from None
 
 
@@ -144,8 +141,7 @@ def duplicates_in(request: Request) -> tuple[str, ...]:
     duplicate_errors: list[YamlError] = []
     next(documents(text, duplicate_errors), None)
     return tuple(
-        f"line {error.line}: "
-        + re.sub('.*the key (".*").*', r"key \1 already set in map", error.problem)
+        f'line {error.line}: key "{error.duplicate_key}" already set in map'
         for error in duplicate_errors
     )
 

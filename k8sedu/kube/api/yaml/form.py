@@ -88,15 +88,13 @@ def _convert_parser_errors(text: str) -> Iterator[None]:
         yield
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
-        raise YamlError(
-            mark.line + 1 if mark else 1, f"not valid YAML: {error.problem or error.context}"
+        raise YamlError.for_syntax(
+            mark.line + 1 if mark else 1, str(error.problem or error.context)
         ) from None
     except yaml.reader.ReaderError as error:
         code = error.character if isinstance(error.character, int) else ord(error.character)
         line = text.count("\n", 0, max(text.find(chr(code)), 0)) + 1
-        raise YamlError(
-            line, f"not valid YAML: the character U+{code:04X} is not allowed"
-        ) from None
+        raise YamlError.for_syntax(line, f"the character U+{code:04X} is not allowed") from None
 
 
 def line_of(node: Part, path: str) -> int:

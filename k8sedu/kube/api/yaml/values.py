@@ -115,10 +115,9 @@ class Builder:
     def _resolve_alias(self, event: Any) -> Anchored:
         line = event.start_mark.line + 1
         if event.anchor not in self.anchors:
-            raise YamlError(
+            raise YamlError.for_syntax(
                 line,
-                f"not valid YAML: *{event.anchor} is undefined; the anchor &{event.anchor} must"
-                " come before it",
+                f"*{event.anchor} is undefined; the anchor &{event.anchor} must come before it",
             )
         value = self.anchors[event.anchor]
         if value is None:
@@ -150,6 +149,7 @@ class Builder:
 
     def _report_duplicate_key(self, name: str, key: Any) -> None:
         error = YamlError(key.start_mark.line + 1, f'the key "{name}" appears twice in one mapping')
+        error.duplicate_key = name
         if self.twice is None:
             raise error
         self.twice.append(error)

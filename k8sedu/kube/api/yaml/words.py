@@ -48,13 +48,25 @@ NUMERIC = frozenset("+-.0123456789")
 class YamlError(K8sEduError, ValueError):
     """The text is not valid YAML; the error contains the line number."""
 
+    syntax_problem = ""
+    """What is wrong with the syntax; empty for any other problem, such as an exceeded limit."""
+    duplicate_key = ""
+    """The key that appears twice, if that is the problem."""
+
     def __init__(self, line: int, problem: str) -> None:
         self.line = line
         self.problem = problem
         super().__init__(f"line {line}: {problem}")
 
-    def __reduce__(self) -> tuple[type[YamlError], tuple[int, str]]:
-        return YamlError, (self.line, self.problem)
+    @classmethod
+    def for_syntax(cls, line: int, problem: str) -> YamlError:
+        """Return the error for invalid syntax."""
+        error = cls(line, f"not valid YAML: {problem}")
+        error.syntax_problem = problem
+        return error
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return YamlError, (self.line, self.problem), vars(self)
 
 
 def scalar(found: Any) -> Any:

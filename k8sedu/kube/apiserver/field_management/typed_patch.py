@@ -70,10 +70,15 @@ def title(document: Mapping[str, Any], namespace: str) -> str:
     >>> title({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web"}}, "default")
     'default/web; /v1, Kind=Pod'
     """
-    version = document["apiVersion"]
     name = (document.get("metadata") or {}).get("name", "")
+    return f"{namespace}/{name}; {format_kind(document)}"
+
+
+def format_kind(document: Mapping[str, Any]) -> str:
+    """Return the group, version and kind of an object as Go prints them."""
+    version = document["apiVersion"]
     group_version = version if "/" in version else f"/{version}"
-    return f"{namespace}/{name}; {group_version}, Kind={document['kind']}"
+    return f"{group_version}, Kind={document['kind']}"
 
 
 def type_errors(document: Mapping[str, Any], schema: Schema | None = None) -> Iterator[str]:

@@ -13,7 +13,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from k8sedu.etcd.errors import RequestTooLargeError
-from k8sedu.kube.api.errors import ApiError, BadRequestError, InvalidError, Problem, invalid
+from k8sedu.kube.api.errors import (
+    ApiError,
+    BadRequestError,
+    InvalidError,
+    Problem,
+    WrongType,
+    invalid,
+)
 from k8sedu.kube.api.field_errors import ChoiceError, FieldError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.scalars import QUANTITY
@@ -21,9 +28,9 @@ from k8sedu.kube.api.schema.table import kinds
 from k8sedu.kube.api.schema.unknown import Unknown, find_schema_errors
 from k8sedu.kube.apiserver.bodies import describe_choice_error
 from k8sedu.kube.apiserver.handling.go_errors import (
-    describe_invalid_quantity,
-    describe_wrong_type,
-    find_go_field,
+    describe_decoding_failure,
+    explain_invalid_quantity,
+    find_wrong_type,
     invalid_base64,
 )
 from k8sedu.kube.apiserver.handling.requests import ApiRequest
@@ -106,27 +113,33 @@ def known_fields(document: Any, request: ApiRequest) -> tuple[Document, list[str
         unknown = _find_unknown_fields(completed, resource)
         cleaned = remove_paths(completed, unknown)
     mode = request.options.get("fieldValidation", "Warn")
-    warnings = [*request.duplicates, *(f'unknown field "{path}"' for path in unknown)]
+    unknown_warnings = [f'unknown field "{path}"' for path in unknown]
+    warnings = [*request.duplicates, *unknown_warnings]
     if warnings and mode == "Strict":
-        raise _build_strict_error(warnings, request)
+        raise _build_strict_error(unknown_warnings, request)
     return cleaned, [] if mode == "Ignore" else warnings
 
 
-def _build_strict_error(warnings: list[str], request: ApiRequest) -> StrictDecodingError:
-    """Return the error for the warnings about a document. Those of the YAML parser name a line."""
-    yaml_errors = "".join(f"\n  {text}" for text in warnings if text.startswith("line "))
-    parts = [text for text in warnings if not text.startswith("line ")]
-    if yaml_errors:
-        parts.insert(0, f"yaml: unmarshal errors:{yaml_errors}")
-    if yaml_errors and request.patch_type == "apply":
-        prefix = "error strict decoding YAML: error converting YAML to JSON"
-        return StrictDecodingError(f"{prefix}: {parts[0]}")
-    kind = request.place.resource.kind
-    version = request.place.resource.version.rpartition("/")[2]
-    return StrictDecodingError(
-        f'{kind} in version "{version}" cannot be handled as a {kind}: strict decoding error:'
-        f" {', '.join(parts)}"
-    )
+def _build_strict_error(unknown_warnings: list[str], request: ApiRequest) -> BadRequestError:
+    """Return the error for the duplicate and the unknown fields of a document."""
+    duplicates = request.duplicates
+    if duplicates and request.is_yaml:
+        yaml_error = "\n  ".join(["yaml: unmarshal errors:", *duplicates])
+        if request.patch_type == "apply":
+            prefix = "error strict decoding YAML: error converting YAML to JSON"
+            return StrictDecodingError(f"{prefix}: {yaml_error}")
+        duplicates = (yaml_error,)
+    cause = "strict decoding error: " + ", ".join([*duplicates, *unknown_warnings])
+    return _build_decoding_error(cause, request.place.resource, StrictDecodingError)
+
+
+def _build_decoding_error(
+    cause: WrongType | str, resource: Resource, cls: type[BadRequestError] = BadRequestError
+) -> BadRequestError:
+    """Return an error that keeps its cause, because a patch reports the cause in other words."""
+    error = cls(describe_decoding_failure(resource.kind, resource.version, cause))
+    error.decoding_cause = cause
+    return error
 
 
 def _check_version(document: Mapping[str, Any], resource: Resource) -> None:
@@ -181,17 +194,14 @@ def _find_unknown_fields(document: Document, resource: Resource) -> list[str]:
         elif field.met is not None:
             raise _build_type_error(field, resource)
     for path, number in _find_large_numbers(document):
-        _, go_type = find_go_field(resource.kind, resource.version, path)
-        if go_type == "int32":
-            message = describe_wrong_type(resource.kind, resource.version, path, number)
-            raise BadRequestError(message.replace("number into", f"number {number} into"))
+        wrong_type = find_wrong_type(resource.kind, resource.version, path, number)
+        if wrong_type.go_type == "int32":
+            raise _build_decoding_error(wrong_type._replace(number=number), resource)
     kind = resource.kind
     encoded_values = document.get(BYTES.get(kind, "")) or {}
     for key, text in encoded_values.items():
         if message := invalid_base64(text or ""):
-            error = BadRequestError(
-                f'{kind} in version "v1" cannot be handled as a {kind}: {message}'
-            )
+            error = _build_decoding_error(message, resource)
             error.problems = (Problem(f"{BYTES[kind]}.{key}", message),)
             raise error
     return unknown
@@ -211,8 +221,10 @@ def _find_large_numbers(part: Any, path: str = "") -> Iterator[tuple[str, int]]:
 
 def _build_type_error(error: FieldError, resource: Resource) -> BadRequestError:
     """Return the server's error for a value of the wrong type."""
-    describe = describe_invalid_quantity if error.expected == QUANTITY else describe_wrong_type
-    return BadRequestError(describe(resource.kind, resource.version, error.path, error.met))
+    if error.expected == QUANTITY:
+        return _build_decoding_error(explain_invalid_quantity(error.met), resource)
+    wrong_type = find_wrong_type(resource.kind, resource.version, error.path, error.met)
+    return _build_decoding_error(wrong_type, resource)
 
 
 def remove_paths(document: Document, paths: Iterable[str]) -> Document:

@@ -14,6 +14,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from k8sedu.kube.api.errors import WrongType
 from k8sedu.kube.api.schema.go_types import MAPS, index_struct_fields, is_struct_type, type_of
 
 GO = {str: "string", bool: "bool", int: "number", float: "number", list: "array", tuple: "array"}
@@ -30,12 +31,21 @@ def describe_wrong_type(kind: str, version: str, path: str, value: Any) -> str:
     >>> describe_wrong_type("Pod", "v1", "spec.containers[0].command[1]", 5).partition("json: ")[2]
     'cannot unmarshal number into Go struct field Container.spec.containers.command of type string'
     """
+    return describe_decoding_failure(kind, version, find_wrong_type(kind, version, path, value))
+
+
+def describe_decoding_failure(kind: str, version: str, cause: WrongType | str) -> str:
+    """Return the message for a body that cannot be decoded as an object of this kind."""
+    return (
+        f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}: {cause}'
+    )
+
+
+def find_wrong_type(kind: str, version: str, path: str, value: Any) -> WrongType:
+    """Return the actual and the expected type of a value that does not fit its field."""
     field_name, go_type = find_go_field(kind, version, path)
     json_type = "object" if isinstance(value, Mapping) else GO.get(type(value), "string")
-    if isinstance(value, float):
-        json_type += f" {value}"
-    text = f"json: cannot unmarshal {json_type} into Go struct field {field_name} of type {go_type}"
-    return f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}: {text}'
+    return WrongType(json_type, field_name, go_type, value if isinstance(value, float) else None)
 
 
 def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
@@ -63,19 +73,29 @@ UNSTRUCTURED = {"object": "map", "array": "slice", "number": "int64", "string": 
 
 
 def not_convertible(message: str) -> str:
-    """Return why a patched object cannot be converted, from the message of `describe_wrong_type`.
+    """Return `describe_failed_conversion` for a caller that has only the message of Go's decoder.
 
-    >>> start = "json: cannot unmarshal {} into Go struct field Pod.spec.x of type {}"
-    >>> not_convertible(start.format("number", "string"))
+    >>> not_convertible("json: cannot unmarshal number into Go struct field Pod.x of type string")
     'cannot convert int64 to string'
-    >>> not_convertible(start.format("object", "[]v1.Container"))
-    'cannot restore slice from map'
     """
-    match = re.search(r"cannot unmarshal (\w+)( [\d.]+)? into .* of type (.+)$", message)
+    match = re.search(r"cannot unmarshal (\w+)( [\d.]+)? into (.*) of type (.+)$", message)
     if match is None:
         return message
-    json_type, fraction, go_type = match.groups()
-    actual_type = "float64" if fraction else UNSTRUCTURED.get(json_type, json_type)
+    json_type, fraction, field, go_type = match.groups()
+    number = float(fraction) if fraction else None
+    return describe_failed_conversion(WrongType(json_type, field, go_type, number))
+
+
+def describe_failed_conversion(wrong_type: WrongType) -> str:
+    """Return why a patched object cannot be converted.
+
+    >>> describe_failed_conversion(WrongType("number", "Pod.spec.x", "string"))
+    'cannot convert int64 to string'
+    >>> describe_failed_conversion(WrongType("object", "Pod.spec.x", "[]v1.Container"))
+    'cannot restore slice from map'
+    """
+    json_type, _, go_type, number = wrong_type
+    actual_type = UNSTRUCTURED.get(json_type, json_type) if number is None else "float64"
     if go_type.startswith(("[]", "map")):
         return f"cannot restore {'slice' if go_type[0] == '[' else 'map'} from {actual_type}"
     if is_struct_type(go_type):
@@ -91,20 +111,22 @@ NO_QUANTITY = (
 NO_SUFFIX = "unable to parse quantity's suffix"
 
 
-def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (as `describe_wrong_type`)
-    """Return the message for an invalid quantity. It depends on the letters: those in `64mi` all
-    occur in valid units, but the B in `64MB` does not.
+def describe_invalid_quantity(kind: str, version: str, path: str, value: Any) -> str:  # noqa: ARG001 (a released signature)
+    """Return the message for an object with an invalid quantity."""
+    return describe_decoding_failure(kind, version, explain_invalid_quantity(value))
 
-    >>> describe_invalid_quantity("Pod", "v1", "", "64mi").partition("Pod: ")[2]
+
+def explain_invalid_quantity(value: Any) -> str:
+    """Return why a quantity is invalid. It depends on the letters: those in `64mi` all occur in
+    valid units, but the B in `64MB` does not.
+
+    >>> explain_invalid_quantity("64mi")
     "unable to parse quantity's suffix"
     """
     has_letters = isinstance(value, str) and re.fullmatch(
         r"[+-]?[0-9]+(\.[0-9]*)?[eEinumkKMGTP]+[+-]?[0-9]*", value
     )
-    return (
-        f'{kind} in version "{version.rpartition("/")[2]}" cannot be handled as a {kind}:'
-        f" {NO_SUFFIX if has_letters else NO_QUANTITY}"
-    )
+    return NO_SUFFIX if has_letters else NO_QUANTITY
 
 
 PLACES = {
@@ -131,6 +153,7 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
     ...     invalid_json("[1,]", error)
     "invalid character ']' looking for beginning of value"
     """
+    # These messages come from Python's JSON parser, which has no codes for its errors.
     offset = error.pos
     if error.msg.startswith("Illegal trailing comma"):
         offset += 1  # Python points at the comma, and Go at the next character

@@ -61,6 +61,8 @@ class ApiRequest(NamedTuple):
     """
     duplicates: tuple[str, ...] = ()
     """A message for each field that the text of the body has more than once."""
+    is_yaml: bool = False
+    """Whether the body was sent as YAML, whose parser reports the duplicates itself."""
 
     @property
     def attributes(self) -> Attributes:

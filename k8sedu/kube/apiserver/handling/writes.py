@@ -20,6 +20,7 @@ from k8sedu.kube.api.errors import (
     InvalidError,
     NotFoundError,
     Problem,
+    WrongType,
     go_text,
     invalid,
 )
@@ -46,7 +47,11 @@ from k8sedu.kube.apiserver.field_management.component_fields import (
     component_entries,
     drop_derived_entries,
 )
-from k8sedu.kube.apiserver.field_management.typed_patch import refuse_wrong_types, title
+from k8sedu.kube.apiserver.field_management.typed_patch import (
+    format_kind,
+    refuse_wrong_types,
+    title,
+)
 from k8sedu.kube.apiserver.handling.decoding import (
     StrictDecodingError,
     UnsupportedMediaTypeError,
@@ -54,7 +59,7 @@ from k8sedu.kube.apiserver.handling.decoding import (
     known_fields,
     object_of,
 )
-from k8sedu.kube.apiserver.handling.go_errors import not_convertible
+from k8sedu.kube.apiserver.handling.go_errors import describe_failed_conversion
 from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place
 from k8sedu.kube.apiserver.handling.versions import to_requested_version
 from k8sedu.kube.apiserver.handling.without_effect import fields_without_effect
@@ -408,7 +413,11 @@ class Write:
         try:
             object_of(new, self.place.resource)
         except BadRequestError as error:
-            raise _build_patch_error(go_text(patch), not_convertible(error.message)) from None
+            cause = error.decoding_cause
+            message = error.message
+            if isinstance(cause, WrongType) and cause.go_type:
+                message = describe_failed_conversion(cause)
+            raise _build_patch_error(go_text(patch), message) from None
 
     def _validate_patched(self, new: Document) -> Document:
         """Return the validated object after a patch. The error for an unknown field or for a value
@@ -418,14 +427,13 @@ class Write:
             return self._validate_document(new)
         except BadRequestError as error:
             is_strict = isinstance(error, StrictDecodingError)
-            cause = "strict decoding error" if is_strict else "json: cannot unmarshal"
-            _, prefix, detail = error.message.partition(cause)
-            if not prefix:
+            cause = error.decoding_cause
+            if not (is_strict or isinstance(cause, WrongType)):
                 raise
             if is_strict and self.request.patch_type == "strategic":
-                raise _build_patch_error(go_text(self.request.body), prefix + detail) from None
+                raise _build_patch_error(go_text(self.request.body), str(cause)) from None
             raise _build_patch_error(
-                _to_compact_json(new).replace('"', '\\"'), prefix + detail
+                _to_compact_json(new).replace('"', '\\"'), str(cause)
             ) from None
 
     def _validate_applied(self, document: Any) -> Document:
@@ -441,18 +449,12 @@ class Write:
         try:
             validated, warnings = known_fields(document, self.request)
         except BadRequestError as error:
-            has_other_version = (
-                with_kind["apiVersion"] and with_kind["apiVersion"] != resource.version
-            )
-            has_other_kind = with_kind["kind"] and with_kind["kind"] != resource.kind
-            # An apply reports the cause of a decoding error with a different prefix.
-            _, prefix, cause = error.message.partition(f"cannot be handled as a {resource.kind}: ")
-            if not prefix or has_other_version or has_other_kind:
+            if not error.decoding_cause:
                 raise
-            kind = title(with_kind, "").partition("; ")[2]
+            # An apply reports the cause of a decoding error with a different prefix.
             raise ApiError(
                 f"failed to convert new object ({title(with_kind, namespace)}) to proper version: unable"
-                f" to convert unstructured object to {kind}: {cause}"
+                f" to convert unstructured object to {format_kind(with_kind)}: {error.decoding_cause}"
             ) from None
         self.warnings += warnings
         return validated
