@@ -244,6 +244,7 @@ class _Pool(Executor):
         try:
             self.start(workers, forks=forks)
         except (BlockingIOError, RuntimeError) as error:
+            # Python has no class for its error "can't start new thread".
             if isinstance(error, RuntimeError) and "new thread" not in str(error):
                 raise
             problem = f"cannot start {workers} processes ({error})"

@@ -100,6 +100,7 @@ def suggests_keywords(function: CallableT) -> CallableT:
             return function(*args, **kwargs)
         except TypeError as error:
             _add_keyword_hint(error, function, kwargs)
+            # Python's own message for wrong arguments begins with the name of the function.
             if str(error).startswith(f"{function.__qualname__}() "):  # the call itself is wrong
                 _shorten_report(error)
             raise

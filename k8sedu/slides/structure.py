@@ -205,14 +205,10 @@ def _collect_remarks(contents: Sequence[Content]) -> list[str]:
     the others.
     """
     remarks = [remark for content in contents for remark in content.remarks]
-    alt_text_remarks = {remark for remark in remarks if remark.endswith(" alternative text")}
+    alt_text_remarks = {remark for content in contents for remark in content.alt_text_remarks}
     if len(alt_text_remarks) < 2:
         return remarks
-    cells = [
-        repr(content.cell.id)
-        for content in contents
-        if alt_text_remarks.intersection(content.remarks)
-    ]
+    cells = [repr(content.cell.id) for content in contents if content.alt_text_remarks]
     summary = (
         f"pictures without alternative text in {plural(len(cells), 'cell')}: {', '.join(cells)}"
     )
@@ -357,7 +353,8 @@ def _may_ask(slide: Slide) -> bool:
 
 
 def _convert_cell(content: Content, code_language: str, *, is_manual: bool) -> Iterator[Piece]:
-    cell, results, _ = content
+    cell = content.cell
+    results = content.results
     if cell.is_marked_as("notes"):
         yield Piece(
             cell,

@@ -240,18 +240,17 @@ def _find_all_faults(path: Path, count: int | None) -> list[str]:
     valid_part, invalid_tests = assignment.remove_invalid_tests(source)
     if list(assignment.faults(valid_part)):  # no valid question is left
         return list(invalid_tests.values())
-    # Tests and faults both begin with the id of their question: "q1-name" and "q1: problem".
-    invalid_questions = {name.partition("-")[0] for name in invalid_tests}
-    trial_faults = _run_trial_grading(assignment.assemble(valid_part), path, count)
-    return [
-        *invalid_tests.values(),
-        *(fault for fault in trial_faults if fault.partition(":")[0] not in invalid_questions),
-    ]
+    invalid_questions = {cell.question for cell in source.cells if cell.grade_id in invalid_tests}
+    homework = assignment.assemble(valid_part)
+    return [*invalid_tests.values(), *_run_trial_grading(homework, path, count, invalid_questions)]
 
 
-def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> list[str]:
+def _run_trial_grading(
+    homework: Assignment, path: Path, count: int | None, invalid_questions: set[str]
+) -> list[str]:
     """Grade the submissions of simulated students, and return the assignment's faults that this
-    reveals. This takes seconds, or minutes if the assignment simulates clusters.
+    reveals. This takes seconds, or minutes if the assignment simulates clusters. The grades of
+    `invalid_questions` are ignored, because some of their tests are missing.
     """
     from k8sedu.homework.assignment.assignment import AssignmentError, rehearse
     from k8sedu.homework.assignment.split import SplitError
@@ -283,7 +282,7 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
     trials = trial.faults(homework, answers, submissions, copied=wrong_answers.get("COPIED", {}))
     try:
         faults += _summarize_trials(
-            list(iterate_with_progress(trials, len(submissions), "notebook"))
+            list(iterate_with_progress(trials, len(submissions), "notebook")), invalid_questions
         )
         _print_weak_tests(homework)
     except (AssignmentError, SplitError):
@@ -295,8 +294,8 @@ def _run_trial_grading(homework: Assignment, path: Path, count: int | None) -> l
             f"note: all students have the same answers in {', '.join(identical)}, because they do"
             " not depend on `given`"
         )
-    faults += _try_public_solutions(homework)
-    if not faults:
+    faults += _try_public_solutions(homework, invalid_questions)
+    if not faults and not invalid_questions:
         click.echo("no faults found")
     return faults
 
@@ -315,14 +314,14 @@ def _find_picture_faults(homework: Assignment) -> list[str]:
     return []
 
 
-def _summarize_trials(trials: list[TrialFindings]) -> list[str]:
+def _summarize_trials(trials: list[TrialFindings], invalid_questions: set[str]) -> list[str]:
     """Print the wrong answers whose partial credit depends on the seed, and return the faults."""
     from k8sedu.homework.reports import trial
 
     for difference in trial.differences(trials):
         if not difference.changes_verdict:
             click.echo(f"note: {difference}")
-    return trial.summarize_findings(trials)
+    return trial.summarize_findings(trials, ignored_questions=invalid_questions)
 
 
 def _print_weak_tests(homework: Assignment) -> None:
@@ -346,7 +345,7 @@ def _print_weak_tests(homework: Assignment) -> None:
             click.echo(f"note: {name} earns all of its points or none; {advice}")
 
 
-def _try_public_solutions(homework: Assignment) -> list[str]:
+def _try_public_solutions(homework: Assignment, invalid_questions: set[str]) -> list[str]:
     """Print how many points the public solutions get in a variant, and return the questions that
     they still solve.
     """
@@ -361,7 +360,7 @@ def _try_public_solutions(homework: Assignment) -> list[str]:
             f"{question}: the public solution earns at most {earned:g} of {max_points:g}"
             f" {inflect(max_points, 'point')}"
         )
-        if earned >= max_points:
+        if earned >= max_points and question not in invalid_questions:
             faults.append(
                 f"{question}: the public solution is still right; change the rule further"
             )

@@ -341,6 +341,7 @@ class _NotebookDriver:
     def _rerun_cells_with_name_errors(self) -> None:
         previous_count = len(self._cells) + 1
         while True:
+            # The message begins with Python's own name for the exception.
             failing_cells = [
                 position
                 for position, cell in self._cells.items()

@@ -22,7 +22,7 @@ from __future__ import annotations
 import re
 import runpy
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from functools import lru_cache, partial
 from pathlib import Path
@@ -210,7 +210,9 @@ def faults(
         yield from processes.map(task, hand_in, chunksize=CHUNK)
 
 
-def summarize_findings(findings: Iterable[TrialFindings]) -> list[str]:
+def summarize_findings(
+    findings: Iterable[TrialFindings], *, ignored_questions: Collection[str] = ()
+) -> list[str]:
     """Return each kind of problem only once for each question, because other seeds usually find the
     same one.
     """
@@ -219,10 +221,13 @@ def summarize_findings(findings: Iterable[TrialFindings]) -> list[str]:
     all_faults += _check_copied_answers(
         [trial_run.copied for trial_run in trial_runs if trial_run.copied is not None]
     )
+    all_faults = [fault for fault in all_faults if fault.question not in ignored_questions]
     # In reverse order, the first fault of each kind overwrites the later ones.
     first = {(fault.question, fault.kind): str(fault) for fault in reversed(all_faults)}
     seed_dependent = [
-        str(difference) for difference in differences(trial_runs) if difference.changes_verdict
+        str(difference)
+        for difference in differences(trial_runs)
+        if difference.changes_verdict and difference.question not in ignored_questions
     ]
     return [*list(first.values())[::-1], *seed_dependent]
 

@@ -86,5 +86,6 @@ def lacks_object(message: str) -> bool:
 
 def is_over_limit(message: str) -> bool:
     """Return whether the message of an eviction blames a storage limit of the Pod itself."""
+    # These are the real kubelet's messages; a Pod's status has the same reason for all evictions.
     templates = (VOLUME_OVER_LIMIT, POD_OVER_LIMIT, CONTAINER_OVER_LIMIT)
     return any(message.startswith(template.partition("{")[0]) for template in templates)

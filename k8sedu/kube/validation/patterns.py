@@ -55,6 +55,7 @@ def compile_go_pattern(pattern: str) -> Any:
     try:
         return re2.compile(pattern.encode(errors="replace").decode(), options)
     except re2.error as error:
+        # RE2 reports its errors only as text.
         reason, _, part = error.args[0].decode(errors="replace").partition(": ")
         if reason.startswith("pattern too large"):  # Go allows larger patterns
             return None

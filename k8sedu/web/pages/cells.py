@@ -30,6 +30,8 @@ class Content(NamedTuple):
     cell: Cell
     results: list[RenderedOutput]
     remarks: list[str]
+    alt_text_remarks: tuple[str, ...] = ()
+    """Those of the remarks that are about a picture without alternative text."""
 
 
 def contents_of(
@@ -58,7 +60,7 @@ def contents_of(
     ]
     finished = iter(_add_heading_anchors(diagrams.draw_diagrams(formulas.typeset(parts), theme)))
     contents = []
-    for number, (cell, draft_outputs, remarks) in enumerate(drafts, start=1):
+    for number, (cell, draft_outputs, remarks, alt_text_remarks) in enumerate(drafts, start=1):
         results = []
         for output in draft_outputs:
             html = output.html
@@ -69,7 +71,7 @@ def contents_of(
             if html.strip():
                 results.append(output._replace(html=html))
         if not cell.is_marked_as(*left_out):
-            contents.append(Content(cell, results, list(dict.fromkeys(remarks))))
+            contents.append(Content(cell, results, list(dict.fromkeys(remarks)), alt_text_remarks))
     return contents
 
 
@@ -99,7 +101,9 @@ def _render_draft(cell: Cell, folder: Path, theme: str) -> Content:
     ]
     if any(output.kind == "picture" and not output.alt for output in results):
         remarks.append(f"cell {cell.id!r}: a picture without alternative text")
-    return Content(cell, results, [*remarks, *list_stderr_warnings(cell)])
+    return Content(
+        cell, results, [*remarks, *list_stderr_warnings(cell)], alt_text_remarks=tuple(remarks)
+    )
 
 
 def _embed_files(output: RenderedOutput, files: Files) -> RenderedOutput:

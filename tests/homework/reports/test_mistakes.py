@@ -90,3 +90,17 @@ def test_all_mistakes_are_reported_at_once(tmp_path: Path, monkeypatch: pytest.M
     assert "all students have the same answers in q2" in said
     assert "no test and no person awards points for q4" in said
     assert "inches" not in said
+
+
+def test_an_invalid_test_is_the_only_fault_of_its_question(tmp_path: Path) -> None:
+    """A question that lacks a test is not judged, and the assignment is not called faultless."""
+    cells = {
+        "q1-answer": "x = 1",
+        "q1-tests": "assert x == 2",
+        "q1-more-tests": "assert (",
+    }
+    output = check(tmp_path, cells)
+    assert "grading" in output
+    assert "not valid Python" in output
+    assert "- q1: " not in output
+    assert "no faults found" not in output

@@ -343,6 +343,7 @@ class _Notebook:
         """Run all cells from top to bottom, and make each call after the cell in its `after`."""
         for index, cell in enumerate(self.cells):
             status, message = self._run_cell(index) if cell["source"] not in EMPTY else ("ok", "")
+            # The message begins with Python's own name for the exception.
             if status == "error" and message.startswith("NameError"):
                 self._cells_with_name_errors.append(index)
             else:
@@ -366,6 +367,7 @@ class _Notebook:
             for index in failing:
                 status, message = self._run_cell(index)
                 reports[index] = (status, message)
+                # The message begins with Python's own name for the exception.
                 if message.startswith("NameError"):
                     still_failing.append(index)
             failing = still_failing if _len(still_failing) < _len(failing) else []

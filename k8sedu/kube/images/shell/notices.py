@@ -220,6 +220,7 @@ def _warn_about_missing_files(
     """Yield a notice if a command lists a folder of the image or the node, or misses a file there.
     Unknown images have their own notices.
     """
+    # The phrase is the real programs' text for ENOENT, which has no exit code of its own.
     reports_missing_file = "no such file" in output.error.lower()
     for word in paths:
         is_listed = program in {"find", "ls"} and inside.content(word) is None

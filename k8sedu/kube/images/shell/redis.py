@@ -365,6 +365,7 @@ def _list_notices(words: list[str], reply: str) -> Iterator[str]:
 
 def _explain_connection_failure(failure: Output) -> str:
     """Return why a connection has failed, given the result of `nc`."""
+    # This is BusyBox's message for a name that does not resolve.
     if "bad address" in failure.error:
         return "Name or service not known"
     return "Connection timed out" if failure.takes_ms else "Connection refused"

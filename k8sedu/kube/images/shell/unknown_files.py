@@ -35,6 +35,7 @@ def tolerate_missing_image_files(
     is_shell = words[0].rpartition("/")[2] in SHELLS
     if output.code == NOT_FOUND and f"{words[0]}: " in output.error and not is_shell:
         _report_guess(inside, words[0], "cannot run it for its output")
+    # The phrase is the real programs' text for ENOENT, which has no exit code of its own.
     if not output.code or "no such file" not in output.error.lower():
         return output
     paths = [word for word in words[1:] if _is_named(word, output) and _is_missing(inside, word)]

@@ -201,6 +201,7 @@ def _build_checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Chec
 
     def check_rejects_invalid(attempt: Attempt) -> Words | None:
         for body, result in zip(invalid, attempt.printed[len(valid) :], strict=False):
+            # The real kubectl prints this phrase for an object that fails validation.
             if "is invalid" in result.problem:
                 continue
             if not body:

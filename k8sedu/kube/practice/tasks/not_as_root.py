@@ -148,6 +148,7 @@ def _build_checks(app: str, user: int) -> tuple[Check, ...]:
             context.get("readOnlyRootFilesystem")
             for context in _list_security_contexts(attempt, app)
         )
+        # The real `touch` prints this phrase for EROFS.
         if is_set and "Read-only file system" in attempt.printed[_TOUCH].problem:
             return None
         return Words(

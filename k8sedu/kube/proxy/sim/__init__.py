@@ -225,7 +225,7 @@ def simulate(
     try:
         return run(parameters.checked(), seed=seed, frames=frames)
     except ProxyRunError as error:
-        if script is not DEFAULT_SCRIPT or DEFAULT_SCRIPT[0] not in str(error):
+        if script is not DEFAULT_SCRIPT or not error.is_about_script:
             raise
         advice = 'pass "" as the script for a run without faults'
         raise ProxyRunError(f"the default script {error}; {advice}") from None

@@ -52,7 +52,7 @@ class Parameters(NamedTuple):
         faults = read_script(self.faults)
         for fault in faults:
             if fault.at_us >= self.duration_us:
-                raise ProxyRunError(
+                raise ProxyRunError.for_script(
                     f"{fault.format(SYSTEM)!r} is after the end of the run at"
                     f" {settings.duration_ms} ms; use an earlier time or a longer duration"
                 )

@@ -35,7 +35,7 @@ class ScriptRunner:
         try:
             FAULTS.do(self, fault)
         except ProxyRunError as error:
-            raise ProxyRunError(f"{fault.format(SYSTEM)!r}: {error}") from None
+            raise ProxyRunError.for_script(f"{fault.format(SYSTEM)!r}: {error}") from None
 
     def kill(self, name: str) -> None:
         """Kill a Pod without a grace period."""

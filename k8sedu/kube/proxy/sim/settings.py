@@ -16,6 +16,15 @@ from k8sedu.sim.settings import Reader, choice, number, span, whole_number_rule
 class ProxyRunError(K8sEduError, ValueError):
     """Raised if a setting of a run is not valid."""
 
+    is_about_script = False
+
+    @classmethod
+    def for_script(cls, message: str) -> ProxyRunError:
+        """Return the error for a line of the script that cannot be executed."""
+        error = cls(message)
+        error.is_about_script = True
+        return error
+
 
 READER = Reader(
     ProxyRunError,

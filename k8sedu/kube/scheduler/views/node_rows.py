@@ -80,7 +80,7 @@ _MAX_VICTIM_LIST_LENGTH = 20
 def section(queue: str, tasks: Iterable[Task]) -> Section:
     """Return a part of the scheduling queue."""
     asides = {"active": Words("priority", "优先级"), "backoff": Words("until", "截止")}
-    return Section(*QUEUES[queue], tuple(tasks), asides.get(queue, ""))
+    return Section(*QUEUES[queue], tuple(tasks), asides.get(queue, ""), key=queue)
 
 
 def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ...]:

@@ -8,7 +8,6 @@ from k8sedu.kube.scheduler.frames import frame_of
 from k8sedu.kube.scheduler.views.footnotes import (
     read_event,
 )
-from k8sedu.kube.scheduler.views.node_rows import QUEUES
 from k8sedu.kube.scheduler.views.plugin_colors import word_reason
 from k8sedu.kube.scheduler.views.run_preemption import explain_choice, has_failed_to_preempt
 from k8sedu.kube.scheduler.views.run_source import RunSource
@@ -63,8 +62,7 @@ def _describe_last_change(trace: Trace, last: Moment) -> Words:
 
 def _explain_waiting(trace: Trace, board: Board) -> Iterator[Words]:
     """Yield what matters more than the reasons of the last try, the most important first."""
-    gated_title, _ = QUEUES["gated"]
-    if any(section.title == gated_title for section in board.queue):
+    if any(section.key == "gated" for section in board.queue):
         yield Words("A scheduling gate is still set.", "调度门控尚未移除。")
     yield from _explain_missing_replicas(trace)
     pending = (

@@ -128,6 +128,8 @@ class Section(NamedTuple):
     aside: str | Words = ""
     has_users: bool = False
     """Whether the tags are the users who own the tasks."""
+    key: str = ""
+    """The scheduler's own name for this part, such as "gated"; it is not drawn."""
 
 
 class Rule(NamedTuple):
