@@ -19,9 +19,10 @@ every machine.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
@@ -75,10 +76,16 @@ _LEASE_HOLDERS = frozenset({"keeper", "guest", "operator"})
 """The clients that can keep a lease alive."""
 
 
+def _sends_messages(run: Trace, arguments: Mapping[str, Any]) -> bool:
+    """Return whether a run uses the network. A client that only watches records no request."""
+    has_clients = bool(Parameters.thaw(run.parameters).client_names)
+    return has_clients or bool(SENDS_MESSAGES.is_met(run, arguments))
+
+
 # Each `Need` names some settings, the condition under which they affect a run, and the reason to
 # report if they do not.
 @READER.serves(
-    SENDS_MESSAGES,
+    SENDS_MESSAGES._replace(is_met=_sends_messages),
     Need(
         "min_ttl_s lease_checkpoints",
         lambda run, _: run.where("lease_grant"),

@@ -183,6 +183,13 @@ class _Writer:
             raise LogStoryError(f"expected {FORMS['cut']}.")
         header = self.encoder.cut()
         self._start_segment(self.last_index + 1, header)
+        try:
+            dissect_log(self.segments)
+        except WalError:  # the repeated state is the only part of a header that can be invalid
+            raise LogStoryError(
+                f"a new segment repeats the saved state, but its term {self.encoder.state.term} is"
+                f" behind the log; save the latest term with `{FORMS['state']}` before `cut`."
+            ) from None
         return {"bytes": len(header), "first_index": self.last_index + 1}
 
     def _tear_last_record(self, arguments: list[str]) -> dict[str, object]:

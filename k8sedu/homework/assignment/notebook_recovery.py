@@ -92,11 +92,13 @@ def _parse_json(text: str, name: str) -> Any:
 
 
 def _list_cell_texts(data: Any) -> Iterator[tuple[object, str]]:
-    """Yield the type and the text of each cell."""
-    if not isinstance(data, dict):
+    """Yield the type and the text of each valid cell. The parser reports the other cells."""
+    if not isinstance(data, dict) or not isinstance(data.get("cells"), list):
         return
-    for cell in data.get("cells", ()):
-        source = cell.get("source", "") if isinstance(cell, dict) else ""
+    for cell in data["cells"]:
+        if not isinstance(cell, dict):
+            continue
+        source = cell.get("source", "")
         text = "".join(map(str, source)) if isinstance(source, list) else str(source)
         yield cell.get("cell_type"), text
 

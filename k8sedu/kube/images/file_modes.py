@@ -241,8 +241,8 @@ def changed_mode(mode: int, word: str) -> int | None:
         targets, _, permissions = clause.partition(operator)
         if set(targets) - set("ugoa") or set(permissions) - set("rwxXst"):
             return None
-        bits = sum(_ACCESS_BITS.get(letter, 0) for letter in set(permissions))
-        groups = "ugo" if not targets or "a" in targets else targets
+        bits = sum({_ACCESS_BITS.get(letter, 0) for letter in permissions})  # x and X share a bit
+        groups = set("ugo" if not targets or "a" in targets else targets)
         mask = sum(bits << _SHIFTS[group] for group in groups)
         if operator == "+":
             mode |= mask

@@ -185,7 +185,7 @@ def _fill_terms(servers: Sequence[GivenServer], term: int) -> tuple[GivenServer,
     with_terms = []
     for server in servers:
         keeps_term = server.term is not None or server in old_leaders
-        own_term = max(server.current_term, server.is_leader)  # at least 1 for a leader
+        own_term = max(server.current_term, 1) if server.is_leader else server.current_term
         with_terms.append(server._replace(term=own_term if keeps_term else term))
     return tuple(with_terms)
 

@@ -245,3 +245,12 @@ def test_wrong_parameters_are_refused_in_a_sentence(
     """Invalid parameters raise an error of one sentence."""
     with pytest.raises(ValueError, match=sentence):
         simulate(**arguments)  # type: ignore[arg-type]  # wrong on purpose
+
+
+@pytest.mark.filterwarnings("error")
+def test_a_watch_on_a_single_member_is_delayed() -> None:
+    """The delay applies to a watch, so only a run without clients warns about it."""
+    run = simulate("at 100 watch a", size=1, delay_ms=50, duration="3s")
+    assert run.where("watch_created")[0].time_us >= 200_000
+    with pytest.warns(match="delay_ms= has no effect"):
+        simulate(size=1, delay_ms=50, duration="3s")

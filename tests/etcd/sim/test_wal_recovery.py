@@ -110,3 +110,10 @@ def test_a_new_segment_begins_with_the_next_index() -> None:
     cut = write_log("append 1 1; state 1 1 1; cut")[-1]
     assert cut.detail.first_index == 2
     assert cut.frame.segments[-1][0] == "0000000000000001-0000000000000002.wal"
+
+
+def test_a_cut_before_the_term_is_saved_asks_for_a_state() -> None:
+    """The message names the missing line, and the cut works with that line."""
+    with pytest.raises(LogStoryError, match="`state TERM VOTE COMMIT` before `cut`"):
+        write_log("append 1 1; cut")
+    assert write_log("append 1 1; state 1 0 0; cut")[-1].kind == "cut"

@@ -108,3 +108,11 @@ def test_an_exported_notebook_is_read(is_colab: bool, tmp_path: Path) -> None:
     assert (
         roster.submissions(tmp_path, assignment="raft")[0].path == tmp_path / "ada" / "raft.ipynb"
     )
+
+
+@pytest.mark.parametrize("cells", [["text"], [None], None, 5])
+def test_a_recovered_file_with_invalid_cells_is_refused(cells: object) -> None:
+    """A compressed file is checked like a plain one."""
+    content = json.dumps({"nbformat": 4, "metadata": {}, "cells": cells}).encode()
+    with pytest.raises(NotebookError):
+        nb.parse(gzip.compress(content))

@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from functools import cache
 from itertools import pairwise
+from unittest.mock import Mock
 
 import pytest
 from support.legibility import unreadable
@@ -17,6 +18,7 @@ from k8sedu.kube.kubelet.views.beats import beats
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.film import FilmError
 from k8sedu.kube.kubelet.views.layout import HEIGHT, WIDTH
+from k8sedu.kube.kubelet.views.scene import _list_recent_events
 from k8sedu.kube.kubelet.views.timeline import Span, TimelineError, spans
 from k8sedu.stage.scenes.motion import number_at
 from k8sedu.stage.scenes.shapes import Group
@@ -246,3 +248,16 @@ def test_the_title_of_a_chart_fits_its_run(
     run = kubelet.simulate(f"apiVersion: v1\n{manifest}", behavior, faults=faults, duration_s=60)
     chart = kubelet.views.container_timeline(run, language="en")
     assert chart.get_title(loc="left").startswith(title)
+
+
+def test_a_pod_does_not_list_the_events_of_a_similar_name() -> None:
+    """The events of web2 are not those of web, although its name begins in the same way."""
+    manifest = """
+{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: a, image: "a:1"}]}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: web2}, spec: {containers: [{name: b, image: "lost:1"}]}}
+"""
+    trace = kubelet.simulate(manifest, "image lost:1: cannot be pulled", duration="5s")
+    view = Mock(trace=trace, beat=Mock(step=trace[-1]))
+    assert "Failed" in str(_list_recent_events(view, "web2"))
+    assert "Failed" not in str(_list_recent_events(view, "web"))

@@ -145,3 +145,9 @@ def test_a_term_with_entries_gets_no_second_leader():
     group.do("timeout n3")
     group.deliver_all(except_=["n1"])
     assert group.leader is None
+
+
+def test_an_old_leader_without_entries_leads_term_1() -> None:
+    """The message gives the term as a number."""
+    with pytest.raises(ImpossibleLogsError, match="an entry of term 1 that b lacks"):
+        raft.Situation("a: 1 2, leader\nb: empty, leader\nc: 1 2")

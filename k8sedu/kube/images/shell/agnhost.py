@@ -146,7 +146,9 @@ def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
 
 def _read_test_file(_: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Read a file once. The command succeeds only if mounttest has written the file."""
-    line = _describe_content(inside, words[0]) if words else ""
+    if not words:
+        return Output(error='Error: "read" needs the path of a file\n', code=1)
+    line = _describe_content(inside, words[0])
     if line is None:
         problem = f"open {words[0]}: no such file or directory"
         return Output(f"Error reading file {words[0]}: {problem}, retrying\n", code=1)

@@ -363,7 +363,7 @@ def _list_recent_events(view: View, pod: str, container: str = "") -> tuple[Deta
         step
         for step in recent_steps
         if step.kind == "event"
-        and step.actor.startswith(actor)
+        and (step.actor == actor or step.actor.startswith(f"{actor}/"))
         and step.detail.reason not in ROUTINE_EVENTS
     ]
     if not events:
