@@ -28,6 +28,9 @@ from support import needs
 from timing import tiers
 from timing.durations import Stopwatch
 
+# If pytest loaded this package itself, for its doctests, it would lack its older names.
+import k8sedu.kube  # noqa: F401 (see above)
+
 OWN_RECORDINGS = Path(__file__).parent / "conformance"
 CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or OWN_RECORDINGS)
 

@@ -98,6 +98,7 @@ EXPERIMENTS = {
         "faults",
         "frame_groups",
         "invariants",
+        "start_stop",
         "load",
         "places",
         "reconciliation",

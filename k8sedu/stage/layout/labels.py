@@ -130,8 +130,8 @@ def fit_sentence(
 
 
 @lru_cache(maxsize=128)
-def _label_names_cached(distinct_names: frozenset[str], width: float) -> Labels:
-    return label_names(distinct_names, width)
+def _label_names_cached(name_set: frozenset[str], width: float) -> Labels:
+    return label_names(name_set, width)
 
 
 def _split_words(name: str) -> list[str]:

@@ -51,7 +51,7 @@ class ServiceCluster(Cluster):
     >>> cluster = ServiceCluster(
     ...     RunSettings(pods=2), Recorder("kube.proxy", seed=1, parameters={}), seed=1
     ... )
-    >>> [proxy.known() for proxy in cluster.nodes.values()][0]
+    >>> [proxy.list_endpoints() for proxy in cluster.nodes.values()][0]
     ('10.244.1.10:8080', '10.244.2.10:8080')
     """
 

@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from k8sedu.kube.api.errors import BadRequestError
-from k8sedu.kube.apiserver.handling.decoding import document_of
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.messages import Answer, Request
+from k8sedu.kube.rest.parsing import document_of
 
 UID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 STRICT = {"dryRun": "All", "fieldValidation": "Strict"}
