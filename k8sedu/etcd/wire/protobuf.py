@@ -5,6 +5,9 @@ varints: seven bits per byte, lowest bits first, so small numbers are short. Byt
 messages are preceded by their length. An absent field has its zero value, and readers skip unknown
 numbers, so different releases of etcd can read each other's files.
 
+A field begins with its tag, the varint `number << 3 | wire_type`. In a varint, the high bit (0x80)
+of each byte says that another byte follows.
+
 >>> encode_key_value(KeyValue(b"a", 2, 3, 2, b"x")).hex(" ")
 '0a 01 61 10 02 18 03 20 02 2a 01 78'
 
@@ -51,7 +54,7 @@ class Field(NamedTuple):
 
 class Message(NamedTuple):
     """A type of message: the constructor of its value, and its fields by number. `choose` returns
-    the fields to write if only some are allowed.
+    the fields to write if only some are allowed, as in a `oneof`.
     """
 
     make: Callable[..., Any]
@@ -95,6 +98,7 @@ def encode(message: Message, value: Any) -> bytes:
 
 
 def _encode_field(number: int, field: Field, item: Any, *, forced: bool) -> bytes:
+    """Encode one field. A zero or an empty string is left out, unless it is `forced`."""
     kind = field.kind
     if isinstance(kind, Message):
         return encode_bytes(number, encode(kind, item))
@@ -179,7 +183,7 @@ def read_varint(data: bytes, offset: int) -> tuple[int, int]:
     if offset < len(data) and data[offset] < 0x80:
         return data[offset], offset + 1  # tags and most lengths have one byte
     number = 0
-    for byte_index in range(10):
+    for byte_index in range(10):  # 64 bits take ten groups of seven
         if offset >= len(data):
             raise ProtobufError(f"the data ends in the middle of a varint, at offset {offset}.")
         byte = data[offset]

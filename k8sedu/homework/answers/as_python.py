@@ -27,6 +27,7 @@ from k8sedu.loading.library import TEACHING_TOOLS
 from k8sedu.text.shell_words import split_leniently
 
 IN_PRELUDE = ("check", "earned", "judge")
+"""The names that the sandbox defines before the notebook's first cell."""
 IPYTHON_NAMES = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
 """Matches the names with which plain Python uses IPython."""
 USES_ENVIRONMENT = re.compile(
@@ -35,15 +36,21 @@ USES_ENVIRONMENT = re.compile(
 )
 """Matches the words with which Python starts programs, or finds out where it runs."""
 FENCED = re.compile(r"^\s*(?:```|~~~)[^\n]*\n(.*?)\n\s*(?:```|~~~)", re.MULTILINE | re.DOTALL)
+"""Matches a code block in Markdown, and captures its code."""
 PROMPT = re.compile(r"^(?:>>> ?|\.\.\. ?|In \[\d+\]: ?| {3,}\.\.\.: ?)", re.MULTILINE)
+"""Matches a pasted prompt of Python or IPython, such as `In [3]: `."""
 CELL_MAGIC = re.compile(r"\s*%%(\w+)[^\S\n]*([^\n]*)\n?")
+"""Matches a first line such as `%%writefile a.py`, and captures the name and the options."""
 LINE_MAGIC = re.compile(r"(?P<indent>\s*)(?P<target>[\w, ]+=\s*)?(?P<sign>[%!]+)(?P<text>.*)")
+"""Matches `%time f()`, or `files = !ls`, whose target is `files = `."""
 HELP = re.compile(r"\s*\?.*|.*\?\s*")
+"""Matches `?len` and `len?`."""
 OTHER_LANGUAGES = re.compile(
     "bash|cmd|html|javascript|js|latex|markdown|perl|ruby|script|sh|sql|svg|system|sx",
     re.IGNORECASE,
 )
 """Cell magics for cells in other languages."""
+# The Python that replaces `%pylab`, `%run a.py`, `%run a.ipynb`, `%%writefile` and `!mkdir`.
 AS_PYLAB = (
     "from numpy import *; from matplotlib.pyplot import *;"
     " import numpy as np, matplotlib.pyplot as plt"
@@ -94,9 +101,10 @@ def needs_ipython(source: str) -> bool:
     (True, True, False)
     """
     names = names_of(source)
+    unbound_names = names.needs - names.gives
     return (
         tree_of(source) is None
-        or any(map(IPYTHON_NAMES.fullmatch, names.needs - names.gives))
+        or any(map(IPYTHON_NAMES.fullmatch, unbound_names))
         or "display_id" in source
         or USES_ENVIRONMENT.search(source) is not None
     )
@@ -147,9 +155,11 @@ def remove_check_imports(source: str) -> str:
 def _replace_import(match: re.Match[str]) -> str:
     imported = re.sub(r"#.*", "", match[0].partition(" import ")[2])
     lines = []
+    # Each clause is `name` or `name as alias`.
     for clause in re.finditer(r"(\w+)(?:\s+as\s+(\w+))?(?=\s*(?:[,)]|$))", imported):
         original_name, alias = clause.groups()
         name = alias or original_name
+        # The group "root" means `from k8sedu import …`, which may also name modules that must stay.
         if match["root"] and original_name not in TEACHING_TOOLS:
             lines.append(f"from k8sedu import {clause[0]}")
         elif name not in IN_PRELUDE:
@@ -180,13 +190,16 @@ def _convert_magics(source: str) -> str:
         if converted is None:
             break
         lines = converted
-    for index in range(len(lines)):  # the error is elsewhere
+    # The cell has a real syntax error, so convert every line that looks like a magic.
+    for index in range(len(lines)):
         lines = _convert_line(lines, index) or lines
     return "\n".join(lines)
 
 
 def _find_invalid_line(source: str) -> int | None:
-    """Return the index of the first line that Python does not accept."""
+    """Return the index of the first line that Python does not accept; None if the source is valid,
+    and -1 if it fails without a line number.
+    """
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
         try:

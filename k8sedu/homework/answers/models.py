@@ -1,5 +1,6 @@
 """Keep an author's model from answering in place of a student.
 
+A model is the author's own implementation, with which an `Exam` computes the expected answers.
 The course's own models are not in the sandbox. An author's model is in a locked cell or in a
 module that students get, so that they can run the visible checks. In the sandbox, the model of each
 `Exam` is therefore replaced by a function that refuses. If an answer depends on it, on what it is
@@ -41,7 +42,10 @@ class Models(NamedTuple):
     """The names that an answer should not need."""
 
     def guard_cell(self, source: str, role: Cell | None) -> str:
-        """Return the code of a cell, and after a locked one, code that replaces its models."""
+        """Return the code of a cell, and after a locked one, code that replaces its models.
+
+        `role` is the matching cell of the assignment; None if the student added the cell.
+        """
         if role is None or not role.is_trusted or not self.refused:
             return source
         names = sorted(self.refused & names_of(role.source).gives)
@@ -67,11 +71,13 @@ def _find_models(cells: tuple[Cell, ...], modules: frozenset[str]) -> Models:
     tests = [line for cell in cells if cell.is_test for line in statements(cell.source)]
     solutions = [line for cell in cells if cell.is_answer for line in statements(cell.source)]
     origins = dict(_find_imports(locked, modules))
+    # The functions and modules from locked cells are private, unless a solution depends on them.
     tools = [line for line in locked if _is_tool(line, origins)]
     allowed = _collect_dependencies(
         {name for line in solutions for name in line.reads | line.binds}, tools
     )
     private = {name for line in tools for name in line.binds} - allowed
+    # Refuse the private names that are passed to `Exam`.
     nodes = [node for line in (*locked, *tests) for node in ast.walk(line.node)]
     models = [model for node in nodes for model in _find_exam_models(node)]
     refused = {model.id for model in models if isinstance(model, ast.Name)} & private
@@ -81,6 +87,7 @@ def _find_models(cells: tuple[Cell, ...], modules: frozenset[str]) -> Models:
             file, _ = origins.get(ast.unparse(model.value), ("", ""))
             if file:
                 in_modules.add((file, model.attr))
+    # Suspect every private name that goes into an expected value.
     expected = [*models, *(value for node in nodes for value in _find_expected_values(node))]
     names = {
         node.id for value in expected for node in ast.walk(value) if isinstance(node, ast.Name)
@@ -127,7 +134,7 @@ def _find_exam_models(node: ast.AST) -> Iterator[ast.expr]:
 def _find_expected_values(node: ast.AST) -> Sequence[ast.expr]:
     """Return the expected value of a check, or both sides of an assertion."""
     if isinstance(node, ast.Call) and name_of(node) == "check":
-        return node.args[2:3]
+        return node.args[2:3]  # check(label, call, expected); empty for check("q1")
     return [node.test] if isinstance(node, ast.Assert) else []
 
 

@@ -1,5 +1,7 @@
 """Read what a notebook stores with a cell besides its source: outputs and pictures.
 
+`raw` is a cell's JSON data. It comes from a student, so any field may have the wrong type.
+
 Source: JupyterLab, which keeps dropped pictures as `attachments` of a cell.
 Left out: pictures in separate files or on the web; the student gets a note.
 """
@@ -18,6 +20,7 @@ photos.
 """
 OUTPUT_MAX = 5_000
 _DATA_URL = re.compile(r"data:image/([\w.+-]+)(?:;[\w=-]+)*;base64,([A-Za-z0-9+/=\s]+)")
+"""Matches `data:image/png;base64,iVBOR…`, and captures the type and the content."""
 _OBJECT_REPR = re.compile(r"\W*<|Text\(")
 """Matches the beginning of an output that only names a matplotlib object, such as `<Axes: >`."""
 SAFE_SVG = '<!doctype html><title>Drawing</title><img alt="" src="data:image/svg+xml;base64,{}">'
@@ -26,6 +29,7 @@ page.
 """
 
 Pictures = tuple[tuple[str, str], ...]
+"""The file name of each picture, with its content in base64."""
 
 
 def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
@@ -36,6 +40,7 @@ def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
         bundle = output.get("data")
         data = bundle if isinstance(bundle, dict) else {}
         texts += [_join_lines(output.get("text")), _join_lines(data.get("text/markdown"))]
+        # An output's data has the same form as one attachment.
         pictures += read_attached_pictures({"output": data})
     return "\n".join(filter(None, texts)).strip()[:OUTPUT_MAX], tuple(pictures)
 
@@ -87,7 +92,9 @@ def _join_lines(content: object) -> str:
 
 
 def extract_inline_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
-    """Return the text with its embedded pictures replaced by their names, and the pictures."""
+    """Return the text with its embedded pictures replaced by their names, and the pictures. Their
+    numbers continue after `count`.
+    """
     pictures: list[tuple[str, str]] = []
 
     def replace_with_name(match: re.Match[str]) -> str:

@@ -6,6 +6,9 @@ is selected, so whatever holds in Jupyter holds here.
 `repair_own_code` is for a notebook that loses points in this way. It repairs what students often do
 to cells: they write an answer into a text cell or above the untouched answer cell, move or change a
 locked cell, or use a name that a cell with checks binds, too.
+
+A released cell is one as students received it, and a place is its position in the assignment.
+`names_of(code).gives` are the names that the code binds.
 """
 
 from __future__ import annotations
@@ -29,6 +32,7 @@ class Piece(NamedTuple):
     """A piece of code in a student's notebook."""
 
     name: str
+    """The grade_id of its answer, or a cell number such as "#4"."""
     source: str
     own: str = ""
     """The part of the code that the student wrote."""
@@ -76,10 +80,13 @@ def repair_own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     for piece in pieces:
         source = piece.source
         if piece.role and is_trusted(piece.role):
+            # The original of this locked cell is already at the top; keep only the additions.
             source = piece.own
         elif piece.role and not piece.role.solution:
+            # Released code outside the answers must not rebind the student's names.
             source = _remove_bindings(source, student_names - names_of(piece.own).gives)
         elif piece.is_answer and not piece.own and required_names[piece.name] & student_names:
+            # The answer is in another cell, and this untouched template would overwrite it.
             source = ""
         code.append(piece._replace(source=source))
     return _assign_to_answers(assignment, code)
@@ -132,6 +139,7 @@ def _restore_locked_cells(released_cells: Places, submitted: Notebook) -> Iterat
 def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
     """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
     released_cells = places(assignment)
+    # These tests only call the student's functions with data; see `direct_calls`.
     direct_tests = {
         name for name, test in assignment.splits.items() if test.live and test.live.direct
     }
@@ -177,6 +185,7 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
                 if number in manual_answers
                 else ""
             )
+            # The untouched template of a manually graded answer is left out.
             if not (is_stub and role and role.is_manual):
                 student_code = "" if is_stub else source
                 typed = (execution_count, cell.source)
@@ -184,6 +193,7 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
                 yield Piece(
                     name, source, student_code, role, draws=draws, typed=typed, ran_at_home=ran
                 )
+                # The code in a `%%writefile` cell is the student's, too. Empty pieces are dropped.
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
 
 
@@ -196,6 +206,7 @@ def _remove_picture_call(source: str) -> str:
 
 def _split_given_cell(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
     """Yield the code of a locked cell, or the code above and below the first check of a cell."""
+    # `copy.above` and `copy.below` each hold the code, and the student's part of it.
     if role.is_test:
         yield Piece(name, *copy.above, role, checks=role.grade_id)
         yield Piece(name, *copy.below, role)

@@ -4,6 +4,9 @@ Google Colab, copying and conversions remove the `grade_id`. So a cell is identi
 that was released with it: its `grade_id`, its purpose, its id, or its text. If nothing matches, the
 student added the cell.
 
+A place is the position of a cell in the assignment, from 0. A number is that of a cell in the
+submitted notebook, from 1. `raw` is a cell's JSON data.
+
 Source: nbgrader's issues 424 and 1546 on cells without metadata; the notebook format 4.5, which
 gives cells their ids.
 """
@@ -55,6 +58,7 @@ class Places(NamedTuple):
         if cell.grade_id in self.names:
             return self.names[cell.grade_id]
         if cell.grade_id:
+            # The cell is from another assignment or edition.
             return None
         place = (
             self.names.get(cell.purpose) if cell.purpose else self.by_text.get(cell.source.strip())
@@ -83,7 +87,8 @@ class Places(NamedTuple):
 
     def answer_at(self, place: int) -> str:
         """Return the written answer to which prose at this place belongs: the cell itself, or the
-        next or previous written answer of the same question.
+        next or previous written answer of the same question. The result is its grade_id, or empty.
+        Place -1 is above the first cell.
         """
         following = self.cells[max(place, 0) :]
         question = next((cell.question for cell in following if cell.grade or cell.is_answer), "")
@@ -135,12 +140,14 @@ def find_manually_graded_code(released_cells: Places, submitted: Notebook) -> di
         below = next(
             (index for index in positions[number:] if index is not None), len(released_cells.cells)
         )
+        # An unrecognized cell may stand for a released one that is missing between these two.
         between = range(above + 1, below if place is None else 0)
         missing = (
             index
             for index in between
             if released_cells.cells[index].kind == "code" and index not in positions
         )
+        # Continuing the answer above takes precedence over replacing the first missing cell.
         answers = [index for index in (above, next(missing, -1)) if index in manual_places]
         if answers and cell.kind == "code":
             place_by_number[number] = answers[0]

@@ -59,6 +59,7 @@ Most of these cells are experiments, and some never end.
 """
 
 USES_MODELS = re.compile(r"^[^#\n]*\bk8sedu\b", re.MULTILINE)
+"""Matches a line that mentions k8sedu outside a comment."""
 
 
 class Prepared(NamedTuple):
@@ -72,7 +73,9 @@ class Prepared(NamedTuple):
     absent.
     """
     notes: tuple[str, ...]
+    """Remarks for the student."""
     flags: tuple[str, ...]
+    """Remarks for the grader."""
     code: tuple[tuple[str, str], ...]
     """The student's own code, with the name of each cell or module."""
     after: Mapping[tuple[str, str], int] = {}
@@ -130,6 +133,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     code = [Piece(PRELUDE_ID, PRELUDE), *extract_code(assignment, submitted)]
     student_code = tuple((piece.name, piece.own) for piece in code if piece.own)
     student_sources = [source for _, source in student_code]
+    # Code that reads `_` without binding it relies on Jupyter's name for the last cell's value.
     uses_last_value = any(
         "_" in names.needs - names.gives for names in map(names_of, student_sources)
     )
@@ -142,6 +146,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     manual = written(assignment, submitted)
     is_same_edition = submitted.homework.get("edition") in (None, "", assignment.edition)
     answered = {*manual, *(name for name, _ in student_code)}
+    # The assignment's files replace the student's copies.
     files = {**files_of(submitted), **models.guard_files(files_of(assignment.notebook))}
     notes = (
         *_write_student_notes(submitted, cells_by_id, answered, is_same_edition=is_same_edition),
@@ -235,23 +240,14 @@ def _write_student_notes(
     not mentioned.
     """
     submitted_ids = [cell.grade_id for cell in submitted.cells if cell.grade_id]
-    for name, cell in (
-        cells_by_id.items() if submitted_ids else ()
-    ):  # without metadata, no cell counts as missing
-        if (
-            is_same_edition
-            and cell.is_answer
-            and name not in submitted_ids
-            and name not in answered
-        ):
+    # In a notebook without metadata, no cell counts as missing.
+    expected_cells = cells_by_id if submitted_ids else {}
+    for name, cell in expected_cells.items():
+        is_missing = is_same_edition and name not in submitted_ids and name not in answered
+        if is_missing and cell.is_answer:
             english = f"the cell {name} is missing, and no other cell contains its answer"
             yield choose_translation(english, f"缺少单元 {name}，其他单元里也没有它的答案")
-        if (
-            is_same_edition
-            and cell.is_manual
-            and name not in submitted_ids
-            and name not in answered
-        ):
+        if is_missing and cell.is_manual:
             yield choose_translation(f"the answer {name} is missing", f"缺少答案 {name}")
         if cell.is_answer and submitted_ids.count(name) > 1:
             count = submitted_ids.count(name)
@@ -374,6 +370,7 @@ def require_same_assignment(assignment: Assignment, submitted: Notebook) -> None
         if cell.is_test or (cell.kind != "code" and not cell.solution)
     ]
     released_texts = {remove_region(cell.source, HIDDEN).strip() for cell in fixed_cells}
+    # If the metadata names another assignment, a matching function name is not evidence enough.
     required_names = (
         set()
         if assignment_name

@@ -29,6 +29,7 @@ MIN_PROSE_RATIO = 0.85
 other kinds.
 """
 _CODE_SYMBOLS = re.compile(r"^\s*[%!]|[=()]", re.MULTILINE)
+"""Matches signs of broken code: a magic or a shell command, an assignment, or a call."""
 
 
 def is_only_prose(source: str) -> bool:
@@ -43,7 +44,9 @@ def is_only_prose(source: str) -> bool:
         return all(
             isinstance(value, ast.Constant) and isinstance(value.value, str) for value in values
         )
-    return tree is not None or not _CODE_SYMBOLS.search(source) or is_sentence(source)
+    # A cell that parses but has no statements consists of comments.
+    has_only_comments = tree is not None
+    return has_only_comments or not _CODE_SYMBOLS.search(source) or is_sentence(source)
 
 
 def is_sentence(text: str) -> bool:
@@ -56,7 +59,7 @@ def is_sentence(text: str) -> bool:
     (True, False)
     """
     text = " ".join(text.split())
-    words = re.findall(r"[^\W\d_]{2,}", text)
+    words = re.findall(r"[^\W\d_]{2,}", text)  # two or more letters
     chinese_characters = re.findall("[\u3400-\u9fff]", text)
     if len(words) + len(chinese_characters) < MIN_SENTENCE_WORDS:
         return False
@@ -75,6 +78,7 @@ def contains_prose(source: str) -> bool:
         and isinstance(tree.body[0].value, ast.Name)
     )
     texts = list(_find_comments_and_strings(source))
+    # A sentence may be spread over several comments, so also try them joined.
     return is_word or any(map(is_sentence, [*texts, " ".join(texts)]))
 
 
@@ -82,6 +86,7 @@ def _find_comments_and_strings(source: str) -> Iterator[str]:
     """Return the comments and strings in a piece of code."""
     try:
         for token in tokenize.generate_tokens(io.StringIO(source).readline):
+            # The text of an f-string is tested by name, since that token is new in Python 3.12.
             if (
                 token.type in (tokenize.COMMENT, tokenize.STRING)
                 or tokenize.tok_name[token.type] == "FSTRING_MIDDLE"

@@ -5,6 +5,9 @@ of the surrounding question. If an answer is still empty, the grader gets the te
 likely meant for it (`_find_misplaced_answer`), because reading an irrelevant text takes a second,
 but losing an answer costs points. Drawings and plots are included.
 
+A place is the position of a cell in the assignment, and `raw` is a submitted cell's JSON data. A
+manual cell is an answer that is graded by hand.
+
 Source: nbgrader's issues 424 and 1546 on cells without metadata.
 """
 
@@ -40,10 +43,12 @@ the rest.
 """
 _CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
 _IMAGE_LINK = re.compile(r"""!\[[^\]]*\]\(<?([^)>\s]+)|<img\b[^>]*\bsrc=["']?([^"'>\s]+)""")
+"""Matches `![…](a.png)` or `<img src="a.png">`; the file is in group 1 or 2."""
 _SHOWS_IMAGE_FILE = re.compile(r"\b(?:Image|imread|imshow)\b")
 _PLOT_CALL = re.compile(
     r"^[^#\n]*(?:\b(?:plt|sns|px)\.\w+|\.(?:plot|hist)\b[.\w]*)\(", re.MULTILINE
 )
+"""Matches a call such as `plt.bar(` or `rain.plot.line(` outside a comment."""
 
 
 class Written(NamedTuple):
@@ -81,6 +86,7 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
     }
     for part in parts:
         if part.is_sure or (part.place >= 0 and released_cells.cells[part.place].is_manual):
+            # A part whose question has no written answer is dropped here.
             parts_by_answer.get(released_cells.answer_at(part.place), []).append(part)
     empty = [name for name, answer in parts_by_answer.items() if not answer]
     is_foreign = bool(empty) and all(
@@ -122,8 +128,8 @@ def _find_misplaced_answer(
     """Return the text that may answer a question whose own cell is empty: text that names the
     question, text nearest to the question, or comments next to code.
 
-    A notebook from another source contains no released cells, so its cells have no position in the
-    assignment.
+    `is_foreign` means that the notebook contains no released cells. Its parts then have no
+    position in the assignment, so all its unassigned prose counts as near.
     """
     number = re.search(r"\d+", name)
     labeled = [
@@ -149,6 +155,7 @@ def _mentions_question(part: Part, number: str) -> bool:
     """Return True if a line begins with the question's number or with "Answer to question 4". In
     code, only the number itself counts.
     """
+    # In prose, up to four words may precede the number. In code, it must be a label like "# 4a:".
     pattern = (
         rf"^\W*(?:[^\W\d]+\W*){{0,4}}{number}(?!\d)"
         if part.is_sure
@@ -206,24 +213,27 @@ def _collect_parts(
             released_cells.is_piece(cell.source)
             or (not is_same_edition and _is_of_another_edition(cell, raw))
         ):
-            continue
+            continue  # released text: a split-off part of a cell, or from an earlier edition
         # A new cell takes the position of the code answer whose names it binds.
         answer_places = _find_answer_places(cell, place_by_name) if place is None else []
         origin = answer_places[0] if answer_places else place
         if origin is not None:
             last_place = origin
         if answer_places and cell.kind != "code":
-            continue  # the code in an answer
+            continue  # a code answer that was typed into a text cell
         if place is not None and (
             released_cells.is_untouched(cell, place)
             or not (is_same_edition or released_cells.cells[place].is_manual)
         ):
+            # In another edition, a difference outside an answer may be the instructor's change.
             continue
         if number in manual_answers and not answer_places:
+            # Code that a person grades, such as a plot, with its output.
             code = released_cells.own_lines(cell.source)
             text = f"{code}{format_output_as_comments(raw)}" if code else ""
             part = Part(manual_answers[number], text, _read_output_pictures(raw), is_free=False)
         elif cell.kind == "code" and (place is None or released_cells.cells[place].kind == "code"):
+            # Other code, which may contain sentences or draw a picture.
             part = _read_code_cell(
                 cell, raw, last_place, None if origin is None else released_cells.texts[origin]
             )
@@ -234,6 +244,7 @@ def _collect_parts(
             ):
                 part = _read_plot_cell(cell, raw, _skip_to_answer(released_cells, last_place))
         else:
+            # A text cell, even if the student has changed its type to code.
             is_answer = place is not None and released_cells.cells[place].is_manual
             pictures = (
                 *read_attached_pictures(raw.get("attachments")),
@@ -298,13 +309,14 @@ def _is_of_another_edition(cell: Cell, raw: Mapping[str, Any]) -> bool:
     """Return True if the cell was released with a question that no longer exists. Programs give
     cells random ids, whereas people choose readable ones.
     """
+    # A generated id is hexadecimal; the pattern also accepts an empty one.
     is_named = not re.fullmatch(r"|[0-9a-f-]{8,36}", str(raw.get("id") or ""))
     return bool(cell.grade_id) if cell.kind == "code" else is_named and not cell.grade_id
 
 
 def _read_code_cell(cell: Cell, raw: Mapping[str, Any], place: int, released: str | None) -> Part:
     """Return the text of a code cell: the cell itself, its output, or the sentences next to the
-    code of an answer.
+    code of an answer. `released` is the cell's original text; None if the student added it.
     """
     if released is not None:
         return Part(place, extract_added_sentences(cell.source, released), is_sure=False)

@@ -191,7 +191,8 @@ class Assignment(NamedTuple):
             except Exception as error:
                 problem = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
                 raise AssignmentError(f"{problem}, expected it to run with every seed") from error
-        # An exam remembers what its model has computed, so the class shares the first one.
+        # An `Exam` (recognized by its `hidden_checks`) caches what its model has computed, so the
+        # whole class shares the first student's.
         exams = _open_exam_cache(self.notebook.digest, self.notebook.cells)
         for name in _find_shared_names(self.notebook.cells):
             if hasattr(type(names.get(name)), "hidden_checks"):
@@ -233,7 +234,8 @@ def _find_shared_names(cells: tuple[Cell, ...]) -> frozenset[str]:
     """Return the variables of the locked cells that do not depend on a student's parameters."""
     lines = [line for cell in prepared_cells(cells) for line in statements(cell.source)]
     varying = {"STUDENT", "SEED", "given"}
-    for _ in lines:  # a function may use a name that is bound below it
+    # One pass is not enough, because a function may use a name that is bound below it.
+    for _ in lines:
         varying.update(*(line.binds | line.changes for line in lines if line.reads & varying))
     imported = {name for line in lines if line.is_import for name in line.binds}
     if any(_sets_hidden_state(line, varying, imported) for line in lines):
@@ -247,10 +249,9 @@ def _sets_hidden_state(line: Statement, varying: set[str], imported: set[str]) -
     """
     if any(name_of(node).endswith("seed") for node in ast.walk(line.node)):
         return True
-    is_command = isinstance(line.node, ast.Expr) and name_of(line.node.value) not in (
-        "",
-        *DISPLAY_FUNCTIONS,
-    )
+    called_name = name_of(line.node.value) if isinstance(line.node, ast.Expr) else ""
+    # A call whose result is not used must be there for its side effect.
+    is_command = called_name not in ("", *DISPLAY_FUNCTIONS)
     return bool(line.reads & varying) and (is_command or bool(line.changes & imported))
 
 
@@ -361,7 +362,8 @@ def assemble(notebook: Notebook) -> Assignment:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{notebook.name}: {problems[0]}{suffix}")
     grouped = from_nbgrader.group_into_questions(notebook)
-    # Grouping changes the edition and the names of the questions, which stored results refer to.
+    # Grouping changes the edition and the names of the questions. Stored results refer to these,
+    # so it is skipped for the kind of assignment that 0.4.0 could already grade.
     if grouped is not notebook and not has_only_direct_calls(notebook):
         notebook = grouped
     return Assignment(
@@ -421,11 +423,13 @@ def has_only_direct_calls(notebook: Notebook) -> bool:
         for live in live_tests
     ):
         return False
+    # Apart from the names that it calls, a test may use only its own and the instructor's.
     trusted = trusted_names(notebook) | BUILTIN
     for live in live_tests:
         called = {name for _, name in live.calls.values()}
         if called != used_names(live.source) - bound_names(live.source) - trusted:
             return False
+    # Finally list the checks, since only then do their actual arguments show.
     try:
         names = Assignment("", notebook, (), tests).namespace(student=REFERENCE[0], seed=0)
         direct = (test for test in tests.values() if test.live and test.live.direct)
@@ -515,6 +519,7 @@ def _group_into_questions(notebook: Notebook) -> Iterator[Question]:
     pending: list[str] = []
     for cell in notebook.cells:
         if cell.kind == "markdown" and not cell.solution:
+            # A heading begins the prose afresh, which drops the introduction.
             pending = [cell.source] if cell.source.startswith("#") else [*pending, cell.source]
         elif cell.grade or cell.is_answer:
             prose.setdefault(cell.question, []).extend(pending)

@@ -12,6 +12,9 @@ the grader judges its value (`k8sedu.homework.proxies`). Both run the same test 
 
 `check("q1")` alone runs the checks of a question again and shows which ones fail, with hints.
 
+A fault is the reason why a check fails, and is empty if it passes. A judge with a `batch` calls the
+student's function with many inputs; `check` then wraps the call in `partial(_call_batch, …)`.
+
 A label or a hint may be a pair, `("an empty log", "空日志")`: English and Chinese, because an
 assignment has the same code in both languages. The notebook's language decides which one is shown.
 
@@ -217,16 +220,19 @@ class Ledger:
     """The checks recorded so far in the running cell."""
 
     records_only: bool = False
+    """If true, `check` adds to `claims` for later. Otherwise it calls, and adds to `findings`."""
     claims: list[Claim] = field(default_factory=list)
     findings: list[Finding] = field(default_factory=list)
     earned: list[tuple[str, float]] = field(default_factory=list)
     """(question, points) of each call to `earned` so far."""
     asked: dict[str, LastCheckRun] = field(default_factory=dict)
+    """Question → the last run of its checks, for `check("q1")`."""
     on_check: Callable[[Claim], None] | None = None
     """If set, this function gets each check, with the lambda as its call."""
 
 
-_ledger: ContextVar[Ledger] = ContextVar("k8sedu_homework_ledger", default=Ledger())  # noqa: B039 (one per kernel is what is meant)
+# The mutable default is intended: a notebook's kernel has one ledger.
+_ledger: ContextVar[Ledger] = ContextVar("k8sedu_homework_ledger", default=Ledger())  # noqa: B039 (see above)
 
 
 @contextmanager
@@ -333,6 +339,7 @@ def check(
 
 def _call_batch(call: Any, batch: Batch) -> Any:
     """Call a function with all inputs of its judge."""
+    # The test passes either the student's function, or a lambda that returns it.
     function = call() if getattr(call, "__name__", "") == "<lambda>" else call
     return call_each(function, batch.inputs(), plain)
 
@@ -481,6 +488,7 @@ def ask_again(question: str) -> Report:
     shell = find_shell()
     if source and shell is not None:
         exec(compile(source, f"<checks of {question}>", "exec"), shell.user_ns)
+        # `earned` has just stored the running cell as the source; put the test cell back.
         ledger.asked[question] = ledger.asked[question]._replace(source=source)
     return Report(question, ledger.asked[question].findings)
 
@@ -576,6 +584,7 @@ def _render_row(finding: Finding) -> str:
     texts = (sign, finding.label, append_hint(finding.fault, finding.hint))
     data = "".join(item.html() for item in finding.data)
     cells = "".join(f"<td style='text-align:left'>{escape(text)}</td>" for text in texts)
+    # The data goes inside the last cell, unescaped.
     cells = cells.removesuffix("</td>") + f"{data}</td>"
     return f"<tr>{cells}</tr>"
 

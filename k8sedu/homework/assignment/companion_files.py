@@ -42,6 +42,7 @@ from k8sedu.language import plural
 
 BYTES_MAX = 10_000_000
 FILES_MAX = 100
+# The metadata keys for the files that students get, and for those that they do not.
 KEY = "beside"
 HIDDEN_KEY = "beside_hidden"
 IGNORED_FILES = re.compile(
@@ -58,9 +59,11 @@ DOCUMENTS = re.compile(
 PATHS = re.compile(
     r"""(?P<quote>["'])(?P<path>(?:[^"'\n]*[/\\])?(?P<file>[^"'/\\\n]+))(?P=quote)"""
 )
+"""Matches a quoted string such as "data/rain.csv", with the whole path and the file's name."""
 OPENS_FOLDER = (
     r"(?:\b(?:chdir|listdir|scandir|walk|glob|Path|join)\(|sys\.path\.(?:append\(|insert\(\d+,))\s*"
 )
+"""The pattern for the start of a call that takes a folder, such as `os.listdir(`."""
 ENTRIES_MAX = 5_000
 """Maximum number of entries that are read in a folder."""
 IMPORTS = re.compile(r"^\s*(?:from|import)\s(.*)", re.MULTILINE)
@@ -100,6 +103,7 @@ def read(
     if is_handed_in:
         with suppress(FilesError):  # the named files are enough
             files = _read_contents(_select_data_files(others), already_read=files)
+    # `files` has all that belong to the notebook, and `released` those that students get.
     released = _read_mentioned_files(others, visible_text) if is_instructors and files else files
     if is_instructors:
         public = _read_listed_files(notebook, "files", path.parent)
@@ -130,6 +134,7 @@ def paths_of(notebook: Notebook, path: Path) -> list[Path]:
 
 
 def _has_files(notebook: Notebook) -> bool:
+    """Test cheaply, without parsing. With no closing quote, this also finds `HIDDEN_KEY`."""
     return f'"{KEY}'.encode() in notebook.content
 
 
@@ -174,6 +179,7 @@ def reachable(notebook: Notebook | None) -> Iterator[None]:
             yield
     finally:
         sys.path[:] = search_path
+        # Forget the notebook's modules: another notebook may have different ones of the same name.
         for name in sorted({*sys.modules} - loaded_modules):
             file = getattr(sys.modules[name], "__file__", None)
             if file and file.startswith(folder):
@@ -206,6 +212,7 @@ def localize_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[st
     """
     path_by_file_name = {PurePosixPath(name).name.casefold(): name for name in names}
     code = "\n".join(cells) if names else ""
+    # The files whose folder ends a string in the code, as in "data" or "../data/".
     in_named_folder = {
         name
         for name in names
@@ -292,6 +299,7 @@ def _find_scheme_only_files(
         return bool(re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", public_text))
 
     def is_linked(name: str) -> bool:
+        # The name follows a parenthesis or a quote, as in `[key](key.csv)` or `src="key.csv"`.
         link = rf"""[("'](?:\./)?{re.escape(name)}"""
         return bool(DOCUMENTS.fullmatch(name) or re.search(link, text))
 
@@ -352,6 +360,8 @@ def _is_mentioned(text: str, path: Path, name: str) -> bool:
         imported = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
         if stem in imported:
             return True
+    # A name without a dot could be an ordinary word. So a folder must appear as `data/` or in a
+    # call such as `listdir("data")`, and such a file must be quoted.
     word = re.escape(name)
     quoted = rf"""(["'`]){word}\1"""
     if is_folder:

@@ -90,6 +90,7 @@ def _explain_lost_credit(observed: list[ObservedAnswer]) -> Words | None:
 
 
 def _is_constant(observed: list[ObservedAnswer]) -> bool:
+    """Return True if different questions all got the same answer, and it was wrong for one."""
     questions = {answer.arguments for answer in observed}
     answers = {answer.answer for answer in observed}
     return (
@@ -125,6 +126,7 @@ def identify_call(call: Callable[[], Any]) -> tuple[str, str]:
     names = call.__globals__
     if not code.co_names or not callable(names.get(code.co_names[0])):
         return "", ""
+    # The arguments are not evaluated. Everything that determines them serves as their key.
     global_values = [names.get(name) for name in code.co_names[1:]]
     closure_values = [cell.cell_contents for cell in call.__closure__ or ()]
     return code.co_names[0], repr(

@@ -40,9 +40,13 @@ from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, SCHEMA_VERSION, 
 from k8sedu.homework.assignment.statements import name_of
 
 BLOCK = re.compile(r"^```(\w+) +(\S[^\n]*)\n(.*?)^```[^\S\n]*$", re.MULTILINE | re.DOTALL)
+"""Matches a named code block, and captures its language, the rest of that line, and its code."""
 HEAD = re.compile(r"([A-Za-z0-9][\w-]*)(?:,? +(\d+(?:\.\d+)?)(?: points?)?| +(locked|folded))?")
+"""Matches `q1`, `q1-tests 4 points` or `data locked`: the name, the points, and the last word."""
 LIMIT = re.compile(r" +(\w+)=(\d+)")
+"""Matches a limit after `setup`, written as `name=10`."""
 OPEN = re.compile(r"^```\w+ +\S.*", re.MULTILINE)
+"""Matches the first line of a named block. Outside a `BLOCK`, it lacks its closing fence."""
 MISWRITTEN = re.compile(
     r"^[ \t]*(?:`{3,}|~{3,})[ \t]*(?:\{?(?:python|text|markdown)\}?,?[ \t]+\w|q\d|.*\d points?$).*",
     re.MULTILINE | re.IGNORECASE,
@@ -159,6 +163,7 @@ def _parse_cells(text: str) -> Iterator[dict[str, Any]]:
         yield from _parse_prose(text, end, block.start(), name=f"text-{number}")
         line = text.count("\n", 0, block.start()) + 1
         language, head, source = block.groups()
+        # If there are tests for it, "picture" is the name of an ordinary question.
         if (language, head.strip()) == ("python", "picture") and "picture-tests" not in text:
             yield _parse_picture_block(source, name=f"picture-{number}", line=line)
         else:
@@ -193,6 +198,7 @@ def _parse_picture_block(source: str, *, name: str, line: int) -> dict[str, Any]
             f"the picture on line {line} shows nothing; end it with an expression such as run.plot()"
         )
     if name_of(last.value) != "picture":
+        # Wrap the last expression in `picture(…)`, searching only from its own line on.
         expression = ast.get_source_segment(source, last) or ""
         start = len("".join(source.splitlines(keepends=True)[: last.lineno - 1]))
         source = source[:start] + source[start:].replace(expression, f"picture({expression})", 1)

@@ -2,7 +2,8 @@
 
 The visible checks in a notebook, the grader and nbgrader all use this file, so an answer that is
 right at home is right when it is graded. It compares plain values and labeled ones
-(`k8sedu.homework.sandbox.inside.labelled_values`).
+(`k8sedu.homework.sandbox.inside.labelled_values`). A labeled value is JSON for something that JSON
+lacks, such as `{"$ratio": [1, 3]}`, whose kind is "ratio". The parameter `met` is the actual value.
 
 Two ways to compute a mean may differ in the last digit, so floats have a tolerance. It is relative,
 because an answer may be the mass of an electron. A rounding error where the result should be 0
@@ -106,12 +107,10 @@ def _is_same_number(actual: Number, expected: Number, tolerance: float) -> bool:
         second = complex(expected)
     except OverflowError:  # an integer with more than 300 digits
         return False
-    return math.isclose(
-        _drop_rounding_error(first.real), _drop_rounding_error(second.real), rel_tol=tolerance
-    ) and (
-        math.isclose(
-            _drop_rounding_error(first.imag), _drop_rounding_error(second.imag), rel_tol=tolerance
-        )
+    parts = (first.real, second.real), (first.imag, second.imag)
+    return all(
+        math.isclose(_drop_rounding_error(a), _drop_rounding_error(b), rel_tol=tolerance)
+        for a, b in parts
     )
 
 
@@ -129,7 +128,9 @@ class _Table(NamedTuple):
 
     columns: list[Any]
     labels: list[Any] | None
+    """The labels of the rows (the index); None if they only number the rows."""
     values: list[list[Any]]
+    """The cells, column by column."""
     is_column: bool = False
 
     @property
@@ -167,9 +168,8 @@ def _compare_with_plain(answer: _Table, expected: Any, tolerance: float) -> Word
     if type(expected) is list and answer.is_column:
         answer = answer._replace(labels=None)
     reference = _coerce_to_table(expected, answer)
-    if (
-        reference is None and answer.labels and len(answer.columns) == 1
-    ):  # the only column may match
+    if reference is None and answer.labels and len(answer.columns) == 1:
+        # A DataFrame with a single column may still match, as a Series.
         answer = answer._replace(columns=[None], is_column=True)
         reference = _coerce_to_table(expected, answer)
     return _compare_tables(answer, reference, tolerance) if reference else _UNEXPECTED_TABLE
@@ -205,9 +205,11 @@ def _coerce_to_table(value: Any, table: _Table) -> _Table | None:
         for index, label in enumerate(table.rows if table.is_column else table.columns)
     }
     pairs = value["$dict"] if kind_of(value) else [[key, item] for key, item in value.items()]
+    # Keys that the table lacks sort last.
     pairs = sorted(pairs, key=lambda pair: order.get(_encode_key(pair[0]), len(order)))
     labels = [label for label, _ in pairs]
     items = [item for _, item in pairs]
+    # For a Series, the dict maps row labels to cells; for a DataFrame, column names to lists.
     if table.is_column:
         return _Table([None], labels, [_replace_nan(items)], is_column=True)
     if all(type(item) is list and len(item) == len(items[0]) for item in items):
@@ -235,6 +237,7 @@ def has_same_items(met: list[Any], expected: list[Any]) -> bool:
     """Return True if two lists have the same items, in any order."""
     if len(met) != len(expected):
         return False
+    # Items that are equal within the tolerance may sort differently, so search for each match.
     unmatched = sorted(expected, key=repr)
     for item in sorted(met, key=repr):
         index = next(

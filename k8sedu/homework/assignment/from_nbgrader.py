@@ -18,6 +18,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import SCHEMA_VERSION, SCHEME, SOLUTION, Notebook
 
 AUTOTEST = re.compile(r"^([^\S\n]*)#[# ]*(HASHED )?AUTOTEST[^\S\n]+(.*)$", re.MULTILINE)
+"""Matches a line such as `### AUTOTEST f(3)`, from which nbgrader generates a test."""
 QUESTION = re.compile(r"^(?:# |```\s*\n\s*)BEGIN QUESTION\s*$", re.MULTILINE | re.IGNORECASE)
 """Matches the beginning of a question for Otter-Grader, in its current and its first format."""
 FLAGS = ("grade", "solution", "locked", "task")
@@ -48,9 +49,11 @@ def _upgrade_cell(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]
     old = nb.metadata_of(raw)
     version = old.get("schema_version", 0)
     if not old or version not in range(SCHEMA_VERSION + 1):
+        # An unknown version stays as it is, so that `faults` can report it.
         yield raw
         return
-    if not any(old.get(flag) for flag in FLAGS) and not cell.grade_id:  # the toolbar leaves these
+    if not any(old.get(flag) for flag in FLAGS) and not cell.grade_id:
+        # nbgrader's toolbar leaves such empty metadata on ordinary cells.
         yield _replace_metadata(raw, None)
         return
     new = {**old, "schema_version": SCHEMA_VERSION}
@@ -114,6 +117,7 @@ def group_into_questions(notebook: Notebook) -> Notebook:
     has_points = True
     for raw, cell in zip(notebook.data["cells"], notebook.cells, strict=True):
         if cell.grade or cell.is_answer:
+            # An answer begins a new question once the current one has a cell with points.
             if not question or (cell.solution and has_points):
                 question = cell.grade_id
                 has_points = False
@@ -128,6 +132,7 @@ def group_into_questions(notebook: Notebook) -> Notebook:
 def _has_question_names(graded: Sequence[nb.Cell]) -> bool:
     """Return True if the cells have names such as q1 and q1-tests."""
     answered = {cell.question for cell in graded if cell.solution}
+    # nbgrader's default names, such as `cell-3f2a`, would all belong to a question "cell".
     return "cell" not in answered and all(cell.question in answered for cell in graded)
 
 

@@ -42,15 +42,23 @@ BOUNDARY = re.compile(
     r"[^\S\n]*(?:\n(?P<yaml>.*?))?(?:```)?\s*",
     re.DOTALL | re.IGNORECASE,
 )
+"""Matches a whole cell such as `# BEGIN QUESTION` or `# END TESTS`, with any YAML below it."""
 FIRST_FORMAT = re.compile(r"```\s*\n\s*BEGIN (QUESTION|ASSIGNMENT)[^\S\n]*\n(.*?)```", re.DOTALL)
+"""Matches the same in Otter's first format, where it is a fenced block inside a Markdown cell."""
 FIRST_TEST = re.compile(r"\s*#+\s*(hidden\s+)?test\b[# ]*(?:\n|$)", re.IGNORECASE)
+"""Matches the header of a test in that format: `## Test ##` or `## Hidden Test ##`."""
 CONFIG = re.compile(r"(?s)[^\n]*# BEGIN TEST CONFIG[^\n]*\n(.*?)[^\n]*# END TEST CONFIG[^\n]*")
+"""Matches the settings inside a test, and captures their YAML."""
 IS_HIDDEN = re.compile(r"\A\s*#+\s*hidden[# ]*(?:\n|$)", re.IGNORECASE)
+"""Matches `# HIDDEN` in the first line of a test."""
 IGNORED_CELL = re.compile(r"\s*##\s*ignore\s*##", re.IGNORECASE)
 IGNORED = re.compile(r"^[^\n]*# BEGIN IGNORE.*?# END IGNORE[^\n]*\n?", re.DOTALL | re.MULTILINE)
 SOLUTION_LINE = re.compile(r"(\s*)(.*?)\s*# ?SOLUTION( NO PROMPT)?\b.*")
+"""Matches `x = 2  # SOLUTION`, and captures the indentation, the code, and any "NO PROMPT"."""
 TARGET = re.compile(r"[\w.,\s]+(?:\[.*?\])*\s*=(?!=)")
+"""Matches the left side of an assignment, such as `x, y =` or `rows[0] =`."""
 WRITTEN_SOLUTION = re.compile(r"(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>):?\s*", re.IGNORECASE)
+"""Matches the bold "SOLUTION:" before a written answer."""
 CONVERTED_SETTINGS = {
     "assignment": {"name", "files", "autograder_files"},
     "question": {"name", "points", "manual", "all_or_nothing"},
@@ -58,6 +66,7 @@ CONVERTED_SETTINGS = {
 }
 """The settings that an import converts."""
 CONDITIONS = ("isinstance", "isclose", "allclose", "array_equal", "all", "any")
+"""Functions whose result can be asserted without `== True`."""
 OTTER_CALLS = re.compile(
     r"^(?:import otter\b|grader = otter\.|grader\.(?:check|export)).*\n?", re.MULTILINE
 )
@@ -141,10 +150,11 @@ def _add_seed(part: _Part, notebook: Notebook) -> _Part:
     seed = re.search(r"^\s*seed: *(\d+)", text, re.MULTILINE)
     source = part.cell.source
     uses_randomness = part.cell.kind == "code" and re.search(r"random|\.sample\(", source)
-    if not (
-        seed and uses_randomness and part.block == "solution"
-    ) or "seed(" in _remove_ignored_lines(source):
+    if not (seed and uses_randomness and part.block == "solution"):
         return part
+    if "seed(" in _remove_ignored_lines(source):
+        return part
+    # A `.sample(` that is not `random.sample(` is from pandas, which uses NumPy's generator.
     module = (
         "numpy.random"
         if re.search(r"(?:np|numpy)\.random|(?<!random)\.sample\(", source)
@@ -172,6 +182,7 @@ def _split_into_sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | 
     for cell, raw in _upgrade_format(notebook):
         match = BOUNDARY.fullmatch(cell.source) if cell.kind != "code" else None
         if cell.kind == "markdown" and not cell.source.lstrip().startswith("```"):
+            # In Markdown, a boundary must be fenced; otherwise the line is a heading.
             match = None
         if match is None:
             if not IGNORED_CELL.match(cell.source):
@@ -190,7 +201,11 @@ def _split_into_sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | 
 
 
 def _upgrade_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, Any]]]:
-    """Yield the cells. In Otter's first format, a question is a text, an answer and its tests."""
+    """Yield the cells, adding the boundary cells that Otter's first format lacks.
+
+    In that format, a question is a text, the answer in the next cell, and then its tests. Any other
+    cell ends it. `block` is the part that was read last, and empty outside a question.
+    """
     block = ""
     for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
         head = FIRST_FORMAT.search(cell.source) if cell.kind == "markdown" else None
@@ -226,6 +241,7 @@ def _convert_question(
     question_points = settings.get("points") if type(settings.get("points")) in (int, float) else 1
     manual_points = question_points if is_manual and not tests else None
     for part in parts:
+        # Compare by identity, because two answers may have the same text.
         if any(part is answer for answer in answers):
             number = next(position for position, answer in enumerate(answers, 1) if answer is part)
             is_last = number == len(answers)
@@ -235,6 +251,7 @@ def _convert_question(
         elif part.block != "tests" and not (part.block == "prompt" and not answers):
             yield from _convert_plain_cell(part)
     if is_manual and not answers:
+        # Give students a cell to write in. It replaces the prompt, which was skipped above.
         yield _convert_answer(
             _Part("", Cell("markdown", ""), {}), name, manual_points or 0, is_last=True
         )
@@ -258,6 +275,7 @@ def _distribute_points(
     settings: Mapping[str, Any], tests: Sequence[_Test], name: str
 ) -> list[float]:
     """Return the points of each test. Those without their own share what is left."""
+    # Otter accepts a total, `{each: 2}`, or a list with the points of each test.
     total = settings.get("points")
     if isinstance(total, dict):
         total = total.get("each", 1) * len(tests)
@@ -304,6 +322,7 @@ def _convert_plain_cell(part: _Part) -> Iterator[dict[str, Any]]:
     source = _remove_ignored_lines(part.cell.source)
     kind = part.cell.kind
     if _is_answer(part):
+        # A solution outside any question still has to be hidden, so it needs a grade_id.
         name = f"example_{digest_of(source.encode())[:6]}"
         yield _convert_answer(part, name, None, is_last=True)
     elif kind == "code":
@@ -319,6 +338,7 @@ def _convert_answer(
     kind = part.cell.kind
     source = _remove_ignored_lines(part.cell.source)
     roles: dict[str, Any] = {"solution": True}
+    # In nbgrader's format, a written answer must be graded, if only with 0 points.
     if kind != "code" or (points is not None and is_last):
         roles |= {"grade": True, "points": (points or 0) if is_last else 0}
     if kind != "code":
@@ -354,6 +374,7 @@ def solution(source: str) -> str:
             lines.append(f"{indent}### {SOLUTION.end}")
         elif not re.fullmatch(r"\s*##\s*solution\s*##\s*", line, re.IGNORECASE):
             lines.append(re.sub(r"\s*# SEED\s*$", "", line))
+    # Merge consecutive solution lines into one region.
     adjacent_markers = rf"^( *)### {SOLUTION.end}\n\1### {SOLUTION.begin}\n"
     return re.sub(adjacent_markers, "", "\n".join(lines), flags=re.MULTILINE)
 
@@ -382,6 +403,7 @@ def _add_failure_message(source: str, message: str) -> str:
     """Return a test that shows a message if one of its assertions fails."""
     tree = parse_without_magics(source)
     asserts = [node for node in ast.walk(tree) if isinstance(node, ast.Assert)]
+    # Plain assertions take the message. Those with their own, or `assert_equal`, need a wrapper.
     if asserts and not any(node.msg for node in asserts) and "assert_" not in source:
         for node in asserts:
             node.msg = ast.Constant(message)
@@ -397,6 +419,7 @@ def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
     body = parse_without_magics(source).body
     last = body[-1] if body else None
     if isinstance(last, ast.FunctionDef):
+        # Otter calls a test function with the globals that its parameters name; `env` is all.
         names = (
             "globals()" if parameter.arg == "env" else parameter.arg for parameter in last.args.args
         )
@@ -411,6 +434,7 @@ def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
     result_text = "".join("".join(data.get("text/plain", "")) for data in results).strip()
     never_ran = not outputs and raw.get("execution_count") is None
     if isinstance(last, ast.Expr) and (result_text or never_ran):
+        # Replace the last expression with an assertion, keeping `a = 1` in `a = 1; f(a)`.
         above = source.split("\n")[: last.lineno - 1]
         above += [
             ast.unparse(statement) for statement in body[:-1] if statement.lineno == last.lineno
@@ -418,6 +442,7 @@ def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
         test = comparison(last.value, result_text) if result_text else _guess_condition(last.value)
         source = "\n".join((*above, f"assert {test}")) if test else source
     if stdout.strip():
+        # The test must also print what it printed for the instructor, apart from whitespace.
         inner = "\n".join(
             f"    {line}" for line in ast.unparse(parse_without_magics(source)).split("\n")
         )
@@ -425,9 +450,8 @@ def _add_assertion(source: str, raw: Mapping[str, Any]) -> str:
             "import contextlib, io\nwith contextlib.redirect_stdout(io.StringIO()) as printed:\n"
             f"{inner}\nassert printed.getvalue().split() == {stdout.split()!r}"
         )
-    return (
-        source if body and any(not _is_constant(statement) for statement in body) else "assert True"
-    )
+    is_empty = all(map(_is_constant, body))
+    return "assert True" if is_empty else source
 
 
 def _is_constant(node: ast.stmt) -> bool:
@@ -457,5 +481,6 @@ def comparison(value: ast.expr, shown: str) -> str:
         ast.literal_eval(text)
         expected = ast.parse(text, mode="eval").body
     except (ValueError, SyntaxError, TypeError):
+        # The output is not a literal, so compare it as text.
         return f"repr({ast.unparse(value)}).split() == {shown.split()!r}"
     return ast.unparse(ast.Compare(value, [ast.Eq()], [expected]))

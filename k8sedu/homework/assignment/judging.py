@@ -9,6 +9,9 @@ Numbers are compared by value, so 3.0 equals 3, but `True` does not equal 1; `eq
 rules. Objects that claim to be equal to everything do not pass, because only their data is
 compared.
 
+A fault is the reason why an answer is wrong, and is empty for a right one. A labeled value is JSON
+for something that JSON lacks, such as a table; `kind_of` returns its kind, or "" for a plain value.
+
 >>> judge_of([1, 2]).fault([1, 2]), judge_of(1).fault(True)
 ('', 'gave True, expected 1')
 >>> any_order([[1, 1], [2, 1]]).fault([[2, 1], [1, 1]])
@@ -262,7 +265,7 @@ def verdict(judge: Judge, value: Any) -> Verdict:
         with limit_cpu_time(JUDGING_S):
             value = _convert_for_judge(judge, value)
             fault = judge.fault(value)
-            fault = reword(fault, fault[:1_000])
+            fault = reword(fault, fault[:1_000])  # shorten it, but keep the kind of remark
             return Verdict(fault, judge.data(value), judge.results(value)) if fault else Verdict()
     except Exception as error:
         kind = type(error).__name__
@@ -272,6 +275,7 @@ def verdict(judge: Judge, value: Any) -> Verdict:
 
 def judge_failure(judge: Judge, fault: str) -> Verdict:
     """Return the verdict on a call that gave no value that the judge can read."""
+    # Marking the fault as unforeseen suppresses a hint that would not explain it.
     is_unforeseen = judge.hint_needs_value and remarks.kind_of(fault) is Kind.OTHER
     return Verdict(Remark(fault, Kind.UNFORESEEN) if is_unforeseen else fault)
 
@@ -382,7 +386,7 @@ def plain(value: Any, *, depth: int = 0, is_labelled: bool = False) -> Any:
     if value is None or kind in (bool, int, str):
         return value
     if kind is float and math.isfinite(value):
-        return whole(value)
+        return whole(value)  # 3.0 becomes 3
     if depth >= DEPTH_MAX:
         raise AnswerError(f"is nested more than {DEPTH_MAX} deep")
     if kind in (list, tuple):
@@ -392,6 +396,7 @@ def plain(value: Any, *, depth: int = 0, is_labelled: bool = False) -> Any:
             key: plain(item, depth=depth + 1, is_labelled=is_labelled)
             for key, item in value.items()
         }
+    # Other types, such as NumPy's, may have a built-in equivalent.
     simpler = usual(value) if kind not in (dict, float) else value
     if simpler is not value:
         return plain(simpler, depth=depth + 1, is_labelled=is_labelled)

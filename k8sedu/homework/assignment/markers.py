@@ -55,6 +55,7 @@ NOUNS = {
     ),
     SCHEME: ("MARKSCHEME", "MARKINGSCHEME", "GRADINGSCHEME", "RUBRIC"),
 }
+"""Region → what authors may call it, in capitals and without spaces."""
 VERBS = {
     "BEGIN": "BEGIN",
     "BEGINNING": "BEGIN",
@@ -67,6 +68,7 @@ FILLERS = ("OF", "THE")
 CHINESE = re.compile(
     r"(?:开始|结束)(?:隐藏|解答|答案)\w{0,2}|(?:隐藏|解答|答案)\w{0,2}(?:开始|结束)"
 )
+"""Matches "begin" or "end" together with "hidden", "solution" or "answer", in Chinese."""
 OTHER_TOOLS = re.compile(
     r"BEGIN (?:QUESTION|TESTS?|PROMPT|ANSWER|ASSIGNMENT|TEST CONFIG)|ASSIGNMENT CONFIG"
     r"|(?:HASHED )?AUTOTEST\b.*"
@@ -76,6 +78,7 @@ OTTER_COMMENTS = re.compile(r"SOLUTION(?: NO PROMPT)?|HIDDEN(?:[ _-]*(?:TESTS?|C
 AFTER_LABEL = (
     r"(?: (?:below|follows?|only|(?:from |go |starts? |begins? )?here))?(?:\s*[:(].*|\s+\d+)?"
 )
+"""What may follow a label: "below" or "start here", and then ": …", "(…)" or a number."""
 LABELS = {
     HIDDEN: re.compile(
         r"(?i:(?:hidd?en|secret|private)[ _-]*(?:unit )?"
@@ -86,11 +89,13 @@ LABELS = {
         rf"(?i:{AFTER_LABEL})"
     ),
 }
+"""Region → the comments that announce it, such as "hidden tests below" or "model solution"."""
 HARMLESS_LINE = re.compile(
     r"\s*(?:#.*|@.*|earned\(.*|(?:async def|def|class|import|from) .*|[)\]].*:|)"
 )
 """Matches lines that may come between a label and its marker without giving anything away."""
 STUB = re.compile(r"\s*(?:pass|raise NotImplemented.*|(?:\w+ = )?(?:\.\.\.|None))\s*(?:#.*)?")
+"""Matches a placeholder such as `pass` or `x = ...`, which gives nothing away."""
 DOCSTRING = re.compile(r"(?ms)^[ \t]*r?(\"{3}|'{3}).*?\1")
 HIDING_TAGS = {
     "solution": SOLUTION,
@@ -105,6 +110,7 @@ HIDING_TAGS = {
     "otterignore": None,
     "otterassignsolutioncell": SOLUTION,
 }
+"""A cell tag that looks as if it hid something → the region that really does so, if any."""
 FLAGS = ("solution", "grade", "locked")
 EXPECTED = f"### {SOLUTION.begin} or ### {HIDDEN.begin}"
 
@@ -177,6 +183,7 @@ def suggest_marker(line: str, *, is_code: bool) -> str:
     is_loud = is_banner or text.isupper()
     if is_banner and CHINESE.fullmatch(text.replace(" ", "")):
         return (HIDDEN if "隐藏" in text else SOLUTION).begin
+    # The leading words, up to any other punctuation. `[^\W_]` is a letter or a digit.
     head = re.match(r"[^\W_]+(?:[\s_:.-]+[^\W_]+)*", text)
     if head is None or not (is_loud or head[0] == text):
         return ""
@@ -205,7 +212,9 @@ def _extract_comment(line: str, *, is_code: bool) -> tuple[str, bool]:
     if is_code and "#" in line:
         line = line.partition("#")[2]
     elif is_code and not re.fullmatch(r"\s*(?://|%|<!--|=+)?[A-Za-z ]+(?:-->|=+)?\s*", line):
+        # Code without "#" counts only if it is bare words, or a comment of another language.
         return "", False
+    # From the first letter or digit to the last.
     inner = re.search(r"[^\W_](?:.*[^\W_])?", line[:200])
     return (inner[0] if inner else ""), is_banner
 
@@ -214,6 +223,7 @@ def _match_marker(letters: str, *, is_loud: bool) -> str:
     """Return the marker whose verb and noun these letters are, in either order."""
     if len(letters) > 30:
         return ""
+    # The spaces are gone, so try every split that leaves at least three letters on each side.
     for cut in range(3, len(letters) - 2):
         front = letters[:cut]
         back = letters[cut:]
@@ -226,7 +236,7 @@ def _match_marker(letters: str, *, is_loud: bool) -> str:
 
 def _match_verb(word: str, *, is_loud: bool) -> str:
     """Return BEGIN or END for a word that means one of them, otherwise an empty string."""
-    # One letter turns END into ordinary words, such as "send" and "and".
+    # END allows only swapped letters, since one wrong letter gives words such as "send" and "and".
     if word in VERBS or word in ("EDN", "NED"):
         return VERBS.get(word, "END")
     return "BEGIN" if is_near(word, "BEGIN") and (is_loud or word != "BEING") else ""
@@ -257,6 +267,7 @@ def _is_within_typos(word: str, target: str, typos: int) -> bool:
         (index for index, (a, b) in enumerate(zip(word, target, strict=False)) if a != b), None
     )
     if index is None:
+        # One is a prefix of the other, and the difference in length was checked above.
         return True
     word = word[index:]
     target = target[index:]

@@ -51,8 +51,8 @@ SCHEMA_VERSION = 3
 OPEN_FLAGS = os.O_RDONLY | sum(
     getattr(os, name, 0) for name in ("O_NOFOLLOW", "O_NONBLOCK", "O_BINARY")
 )
-"""Flags for opening a file, as far as the system supports them: opening a pipe does not block, and
-Windows does not change line endings.
+"""Flags for opening a file, as far as the system supports them: links are not followed, opening a
+pipe does not block, and Windows does not change line endings.
 """
 
 
@@ -177,6 +177,7 @@ def read_bytes(path: Path, *, bytes_max: int = BYTES_MAX) -> bytes:
         NotebookError: the file does not exist or is too large.
     """
     try:
+        # Not every system has O_NOFOLLOW.
         if path.is_symlink():
             raise OSError
         descriptor = os.open(path, OPEN_FLAGS)
@@ -327,7 +328,7 @@ def region_lines(source: str, region: Region) -> Iterator[range]:
     Raises:
         NotebookError: the region begins twice or does not end.
     """
-    start = 0
+    start = 0  # the line on which the open region begins; 0 outside a region
     for number, line in enumerate(source.split("\n"), 1):
         if region.begin in line:
             if start:
@@ -352,6 +353,7 @@ def remove_region(source: str, region: Region, *, stub: str = "") -> str:
     indentation.
     """
     lines = source.split("\n")
+    # Work from the bottom up, so that the line numbers (from 1) of earlier regions stay valid.
     for span in reversed(list(region_lines(source, region))):
         indent = re.match(r"\s*", lines[span.start - 1])
         prefix = indent[0] if indent else ""
@@ -365,6 +367,7 @@ def visible(cell: Cell) -> str:
     source = cell.source
     for region in REGIONS:
         source = remove_region(source, region)
+    # In an answer without markers, the whole cell is the solution.
     return "" if cell.solution and SOLUTION.begin not in cell.source else source
 
 

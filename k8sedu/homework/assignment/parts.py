@@ -1,4 +1,8 @@
-"""Select some questions of an assignment, so that a class can get a part of it each week."""
+"""Select some questions of an assignment, so that a class can get a part of it each week.
+
+A part is named after the whole and its questions, such as `raft-q1-q2`. Its seal is a hash of its
+content, which shows whether it has been edited.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +18,7 @@ from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, a
 from k8sedu.language import Words, inflect
 
 HEADING = re.compile(r"^(?=## )", re.MULTILINE)
+"""Matches the position before a `## ` heading, so that splitting keeps the heading."""
 DRAFT_HASHES = ("text", "settings")
 """Metadata of `homework new` that a part inherits, and that depends on all questions."""
 
@@ -68,6 +73,7 @@ def split_name(part: Assignment) -> tuple[str, list[str]]:
     """
     name = str(part.notebook.homework.get("name", "")).removesuffix("-zh")
     questions: list[str] = []
+    # The whole's name may contain hyphens, too, so remove only known questions, from the end.
     for question in reversed(part.questions):
         for word in (question.id, _strip_letter(question.id)):
             if name.endswith(f"-{word}") and word not in questions:
@@ -126,6 +132,7 @@ def seal_of(part: nb.Notebook) -> str:
 
 def _read_names(assignment: Assignment, selections: Sequence[str]) -> Iterator[str]:
     """Yield the names in lists such as `q1,2`, each with its `q`."""
+    # An empty selection becomes one empty word, which is reported as unknown.
     for word in re.findall(r"[^,\s]+", ",".join(selections)) or [""]:
         name = (
             f"q{word}"
@@ -149,6 +156,7 @@ def _match_question_ids(assignment: Assignment, names: Collection[str]) -> list[
 
 
 def _strip_letter(question: str) -> str:
+    """Return `q2` for `q2a`."""
     return re.sub(r"(?<=\d)[a-z]$", "", question)
 
 
@@ -157,6 +165,7 @@ def _select_cells(assignment: Assignment, questions: Collection[str], remark: st
     Text and pictures belong to the question below them.
     """
     pairs = list(zip(assignment.notebook.data["cells"], assignment.notebook.cells, strict=True))
+    # The question of each cell. Cells below the last question have none, and are always kept.
     owners: list[str] = []
     owner = ""
     for _, cell in reversed(pairs):

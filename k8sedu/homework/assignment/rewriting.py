@@ -1,4 +1,8 @@
-"""Prepare a test cell for the grader's process. Its lines keep their numbers and their meaning."""
+"""Prepare a test cell for the grader's process. Its lines keep their numbers and their meaning.
+
+The student's objects live in the sandbox, so some statements become calls of functions such as
+`__forget__`, which the grader provides when it runs the test.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ def visible_tree(source: str) -> ast.Module:
     blank = ["" if number in hidden else line for number, line in numbered]
     with suppress(SyntaxError):
         return parse_without_magics("\n".join(blank))
-    # A block may consist of hidden lines only.
+    # A block that consists only of hidden lines is now empty, so put `pass` at each BEGIN marker.
     marker = re.compile(rf"#.*{HIDDEN.begin}.*")
     passes = {number: marker.sub("pass", line) for number, line in numbered if marker.search(line)}
     with suppress(SyntaxError):
@@ -87,6 +91,7 @@ class _Rewriter(ast.NodeTransformer):
         self.generic_visit(node)
         test = node.test
         if isinstance(test, ast.Compare) and [type(operator) for operator in test.ops] == [ast.Eq]:
+            # `a == b` becomes `__compared__(a, 0) == __compared__(b, 1)`.
             test.left = _build_call(COMPARED, test, test.left, 0)
             test.comparators = [_build_call(COMPARED, test, test.comparators[0], 1)]
         return node
@@ -96,8 +101,10 @@ class _Rewriter(ast.NodeTransformer):
         self.generic_visit(node)
         match node:
             case ast.Compare(_, _, [ast.Constant(None | True | False)]):
+                # These are singletons in every process.
                 return node
             case ast.Compare(left, [ast.Is() | ast.IsNot() as operator], [right]):
+                # The last argument is True for `is`, and False for `is not`.
                 return _build_call(IDENTICAL, node, left, right, isinstance(operator, ast.Is))
         return node
 
@@ -121,6 +128,7 @@ class _Rewriter(ast.NodeTransformer):
         """Define a subclass of a student's class in the sandbox, where its parent is."""
         if not any(root_of(parent) in self.owned for parent in node.bases):
             return self.generic_visit(node)
+        # A test's `exec` and `eval` run in the sandbox.
         fetch = ast.Assign([ast.Name(node.name, ast.Store())], _build_call("eval", node, node.name))
         return [
             _build_call_statement("exec", node, ast.unparse(node)),

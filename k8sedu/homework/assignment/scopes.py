@@ -9,6 +9,10 @@ cannot replace `assert_equal`, a helper function or a tolerance. The instructor'
   it. Classes, plots and random data are the student's, too, because both sides need the same ones.
 - An import in a solution counts only if the student's notebook has it, too.
 - A name that a test binds stays in the grader, unless it patches something that the answers use.
+
+A `line` is a whole top-level `Statement`, with the names that it binds, reads and changes. Varying
+data, such as random numbers, may differ between two runs. A direct test only calls the student's
+functions with data (see `direct_calls`).
 """
 
 from __future__ import annotations
@@ -39,13 +43,17 @@ VARYING = re.compile(
     r"\bawait\b|\brandom\.(?!(?:Random|RandomState|default_rng)\([^)])|\b(?:rand[nia-z]*|sample|shuffle"
     r"|choices?|rvs|input|now|today|time|perf_counter|train_test_split|make_[a-z]+s)\("
 )
-"""Matches code whose result may differ between the grader and the sandbox."""
+"""Matches code whose result may differ between the grader and the sandbox, such as `shuffle(` or
+`now(`, but not a seeded generator such as `random.Random(7)`."""
+# Four ways in which a test could use a student's string as code, a path or a command.
 LOADS_CODE = re.compile(r"\b(?:pickle|joblib|dill|shelve|marshal|runpy|torch\.load|\w+_pickle)\b")
 USES_FILES = re.compile(r"\b(?:open|load\w*|read\w*|exists|is_?file|Path|genfromtxt|imread|stat)\(")
 RUNS_TEXT = re.compile(r"\b(?:sympify|parse_expr|subprocess|system|popen|allow_pickle|doctest)\b")
 OS_CALLS = re.compile(r"\b(?:os|shutil|importlib|getattr|to_csv|save\w*|query|eval)\b")
 SETS_GIVEN = re.compile(r"^given(?:\[.*\])? *\|?=(?!=)|^given\.update\(", re.MULTILINE)
+"""Matches `given = …`, `given["size"] = …`, `given |= …` and `given.update(…)`."""
 WRITES_MODULE = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
+"""Matches `%%writefile rules.py`, and captures the module's name."""
 IMPORTS_CHECKS = re.compile(
     r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu"
     r"(?:\.(?:course|homework|quiz|slides|web)\b"
@@ -53,7 +61,9 @@ IMPORTS_CHECKS = re.compile(
     r"[^\n(]*(?:\([^)]*\))?",
     re.MULTILINE,
 )
-"""Matches an import of the teaching tools, which do not exist in the sandbox."""
+"""Matches an import of the teaching tools, which do not exist in the sandbox, such as
+`from k8sedu.homework import check`. Group 1 is the indentation, and the group "root" is set for the
+form `from k8sedu import homework`."""
 BUILTIN = frozenset(dir(builtins))
 _RANDOMNESS = ""
 """A pseudo-name of the student's. Every function with a varying result counts as reading it, so
@@ -150,7 +160,10 @@ def _compile_node(node: ast.stmt | ast.Module, name: str, *, optimize: int = 0) 
 
 
 class _ScopeAnalyzer:
-    """Walks through the instructor's notebook from top to bottom."""
+    """Walks through the instructor's notebook from top to bottom.
+
+    `visit` and `test` must follow the order of the cells, because each updates who owns a name.
+    """
 
     def __init__(self, cells: Sequence[Cell], setup_names: frozenset[str]) -> None:
         self.cells = [(cell, statements(cell.source)) for cell in cells]
@@ -176,12 +189,14 @@ class _ScopeAnalyzer:
             *setup_names,
             "given",
         }
+        """The names whose objects are assumed never to change."""
         self._mutable -= self._fixed
         self._needed_by_tests = self._add_dependencies(
             _merge_sets(line.reads for line in self._test_lines)
         )
         self._student_names: set[str] = set()
         self._test_names: set[str] = set()
+        """The variables that earlier tests have bound in the grader."""
         self._varying: set[str] = set()
         """The student's names that no answer binds, such as random data."""
         self._uses: dict[str, frozenset[str]] = {}
@@ -190,9 +205,11 @@ class _ScopeAnalyzer:
         self._earlier_code: list[CodeType] = []
         """The grader's own statements so far, which are needed to list a test's checks."""
         self._given_imports = set(setup_names)
+        """The imported names that students get without writing the import."""
         self._solution_imports: dict[str, str] = {}
         self._grader_variables: set[str] = set()
         self._seeded = set(setup_names & {"SEED"})
+        """`SEED`, and the random generators that are created from it."""
         self._system_users = _merge_sets(
             line.binds
             for line in (*self._code_lines, *self._test_lines)
@@ -241,8 +258,10 @@ class _ScopeAnalyzer:
         is_seeded = bool(line.reads & self._seeded)  # both sides draw the same numbers
         varies = not (line.is_definition or is_seeded) and VARYING.search(source) is not None
         if line.is_import:
+            # The pattern captures the package after `import` or `from`.
             runs_in_grader = self._sandbox_modules.isdisjoint(re.findall(r"^\w+ (\w+)", source))
         elif isinstance(line.node, ast.ClassDef):
+            # Of all classes, only test cases and judges are the grader's.
             runs_in_grader = not is_answer and re.search(r"TestCase|\bJudge\)", source) is not None
         elif line.is_definition:
             runs_in_grader = not is_answer and not line.changes & self._mutable
@@ -252,6 +271,7 @@ class _ScopeAnalyzer:
                 reads -= {_RANDOMNESS}
             is_independent = reads.isdisjoint(self._student_names | self._test_names)
             runs_in_grader = is_independent and not (is_answer or varies or names & self._mutable)
+        # The statement rebinds these names, so forget what was known about them.
         is_helper = isinstance(line.node, ast.FunctionDef) or bool(line.reads & self._varying)
         self._test_names -= names
         self._varying -= names
@@ -275,6 +295,7 @@ class _ScopeAnalyzer:
             self._grader_variables |= names
         self._uses |= dict.fromkeys(sorted(line.binds), line.inner)
         if line.is_definition and VARYING.search(source):
+            # A definition binds only its own name, which `min` takes from the set.
             self._uses[min(line.binds)] |= {_RANDOMNESS}
             self._student_names.add(_RANDOMNESS)
         if names & self._needed_by_tests or source.endswith("import *"):
@@ -287,12 +308,14 @@ class _ScopeAnalyzer:
         source = cell.source
         name = cell.grade_id
         visible_lines = [statement(node) for node in visible_tree(source).body]
+        # Besides its own variables, a test binds the globals that its functions change.
         binds = _merge_sets(line.binds | (line.changes & line.inner) for line in lines)
         reads = _merge_sets(self._find_reads(line) for line in lines)
         free_names = reads - binds
         owned = frozenset(self._student_names) - {_RANDOMNESS}
         shared = self._find_patched_names(binds)
         answers = self._find_answer_names(reads, binds)
+        # Empty unless the assertions are converted to checks.
         older_trees = _convert_asserts(source, answers - binds) if older_asserts else []
         visible_part, whole = older_trees or [visible_tree(source), parse_without_magics(source)]
         has_checks = bool(
@@ -317,6 +340,7 @@ class _ScopeAnalyzer:
         # Optimizing removes the assertions, which would fail without a student's values.
         drafts = (_compile_node(tree, name, optimize=1) for tree in (visible_part, whole))
 
+        # A variable that the hidden part mentions is not lent to later cells, unless they need it.
         hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
         read_by_code = _merge_sets(line.reads for line in self._code_lines)
         variables = _merge_sets(
@@ -354,7 +378,7 @@ class _ScopeAnalyzer:
             data=free_names & self._grader_variables,
             uses_system=_uses_system(source) or bool(reads & self._system_users),
         )
-        self._leave_test(cell, lines, binds - shared, is_hidden=is_hidden)
+        self._leave_test(cell, lines, binds - shared, has_hidden_part=is_hidden)
         return live
 
     def _leave_test(
@@ -363,7 +387,7 @@ class _ScopeAnalyzer:
         lines: Sequence[Statement],
         local_names: frozenset[str],
         *,
-        is_hidden: bool,
+        has_hidden_part: bool,
     ) -> None:
         """Record what a test leaves for later ones. Its `local_names` stay in the grader."""
         name = cell.grade_id
@@ -374,7 +398,7 @@ class _ScopeAnalyzer:
         self._steps = [
             Step(_compile_node(line.node, name), frozenset(), is_import=True)
             for line in lines
-            if is_hidden and line.is_import and line.binds <= local_names
+            if has_hidden_part and line.is_import and line.binds <= local_names
         ]
         self._test_names |= local_names - self._modules.keys()
         self._student_names -= local_names
@@ -427,6 +451,7 @@ def prepared_cells(cells: Sequence[Cell]) -> list[Cell]:
     """Return the cells that generate a student's parameters, and the fixed ones above."""
     fixed = [cell for cell in cells if cell.is_trusted]
     uses_k8sedu = any(cell.purpose or IMPORTS_CHECKS.search(cell.source) for cell in fixed)
+    # Drop the locked cells after the last one that sets the parameters.
     while fixed and fixed[-1].purpose not in ("seed", "setup"):
         if uses_k8sedu and SETS_GIVEN.search(fixed[-1].source):
             break
@@ -442,9 +467,8 @@ def _find_immutable_names(lines: Sequence[Statement]) -> frozenset[str]:
         return line.is_import or isinstance(line.node, ast.FunctionDef) or is_constant
 
     declared = (node.names for node in _walk_nodes(lines) if isinstance(node, ast.Global))
-    variables = _merge_sets(line.binds for line in lines if not is_fixed(line)) | _merge_sets(
-        declared
-    )
+    variables = _merge_sets(line.binds for line in lines if not is_fixed(line))
+    variables |= _merge_sets(declared)
     return _merge_sets(line.binds for line in lines if is_fixed(line)) - variables
 
 
@@ -454,6 +478,7 @@ def _may_test(line: Statement) -> bool:
     value = node.value if isinstance(node, ast.Expr) else None
     is_idle = isinstance(value, ast.Constant) or isinstance(node, ast.Pass)
     is_idle = is_idle or (isinstance(node, ast.Assign) and not line.reads)
+    # A call that reads no name but its own, such as `print("ok")`, cannot test anything.
     is_remark = value is not None and name_of(value) in ("print", "earned") and len(line.reads) < 2
     return not (is_idle or is_remark or line.is_import or line.is_definition)
 
@@ -499,6 +524,7 @@ def _find_patched_attributes(
             path = ast.unparse(node)
         elif isinstance(node, ast.Call) and texts and name_of(node) in ("object", "setattr"):
             path = f"{ast.unparse(node.args[0])}.{texts[0]!s}"
+        # Resolve the alias: `np.sum` is `numpy.sum`. Attributes of other objects do not count.
         root, _, attributes = path.partition(".")
         path = f"{modules[root]}.{attributes}" if root in modules else ""
         if texts and name_of(node) == "patch":

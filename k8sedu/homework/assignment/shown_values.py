@@ -1,5 +1,7 @@
 """Show values in messages: as in Python, shortened, and tables by their size and columns.
 
+A labeled value is JSON for something that JSON lacks: a dict whose only key is `$` and its kind.
+
 >>> (
 ...     format_briefly([1, "a", None]),
 ...     format_briefly({"$float": "nan"}),
@@ -25,8 +27,10 @@ _KEY_PREFIX = "\ue000"
 itself has only string keys.
 """
 _NON_STRING_KEY = re.compile(rf'"{_KEY_PREFIX}(?:[^"\\]|\\.)*"')
+"""Matches a JSON string that begins with that prefix."""
 _CONSTANTS = {"true": "True", "false": "False", "null": "None", "NaN": "nan", "Infinity": "inf"}
 _STRING_OR_CONSTANT = re.compile(rf'"(?:[^"\\]|\\.)*"|{"|".join(_CONSTANTS)}')
+"""Matches whole strings, too, so that a word such as "null" inside one is left alone."""
 
 
 class _UnquotedText(str):
@@ -65,6 +69,7 @@ as_json = format_in_full
 
 
 def _make_readable(value: Any) -> Any:
+    """Replace all labeled values by ones that `json.dumps` shows in a familiar form."""
     if type(value) is list:
         return [_make_readable(item) for item in value]
     if type(value) is not dict:

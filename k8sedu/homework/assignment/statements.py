@@ -15,8 +15,11 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 MAGIC = re.compile(r"^([^\S\n]*)(?:%time +(?=\S)|((?:\w+ *= *)?(?:%+[A-Za-z]|![^=]).*|.*\w\?+$))")
+"""Matches IPython syntax, and captures the indentation and the command: `%magic`, `x = !ls` or
+`len?`. Of `%time f()`, it matches only the prefix, without a command."""
 PYLAB = re.compile(r"^%pylab\b.*", re.MULTILINE)
 NOT_PYTHON = re.compile(r"\s*%%(?!time|capture|prun)")
+"""Matches a cell magic such as `%%bash`, except those whose body is ordinary Python."""
 MUTATING_METHODS = frozenset(
     {"append", "extend", "insert", "pop", "remove", "clear", "sort", "reverse", "add", "update"}
     | {"discard", "setdefault", "popitem", "fit", "fit_transform", "fill", "resize"}
@@ -25,6 +28,7 @@ MUTATING_METHODS = frozenset(
 DISPLAY_FUNCTIONS = frozenset(
     {"print", "display", "head", "tail", "describe", "info", "show", "len", "type"}
 )
+"""Calls that only show something, and so change nothing even as a statement of their own."""
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 
 
@@ -61,6 +65,7 @@ def parse_without_magics(source: str) -> ast.Module:
     lines = [] if NOT_PYTHON.match(source) else source.split("\n")
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
+        # Replace only lines that the parser rejects: a line inside a string may look like a magic.
         while True:
             try:
                 return ast.parse("\n".join(lines))
@@ -90,6 +95,7 @@ def statement(node: ast.stmt) -> Statement:
     """Return a statement with its names."""
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
+        # A notebook allows `await` at the top level, but `symtable` does not.
         top = symtable.symtable(ast.unparse(node).replace("await ", ""), "cell", "exec")
     symbols = top.get_symbols()
     binds = {
@@ -99,9 +105,11 @@ def statement(node: ast.stmt) -> Statement:
     nested_globals = list(_find_nested_globals(top))
     inner = {symbol.get_name() for symbol in nested_globals}
     if isinstance(node, ast.AugAssign) or any(map(_is_deletion, ast.walk(node))):
+        # `x += 1` and `del x` need the name to exist, but `symtable` counts them only as bindings.
         reads |= binds
     changes = {name for name in _find_mutated_names(node) if name in reads | inner}
     changes |= {symbol.get_name() for symbol in nested_globals if symbol.is_assigned()}
+    # A comprehension can be a nested scope, too, but it runs at once and so is not `inner`.
     has_functions = any(isinstance(child, (*DEFINITIONS, ast.Lambda)) for child in ast.walk(node))
     return Statement(
         node,
@@ -140,6 +148,7 @@ def _find_call_mutations(call: ast.Call) -> Iterator[str]:
     """Yield what a call without a result may change: its object, or else its arguments."""
     if isinstance(call.func, ast.Attribute):
         yield root_of(call.func)
+    # `random.shuffle(rows)` looks like a method, but changes its argument.
     if not isinstance(call.func, ast.Attribute) or name_of(call) == "shuffle":
         yield from (getattr(argument, "id", "") for argument in call.args)
 

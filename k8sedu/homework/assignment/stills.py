@@ -1,4 +1,4 @@
-"""Turn what the verbs of a run return into an image that any notebook shows.
+"""Turn the result of `run.play()`, `run.plot()` and so on into an image that any notebook shows.
 
 Jupyter removes scripts, styles and inline SVG from a notebook that it does not trust yet, as every
 notebook from a teacher is. It keeps an `<img>`. An image also has no later step and no tooltip that
@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError
 
 SVG = re.compile(r"\s*(?:<\?xml.*?>\s*)?(?:<!DOCTYPE.*?>\s*)?(<svg\b.*</svg>)\s*", re.DOTALL)
+"""Matches a whole SVG document, and captures its `<svg>` element."""
 POINTS = re.compile(r'(?<=\d)pt(?=" (?:height|viewBox)=)')
 """Matches the unit in the size of matplotlib's SVG."""
 
@@ -59,6 +60,7 @@ def picture(value: Any, at: Any = None) -> Still:
     """
     if isinstance(value, Still) and at is None:
         return value
+    # A run has `play`, and the player that it returns has `film_strip`.
     if hasattr(type(value), "play"):
         value = value.play()
     if hasattr(type(value), "film_strip"):
@@ -103,6 +105,7 @@ def _capture_animation(player: Any, moment: Any) -> Still:
 def _find_figure(value: Any) -> Any:
     """Return the matplotlib figure of a chart, of a list of charts, or of a networkx graph."""
     artist = value[0] if isinstance(value, list) and value else value
+    # A value can only come from a library that is already loaded, so none is imported to check.
     if "networkx" in sys.modules and isinstance(value, sys.modules["networkx"].Graph):
         from matplotlib.figure import Figure
 

@@ -3,6 +3,9 @@
 A KeepAlive is a green dot, and the reset by a new leader a thick purple arrow. The countdown of a
 former leader continues as a dashed line, with no area under it: no member counts it.
 
+A label has several wordings, longest first, and several possible spots. It takes the first pair
+that fits between the shapes and labels drawn so far, or is omitted. A `role` is a color's name.
+
 Left out: the names of keys on a slide.
 """
 
@@ -91,8 +94,9 @@ class Slot(NamedTuple):
     pitch: float
     bottom: float
     is_first: bool = True
-    """Whether no lane above it explains a reset."""
+    """Whether it is the first lane that can explain a reset: no lane above it has one."""
     is_last: bool = True
+    """Whether it is the bottom lane, which alone labels gaps and the renewal interval."""
 
     def row_y(self, row: float) -> float:
         """Return the middle of a row of keys."""
@@ -162,6 +166,7 @@ class Lane:
 
     def _draw_sawtooth(self) -> Iterator[Shape]:
         polylines: list[list[Point]] = []
+        # Consecutive slopes form one line, which breaks where no leader counts down.
         for number, slope in enumerate(self.life.slopes):
             if not number or slope.start_us != self.life.slopes[number - 1].end_us:
                 polylines.append([])
@@ -332,12 +337,10 @@ class Lane:
         for moment in self.life.ends:
             self._draw_end_label(moment)
         marked_moments = [
-            moment for moment in self.life.moments if (moment.step, moment.kind) in self.places
-        ]
-        marked_moments = [
             moment
-            for moment in marked_moments
-            if moment.lease == self.life.lease or moment.kind not in NAMES
+            for moment in self.life.moments
+            if (moment.step, moment.kind) in self.places
+            and (moment.lease == self.life.lease or moment.kind not in NAMES)
         ]
         for moment in marked_moments:
             if moment.kind == "lease_expired":
@@ -363,9 +366,8 @@ class Lane:
         """Name each kind of routine mark once, where there is room, and every old deadline."""
         for kind, (full_name, role) in NAMES.items():
             wordings = [full_name, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [full_name]
-            candidates = [moment for moment in marked_moments if moment.kind == kind][
-                :MAX_LABEL_CANDIDATES
-            ]
+            same_kind = [moment for moment in marked_moments if moment.kind == kind]
+            candidates = same_kind[:MAX_LABEL_CANDIDATES]
             for text, moment in product(wordings, candidates):
                 if kind == "old_deadline":
                     self._draw_deadline_label(moment, weight=400)
@@ -400,19 +402,17 @@ class Lane:
             after.start_us: before.end_us for before, after in pairwise(self.life.slopes)
         }
         for moment in self.life.moments:
-            if (
-                moment.leader
-                and not moment.former
-                and moment.time_us in gap_start_by_end
-                and moment.lease == 0
-            ):
+            ends_gap = moment.leader and not moment.former and moment.time_us in gap_start_by_end
+            is_about_all_leases = moment.lease == 0
+            if ends_gap and is_about_all_leases:
                 length = duration(moment.time_us - gap_start_by_end[moment.time_us])
                 text = Words(f"no leader for {length}", f"{length} 内没有领导者")
                 spot = Spot(
                     self.axis.x(moment.time_us) + GAP_LABEL_INDENT, self.slot.zero - NOTE_RISE
                 )
-                is_whole = gap_start_by_end[moment.time_us] > self.life.since_us
-                if is_whole:
+                # A gap at the very start of the lane may have begun earlier.
+                is_length_known = gap_start_by_end[moment.time_us] > self.life.since_us
+                if is_length_known:
                     self._draw_label(moment, "gap", [[text]], [spot], RED, weight=400)
 
     def _draw_interval_label(self) -> None:
@@ -468,7 +468,8 @@ class Lane:
             Words(f"revision {jump}", f"修订版本 {jump}"),
         ]
         if not moment.detail["changed"]:
-            # No bar of a key shows that the lease outlasts its TTL until the leader's next check.
+            # Without keys there is no new revision. Give the time instead, which shows that the
+            # lease outlasts its TTL until the leader's next check.
             time = duration(moment.time_us)
             wordings = (
                 [Words(f"lease ends at {time}", f"租约在 {time} 结束")] if moment.is_expiry else []
@@ -497,7 +498,8 @@ class Lane:
         short = Words("reset", "重置")
         wordings = [[reset, explained_ttl], [reset, new_ttl], [one_line], [short, new_ttl], [short]]
         if not (self.slot.is_first or lease_state.checkpoint_s):
-            wordings = [[Words("reset too", "同样重置")], wordings[-1]]
+            # A lane above already explains the reset.
+            wordings = [[Words("reset too", "同样重置")], [short]]
         self._draw_label_near(moment, wordings, PURPLE, weight=600)
 
     def _draw_label_near(
@@ -511,10 +513,11 @@ class Lane:
         elif moment.kind in REQUESTS and y == self.slot.zero:
             offsets = (*STACKED_ABOVE, *offsets)
         spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offsets]
-        # Below the sawtooth, this label would seem to name a green dot.
+        # Below the sawtooth, a lost KeepAlive's label would seem to name a green dot.
         lowest = y + 1 if moment.kind == "keep_alive_lost" else self.slot.zero - MIN_RISE
         spots = [spot for spot in spots if self.slot.top < spot.y < lowest]
         if opposite := OPPOSITES.get(moment.kind):
+            # Nor may a label extend over a dot with the opposite meaning.
             xs = [dot_x for (_, kind), (dot_x, _) in self.places.items() if kind == opposite]
             spots = [spot for spot in spots if not spans_any(wordings[0][0], spot, xs)]
         return self._draw_label(moment, moment.kind, wordings, spots, role, weight=weight)

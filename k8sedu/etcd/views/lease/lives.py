@@ -35,7 +35,10 @@ class Slope(NamedTuple):
 
 
 class KeyPeriod(NamedTuple):
-    """A period in which a key is attached. `how` says how it ends; empty if it does not end."""
+    """A period in which a key is attached, or in `Life.free`, exists without a lease.
+
+    `how` is "detached" or "deleted" if it ends that way, and otherwise empty.
+    """
 
     start_us: int
     end_us: int
@@ -53,7 +56,7 @@ class Life:
     """The moments that are about this lease or about all leases."""
     slopes: list[Slope] = field(default_factory=list)
     ghosts: list[Slope] = field(default_factory=list)
-    """The slopes that former leaders would have counted."""
+    """The countdowns of former leaders, continued as if they still led."""
     keys: dict[str, list[KeyPeriod]] = field(default_factory=dict)
     """The periods of each key, in the order in which the keys were attached."""
     free: dict[str, list[KeyPeriod]] = field(default_factory=dict)
@@ -92,6 +95,8 @@ class Life:
 def collect_lives(moments: Sequence[Moment]) -> dict[int, Life]:
     """Return the lives of all leases, in the order of their grants. The first moment is the state
     at the start of the window, and the last one that at its end.
+
+    Each new slope or key period lasts to the end of the window, until a later moment cuts it short.
     """
     first = moments[0]
     end_us = moments[-1].time_us
@@ -123,6 +128,7 @@ def choose_leases(candidates: Mapping[int, Life], most: int, subject: int) -> li
     """Return the leases that get a lane, in the order of their grants. `subject` is among them."""
 
     def rank_lease(lease: int) -> tuple[bool, ...]:
+        """The subject sorts first, then leases that end, that have a fault, and that have keys."""
         life = candidates[lease]
         is_hit = any(moment.kind in KINDS and moment.lease == lease for moment in life.moments)
         return lease != subject, not life.ends, not is_hit, not life.keys
@@ -132,12 +138,14 @@ def choose_leases(candidates: Mapping[int, Life], most: int, subject: int) -> li
 
 
 def _follow_free_keys(lives: Mapping[int, Life], before: Moment, now: Moment, end_us: int) -> None:
+    """Begin and end the periods without a lease, each in the life of the key's last lease."""
     for key in sorted(now.free_keys - before.free_keys):
         if life := lives.get(now.former_keys[key]):
             life.free.setdefault(key, []).append(KeyPeriod(now.time_us, end_us))
     for key in sorted(before.free_keys - now.free_keys):
         life = lives.get(before.former_keys[key])
         if life and key in life.free:
+            # A key that has joined a lease again is no longer among the former keys.
             ending = "deleted" if key in now.former_keys else ""
             life.free[key][-1] = life.free[key][-1]._replace(end_us=now.time_us, how=ending)
 
@@ -148,6 +156,7 @@ def _list_affected_leases(moment: Moment) -> list[int]:
         return list(moment.leases)
     before = moment.before
     after = moment.leases
+    # A lease that has not changed keeps the same state object.
     changed = [
         lease for lease in after if after[lease] is not before.get(lease) or lease == moment.lease
     ]
@@ -166,12 +175,13 @@ def _update_slopes(life: Life, moment: Moment, before: LeaseState | None, end_us
             life.slopes[-1] = life.slopes[-1]._replace(end_us=now_us)
         if expiry_us is not None:
             life.slopes.append(Slope(now_us, end_us, expiry_us))
+    # The same for the former leader's countdown.
     old_us = after.old_expiry_us if after else None
     previous_old_us = before.old_expiry_us if before else None
     if old_us == previous_old_us:
         return
     if previous_old_us is not None and moment.kind != "old_deadline":
-        # The deadline never mattered, so its line only bridges the gap.
+        # The old deadline was dropped before it passed, so its line ends at the new leader's reset.
         old_slope = life.ghosts[-1]
         resets = (slope.start_us for slope in life.slopes if slope.start_us >= old_slope.start_us)
         life.ghosts[-1] = old_slope._replace(end_us=next(resets, now_us))
@@ -191,7 +201,7 @@ def merge_periods(periods: Sequence[KeyPeriod]) -> list[KeyPeriod]:
 
 
 def count_attached_keys(life: Life, now_us: int, skip_count: int) -> int:
-    """Return how many keys have been attached up to a time, apart from the first ones."""
+    """Return how many keys have been attached up to a time, apart from the first `skip_count`."""
     periods_by_key = list(life.keys.values())
     return max(
         bisect_right(periods_by_key, now_us, key=lambda periods: periods[0].start_us) - skip_count,

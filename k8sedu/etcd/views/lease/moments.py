@@ -32,6 +32,7 @@ SECOND_US = 1_000_000
 ANSWER_US = SECOND_US
 """A KeepAlive that has not reached the leader after this time counts as lost."""
 ID_ROOM = 42.0
+"""The maximum width of a lease ID's label, in pixels; `KEY_ROOM` is that of a key's."""
 KEY_ROOM = 112.0
 WRITES = frozenset({"put", "delete_range", "txn"})
 APPLIED = WRITES | {"lease_grant", "lease_revoke", "lease_checkpoint", "empty_entry"}
@@ -40,7 +41,8 @@ ALWAYS_SHOWN_KINDS = KINDS.keys() | {"lease_lost", "violation", "end"}
 """The kinds of steps that are always a moment."""
 
 Renewal: TypeAlias = Literal["renewed", "cut", "paused", "stopped", "unwanted"]
-"""Whether a client renews a lease, or else why not."""
+"""Whether a client renews a lease, or else why not: the client is cut off from all members, paused
+or stopped, or no client wants to keep the lease alive."""
 
 
 class LeaseState(NamedTuple):
@@ -93,6 +95,7 @@ class Moment(NamedTuple):
     """The term and index of the newest entry that a member has applied."""
     leases: Mapping[int, LeaseState] = {}
     before: Mapping[int, LeaseState] = {}
+    """The `leases` of the previous moment."""
     changes: tuple[KeyChange, ...] = ()
     is_expiry: bool = False
     """Whether a lease ends now because it has expired, and not because a client revokes it."""
@@ -144,6 +147,7 @@ def lease_of(command: str) -> int:
 
 
 def _add_labels(run: tuple[Moment, ...]) -> tuple[Moment, ...]:
+    """Give all moments the same short labels, which depend on all IDs and keys of the run."""
     ids = label_names((str(moment.lease) for moment in run if moment.lease), ID_ROOM)
     keys = label_keys(
         frozenset(change.key for moment in run for change in moment.changes), KEY_ROOM
@@ -175,7 +179,11 @@ class _DueMoment(NamedTuple):
 
 
 class _Reader:
-    """Follows the leases through the steps of a run."""
+    """Follows the leases through the steps of a run.
+
+    Its attributes hold the current state, which `_add_moment` copies into each new moment. Lease 0
+    means no lease, and an empty `leader` no leader.
+    """
 
     def __init__(self, trace: Trace, last: Moment, tick_us: int) -> None:
         self.trace = trace
@@ -198,6 +206,7 @@ class _Reader:
             self._add_due_moment(*self.due, self.trace[step.index - 1])
         kind = step.kind
         frame = cluster_frame_of(step)
+        # A fault (one of `KINDS`) can cut a client off without changing the client itself.
         has_clients_changed = frame["clients"] is not self.clients or kind in KINDS
         abandoned_lease = self._follow_clients(frame) if has_clients_changed else 0
         if kind == "lease_lost" and step.detail.get("gave_up"):
@@ -288,6 +297,7 @@ class _Reader:
         """Take every deadline from the member that counts down now."""
         node = find_primary_lessor(frame)
         if node is not None and node["term"] < self.term:
+            # A deposed leader that has not heard of its successor does not count.
             node = None
         leader = "" if node is None else node["id"]
         term = self.term if node is None else node["term"]
@@ -304,6 +314,7 @@ class _Reader:
             if has_changed and leader:
                 self._update_lease(lease, was_reset=True)
             if has_changed and state.expiry_us is not None:
+                # Remember when the lease would have expired under the former leader.
                 old_us = None if state.has_expired else state.expiry_us
                 self._update_lease(lease, old_expiry_us=old_us, has_expired=False)
 
@@ -351,6 +362,7 @@ class _Reader:
         lease = step.detail.get("lease", 0)
         frame = cluster_frame_of(step)
         if entry <= self.applied:
+            # Another member was first. But only the leader's copy of a new lease has a deadline.
             is_uncounted = lease in self.leases and self.leases[lease].expiry_us is None
             if is_uncounted and step.actor == self.leader:
                 self._update_lease(lease, expiry_us=self._read_expiry_us(frame, lease))
@@ -367,13 +379,16 @@ class _Reader:
         if step.kind in WRITES and changes:
             self._add_moment(step, step.kind, changes[-1].lease, changes=changes)
         elif step.kind == "put" and lease in self.leases and "error" not in step.detail:
+            # The key was already attached to this lease.
             self._add_moment(step, "rewrite", lease)
         elif step.kind.startswith("lease_") and "error" not in step.detail:
             is_expiry = lease in before and step.detail["request"] in before[lease].endings
             self._add_moment(step, step.kind, lease, changes=changes, is_expiry=is_expiry)
         elif changes or before.keys() != self.leases.keys():
+            # The entry does not explain the difference, so this member has a different history.
             self._add_moment(step, "entries_lost", changes=changes)
         elif keys := self.free_keys ^ self.last.free_keys:
+            # A key that once had a lease is written or deleted without one.
             detail = step.detail.evolve(key=min(keys))
             self._add_moment(step._replace(detail=detail), "free_key", self.former_keys[min(keys)])
 
@@ -423,7 +438,7 @@ def _find_key_changes(
         if after.get(lease) is state:
             continue
         removed_keys = set(state.keys).difference(_keys_of(after, lease))
-        existing = {row[0] for row in node["kvs"]} if removed_keys else set()
+        existing = {key for key, *_ in node["kvs"]} if removed_keys else set()
         for key in sorted(removed_keys):
             yield KeyChange(lease, key, "detached" if key in existing else "deleted")
     for lease, state in after.items():
@@ -463,6 +478,7 @@ def _is_lost(trace: Trace, send_step: Step) -> bool:
         is_same = (
             step.kind.startswith("keep_alive") and step.detail["lease"] == send_step.detail["lease"]
         )
+        # The leader's step names the client in its detail; the client's own step has it as actor.
         if is_same and step.detail.get("client", step.actor) == send_step.actor:
             return step.kind == "keep_alive_sent"
     return False

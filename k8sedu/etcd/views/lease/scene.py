@@ -4,6 +4,9 @@ All lanes have one scale, unless a TTL is too short to be seen on it. If there a
 lanes, the title's lease and those that end or lose their client are shown, and the others are
 counted. A lease without a lane borrows the last one for a step that is about it.
 
+A lane's head is the text beside its plot: the lease's name, its client and the remaining TTL. A
+fault is named in its lane or in the band if there is room, and otherwise in a strip below the band.
+
 Left out: Raft's messages; see the view `members`.
 """
 
@@ -54,6 +57,7 @@ MARGIN = 8
 FLATTEST = 6
 """A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
 CHIPS_Y = BAND + 12
+"""The position of the members' buttons in a lab."""
 CHIPS_ROOM = 6
 """How far the lanes of a lab move down for the members' buttons."""
 LABEL_GAP = 6
@@ -99,7 +103,8 @@ class Measures(NamedTuple):
     pitch: float
     """The height of a row of keys."""
     rows: tuple[int, ...]
-    """The rows of keys in all lanes together, with one lane, with two, and so on."""
+    """The rows of keys in all lanes together, with one lane, with two, and so on. Its length is
+    the maximum number of lanes."""
 
 
 MEASURES = {
@@ -239,6 +244,7 @@ class Window:
             self._bands.clear()
 
     def _find_unnamed_faults(self) -> set[Incident]:
+        """Return the faults whose labels fit neither in a lane nor in the band."""
         lanes = [self._draw_lane(lease)[0] for lease in self.chosen]
         # Any lease may borrow the last lane.
         permanent_lanes = lanes[:-1] if len(self.lives) > len(lanes) else lanes
@@ -283,6 +289,7 @@ class Window:
             top = zero + height_below
 
     def _draw_lane(self, lease: int) -> tuple[Lane, Group]:
+        """Return a lease's lane, and a group with its axes and key names. Both are cached."""
         if lease not in self._lanes:
             life = self.lives[lease]
             slot = self._slots[self.chosen.index(lease) if lease in self.chosen else -1]
@@ -382,12 +389,17 @@ class Window:
 
     # -- at each moment ----------------------------------------------------------------------------
 
-    def _draw_head(self, lane: Lane, moment: Moment, clients: set[str]) -> tuple[Shape, ...]:
-        """Return the name of a lane with its current values. `clients` already have a button."""
+    def _draw_head(self, lane: Lane, moment: Moment, drawn_clients: set[str]) -> tuple[Shape, ...]:
+        """Return the name of a lane with its current values.
+
+        `drawn_clients` holds the clients of the lanes above, and gains this lane's. A client that appears
+        again needs another shape ID.
+        """
         life = lane.life
         state = moment.leases.get(life.lease)
         end = None
         if state is None:
+            # A lease that has ended shows its last state; one not granted yet shows nothing.
             end = next(
                 (ending for ending in reversed(life.ends) if ending.step <= moment.step), None
             )
@@ -396,8 +408,9 @@ class Window:
             state = end.before[life.lease]
         holder = moment.frame["clients"].get(state.client)
         client_status = holder["status"] if holder else ""
-        is_repeated = state.client in clients
-        clients.add(state.client)
+        is_repeated = state.client in drawn_clients
+        drawn_clients.add(state.client)
+        # Set if a line of the script asks about this lease right now.
         query_us = moment.time_us if moment.kind == "line" and moment.lease == life.lease else None
         cache_key = (
             state,

@@ -21,6 +21,7 @@ def sentence(steps: Sequence[Step]) -> Words | None:
     captioned_steps = [step for step in steps if step.kind in SENTENCES]
     if not captioned_steps:
         return None
+    # Only a step that applies a log entry has both details.
     entry_steps = [
         step for step in captioned_steps if "index" in step.detail and "changed" in step.detail
     ]

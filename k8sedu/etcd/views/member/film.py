@@ -91,12 +91,14 @@ def member_film(
 def _follow_member(trace: Trace, member: str) -> Iterator[tuple[Step, StepRoute]]:
     """Yield the steps that pass through a member, with its database brought up to date.
 
-    The model records a finished batch only when it matters: at the next entry, or at a crash.
+    The database is written in batches, one per `BATCH_US`. The model records a finished batch only
+    when it matters: at the next entry, or at a crash. The picture must show it as soon as it ends.
     """
     applied_index = 0
     batch = 0
     for step in trace:
         route = route_of(step, member)
+        # A membership change is not shown, but it is an applied entry and so belongs to a batch.
         if route is None and step.kind != "member_change":
             continue
         frame = step.expect_frame()

@@ -69,6 +69,7 @@ BOXES = {
     "db": Box(218, 340, 140, 72, Words("database", "数据库"), is_disk=True),
     "snap": Box(370, 340, 128, 72, Words("snapshots", "快照"), is_disk=True),
 }
+"""The parts, by the names that hops use. "hub" holds the watches, and "lessor" the leases."""
 
 CONNECTORS: dict[str, str] = {
     "client-api": "M62 22H92",
@@ -82,7 +83,7 @@ CONNECTORS: dict[str, str] = {
     "api-hub": "M374 44V214",
     "api-lessor": "M461 44V214",
 }
-"""The paths between the parts."""
+"""The lines between the parts, as SVG paths."""
 
 HOPS: dict[str, tuple[float, float, float, float]] = {
     "client>api": (62, 18, 90, 18),
@@ -102,7 +103,7 @@ HOPS: dict[str, tuple[float, float, float, float]] = {
     "raft>lessor": (330, 168, 430, 212),
     "lessor>raft": (430, 214, 332, 168),
 }
-"""Hop → the position of its arrow."""
+"""A hop, written "from>to" → the x and y of its arrow's tail, and of its tip."""
 
 
 def member_scene(
@@ -275,6 +276,7 @@ def _describe_part(part: str, node: MemberFrame) -> Words:
         lines = [
             say("{r} in term {t}", "{r}，任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
         ]
+    # Only the API has no lines.
     return Words(
         ", ".join(line.en for line in lines) or "takes requests",
         "，".join(line.zh for line in lines) or "接收请求",
@@ -336,7 +338,8 @@ def _draw_log(node: MemberFrame) -> Iterator[Shape]:
             size=LETTERS,
         )
         if entry.index == applied_index:
-            yield Path("applied", f"M{CELL / 2 - 5:.0f} 7l5-7 5 7Z", x=x, y=y + 26, fill="ink")
+            triangle = f"M{CELL / 2 - 5:.0f} 7l5-7 5 7Z"
+            yield Path("applied", triangle, x=x, y=y + 26, fill="ink")
     summary = Words(
         f"committed {commit_index}, applied {applied_index}",
         f"已提交 {commit_index}，已应用 {applied_index}",

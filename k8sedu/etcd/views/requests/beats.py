@@ -1,4 +1,7 @@
-"""The steps of the picture of requests, and the windows of time that show them."""
+"""The steps (beats) of the animation of requests, and the windows of time that show them.
+
+A window is the period on the time axis. A busy run needs several, so that the labels have room.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,15 @@ from k8sedu.language import Words, say
 from k8sedu.stage.animation.story import Role
 
 LEAD_IN = 0.07
+"""The margin before a window's first step, as a share of the time that its steps span."""
 LEAD_OUT = 0.17
-"""The share of a window after its last step, where the last reply has its label."""
+"""The margin after its last step, where the last reply has its label."""
 SHORTEST_US = 500_000
+"""Margins are computed for a span of at least this length."""
 BURST_US = 120_000
 """Requests that are closer than this would not get room from a shorter window."""
 OVERLAP = 0.2
+"""The share of a full window that the next one repeats."""
 ORDINARY_REQUESTS = 30
 """A script with up to this many requests is shown without skipping any."""
 SHORT_STORY = 7
@@ -35,7 +41,9 @@ class Beat(NamedTuple):
     actor: str
     caption: Caption
     role: Role
+    """Its importance in the choice of slides; "line" means a line of the script."""
     topic: str = ""
+    """Steps with the same topic count as repetitions, which the slides may skip."""
     exchange: Exchange | None = None
     commit: Commit | None = None
 
@@ -49,7 +57,7 @@ def list_beats(history: History) -> list[Beat]:
         if exchange.command and exchange.client not in history.automatic_clients
     }
     if len(scripted) <= ORDINARY_REQUESTS:
-        # Only steps that share a topic are folded.
+        # A unique topic keeps a step from being skipped as a repetition.
         beats = [
             beat._replace(topic=f"step {number}") if beat.exchange in scripted else beat
             for number, beat in enumerate(beats)
@@ -77,6 +85,7 @@ def _follow_exchanges(history: History) -> Iterator[Beat]:
             continue
         topic = f"{verb} {exchange.outcome} {exchange.is_stale}"
         if role == "detail" and exchange.outcome in ("timed out", "rejected"):
+            # An automatic client's requests are background, unless they fail.
             role = "outcome"
             topic = exchange.outcome
         caption = captions.narrate_reply(exchange)
@@ -125,6 +134,7 @@ def _follow_cluster(history: History) -> Iterator[Beat]:
             instant = reign.start_us, reign.start_us
             has_leases = any(lease.touches(instant) for lease in history.leases)
             caption = captions.narrate_election(reign.leader, has_leases=has_leases)
+            # An election before any request or fault only sets the scene.
             is_setup = history.exchanges and reign.start_us < history.exchanges[0].start_us
             role: Role = "detail" if is_setup and reign.start_us < first_fault_us else "leader"
             yield Beat(
@@ -189,7 +199,7 @@ def choose_windows(beats: Sequence[Beat], period: Period, *, pairs: float) -> li
         return _split_period(beats, period, pairs)
     windows = _split_period(beats, period, pairs * SQUEEZE)
     for position, beat in enumerate(beats):
-        # Only the earlier values explain such a reply.
+        # Only earlier values explain such a reply, so its window reaches back to the start.
         if beat.exchange and (beat.exchange.failed_comparison or beat.exchange.is_stale):
             _, window_end_us = windows[position]
             windows[position] = period[0], window_end_us
@@ -209,6 +219,7 @@ def _split_period(beats: Sequence[Beat], period: Period, pairs: float) -> list[P
         if beat.exchange and beat.time_us == beat.exchange.end_us:
             client_starts_us = starts_us.setdefault(beat.actor, [])
             client_starts_us.append(beat.exchange.start_us)
+            # Two requests take the time from the third-last start to the last one.
             pair_us = (
                 client_starts_us[-1] - client_starts_us[-3] if len(client_starts_us) > 2 else 0
             )

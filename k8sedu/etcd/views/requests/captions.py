@@ -44,6 +44,7 @@ TARGETS = {
     "lease": Words("lease", "租约"),
 }
 SIGNS = {
+    # A comparison's operator, as a verb after "expects … to".
     "=": Words("be", "等于"),
     "≠": Words("differ from", "不等于"),
     ">": Words("be above", "大于"),
@@ -123,6 +124,7 @@ def narrate_reply(exchange: Exchange) -> Caption:
             t=duration(exchange.end_us - exchange.start_us),
         )
         if not exchange.command.startswith(("get ", "time_to_live ")):
+            # Unlike a read, a write can still commit after its client has given up.
             caveat = Words(
                 "The request may or may not take effect.", "请求可能生效，也可能不生效。"
             )
@@ -216,6 +218,7 @@ def explain_comparison(comparison: Comparison, spell: Callable[[str], str] = cut
     if tests_absence(comparison):
         return say("expects {k} to be absent, but it exists", "要求 {k} 不存在，但它已存在", k=key)
     actual = Words("the key is absent", "该键不存在")
+    # "seen" has a row for each key that was compared, and "wanted" is the expected value.
     if comparison["seen"]:
         _, actual_value, _ = comparison["seen"][0]
         actual = say("it is {v}", "实际是 {v}", v=spell(actual_value))
@@ -232,6 +235,7 @@ def explain_comparison(comparison: Comparison, spell: Callable[[str], str] = cut
 
 def _name_parties(exchange: Exchange) -> dict[str, str | Words]:
     """Return the fields of a caption's template: the client c, the request r and the member m."""
+    # An exchange without a command is a message from a watch.
     request = Words("watch", "监视")
     if exchange.command.startswith("txn "):
         request = Words("transaction", "事务")
@@ -357,6 +361,7 @@ def _explain_put(value: Value, old_value: Value | None) -> Words:
     change = say(
         "sets {k} to {v}", "把 {k} 设为 {v}", k=printable(value.key), v=cut_value(value.text)
     )
+    # Overwriting is worth a mention only if another client wrote the old value.
     if old_value is None or old_value.writer in (value.writer, SCRIPT, ""):
         return change
     return say(

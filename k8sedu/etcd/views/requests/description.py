@@ -1,4 +1,8 @@
-"""The picture of requests in words: a row for each request, value, lease and fault in view."""
+"""The picture of requests in words: a row for each request, value, lease and fault in view.
+
+A span is a value or a lease, drawn as a bar. To spell something is to write it out unshortened.
+The last argument of a `StateRow` or `Fact`, such as "faults", names its part of the picture.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +70,7 @@ def _describe_lane(
         ]
         facts += _describe_renewals(history, client, elapsed_period)
         if lane.is_dense:
+            # Like the picture, count the requests, and give details only for the current one.
             count = sum(bool(exchange.command) for exchange in exchanges)
             facts.append(Fact(wording.count_requests(count), "requests"))
             facts += [Fact(text, "replies") for text in count_outcomes(exchanges, time_us)]
@@ -83,6 +88,7 @@ def _describe_exchange(exchange: Exchange, commit_count: int, *, is_over: bool) 
     subject = _add_time(wording.name_client(exchange.client), exchange.start_us)
     reply = spell_reply(exchange) if is_over else Words("no reply yet", "尚无回复")
     if not exchange.command:
+        # A watch's messages have no request.
         return StateRow(subject, (Fact(reply),), "replies")
     if is_over and exchange.is_slow:
         reply = _add_time(reply, exchange.end_us)
@@ -104,6 +110,7 @@ def spell_reply(exchange: Exchange) -> Words:
     """Return a client's complete reply, without shortening names and values."""
     answer = exchange.answer
     if exchange.outcome == "pending":
+        # The exchange has ended without a reply, as when its client crashes.
         return Words("abandoned", "已放弃")
     if exchange.outcome == "timed out":
         return wording.OUTCOME_STYLES["timed out"].name
@@ -117,6 +124,7 @@ def spell_reply(exchange: Exchange) -> Words:
         why = explain_comparison(exchange.failed_comparison, spell_out)
         texts = [say("failed: it {e}", "失败：它{e}", e=why)]
     for key, value, revision, _ in answer.get("kvs", ()):
+        # A value that was read has the same format as a watch's PUT event.
         record = spell_event(("PUT", key, value, revision), spell_out)
         texts.append(say("read {v}", "读到 {v}", v=record))
     if exchange.command.startswith("get ") and not answer["kvs"]:

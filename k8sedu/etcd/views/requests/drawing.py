@@ -1,4 +1,8 @@
-"""One window of the picture of requests. Its steps share all shapes but a few highlights."""
+"""One window of the picture of requests. Its steps share all shapes but a few highlights.
+
+A `Sheet` is the layout of a window. A dense lane has no room for arrows and labels, so it shows
+ticks and a count. A shared row holds all the keys or leases that have no row of their own.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +51,7 @@ class Drawing:
                 for exchange in lane.exchanges
                 for arrow in lanes.draw_arrows(sheet, lane, exchange)
             ]
+            # Search the whole run: a write from an earlier window may commit in this one.
             for exchange in sheet.history.exchanges:
                 if exchange.client == lane.id and exchange.needs_pointer:
                     arrows += store_rows.draw_pointers(sheet, lane, exchange)
@@ -65,6 +70,7 @@ class Drawing:
         _, block = placements[current]
         if block.is_whole:
             return self._requests[lane.id]
+        # Later requests are not visible yet, so the current one can use their room.
         lane_so_far = lane._replace(
             exchanges=[exchange for exchange in placements if exchange.start_us <= time_us]
         )
@@ -114,7 +120,9 @@ class Drawing:
         )
 
     def _find_shared_subjects(self, beat: Beat) -> Iterator[tuple[Row, Value | Lease]]:
-        """Yield each shared row that has something which a step writes, reads or compares."""
+        """Yield each shared row that a step touches, with the value or lease to name in it: one
+        that the step changes, or else the latest value that it reads or compares.
+        """
         changed_spans = [*beat.commit.begun, *beat.commit.ended] if beat.commit else []
         keys = beat.exchange.keys if beat.exchange else ()
         for row in self.sheet.rows:

@@ -34,8 +34,9 @@ PAIRS = {PAGE: 7.0, SLIDE: 7.0, PHONE: 3.5}
 HEADLINE_WIDTH = 400
 SENTENCE_WIDTH = 720
 SLIDE_WIDTH = 820
-"""The room for a headline, a sentence and a slide's caption, measured in letters of 13 px."""
+"""The widths for a headline, a sentence and a slide's caption, at a font size of 13 px."""
 KEY_WIDTHS = (400, 300, 230, 180, 140, 110, 85, 65)
+"""Keys are shortened to each of these widths in turn, until their sentence fits."""
 CLIENT_WIDTH = 85
 """A client's name up to this width stays whole in a sentence."""
 LEGEND = (
@@ -84,10 +85,11 @@ def request_film(
     )
     key_positions = {point.place for point in story}
     if story[-2].caption == story[-1].caption and not story[-2].skipped:
-        del story[-2]  # the last slide says the same
+        del story[-2]  # the ending repeats the step before it
 
     @cache
     def list_windows(form: Form) -> list[Period]:
+        # The ending shows the whole period.
         return [*choose_windows(beats[:-1], period, pairs=PAIRS[form]), period]
 
     @cache
@@ -172,7 +174,10 @@ def _fit_names(beat: Beat, history: History) -> Beat:
 
 
 def _shorten_names(sentence: Words, history: History, max_width: float) -> Words:
-    """Keys and clients are shortened separately, so that keys first lose their shared folders."""
+    """Shorten keys and clients, and finally values, until a sentence fits.
+
+    Keys and clients are shortened separately, so that keys first lose their shared folders.
+    """
     fitted = sentence
     for width in KEY_WIDTHS:
         if widest(fitted) <= max_width:
@@ -195,6 +200,7 @@ def _make_ending(history: History, beats: Sequence[Beat], period: Period) -> Bea
         return Beat(
             time_us=period[1], kind="end", actor="", caption=Caption(TITLE, summary), role="ending"
         )
+    # Of equally surprising results, the latest wins.
     result = max(reversed(results), key=partial(_rate_surprise, history))
     caption = result.caption
     if result is not beats[-1]:
@@ -220,8 +226,10 @@ def _rate_surprise(history: History, beat: Beat) -> int:
     if beat.kind == "violation":
         return 4
     if exchange is None:
+        # A commit without a request is usually the expiry of a lease.
         return 1 if beat.commit else 0
-    if exchange.is_stale or (beat.commit and exchange.outcome == "timed out"):
+    commits_despite_timeout = beat.commit and exchange.outcome == "timed out"
+    if exchange.is_stale or commits_despite_timeout:
         return 3
     if exchange.client in history.automatic_clients:
         return 0

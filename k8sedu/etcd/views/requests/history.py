@@ -28,13 +28,14 @@ from k8sedu.sim.network import Link, links_between
 from k8sedu.trace import Frozen, Step, Trace
 
 NEVER = 1 << 62
-"""The end of what outlasts the run."""
+"""The end time, or end revision, of something that outlasts the run."""
 SCRIPT = "script"
 """The sender of the requests that go directly to a member."""
 SLOW_US = 150_000
 """A request that takes longer is a step of its own, before that of its reply."""
 
 Outcome: TypeAlias = Literal["pending", "ok", "failed", "rejected", "timed out", "events"]
+"""A transaction whose comparison is false has "failed"; a request with an error is "rejected"."""
 Period: TypeAlias = tuple[int, int]
 
 
@@ -119,6 +120,7 @@ class Exchange(Span):
     """A request with its reply. The events of a watch are a reply without a command."""
 
     number: int
+    """The index of the step that begins it."""
     client: str
     member: str
     command: str
@@ -173,11 +175,13 @@ class History:
         self._trace = trace
         self.leaders = Leadership.of(trace)
         self.remarks = _read_other_lines(trace)
+        """The script's lines that are neither requests nor faults, each with its result."""
         self.faults = sorted([*self.leaders.incidents, *self.remarks])
         behaviors = Parameters.thaw(trace.parameters).client_names
         self.automatic_clients = {
             name for name, behavior in behaviors.items() if behavior not in ("guest", "operator")
         }
+        """The clients that send requests by themselves, without a line in the script."""
         self.exchanges: list[Exchange] = []
         self.values: list[Value] = []
         self.leases: list[Lease] = []
@@ -186,6 +190,8 @@ class History:
         self.keep_alives: dict[str, list[KeepAlive]] = {}
         self.notices: list[Step] = []
         """The steps in which a client loses a lease, or the run stops early."""
+        # An exchange is known by its client's name until the reply, by a message ID on the
+        # network, and by a request ID in the log. These three tables lead from each to it.
         self._waiting: dict[str, Exchange] = {}
         self._by_message: dict[int, Exchange] = {}
         self._by_request: dict[str, Exchange] = {}
@@ -221,6 +227,7 @@ class History:
         if time_us <= 0:
             return []
         frame = cluster_frame_of(self._trace.at(time_us - 1))
+        # The last fault of each member, network setting and set of links; None if it is repaired.
         latest: dict[object, Incident | None] = {}
         for fault in self.leaders.between(0, time_us - 1):
             detail = self._trace[fault.step].detail
@@ -258,6 +265,7 @@ class History:
             elif step.kind == "violation":
                 self.notices.append(step)
             elif "changed" in step.detail:
+                # Every step that applies a log entry says whether it changed a key.
                 self._record_commit(step)
 
     # -- requests ----------------------------------------------------------------------------------
@@ -272,6 +280,7 @@ class History:
     def _record_request(self, step: Step) -> None:
         detail = step.detail
         if "serial" not in detail:
+            # Only clients number their requests, so this one comes straight from the script.
             self._record_direct_request(step)
             return
         if detail["attempt"] == 1:
@@ -299,9 +308,11 @@ class History:
     def _record_arrival(self, step: Step) -> None:
         detail = step.detail
         if detail["command"].startswith("watch "):
+            # The command ends with the watch's ID: "watch a as 1".
             line, _, watch = detail["command"].rpartition(" as ")
             identity = detail["client"], int(watch)
             if old_watch := self._watches.get(identity):
+                # The client is retrying, so its earlier attempt ends without a reply.
                 old_watch.end_us = step.time_us
             self._watches[identity] = self._add_exchange(
                 step, client=detail["client"], member=step.actor, command=_restore_prefix(line)
@@ -339,9 +350,11 @@ class History:
             if key < first or (end is not None and key >= end):
                 continue
             if value.revision <= revision < value.end_revision and value.end_us < read.start_us:
+                # The read returns a value that had already been replaced or deleted.
                 read.is_stale = True
                 read.outdated = value
             elif value.revision > revision and value.start_us < read.start_us < value.end_us:
+                # The read misses a value that was current when it was sent.
                 read.is_stale = True
 
     def _record_watch_reply(self, step: Step) -> None:
@@ -378,6 +391,7 @@ class History:
     def _record_lost_lease(self, step: Step) -> None:
         self.notices.append(step)
         last = self._last_keep_alives.pop((step.actor, step.detail["lease"]), None)
+        # A KeepAlive sent just before the loss cannot have been confirmed.
         if last and step.time_us - last.time_us <= KEEP_ALIVE_RETRY_MS * 1000:
             last.is_confirmed = False
 
@@ -425,9 +439,11 @@ class History:
         if exchange:
             exchange.commits.append(commit)
             if writer == SCRIPT and exchange.outcome == "pending":
+                # The script gets no reply message, so the commit is its answer.
                 _finish_exchange(exchange, step, step.detail)
 
     def _update_values(self, commit: Commit, member: MemberFrame, writer: str) -> None:
+        """Compare a member's keys with the current values, and add the differences to `commit`."""
         before = self._current_values
         self._current_values = {}
         for key, text, create_revision, revision, version, lease in member["kvs"]:
@@ -447,6 +463,7 @@ class History:
             self._current_values[key] = value
             self.values.append(value)
             commit.begun.append(value)
+        # Unchanged values were popped above, so the remaining ones are replaced or deleted.
         for key, value in before.items():
             value.end_revision = member["revision"]
             value.is_deleted = key not in self._current_values
@@ -490,6 +507,7 @@ def _finish_exchange(exchange: Exchange, step: Step, answer: Mapping[str, Any]) 
 
 def _list_cut_links(partition: Mapping[str, Any], members: Iterable[str]) -> frozenset[Link]:
     if "groups" not in partition:
+        # The fault cuts a single link, in one direction.
         return frozenset({(partition["sender"], partition["receiver"])})
     group_members = (name for group in partition["groups"] for name in group)
     return frozenset(links_between(partition["groups"], nodes=(*members, *group_members)))
@@ -509,6 +527,7 @@ def _rebuild_record(value: Value) -> KeyValue:
 def _read_other_lines(trace: Trace) -> dict[Incident, Words]:
     """Return the lines that are neither a request nor a fault with a step, with their results."""
     remarks = {}
+    # These lines have no step, so they get unique numbers past the end of the trace.
     for number, result in enumerate(find_results(trace), start=len(trace)):
         if not result.command:
             line = result.topic
@@ -526,7 +545,7 @@ def _read_other_lines(trace: Trace) -> dict[Incident, Words]:
 
 
 def _restore_prefix(line: str) -> str:
-    """A client sends the watch of a prefix as a range."""
+    """Return a watch command as its author wrote it: a client sends a prefix as a range."""
     watch = parse(line)
     if to_bytes(watch.range_end) != prefix_end(watch.key):
         return line

@@ -1,4 +1,8 @@
-"""The lane of a client: its requests on the outer side, and its replies toward the store."""
+"""The lane of a client: its requests on the outer side, and its replies toward the store.
+
+A lane is a horizontal line above or below the store. Adding `lane.inward * distance` to its y moves
+toward the store in both cases. Each label has several wordings, and takes the longest that fits.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +27,8 @@ from k8sedu.stage.scenes.text_metrics import widest
 
 SPREAD = 4.0
 """How far the two arrows of an exchange are from its time, so that they never coincide."""
+# Sizes in pixels: an icon, the heights of a name's badge, an outage's bar and a tick, and the line
+# widths of an ordinary arrow and of the current one.
 ICON = 13.0
 BADGE = 26.0
 OUTAGE = 17.0
@@ -80,6 +86,7 @@ def _draw_keep_alives(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
         for keep_alive in sheet.history.keep_alives.get(client, ())
     )
     in_view = (keep_alive for keep_alive in keep_alives if axis.holds(keep_alive.time_us))
+    # Draw at most one dot per pixel.
     by_pixel = {round(axis.x(keep_alive.time_us)): keep_alive for keep_alive in in_view}
     radius = 2.5
     for x, keep_alive in by_pixel.items():
@@ -104,6 +111,7 @@ def _draw_lost_leases(sheet: Sheet, lane: Lane) -> Iterator[Shape]:
     for span in (*lane.exchanges, *outages):
         left = axis.x(span.start_us) - SPREAD
         notes.keep_clear(Box(left, top, axis.x(span.end_us) + SPREAD - left, LINE))
+    # A label extends to the right, so the rightmost one claims its room first.
     for step in reversed(steps):
         name = f"keepalive/{lane.id}/lost/{step.index}"
         x = axis.x(step.time_us) + SPREAD
@@ -231,7 +239,7 @@ def draw_arrows(
 
 
 def _choose_halo(sheet: Sheet, lane: Lane) -> str | None:
-    # The arrows of an outer lane pass behind these labels.
+    """Return a background for a lane's labels if an outer lane's arrows pass behind them."""
     is_crossed = any(
         other.inward == lane.inward and (lane.y - other.y) * lane.inward > 0
         for other in sheet.lanes
@@ -299,7 +307,8 @@ def _list_request_wordings(
             request.command, sheet.keys, values, width
         )
         yield (*sender, *first_clause), *later_clauses
-    # A clause begins with its three essential words; a lease is also named in its value's bar.
+    # Shorten the narrowest wording further. First keep three words of each later clause, as in
+    # "put a 1". That drops a lease, which is also named in its value's bar.
     if later_clauses:
         brief = (("else …",) if clause[0] == "else" else clause[:3] for clause in later_clauses)
         yield (*sender, *first_clause), *dict.fromkeys(brief)
@@ -339,6 +348,7 @@ def _join_events(burst: Burst) -> Exchange:
 
 
 def _list_arrow_xs(sheet: Sheet, lane: Lane) -> list[float]:
+    """Return the positions of a lane's vertical arrows, which no reply's label may cross."""
     axis = sheet.axis
     replies = [exchange for exchange in lane.exchanges if _has_reply(sheet, exchange)]
     arrows_x = [
@@ -427,6 +437,7 @@ class _ReplyLabeler:
         return box
 
     def _list_spots_before(self, reply: Exchange, *, has_addition: bool) -> list[Spot]:
+        """Return the spots for a reply's text to the left of its arrows."""
         axis = self.sheet.axis
         left = axis.x(reply.end_us if reply.is_slow else reply.start_us) - 2 * SPREAD - 1
         # Right after the previous check mark, a green text would seem to belong to that.

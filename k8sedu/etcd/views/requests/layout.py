@@ -31,23 +31,29 @@ from k8sedu.stage.scenes.forms import Form
 from k8sedu.stage.scenes.text_metrics import widest
 
 LINE = 14.0
+"""The height of a line of text. All lengths are in pixels."""
 HEADER = 20.0
+"""The height of the store's title bar."""
 USUAL_STRIP = 44.0
-"""The number of lanes allows for this height of faults, so it is the same in all windows."""
+"""The height assumed for the strip of faults, so that all windows have the same number of lanes."""
 MIN_ROW_HEIGHT = 19.0
 TALLEST_ROW = 32.0
 MIN_LANE_HEIGHT = 48.0
 SHORTEST_ARROW = 24.0
 ROOMY_LANE = 90.0
+"""Rows grow beyond their minimum only once every lane has this height."""
 LONGEST_ARROW = 84.0
 LABEL_OFFSET = 11.0
 """The distance between a lane and its labels, which leaves room for the bar of a pause."""
 OUTAGE_LABEL = 66.0
+"""The width that an outage's bar needs to hold its label."""
 MAX_LANES = 4
 NAME_SHARE = 0.17
 """The share of the picture's width that a name may take."""
 NAME_SHARE_OF_AXES = 0.22
+"""The same as a share of the time axis, if that has a given width."""
 LEASE_ID = 45.0
+"""The maximum width of a lease's ID."""
 LANE_SHARE = 0.3
 """The share of the height that rows leave to each of the first two lanes."""
 NAME_MARGIN = 8.0
@@ -55,7 +61,7 @@ MIN_PITCH = 32.0
 """With less room than this for each request, a lane has ticks and a count."""
 FEW_REQUESTS = 6
 COLORS = ("blue", "purple", "yellow", "grey")
-"""The other colors mean success, failure and doubt, or look like the first one."""
+"""The clients' colors. All others mean success, failure or a timeout, or resemble blue."""
 T = TypeVar("T")
 
 
@@ -63,6 +69,7 @@ class Lane(NamedTuple):
     """The line of one client, or of several."""
 
     id: str
+    """The client's name, or "+" for a shared lane."""
     name: Words
     clients: Sequence[str]
     exchanges: Sequence[Exchange]
@@ -72,10 +79,11 @@ class Lane(NamedTuple):
     inward: int
     """1 above the store, and -1 below it."""
     depth: float
-    """The room for the labels of replies."""
+    """The height for the labels of replies, between the line and the store."""
     lines: int
-    """The room for the labels of requests."""
+    """How many lines of text a request's label may have."""
     is_dense: bool
+    """Whether it shows only ticks and a count, because it is crowded or shared."""
 
 
 class Row(NamedTuple):
@@ -84,6 +92,7 @@ class Row(NamedTuple):
     id: str
     name: Words
     subjects: Sequence[str]
+    """Its keys, or its lease IDs."""
     spans: Sequence[Value | Lease]
     y: float = 0.0
 
@@ -122,6 +131,7 @@ class Sheet:
         self._divide_height(groups, self.axis.bottom - HEADER - self.strip.height)
 
     def _measure_names(self, groups: Sequence[Sequence[str]]) -> float:
+        """Return the width of the widest name that a lane or row can have in any window."""
         lanes = [
             widest(name, weight=700)
             for name in (as_bilingual("etcd"), *map(self._name_lane, groups))
@@ -137,6 +147,11 @@ class Sheet:
         return max(lanes + [widest(name) for name in rows])
 
     def _divide_height(self, groups: Sequence[Sequence[str]], height: float) -> None:
+        """Set `rows`, `row_height`, `lanes`, and the store's `top` and `bottom`.
+
+        Each group of clients is one lane. The rows get what the lanes can spare, and the lanes
+        share the rest equally.
+        """
         min_lanes_height = max(
             len(groups) * MIN_LANE_HEIGHT, min(len(groups), 2) * height * LANE_SHARE
         )
@@ -156,7 +171,8 @@ class Sheet:
     def is_in_strip(self, outage: Outage) -> bool:
         """Return whether an outage is named among the faults, for lack of room in its lane."""
         width = self.axis.x(outage.end_us) - self.axis.x(outage.start_us)
-        return outage.client not in self._colors or width < OUTAGE_LABEL
+        shares_lane = outage.client not in self._colors
+        return shares_lane or width < OUTAGE_LABEL
 
     def _choose_faults(self) -> list[Incident]:
         in_lanes = {
@@ -205,6 +221,7 @@ class Sheet:
             y = self.bottom + (index - lanes_above) * height + depth
         exchanges = [exchange for exchange in self.exchanges if exchange.client in clients]
         xs = [self.axis.x(exchange.start_us) for exchange in exchanges]
+        # The distance between requests, averaged over two, so that a close pair does not count.
         pitches = [(later - earlier) / 2 for earlier, later in zip(xs, xs[2:], strict=False)]
         is_full = len(xs) > FEW_REQUESTS and median(pitches) < MIN_PITCH
         lane_id = clients[0] if len(clients) == 1 else "+"
@@ -225,6 +242,7 @@ class Sheet:
     def _choose_rows(self, max_rows: int) -> list[Row]:
         leases = self._collect_spans(self.history.leases)
         values = self._collect_spans(self.history.values)
+        # Leases get the rows that keys do not need, but at least a third.
         lease_groups = self._group_subjects(leases, max(max_rows - len(values), max_rows // 3))
         key_groups = self._group_subjects(values, max_rows - len(lease_groups))
         keys = sorted(self.history.keys)
@@ -268,6 +286,7 @@ class Sheet:
         for subject, subject_spans in spans.items():
             uses[subject] += sum(span.end_us <= self.period[1] for span in subject_spans)
         ranked = sorted(spans, key=lambda subject: (subject not in decisive, -uses[subject]))
+        # The rows are in alphabetical order, with the shared one last.
         return sorted(_group_overflow(ranked, max_rows), key=lambda group: (len(group), group))
 
 

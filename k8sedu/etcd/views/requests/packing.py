@@ -1,7 +1,9 @@
 """Place a row of labels side by side, each over its own point in time.
 
-`k8sedu.stage.layout.notes` lets a later label give way. Here all requests matter, so neighbors
-move apart, and the widest of them takes a narrower wording. The current one loses words last.
+`k8sedu.stage.layout.notes` drops a label that has no room. Here all requests matter, so neighbors
+move apart. All labels are pushed as far left as they can go. If a run of touching labels (a crowd)
+still does not fit, its widest takes a narrower wording, and this repeats until all fit. The label
+of the current request loses words last.
 """
 
 from __future__ import annotations
@@ -23,11 +25,12 @@ SPACE = Words(" ", " ")
 
 
 class Block(NamedTuple):
-    """One wording of a label."""
+    """One wording of a label, wrapped into lines. `Block()` is a label that is left out."""
 
     lines: tuple[Words, ...] = ()
     width: float = 0.0
     is_whole: bool = False
+    """Whether it is the full wording, with nothing omitted."""
 
 
 def wrap_wordings(wordings: Iterable[Sequence[Clause]], most_lines: int) -> Iterator[Block]:
@@ -39,6 +42,7 @@ def wrap_wordings(wordings: Iterable[Sequence[Clause]], most_lines: int) -> Iter
                 continue
             lines = [line for clause in clauses for line in _wrap_clause(clause, width)]
             if len(lines) > most_lines:
+                # Save lines by running the clauses together.
                 lines = _wrap_clause(tuple(word for clause in clauses for word in clause), width)
             block = Block(tuple(lines), max(map(widest, lines)), is_whole=number == 0)
             if len(lines) <= most_lines and block.width < narrowest:
@@ -73,6 +77,7 @@ def pack_blocks(
     [2, 1]
     """
     blocks = [next(wordings, Block()) for wordings in choices]
+    # Each label's next wording, once it has been taken from `choices` to rank the label.
     narrower: dict[int, Block] = {}
 
     def rank_for_narrowing(index: int) -> tuple[bool, bool, float]:
@@ -129,8 +134,10 @@ def _find_crowd(
             crowd.append(index)
         is_close = index > 0 and points[index] - points[index - 1] < CLOSE
         if edge > points[index] + OVERHANG + (GAP if is_close else 0):
+            # This label is pushed past its point, which only narrower labels before it can fix.
             return crowd[:-1] or [index]
         free_x = edge + blocks[index].width + GAP
         if free_x - GAP > right + OVERHANG:
+            # This label sticks out of the picture.
             return crowd or [index]
     return []

@@ -79,6 +79,7 @@ def _draw_bars(sheet: Sheet, row: Row) -> Iterator[Shape]:
     top = row.y - height / 2
     bars: list[Shape] = []
     labels: list[Shape] = []
+    # A bar's labels may reach past its end, up to the start of the next bar.
     limits = [*(axis.x(span.start_us) for span in row.spans[1:]), axis.right]
     for number, (span, limit) in enumerate(zip(row.spans, limits, strict=True)):
         name = f"{row.id}/{span.start_us}-{number}"
@@ -194,6 +195,7 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
     x = axis.x(exchange.end_us) + SPREAD
     row = sheet.find_row(exchange.outdated) if exchange.outdated else None
     if exchange.outdated and row and axis.holds(exchange.end_us):
+        # From the foot of the reply, back along the near edge of the row, into the older bar.
         y = row.y - lane.inward * (sheet.row_height / 2 + 1)
         bar_left = axis.x(exchange.outdated.start_us)
         bar_right = axis.x(exchange.outdated.end_us)
@@ -208,6 +210,7 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
         row = sheet.find_row(changed_spans[0]) if changed_spans else None
         visible_from_us = max(time_us, exchange.end_us)
         if row and axis.holds(time_us) and axis.holds(visible_from_us):
+            # From the timeout, along the lane to the time of the commit, and on to the row.
             target_x = axis.x(time_us)
             edge = row.y - lane.inward * sheet.row_height / 2
             corners = [(x - SPREAD, lane.y), (target_x, lane.y), (target_x, edge)]
@@ -215,6 +218,7 @@ def draw_pointers(sheet: Sheet, lane: Lane, exchange: Exchange) -> Iterator[Shap
 
 
 def _draw_pointer(name: str, corners: list[tuple[float, float]], time_us: int) -> Group:
+    """Draw a dashed line through the corners, whose last segment is a solid arrow."""
     path = "M" + "L".join(f"{x:.1f} {y:.1f}" for x, y in corners[:-1])
     shapes = (
         Path(f"{name}/way", path, stroke="text:orange", dashed=True),

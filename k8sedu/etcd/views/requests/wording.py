@@ -1,4 +1,8 @@
-"""The labels of requests, replies, values and leases, each from its longest to its shortest."""
+"""The labels of requests, replies, values and leases, each from its longest to its shortest.
+
+In a transaction's `Comparison`, "sign" is the operator, "wanted" the expected value, and "seen" has
+a row for each key that was found. `Labels` maps keys or values to their shortened forms.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +108,7 @@ def split_command(
     for number, comparison in enumerate(txn["compare"], start=1):
         subject, test = _split_comparison(comparison, keys, values, value_width)
         if number == len(txn["compare"]):
+            # The last comparison ends with a colon, as in Python.
             test = say("{t}:", "{t}:", t=test) if isinstance(test, Words) else f"{test}:"
         clauses.append(("if" if number == 1 else "and", subject, test))
     clauses += [_split_operation(step["text"], keys, values, value_width) for step in txn["then"]]
@@ -124,6 +129,7 @@ def _split_operation(command: str, keys: Labels, values: Labels, value_width: fl
 
 def tests_absence(comparison: Comparison) -> bool:
     """Return whether a comparison holds exactly if its key does not exist."""
+    # etcd treats the version and both revisions of a missing key as 0.
     is_zero = (comparison["sign"], comparison["wanted"]) == ("=", "0")
     return is_zero and comparison["target"] not in ("value", "lease")
 
@@ -160,6 +166,7 @@ def list_reply_wordings(
     if answer.get("kvs") or exchange.command.startswith("get "):
         return _list_read_wordings(exchange, keys, value_labels)
     if "ttl_s" in answer and commit is None:
+        # A query or a KeepAlive. A grant has a commit, and its TTL is shown in the lease's bar.
         return [f"TTL {answer['ttl_s']} s", f"{answer['ttl_s']} s"]
     return []
 
@@ -171,6 +178,7 @@ def _count_comparisons(exchange: Exchange) -> int:
 def _list_actual_value_wordings(
     comparison: Comparison, keys: Labels, value_labels: ValueLabels, *, is_only_comparison: bool
 ) -> list[str | Words]:
+    """Return the possible texts for what a failed comparison found, such as "it is 3"."""
     key = label_key(comparison["key"], keys)
     subject = Words("it", "") if is_only_comparison else Words(key, f"{key} ")
     if not comparison["seen"]:
@@ -266,6 +274,7 @@ def list_bar_wordings(span: Value | Lease, value_labels: ValueLabels) -> list[st
     wordings = _list_value_wordings(span.text, span.revision, value_labels)
     if not span.lease:
         return wordings
+    # Only the two longest wordings are also tried with the lease.
     return [
         *(join_with_commas([text, name_lease(span.lease)], DOT) for text in wordings[:2]),
         *wordings,

@@ -1,4 +1,8 @@
-"""The headline and the sentence of each step in the picture of terms and revisions."""
+"""The headline and the sentence of each step in the picture of terms and revisions.
+
+A step is a `Beat`. Its `reign` is the period of one leader, or a gap without a leader. `has_quorum`
+is None while the voters are not known, which is why the code tests `is False`.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ from k8sedu.stage.layout.labels import Labels
 from k8sedu.stage.scenes.axis import duration
 
 WRITE_ROOM = 315
-"""What the other words of a headline leave for a write."""
+"""The width in pixels that the other words of a headline leave for a write."""
 LOST_WRITE_ROOM = 240
 THREE_NUMBERS = Words(
     "The term counts elections, the log index counts entries, the revision counts changes.",
@@ -50,6 +54,7 @@ def narrate_beat(beat: Beat) -> Narration:
     """Return the headline and the sentence of a step."""
     labels = beat.labels
     describe = NARRATORS.get(beat.kind, _describe_other_fault)
+    # Write the texts with the keys in full, and then shorten the keys as far as needed.
     headline, sentence = describe(beat._replace(labels=spell_labels(labels)))
     return Narration(fit_keys(headline, labels), fit_keys(sentence, labels, CAPTION_ROOM))
 
@@ -103,6 +108,7 @@ def _describe_quorum(moment: Moment) -> Words:
     if moment.has_quorum:
         return Words(f"{en}, enough for a quorum.", f"{zh}，够法定人数。")
     if 2 * running > size:
+        # A majority is running, so a partition must be the cause.
         return Words(
             "No majority of running members can reach each other, so nothing can be committed.",
             "运行中且互相连通的成员不构成多数派，无法提交任何条目。",
@@ -119,6 +125,7 @@ def chart_title(ending: Beat) -> Words:
 
 
 def _summarize_run(beat: Beat) -> Narration:
+    """Sum up a run by its most remarkable fact. The cases are in order of importance."""
     assert beat.former is not None
     first_term = beat.former.term
     last_term = beat.reign.term
@@ -127,7 +134,7 @@ def _summarize_run(beat: Beat) -> Narration:
     if beat.moment.kind == "violation":
         en = "The run ends here: an invariant is violated"
         zh = "运行到此结束：违反了不变量"
-    elif beat.moment.fell_us >= 0:
+    elif beat.moment.fell_us >= 0:  # -1 if the revision never fell
         en = "Committed entries were lost, so the revision fell"
         zh = "已提交的条目丢失，修订版本因此回退"
     elif beat.term > last_term:
@@ -172,6 +179,7 @@ def _describe_entry(beat: Beat) -> Narration:
     if not entry.is_change:
         return _describe_no_change(beat)
     if beat.result and entry.kind == "put" and (write := beat.moment.write):
+        # The put is a line of the script, so quote it with its value.
         command = as_bilingual(f"“{_spell_write(write, beat.labels)}”")
     headline = Words(
         f"{command.en} makes revision {revision}", f"{command.zh} 产生修订版本 {revision}"
@@ -232,6 +240,7 @@ def _explain_commit(moment: Moment, labels: Labels) -> Words:
     """Say what is remarkable about an entry that changes data."""
     entry = moment.entry
     write = moment.write
+    # A late write has already ended: it was applied once before, or its client gave up.
     late_write = moment.late
     index = entry.number
     name = name_write(late_write, labels) if late_write else ""
@@ -284,7 +293,7 @@ def _describe_waiting_write(beat: Beat) -> Narration:
     assert write is not None
     obstacle = write.obstacles[-1]
     command = name_write(write, beat.labels)
-    sentence = obstacle_words(obstacle, beat.reign)[0]
+    sentence, *_ = obstacle_words(obstacle, beat.reign)
     if beat.moment.has_quorum is False and obstacle.kind != "quorum":
         # No other member could help, so this is the reason that matters.
         sentence = _describe_quorum(beat.moment)
@@ -347,6 +356,7 @@ def _describe_catch_up(beat: Beat) -> Narration:
         f"{name} 追了上来，修订版本从 {old_revision} 到 {member.revision}",
     )
     if name == beat.reign.leader:
+        # No other member sends entries to a leader.
         return Narration(
             Words(
                 f"{name} replays its own log, up to revision {member.revision}",
@@ -410,6 +420,7 @@ _NO_WRITES = Words(
 def _describe_member_stop(beat: Beat) -> Narration:
     assert beat.incident is not None
     en, zh = beat.incident.text
+    # The member was the leader if this very step has ended a leader's reign.
     was_leader = beat.reign.step == beat.step and beat.former is not None and beat.former.leader
     if not was_leader:
         return Narration(beat.incident.text, _describe_quorum(beat.moment))

@@ -3,6 +3,9 @@
 A window of time is drawn once. A step adds only the current values, the members' names and
 revisions, and a ring around the entry that it is about.
 
+A `Sheet` collects the shapes of a window, and knows where labels still fit. Its `course` is the
+run's `TermHistory`. The band at the top shows the leaders, and a chip is a log entry's box.
+
 Source: etcd documentation, "Data model" and "API guarantees".
 Left out: reads, which change none of the three numbers.
 """
@@ -90,10 +93,18 @@ class Drawing:
         annotate: Callable[[Staircase], None] | None = None,
         lost_terms: Sequence[tuple[int, int]] = (),
     ) -> None:
-        """Draw a period, with lanes for some members, by default all. In a lab, `is_live` gives
-        their names a menu. A chart labels its rows itself, and needs no margins. `annotate` adds
-        notes to the staircase before all others. `lost_terms` has the start and number of each term
-        without a leader; by default, those without a quorum.
+        """Draw a period of a run.
+
+        Args:
+            course: the history of the run.
+            form: page, slide or phone.
+            period: the start and the end of the time axis, in microseconds.
+            lanes: the members that get a lane; by default, all.
+            is_live: whether the members' names have a menu, as in a lab.
+            has_margins: false for a chart, which labels its rows itself.
+            annotate: adds notes to the staircase before all others.
+            lost_terms: the start and number of each term without a leader; by default, of those
+                without a quorum.
         """
         self.form = form
         self.is_live = is_live
@@ -109,6 +120,7 @@ class Drawing:
         self.sheet = Sheet(course, form, self.axis, names)
         self.lanes = {name: Lane(self.sheet, name) for name in names}
         self._incidents = list(course.incidents(period[0], self.sheet.end_us))
+        # This must precede the staircase, because the strip of faults reduces its height.
         self._band = self._draw_faults()
         self.stairs = Staircase(self.sheet)
         self._lost_terms = lost_terms or [
@@ -139,11 +151,12 @@ class Drawing:
 
     def _draw_faults(self) -> tuple[Shape, ...]:
         """Draw the lanes, and return the band with the strip of the faults that are still unnamed.
-        The other rows get the remaining height.
+        The strip's height is reserved in the sheet, and the other rows get the rest.
         """
         sheet = self.sheet
         client_faults = list(filter(is_of_client, self._incidents))
         member_faults = [fault for fault in self._incidents if not is_of_client(fault)]
+        # A partition is one incident per member, all with the same ID, but gets only one mark.
         on_band = {fault.id: fault for fault in member_faults if self._is_on_band(fault)}.values()
         band = leader_band(
             sheet.course.leaders,
@@ -223,7 +236,7 @@ class Drawing:
                 sheet.write(f"lost/{term}/name", [text], spots, time_us, fill="text:bad")
 
     def _is_on_band(self, incident: Incident) -> bool:
-        """Return whether a fault belongs on the band: a follower's own lane shows its faults."""
+        """Return whether a fault belongs on the band: it has no lane, or it hits the leader."""
         leader = self.sheet.course.leaders.at(incident.time_us - 1).leader
         return not self._has_lane(incident) or (incident.actor == leader and not incident.is_repair)
 

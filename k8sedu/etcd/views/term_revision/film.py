@@ -3,6 +3,9 @@
 A run with few entries is one window of time. A longer one has several, and each begins with the end
 of the one before, so that a crash stays in view until the election after it. Windows depend only on
 the past, so a lab draws only those from its fork on.
+
+`course` is the history of the run, a beat is one step of the animation, and the story is the choice
+of steps for the slides.
 """
 
 from __future__ import annotations
@@ -63,6 +66,7 @@ ROLES: dict[str, Role] = {
     "caught_up": "outcome",
     "end": "ending",
 }
+"""Kind of step → its role in the choice of slides, unless it is only a detail."""
 LEGEND = (
     Legend(Words("an entry that makes a revision", "产生修订版本的条目"), role="ink"),
     Legend(Words("an entry that changes no data", "不改动数据的条目"), role="ink", hollow=True),
@@ -162,6 +166,7 @@ class LiveFilm(NamedTuple):
         """Draw a run that is the same as this one before a time, from that time's window on."""
         fork_us = min(fork_us, self.course.leaders.end_us)
         course = self.course.forked(trace, fork_us)
+        # The last window that opens before the fork.
         position = max(bisect_left(self.windows, fork_us, key=attrgetter("opens_us")) - 1, 0)
         windows = _list_windows(course, self.windows[position])
         continuation = _build_film(course, windows, self.windows[0].start_us, is_live=True)
@@ -196,7 +201,9 @@ def _choose_window_length_us(trace: Trace, course: TermHistory, start_us: int) -
 
 
 def _list_windows(course: TermHistory, first: Window) -> list[Window]:
-    """Return a window and all that follow it."""
+    """Return a window and all that follow it. Each reaches back to just before the cause of its
+    opening state, within the limits of `OVERLAP`.
+    """
     windows = [first]
     span_us = first.end_us - first.start_us
     margin_us = span_us // 16
@@ -369,6 +376,7 @@ def _find_points(beats: Sequence[Beat], timeout_terms: Container[int]) -> Iterat
             role = "outcome"
             topic = "expiry"
         if beat.kind == "become_leader" or beat.is_change:
+            # An election after an earlier leader sets the flag, and the next change clears it.
             has_new_leader = not beat.is_change and bool(beat.reign.former)
         caption = Words(*(f"**{text}**" for text in narrate_beat(beat).headline))
         if beat.kind == "become_leader" and beat.reign.term in timeout_terms:

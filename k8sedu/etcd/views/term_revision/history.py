@@ -1,4 +1,8 @@
-"""All that the picture of terms and revisions shows of a run, and the steps of its animation."""
+"""All that the picture of terms and revisions shows of a run, and the steps of its animation.
+
+A `Moment` is the state after a step of the trace, and a `Beat` is a step of the animation. An
+`Incident` is a fault or its repair. A `Reign` is the period of one leader, or a gap without one.
+"""
 
 from __future__ import annotations
 
@@ -41,8 +45,8 @@ _STEP = attrgetter("step")
 class Beat(NamedTuple):
     """One step of the animation, with the state after it.
 
-    `kind` is that of a `Moment` or an `Incident`, the cause of a `Reign`, start, window, end, or
-    line for a line of the script that has no other step.
+    `kind` is that of a `Moment` or an `Incident`, the cause of a `Reign`, "start", "window" (a new
+    window opens), "end", or "line" (a line of the script that has no other step).
     """
 
     time_us: int
@@ -81,6 +85,7 @@ class TermHistory(NamedTuple):
     labels: Labels = NO_LABELS
     """The labels of the keys that are written."""
     results: tuple[Result, ...] = ()
+    """The lines of the script, each with its outcome."""
 
     @classmethod
     def of(cls, trace: Trace) -> TermHistory:
@@ -127,7 +132,7 @@ class TermHistory(NamedTuple):
         return cls(Leadership(tuple(reigns), (), max(moments[-1].time_us, 0)), tuple(moments))
 
     def forked(self, trace: Trace, fork_us: int) -> TermHistory:
-        """Return the course of a run that is the same as this one before a time. Only the steps
+        """Return the history of a run that is the same as this one before a time. Only the steps
         from that time on are read.
         """
         fork_us = min(fork_us, self.leaders.end_us)
@@ -160,7 +165,7 @@ class TermHistory(NamedTuple):
         """
         for time_us, simultaneous in groupby(self.leaders.between(start_us, end_us), key=_TIME):
             faults = list(simultaneous)
-            # The stop and the start are parts of this one fault.
+            # Forcing a new cluster includes a crash and a restart, which are not shown separately.
             forced_members = {fault.actor for fault in faults if fault.kind == "force_new_cluster"}
             faults = [
                 fault
@@ -173,6 +178,7 @@ class TermHistory(NamedTuple):
             yield from (
                 fault for fault in faults if fault.kind not in NETWORK or not changed_members
             )
+            # Reconnected members come first.
             for member in sorted(changed_members, key=attrgetter("is_cut")):
                 kind = "partition" if member.is_cut else "heal"
                 yield _restate_for_members(network_faults[-1], kind, [member.name])
@@ -186,11 +192,13 @@ class TermHistory(NamedTuple):
 
     def beats(self, start_us: int, end_us: int) -> list[Beat]:
         """Return the steps of a period, including both ends."""
+        # An entry of a new term can make writes fail in the same step, so failures come last.
         beats = sorted(
             self._collect_beats(start_us, end_us),
             key=lambda beat: (beat.step, beat.kind == "failed"),
         )
         beats = self._add_results(beats, start_us, end_us)
+        # A step may be delayed only until just before the next one.
         limits = [*(beat.time_us - 1 for beat in beats[1:]), end_us]
         return list(map(self._delay_for_followers, beats, limits))
 
@@ -208,6 +216,7 @@ class TermHistory(NamedTuple):
         last = self.leaders.at(end_us)
         first = self.leaders.at(start_us)
         if not first.term and last.term:
+            # The period begins before the first election, so start from the first leader.
             first = reigns[1]
         steps = {step for result in self.results for step in result.steps}
         scripted = tuple(write for write in moment.ended if not write.client or write.step in steps)
@@ -226,6 +235,7 @@ class TermHistory(NamedTuple):
     def _collect_beats(self, start_us: int, end_us: int) -> Iterator[Beat]:
         for _, group in groupby(self.incidents(start_us, end_us), key=attrgetter("step", "kind")):
             incident, *others = group
+            # A partition that affects several members is still a single step.
             if others:
                 names = [fault.actor for fault in (incident, *others)]
                 incident = _restate_for_members(incident, incident.kind, names)
@@ -269,6 +279,7 @@ class TermHistory(NamedTuple):
         ended_writes = set(_find_ended_writes(self.moments)) if results else set()
         for result in results:
             if ended_writes.isdisjoint(result.steps):
+                # `opening` shows the state before its time, and this instant must be included.
                 state = self.opening("line", result.time_us + 1)
                 steps.append(state._replace(time_us=result.time_us, result=result))
         return sorted(steps, key=_TIME)

@@ -1,4 +1,8 @@
-"""One lane for each member: its revision over time, when it is away, and how it catches up."""
+"""One lane for each member: its revision over time, when it is away, and how it catches up.
+
+A member is away, or absent, while it is stopped, paused or cut off. Its head is the box with its
+current revision, which moves with the playhead. A sign is the icon of a fault or a repair.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +56,7 @@ class Cell(NamedTuple):
     role: str
     """The color of its term if the member leads; otherwise empty."""
     last: int = 0
-    """The last revision of a shared cell."""
+    """The last revision, if several narrow cells were merged into this one."""
 
 
 class Lane:
@@ -67,6 +71,7 @@ class Lane:
         self._named_absences: set[tuple[int, str]] = set()
         """The start and the state of each absence whose cell has room for a label."""
         self._crown_role = ""
+        """The color of the term that last got a crown."""
         self._member_index = sheet.course.names.index(name)
         # States that differ only in their start time are one cell.
         states = groupby(self._list_states(), key=lambda cell: cell[1:])
@@ -96,10 +101,8 @@ class Lane:
         """
         next_change = bisect_right(self._times, beat.time_us)
         start_us = self._times[max(next_change - 1, 0)]
-        key = (
-            self._make_cell(start_us, beat.moment.members[self._member_index], beat.reign),
-            next_change,
-        )
+        cell = self._make_cell(start_us, beat.moment.members[self._member_index], beat.reign)
+        key = cell, next_change
         if key not in self._heads:
             self._heads[key] = self._draw_head(*key)
         return self._heads[key]
@@ -147,6 +150,7 @@ class Lane:
             cell, end_us = cell_and_end
             width = axis.x(end_us) - axis.x(cell.start_us)
             is_narrow = width < widest(str(cell.revision)) + CELL_PADDING
+            # Narrow cells of one color have the same key; any other cell is its own key.
             return cell.role if is_narrow and cell.state == "up" else cell
 
         for _, group in groupby(zip(cells, ends, strict=True), key=merge_key):
@@ -157,6 +161,7 @@ class Lane:
                 yield first._replace(last=last.revision), end_us
 
     def _list_states(self) -> Iterator[Cell]:
+        """Yield the member's state at the start, at each change of leader, and at each moment."""
         sheet = self.sheet
         leaders = self.sheet.course.leaders
         start_us = sheet.axis.start_us
@@ -208,6 +213,7 @@ class Lane:
             Rect(shape_id + entry_id_suffix(cell.source), *box, r=3, fill=fill, label=tooltip)
         )
         if cell.last != cell.revision:
+            # A merged cell shows a range of revisions, once the playhead has passed its end.
             inner = box._replace(x=box.x + 2, w=box.w - 4)
             spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in RANGE_INSETS]
             texts = [f"{cell.revision} … {cell.last}", str(cell.last)]
@@ -239,6 +245,7 @@ class Lane:
                 f"{shape_id}/away", [text], spots, fill="text:bad", opacity=opacity
             ):
                 self._named_absences.add((cell.start_us, cell.state))
+                # The moving label below disappears as soon as this one appears.
                 end_us = min(opacity.start_us, end_us)
                 break
         position = self._follow_playhead(cell, head_width(cell.revision) + ABSENCE_GAP), box.level

@@ -24,6 +24,7 @@ from k8sedu.trace import Frozen, Step
 WRITES = frozenset({"put", "delete", "txn", "compact", "grant", "revoke", "alarm"})
 """The commands that go through the log."""
 STATUS = {"crash": "stopped", "pause": "paused", "restart": "up", "resume": "up"}
+"""Kind of step → the member's status after it."""
 REMEMBERED = 8
 """How many writes are remembered after their end, because an attempt may still be committed."""
 
@@ -43,7 +44,11 @@ class Entry(NamedTuple):
 
 
 class Obstacle(NamedTuple):
-    """Why a write waits: `member` is stopped, paused or cut, holds it, or has no quorum."""
+    """Why a write waits at `member`.
+
+    `kind` is the member's state ("stopped", "paused" or "cut"), "held" if it keeps the write until
+    it knows a leader, or "quorum" if it cannot reach a majority.
+    """
 
     time_us: int
     kind: str
@@ -63,6 +68,7 @@ class Write(NamedTuple):
     member: str = ""
     """The member that has it, or to which it is on its way."""
     term: int = 0
+    """The term in which a member appended or forwarded it; 0 before that, and for a client's."""
     requests: tuple[str, ...] = ()
     """The IDs that members gave to its attempts."""
     obstacles: tuple[Obstacle, ...] = ()
@@ -113,18 +119,20 @@ class Moment(NamedTuple):
     missed: tuple[int, int] | None = None
     """The `left_at` of a member that has just caught up."""
     fell_us: int = -1
-    """When the revision last fell. Only a loss of committed entries can cause that."""
+    """When the revision last fell, or -1. Only a loss of committed entries can cause that."""
     ended: tuple[Write, ...] = ()
     """The latest writes that were retried or given up, and are no longer waiting."""
     late: Write | None = None
     """The write in `ended` that this entry belatedly applies."""
     is_reconfigured: bool = False
+    """Whether the membership has changed, so that `members` may not be the voters."""
     futile_term: int = 0
     """The highest term of a candidate that could not reach a quorum."""
 
     @property
     def has_quorum(self) -> bool | None:
         """Whether a majority is running and connected; None if the voters are not known."""
+        # A member that has applied nothing may be a spare, which does not vote.
         if self.is_reconfigured or not all(member.applied for member in self.members):
             return None
         return 2 * sum(member.state == "up" for member in self.members) > len(self.members)
@@ -148,6 +156,7 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
         read = READERS.get(step.kind)
         if read is None:
             continue
+        # Carry the state over, but clear the fields that describe only the previous step.
         at_step = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
         moments = list(read(at_step._replace(write=None, missed=None, late=None), step))
         now = moments[-1] if moments else now
@@ -185,6 +194,7 @@ def _read_applied_entry(now: Moment, step: Step) -> Iterator[Moment]:
     if applied_write := write or late:
         now = _remember_ended_write(now, applied_write._replace(is_applied=True))
     if _is_back(now, step.actor):
+        # It is the first to apply this entry, so it has nothing to catch up on.
         now = _update_member(now, step.actor, left_at=None)
     entry = Entry(
         step.time_us,
@@ -206,7 +216,8 @@ def _read_applied_entry(now: Moment, step: Step) -> Iterator[Moment]:
         fell_us=step.time_us if revision < now.entry.revision else now.fell_us,
     )
     yield now
-    # No client repeats these writes, and a log has no entry of an old term after one of a new term.
+    # The script's writes from an earlier term are lost: no client repeats them, and a log has no
+    # entry of an old term after one of a new term.
     yield from _fail_writes(now, [pending for pending in now.waiting if 0 < pending.term < term])
 
 
@@ -217,6 +228,7 @@ def _read_snapshot(now: Moment, step: Step) -> Iterator[Moment]:
 
 
 def _is_back(now: Moment, name: str) -> bool:
+    """Return whether a member is up again after an absence, but not yet marked as caught up."""
     member = now.member(name)
     return member is not None and member.left_at is not None and member.state == "up"
 
@@ -255,6 +267,7 @@ def _read_campaign(now: Moment, step: Step) -> Iterator[Moment]:
     member = now.member(step.actor)
     is_futile = now.has_quorum is False or (member is not None and member.is_cut)
     if step.frame is not None:
+        # A frame has the actual voters and links, so it replaces the estimate above.
         is_futile = not reaches_quorum(frame_of(step), step.actor, NO_PAST)
     if is_futile and step.detail["term"] > now.futile_term:
         yield now._replace(kind="campaign", futile_term=step.detail["term"])
@@ -331,9 +344,8 @@ def _read_sent_request(now: Moment, step: Step) -> Iterator[Moment]:
     elif (pending := _find_write_by_client(now, step.actor)) is not None:
         retries_us = (*pending.retries_us, step.time_us)
         retry = pending._replace(member=detail["to"], via="", retries_us=retries_us)
-        yield _replace_write(now, pending, _detect_obstacle(now, retry, is_direct=True))._replace(
-            kind="retry"
-        )
+        retry = _detect_obstacle(now, retry, is_direct=True)
+        yield _replace_write(now, pending, retry)._replace(kind="retry")
 
 
 def _read_received_request(now: Moment, step: Step) -> Iterator[Moment]:
@@ -352,6 +364,7 @@ def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
     """Follow a write that a member holds, forwards or appends."""
     detail = step.detail
     if not detail.get("accepted", True):
+        # A client's write ends only when the client stops waiting.
         if not write.client:
             yield from _fail_writes(now, [write])
         return
@@ -365,6 +378,7 @@ def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
         )
         return
     accepted_write = accepted_write._replace(term=0 if write.client else detail["term"])
+    # A step with "to" forwards the write to the leader.
     if "to" in detail and is_cut:
         yield _replace_write(now, write, _add_obstacle(now, accepted_write, "cut", step.actor))
     else:
@@ -378,7 +392,11 @@ def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
 def _detect_obstacle(
     now: Moment, write: Write, *, is_direct: bool = False, is_forwarded: bool = False
 ) -> Write:
-    """Add what stops a write at its member. A partition between members does not stop a client."""
+    """Add what stops a write at its member.
+
+    `is_direct` means that it comes from a client, which a partition between members does not stop.
+    `is_forwarded` means that it comes from another member.
+    """
     member = now.member(write.member)
     if member is None or (is_direct and member.status == "up"):
         return write
@@ -395,12 +413,14 @@ def _add_obstacle(now: Moment, write: Write, kind: str, member: str) -> Write:
 
 
 def _replace_write(now: Moment, before: Write, after: Write) -> Moment:
+    """Update or add a waiting write. A new obstacle makes this a moment of kind "waits"."""
     kind = "waits" if len(after.obstacles) > len(before.obstacles) else ""
     waiting = (*(write for write in now.waiting if write is not before), after)
     return now._replace(kind=kind, waiting=waiting, write=after)
 
 
 def _read_end_of_wait(now: Moment, step: Step) -> Iterator[Moment]:
+    """Fail a client's write if it is still waiting. One that was applied is not."""
     write = _find_write_by_client(now, step.actor)
     yield from _fail_writes(now, [write] if write else [])
 

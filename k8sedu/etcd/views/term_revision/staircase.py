@@ -2,6 +2,10 @@
 
 Where entries are too close to tell apart, the staircase stays exact, and only some of them get a
 dot and a number.
+
+A chip is an entry's box in the log, and a guide the dashed line down to it. A reign is the period
+of one leader, and a gap one without a leader. The methods add their shapes to the `Sheet`: those in
+`under` are uncovered by the playhead, and those in `over` appear at a time of their own.
 """
 
 from __future__ import annotations
@@ -122,6 +126,7 @@ class Staircase:
                 continue
             spots = [Spot(x + NUMBER_INDENT, y - NUMBER_RISE)]
             if entry.term:
+                # The initial revision (term 0) is at the left edge, with no room on its left.
                 spots.append(Spot(x - NUMBER_INDENT, y - LEFT_NUMBER_RISE, "end"))
             name = f"revision/{entry.time_us}/{text}"
             time_us = max(entry.time_us, sheet.axis.start_us)
@@ -139,7 +144,7 @@ class Staircase:
         if self.is_crowded and self.sheet.form.name != "page":
             return
         named_kinds: set[str] = set()
-        # At the left edge, a note has little room, so later entries are preferred.
+        # At the left edge, a note has little room, so the entries there sort last.
         edge = self.sheet.axis.left + CHIP
         for entry in sorted(self.dotted, key=lambda entry: self.point(entry)[0] < edge):
             if not entry.is_change and entry.kind not in named_kinds and self._draw_reason(entry):
@@ -231,6 +236,7 @@ class Staircase:
             # A forced cluster writes these entries before it has a leader.
             left = self.sheet.axis.left
         elif first.kind == "member_change":
+            # Those entries are left of this reign, so they need no room in it.
             earlier_entries = self.dotted[number - earlier_count : number]
             earlier_count = sum(earlier.term == entry.term for earlier in earlier_entries)
         center = max(x - later_count * pitch, left + width / 2 + earlier_count * pitch)
@@ -257,7 +263,8 @@ class Staircase:
         """Return the edges of the reign in which an entry is committed. Its box stays inside."""
         axis = self.sheet.axis
         reign, end_us = self.sheet.course.leaders.spans(entry.time_us, entry.time_us)[-1]
-        if reign.is_gap:  # a follower has applied it just after the leader's end
+        if reign.is_gap:
+            # A follower has applied it just after the leader's end. No room makes it a stroke.
             return 0, 0
         right = axis.x(end_us) if end_us < self.sheet.end_us else axis.right
         return axis.x(reign.start_us), right

@@ -1,6 +1,7 @@
 """The row of writes: a dot for each, and a bar with the reason for one that has to wait.
 
-Waits that overlap share a bar. A note stays on the bar that it is about, or is left out.
+Waits that overlap share a bar (a `Stall`). Its title is above it, and its reasons are below. A note
+stays on the bar that it is about, or is left out.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from k8sedu.stage.scenes.shapes import Circle, Icon, Label, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import widest
 
 BAR = 10.0
+"""The height of a bar."""
 CLEARANCE = 6
 """How far notes stay from the center of a dot."""
 TEXT_OFFSET = 18
@@ -64,6 +66,7 @@ def draw_waits(sheet: Sheet) -> None:
     width = sheet.axis.right - sheet.axis.left
     sheet.notes.keep_clear(Box(sheet.axis.left, y - CLEARANCE, width, 2 * CLEARANCE))
     stalls = _group_into_stalls(sheet)
+    # A bar's notes may reach halfway to the next bar.
     middles = [(earlier.right + later.left) / 2 for earlier, later in pairwise(stalls)]
     borders = [sheet.axis.left + 2, *middles, sheet.axis.right]
     dot_xs = [sheet.axis.x(end.time_us) for _, end in _list_waits(sheet) if end is not None]
@@ -84,6 +87,7 @@ def draw_writes(sheet: Sheet) -> None:
     y = sheet.rows.writes
     free_x = 0.0
     ended_writes = [(write, end) for write, end in _list_waits(sheet) if end is not None]
+    # The infinities give the first and the last write a neighbor on both sides.
     xs = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended_writes), math.inf]
     for (write, end), previous_x, x, next_x in zip(ended_writes, xs, xs[1:], xs[2:], strict=False):
         is_long = words.has_waited(write, end.time_us)
@@ -92,6 +96,7 @@ def draw_writes(sheet: Sheet) -> None:
             free_x = x + DOT_ROOM
         # A name above a cluster of dots would not say which of them it means.
         is_clear = min(x - previous_x, next_x - x) >= NAME_ROOM
+        # A slide names only the writes that make no revision. A long wait has a title instead.
         is_wanted = not sheet.form.is_brief or not end.entry.is_change
         if is_clear and is_wanted and not is_long:
             _draw_name(sheet, write, end, min(x - previous_x, next_x - x))
@@ -177,6 +182,7 @@ def _draw_title(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> None
         if not sheet.notes.is_free(box):
             continue
         sheet.notes.keep_clear(box._replace(x=x - TITLE_MARGIN, w=width + 2 * TITLE_MARGIN))
+        # Each text is visible until the next one begins, and the last one stays.
         for number, ((start_us, text), (end_us, _)) in enumerate(pairwise(stages)):
             label = Label(f"{shape_id}/{number}", x, y, text, **style)
             sheet.over.append(during(label, start_us, end_us))
@@ -186,7 +192,11 @@ def _draw_title(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> None
 
 
 def _list_title_wordings(stall: Stall, labels: Labels) -> Iterator[list[tuple[int, Words]]]:
-    """Yield the wordings of a title, the longest first, as texts with the times they begin."""
+    """Yield the wordings of a title, the longest first.
+
+    A title changes over time, so a wording is a list of texts with the times they begin: the first
+    write, then "writes wait" once a second one joins it, and finally how long the wait lasted.
+    """
     first, *others = (wait.write for wait in stall.waits)
     name = words.name_write(first, labels)
     plural_stage = [(others[0].sent_us, SEVERAL)] if others else []
@@ -196,6 +206,7 @@ def _list_title_wordings(stall: Stall, labels: Labels) -> Iterator[list[tuple[in
     ]
     ends = [(end.time_us, write.sent_us) for write, end in stall.waits if end is not None]
     if len(ends) < len(stall.waits):
+        # A write is still waiting at the end of the window, so there is no duration yet.
         yield from beginnings
         return
     longest_us = max(end_us - sent_us for end_us, sent_us in ends)
@@ -246,7 +257,9 @@ def _draw_reasons(sheet: Sheet, stall: Stall, bounds: tuple[float, float]) -> No
 def _find_reason_bounds(
     sheet: Sheet, obstacle: Obstacle, bounds: tuple[float, float]
 ) -> tuple[float, float]:
-    """Return the room of a reason. One about the leader stays below its part of the band."""
+    """Return the edges for a reason. That a member holds a write for lack of a leader stays below
+    the matching part of the leaders' band.
+    """
     if obstacle.kind != "held":
         return bounds
     reign, end_us = sheet.course.leaders.spans(obstacle.time_us, obstacle.time_us)[-1]

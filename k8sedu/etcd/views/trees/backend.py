@@ -4,6 +4,9 @@ the third step of the thread, the orange line that traces a request.
 A hole is a gap in the revisions, not an empty place on the disk. Leaves have no links between
 them, as in bbolt.
 
+A slot is a record or a hole. A fold stands for slots or links that have no room, and shows their
+number. Whatever the thread passes through is walked, and is lit in orange.
+
 Left out: branch pages that are far from the path, and the middle levels of a deep tree. A short
 line above a leaf stands for the link from a folded branch page.
 """
@@ -119,6 +122,7 @@ class Backend:
         self.areas = areas
         newest = moment.frame["revision"]
         self.columns = [column for column in columns if column.slot.first.main <= newest]
+        """The columns that are reserved for records which the request has yet to write."""
         self.pending = [column for column in columns if column.slot.first.main > newest]
         self.sheet = Sheet(areas, areas.backend)
         self.shapes = self.sheet.shapes
@@ -148,6 +152,7 @@ class Backend:
 
     def _draw_leaves(self) -> None:
         row = self.areas.leaves
+        # Once the index has the new revisions, an existing page widens to receive their records.
         incoming = self.pending if self.moment.kind == "index_change" else []
         incoming = [
             column for column in incoming if column.slot.page in self.records.pages["pages"]
@@ -158,6 +163,7 @@ class Backend:
                 width = columns[-1].x + columns[-1].w - columns[0].x + 2 * LEAF_PADDING
                 self.leaves[name] = Box(columns[0].x - LEAF_PADDING, row.y, width, row.h)
         if not self.columns:
+            # The root of an empty store is a leaf without records.
             box = Box(self.areas.gutter + GUTTER_GAP, row.y, EMPTY_LEAF_WIDTH, row.h)
             if self.pending:
                 box = box._replace(
@@ -220,6 +226,7 @@ class Backend:
             return
         max_levels = len(self.areas.branch_rows)
         if len(depths) > max_levels:
+            # Keep the top levels and the leaf's parent.
             depths = [*depths[: max_levels - 1], depths[-1]]
         rows = self.areas.branch_rows[len(depths) - 1]
         x = target.middle
@@ -258,6 +265,7 @@ class Backend:
         links = tuple((page["children"][index], first_revisions[index]) for index in visible)
         folded_counts = visible.start, count - visible.stop
         width = cell_width * len(visible) + sum(map(_count_width, folded_counts))
+        # Go from the middle of the child's cell to the left edge of the page.
         x -= _count_width(visible.start) + cell_width * (center - visible.start + 0.5)
         top, height = row
         box = Box(max(min(x, right - width), left), top, width, height)
@@ -293,11 +301,13 @@ class Backend:
         parents = {branch.name: branch for branch in branches}
         children = {**self.leaves, **{branch.name: branch.box for branch in branches}}
         for name, box in children.items():
+            # The root has no link, and `_draw_thread` draws those on the walked path.
             if name not in self.records.parents or (name in walked_pages and name in self.leaves):
                 continue
             parent = parents.get(self.records.parents[name])
             x = parent.port(name) if parent else None
             if parent is None or x is None:
+                # The parent, or its link to this page, is folded.
                 path = f"M0,0v-{STUB}"
                 stub = Path(f"page-link/{name}", path, x=box.middle, y=box.y, stroke="grey")
                 self.shapes.append(stub)
@@ -385,7 +395,7 @@ class Backend:
             self._draw_page_names()
 
     def _draw_page_names(self) -> None:
-        last_leaf = list(self.leaves.values())[-1:]
+        last_leaf = list(self.leaves.values())[-1:]  # empty if no leaf is shown
         spots = [Spot(box.x + box.w, box.y - NAME_GAP, "end") for box in last_leaf]
         leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
         self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
@@ -474,7 +484,8 @@ RECORDS = {
     "lit": ("orange", None, "on:orange"),
     "doomed": ("wash:orange", "orange", "muted"),
 }
-"""Style of a record → its fill, its outline, and its text color."""
+"""Style of a record → its fill, its outline, and its text color. "own" records have the request's
+key, "lit" ones are read or written, and "doomed" ones are about to be compacted."""
 
 
 def _place_text_lines(box: Box) -> tuple[float, float, float]:

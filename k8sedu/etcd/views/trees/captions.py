@@ -1,4 +1,8 @@
-"""The words of the two trees: what has happened at a step and why, and the labels of the thread."""
+"""The words of the two trees: what has happened at a step and why, and the labels of the thread.
+
+The thread is the orange line that traces a request, and a moment's `anchor` is the revision that it
+leads to. A generation is a key's life from its creation to its tombstone.
+"""
 
 from __future__ import annotations
 
@@ -33,10 +37,11 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width
 from k8sedu.trace import Step
 
 SLIDE_LETTERS = 66
+"""How many characters fit on a slide's line."""
 REQUEST_ROOM = 335
-"""What a headline leaves for a request."""
+"""The width in pixels that a headline leaves for a request."""
 PAIR_ROOM = 305
-"""What it leaves for a key with its value."""
+"""The same for a key with its value."""
 VALUE_ROOM = 120
 NOTHING = Words("", "")
 
@@ -61,6 +66,7 @@ class StepCaption(NamedTuple):
 def narrate_moment(moment: Moment) -> StepCaption:
     """Return the title and the caption of a moment."""
     labels = moment.labels
+    # Write the texts with the keys in full, and then shorten the keys as far as needed.
     title, why, brief = SENTENCES[moment.kind](moment._replace(run_labels=spell_labels(labels)))
     return StepCaption(fit_keys(title, labels), fit_keys(why, labels, CAPTION_ROOM), brief)
 
@@ -81,6 +87,7 @@ def _shorten_value(value: str) -> str:
 
 
 def _spell_value(value: str, key: str) -> str:
+    """Shorten a value only as far as needed to share a headline with its key."""
     return value_text(value, max(PAIR_ROOM - text_width(key), VALUE_ROOM), 13)
 
 
@@ -190,6 +197,7 @@ def _explain_missing_key(moment: Moment) -> Words:
     if moment.is_range:
         return Words("no key in the range has a value then", "范围内的键当时都没有值")
     if moment.anchor is not None:
+        # The read found a revision but no value, so that revision is a tombstone.
         anchor = _name_revision(moment.anchor)
         return Words(f"the key was deleted at {anchor}", f"这个键在修订版本 {anchor} 被删除")
     history = KeyHistory(moment.frame, moment.key)
@@ -237,6 +245,7 @@ def _describe_backend_walk(moment: Moment) -> StepCaption:
 
 
 def _describe_index_change(moment: Moment) -> StepCaption:
+    # The index already has the new revision, but the store's counter has not advanced yet.
     main = moment.frame["revision"] + 1
     key = spell_key(moment.key, moment.labels)
     title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加修订版本 {main}")
@@ -264,6 +273,7 @@ def _describe_index_change(moment: Moment) -> StepCaption:
             "这个键原本不存在，所以这个修订版本开始新的一代（generation）。",
         )
     if moment.risen:
+        # A split of a node is more remarkable than any of the above.
         middle_key = label_key(moment.risen[-1], moment.labels)
         why = Words(
             f"The node was full, so it splits, and its middle key {middle_key} moves up.",
@@ -521,6 +531,7 @@ def request_texts(moment: Moment) -> Iterator[str | Words]:
     elif moment.verb == "get" and moment.at and not moment.is_range:
         for key in list_key_forms(moment.key, labels):
             yield Words(f"get {key} at revision {moment.at}", f"get {key} at {moment.at}")
+    # The numbers are widths for a value. Shorten the keys first, and then the values.
     yield label_command(command, spell_labels(labels), 200)
     yield from (label_command(command, widen_labels(labels, width), 200) for width in VALUE_WIDTHS)
     yield from (label_command(command, labels, width) for width in (130, 100, 76))

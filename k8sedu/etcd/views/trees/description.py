@@ -1,6 +1,9 @@
 """The two trees in words: the request, the nodes of the index, one key's revisions, and the pages.
 
 A large tree is folded where the picture folds it, and what is folded is counted.
+
+In a frame, a key's "lives" are its generations, such as (("2", "3t"), ("5",)), where "t" marks a
+tombstone. The last argument of a `StateRow`, such as "index", names its parts of the picture.
 """
 
 from __future__ import annotations
@@ -79,12 +82,13 @@ def _describe_node(node: Node, depth: int) -> StateRow:
         kind = Words("root", "根节点")
     facts = []
     for index in node.shown:
-        # A low node does not show revisions, and a question may ask for them.
+        # A flat node shows no revisions, so the text must not reveal them: a question may ask.
         generations = node.node["lives"][index] if node.box.h >= TALL else ()
         facts.append(_describe_key(keys[index], generations))
     if folded_count := len(keys) - len(node.shown):
         facts.append(Fact(Words(plural(folded_count, "more key"), f"另有 {folded_count} 个键")))
     if children:
+        # A run of n keys has n + 1 children.
         names = join_with_commas(children[node.shown.start : node.shown.stop + 1], AND)
         facts.append(state_fact("child nodes {n}", "子节点 {n}", n=names))
     subject = say("Index node {n} ({kind})", "索引节点 {n}（{kind}）", n=node.name, kind=kind)
@@ -112,7 +116,7 @@ def _list_revisions(revisions: Sequence[str]) -> Words:
 
 
 def describe_generations(strip: Strip) -> Iterator[StateRow]:
-    """Yield the revisions of the open key, and the one that the request picks."""
+    """Yield the revisions of the request's key, and the one that the request picks."""
     moment = strip.moment
     if moment.kind != "ask" and moment.key:
         keys = moment.frame["keys"]
@@ -132,13 +136,14 @@ def describe_generations(strip: Strip) -> Iterator[StateRow]:
             subject = Words("Revision added", "添加的修订版本")
         target = strip.find_aim()
         fact = Fact(strip.records.name(target) if target else Words("none", "无"))
-        # Its dot is orange even if the path is hidden.
+        # This row is not of the part "path", because its dot stays orange if the path is hidden.
         yield StateRow(subject, (fact,), "generations")
 
 
 @lru_cache(maxsize=256)
 def _list_generations(generations: Generations, first: int) -> tuple[Fact, ...]:
     facts = []
+    # A deleted key ends with an empty generation, which is not listed.
     numbered = list(enumerate(filter(None, generations), start=first))
     for number, texts in numbered[-MAX_LISTED:]:
         revisions = _list_revisions([text.removesuffix("t") for text in texts])

@@ -4,6 +4,10 @@ request picks. This is the second step of the thread, the orange line that trace
 Each revision is drawn above its record. So the strip has the columns of the backend, and counts the
 key's revisions where the backend is folded.
 
+A generation is a key's life from its creation to its tombstone, drawn as a band behind its dots.
+The limit is the vertical line at the revision of a read or a compaction; in a lab, it is a handle
+that the user can drag.
+
 Left out: compacted revisions of a real file, which no longer knows their keys.
 """
 
@@ -96,6 +100,7 @@ class Strip:
         self.records = records
         self.box = areas.strip
         self.history = KeyHistory(moment.frame, moment.key)
+        # During a write, the index is one revision ahead of the store.
         newest = max(moment.frame["revision"], self.history[-1].main if self.history else 0)
         self.columns = [column for column in columns if column.slot.first.main <= newest]
         self.sheet = Sheet(areas, areas.strip)
@@ -108,6 +113,7 @@ class Strip:
         self.label_y = self.box.y + self.box.h - LABELS_ABOVE_BOTTOM[form]
         self.y = self.label_y - DOTS_ABOVE_LABELS[form]
         self._labels: list[tuple[str, list[Words], list[Spot], str]] = []
+        """The labels that `draw` writes last: ID, wordings, possible spots, and color."""
 
     def draw(self, start: Point | None, *, is_live: bool) -> None:
         """Draw the strip. `start` is the point at which the thread leaves the index."""
@@ -122,7 +128,7 @@ class Strip:
             self._draw_limit(has_handle=has_handle and moment.verb != "compact")
         if start is not None:
             self._draw_thread(start)
-        self._draw_header(is_open=is_open)
+        self._draw_header(shows_key=is_open)
         # Labels come last, so that they avoid the thread and the header.
         for name, wordings, spots, fill in self._labels:
             if label := self.sheet.write(name, wordings, spots, fill=fill):
@@ -175,6 +181,7 @@ class Strip:
         if len(self.columns) < 8 or self.sheet.areas.form.name != "page":
             del wordings[0]  # the generations need the room for their names
         label = (f"tombstone/{revision}", wordings, self._list_label_spots(x), "ink")
+        # Earlier labels have the first choice of room.
         self._labels.insert(0 if is_first else len(self._labels), label)
 
     def _draw_generations(self, marks: Sequence[Mark]) -> None:
@@ -190,13 +197,14 @@ class Strip:
                 right = min(
                     self.columns[-1].middle + ARROW_REACH, self.box.x + self.box.w - SIDE_INSET
                 )
-            # Two generations can meet in one fold.
+            # Two generations can meet in one fold, so their bands end at its center.
             left_overhang = 0 if members[0].column.is_fold else BAND_OVERHANG
             right_overhang = 0 if members[-1].column.is_fold else BAND_OVERHANG
             if is_alive:
                 right_overhang = ARROW_OVERHANG
             width = right - left + left_overhang + right_overhang
             band = Box(left - left_overhang, self.y - BAND_RADIUS, width, 2 * BAND_RADIUS)
+            # Both count from 1, and `first_generation` includes the compacted generations.
             number = self.moment.first_generation + generation - 1
             self.shapes += _draw_band(number, band, (left, right), is_alive=is_alive)
             wordings = [Words(f"{en} {number}", f"第 {number} 代") for en in ("generation", "gen.")]
@@ -276,15 +284,17 @@ class Strip:
         line = Line(f"{AT}/line", line_x, top, line_x, bottom, stroke=role, layer=NODES)
         self.shapes.append(line)
         self.sheet.notes.keep_clear(Box(x - half_width, y - LIMIT_RADIUS, box.w, box.h))
+        # If the key has no revision up to the limit, the thread ends at the limit itself.
         if self.moment.reached >= REVISION and self.moment.anchor is None:
-            self.picked = x, y  # the key has no revision up to here
+            self.picked = x, y
         if has_handle:
             handle_stops = ((stops[main], main) for main in sorted(stops))
             self.handles = (Handle(AT, AT, tuple(handle_stops), revision),)
 
     def _draw_thread(self, start: Point) -> None:
         # The thread turns halfway between the lowest possible row of the index and the strip.
-        top, height = self.sheet.areas.index_rows[-1][-1]
+        deepest_tree_rows = self.sheet.areas.index_rows[-1]
+        top, height = deepest_tree_rows[-1]
         turn_y = (top + height + self.box.y) / 2
         start_x, _ = start
         if self.picked is None:
@@ -296,7 +306,7 @@ class Strip:
         # The path down to the record stays free, so that no label changes when the thread grows.
         self.sheet.keep_clear_of([(x, y), (x, self.box.y + self.box.h)])
 
-    def _draw_header(self, *, is_open: bool) -> None:
+    def _draw_header(self, *, shows_key: bool) -> None:
         moment = self.moment
         sheet = self.sheet
         spots = [Spot(self.box.x + HEADER_INSET, self.header_y)]
@@ -306,7 +316,7 @@ class Strip:
             spots += [Spot(picked_x + shift, self.header_y) for shift in HEADER_SHIFTS]
         names = spell_out(moment.key), label_key(moment.key, moment.labels)
         condition = moment.condition
-        if is_open and not self.history and not moment.removed.get(moment.key):
+        if shows_key and not self.history and not moment.removed.get(moment.key):
             absent = [Words(f"{name} is not in the index", f"索引中没有 {name}") for name in names]
             absent_spots = [
                 Spot(self.box.middle, self.y, "middle"),
@@ -324,7 +334,7 @@ class Strip:
             )
         elif moment.reached >= REVISION:
             sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
-        elif is_open:
+        elif shows_key:
             titles = [Words(f"revisions of {name}", f"{name} 的修订版本") for name in names]
             sheet.write("strip/title", [*titles, names[-1]], spots, fill="muted")
         else:

@@ -3,6 +3,9 @@
 The thread is the orange line that traces a request. Inner nodes of a B-tree contain keys, too. From
 such a key, the thread runs down between its two subtrees, where no node can be.
 
+A path is a list of nodes, each with the key's position in it. A key's "lives" are its generations.
+Keys and nodes without room are folded: hidden, and counted.
+
 Left out: nodes that are far from the path, and the middle levels of a deep tree. A short line under
 a node stands for a folded child, and a note counts the keys that are shown.
 """
@@ -126,7 +129,7 @@ class IndexLayout:
         self._rows = areas.index_rows[len(self.depths) - 1]
         root_top, _ = self._rows[0]
         self.is_beside = root_top < areas.request_y
-        """Whether the root is in one line with the request."""
+        """Whether the root is beside the request, and not below it."""
         self._request_width = request_width(moment, areas)
         self.rows: list[list[Node]] = []
         for number in range(len(self.depths)):
@@ -136,6 +139,7 @@ class IndexLayout:
             self._place_row(number)
 
     def _extend_path_to_leaf(self) -> list[tuple[str, int]]:
+        """Continue a path that ends at an inner node, down to the next smaller key."""
         chain = list(self.path)
         name, position = chain[-1]
         while children := self.nodes[name]["children"]:
@@ -144,20 +148,21 @@ class IndexLayout:
             chain.append((name, position))
         return chain
 
-    def _find_row_edges(self, number: int) -> tuple[float, float]:
+    def _find_row_edges(self, row_number: int) -> tuple[float, float]:
         left = MARGIN if self.areas.form.name == "phone" else self.areas.gutter
         right = self.areas.key_index.w - MARGIN
-        if self.is_beside and number == 0:
+        if self.is_beside and row_number == 0:
             right -= self._request_width + (REQUEST_MARGIN + GAP)
         return left, right
 
-    def _choose_row(self, number: int) -> list[Node]:
-        depth = self.depths[number]
+    def _choose_row(self, row_number: int) -> list[Node]:
+        """Return a row's node on the path, with as many neighbors as fit."""
+        depth = self.depths[row_number]
         name, key_position = self._path_to_leaf[depth]
         names = [name]
-        if number and self.depths[number - 1] == depth - 1:
+        if row_number and self.depths[row_number - 1] == depth - 1:
             names = [child for node in self.rows[-1] for child in _list_visible_children(node)]
-        elif number:
+        elif row_number:
             # The level above is skipped, so this row shows only siblings.
             parent, position = self._path_to_leaf[depth - 1]
             siblings = self.nodes[parent]["children"]
@@ -167,15 +172,16 @@ class IndexLayout:
         reach = NEAR_NODES if len(self.depths) == len(self._path_to_leaf) else 1
         names = names[max(center - reach, 0) : center + reach + 1]
         center = names.index(name)
-        left, right = self._find_row_edges(number)
+        left, right = self._find_row_edges(row_number)
         row = [
-            self._measure_node(node_name, key_position if node_name == name else 0, number)
+            self._measure_node(node_name, key_position if node_name == name else 0, row_number)
             for node_name in names
         ]
         fitting = fit_neighbors(center, [node.box.w + GAP for node in row], right - left + GAP)
         return row[fitting.start : fitting.stop]
 
     def _measure_node(self, name: str, position: int, number: int) -> Node:
+        """Return a node at x = 0, with as many keys around `position` as its row has room for."""
         node = self.nodes[name]
         top, height = self._rows[number]
         left, right = self._find_row_edges(number)
@@ -202,12 +208,13 @@ class IndexLayout:
         width = edges[-1] + (FOLDED_COUNT_WIDTH if visible.stop < count else 0)
         return Node(name, node, visible, edges, box=Box(0, top, width, height))
 
-    def _place_row(self, number: int) -> None:
+    def _place_row(self, row_number: int) -> None:
         """Center each node above its children, or else its row in the picture."""
-        row = self.rows[number]
-        left, right = self._find_row_edges(number)
+        row = self.rows[row_number]
+        left, right = self._find_row_edges(row_number)
         widths = [node.box.w + GAP for node in row]
         leftmost, _ = self._find_row_edges(1)
+        # The row is centered as if the gutter on the left were half as wide.
         middle = (leftmost / 2 + self.areas.key_index.w) / 2
         ideal_xs = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
         for position, node in enumerate(row):
@@ -217,18 +224,19 @@ class IndexLayout:
                 if name in self.placed
             ]
             if child_boxes:
-                ideal_xs[position] = (
-                    child_boxes[0].middle + child_boxes[-1].middle - node.box.w
-                ) / 2
+                first = child_boxes[0]
+                last = child_boxes[-1]
+                ideal_xs[position] = (first.middle + last.middle - node.box.w) / 2
         edges = spread(ideal_xs, widths, left, right + GAP)
-        self.rows[number] = [node.move_to(round(x)) for node, x in zip(row, edges, strict=True)]
-        self.placed |= {node.name: node for node in self.rows[number]}
+        self.rows[row_number] = [node.move_to(round(x)) for node, x in zip(row, edges, strict=True)]
+        self.placed |= {node.name: node for node in self.rows[row_number]}
 
 
 def label_cells(labels: Labels, areas: Areas) -> Labels:
     """Return the labels of the keys in the index. Few keys share the width of a whole row."""
     row_width = areas.key_index.w - areas.gutter - MARGIN
     room = row_width / max(len(labels), 1) - CELL_PADDING
+    # Labels are measured in regular text of size `LETTER`, but drawn bold in `areas.size`.
     return widen_labels(labels, min(room / BOLD * LETTER / areas.size, SENTENCE_ROOM))
 
 
@@ -357,7 +365,7 @@ def _draw_frame(
 
 
 CELLS = {"plain": ("paper", None), "lit": ("tint:orange", "orange"), "risen": ("tint:blue", "blue")}
-"""Style of a key → its fill and its outline."""
+"""Style of a key → its fill and its outline. A "risen" key has just moved up in a split."""
 
 
 @lru_cache(maxsize=1024)
@@ -433,6 +441,7 @@ def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked_nodes: set
 
 
 def _draw_skipped_levels(sheet: Sheet, layout: IndexLayout, *, is_walked: bool) -> None:
+    """Draw a dashed link from the root to the second row, if levels between them are hidden."""
     if len(layout.depths) < 2 or layout.depths[1] == 1:
         return
     root = layout.rows[0][0]

@@ -1,8 +1,9 @@
 """Where the parts of the two trees are: the areas of each form, the nodes, and the records.
 
-A tree of any size is folded around the request. The index shows the path to the key, and as many
-neighbors as fit. The backend shows the request's record first, then the key's other records, then
-their neighbors. What is folded is counted.
+A large tree is folded around the request: what has no room is replaced by a count, called a fold.
+The index shows the path to the key, and as many neighbors as fit. The backend is a row of slots,
+each a record or a hole left by compaction. It prefers the request's record, then the key's other
+records, then their neighbors.
 
 Left out: shapes. `index`, `generations` and `backend` draw them.
 """
@@ -26,6 +27,7 @@ LETTERS = 14
 SLOT_GAP = 5.0
 PAGE_GAP = 18.0
 FOLD = 34.0
+"""The width of a fold."""
 LEAF_PADDING = 6.5
 """The room inside a leaf page, on each side of its records."""
 GUTTER_GAP = 8
@@ -191,11 +193,13 @@ def place_columns(moment: Moment, records: Records, areas: Areas) -> list[Column
     key_width = max((text_width(label_key(key, labels)) for key in keys), default=0)
     nearby = slots[max(center - WIDTH_NEIGHBORS, 0) : center + WIDTH_NEIGHBORS + 1]
     width = _choose_slot_width(nearby, key_width, areas)
+    # Show all slots if they fit. The rough test comes first, to avoid measuring a long row.
     selection = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
     if not selection or _measure_row(slots, selection, width) > areas.leaves.w:
         selection = _choose_slots(slots, ranking, width, areas.leaves.w)
     parts = list(_insert_folds(slots, selection))
     right = areas.leaves.x + areas.leaves.w
+    # The row starts after the gutter, unless it needs that room, too.
     x = min(areas.gutter + GUTTER_GAP, right - _measure_row(slots, selection, width)) + LEAF_PADDING
     placed: list[Column] = []
     for slot, is_fold in parts:
@@ -237,6 +241,7 @@ def _rank_slots(moment: Moment, records: Records, center: int) -> Iterator[int]:
         yield from (
             records.place(history[number]) for number in numbers if 0 <= number < len(history)
         )
+        # The slot at the read's revision ranks between the two pairs; its repetition is ignored.
         yield records.place(Revision(moment.read_at, LAST_SUB))
     for distance in range(1, MAX_NEIGHBORS + 1):
         neighbors = (center - distance, center + distance)
@@ -246,6 +251,7 @@ def _rank_slots(moment: Moment, records: Records, center: int) -> Iterator[int]:
 def _choose_slots(
     slots: Sequence[Slot], ranking: Iterable[int], width: float, room: float
 ) -> list[int]:
+    """Add slots in order of importance while the row fits; return their numbers, sorted."""
     selection: list[int] = []
     misses = 0
     for index in dict.fromkeys(ranking):
@@ -265,6 +271,7 @@ def _choose_slots(
 def _insert_folds(slots: Sequence[Slot], selection: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
     """Yield the chosen slots and the folds between them, each with whether it is a fold."""
     start = 0
+    # The extra index past the end yields the fold after the last chosen slot.
     for index in (*selection, len(slots)):
         if index > start:
             first = slots[start]

@@ -3,6 +3,9 @@
 The thread is the orange line that traces the request. All steps of a request are about the same key
 and the same part of the backend. So the picture stays in place while the thread grows.
 
+A request's steps begin with "ask" and end with "answer" or "refused". A frame's "walk" records the
+command, and the index nodes, revisions and backend pages that it has visited so far.
+
 Left out: shapes and words; see `scene` and `captions`.
 """
 
@@ -165,6 +168,7 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
     walk = frame.get("walk")
     if not walk or not (walk["command"] or walk["revisions"]):
         return make_idle_moment(frame)
+    # Rebuild the steps that must have led to this frame: each fills one field of the walk.
     fields = {
         "index_walk": walk["nodes"],
         "key_found": walk["revisions"],
@@ -175,6 +179,7 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
         bool(walk["revisions"]) and _parse_main_revision(walk["revisions"][0]) <= frame["revision"]
     )
     if is_stored and not walk["command"].startswith(("get", "watch")):
+        # A write whose revision the store already has is past appending its records.
         kinds[-1] = "pages_append"
     frozen = cast("Frozen", frame)
     steps = [
@@ -189,6 +194,7 @@ def moments_of(
     steps: Sequence[Step], removed: Mapping[str, tuple[Record, ...]] = EMPTY
 ) -> Iterator[Moment]:
     """Yield a moment for each step. `removed` is that of the moment before the first step."""
+    # Split the steps before each request or fault. Step 0 begins a group in any case.
     starts = [
         number for number, step in enumerate(steps) if step.kind in ("ask", *FAULTS) and number
     ]
@@ -209,6 +215,7 @@ def read_run(steps: Sequence[Step], earlier: Sequence[Moment] = ()) -> tuple[Mom
     size = earlier[-1].size if earlier else FileSize()
     for number, moment in enumerate(moments):
         if moment.kind == "answer" and moment.verb in SIZE_VERBS:
+            # The answer is the last of the request's steps; go back to its first.
             request = moments[number + 1 - len(moment.stages)]
             size = size.measure(moment.verb, before=request.frame, after=moment.frame)
         moments[number] = moment._replace(run_labels=labels, size=size)
@@ -218,6 +225,7 @@ def read_run(steps: Sequence[Step], earlier: Sequence[Moment] = ()) -> tuple[Mom
 def _read_request_steps(
     steps: Sequence[Step], removed: Mapping[str, tuple[Record, ...]]
 ) -> Iterator[Moment]:
+    """Yield the moments of one request, of one fault, or of the steps before the first request."""
     before = replay_frame_of(steps[0])
     if steps[0].kind in FAULTS:
         yield make_idle_moment(before)._replace(
@@ -234,6 +242,7 @@ def _read_request_steps(
         if step.kind == "answer" and moment.verb == "txn" and moment.records:
             reached = RECORD  # the reads of a transaction have no steps of their own
         if step.kind in ("index_compact", "pages_compact") and moment.removed is removed:
+            # Only the first of a compaction's two steps adds its records.
             moment = moment._replace(removed=_add_removed_records(removed, moment.records))
         is_split = step.kind == "index_change" and step.detail.get("splits")
         moment = moment._replace(
@@ -269,14 +278,14 @@ def _make_request_moment(steps: Sequence[Step]) -> Moment:
     if moment.verb == "compact":
         records = _subtract_records(before, final)
     else:
+        # A revision that is only in the index so far has no record.
         revisions = [
             text
             for text in final["walk"]["revisions"]
             if _parse_main_revision(text) <= final["revision"]
         ]
-        records = tuple(
-            record_at(final, revision_of(text)) for text in revisions
-        ) or _find_txn_reads(final)
+        records = tuple(record_at(final, revision_of(text)) for text in revisions)
+        records = records or _find_txn_reads(final)
     if records:
         return moment._replace(key=records[0].key, anchor=records[0].revision, records=records)
     key = moment.condition["key"] if moment.condition else moment.key

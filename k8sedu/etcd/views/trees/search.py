@@ -3,6 +3,10 @@
 The path is searched in the tree that the frame shows. It can differ from the path that a request
 took earlier, because a put may split the nodes on its way.
 
+A frame writes a revision as text: "10.1" has a sub-revision, and "8t" is a tombstone. A key's
+"lives" are its generations. A page's "keys" are revisions, and each of its "records" has the fields
+of `Record`, beginning with the revision as text.
+
 Left out: changing a store. `k8sedu.etcd.frames` describes the frame.
 """
 
@@ -70,7 +74,8 @@ def key_path(frame: StoreFrame, key: str) -> list[tuple[str, int]]:
         if not children:
             break
         name = children[position]
-    # Bytes that are not UTF-8 are shown as escapes, which sort differently.
+    # The binary search can miss a key: bytes that are not UTF-8 are shown as escapes, which sort
+    # differently.
     return _scan_for_key(nodes, frame["index"]["root"], key) if key in frame["keys"] else path
 
 
@@ -91,6 +96,7 @@ def record_at(frame: StoreFrame, revision: Revision) -> Record:
     pages = frame["pages"]["pages"]
     page = pages[frame["pages"]["root"]]
     while page["children"]:
+        # A branch page's keys are the first revisions of its children.
         position = bisect_right(page["keys"], revision, key=revision_of)
         page = pages[page["children"][max(position - 1, 0)]]
     position = bisect_left(page["keys"], revision, key=revision_of)
@@ -120,6 +126,7 @@ class KeyHistory:
         lives = frame["keys"][key]["lives"] if key in frame["keys"] else ()
         self.texts: list[str] = list(chain.from_iterable(lives))
         self._ends = list(accumulate(map(len, lives)))
+        """For each generation, the number just past its last revision."""
 
     def __len__(self) -> int:
         return len(self.texts)
@@ -155,6 +162,7 @@ class Leaf(NamedTuple):
 
     page: PageFrame
     previous: Revision
+    """The last revision before this page, which decides whether it begins with a hole."""
     slots: list[Slot]
     revisions: list[Revision]
 
@@ -186,6 +194,7 @@ class Records:
             self.slots += leaf.slots
             self.revisions += leaf.revisions
             previous = self.slots[-1].last if self.slots else previous
+        # Even the newest revisions can be gone, if they were tombstones.
         self.slots += _find_hole(previous, frame["revision"] + 1, "")
 
     def _walk_to_leaves(self) -> list[str]:
@@ -238,8 +247,8 @@ def _list_slots(name: str, page: PageFrame, previous: Revision) -> Iterator[Slot
 
 
 def _find_hole(previous: Revision, following: int, page: str) -> list[Slot]:
-    """Return the hole between two revisions. Every revision once had a record, so a real file
-    shows its holes, too, although it does not list them.
+    """Return the hole between two revisions, if they are not consecutive. Every revision once had
+    a record, so this also finds the holes of a real file, which does not list them.
     """
     if following - previous.main < 2:
         return []

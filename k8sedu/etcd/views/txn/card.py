@@ -6,6 +6,9 @@ the store, including nested ones, so the choice of the branch is consistent. Bel
 branches: the one that runs is highlighted, with a result after each operation; the other one is
 dashed and pale. At the bottom is the revision change.
 
+An `Account` is the record of a transaction: "txn" has its comparisons and its branches "then" and
+"otherwise", and "revision" and "after" are the store's revisions before and after it.
+
 Left out: the results that the other branch would have had.
 """
 
@@ -41,10 +44,12 @@ FORK = 46.0
 """Distance between the comparisons and the branches."""
 FOOT = 46.0
 LETTERS = 13.0
+"""The font size."""
 BRANCH = 436.0
 """Width of a branch."""
 COLUMNS = {"key": 24.0, "target": 262.0, "wanted": 420.0, "met": 530.0, "since": 690.0}
-"""The left edge of each column. "wanted" has the expected value, and "met" the actual one."""
+"""The left edge of each column. "wanted" has the expected value, "met" the actual one, and "since"
+the revision that wrote it."""
 COLUMN_WIDTHS = {"key": 240.0, "target": 240.0, "wanted": 104.0, "met": 154.0, "since": 140.0}
 MARGIN = 8
 PADDING = 16
@@ -62,6 +67,7 @@ class Progress(NamedTuple):
     compared: int
     """Number of evaluated comparisons."""
     is_chosen: bool
+    """Whether the branch has been chosen."""
     done: int
     """Number of completed operations."""
     is_over: bool
@@ -126,7 +132,10 @@ def txn_card(
 
 
 def _make_phone_panels(account: Account) -> Iterator[Panel]:
-    """Stack the comparisons, both branches and the revision."""
+    """Stack the comparisons, both branches and the revision.
+
+    A panel maps an area of the wide picture to a place on the phone, and `left_out` hides shapes.
+    """
     rows = ["if/column", *(f"if/{index}" for index in range(len(account["txn"]["compare"])))]
     yield left_out("then/way", "then/when", "otherwise/way", "otherwise/when", "if/verdict/text")
     yield left_out(*(f"{row}/since" for row in rows))
@@ -304,6 +313,7 @@ def _draw_branch(
     account: Account, progress: Progress, name: str, x: float, top: float
 ) -> Iterator[Shape]:
     node = account["txn"]
+    # None until a branch is chosen; then this one is either highlighted or pale.
     runs = node["succeeded"] == (name == "then") if progress.is_chosen else None
     ink = "muted" if runs is False else "ink"
     heading = "then" if name == "then" else "else"
@@ -334,6 +344,7 @@ def _draw_row(row: Row, x: float, y: float, progress: Progress) -> Iterator[Shap
         bar_x = left - INDENT / 2
         stroke = "orange" if is_known and row.runs else "grey"
         yield Line(f"{row.path}/bar", bar_x, y - ROW / 2, bar_x, y + ROW / 2, stroke=stroke)
+    # The operation that has just completed. One that never runs has the number -1.
     is_current = (
         row.what == "operation" and 0 <= row.number == progress.done - 1 and not progress.is_over
     )
@@ -351,6 +362,7 @@ def _draw_row(row: Row, x: float, y: float, progress: Progress) -> Iterator[Shap
     answer = _choose_visible_answer(row, progress)
     max_width = BRANCH - 2 * PADDING - INDENT * row.depth
     if answer or row.what == "if":
+        # Leave room on the right for the result, or for a nested comparison's check mark.
         max_width -= max(_measure_answer(answer), 20) + 12
     weight = 600 if row.what in ("then", "else") else 400
     yield body_text(row.path, left, y, fit(text, max_width), fill=ink, weight=weight, size=LETTERS)

@@ -4,6 +4,8 @@ revision.
 A real etcd does all this at once, between two other writes. The film shows the individual steps in
 etcd's order: all comparisons are evaluated before the first operation runs.
 
+An `Account` is the record of one transaction: what it compared, found and wrote.
+
 Left out: time, which does not matter here.
 """
 
@@ -37,9 +39,11 @@ def accounts_of(trace: Trace) -> tuple[tuple[str, Account], ...]:
     transactions: dict[object, tuple[str, Account]] = {}
     for step in trace:
         if step.kind == "txn" and "account" in step.detail:
+            # In a cluster, every member applies the transaction, at the same log index.
             name = f"{step.time_us / 1e6:.2f} s"
             transactions.setdefault(step.detail["index"], (name, step.detail["account"]))
         elif step.kind in ("answer", "refused") and step.frame is not None:
+            # In the run of a single store, it is in the frame that ends the request.
             frame = replay_frame_of(step)
             if account := frame.get("txn"):
                 transactions[step.index] = frame["walk"]["command"], account
@@ -171,6 +175,7 @@ def _describe_operation(operation: Operation, *, is_first: bool) -> Words:
     text = operation["text"]
     answer = operation["answer"]
     assert answer is not None, "the operation has run"
+    # A read's answer has "kvs", and a write's has "revisions".
     if "kvs" in answer and is_first:
         return Words(
             f"**{text}** reads the same state that the comparisons saw.",

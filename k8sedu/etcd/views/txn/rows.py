@@ -1,6 +1,9 @@
 """A transaction as rows of text, for the card and for its small version in the film of the trees.
 
 A nested transaction becomes indented rows at the place where it runs.
+
+In a `Comparison`, "sign" is the operator and "wanted" the expected value. "seen" has the key, the
+actual value and the revision of each record found, and "holds" is None until it is evaluated.
 """
 
 from __future__ import annotations
@@ -81,9 +84,9 @@ def format_actual_value(row: Comparison) -> Words | str:
     if len(records) == 1 and not row["range_end"]:
         _, value, _ = records[0]
         return str(value)
-    values = ", ".join(str(value) for _, value, _ in records[:3]) + (
-        " …" if len(records) > 3 else ""
-    )
+    values = ", ".join(str(value) for _, value, _ in records[:3])
+    if len(records) > 3:
+        values += " …"
     return Words(f"{len(records)} keys: {values}", f"{len(records)} 个键：{values}")
 
 
@@ -116,6 +119,7 @@ def _format_read_result(answer: Result) -> Words | str:
     count = answer["count"]
     if not count:
         return NO_KEY
+    # `count` is the number of matching keys, which a limit can make larger than `len(kvs)`.
     if len(kvs) == 1 == count:
         _, value, revision = kvs[0]
         return Words(f"{value} (mod {revision})", f"{value}（mod {revision}）")
@@ -170,6 +174,7 @@ def _list_nested_rows(
         )
     for name, label in LABELS.items():
         if node[name]:
+            # Nothing runs inside a branch that is not taken. None means not yet known.
             branch_runs = False if runs is False else _is_branch_taken(node, name)
             yield Row(path=f"{path}/{name}", what=label, depth=depth, text=label, runs=branch_runs)
             yield from _list_branch_rows(

@@ -1,5 +1,8 @@
 """The bytes of one record, sixteen per row, with length, type, checksum, data and padding in
 different colors.
+
+A `Piece` is a record as it was found in the file, and its frame is all of these bytes. Its length
+field promises a size; a torn record has fewer bytes, and the missing ones are dashed boxes.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from k8sedu.stage.scenes.text_metrics import text_width
 
 PER_ROW = 16
 ROWS = 5
+# In pixels: the heights of a row and of the legend, the width of a byte, and the left margin.
 ROW = 22.0
 LEGEND = 30.0
 HEX_HEIGHT = LEGEND + ROW * ROWS + 4
@@ -23,6 +27,7 @@ LEFT = 60.0
 GAP = 8.0
 """Gap between the eighth and the ninth byte of a row."""
 LETTERS = 13.0
+"""The font size."""
 
 ROLES: dict[PartName, str] = {
     "length": "sky",
@@ -98,11 +103,12 @@ def _locate_byte(number: int, top: float) -> tuple[float, float]:
 
 
 def _draw_part_boxes(part: Part, top: float, byte_count: int) -> Iterator[Shape]:
-    """Return one box per half row for a part."""
+    """Draw the background of a part: a box for each half row, since a gap divides the rows."""
     start = part.start
     half = PER_ROW // 2
     while start < min(part.end, byte_count):
-        stop = min((start // half + 1) * half, part.end, byte_count)
+        next_half_row = (start // half + 1) * half
+        stop = min(next_half_row, part.end, byte_count)
         x, y = _locate_byte(start, top)
         is_padding = part.name == "padding"
         name = f"part/{part.name}/{start}"

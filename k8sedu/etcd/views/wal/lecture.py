@@ -1,6 +1,8 @@
 """A write-ahead log, large enough for the last row of a lecture hall: its entries as boxes in the
 order of the file, and below each whether the member has acknowledged it.
 
+A `Piece` is a record of the file. A torn record is one that a crash has left half written.
+
 Left out: bytes, checksums, and records that are not entries.
 """
 
@@ -30,6 +32,7 @@ TEXT_WIDTH = 245.0
 """A phone shows this picture with narrower boxes, and has room for three such texts."""
 LEFT = 40.0
 ROOM = 1200.0
+"""The width of the file's box."""
 FILE_Y = 180.0
 ANSWER_Y = 450.0
 YES = Words("acknowledged", "已确认")
@@ -54,7 +57,7 @@ LOOKS = {
     "torn": Look("bad", Words("half written", "只写了一半"), "cross", NO),
     "removed": Look("bad", Words("removed", "已切掉"), "cross", NO),
 }
-"""The state of a record → its look."""
+"""The state of a record → its look. An entry "counts" if it is intact and not overwritten."""
 
 
 def wal_lecture(
@@ -80,7 +83,7 @@ def _find_points(steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]]) -> Ite
     is_script = first_frame.kind == "start"
     for position, (frame, pieces, current) in enumerate(steps):
         if is_script or frame.kind in STEPS or position == len(steps) - 1:
-            # An entry that replaces others does not repeat the appends before it.
+            # Slides skip steps that repeat a topic, so an entry that replaces others needs its own.
             replaced = sum(piece.status == "overwritten" for piece in pieces) if is_script else 0
             topic = f"{frame.kind} {current.status} {replaced}"
             yield Point(
@@ -101,8 +104,10 @@ def _list_entries(
     if frame.kind == "append" and number + 1 < len(steps):
         next_frame, _, _ = steps[number + 1]
         if next_frame.kind == "tear":
+            # The next step interrupts this write, so it must not appear as acknowledged.
             records[-1] = current, "writing"
     if frame.kind == "repair":
+        # The torn record is gone from the file, so take it from the step before.
         _, previous_pieces, _ = steps[number - 1]
         records += [(piece, "removed") for piece in previous_pieces if piece.status == "torn"]
     return records[-MAX_ENTRIES:]

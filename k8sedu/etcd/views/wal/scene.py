@@ -6,6 +6,9 @@ across segments. A record that a later leader overwrote is struck out, but it is
 A torn tail is hatched and dashed: it shows the existing bytes, the missing ones, and the part that
 a repair removes.
 
+A `Piece` is a record as it was found in the file. Its status is "counts" (valid), "overwritten" or
+"torn", and `promised_bytes` is the size that its length field states.
+
 Left out: records far from the selected one, which are only counted.
 """
 
@@ -45,6 +48,7 @@ CARD_HEIGHT = 150.0
 SEGMENTS = 4
 """Maximum number of segments; older ones are only counted."""
 LETTERS = 13.0
+"""The font size."""
 CHAIN_X = 580.0
 CHAIN_RADIUS = 4.5
 SEGMENT_GAP = 10
@@ -176,8 +180,8 @@ def _draw_segments(
 
 
 def _label_segment(name: str, number: int, width: float) -> Words:
-    """Shorten a segment's name, which has sixteen digits for its number and sixteen for its first
-    entry.
+    """Return a readable label for a name such as `0000000000000001-000000000000002a.wal`, which has
+    the segment's number and the index of its first entry, in hexadecimal.
     """
     stem, _, first = name.removesuffix(".wal").partition("-")
     if len(stem) == 16 and first:
