@@ -53,10 +53,10 @@ def part_of(assignment: Assignment, wanted: Sequence[str], *, suffix: str = "") 
     )
     name = "-".join(filter(None, (assignment.name, *sorted_names, suffix)))
     points = sum(question.points for question in questions)
-    names = ", ".join(question.id for question in questions)
+    question_list = ", ".join(question.id for question in questions)
     unit = inflect(points, "point")
-    english = f"**This part of the assignment has only {names}: {points:g} {unit}.**"
-    chinese = f"**本次只布置这份作业中的 {names}，共 {points:g} 分。**"
+    english = f"**This part of the assignment has only {question_list}: {points:g} {unit}.**"
+    chinese = f"**本次只布置这份作业中的 {question_list}，共 {points:g} 分。**"
     remark = Words(english, chinese).in_(assignment.language)
     data = dict(assignment.notebook.data)
     cells = list(_select_cells(assignment, {question.id for question in questions}, remark))

@@ -316,10 +316,13 @@ class _ScopeAnalyzer:
         shared = self._find_patched_names(binds)
         answers = self._find_answer_names(reads, binds)
         # Empty unless the assertions are converted to checks.
-        older_trees = _convert_asserts(source, answers - binds) if older_asserts else []
-        visible_part, whole = older_trees or [visible_tree(source), parse_without_magics(source)]
+        converted_trees = _convert_asserts(source, answers - binds) if older_asserts else []
+        visible_part, whole = converted_trees or [
+            visible_tree(source),
+            parse_without_magics(source),
+        ]
         has_checks = bool(
-            older_trees or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
+            converted_trees or "check" in self._setup_names or IMPORTS_CHECKS.search(self._text)
         )
         calls = dict(_find_check_calls(whole, owned | answers)) if has_checks else {}
         patched = tuple(dict.fromkeys(_find_patched_attributes(lines, self._modules)))
@@ -333,9 +336,11 @@ class _ScopeAnalyzer:
             rewrite_test(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
             for tree in (visible_part, whole)
         )
-        is_hidden = len(visible_lines) < len(lines) or ast.dump(visible_part) != ast.dump(whole)
+        has_hidden_part = len(visible_lines) < len(lines) or ast.dump(visible_part) != ast.dump(
+            whole
+        )
         parts = [False] if any(map(_may_test, visible_lines)) else []
-        if is_hidden:
+        if has_hidden_part:
             parts.append(True)
         # Optimizing removes the assertions, which would fail without a student's values.
         drafts = (_compile_node(tree, name, optimize=1) for tree in (visible_part, whole))
@@ -373,12 +378,12 @@ class _ScopeAnalyzer:
             varying=free_names & self._varying,
             drafts=(*self._earlier_code, *drafts),
             direct=direct,
-            has_older_asserts=bool(older_trees),
+            has_older_asserts=bool(converted_trees),
             imported=imported,
             data=free_names & self._grader_variables,
             uses_system=_uses_system(source) or bool(reads & self._system_users),
         )
-        self._leave_test(cell, lines, binds - shared, has_hidden_part=is_hidden)
+        self._leave_test(cell, lines, binds - shared, has_hidden_part=has_hidden_part)
         return live
 
     def _leave_test(

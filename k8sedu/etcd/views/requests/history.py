@@ -444,11 +444,14 @@ class History:
 
     def _update_values(self, commit: Commit, member: MemberFrame, writer: str) -> None:
         """Compare a member's keys with the current values, and add the differences to `commit`."""
-        before = self._current_values
+        unmatched_values = self._current_values
         self._current_values = {}
         for key, text, create_revision, revision, version, lease in member["kvs"]:
-            if key in before and (before[key].revision, before[key].text) == (revision, text):
-                self._current_values[key] = before.pop(key)
+            if key in unmatched_values and (
+                unmatched_values[key].revision,
+                unmatched_values[key].text,
+            ) == (revision, text):
+                self._current_values[key] = unmatched_values.pop(key)
                 continue
             value = Value(
                 start_us=commit.step.time_us,
@@ -464,7 +467,7 @@ class History:
             self.values.append(value)
             commit.begun.append(value)
         # Unchanged values were popped above, so the remaining ones are replaced or deleted.
-        for key, value in before.items():
+        for key, value in unmatched_values.items():
             value.end_revision = member["revision"]
             value.is_deleted = key not in self._current_values
             commit.ended.append(value)

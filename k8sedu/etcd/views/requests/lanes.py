@@ -369,14 +369,16 @@ def label_replies(sheet: Sheet, lane: Lane, bursts: Sequence[Burst]) -> Iterator
     wordings = {
         reply: wording.list_reply_wordings(reply, sheet.keys, value_labels) for reply in replies
     }
-    covered = {
+    crowded_replies = {
         reply
         for reply, next_reply in pairwise(replies)
         if axis.x(next_reply.end_us) - axis.x(reply.end_us) < ICON
     }
     # What went wrong gets room first, and an empty "ok" last. The room after several close arrows
     # belongs to the last of them.
-    replies.sort(key=lambda reply: (_is_success(reply), not wordings[reply], reply in covered))
+    replies.sort(
+        key=lambda reply: (_is_success(reply), not wordings[reply], reply in crowded_replies)
+    )
     for reply in replies:
         yield from labeler.draw_label(reply, wordings[reply])
 
@@ -406,17 +408,19 @@ class _ReplyLabeler:
         if box is None:
             return
         name = f"reply/{self.lane.id}/{reply.number}/label"
-        look = wording.choose_outcome_style(reply)
-        color = f"text:{look.color}"
+        style = wording.choose_outcome_style(reply)
+        color = f"text:{style.color}"
         first_y, *lower_ys = self.lines_y
-        icon = Icon(f"{name}/icon", box.x + box.w / 2, first_y, look.icon, size=ICON, fill=color)
-        addition = wording.list_second_line_wordings(reply, sheet.keys, sheet.history.value_labels)
-        after = [Spot(box.x + ICON + 3, first_y), *(Spot(right, y) for y in lower_ys)]
-        before = self._list_spots_before(reply, has_addition=bool(addition))
+        icon = Icon(f"{name}/icon", box.x + box.w / 2, first_y, style.icon, size=ICON, fill=color)
+        second_line = wording.list_second_line_wordings(
+            reply, sheet.keys, sheet.history.value_labels
+        )
+        spots_after = [Spot(box.x + ICON + 3, first_y), *(Spot(right, y) for y in lower_ys)]
+        spots_before = self._list_spots_before(reply, has_addition=bool(second_line))
         earlier_count = len(self.notes.labels)
-        for part, texts in (("text", wordings), ("addition", addition)):
+        for part, texts in (("text", wordings), ("addition", second_line)):
             # Text before an arrow could be mistaken for the previous reply, so it is a last resort.
-            for spots in (after, before):
+            for spots in (spots_after, spots_before):
                 if self.notes.write(f"{name}/{part}", texts, spots, fill=color, halo=self.halo):
                     break
         shapes = (icon, *self.notes.labels[earlier_count:])

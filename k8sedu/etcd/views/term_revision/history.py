@@ -218,8 +218,10 @@ class TermHistory(NamedTuple):
         if not first.term and last.term:
             # The period begins before the first election, so start from the first leader.
             first = reigns[1]
-        steps = {step for result in self.results for step in result.steps}
-        scripted = tuple(write for write in moment.ended if not write.client or write.step in steps)
+        script_steps = {step for result in self.results for step in result.steps}
+        scripted = tuple(
+            write for write in moment.ended if not write.client or write.step in script_steps
+        )
         return Beat(
             time_us=end_us,
             step=moment.step,
@@ -268,21 +270,23 @@ class TermHistory(NamedTuple):
 
     def _add_results(self, beats: Sequence[Beat], start_us: int, end_us: int) -> list[Beat]:
         """Give each line of the script to the step that ends its write, or to a new one."""
-        by_step = {result.steps[0]: result for result in self.results if result.steps}
-        steps = []
+        result_by_step = {result.steps[0]: result for result in self.results if result.steps}
+        merged_beats = []
         for beat in beats:
             failures = (beat.moment,) if beat.kind == "failed" else ()
             write_steps = _find_ended_writes(beat.entries or failures)
-            result = next((by_step[step] for step in write_steps if step in by_step), None)
-            steps.append(beat._replace(labels=self.labels, result=result))
+            result = next(
+                (result_by_step[step] for step in write_steps if step in result_by_step), None
+            )
+            merged_beats.append(beat._replace(labels=self.labels, result=result))
         results = [result for result in self.results if start_us <= result.time_us <= end_us]
         ended_writes = set(_find_ended_writes(self.moments)) if results else set()
         for result in results:
             if ended_writes.isdisjoint(result.steps):
                 # `opening` shows the state before its time, and this instant must be included.
                 state = self.opening("line", result.time_us + 1)
-                steps.append(state._replace(time_us=result.time_us, result=result))
-        return sorted(steps, key=_TIME)
+                merged_beats.append(state._replace(time_us=result.time_us, result=result))
+        return sorted(merged_beats, key=_TIME)
 
     def _delay_for_followers(self, beat: Beat, limit_us: int) -> Beat:
         """Move an entry's step to when the followers have it, which is a few milliseconds later."""

@@ -246,9 +246,11 @@ def _describe_backend_walk(moment: Moment) -> StepCaption:
 
 def _describe_index_change(moment: Moment) -> StepCaption:
     # The index already has the new revision, but the store's counter has not advanced yet.
-    main = moment.frame["revision"] + 1
+    revision = moment.frame["revision"] + 1
     key = spell_key(moment.key, moment.labels)
-    title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加修订版本 {main}")
+    title = Words(
+        f"The index adds revision {revision} to {key}", f"索引为 {key} 添加修订版本 {revision}"
+    )
     history = KeyHistory(moment.frame, moment.key)
     why = Words(
         "The older revisions of the key stay in the index.", "这个键较早的修订版本仍留在索引中。"
@@ -256,11 +258,11 @@ def _describe_index_change(moment: Moment) -> StepCaption:
     if len(moment.records) > 1:
         count = len(moment.records)
         title = Words(
-            f"{count} changes share revision {main}", f"{count} 个修改共用修订版本 {main}"
+            f"{count} changes share revision {revision}", f"{count} 个修改共用修订版本 {revision}"
         )
         why = Words(
-            f"One request makes one revision, so sub-revisions order them: {main}.0, {main}.1.",
-            f"一个请求只产生一个修订版本，修改的顺序由子编号表示：{main}.0、{main}.1。",
+            f"One request makes one revision, so sub-revisions order them: {revision}.0, {revision}.1.",
+            f"一个请求只产生一个修订版本，修改的顺序由子编号表示：{revision}.0、{revision}.1。",
         )
     elif history and history.is_tombstone(len(history) - 1):
         why = Words(
@@ -284,9 +286,9 @@ def _describe_index_change(moment: Moment) -> StepCaption:
 
 
 def _describe_append(moment: Moment) -> StepCaption:
-    main = moment.frame["revision"]
+    revision = moment.frame["revision"]
     count = len(moment.records)
-    title = Words(f"The backend appends record {main}", f"后端追加记录 {main}")
+    title = Words(f"The backend appends record {revision}", f"后端追加记录 {revision}")
     if count > 1:
         title = Words(f"The backend appends {count} records", f"后端追加 {count} 条记录")
     why = Words(
@@ -418,12 +420,15 @@ def _describe_read(moment: Moment) -> StepCaption:
 
 
 def _describe_write(moment: Moment) -> StepCaption:
-    main = moment.frame["revision"]
+    revision = moment.frame["revision"]
     key = spell_key(moment.key, moment.labels)
     count = len(moment.records)
     if count > 1:
         return StepCaption(
-            Words(f"Revision {main} makes {count} changes", f"修订版本 {main} 包含 {count} 个修改"),
+            Words(
+                f"Revision {revision} makes {count} changes",
+                f"修订版本 {revision} 包含 {count} 个修改",
+            ),
             Words(
                 "They share one revision, so a reader sees all of them or none.",
                 "它们共用一个修订版本，所以客户端要么全部看到，要么全都看不到。",
@@ -432,7 +437,7 @@ def _describe_write(moment: Moment) -> StepCaption:
         )
     if moment.records[0].is_tombstone:
         return StepCaption(
-            Words(f"Revision {main} deletes {key}", f"{key} 在修订版本 {main} 中被删除"),
+            Words(f"Revision {revision} deletes {key}", f"{key} 在修订版本 {revision} 中被删除"),
             Words(
                 "The tombstone is a record, too, and earlier values can still be read.",
                 "墓碑也是一条记录，更早的值仍然可以读取。",
@@ -444,7 +449,10 @@ def _describe_write(moment: Moment) -> StepCaption:
     if moment.condition is not None and moment.condition["holds"]:
         brief = Words("the condition is true", "条件成立")
     return StepCaption(
-        Words(f"Revision {main} sets {key} to {value}", f"在修订版本 {main}，{key} 被设为 {value}"),
+        Words(
+            f"Revision {revision} sets {key} to {value}",
+            f"在修订版本 {revision}，{key} 被设为 {value}",
+        ),
         Words(
             "Nothing is overwritten: each change is a new record.",
             "没有覆盖任何内容：每次修改都是一条新记录。",

@@ -118,8 +118,8 @@ class Strip:
     def draw(self, start: Point | None, *, is_live: bool) -> None:
         """Draw the strip. `start` is the point at which the thread leaves the index."""
         moment = self.moment
-        is_open = moment.kind != "ask" and bool(moment.key)
-        if is_open:
+        shows_key = moment.kind != "ask" and bool(moment.key)
+        if shows_key:
             self._draw_revisions()
             self._draw_compacted()
         has_handle = is_live and moment.kind in (*ENDS, "start") and bool(moment.key)
@@ -128,7 +128,7 @@ class Strip:
             self._draw_limit(has_handle=has_handle and moment.verb != "compact")
         if start is not None:
             self._draw_thread(start)
-        self._draw_header(shows_key=is_open)
+        self._draw_header(shows_key=shows_key)
         # Labels come last, so that they avoid the thread and the header.
         for name, wordings, spots, fill in self._labels:
             if label := self.sheet.write(name, wordings, spots, fill=fill):
@@ -188,9 +188,9 @@ class Strip:
         history = self.history
         visible = {history.generation(mark.numbers[0]) for mark in marks if not mark.column.is_fold}
         for generation in sorted(visible):
-            members = [mark for mark in marks if self._has_generation(mark, generation)]
-            left = members[0].column.middle
-            right = members[-1].column.middle
+            generation_marks = [mark for mark in marks if self._has_generation(mark, generation)]
+            left = generation_marks[0].column.middle
+            right = generation_marks[-1].column.middle
             is_alive = generation == history.generation(len(history) - 1)
             is_alive = is_alive and not history.is_tombstone(len(history) - 1)
             if is_alive:
@@ -198,8 +198,8 @@ class Strip:
                     self.columns[-1].middle + ARROW_REACH, self.box.x + self.box.w - SIDE_INSET
                 )
             # Two generations can meet in one fold, so their bands end at its center.
-            left_overhang = 0 if members[0].column.is_fold else BAND_OVERHANG
-            right_overhang = 0 if members[-1].column.is_fold else BAND_OVERHANG
+            left_overhang = 0 if generation_marks[0].column.is_fold else BAND_OVERHANG
+            right_overhang = 0 if generation_marks[-1].column.is_fold else BAND_OVERHANG
             if is_alive:
                 right_overhang = ARROW_OVERHANG
             width = right - left + left_overhang + right_overhang
@@ -243,26 +243,28 @@ class Strip:
     def _locate_revisions(self) -> dict[int, float]:
         """Return the x coordinate of each revision that has a column, and of the request's."""
         read_revision = self.moment.read_at
-        stops = {1: self.columns[0].x - EMPTY_STORE_OFFSET if self.columns else self.box.middle}
+        x_by_revision = {
+            1: self.columns[0].x - EMPTY_STORE_OFFSET if self.columns else self.box.middle
+        }
         for column in self.columns:
             first = column.slot.first.main
             last = column.slot.last.main
             if first <= read_revision <= last:
-                stops[read_revision] = column.middle
+                x_by_revision[read_revision] = column.middle
             elif not column.is_fold:
-                stops[last] = column.middle
-        stops.setdefault(read_revision, max(stops.values()) + FUTURE_OFFSET)
-        return stops
+                x_by_revision[last] = column.middle
+        x_by_revision.setdefault(read_revision, max(x_by_revision.values()) + FUTURE_OFFSET)
+        return x_by_revision
 
     def _draw_limit(self, *, has_handle: bool) -> None:
         """Draw the line up to which a read looks, or up to which a compaction removes."""
         revision = self.moment.read_at
-        stops = self._locate_revisions()
+        x_by_revision = self._locate_revisions()
         text = Words(f"at {revision}", f"截至 {revision}")
         half_width = widest(text, weight=600) / 2 + LIMIT_PADDING
         left = self.box.x + half_width + 2
         right = self.box.x + self.box.w - half_width - 2
-        x = min(max(stops[revision], left), right)
+        x = min(max(x_by_revision[revision], left), right)
         y = self.y - LIMIT_ABOVE_DOTS[self.sheet.areas.form.name]
         is_refused = self.moment.kind == "refused"
         role = "vermillion" if is_refused else "ink"
@@ -277,7 +279,7 @@ class Strip:
             else None
         )
         self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
-        line_x = max(stops[revision], left - half_width + LIMIT_LINE_INSET)
+        line_x = max(x_by_revision[revision], left - half_width + LIMIT_LINE_INSET)
         line_x = min(line_x, right + half_width - LIMIT_LINE_INSET)
         top = y + LIMIT_RADIUS
         bottom = self.y + LIMIT_LINE_DROP
@@ -288,7 +290,7 @@ class Strip:
         if self.moment.reached >= REVISION and self.moment.anchor is None:
             self.picked = x, y
         if has_handle:
-            handle_stops = ((stops[main], main) for main in sorted(stops))
+            handle_stops = ((x_by_revision[main], main) for main in sorted(x_by_revision))
             self.handles = (Handle(AT, AT, tuple(handle_stops), revision),)
 
     def _draw_thread(self, start: Point) -> None:

@@ -75,11 +75,11 @@ class Progress(NamedTuple):
 
 def final_progress_of(account: Account) -> Progress:
     """Return the progress of a finished transaction."""
-    node = account["txn"]
-    is_chosen = node["succeeded"] is not None
+    txn = account["txn"]
+    is_chosen = txn["succeeded"] is not None
     is_over = account["after"] is not None
-    done = sum(1 for _ in operations(node)) if is_over and not account["error"] else 0
-    return Progress(len(node["compare"]) if is_chosen else 0, is_chosen, done, is_over)
+    done = sum(1 for _ in operations(txn)) if is_over and not account["error"] else 0
+    return Progress(len(txn["compare"]) if is_chosen else 0, is_chosen, done, is_over)
 
 
 def card_height(account: Account) -> float:
@@ -192,7 +192,7 @@ def _compare_height(account: Account) -> float:
 
 
 def _draw_comparisons(account: Account, progress: Progress) -> Iterator[Shape]:
-    node = account["txn"]
+    txn = account["txn"]
     height = _compare_height(account)
     yield Rect("if", MARGIN, 0, WIDTH - 2 * MARGIN, height - 1, r=8, fill="card", stroke="line")
     yield bold_text("if/head", 24, 20, "if", size=15)
@@ -204,18 +204,18 @@ def _draw_comparisons(account: Account, progress: Progress) -> Iterator[Shape]:
         )
         yield muted_text("if/view", 48, 20, text)
     if progress.is_chosen:
-        yield from _draw_verdict("if/verdict", WIDTH - 40, 20, holds=node["succeeded"])
+        yield from _draw_verdict("if/verdict", WIDTH - 40, 20, holds=txn["succeeded"])
         verdict = (
             Words("all hold", "全部成立")
-            if node["succeeded"]
+            if txn["succeeded"]
             else Words("not all hold", "并非全部成立")
         )
         yield bold_right("if/verdict/text", WIDTH - 56, 20, verdict)
     yield from _draw_column_headings()
-    if not node["compare"]:
+    if not txn["compare"]:
         text = Words("no comparisons: “then” always runs", "没有比较：总是执行 then")
         yield muted_text("if/none", 24, HEAD + COLUMN_HEAD + ROW / 2, text)
-    for index, row in enumerate(node["compare"]):
+    for index, row in enumerate(txn["compare"]):
         yield from _draw_comparison(
             row,
             index,
@@ -312,9 +312,9 @@ def _branch_height(account: Account) -> float:
 def _draw_branch(
     account: Account, progress: Progress, name: str, x: float, top: float
 ) -> Iterator[Shape]:
-    node = account["txn"]
+    txn = account["txn"]
     # None until a branch is chosen; then this one is either highlighted or pale.
-    runs = node["succeeded"] == (name == "then") if progress.is_chosen else None
+    runs = txn["succeeded"] == (name == "then") if progress.is_chosen else None
     ink = "muted" if runs is False else "ink"
     heading = "then" if name == "then" else "else"
     lines = [TextRow("head", heading, 20, left=PADDING, weight=600, size=15, fill=ink)]
@@ -324,7 +324,7 @@ def _draw_branch(
         verdict = Words("runs", "执行") if runs else Words("does not run", "不执行")
         weight = 600 if runs else 400
         lines.append(TextRow("taken", verdict, 20, right=PADDING, weight=weight, fill=ink))
-    rows = branch_rows(node, "then" if name == "then" else "otherwise")
+    rows = branch_rows(txn, "then" if name == "then" else "otherwise")
     if not rows:
         nothing = Words("nothing", "无操作")
         lines.append(TextRow("none", nothing, HEAD + ROW / 2, left=PADDING, fill="muted"))

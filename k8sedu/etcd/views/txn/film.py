@@ -123,15 +123,15 @@ def _draw_scenes(account: Account, height: float, subtitle: Words) -> Iterator[t
     def scene(progress: Progress, caption: Words) -> Scene:
         return txn_card(account, progress, caption=caption, subtitle=subtitle, height=height)
 
-    node = account["txn"]
+    txn = account["txn"]
     progress = Progress(compared=0, is_chosen=False, done=0, is_over=False)
     yield "ask", scene(progress, ASK)
-    for compared, row in enumerate(node["compare"], start=1):
+    for compared, row in enumerate(txn["compare"], start=1):
         progress = progress._replace(compared=compared)
         yield "compare", scene(progress, _describe_comparison(row))
     progress = progress._replace(is_chosen=True)
-    yield "choose", scene(progress, _describe_choice(node))
-    executed = () if account["error"] else tuple(operations(node))
+    yield "choose", scene(progress, _describe_choice(txn))
+    executed = () if account["error"] else tuple(operations(txn))
     for done, operation in enumerate(executed, start=1):
         progress = progress._replace(done=done)
         yield operation["verb"], scene(progress, _describe_operation(operation, is_first=done == 1))
@@ -155,12 +155,12 @@ def _describe_comparison(row: Comparison) -> Words:
     )
 
 
-def _describe_choice(node: Transaction) -> Words:
+def _describe_choice(txn: Transaction) -> Words:
     note = Words("", "")
-    branch = node["then"] if node["succeeded"] else node["otherwise"]
+    branch = txn["then"] if txn["succeeded"] else txn["otherwise"]
     if any(operation["inner"] is not None for operation in branch):
         note = Words(" The nested comparisons are also evaluated now.", "嵌套的比较也在此刻计算。")
-    if node["succeeded"]:
+    if txn["succeeded"]:
         return Words(
             f"**All hold, so then runs.** Nothing has been written yet.{note.en}",
             f"**全部成立，执行 then。** 到此还没有任何写入。{note.zh}",
