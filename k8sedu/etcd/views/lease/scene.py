@@ -392,8 +392,8 @@ class Window:
     def _draw_head(self, lane: Lane, moment: Moment, drawn_clients: set[str]) -> tuple[Shape, ...]:
         """Return the name of a lane with its current values.
 
-        `drawn_clients` holds the clients of the lanes above, and gains this lane's. A client that appears
-        again needs another shape ID.
+        `drawn_clients` holds the clients of the lanes above, and gains this lane's. A client
+        that appears again needs another shape ID.
         """
         life = lane.life
         state = moment.leases.get(life.lease)
