@@ -64,7 +64,7 @@ class Task:
     total: float = 0
     unit: str = ""
     done: Callable[[], float] = float
-    """Returns the completed part of `total`. Another thread calls this function."""
+    """Returns the completed part of `total`, by default 0.0. Another thread calls this function."""
     is_hidden: bool = False
 
     def line(self, *, elapsed_s: float, left_s: float | None = None) -> str:

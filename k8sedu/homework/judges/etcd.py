@@ -73,6 +73,7 @@ class Story(NamedTuple):
 
     def kvs(self) -> list[KeyValue]:
         """Return all keys at the end, in order."""
+        # In etcd, the range from "\0" to "\0" means all keys.
         return self.server.store.find(b"\0", b"\0")
 
     def value(self, key: str) -> KeyValue | None:
@@ -118,6 +119,7 @@ def carry_out(lines: Iterable[str]) -> Story:
 
 @lru_cache(maxsize=256)  # several judges check the same commands
 def _run_script(text: str, before: tuple[str, ...], after: tuple[str, ...]) -> Story | Words:
+    """Run an answer between other clients' commands, or return why it cannot run."""
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
         english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
         return Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的命令")
@@ -160,9 +162,8 @@ class Commands(Judge):
         )
         lines = (line.strip() for line in (*self.before, *text_of(value).split("\n"), *self.after))
         run = etcd.run_commands([line for line in lines if line and not WAIT.fullmatch(line)])
-        from k8sedu.stage.browser.embedding import (
-            page_part,  # slow to load, and only feedback needs it
-        )
+        # This is slow to load, and only feedback needs it.
+        from k8sedu.stage.browser.embedding import page_part
 
         film = etcd.views.play(run, view).film
         return page_part(replace(film, start=len(film.frames) - 1))
@@ -302,6 +303,7 @@ def acts_like(command: str, *, before: tuple[str, ...], compares_reads: bool = F
     assert isinstance(reference, Story)
 
     def find_fault(story: Story) -> str:
+        # A key that only the answer leaves behind keeps its None, which means "must not exist".
         values: dict[str, str | None] = {kv.key.decode(): None for kv in story.kvs()}
         values |= {kv.key.decode(): kv.value.decode() for kv in reference.kvs()}
         judges = [holds(values, before=before, revision=reference.server.store.revision)]

@@ -18,6 +18,9 @@ and the model runs once for a whole class, unless it depends on `given`.
 The sandbox gets all inputs at once and must not learn which results are wrong. So inputs are shrunk
 in advance: each one is reduced step by step, every step is an input, too, and the smallest ones
 come first.
+
+A *stream* names one independent series of random inputs: "visible" for the checks in the notebook,
+"mixed" for the hidden check of all rules, and "again" for the hidden check of each rule.
 """
 
 from __future__ import annotations
@@ -291,7 +294,10 @@ class Examiner(Judge):
         return (Table(columns, self._name_arguments(index)), *details)
 
     def results(self, value: Any) -> Results | None:
-        """Return the result for each input. An error has ended the list early."""
+        """Return the result for each input, or None if no single rule has failed.
+
+        If the function has raised an error, `value` ends there, before the last input.
+        """
         if not self.rule:
             return None
         results = []
@@ -387,4 +393,5 @@ class Examiner(Judge):
 
 
 def _read_error(value: Any) -> str:
+    """Return the error that the sandbox has sent in place of a value, or an empty string."""
     return str(value.get(ERROR, "")) if type(value) is dict else ""

@@ -107,9 +107,12 @@ class Schedule(Judge):
         for step in played.trace.where("crash"):
             if self.crashes not in ("", step.actor):
                 return film(played.trace, step.time_us)
+        if not played.idle.en:  # every action could happen
+            return film(played.trace)
+        # The trace lists only the actions that have happened, one for each `STEP_US`.
         pairs = zip_longest(played.actions, played.trace.parameters.schedule)
         skipped = (index for index, (action, ran) in enumerate(pairs) if str(action) != ran)
-        return film(played.trace, next(skipped) * STEP_US if played.idle.en else None)
+        return film(played.trace, next(skipped) * STEP_US)
 
 
 def film(trace: Trace, at_us: int | None = None) -> str:
@@ -147,7 +150,8 @@ def acts(
             f"has {count} actions, expected at most {lines_max}",
             f"有 {count} 个动作，最多 {lines_max} 个",
         )
-        return played.idle.in_() or (too_many if count > lines_max else "")
+        impossible_action = played.idle.in_()
+        return impossible_action or (too_many if count > lines_max else "")
 
     return Schedule(
         GroupSetup(size, _as_tuple(without)), find_fault, has_steps=False, crashes=crashes
@@ -395,17 +399,16 @@ class Timers(Judge):
 
     def _suggest_change(self, runs: list[Elections], *, shortest_ms: int) -> Words:
         """Say what to change: recovery is slow with both too short and too long timeouts."""
-        if shortest_ms < ELECTION_DELAYS * self.delay_ms[1]:
+        max_delay_ms = self.delay_ms[1]
+        if shortest_ms < ELECTION_DELAYS * max_delay_ms:
             return Words(
                 "; the timeouts are too short: they expire before an election can finish",
                 "；超时太短，选举还没完成就又超时了",
             )
         # The check counts good runs, so it judges a single run as six equal ones.
         failed = [run for run in runs if self.question([run] * RUNS)]
-        if (
-            all(run.terms == run.leaders for run in failed)
-            or shortest_ms > MAX_TIMEOUT_DELAYS * self.delay_ms[1]
-        ):
+        wastes_no_term = all(run.terms == run.leaders for run in failed)
+        if wastes_no_term or shortest_ms > MAX_TIMEOUT_DELAYS * max_delay_ms:
             return Words("; the timeouts are too long", "；超时太长")
         return Words(
             "; servers time out together and split the vote, so widen the range",
@@ -447,6 +450,7 @@ def _render_election_film(
     """Open a run where its first wasted term ends, or else at the last election."""
     run = first_run(size, delay_ms, timeouts_ms, seed)
     elected = run.where("become_leader")
+    # A candidacy is a retry if nobody won the term before it. Term 0 has no election to lose.
     won_terms = {0, *(step.detail.term for step in elected)}
     retries = (
         step for step in run.where("become_candidate") if step.detail.term - 1 not in won_terms

@@ -1,5 +1,6 @@
 """The pictures of the Raft assignment: logs as in the paper's figures, and the lessons' cluster.
 
+`yours` is the student's answer, `right` is the model's, and `a`, `b`, `c` are consecutive terms.
 The views are imported inside the functions: they load slowly, and grading draws nothing.
 """
 
@@ -181,7 +182,7 @@ def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index
     a, b, c = range(given["term"], given["term"] + 3)
     log = tuple(Entry(term, index, "no_op", "") for index, term in enumerate((a, a, b, b, c, c), 1))
     follower = State(name="n2", current_term=c, voted_for=None, log=log[:3], commit_index=0)
-    previous = log[next_index - 2]
+    previous = log[next_index - 2]  # the entry before `next_index`; Raft counts from 1
     request = AppendRequest(
         term=c,
         leader_id="n1",

@@ -75,7 +75,7 @@ def draw_curve(lane: Lane, end_s: int, levels: Mapping[str, float] | None = None
     axis = TimeAxis(0, end_s * 10**6, LEFT, WIDTH, 0, FLOOR)
     shapes = [*draw_lanes([lane], Ramp(0, axis.end_us, LEFT, WIDTH)), _draw_ruler(axis)]
     for number, (text, level) in enumerate((levels or {}).items()):
-        y = FLOOR - (FLOOR - 30) * level / lane.top
+        y = FLOOR - (FLOOR - 30) * level / lane.top  # `draw_lanes` leaves 30 above its scale
         shapes.append(Line(f"level/{number}", LEFT, y, WIDTH, y, stroke="ink", dashed=True))
         # The first label is above its line and the second below, because the levels may be equal.
         y = min(y + 12, FLOOR - 12) if number else y - 12

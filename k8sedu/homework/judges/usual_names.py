@@ -41,7 +41,9 @@ def normalize_names(texts: Iterable[str], names: Mapping[str, str]) -> tuple[str
     normalized = []
     for text in texts:
         new = _replace_names(text, pairs)
-        if _replace_names(new, reverse_pairs) != text or re.search(rf"\b{USUAL}{HASH}\b", new):
+        # A text that already contains one of the new names could not be restored.
+        is_reversible = _replace_names(new, reverse_pairs) == text
+        if not is_reversible or re.search(rf"\b{USUAL}{HASH}\b", new):
             return None
         normalized.append(new)
     return tuple(normalized)

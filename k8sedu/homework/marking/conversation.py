@@ -10,6 +10,9 @@ cause, it first gets another try.
 Some tests need a student's own `__eq__`, or expect an argument to change. The instructor's solution
 shows where: a student's code is trusted at these places only (`k8sedu.homework.proxies.link`).
 Wherever that may change the verdict that Python would give, the grader gets a note.
+Such a note is a *doubt*: a `Site` whose `operation` holds the reason. A *live* test is a test cell
+that runs here, on proxies of the student's objects. A *step* is a cell, identified by its index, or
+a test, identified by its name.
 """
 
 from __future__ import annotations
@@ -46,6 +49,8 @@ RESULT_BYTES = 400 * 1024**2
 RUNS_PER_QUESTION = 2
 """A notebook's total time has room for each question's budget in the visible and the hidden run."""
 EXITED = Refusal("not reached", "the call exited Python")
+_NO_STEP = ""
+"""Stands for a step when neither a cell nor a test is running."""
 OUT_OF_ORDER = "passes only if it runs again after the cells below it"
 NEEDS_CHANGE = (
     "passes only because the student's code changes the test's data, so it counts as failed"
@@ -57,7 +62,7 @@ class _Run(NamedTuple):
 
     outcome: Outcome
     tests: dict[str, CellTestResult]
-    fatal: int | str = ""
+    fatal: int | str = _NO_STEP
     """The index of the cell, or the name of the test, during which the notebook's process ended."""
     interruption: Refusal | None = None
     """The reason, if the grader has ended it."""
@@ -94,6 +99,7 @@ class Conversation:
         """False if a test has not run, through no fault of its answer."""
         self._find_trusted_sites = permitted
         self._trusted_sites = None if permitted is None else frozenset[Any]()
+        """None trusts everything, for the solution. A student's code begins without any trust."""
         self._skipped: dict[str, Refusal] = {}
         """A test that has ended the notebook's process → the answer to its checks."""
         self.asked = dict(asked)
@@ -126,18 +132,21 @@ class Conversation:
         times = deepcopy(self._account) if has_hidden else self._account
 
         def run(isolated: Sites = frozenset()) -> tuple[_Run, Rules]:
+            """Run until no retry helps. At `isolated` sites, changes to arguments are ignored."""
             while True:
-                rules = Rules(self._trusted_sites, bool(isolated), isolated=isolated)
+                rules = Rules(
+                    self._trusted_sites, keeps_arguments=bool(isolated), isolated=isolated
+                )
                 attempt = self._run_in_sandbox(
                     job, limits, rules, times, has_hidden=has_hidden, unsandboxed=unsandboxed
                 )
-                if attempt.fatal == "":
+                if attempt.fatal == _NO_STEP:
                     return attempt, rules
                 if self._account.is_used_up(self._raise_limits(limits)):
                     return self._give_up(attempt), rules
                 if not self._prepare_rerun(attempt):
-                    is_blamed = type(attempt.fatal) is int and attempt.interruption != NOT_CHECKED
-                    return attempt if is_blamed else self._give_up(attempt), rules
+                    blames_cell = type(attempt.fatal) is int and attempt.interruption != NOT_CHECKED
+                    return attempt if blames_cell else self._give_up(attempt), rules
 
         attempt, rules = run()
         if rules.wanted and self._find_trusted_sites is not None:
@@ -210,6 +219,7 @@ class Conversation:
         has_hidden: bool,
         unsandboxed: bool,
     ) -> _Run:
+        # The worker runs `led` cells only on request, so that tests can run between them.
         driven_job = job._replace(cells=(), calls=(), later=(), led=job.cells)
         raised_limits = self._raise_limits(limits)
         with (
@@ -219,6 +229,7 @@ class Conversation:
             link = TimedLink(talk, rules, folder, limits, times)
             names = copy_mutable_values(self._names)
             tests = Tests(link, names, self._files, limits.cell_s)
+            # The hidden run reuses the values of the visible one, but must not add to them.
             if has_hidden:
                 tests.values = dict(self._values)
             else:
@@ -242,6 +253,7 @@ class Conversation:
         for name in names:
             live = self._test_code[name]
             if name in self._skipped or name not in self.asked:
+                # The test keeps its place, because later tests need the instructor's code above it.
                 nothing = compile("", live.whole.co_filename, "exec")
                 live = live._replace(visible=nothing, whole=nothing)
             yield name, live, self._test_positions[name]
@@ -249,7 +261,11 @@ class Conversation:
     def _answer_check(
         self, name: str, index: int, runs: list[_Run], *, has_hidden: bool
     ) -> Value | Refusal:
-        """Return the answer to a check from the first run in which it fails, if there is one."""
+        """Return the answer to a check from the first run in which it fails, if there is one.
+
+        A second run is one in which the student's code could not change the test's data. This
+        method also stores the check's actual call, and the test's own score, in `self.asked`.
+        """
         if name in self._skipped:
             return self._skipped[name]
         checks = self.asked[name]
@@ -291,7 +307,7 @@ class _NotebookDriver:
         self._cells: dict[int, CellReport] = {}
         self._answers: dict[int, Value | Refusal] = {}
         self._test_results: dict[str, CellTestResult] = {}
-        self._running: int | str = ""
+        self._running: int | str = _NO_STEP
         """The cell or the test that was started last."""
 
     def run_all(self, tests: Iterator[tuple[str, LiveTest, int]], *, has_hidden: bool) -> None:
@@ -299,6 +315,7 @@ class _NotebookDriver:
         students run cells in any order.
         """
         all_tests = list(tests)
+        # A hidden run may stop after its last test. 0 lets all cells run.
         cells_needed = (
             max((position + 1 for *_, position in all_tests), default=0) if has_hidden else 0
         )
@@ -318,7 +335,7 @@ class _NotebookDriver:
             self._test_results[name] = _merge_test_results(first, self._test_results[name])
             if self._test_results[name] is not first:
                 self._link.rules.doubts.add(site_of(live, OUT_OF_ORDER))
-        self._running = ""
+        self._running = _NO_STEP
 
     def _lend_test_names(self, name: str, live: LiveTest) -> None:
         """Give the notebook the names that a test has defined and that the cells need."""
@@ -339,6 +356,7 @@ class _NotebookDriver:
         ]
 
     def _rerun_cells_with_name_errors(self) -> None:
+        """Run these cells again and again, as long as each round repairs at least one of them."""
         previous_count = len(self._cells) + 1
         while True:
             # The message begins with Python's own name for the exception.
@@ -400,7 +418,7 @@ class _NotebookDriver:
         answers = tuple(
             self._answers.get(index, not_reached) for index in range(len(self._job.calls))
         )
-        is_cut = self._running != ""
+        is_cut = self._running != _NO_STEP
         full_outcome = outcome._replace(
             cells=reports,
             answers=answers,
@@ -411,7 +429,7 @@ class _NotebookDriver:
 
 
 def _assign_budgets(assignment: Assignment, prepared: Prepared) -> dict[int | str, str]:
-    """Return the budget for each cell by its index, and for each test by its name."""
+    """Return the name of the time budget that each step is charged to."""
     added_cells = {name for name, _ in prepared.code if name not in assignment.answers}
     budgets: dict[int | str, str] = {name: f"test {name}" for name in assignment.splits}
     for question in assignment.questions:

@@ -8,6 +8,9 @@
 
 No file is changed. A part of one of the course's assignments keeps its edition.
 
+A *seal* is a hash of a part's content. A part's *origin* records the path of its whole, and the
+seal that the part had when it was made.
+
 Left out: merging the changes of both notebooks.
 """
 
@@ -72,6 +75,7 @@ def _cut_to_submitted(whole: Assignment, path: Path, owners: Sequence[Owner]) ->
     if len(names) != 1 or name in names:
         return Choice(whole)
     part_name = names.pop()
+    # A part's name lists its questions, as in `raft-q1-q2-zh`.
     questions = part_name.removeprefix(f"{name}-").removesuffix("-zh").split("-")
     suffix = "zh" if part_name.endswith("-zh") else ""
     with suppress(AssignmentError):  # the rest of the name is not a list of questions
@@ -101,6 +105,7 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
 
     current_seal = parts.seal_of(current.notebook)
     if current_seal in (seal, origin.seal):
+        # The whole either agrees with the part, or has not changed these questions.
         return Choice(part)
     is_untouched = seal == origin.seal or last_correction is not None
     if not origin.whole:
@@ -110,9 +115,8 @@ def _follow_whole(part: Assignment, path: Path, results: Path, owners: Sequence[
         )
         if current.edition == released_edition or _is_same_draft(whole.notebook, notebook):
             return Choice(part)
-        is_untouched |= released_edition in (part.edition, notebook.edition) and not _is_built_in(
-            part
-        )
+        is_as_released = released_edition in (part.edition, notebook.edition)
+        is_untouched |= is_as_released and not _is_built_in(part)
     if not is_untouched:
         conflict = "have both changed since the release" if origin.whole else "differ"
         note = (

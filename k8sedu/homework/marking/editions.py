@@ -108,6 +108,7 @@ def apply_assert_semantics(
 ) -> Assignment:
     """Return the assignment with the meaning that `assert` had when the class received it.
 
+    Up to 0.4.0, assertions became checks ("older asserts"); now they run as in Python.
     A student can edit a notebook's metadata, so the majority decides, and only at the first call.
     """
     older = loaded.with_older_asserts()

@@ -109,6 +109,7 @@ class Evidence(NamedTuple):
     @property
     def has_changed_given(self) -> bool:
         """Return True if a cell has changed the student's parameters."""
+        # This is the only message that the worker adds to a cell that has finished.
         return any(cell.status == "ok" and cell.says for cell in self.cells)
 
     @property
@@ -184,7 +185,8 @@ def collect(
     if hidden_calls:
         runs.append(_run_to_the_end(visible.job._replace(calls=hidden_calls), run, visible.endings))
         results += _read_results(prepared, runs[-1], hidden_calls)
-    figure_answers = outcome.answers[len(visible_calls) :][1::2]
+    plot_answers = outcome.answers[len(visible_calls) :]
+    figure_answers = plot_answers[1::2]  # the second call of each plot
     flags = dict.fromkeys(
         (
             *(reword(note, f"sandbox: {note}") for last in runs for note in last.outcome.notes),
@@ -205,7 +207,7 @@ def collect(
 
 
 def _build_sandbox_call(prepared: Prepared, call: Answer) -> sandbox.Call:
-    after_cell = prepared.after.get((call.test, call.name), -1)
+    after_cell = prepared.after.get((call.test, call.name), -1)  # -1 is the end of the notebook
     return sandbox.Call(call.name, call.arguments, after_cell, call.is_labelled)
 
 
@@ -223,7 +225,7 @@ def _flag_skipped_cells(run: _LastRun) -> Iterator[str]:
 
 
 def _build_sandbox_cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
-    """Return the cells for the sandbox, each with its time limit."""
+    """Return the cells for the sandbox, each with its time limit, or 0 for the usual one."""
     seconds = (limits.cell_s * share if share < 1 else 0 for share in prepared.shares)
     cells = zip(prepared.names, prepared.cells, seconds, prepared.typed, strict=True)
     return tuple(
@@ -333,6 +335,7 @@ def _find_unbound_names(prepared: Prepared, outcome: sandbox.Outcome) -> dict[st
     solution_names = {
         name: cell.id for cell in failed_cells for name in bound_names(solutions.get(cell.id, ""))
     }
+    # If no names are found, as after a syntax error, any word of the cell may be one.
     return solution_names | {
         name: cell.id
         for cell in failed_cells
@@ -365,7 +368,7 @@ def _to_call_result(
         return CallResult(answer.value)
     if answer.reason == NOT_CHECKED.reason:
         return CallResult(fault=Remark(UNCHECKED.in_(), Kind.NOT_CHECKED))
-    name = answer.says.rpartition(": ")[2]
+    name = answer.says.rpartition(": ")[2]  # the message for "no name" ends with that name
     if answer.reason == "no name" and (cell := unbound_names.get(name)):
         kind = Kind.TIMEOUT if cell in slow_cells else Kind.OTHER
         return CallResult(fault=Remark(_explain_unbound_name(name, cell, call), kind))

@@ -211,7 +211,8 @@ def is_up_to_date(verdicts: Sequence[Verdict], task: Task) -> bool:
     result, checked_by = combine_verdicts(verdicts)
     if {result.edition, *checked_by.values()} != {task.edition}:
         return False
-    if result.status == "failed" or result.sandboxed == task.settings.unsandboxed:
+    has_other_sandbox_mode = result.sandboxed == task.settings.unsandboxed
+    if result.status == "failed" or has_other_sandbox_mode:
         return False
     if result.status != "graded":
         return True
@@ -236,6 +237,7 @@ def run_plan(
     for result in grade_once_per_group(plan.tasks, store.facts.groups, executor, workers):
         task = tasks[result.student]
         digest = nb.digest_of(task.content or b"")
+        # `list_verdicts` looks up a student without any attempt under an empty fault.
         fault = "" if kind_of(task.fault) is Kind.NOT_SUBMITTED else task.fault
         questions = plan.questions.get(task.student, ()) if result.status == "graded" else ()
         verdict = Verdict(

@@ -132,7 +132,7 @@ def has_group_column(class_list: Path | None) -> bool:
     """
     if class_list is None:
         return False
-    table = open_class_table(class_list)[1]
+    _, table = open_class_table(class_list)
     group_headers = set(map(fold_word, (GROUP.name, *GROUP_HEADERS)))
     return not group_headers.isdisjoint(map(fold_word, table.header))
 

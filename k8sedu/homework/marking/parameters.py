@@ -75,6 +75,7 @@ def restore_released_parameters(
     original parameters are not known, the task gets a note for the grader.
     """
     current_setup = _setup_of(assignment)
+    # These notebooks come from another edition, but are graded by the current one.
     older_tasks = [
         task
         for task in tasks

@@ -19,8 +19,10 @@ from k8sedu.homework.proxies.proxies import ARITHMETIC
 OPENS = re.compile(
     r"""(?<!def )\b(?:open|read_\w+|loadtxt|np\.load|imread)\(\s*(?:f["']|[^"'\s)])"""
 )
+"""Matches a call that opens a file whose name is not a plain string, such as `open(path)`."""
 EVALUATES = re.compile(r"(?<![\w.])(?:eval|exec)\(")
 COMMAND = re.compile(r"\s*(?:\w+ *= *)?(?:![^=]|%%(?:bash|sh|script)|%run)")
+"""Matches IPython's ways to run a program, such as `files = !ls` or `%%bash`."""
 INPUT_OPERATORS = frozenset(
     f"__{side}{name}__" for name in ARITHMETIC if name != "sub" for side in ("", "r", "i")
 )
@@ -30,6 +32,7 @@ INPUT_OPERATORS = frozenset(
 def weak_tests(assignment: Assignment, sites: Sites) -> list[str]:
     """Return one sentence for each cause in each test cell."""
     first_lines: dict[tuple[str, str], int] = {}
+    """(test cell, message) → the first line to which the message applies."""
     for site in sorted(sites):
         if site.lines and site.operation not in {*INPUT_OPERATORS, RAISES}:
             name, line = _locate_in_test(site)

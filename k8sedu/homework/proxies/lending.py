@@ -34,6 +34,7 @@ INTROSPECTION_TYPES = (
 )
 """Objects through which all names of the test can be reached."""
 PRIVATE = ("_", "gi_", "cr_", "ag_")
+"""Prefixes of forbidden attributes. The last three expose the frame of a generator or coroutine."""
 
 
 def is_of_simpy(value: Any) -> bool:
@@ -42,7 +43,11 @@ def is_of_simpy(value: Any) -> bool:
 
 
 class Lender:
-    """The objects that a test has handed to the student's code, by number."""
+    """The objects that a test has handed to the student's code, by number.
+
+    `copied` returns the sandbox's number for a value that came from there, or None. `folder` is
+    where the tests run; objects from its modules stay here, too.
+    """
 
     def __init__(self, copied: Callable[[Any], int | None], folder: str) -> None:
         self._find_original_number = copied
@@ -124,6 +129,7 @@ class Lender:
         if module == "simpy.exceptions":  # `except simpy.Interrupt` needs the sandbox's class
             return False
         file = getattr(sys.modules.get(module), "__file__", None) or ""
+        # Pickle cannot find a `<lambda>`, or anything among a function's `<locals>`, by its name.
         is_local = "<" in definition.__qualname__ or module not in sys.modules
         return (
             is_local or module.partition(".")[0] in LENT_PACKAGES or file.startswith(self._folder)
@@ -133,7 +139,7 @@ class Lender:
         """Do with an object what the student's code has asked for, if that is allowed."""
         target = self.objects[number]
         if verb in ("getattr", "setattr"):
-            name = arguments[0] if type(arguments[0]) is str else "_"
+            name = arguments[0] if type(arguments[0]) is str else "_"  # refuse any other type
             if name.startswith(PRIVATE) and not (is_of_simpy(target) and name in EVENT_STATE):
                 raise AttributeError("the objects of a test have only public attributes")
             value = (getattr if verb == "getattr" else setattr)(target, *arguments)

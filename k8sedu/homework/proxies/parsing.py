@@ -4,6 +4,10 @@ A student's code may have written the description. So it is parsed, never unpick
 one of the constructors here, and the constructor gets only data. The result has an exact type of
 Python, NumPy, pandas or SciPy, and none of the student's methods.
 
+Most descriptions are `[tag, parts]`. Three tags preserve aliases: `["new", number, description]`
+gives a container a number, `["shared", number]` refers to it, and `["same", index]` repeats a
+mutable value from earlier in this message.
+
 >>> Reader(print).value(["dict", ["a", ["tuple", [1, 2.5]]]])
 {'a': (1, 2.5)}
 """
@@ -41,6 +45,7 @@ ITEMS_MAX = 20_000_000
 """Maximum number of items in a value. A list that contains another one twice counts it twice."""
 DIGITS_MAX = 100_000
 DTYPE = re.compile(r"[<>|=](?:[biufcSUMmV]\d{1,6}(?:\[\w+\])?|O)")
+"""Matches NumPy's code for a simple dtype, such as `<f8`, `<M8[ns]` or `|O`."""
 SAFE_NAME = re.compile(r"[\w +:,\[\]-]+(?:/[\w+-]+){0,2}\]?")
 """Matches the name of a time zone or of a pandas dtype, but no path."""
 SPARSE = re.compile(r"(?:coo|csr|csc|lil|dok|dia|bsr)_(?:matrix|array)")
@@ -151,9 +156,8 @@ def _build_range(*bounds: int) -> range:
 
 def _build_decimal(text: str) -> Decimal:
     number = Decimal(text)
-    _expect_valid(
-        abs(number.adjusted()) < DIGITS_MAX
-    )  # 1e999999999 would take hours to become an int
+    # 1e999999999 would take hours to become an int.
+    _expect_valid(abs(number.adjusted()) < DIGITS_MAX)
     return number
 
 
@@ -198,6 +202,7 @@ def _build_view(base: Any, dtype: Any, shape: tuple[int, ...], offset: int, stri
     )
     _expect_valid(all(type(number) is int for number in (offset, *shape, *strides)))
     _expect_valid(min(shape, default=1) > 0 and math.prod(shape) * dtype.itemsize <= 8 * ITEMS_MAX)
+    # A span is the distance from an axis's first item to its last; it is negative if reversed.
     spans = [(size - 1) * stride for size, stride in zip(shape, strides, strict=True)]
     first_byte = offset + sum(span for span in spans if span < 0)
     _expect_valid(

@@ -56,8 +56,13 @@ VALUE_TYPES = (
 FUNCTION_TYPES = (types.FunctionType, types.GeneratorType, types.MethodType, types.ModuleType)
 LINK = "_k8sedu_link"
 NUMBER = "_k8sedu_number"
+"""The attribute with the number under which the sandbox knows an object or a class."""
 SPECIAL = "_k8sedu_special"
+"""The attribute with the names of a class's special methods. One that the notebook itself defines
+is listed twice: as "__eq__" and as "own __eq__".
+"""
 TEXT = "_k8sedu_text"
+"""The attribute with an error's message."""
 LOCAL_CLASS = "_k8sedu_real"
 LOCAL_PARENT = "_k8sedu_like"
 """Attributes of a mirror: the grader's class with the same name, and that of a parent."""
@@ -168,10 +173,12 @@ def _make_operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, A
     def method(self: Any, other: Any) -> Any:
         is_defined = special in read_local_attribute(type(self), SPECIAL)
         if is_defined and name in ARITHMETIC and is_proxy(other):
+            # Both operands are the student's, so no expected value can leak.
             return _link_of(self).ask("special", self, special, other)
         data = _fetch_data(self)
         is_inherited = f"own {special}" not in read_local_attribute(type(self), SPECIAL)
         if data is not None and name in COMPARISONS and is_inherited:
+            # The method is that of a tuple or the like, so the data gives the same result.
             return apply(data, other)
         if is_defined and _link_of(self).permits(special):
             return _call_student_operator(self, special, other)
@@ -208,7 +215,7 @@ def _has_item(self: Any, item: Any) -> bool:
 
 def _compute_hash(self: Any) -> int:
     if "__eq__" not in read_local_attribute(type(self), SPECIAL):
-        return int(read_local_attribute(self, NUMBER))
+        return int(read_local_attribute(self, NUMBER))  # the object equals only itself
     data = _fetch_data(self)
     return int(_forward_builtin("hash")(self)) if data is None else hash(data)
 
@@ -233,6 +240,7 @@ def _make_in_place_operator(name: str) -> Callable[[Any, Any], Any]:
 def _exit_context(self: Any, kind: Any, error: Any, _: Any) -> bool:
     """Leave a `with` block. The student's code neither sees nor swallows a failed assertion."""
     if kind is not None and not is_proxy(error) and NUMBER not in vars(error):
+        # The error is the test's own. Only a builtin one other than an assertion goes in as it is.
         is_plain = kind.__module__ == "builtins" and issubclass(kind, Exception)
         kind = kind if is_plain else AssertionError
         error = AssertionError() if kind is AssertionError else error
@@ -295,6 +303,7 @@ def make_mirror_class(
         SPECIAL: special_names,
     }
     namespace |= {LINK: link, NUMBER: number, LOCAL_CLASS: local_class}
+    # An error's mirror needs a real exception as its base, so that `raise` and `except` work.
     error_parents = [parent for parent in parents if issubclass(parent, BaseException)]
     if error_parents:
         bases = (local_class,) if local_class and is_error else tuple(error_parents)
@@ -333,6 +342,7 @@ def _find_local_class(module: str, name: str) -> type | None:
 
 
 def _is_value_type(kind: type) -> bool:
+    """Return True for a class whose instances arrive as copies, so that it needs no mirror."""
     package = kind.__module__.partition(".")[0]
     if package == "numpy":
         numpy = sys.modules["numpy"]

@@ -1,4 +1,8 @@
-"""Run the test cells of an assignment, one after the other, and record the result of each check."""
+"""Run the test cells of an assignment, one after the other, and record the result of each check.
+
+`rewriting` has added hooks to their code, which `Tests.run` binds. A *doubt* tells the grader that
+Jupyter might give another verdict.
+"""
 
 from __future__ import annotations
 
@@ -116,11 +120,12 @@ class Tests:
                     intercepting_checks(lambda claim: self._run_check(claim, live)),
                     fixed_random_seed(live),
                 ):
+                    # The instructor's code above a test runs only before its first try.
                     self.around.prepare(live._replace(steps=()) if is_again else live)
                     self._watch_views(live.whole if with_hidden else live.visible)
                     with self.around.keep_in_sync(live):
                         exec(live.whole if with_hidden else live.visible, names)
-                if self._link.failure is not None:
+                if self._link.failure is not None:  # it counts even if the test has caught it
                     raise self._link.failure
         except KeyboardInterrupt:
             raise
@@ -131,7 +136,7 @@ class Tests:
         if self._link.views.may_matter:
             self._link.rules.doubts.add(site_of(live, LOOSE_VIEW))
         self._link.allow(math.inf)
-        score: Any = dict.get(names, RESULT)
+        score: Any = dict.get(names, RESULT)  # `names.get` would also ask the sandbox
         is_number = not is_proxy(score) and isinstance(score, int | float)
         is_score = is_number and not isinstance(score, bool | Earned)
         return CellTestResult(failure, self._checks, float(score) if is_score else None)
@@ -155,11 +160,15 @@ class Tests:
             return (left is right) == expects_same
         is_copy = type(left) in ATOMS or parts_of(left) is not None
         if is_copy and repr(left) == repr(right):
+            # Copies do not show whether their originals are identical, so either claim passes.
             self._link.rules.doubts.add(current_site(IDENTITY))
             return True
         return not expects_same
 
     def _describe_failure(self, error: BaseException, live: LiveTest) -> Failure:
+        """Return the cell's line that failed, and why. A comparison's operands are shown only if
+        it is on the innermost line of test code, which may be in a helper function.
+        """
         line = 0
         innermost_line = 0
         traceback = error.__traceback__
@@ -204,6 +213,7 @@ class Tests:
         if link.lender.has_lent_instance and _is_wrong(claim, answer):
             link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if isinstance(call, IndirectCall):
+            # A hash of the lambda's calls stands for its arguments; None means that it made none.
             _, name = live.calls.get(claim.line, ("", ""))
             call.arguments = (hash(tuple(link.calls)),) if link.calls and name else None
         self._checks[key_of(claim, self._counts)] = claim._replace(call=call), answer

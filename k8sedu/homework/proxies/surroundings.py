@@ -1,5 +1,7 @@
 """What a test expects to share with the notebook: global names, patched modules, files, and the
 seed of random numbers. Each exists on both sides, and only what the test means as an input goes in.
+
+A *doubt* tells the grader that Jupyter might give another verdict.
 """
 
 from __future__ import annotations
@@ -29,6 +31,7 @@ from k8sedu.homework.sandbox.inside.shared_containers import containers_in, is_c
 from k8sedu.homework.sandbox.inside.tagged_values import Writer
 
 ABSENT: Any = object()
+"""Stands for a name or an attribute that does not exist, because None is a valid value."""
 RUNNABLE = re.compile(r".*\.(?:py[cdw]?|so|dll|dylib|pth|pkl|pickle|joblib|pt|sh)", re.IGNORECASE)
 """A student's file with such a name never leaves the sandbox, because loading it runs code."""
 COMPARES = re.compile(r"assert|close|equal|approx|raises|^(?:eq_|ok_|check|earned)$")
@@ -44,6 +47,7 @@ class _Fallback(dict[str, Any]):
 
     link: Link
     undefined: frozenset[str] = frozenset()
+    """The names that must not be fetched from the notebook, because they could decide the test."""
 
     def __missing__(self, name: str) -> Any:
         if name.startswith("__"):
@@ -54,7 +58,10 @@ class _Fallback(dict[str, Any]):
 
 
 class _Globals(dict[str, Any]):
-    """The names of the tests. `"f" in globals()` also finds those of the notebook."""
+    """The names of the tests. `"f" in globals()` also finds those of the notebook.
+
+    To look only at this side, call the base class: `dict.get(names, name)`.
+    """
 
     link: Link
 
@@ -65,7 +72,7 @@ class _Globals(dict[str, Any]):
     def __missing__(self, name: str) -> Any:
         fallback = super().__getitem__("__builtins__")
         if name in fallback:
-            raise KeyError(name)
+            raise KeyError(name)  # Python then looks in the builtins itself
         return fallback[name]
 
     def get(self, name: str, default: Any = None) -> Any:
@@ -109,10 +116,13 @@ class Surroundings:
         self.names.update(__name__="__main__", __builtins__=self._fallback)
         self._live: LiveTest | None = None
         self._bound: dict[str, Any] = {}
+        """A name that the test shares with the notebook → its value when last synchronized."""
         self._patches: dict[tuple[str, str], tuple[Any, Any]] = {}
         """(module, name) → its original value, and the value that the notebook has."""
         self._files: dict[str, bytes | None] = {}
+        """A file → its content when last synchronized, or None if it did not exist."""
         self._is_seeded = False
+        """True if the test has set a random seed that the notebook has not received yet."""
         self._large_data: set[str] = set()
         """The running test's data that is too large to be kept in step."""
         self._checksums: dict[str, set[int]] = {}
@@ -140,6 +150,7 @@ class Surroundings:
     def _import_module(self, name: str, *arguments: Any, **options: Any) -> Any:
         """Import a module. Plots, and modules that the notebook writes, are in the sandbox."""
         if self._live and name.partition(".")[0] in self._live.modules:
+            # The arguments of `__import__` after the name are globals, locals and fromlist.
             from_list = arguments[2] if len(arguments) > 2 else options.get("fromlist")
             return self.link.ask("import", name, tuple(from_list or ()))
         if name.partition(".")[0] == "nose":
@@ -162,6 +173,7 @@ class Surroundings:
                 if step.is_import:  # or a student could supply the test's assertions
                     self.names.update(dict.fromkeys(step.names, FailedImport(step.source)))
                     continue
+            # The step has no code or has failed, so its names are fetched from the notebook.
             for name in step.names:
                 self.names.pop(name, None)
 
@@ -200,7 +212,10 @@ class Surroundings:
             self.names.update(originals)
 
     def _find_missing_imports(self, live: LiveTest) -> Iterator[tuple[str, Any]]:
-        """Yield the imports of the solution that the student's notebook lacks."""
+        """Yield each import of the solution that the student's notebook lacks, with `ABSENT`.
+
+        The test then uses the student's own value, unless it is a module or a comparing tool.
+        """
         for name in sorted((live.imported.keys() & self.names.keys()) - live.direct):
             is_defined = False
             with suppress(Exception):
@@ -224,6 +239,7 @@ class Surroundings:
         for name in sorted(live.data & self.names.keys()):
             local_value = self.names[name]
             if _describe_data(local_value) is ABSENT:
+                # The test keeps its own copy. Large data is compared by checksum afterwards.
                 if is_changeable(local_value) and _count_items(local_value) > DATA_MAX:
                     self.link.rules.doubts.add(site_of(live, TOO_LARGE))
                     with suppress(TypeError, RecursionError):  # a table's cells may be lists
@@ -242,6 +258,7 @@ class Surroundings:
                     description is not ABSENT and (local_value == notebook_value) is True
                 )
             is_alike = type(local_value) is type(notebook_value) and description is not ABSENT
+            # A test that may use strings as paths or commands must not get them from a student.
             if is_alike and is_changeable(local_value) and not live.uses_system:
                 self.link.watch(notebook_value, site)
                 if not is_same:

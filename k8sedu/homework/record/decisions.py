@@ -1,4 +1,7 @@
-"""Add a grader's decisions to the facts, withdraw them, and settle outdated ones."""
+"""Add a grader's decisions to the facts, withdraw them, and settle outdated ones.
+
+A decision's `matter` is its kind, and its `basis` is the answer and the test that the grader saw.
+"""
 
 from __future__ import annotations
 
@@ -176,6 +179,7 @@ def find_withdrawable(facts: Facts, number: int) -> Fact:
     Raises:
         HandError: there is none.
     """
+    # Facts are numbered from 1. An amended attempt is withdrawn under its first number.
     fact = facts.entries[number - 1] if 0 < number <= len(facts.entries) else None
     subject = facts.entries[fact.withdrawn - 1] if isinstance(fact, Withdrawal) else fact
     is_attempt = isinstance(subject, Attempt) and not subject.amends

@@ -50,6 +50,7 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
 
 
 def _list_summands(facts: Facts, grade: Grade) -> Iterator[tuple[str, str, str]]:
+    """Yield the rows of the calculation: a label, the points, and where they come from."""
     result = grade.result
     for question in result.questions:
         sources = ", ".join(_list_sources(grade, question))
@@ -110,6 +111,7 @@ def _list_relevant_decisions(facts: Facts, student: str) -> list[Decision]:
 
 
 def _describe_effect(facts: Facts, grade: Grade, decision: Decision) -> str:
+    """Return whether a decision counts for this grade, and if not, why."""
     student = grade.result.student
     for review in grade.outdated:
         if review.decision is decision:
@@ -120,13 +122,15 @@ def _describe_effect(facts: Facts, grade: Grade, decision: Decision) -> str:
         )
     if student in decision.excluded:
         return "an earlier release did not apply it to this student"
-    in_force = [*grade.applied, *facts.decisions(Matter.EXTENSION, student)[-1:]]
+    last_extension = facts.decisions(Matter.EXTENSION, student)[-1:]
+    in_force = [*grade.applied, *last_extension]
     if grade.attempt and (time_decision := find_time_decision(facts, student, grade.attempt)):
         in_force.append(time_decision)
     if any(other is decision for other in in_force):
         return "counts"
     for other in in_force:
         is_same_subject = (other.matter, other.target) == (decision.matter, decision.target)
+        # A bonus for the class, whose `student` is empty, adds to a personal one.
         adds_up = decision.matter is Matter.BONUS and bool(other.student) != bool(decision.student)
         if is_same_subject and not adds_up:
             return f"#{other.number} counts instead"

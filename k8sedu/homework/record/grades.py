@@ -10,6 +10,9 @@ The function is pure: it reads no file and no clock, and no earlier grade. A gra
 A grade is *unsettled* if a question was not checked, or if the answer or the test behind a personal
 decision has changed. A decision on another answer does not count, whereas one on the same answer
 counts for now, even if its test has changed.
+
+A decision's `matter` is its kind, its `target` is a question or a written answer, and its `basis`
+is what the grader saw.
 """
 
 from __future__ import annotations
@@ -78,6 +81,7 @@ def derive_grades(facts: Facts) -> list[Grade]:
     for student in facts.policy.students or facts.graded_students():
         grade = derive_grade(facts, student)
         is_withdrawn = Kind.WITHDRAWN in map(kind_of, grade.result.flags)
+        # An unlisted sender leaves the table once all their submissions and points are withdrawn.
         if student in facts.class_list or grade.result.changes or not is_withdrawn:
             grades.append(grade)
     return grades
@@ -331,6 +335,7 @@ def _has_withdrawals(facts: Facts, student: str) -> bool:
     """
     for attempt in attempts.list_attempts(facts, student):
         withdrawal = facts.withdrawals.get(attempt.id)
+        # Only an attempt that was migrated from an earlier release has no folder.
         if withdrawal and (attempt.folder or not withdrawal.is_automatic):
             return True
     decisions = facts.select(Decision, student)

@@ -2,6 +2,10 @@
 
 A download may have the whole class or only the new work, and downloads may be graded in any order
 and any number of times. So a notebook is recorded once, and stays when a download lacks it.
+
+An attempt with an empty `folder` was migrated from an earlier release. `submitted` is the time in
+the download, and `listed_time` that in the class list. `fault` says why there is no notebook;
+`problem` also covers an unreadable one.
 """
 
 from __future__ import annotations
@@ -58,6 +62,9 @@ def _find_listed_attempt(
 
 
 def _record_attempt(facts: Facts, attempt: Attempt, now: str) -> None:
+    """Record a new attempt, or amend a known one. Its own download may correct any detail, whereas
+    a copy in another download matters only if it adds the submission time.
+    """
     recorded = _find_same_attempt(facts, attempt)
     if recorded is None:
         facts.add(attempt, at=now)
@@ -101,6 +108,7 @@ def _find_same_attempt(facts: Facts, attempt: Attempt) -> Attempt | None:
 def _is_same_attempt(recorded: Attempt, attempt: Attempt, last_in_folder: Attempt | None) -> bool:
     """Compare two attempts with the same bytes. `last_in_folder` is what the folder had before."""
     if (recorded.submitted is None) != (attempt.submitted is None):
+        # One download has times and the other has none, which is no sign of a resubmission.
         return True
     if not is_same_moment(recorded.submitted, attempt.submitted):
         return False
@@ -133,10 +141,9 @@ def _withdraw_moved_files(
         if any(recorded.student in list_team_ids(policy, copy.student) for copy in copies):
             continue
         reason = ""
-        # A migrated attempt may be from another download, so only a stranger's is given up.
-        if recorded.problem and (
-            recorded.folder or (listed_ids and recorded.student not in listed_ids)
-        ):
+        # A migrated attempt may be from another download, so it stays if its student is listed.
+        is_unlisted = listed_ids and recorded.student not in listed_ids
+        if recorded.problem and (recorded.folder or is_unlisted):
             reason = "the file is no longer in its download"
         for copy in copies:
             if not recorded.problem and _is_moved(facts, recorded, copy):
@@ -152,6 +159,7 @@ def _is_moved(facts: Facts, recorded: Attempt, copy: Attempt) -> bool:
     for attempt in facts.select(Attempt, copy.student):
         if attempt.digest == copy.digest and attempt.id not in facts.withdrawals:
             return False
+    # If the notebook was made for one of the two students, that decides.
     if copy.owner.student in (copy.student, recorded.student):
         return copy.owner.student == copy.student
     return recorded.folder == copy.folder and is_same_moment(copy.submitted, recorded.submitted)

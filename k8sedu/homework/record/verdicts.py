@@ -59,6 +59,7 @@ def look_up_checks(facts: Facts, student: str, attempt: Attempt | None) -> Check
     verdicts = list_verdicts(facts, student, attempt)
     result, checked_by = combine_verdicts(verdicts or [_make_placeholder(facts, student, attempt)])
     edition = policy.edition
+    # Students keep the published edition that they received, even if the class has another.
     if not edition or result.edition in policy.published_editions:
         edition = result.edition
     unchecked: dict[str, str] = {}
@@ -70,6 +71,7 @@ def look_up_checks(facts: Facts, student: str, attempt: Attempt | None) -> Check
 
 
 def _make_placeholder(facts: Facts, student: str, attempt: Attempt | None) -> Verdict:
+    """Return a verdict without points, for a student whose checks have not run."""
     outlines = facts.editions.get(facts.policy.edition, {})
     questions = [
         QuestionResult(name, outline.title, outline.max) for name, outline in outlines.items()

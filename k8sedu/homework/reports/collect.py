@@ -269,6 +269,7 @@ def _find_extra_files(submission: Submission, sent_files: Sequence[Submission]) 
     paths = [file.source for file in sent_files if file.source and file.source.is_file()]
     paths.sort(key=lambda path: str(sender(path.stem).submitted or ""))  # the latest attempt counts
     files = {f"{sender(path.stem).file or path.stem}{path.suffix}": path for path in paths}
+    # Offer `data-2.csv` as `data.csv`, too, unless there is a file with that name.
     return {re.sub(r"-\d+(?=\.\w+$)", "", name): path for name, path in files.items()} | files
 
 

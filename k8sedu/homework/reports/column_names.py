@@ -36,6 +36,7 @@ def is_named_in(assignment: str, column: str) -> bool:
     symbols = _split_symbols(assignment)
     if not symbols:
         return False
+    # Any punctuation may separate the symbols, but no letter of their script may touch the ends.
     name = r"[\W_]*".join(map(re.escape, symbols))
     before = _script_of(symbols[0])
     after = _script_of(symbols[-1])

@@ -170,6 +170,9 @@ def gradescope(result: Result) -> dict[str, Any]:
 
 
 def _format_question_tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
+    """Yield a question's tests. Visible checks show the points that they would earn alone, and one
+    hidden test lists those that have lost them to a hidden check.
+    """
     hidden_count = 0
     forfeited = []
     disclosed_checks = visible_part(question._replace(hand=None)).checks
@@ -249,6 +252,7 @@ def canvas(results: Iterable[Result], students: Sequence[Student] = (), *, colum
     for result in rows:
         student = directory.find(result.student) or Student(result.student)
         ids = [student.others.get(key, "") for key in ("Canvas", "SIS User ID", "SIS Login ID")]
+        # Without Canvas's own ids, try the student's id as both SIS ids.
         id_cells = ids if any(ids) else ["", student.id, student.id]
         table.append([student.name or student.id, *id_cells, "", _format_number(result.points)])
     return as_csv(table)

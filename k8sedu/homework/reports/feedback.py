@@ -386,10 +386,11 @@ def _render_check_row(check: CheckResult, result: QuestionResult, lang: str) -> 
         other.fault == check.fault and not (other.max or other.hidden) for other in earlier
     )
     hint = f"{WORDS['hint'].in_(lang)}{check.hint}" if check.hint and not is_repeated else ""
-    row_above = [(other.answer, other.fault, other.data) for other in earlier if not other.hidden][
-        -1:
+    visible_rows = [
+        (other.answer, other.fault, other.data) for other in earlier if not other.hidden
     ]
-    if len(fault) > REPEATED_MAX and row_above == [(check.answer, check.fault, check.data)]:
+    repeats_row_above = visible_rows[-1:] == [(check.answer, check.fault, check.data)]
+    if len(fault) > REPEATED_MAX and repeats_row_above:
         fault = WORDS["same"].in_(lang)
     parts = (fault.removesuffix("."), hint) if hint else (fault,)
     text = Words(". ", "。").in_(lang).join(filter(None, parts))
@@ -407,7 +408,7 @@ def _render_hidden_row(
     because they would reveal the test. A fault that does not depend on the test is shown.
     """
     label = WORDS["hidden"].in_(lang).format(len(hidden))
-    if submission.until:
+    if submission.until:  # the last deadline of the class has not passed yet
         return _render_row(
             label,
             _render_message(WORDS["later"].in_(lang).format(format_to_minute(submission.until))),
@@ -435,6 +436,7 @@ def _explain_hidden_faults(faults: Sequence[str], result: QuestionResult, lang: 
     if Kind.NOT_CHECKED in kinds:
         return WORDS["not checked"].in_(lang)
     visible_checks = [check for check in result.checks if not check.hidden]
+    # An error that a visible check already shows reveals nothing new.
     general_faults = {
         check.fault
         for check in visible_checks
@@ -489,7 +491,7 @@ def _render_message(text: str, data: str = "") -> str:
 
 
 def format_to_minute(date: str) -> str:
-    """Convert a date from ISO format to a form that is easy to read."""
+    """Shorten `2026-12-01T18:00:00+01:00` to `2026-12-01 18:00`."""
     return f"{date[:10]} {date[11:16]}"
 
 

@@ -30,6 +30,7 @@ def {AUTOTEST_VARIABLE}_of(place, value):
     text = repr(sorted(value, key=repr)) if isinstance(value, set) else repr(value)
     {AUTOTEST_VARIABLE}.setdefault(place, []).append([type(value).__name__, text])
 """
+"""Code that runs before the notebook. It collects each value under "CELL LINE EXPRESSION"."""
 FLOATS = ("float", "float64", "float32")
 
 
@@ -74,6 +75,7 @@ def list_losses(notebook: Notebook, folder: Path) -> Iterator[str]:
 
 
 def _split_expressions(match: re.Match[str]) -> list[str]:
+    """Return the expressions in a line such as `### AUTOTEST f(1); f(2)`."""
     return [text.strip() for text in match[3].split(";") if text.strip()]
 
 
@@ -97,9 +99,8 @@ def _expand_autotests(notebook: Notebook) -> Iterator[dict[str, Any]]:
                     for text in _split_expressions(match)
                 ]
                 indent, is_hashed = match.group(1, 2)
-                if (
-                    is_hashed and index + 1 not in hidden_lines
-                ):  # a hash would hide the value at home
+                # nbgrader hashes a value to keep it from students, so its test must be hidden.
+                if is_hashed and index + 1 not in hidden_lines:
                     tests = [f"### {HIDDEN.begin}", *tests, f"### {HIDDEN.end}"]
                 lines[index] = "\n".join(indent + test for test in tests)
         yield {**raw, "source": "\n".join(lines).splitlines(keepends=True)}
@@ -134,7 +135,7 @@ def _write_assertion(expression: str, values: list[list[str]], where: str) -> st
     (kind, text) = values[0]
     value = ast.parse(expression, mode="eval").body
     if kind in FLOATS:
-        number = float(re.sub(r"^np\.\w+\(|\)$", "", text))
+        number = float(re.sub(r"^np\.\w+\(|\)$", "", text))  # as in "np.float64(0.5)"
         return f"assert str(round(float({expression}), 2)) == {str(round(number, 2))!r}"
     if kind == "set":
         value = ast.parse(f"sorted({expression}, key=repr)", mode="eval").body

@@ -1,4 +1,8 @@
-"""Import the points and comments in a table from `manual out`, or in a grader's own table."""
+"""Import the points and comments in a table from `manual out`, or in a grader's own table.
+
+The column `mark` is not a grade, but the fingerprint of an exported row. It identifies the answer,
+and shows which cells the grader has edited, so that an old table cannot undo a later correction.
+"""
 
 from __future__ import annotations
 
@@ -57,6 +61,7 @@ class _Mark(NamedTuple):
     """The parts of a row's mark. In the tables of earlier releases, it has only the first."""
 
     subject: str = ""
+    """A hash of the student's answer, or of the notebook behind an override."""
     revision: str = ""
     points_hash: str = ""
     comment_hash: str = ""
@@ -220,7 +225,7 @@ def _find_edits(facts: Facts, entry: ImportedRow, mark: _Mark) -> tuple[bool, bo
     if mark.subject:
         has_new_points = points_hash not in {points for points, _ in old_cells}
         has_new_comment = comment_hash not in {comment for _, comment in old_cells}
-    else:  # a row of one's own was typed as a whole
+    else:  # the grader has added this row, so any change makes both cells new
         has_new_points = has_new_comment = (points_hash, comment_hash) not in old_cells
     return has_new_points and entry.points is not None, has_new_comment
 

@@ -54,6 +54,7 @@ def find_unparameterized_questions(assignment: Assignment) -> frozenset[str]:
     or through other cells. The right answer to these questions is the same for all students.
     """
     needs: dict[str, frozenset[str]] = {}
+    """A name that the notebook binds → the names that its statement reads."""
     for cell in assignment.notebook.cells:
         if is_trusted(cell) or cell.is_answer:
             for statement in getattr(tree_of(cell.source), "body", ()):

@@ -33,9 +33,10 @@ def _is_draft(data: bytes) -> bool:
 
 def _has_columns(data: bytes, *names: str) -> bool:
     """Return whether a table begins with a row that has these names, in any format."""
-    if members(data):
+    if members(data):  # an .xlsx file is a ZIP archive
         text = member(data, "xl/sharedStrings.xml") + member(data, "xl/worksheets/sheet1.xml")
         return all(f">{name}<".encode() in text for name in names)
+    # Remove the zero bytes of UTF-16, and the line that tells Excel the separator.
     header = data[:4096].replace(b"\0", b"").removeprefix(b"sep=;").strip().split(b"\n")[0]
     return {name.encode() for name in names} <= set(re.findall(rb"\w+", header))
 
@@ -49,7 +50,10 @@ def _make_archive_test(has_form: Callable[[str, bytes], bool]) -> Callable[[byte
 
 
 def _is_released(name: str, data: bytes) -> bool:
-    """Moodle's download has the same names, but students have run or changed its notebooks."""
+    """Return whether a member of an archive is a notebook that we have released for Moodle.
+
+    Moodle's download has the same names, but students have run or changed its notebooks.
+    """
     if name.endswith(".zip"):
         data = member(data, f"{Path(name).stem}.ipynb")
     return "_assignsubmission_file/" in name and is_untouched(data)
@@ -72,6 +76,7 @@ def is_untouched(data: bytes) -> bool:
 
 
 def _is_feedback(name: str, data: bytes) -> bool:
+    """Return whether a file is our page, an archive of it, or a notebook without code cells."""
     if name.lower().endswith(".zip"):
         return members(data) == ["feedback.html"]
     return PAGE.has_form(data) or (b'"cell_type"' in data and b'"cell_type": "code"' not in data)

@@ -39,6 +39,7 @@ from k8sedu.host.files import write_whole
 
 _CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
 _MOODLE = re.compile(r"(.+?)(?:_(\d+))?_assignsubmission_.+")
+"""Both match `Result.sent`, a submission's name on the platform, as in the examples above."""
 GROUP_IDS = (
     "students submit in groups, so Moodle delivers files by group id, and only its download has"
     " these ids"

@@ -44,8 +44,10 @@ _ASSIGNMENT_HEADERS = {"canvas": re.compile(r".* \(\d+\)"), "blackboard": re.com
 _HEADER_SUFFIX = re.compile(r"\(\d+\)\s*$|(?:\[[^\]]*\]\s*)?\|\d+\s*$")
 """The text that follows the assignment's own name in such a header."""
 _COLUMN_ID = re.compile(r"(?:^|[(|])(\d+)\)?\s*$")
+"""Captures the number in `Raft (88123)` or `Raft |12345`, or a number alone."""
 _NEGATIVE = re.compile(r"-\d[\d.,]*%?")
 _BLACKBOARD_MAXIMUM = re.compile(r"\[[^\]]*?(\d+(?:[.,]\d+)?)[^\]]*\]\s*\|\d+")
+"""Captures the 60 in `[Total Pts: 60 Score] |12345`."""
 _GRADES = frozenset({"grade", "bewertung", "成绩", "成績", "note", "calificación", "nota", "評点"})
 _COMMENTS = ("feedback", "retroalimentación", "反馈", "回饋")
 _CANVAS_ID_COLUMNS = (
@@ -92,6 +94,7 @@ class Target(NamedTuple):
     possible: float
     """The platform's maximum number of points; 0 if the table does not contain it."""
     factor: float = 1
+    """What our points are multiplied by to fit the platform's maximum."""
 
 
 def read_sheet(path: Path) -> Sheet | None:
@@ -119,6 +122,7 @@ def read_sheet(path: Path) -> Sheet | None:
             rows.append(
                 (students_by_line.get(line), cells + [""] * (len(table.header) - len(cells)))
             )
+        # This is where the next row begins; a quoted cell can span several lines.
         line = table.header_line + reader.line_num + 1
     return Sheet(
         platform,
@@ -287,6 +291,7 @@ def _read_max_points(sheet: Sheet, column: int) -> float:
             if student is None and fold_word(cells[0]) == "pointspossible":
                 return _parse_number(cells[column])
         return 0
+    # In Moodle's worksheet, each row has the maximum to the right of the grade.
     maximum = next((cells[column + 1] for _, cells in sheet.rows if len(cells) > column + 1), "")
     if maximum.strip() and not any(map(str.isdecimal, maximum)):
         problem = (
@@ -410,7 +415,7 @@ def _fill_row(
 
 
 def _find_comment_column(sheet: Sheet, column: int) -> list[int]:
-    """Return the column in which Moodle expects a comment: the last such column after the mark."""
+    """Return the last column for comments after the grade, as a list that is empty without one."""
     return [
         index
         for index, name in enumerate(sheet.header)

@@ -77,6 +77,7 @@ def signs(
         for result in graded_results
     }
     count = Counter(name for names in literal_answers.values() for name in names)
+    # If most of the class has typed an answer's numbers, that is no sign against anyone.
     common_literals = {
         name for name, number in count.items() if number > max(2, len(graded_results) / 2)
     }

@@ -7,7 +7,7 @@ copied. The fifth has misconceptions, which must cost points. These are in a fil
 notebook, `raft_misconceptions.py` for `raft.ipynb`, in a table `MISCONCEPTIONS`: misconception →
 (the resulting answers, the checks that they fail with their points). A table `ALTERNATIVES` has
 other right answers, which must not cost points. Each answer must get the same verdict with every
-seed (see `sweep`).
+seed (see `sweep`). In the code, a *belief* is an entry of either table.
 
 A student who copies hands in the reference answers for a different student. A real student might
 change the names but keep the numbers. To simulate that, add a table `COPIED`: grade_id → an answer
@@ -162,6 +162,7 @@ def students(beliefs: Mapping[str, Misconception], seeds: Sequence[int] = SEEDS)
 def _combine_misconceptions(beliefs: Mapping[str, Misconception]) -> list[tuple[str, ...]]:
     """Combine beliefs that are about different questions."""
     groups: list[dict[str, str]] = []
+    """For each simulated student: question → the name of the belief that answers it."""
     for name, belief in beliefs.items():
         name_by_question = dict.fromkeys(_list_affected_questions(belief), name)
         free_group = next(

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from html import escape
+from typing import NamedTuple
 
 import mistune
 
@@ -36,17 +37,23 @@ def as_html(text: str, *, has_mathml: bool = True) -> str:
         return f"<pre>{escape(text)}</pre>"
 
 
+class _Formula(NamedTuple):
+    source: str
+    html: str
+
+
 class _AnswerRenderer(mistune.HTMLRenderer):
     """Markdown as HTML. Formulas are taken out first, because they are not Markdown."""
 
     def __init__(self, *, has_mathml: bool) -> None:
         super().__init__(escape=True)
         self._has_mathml = has_mathml
-        self._formulas: list[tuple[str, str]] = []
-        """The source and the HTML of each formula, by the number in its placeholder."""
+        self._formulas: list[_Formula] = []
+        """The formulas, by the number in their placeholders."""
 
     def html(self, markdown: str) -> str:
         """Return the HTML of one answer."""
+        # Placeholders are enclosed in two private-use characters, which students must not forge.
         text = formulas.replace_formulas(
             re.sub("[\ue000\ue001]", "\ufffd", markdown), self._extract_formula
         )
@@ -55,20 +62,20 @@ class _AnswerRenderer(mistune.HTMLRenderer):
         )
         html = str(render(BOLD.sub(pad_chinese_bold, text))).replace(LETTER, "")
         html = re.sub(
-            FORMULA_PLACEHOLDER, lambda placeholder: self._formulas[int(placeholder[1])][1], html
+            FORMULA_PLACEHOLDER, lambda placeholder: self._formulas[int(placeholder[1])].html, html
         )
         return _BREAK_AFTER_BLOCK.sub(r"\1", html)
 
     def _extract_formula(self, source: str, tex: str, *, is_displayed: bool) -> str:
         html = mathml(tex, is_displayed=is_displayed) if self._has_mathml else None
-        self._formulas.append((source, html or f"<code>{escape(source)}</code>"))
+        self._formulas.append(_Formula(source, html or f"<code>{escape(source)}</code>"))
         return f"\ue000{len(self._formulas) - 1}\ue001"
 
     def _restore_formula_sources(self, text: str) -> str:
         return escape(
             re.sub(
                 FORMULA_PLACEHOLDER,
-                lambda placeholder: self._formulas[int(placeholder[1])][0],
+                lambda placeholder: self._formulas[int(placeholder[1])].source,
                 text,
             )
         )

@@ -1,4 +1,8 @@
-"""The trusted side, which encodes a job for the worker, and builds the outcome from its output."""
+"""The trusted side, which encodes a job for the worker, and builds the outcome from its output.
+
+`word` is a random token that marks the worker's result lines. A job's `later` calls are sent only
+after the others have been answered, and its `led` cells run only on request.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +58,9 @@ class Raw(NamedTuple):
     results: bytes
     output: bytes
     status: dict[str, Any] | None
+    """The exit code, the processor time, and why it was killed; None if the sandbox crashed."""
     is_cut: bool
+    """True if the process wrote more than its limit."""
     wall_ms: int
     later: bytes | None = None
     """The output after the later calls were sent, or None if these calls were not sent."""
@@ -112,6 +118,7 @@ def find_heavy_imports(job: Job) -> list[str]:
         if isinstance(value, dict) and "$pickle" in value
     ]
     imported_names.update(name for value in pickled for name in value["needs"])
+    # `matplotlib.pyplot` counts if the imports contain both words, in any form of the statement.
     names = [
         name for name in contents.HEAVY_PACKAGES if imported_names.issuperset(name.split(".")[:2])
     ]

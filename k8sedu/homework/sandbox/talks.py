@@ -31,7 +31,7 @@ USED_RATIO = 0.75
 
 
 class _TimedOutWorker:
-    """Replaces the worker if the notebook has no time left."""
+    """Replaces the worker if the notebook has no time left, or after it has been stopped."""
 
     def send(self, data: bytes) -> None:
         pass
@@ -68,6 +68,7 @@ class Talk:
         self._wall_s = run_limits.wall_s
         self._cpu_s = run_limits.cpu_s
         self.word = secrets.token_hex(16)
+        """A random token that marks the worker's result lines."""
         self.is_open = False
         """True while the worker takes requests."""
         needs = Needs(host.find_heavy_imports(job), job.starts_programs)
@@ -84,6 +85,7 @@ class Talk:
         self._later_results: bytes | None = None
         self._reply: Reply | None = None
         self._causes: dict[str, None] = {}
+        """An ordered set of the ways in which the sandbox has made requests fail."""
         self._has_asked = False
         self._has_ended_mid_request = False
 
@@ -149,6 +151,7 @@ class Talk:
         if self._later_results is not None:
             self._later_results += self._unread
         elif self._unread and not self._has_asked:
+            # Any reply that was parsed earlier lacks this output, so it must be parsed again.
             self._results = self._results + self._unread
             self._reply = None
         status, output, is_cut = self.stop()
@@ -168,10 +171,9 @@ class Talk:
             and outcome.ended == "killed"
             and self._has_used_cpu(outcome)
         ):
+            # The kernel has enforced the limit on processor time; memory was not the cause.
             notes = tuple(note for note in outcome.notes if note != host.KILLED)
-            outcome = outcome._replace(
-                ended="time", notes=notes
-            )  # the kernel's limit, in a request
+            outcome = outcome._replace(ended="time", notes=notes)
         elif self._has_ended_mid_request and outcome.ended == "finished":
             outcome = outcome._replace(ended="exited")
         unique_notes = dict.fromkeys((*outcome.notes, *self._causes))

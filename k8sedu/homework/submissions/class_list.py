@@ -59,7 +59,9 @@ from k8sedu.text.decoding import TextInputError
 from k8sedu.text.spelling import fold_word
 
 REMARK = re.compile(r"\s.*\d|\d.*\s|\s\S+\s|[:：#*]|[\u4e00-\u9fff]{6}")
-"""Matches a remark below the list of students, which is not an id."""
+"""Matches a remark below the list of students, which is not an id: a digit and a space, three
+words, one of `:#*`, or six Chinese characters in a row.
+"""
 DATED = re.compile(r"\s.*\d|\d.*\s|[:：#*]")
 """Matches text that cannot be a name, because it contains a digit and a space, or a `:`, `#` or
 `*`.
@@ -351,7 +353,8 @@ def open_class_table(path: Path) -> tuple[Saved, Table]:
     try:
         saved = read_saved(path, COLUMNS)
         columns = CANVAS if _is_canvas(saved.text) else add_header_aliases(COLUMNS, saved.text)
-        if not count_matching_columns(saved.lines, columns[:1]):
+        id_columns = columns[:1]
+        if not count_matching_columns(saved.lines, id_columns):
             columns = _detect_name_columns(saved) or columns
         table = Table(saved.lines, columns, where=path.name, least=1)
         return saved, _add_override_column(saved, table)
@@ -375,6 +378,7 @@ def _add_override_column(saved: Saved, table: Table) -> Table:
     )
     if len(date_headers) < 3 or table.columns == CANVAS:
         return table
+    # No other column may claim these headers. The middle one is the deadline.
     columns = [
         column._replace(
             others=tuple(name for name in column.others if fold_word(name) not in date_headers)
@@ -426,6 +430,5 @@ def _is_canvas(text: str) -> bool:
     )
     name_column = Column("name", others=("student", "last name"))
     id_column, section_column = CANVAS[1:3]
-    return count_matching_columns(lines, (name_column, id_column, section_column)) == 3 and bool(
-        canvas_marker
-    )
+    has_columns = count_matching_columns(lines, (name_column, id_column, section_column)) == 3
+    return has_columns and bool(canvas_marker)

@@ -93,16 +93,21 @@ def convert_canvas_row(row: Row) -> Row:
     }
 
 
+def _is_from_canvas(row: Row) -> bool:
+    """Return True for a result of `convert_canvas_row`."""
+    return "account id" in row
+
+
 def find_skip_reason(row: Row) -> str:
     """Return why a row is skipped, such as a missing student or a person who does not hand in.
     Return an empty string for a student.
     """
     account = row.get("account", "")
-    if "account id" in row and (
+    if _is_from_canvas(row) and (
         fold_word(full_name(row)) in NON_STUDENT_NAMES or TEST_LOGIN.fullmatch(account)
     ):
         return EMPTY
-    if "account id" in row and not (row["account id"] or row["number"] or account):
+    if _is_from_canvas(row) and not (row["account id"] or row["number"] or account):
         return f"{full_name(row)!r} has no number in Canvas and was skipped"
     role = row.get("role", "")
     if role and all(_STAFF.search(part) and not _LEARNER.search(part) for part in role.split(",")):
@@ -144,7 +149,7 @@ def parse_student(row: Row, where: str) -> Student:
     account = plain_id(row.get("account", ""))
     email = row.get("email", "")
     participant = PARTICIPANT.fullmatch(row.get("identifier", ""))
-    if "account id" in row:
+    if _is_from_canvas(row):
         _expect_id(row["account id"], where)
         student_id = _expect_id(account or number or row["account id"], where)
         other_ids = {"SIS User ID": number, "SIS Login ID": account, "Canvas": row["account id"]}
@@ -237,7 +242,8 @@ def plain_id(cell: str) -> str:
     text = with_ascii_digits.removeprefix("'").strip()
     if text in MISSING:
         return ""
-    text = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", text)  # Brightspace writes ids this way
+    # Brightspace writes ids as #0012. A failed formula, such as #REF!, keeps its sign.
+    text = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", text)
     if re.fullmatch(r"\d{1,3}([.,'’]\d{3})+", text) or "\xa0" in cell or "\u202f" in cell:
         text = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", text)  # remove thousands separators
     # Scientific notation has lost no digit if it has as many decimals as its exponent says.
@@ -251,7 +257,8 @@ def full_name(row: Row) -> str:
     name, first, last = (
         _clean_name(row.get(key, "")) for key in ("name", "first name", "last name")
     )
-    if name and first and not last and first not in name:  # Name, Vorname
+    # Next to a column for first names, as in German lists, "Name" means the last name.
+    if name and first and not last and first not in name:
         last = name
         name = ""
     if name or not (first or last):

@@ -38,6 +38,7 @@ WORDS_MAX = 8
 
 _HAN = "\u3400-\u9fff"
 _WORD = re.compile(rf"[{_HAN}]|[^\W\d_{_HAN}]+(?:\d{{1,3}}(?!\d))?|\d+")
+"""Matches one Chinese character, letters with up to three digits (`ada01`), or a number."""
 _GENERIC_WORD = re.compile(
     r"\(\d{1,2}\)|第?[\d一二三四五六七八九十]{1,2}[次周章班]"
     r"|(?:作业|作業|实验|實驗|报告|练习|习题|最终版?|修改版?|副本|提交|补交)"
@@ -105,9 +106,9 @@ class FileNames:
             for prefix in ("", *self._shared_prefixes)
         }
         best_count = max(match_counts.values())
-        if best_count <= len(
-            names & set(map(_normalize_name, self._students))
-        ):  # `collect` has named them
+        # Files that `collect` has named after ids may match usernames by coincidence.
+        named_by_id = names & set(map(_normalize_name, self._students))
+        if best_count <= len(named_by_id):
             return []
         return [prefix for prefix, count in match_counts.items() if count == best_count]
 
@@ -174,7 +175,10 @@ class FileNames:
     def _assess_match(
         self, student: Student, text: str, parts: Sequence[str], other_words: Sequence[str]
     ) -> Reading:
-        """Decide whether the rest of a file name may belong to someone who is not listed."""
+        """Decide whether the rest of a file name may belong to someone who is not listed.
+
+        `parts` are the pieces of `text` that name the student; `other_words` are unexplained.
+        """
         distinctive_words = [word for word in other_words if word not in self._shared_words]
         has_student_number = any(sum(map(str.isdecimal, part)) >= MIN_ID_DIGITS for part in parts)
         if has_student_number:
@@ -217,6 +221,7 @@ def _ids_of(student: Student) -> set[str]:
 
 
 def _list_prefixes(name: str) -> list[str]:
+    """Return the beginnings that end with a hyphen: `hw-` and `hw-1-` for `hw-1-ada`."""
     return [name[: match.end()] for match in re.finditer("-", name)]
 
 

@@ -65,6 +65,7 @@ class SenderMatcher:
         if submitter and made_for and self._are_teammates(submitter, made_for, mates):
             return file_name(submitter.id), ()
         if submitter is None and made_for is not None and not self._has_several_senders(owner):
+            # The file name identifies no student, so go by the owner in the notebook.
             return file_name(made_for.id), self._note_renamed_file(by, owner, reading)
         submitter = submitter or self._find_id_in_name(by, reading)
         if submitter is None:
@@ -188,6 +189,7 @@ def is_moodle_folder_of(student: Student, name: str) -> bool:
     """Return True if the name in a folder of Moodle's download is this student's, or anonymous."""
     from k8sedu.homework.submissions.class_rows import PARTICIPANT  # only with a class list
 
+    # An anonymous folder says only "Participant", but the pattern also needs a number.
     is_anonymous = PARTICIPANT.search(f"{name} 1") is not None
     # Older releases of Moodle put the group's name before the student's.
     return is_anonymous or fold_word(name).endswith(fold_word(student.name or student.id))

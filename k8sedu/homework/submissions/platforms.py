@@ -32,6 +32,7 @@ from k8sedu.homework.submissions.times import read_written
 METADATA = "submission_metadata.yml"
 """The file that Gradescope adds to the folders of its export."""
 
+# The module's docstring has an example for each of these patterns.
 _CANVAS = re.compile(
     r"(?:(?!anon_|LATE_anon_)(?P<name>.*?)_)?(?P<late>LATE_)?(?P<user>\d+|anon_[^_]+)_(?:\d+_(?P<file>.+)|(?P<page>text|link))"
 )
@@ -87,9 +88,8 @@ def sender(name: str) -> Sender:
         words = match["name"].split("_")
         # A user name may contain an underscore, too, so each ending is a candidate.
         users = tuple("_".join(words[start:]) for start in range(len(words) - 1, 0, -1))
-        submitted = datetime.strptime(
-            match["when"], "%Y-%m-%d-%H-%M-%S"
-        )  # in the platform's time zone
+        # This time is in the platform's time zone.
+        submitted = datetime.strptime(match["when"], "%Y-%m-%d-%H-%M-%S")
         return Sender(
             users or (match["name"],), "Blackboard", match["file"] or "", submitted=submitted
         )
@@ -108,7 +108,7 @@ def _parse_brightspace_time(match: re.Match[str]) -> datetime | None:
     None if the date is in an unknown format.
     """
     hour = int(match["hour"])
-    if match["half"]:
+    if match["half"]:  # the A or P of AM or PM
         hour %= 12
         if match["half"] in "Pp":
             hour += 12

@@ -244,6 +244,7 @@ def _strip_extension(path: Path) -> str:
 
 
 def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[Entry]:
+    """Yield the one entry for a notebook, a folder, or a file that cannot be graded."""
     name = normalize("NFC", _strip_extension(path))
     submitted = attach_zone(submitter.submitted, zone) if submitter.submitted else None
     if (_is_notebook(path) or is_export(path)) and (path.is_symlink() or not path.is_dir()):
@@ -363,6 +364,7 @@ def group_by_student(
         if entry.sender.platform:
             student = student if notebook else student_by_names.get(entry.sender.names, student)
             student_by_names.setdefault(entry.sender.names, student)
+        # A stray file counts only if its name is that of a student on the class list.
         if entry.is_surely_sent or (student and students):
             name = student or file_name(entry.sender.called)
             if student:
@@ -388,6 +390,7 @@ def group_by_student(
             students_by_source[str(entry.source)].add(name)
     for name, fault in ambiguity_faults.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
+    # Gradescope lists several senders for one folder, which makes them a group.
     joint_senders = [tuple(sorted(names)) for names in students_by_source.values()]
     return share_within_groups(by_student, [*(groups or {}).values(), *joint_senders])
 

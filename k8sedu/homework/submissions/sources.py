@@ -151,6 +151,7 @@ def find_for_owners(
     released = releases(name)
     local_paths = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
     for path in (*released, *local_paths):
+        # An edition is named by the beginning of its notebook's digest.
         if nb.digest_of(companion_files.read(path, is_instructors=True))[:12] == edition:
             return path
     if not released:
@@ -213,8 +214,7 @@ def _choose_closest_edition(candidates: Sequence[Path], notebooks: Sequence[Path
     for path in candidates:
         edition = load(path)
         matches[path] = sum(has_same_visible_checks(edition, notebook) for notebook in sample)
-        if matches[path] == len(
-            sample
-        ):  # no later edition can match more, and each is slow to load
+        if matches[path] == len(sample):
+            # No later edition can match more, and each is slow to load.
             break
     return max(candidates, key=lambda path: matches.get(path, 0))

@@ -17,6 +17,7 @@ from zoneinfo import ZoneInfo
 from k8sedu.errors import K8sEduError
 
 _STAMP = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)\d* *(.*)", re.DOTALL)
+"""Captures the date, the time and the zone in `2026-12-01 18:00:00.123456 UTC`."""
 _OFFSET = re.compile(r"([+-]\d\d):?(\d\d)")
 
 
@@ -47,7 +48,11 @@ _DATE_PATTERNS = (
         rf"(?P<sign>)(?P<second>[^\W\d]{{3,}})\.? (?P<first>\d{{1,2}}), (?P<year>\d{{4}}){_TIME}"
     ),
 )
-"""The group `first` is the day, and `second` the month, except in an American 12/31/2026."""
+"""Match `2026-12-31`, `31.12.2026`, `31 Dec 2026` and `Dec 31, 2026`, each with an optional time.
+
+The group `first` is the day, and `second` the month, except in an American 12/31/2026. `sign` is
+the separator, and `half` is the A or P of AM or PM.
+"""
 _SPREADSHEET_EPOCH = datetime(1899, 12, 30)
 _MINUTES_PER_DAY = 1440
 _SERIAL = re.compile(r"[45]\d{4}(?:\.\d+)?")
@@ -150,6 +155,7 @@ def _parse_zone(name: str, moment: datetime, zone: tzinfo | None) -> tzinfo:
     class's own time zone, which others share (CST, IST).
     """
     if offset := _OFFSET.fullmatch(name):
+        # The date is arbitrary; `fromisoformat` only parses the offset.
         return datetime.fromisoformat(f"2026-01-01T00:00{offset[1]}:{offset[2]}").tzinfo or UTC
     class_time = attach_zone(moment, zone)
     if class_time.tzname() == name:
@@ -242,7 +248,7 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
     """
     if parts := _CHINESE.search(text):
         year, month, day, hour, minute = map(int, parts.groups())
-        if "下午" in text or "晚上" in text:
+        if "下午" in text or "晚上" in text:  # afternoon or evening
             hour = hour % 12 + 12
     elif parts := next((match for pattern in _WRITTEN if (match := pattern.search(text))), None):
         month = _parse_month(parts["month"])
@@ -251,8 +257,6 @@ def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:
     else:
         return read_stamp(text, zone)
     try:
-        return attach_zone(
-            datetime(year, month, day, hour, minute), zone
-        )  # the time zone is added now
+        return attach_zone(datetime(year, month, day, hour, minute), zone)
     except ValueError:
         return None

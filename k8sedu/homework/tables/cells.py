@@ -80,6 +80,7 @@ def _apply_number_format(number: int, number_format: str) -> str:
     ... )
     ('00001234', '00001234', '1234')
     """
+    # The sections after a semicolon are for negative numbers, zero and text.
     number_format = _IGNORED_PARTS.sub("", number_format.partition(";")[0])
     zero_count = sum(part[0] == "0" for part in _PART.finditer(number_format))
     if not zero_count or number < 0 or not _FORMAT.fullmatch(number_format):

@@ -23,6 +23,7 @@ OFFICE, TABLE, TEXT, STYLE = (
 MAX_CELLS = 2_000_000
 """Maximum number of cells, because a short file can repeat a cell any number of times."""
 _GROUPED = re.compile(r"\d{1,3}(?:[.,'’\s]\d{3})+")
+"""Matches a number with thousands separators, such as 20,261,234."""
 
 
 def grids(data: bytes) -> Iterator[Grid]:
@@ -66,7 +67,7 @@ def _read_sheet(table: ET.Element, *, is_hidden: bool) -> Grid:
             if row_span != "1" and cell.get(f"{TABLE}number-columns-spanned", "1") == "1":
                 merged.append((len(rows), len(rows) + int(row_span), column))
         rows.append([_read_cell_text(cell) for cell in cells])
-        cells_left -= len(cells) + 1
+        cells_left -= len(cells) + 1  # so that empty rows count, too
         if cells_left < 0:
             raise ValueError("too many cells")
     return Grid(
@@ -108,6 +109,7 @@ def _read_cell_text(cell: ET.Element) -> str:
         return cell.get(f"{OFFICE}date-value", text).removesuffix("T00:00:00").replace("T", " ")
     if kind in ("float", "percentage") and value:
         plain = format_cell(float(value), "0%" if kind == "percentage" else "")
+        # The displayed text is better only if it adds zeros or separators to an id: 0012-34.
         shows_same_digits = (
             plain.isdecimal()
             and re.sub(r"\D", "", text).lstrip("0") == plain.lstrip("0")

@@ -100,6 +100,7 @@ def repair_double_encoding(text: str) -> str:
     """
     if not _DOUBLE_ENCODED.match(text):
         return text
+    # Windows reads the bytes that cp1252 lacks as control characters, as Latin-1 does.
     try:
         return b"".join(
             letter.encode("latin-1" if "\x80" <= letter < "\xa0" else "cp1252") for letter in text
@@ -120,9 +121,10 @@ def is_accidental_utf8(text: str, data: bytes) -> bool:
     ... )
     ('Ҧƽƽ', True, False)
     """
-    if len(data) - len(text) >= MAX_ACCIDENTAL_UTF8_LETTERS or not any(
-        map(_is_unlike_a_name, words_of(text))
-    ):
+    continuation_bytes = len(data) - len(text)  # at least one for each non-ASCII letter
+    if continuation_bytes >= MAX_ACCIDENTAL_UTF8_LETTERS:
+        return False
+    if not any(map(_is_unlike_a_name, words_of(text))):
         return False
     return bool(find_cjk_code_page(data))
 
@@ -137,6 +139,9 @@ def find_cjk_code_page(data: bytes) -> str:
 
 
 def _is_unlike_a_name(word: str) -> bool:
+    """Return True for a word with rare Greek or Cyrillic letters, with odd capitals, with only
+    accented Latin letters, or that is otherwise misspelled.
+    """
     if script_of(word) in {"LATIN", "CYRILLIC", "GREEK"} and not any(map(str.isascii, word)):
         is_rare = re.search("[\u0370-\u0385\u03cf-\u03ff\u0460-\u048f\u0492-\u052f]", word)
         return bool(is_rare) or not word.istitle() or script_of(word) == "LATIN"

@@ -113,6 +113,7 @@ def _is_workbook(data: bytes) -> bool:
 
 
 def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
+    """Decode a table in the code page of `--encoding` (`NAMED_PAGE`), in Unicode, or by a guess."""
     for pattern, description in FOREIGN.items():
         if pattern.match(data):
             raise TextInputError(
@@ -124,6 +125,7 @@ def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
     try:
         text = decode(data, name)
     except TextInputError as error:
+        # Do not guess if the user or the file has named an encoding. Zero bytes suggest UTF-16.
         if NAMED_PAGE.get() or data.startswith(BYTE_ORDER_MARKS) or b"\0" in data:
             raise
         if is_mixed(data) or not (candidates := _detect_readings(data, name, columns)):

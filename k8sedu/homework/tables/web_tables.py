@@ -50,6 +50,7 @@ class _Table:
     def __init__(self) -> None:
         self.rows: list[list[list[str]]] = []
         self.merged: list[tuple[int, int, int]] = []
+        """Cells that span several rows: the first row, the row after the last, and the column."""
 
     def begin_cell(self, columns: int, rows: int) -> None:
         """Begin a cell. Positions covered by a cell from a row above stay empty."""

@@ -71,6 +71,7 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
             " logged in"
         )
     if not distinct:
+        # No sheet has all needed columns. The closest one gives the caller the clearest error.
         return max(sheets, key=lambda sheet: _count_columns(sheet, columns))
     best, *rejected = sorted(distinct, key=lambda sheet: -_count_columns(sheet, columns))
     if not rejected:
@@ -157,6 +158,7 @@ def _read_xlsx(data: bytes, *, has_formulas: bool) -> Iterator[Grid]:
     if not book.worksheets:
         data = _convert_strict_xlsx(data)
         book = openpyxl.load_workbook(io.BytesIO(data), data_only=True)
+    # openpyxl loads either the results or the formulas. It counts rows and columns from 1.
     formula_book = openpyxl.load_workbook(io.BytesIO(data)) if has_formulas else book
     for sheet in book.worksheets:
         rows = [

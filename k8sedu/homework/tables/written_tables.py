@@ -17,6 +17,7 @@ from k8sedu.host.installing import install_hint_for_extra
 from k8sedu.text.decoding import TextInputError
 
 _FORMULA = re.compile(r"\s*[=+\-@＝＋－＠]\s*\S|[\t\r]")
+"""Matches the start of a cell that a spreadsheet may run, such as `=1+1` or `@SUM(A1)`."""
 _PLAIN_NUMBER = re.compile(r"-?(?:0|[1-9]\d{0,13})(?:\.\d+)?")
 """Matches a number that a spreadsheet keeps unchanged. Longer numbers lose digits, and others lose
 their leading zeros.
@@ -68,6 +69,7 @@ def _build_workbook(text: str) -> bytes:
             else:
                 cell.value = _CONTROL_CHARACTERS.sub("", content)
                 cell.data_type = "s"
+                # Both "s" and "@" mean text: the first for this value, the second for later edits.
                 cell.number_format = "@"
     sheet.freeze_panes = "A2"
     buffer = io.BytesIO()

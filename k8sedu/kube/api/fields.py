@@ -199,6 +199,7 @@ class Value:
         )
 
     def __hash__(self) -> int:
+        # As in `__eq__`, a field that is set to its default must count like a missing one.
         kind: Any = type(self)
         fields = _find_nonempty_defaults(kind) | self.__dict__
         return hash(frozenset([field for field in fields.items() if field[1]]))
@@ -245,6 +246,8 @@ def wire_name(name: str) -> str:
 
 
 class _Fields(dict[type[Value], Mapping[str, str]]):
+    """A cache for `fields_of`. `extra` has an empty JSON name, so `if wire` skips it."""
+
     def __missing__(self, cls: type[Value]) -> Mapping[str, str]:
         owners = [owner for owner in reversed(cls.__mro__) if owner is not object]
         names = [
@@ -309,7 +312,7 @@ def reader(annotation: Any) -> Reader:
         return _make_union_reader(
             [argument for argument in arguments if argument is not type(None)]
         )
-    if origin is Annotated:
+    if origin is Annotated:  # only `Time` is annotated
         return read_time
     if origin is Literal:
         return _make_choice_reader(arguments)
@@ -338,7 +341,7 @@ def _accept_unchanged(value: Value) -> Value:
     return value
 
 
-_mark_parsed: Any = vars(Value)["is_parsed"].__set__
+_mark_parsed: Any = vars(Value)["is_parsed"].__set__  # bypasses `Value.__setattr__`
 
 
 def _make_object_reader(cls: type[Value]) -> Reader:
@@ -395,7 +398,7 @@ def _make_list_reader(annotation: Any) -> Reader:
     def read(data: Any, path: str) -> Any:
         if type(data) is not list and not isinstance(data, tuple | list):
             raise FieldError(path, data, "a list")
-        if {kind}.issuperset(map(type, data)):
+        if {kind}.issuperset(map(type, data)):  # no item needs converting
             return tuple(data)
         return tuple([read_item(value, f"{path}[{index}]") for index, value in enumerate(data)])
 
@@ -443,6 +446,7 @@ def _cache_reader(read: Reader) -> Reader:
         if isinstance(data, Value):
             return read(data, path)
         try:
+            # Unlike later versions, marshal's version 2 does not depend on shared references.
             return read_bytes(marshal.dumps(data, 2))
         except ValueError:  # invalid, so the error needs the path; or not plain data
             return read(data, path)
@@ -502,9 +506,8 @@ def shallow(value: Value | Quantity) -> Any:
     kind: Any = type(value)
     values = value.__dict__
     document = {}
-    for name, wire in _order_fields(
-        kind, tuple(values)
-    ):  # a comprehension is slower in Python 3.11
+    # A comprehension is slower in Python 3.11.
+    for name, wire in _order_fields(kind, tuple(values)):
         document[wire] = values[name]
     return {**document, **values["extra"]} if "extra" in values else document
 

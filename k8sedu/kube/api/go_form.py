@@ -40,6 +40,7 @@ def as_written(document: Document, version: str, kind: str) -> Document:
     """
     if (version, kind) not in read_resource_table():
         return document
+    # These kinds have no status; the empty fields that matter are at their top level.
     if (version, kind) == ("v1", "Event"):
         return {**EVENT, **document}
     if kind in {"Role", "ClusterRole"}:

@@ -345,6 +345,7 @@ def _parse_part(part: Part, text: str, source: str) -> Found:
         raise ManifestError(source, 1, TOO_DEEP) from None
     except FieldError as error:
         if error.path in {"", "apiVersion", "kind"}:
+            # This is no API object at all, so say what it is instead.
             if problem := recognize_document(part.value):
                 raise ManifestError(source, part.line(), problem) from None
             if other_format := recognize_format(text):

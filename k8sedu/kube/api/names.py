@@ -57,6 +57,7 @@ def label_problem(name: str) -> str:
     >>> label_problem("my-name"), label_problem("x" * 64), label_problem("a.b")
     ('', 'must be no more than 63 characters', 'must not contain dots')
     """
+    # The message is used only for an invalid label. If that is a valid subdomain, it has dots.
     has_dots = SUBDOMAIN.fullmatch(name) is not None
     return _find_problem(name, LABEL, 63, "must not contain dots" if has_dots else _LABEL_MESSAGE)
 

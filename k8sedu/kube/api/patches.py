@@ -120,6 +120,7 @@ def json_patch(document: Any, steps: Any) -> Any:
 
 
 def _split_pointer(pointer: object) -> list[str]:
+    """Return the segments of a JSON pointer, in which `~1` is a slash and `~0` a tilde."""
     if not isinstance(pointer, str) or (pointer and not pointer.startswith("/")):
         raise BadRequestError(
             f"the JSON patch has the path {pointer!r}, expected one such as /spec/replicas"
@@ -156,7 +157,7 @@ def _resolve_segment(parent: Any, segment: str, segments: list[str]) -> Any:
 
 def _change_at(document: Any, segments: list[str], change: Callable[[Any, str], Any]) -> Any:
     """Return a copy of the document with a change at one path. Everything else is shared with the
-    original.
+    original. `change` takes the parent and the last segment, and returns the new parent.
     """
     if len(segments) == 1:
         return change(document, segments[0])
@@ -173,9 +174,8 @@ def _add_at(document: Any, path: str, value: Any) -> Any:
             return {**parent, segment: value}
         if not isinstance(parent, list):
             raise _make_missing_path_error(path)
-        is_in_range = segment == "-" or (
-            segment.isdigit() and int(segment) <= len(parent)
-        )  # "-" appends
+        # The segment "-" appends.
+        is_in_range = segment == "-" or (segment.isdigit() and int(segment) <= len(parent))
         if not is_in_range:
             raise _make_missing_path_error(path)
         index = len(parent) if segment == "-" else int(segment)
@@ -351,13 +351,14 @@ def _order_items(
 
 
 def _merge_field(merged: Document, name: str, value: Any, parent_name: str) -> None:
+    """Apply one field or directive of a patch to `merged`, in place."""
     if name.startswith("$deleteFromPrimitiveList/"):
         target = name.partition("/")[2]
         merged[target] = [item for item in merged.get(target, []) if item not in value]
     elif name.startswith(ORDER):
         _apply_order_directive(merged, name.removeprefix(ORDER), value, parent_name)
     elif name.startswith("$"):
-        return
+        return  # `_merge_mapping` handles $patch and $retainKeys
     elif value is None:
         merged.pop(name, None)
     elif isinstance(value, Mapping):

@@ -74,11 +74,11 @@ class Repair(NamedTuple):
     damaged_us: Mapping[str, int] = {}
     """An object → when it was first deleted or, if it must stay as it is, changed."""
     deviations: Mapping[int, str] = {}
-    """The place of an application that works → how it differs from the handbook."""
+    """The index of an application that works → how it differs from the handbook."""
 
 
 def _list_objects(live: LiveCluster) -> dict[str, Any]:
-    """Return the objects that exist before the repair, by kind and name."""
+    """Return the shop's present objects, under keys such as "Deployment cart"."""
     server = live.cluster.connect("judge")
     return {
         f"{item.KIND} {item.name}": item
@@ -323,7 +323,10 @@ def _explain_lack_of_room(live: LiveCluster, after: dict[str, Any]) -> str:
 
 
 class Session(Judge):
-    """Replays a session, then checks one property."""
+    """Replays a session, then checks one property.
+
+    `question` returns the fault or an empty string, and `moment_us` the time of the mistake.
+    """
 
     draws_right_answers = False
 
@@ -337,6 +340,7 @@ class Session(Judge):
         self.apps = shop_of(given).apps
         self.question = question
         self.more = given.get("more", 0)
+        """The number of Pods that a variant adds to the handbook's, for each application."""
         self.is_exact = given.get("is_exact", False)
         self.moment_us = moment_us
 
@@ -440,6 +444,7 @@ def changes_little(given: Mapping[str, Any]) -> Judge:
         english = f"needs {repair.changes} changes, expected at most {CHANGES_MAX}"
         return choose_translation(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
 
+    # The film opens at the first change beyond the limit.
     return Session(
         given, find_fault, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)
     )

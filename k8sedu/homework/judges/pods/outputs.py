@@ -50,6 +50,7 @@ slightly later does not get as far.
 CHARACTERS_MAX = 2_000
 LINES_MAX = 20
 COMMENT = re.compile(r"^[ \t]*#.*\n?|#.*", re.MULTILINE)
+"""Matches a line that is only a comment, with its line break, or a comment at the end of a line."""
 COLUMNS_SHOWN = [column for column in COLUMNS["Pod"] if not column.is_wide]
 
 
@@ -179,6 +180,7 @@ def _find_differing_lines(
         compares_times = not expected_line.has_restarted
     if abs(len(actual) - len(expected)) <= max_missing:
         return None
+    # Pair the last line of the shorter output with the first extra line of the longer one.
     shorter = min(len(actual), len(expected))
     return actual[min(shorter, len(actual) - 1)], expected[min(shorter, len(expected) - 1)]
 
@@ -232,7 +234,9 @@ class Explains(Judge):
     ) -> None:
         self.scene = scene
         self.place = place
+        """The index of the Pod that this judge checks."""
         self.is_changed = is_changed
+        """True if the cause is also tested with the settings of `vary_pod_settings`."""
         self.is_strict = is_strict
         """False in editions up to 0.4.0, which accept any output that is `MAX_MISSING_LINES` lines
         short, but no comments.
@@ -297,7 +301,7 @@ class Explains(Judge):
         claimed = _select_lines_about(name, value)
         expected = _select_lines_about(name, true_causes)
         if _parse_causes(claimed) == _parse_causes(expected):
-            return
+            return  # the true cause needs no simulation
         yield _run_both(name, _parse_pods(pods)[name], claimed, expected, OBSERVED_S)
         if self.is_changed:
             pod = _parse_pods(vary_pod_settings(pods))[name]

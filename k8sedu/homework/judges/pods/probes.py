@@ -4,6 +4,10 @@ A probe can be too lenient or too strict. If it is too lenient, a program that h
 if it is too strict, a program that only needs more time is killed repeatedly. So each check tests
 both.
 
+`scene` has the student's parameters (`scenes.slow`), in seconds. `starts` is the shortest and the
+longest startup time, and `busy` the longest harmless pause. A program that hangs must be restarted
+within `patience` if it has never responded, and within `notices` if it has.
+
 Source: `k8sedu.kube.kubelet`, and `k8sedu.kube.sim` for the rollout.
 """
 
@@ -36,6 +40,10 @@ from k8sedu.language import Words, as_bilingual, plural, say
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
+# The values that Kubernetes uses if a probe omits them.
+_DEFAULT_PERIOD_S = 10
+_DEFAULT_TIMEOUT_S = 1
+_DEFAULT_FAILURE_THRESHOLD = 3
 REST_S = 25
 """Time for which a Pod serves requests before the first disruption, in seconds."""
 UNREADY_S = 3
@@ -121,7 +129,9 @@ def _build_manifest_judge(
     def find_fault(deployment: ApiObject) -> str:
         (container,) = plain(deployment)["spec"]["template"]["spec"]["containers"]
         too_frequent = [
-            name for name in PROBES if container.get(name, {}).get("periodSeconds", 10) < period
+            name
+            for name in PROBES
+            if container.get(name, {}).get("periodSeconds", _DEFAULT_PERIOD_S) < period
         ]
         if too_frequent:
             return choose_translation(
@@ -271,10 +281,13 @@ class Day(NamedTuple):
     """
 
     starts: int
+    """The time of its first response."""
     busy: int
     free: int
+    """It does not respond from `busy` until `free`."""
     hangs: int
     end: int
+    """The deadline for its restart."""
 
     @classmethod
     def of(cls, scene: Mapping[str, Any], seed: int) -> Day:
@@ -360,9 +373,10 @@ def restarts_the_hung(
 def _check_worst_case_timing(pod: str, scene: Mapping[str, Any]) -> str:
     """Check the liveness probe if responses stop just before a check, or just after one."""
     probe = json.loads(pod)["spec"]["containers"][0].get("livenessProbe", {})
-    period_s = probe.get("periodSeconds") or 10
-    timeout_s = probe.get("timeoutSeconds") or 1
-    failure_threshold = probe.get("failureThreshold") or 3
+    period_s = probe.get("periodSeconds") or _DEFAULT_PERIOD_S
+    timeout_s = probe.get("timeoutSeconds") or _DEFAULT_TIMEOUT_S
+    failure_threshold = probe.get("failureThreshold") or _DEFAULT_FAILURE_THRESHOLD
+    # The first failing check begins at once or up to a period later. The last one must time out.
     soonest_s = (failure_threshold - 1) * max(period_s, timeout_s) + timeout_s
     if scene["busy"] <= soonest_s <= scene["notices"] - period_s:
         return ""
@@ -379,7 +393,8 @@ def _check_worst_case_timing(pod: str, scene: Mapping[str, Any]) -> str:
 def _longest_wait_s(pod: str) -> int:
     """Return how long the readiness probe needs if the program becomes busy just after a check."""
     probe = json.loads(pod)["spec"]["containers"][0].get("readinessProbe", {})
-    return int(probe.get("periodSeconds") or 10) * int(probe.get("failureThreshold") or 3)
+    period_s = int(probe.get("periodSeconds") or _DEFAULT_PERIOD_S)
+    return period_s * int(probe.get("failureThreshold") or _DEFAULT_FAILURE_THRESHOLD)
 
 
 def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:

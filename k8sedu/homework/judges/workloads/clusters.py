@@ -62,7 +62,7 @@ AFTER_S = 3
 """Length of the part of a film after a mistake, in seconds."""
 SECOND_US = 1_000_000
 TRUNCATED_NAME = re.compile(rf"\b(?:{'|'.join(accumulate(USUAL))})(?=…)")
-"""Matches the first letters of the usual name in a narrow label."""
+"""Matches the first letters of the usual name in a narrow label, such as the `xa` of `xa…`."""
 
 
 class TooMuchError(K8sEduError):
@@ -177,6 +177,7 @@ def film(trace: Trace, start_s: int, mistake: Step | None = None) -> str:
         document = views.film(part, since_s=start_s - BEFORE_S)
     else:
         document = node_film(trace)
+    # `reached` counts the steps that have happened in a frame.
     start_frames = (
         number
         for number, frame in enumerate(document.frames)

@@ -69,7 +69,10 @@ class Case(NamedTuple):
 
     @property
     def names(self) -> dict[str, str]:
-        """Return the application's name and version → the usual ones."""
+        """Return the application's name and version → the usual ones.
+
+        For the image `wiki:3.2.1`, the keys are `wiki:3.2.`, `wiki-3` and `wiki`.
+        """
         version = self.image.rpartition(".")[0]
         major_version = version.partition(":")[2][0]  # `scenes` makes a label from it
         return {
@@ -206,6 +209,7 @@ def _find_mistake(trace: Trace, case: Case, repair: Repair, changes: list[str]) 
     if _describe_failed_rollout(repair, case):
         return trace[-1]
     if repair.changed:
+        # `changes` has one item for each command, so this finds the one that caused the change.
         commands = (step for step in steps if step.kind == "command")
         return next(compress(commands, (change == repair.changed for change in changes)), None)
     return next((step for step in steps if step.kind == "lost"), _find_gap(trace, case.app))

@@ -104,18 +104,20 @@ class Plan(NamedTuple):
         """Return the same rollout with the usual names, and without the lines about images that do
         not run. Return None if the usual names would change its meaning.
         """
-        image = normalize_names([self.image], self.names)
+        images = normalize_names([self.image], self.names)
         cluster = self.given.renamed(self.names)
-        if image is None or cluster is None:
+        if images is None or cluster is None:
             return None
-        text_with_images = f"{text} {image[0]}"
+        (image,) = images
+        text_with_images = f"{text} {image}"
         lines = []
         for line in cluster.lines:
+            # For example, "at 0s image xapp:2 listens on 8000".
             image_match = re.search(r" image (\S+)", line)
             if not image_match or re.search(rf"{image_match[1]}\b", text_with_images):
                 lines.append(line)
         cluster = cluster._replace(lines=tuple(lines))
-        return self._replace(given=cluster, app=USUAL, image=image[0], seed=0)
+        return self._replace(given=cluster, app=USUAL, image=image, seed=0)
 
 
 def measure_rollout_cost(deployment: ApiObject, plan: Plan) -> Cost | str:
@@ -325,6 +327,7 @@ def _make_rollout_judge(
         )
         if isinstance(cost, str):
             return cost
+        # The shared simulation may run past this student's deadline.
         is_late = cost.seconds is not None and cost.seconds >= plan.seconds
         return find_fault(cost._replace(seconds=None) if is_late else cost)
 

@@ -17,7 +17,8 @@ def run_skipping_failures(
     code: types.CodeType, source: str, names: dict[str, Any], skippable: tuple[type[Exception], ...]
 ) -> None:
     """Run a cell's code. The errors in `skippable` mean that it lacks something that the student's
-    machine had, so only the statements that need it are skipped.
+    machine had, so only the statements that need it are skipped. The first such error is raised
+    at the end.
     """
     first_error: Exception | None = None
     unbound: set[str] = set()
@@ -47,6 +48,7 @@ def _compile_remainder(
     statement = body[index]
     remaining = body[index + 1 :]
     if isinstance(statement, ast.Import | ast.ImportFrom):
+        # If `import a, b` fails for `a`, `b` is still imported. A `from` import fails as a whole.
         prefix = f"{getattr(error, 'name', '')}."
         culprits = (alias for alias in statement.names if f"{alias.name}.".startswith(prefix))
         failed_alias = next(culprits, statement.names[0])
@@ -76,5 +78,6 @@ def _find_failed_statement(body: list[ast.stmt], file: str, error: Exception) ->
     positions = list(trace.tb_frame.f_code.co_positions())
     line, _, column, _ = positions[trace.tb_lasti // 2]  # an instruction has two bytes
     error_position = (line or 0, column or 0)
+    # Its index is the number of statements that end before the error.
     ends = ((statement.end_lineno or 0, statement.end_col_offset or 0) for statement in body[:-1])
     return sum(1 for end in ends if end <= error_position)

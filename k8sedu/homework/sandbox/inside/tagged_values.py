@@ -121,7 +121,10 @@ class Writer:
 
 
 class SharingWriter(Writer):
-    """Gives each container a number, and describes it only once (`shared_containers`)."""
+    """Gives each container a number, and describes it only once (`shared_containers`).
+
+    `known` maps IDs to the numbers from earlier messages, and `numbers` yields unused ones.
+    """
 
     def __init__(
         self, kept: Callable[[Any], list[Any]], known: Mapping[int, int], numbers: Iterator[int]
@@ -131,6 +134,7 @@ class SharingWriter(Writer):
         self._numbers = numbers
         self._is_sharing = True
         self.new: dict[int, Any] = {}
+        """The containers to which this message gives a number."""
 
     def tagged(self, value: Any) -> Any:
         """Return the description of a value."""
@@ -172,6 +176,7 @@ def view_of(array: Any) -> tuple[Any, ...]:
         return ()
     if not base.flags.c_contiguous or base.nbytes > BASE_BYTES_MAX:
         return ()
+    # The first item of "data" is the address of the array's memory.
     offset = array.__array_interface__["data"][0] - base.__array_interface__["data"][0]
     return base, array.dtype, array.shape, offset, array.strides
 

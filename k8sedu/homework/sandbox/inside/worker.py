@@ -112,7 +112,7 @@ class _Alarm:
         self._limit_s = 0.0
         self.wait_ratio = BUSY_RATIO
         self.overslept_s: float | None = None
-        """The limit of the last timeout, unless the code has used its processor time."""
+        """The limit of the last timeout if the code was waiting; None if it was computing."""
 
     def listen(self) -> None:
         """Handle the alarm from now on, in this process and in its forks."""
@@ -174,7 +174,7 @@ class _NamespaceHistory:
         self.names = names
         self.checkpoint_cells = checkpoint_cells
         self.packed_given = _marshal(given)
-        self.restored_cell = -1
+        self.restored_cell = -1  # as in a call's `after`, -1 is the end of the notebook
         self.names_after_cell: dict[int, dict[str, Any]] = {}
         self.final_names: dict[str, Any] = {}
         self.restores = restores
@@ -227,7 +227,7 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     """Run a job: the cells with their calls, then the lines from the descriptor `more`, if any.
     Each is a list of further calls, or a request. Each is answered before the next one starts.
     """
-    word = job["word"]
+    word = job["word"]  # a random token by which the trusted side recognizes our lines
     lines = list[str]()
 
     def report(**fields: Any) -> None:
@@ -302,13 +302,17 @@ class _Notebook:
         self._slow_functions: set[str] = set()
         """The functions that have timed out."""
         self._has_slow_experiment = False
-        """True after an experiment has timed out."""
+        """True after a timeout in a cell with its own, shorter limit: a student's experiment."""
         self._max_s = math.inf
         """A shorter limit that the trusted side has set for the next cells and calls."""
         self._on_demand_cells: list[dict[str, Any]] = job.get("led", [])
 
     def lead(self, verb: str, *arguments: Any) -> Any:
-        """Run one of the `led` cells, make a call, or convert a value, and return the report."""
+        """Obey a request of the trusted side, and return the report.
+
+        "cell" runs one of the `led` cells, "call" makes a call, and "plain" converts a value.
+        "alarm" sets the time limit, and "overslept" asks about the last timeout.
+        """
         self.cells = self._on_demand_cells
         self.report = lambda **_: None
         if verb == "alarm":
@@ -318,6 +322,7 @@ class _Notebook:
         if verb == "overslept":
             return _alarm.overslept_s
         if verb == "plain":
+            # Read the value like a variable, so that it gets the limits and errors of a call.
             value, is_labelled = arguments
             call = {"name": "", "arguments": None, "is_labelled": is_labelled}
             return _make_call(call, {"": value}, self.limits["call_s"], self.limits["value_bytes"])
@@ -389,6 +394,7 @@ class _Notebook:
         cell = self.cells[index]
         self.report(kind="start", what="cell", index=index)
         self.states.restore_given()
+        # After one timeout, further experiments get less time. 0 stands for the usual limit.
         cell_limit_s = cell["seconds"] * (PATIENCE_RATIO if self._has_slow_experiment else 1)
         seconds = _min(cell_limit_s or self.limits["cell_s"], self._max_s)
         status, message = _run_cell(cell, self.names, seconds, self.shell)
@@ -527,7 +533,7 @@ def _explain_failure(error: BaseException, seconds: float) -> dict[str, Any]:
 
 def plain(value: Any, room: int = DEPTH_MAX, *, is_labelled: bool = False) -> Any:
     """Return the value converted to exact types: tuples become lists, and instances of subclasses
-    become plain ones. With `is_labelled`, tables keep their labels.
+    become plain ones. With `is_labelled`, tables keep their labels. `room` is the remaining depth.
     """
     if is_labelled:
         value = labelled(value)
