@@ -142,7 +142,7 @@ class Conversation:
                 )
                 if attempt.fatal == _NO_STEP:
                     return attempt, rules
-                if self._account.is_used_up(self._raise_limits(limits)):
+                if self._account.is_used_up(self._scale_limits_to_notebook(limits)):
                     return self._give_up(attempt), rules
                 if not self._prepare_rerun(attempt):
                     blames_cell = type(attempt.fatal) is int and attempt.interruption != NOT_CHECKED
@@ -204,7 +204,7 @@ class Conversation:
         ended = "finished" if run.interruption == NOT_CHECKED else run.outcome.ended
         return _Run(run.outcome._replace(ended=ended, stopped_at=("", 0)), tests)
 
-    def _raise_limits(self, limits: Limits) -> Limits:
+    def _scale_limits_to_notebook(self, limits: Limits) -> Limits:
         """Return the limits for the process, in which all questions run."""
         total_s = self._total_ratio * limits.wall_s
         return limits._replace(cpu_s=total_s, wall_s=total_s, result_bytes=RESULT_BYTES)
@@ -221,9 +221,9 @@ class Conversation:
     ) -> _Run:
         # The worker runs `led` cells only on request, so that tests can run between them.
         driven_job = job._replace(cells=(), calls=(), later=(), led=job.cells)
-        raised_limits = self._raise_limits(limits)
+        notebook_limits = self._scale_limits_to_notebook(limits)
         with (
-            sandbox.talk(driven_job, limits=raised_limits, unsandboxed=unsandboxed) as talk,
+            sandbox.talk(driven_job, limits=notebook_limits, unsandboxed=unsandboxed) as talk,
             isolate_tests(self._files) as folder,
         ):
             link = TimedLink(talk, rules, folder, limits, times)
@@ -418,11 +418,11 @@ class _NotebookDriver:
         answers = tuple(
             self._answers.get(index, not_reached) for index in range(len(self._job.calls))
         )
-        is_cut = self._running != _NO_STEP
+        has_ended_early = self._running != _NO_STEP
         full_outcome = outcome._replace(
             cells=reports,
             answers=answers,
-            ended="exited" if is_cut and outcome.ended == "finished" else outcome.ended,
+            ended="exited" if has_ended_early and outcome.ended == "finished" else outcome.ended,
             stopped_at=("cell", self._running) if isinstance(self._running, int) else ("", 0),
         )
         return _Run(full_outcome, self._test_results, self._running, self._link.interruption)

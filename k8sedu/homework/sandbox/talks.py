@@ -169,7 +169,7 @@ class Talk:
         if (
             self._has_ended_mid_request
             and outcome.ended == "killed"
-            and self._has_used_cpu(outcome)
+            and self._has_used_up_cpu(outcome)
         ):
             # The kernel has enforced the limit on processor time; memory was not the cause.
             notes = tuple(note for note in outcome.notes if note != host.KILLED)
@@ -184,7 +184,7 @@ class Talk:
             self.outcome = self.outcome._replace(notes=(*self.outcome.notes, time_left.USED_UP))
         return self.outcome
 
-    def _has_used_cpu(self, outcome: Outcome) -> bool:
+    def _has_used_up_cpu(self, outcome: Outcome) -> bool:
         return outcome.cpu_ms >= USED_RATIO * self._cpu_s * 1000
 
     def stop(self) -> Exit:

@@ -199,7 +199,7 @@ def normalize_deployment(deployment: ApiObject) -> str:
         bounds = deployment.spec.strategy.rolling_update or RollingUpdateDeployment()
         surge = bounds.max_surge
         unavailable = bounds.max_unavailable
-        if _is_valid(surge, unavailable):
+        if _is_valid_strategy(surge, unavailable):
             max_pods, min_ready = limits(deployment.spec.replicas, surge or 0, unavailable or 0)
             numbers = {
                 "maxSurge": max_pods - deployment.spec.replicas,
@@ -209,7 +209,7 @@ def normalize_deployment(deployment: ApiObject) -> str:
     return to_text(document)
 
 
-def _is_valid(surge: int | str | None, unavailable: int | str | None) -> bool:
+def _is_valid_strategy(surge: int | str | None, unavailable: int | str | None) -> bool:
     """Return True if the API server certainly accepts these settings: whole numbers, or percentages
     up to 100 %, of which at least one is not 0.
     """
