@@ -62,7 +62,7 @@ def sort(tmp_path: Path) -> Collect:
             for one in again
             if one.path
         }
-        return counted, "\n".join(found.told())
+        return counted, "\n".join(found.summarize())
 
     return run
 
