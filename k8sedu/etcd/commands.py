@@ -224,8 +224,7 @@ def _parse_comparison(words: list[str]) -> Compare:
     operand: dict[str, Any] = {
         field: _take_text(words) if field == "value" else _take_integer(words)
     }
-    # The two tables have validated the strings, which mypy cannot know.
-    return Compare(key, target.upper(), _OPERATORS[operator], **operand)  # type: ignore[arg-type]
+    return Compare(key, target.upper(), _OPERATORS[operator], **operand)  # type: ignore[arg-type] # the tables validated them
 
 
 def _parse_operations(words: list[str]) -> tuple[Any, ...]:

@@ -99,6 +99,7 @@ def _make_member_alias(cls: type, old: str, new: str) -> Function | property:
         return property(get, put, doc=doc)
     call.__doc__ = doc
     if isinstance(method := getattr(cls, path, None), FunctionType):
+        vars(call).update(vars(method))  # its older keywords, for tests/compat
         call.__wrapped__ = method  # type: ignore[attr-defined] # so help() shows the arguments
     return call
 

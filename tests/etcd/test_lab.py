@@ -138,7 +138,7 @@ def test_a_group_is_followed_through_its_leaders() -> None:
     the change.
     """
     with etcd.serve(
-        members=3, tick_ms=10, order=4, page_records=4, traced=True, min_ttl_s=1
+        members=3, tick_ms=50, order=4, page_records=4, traced=True, min_ttl_s=1
     ) as gateway:
         picture = etcd.follow(gateway)
         for number in range(6):

@@ -98,11 +98,11 @@ EXPERIMENTS = {
         "faults",
         "frame_groups",
         "invariants",
-        "start_stop",
         "load",
         "places",
         "reconciliation",
         "settings",
+        "start_stop",
     )
 }
 """The same for one system: these files use its cores, and views may use them."""

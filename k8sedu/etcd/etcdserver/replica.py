@@ -256,7 +256,7 @@ class Replica:
             self._committed += [(entry, now_ms) for entry in ready.committed]
             if self.proposed or self._etcd.hub.watchers:
                 # A client waits for responses or events, and reading `etcd` applies the entries.
-                self.etcd  # noqa: B018
+                self.etcd  # noqa: B018 (for its effect)
         for read in ready.reads:
             self.confirmed += [(read.index, ticket) for ticket in self.asked.pop(read.context, ())]
         if self.confirmed:
