@@ -231,6 +231,7 @@ KEYWORDS = {
     "k8sedu.stage.plots.time_chart": {"choose_lanes": {"known": "lanes"}},
     "k8sedu.stage.scenes.parts": {"split_names": {"given": "names"}},
     "k8sedu.stage.walkthroughs.sentences": {"read_sentences": {"given": "sentences"}},
+    "k8sedu.web.live.anywidget": {"AnyWidget.on_msg": {"ear": "callback"}},
     "k8sedu.web.pages.execution": {"execute": {"told": "on_progress"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
     "k8sedu.workload.readers.rows": {"RowCollector.convert_rows": {"make": "convert"}},
