@@ -334,7 +334,7 @@ class _Reader:
         """Return a paragraph of a box that begins at `left`."""
         runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in found["runs"])
         indent = found.get("left", left) - left
-        return Paragraph(**_pick_fields(Paragraph, found) | {"runs": runs, "left": indent})
+        return Paragraph(**_pick_fields(Paragraph, found, runs=runs, left=indent))
 
     def read_text(
         self, found: SurveyedElement, name: str, room: Box | None
@@ -352,16 +352,14 @@ class _Reader:
                 for revealed_at, paragraph in paragraphs
                 if revealed_at <= last_fragment
             )
-            values = _pick_fields(TextBox, found) | {"box": room or box, "paragraphs": visible}
+            values = _pick_fields(TextBox, found, box=room or box, paragraphs=visible)
             yield last_fragment, TextBox(name, **values)
 
     def read_table(self, found: SurveyedElement, name: str) -> Item:
         def read_cell(surveyed_cell: SurveyedElement) -> Cell:
             paragraph = self.read_paragraph(surveyed_cell["paragraph"])
-            return Cell(
-                **_pick_fields(Cell, surveyed_cell)
-                | {"box": Box(*surveyed_cell["box"]), "paragraph": paragraph}
-            )
+            box = Box(*surveyed_cell["box"])
+            return Cell(**_pick_fields(Cell, surveyed_cell, box=box, paragraph=paragraph))
 
         return Table(name, tuple(map(read_cell, found["cells"])), found["has_header"])
 
@@ -421,6 +419,9 @@ def _fit_size(text: str, placeholder: Placeholder) -> float:
     return size
 
 
-def _pick_fields(kind: type[Any], element: SurveyedElement) -> dict[str, Any]:
-    """Return the values that are fields of a dataclass."""
-    return {member.name: element[member.name] for member in fields(kind) if member.name in element}
+def _pick_fields(kind: type[Any], element: SurveyedElement, **changes: Any) -> dict[str, Any]:
+    """Return the values that are fields of a dataclass, with these changes."""
+    values = {
+        member.name: element[member.name] for member in fields(kind) if member.name in element
+    }
+    return values | changes

@@ -58,7 +58,8 @@ def rewrite_test(
     if isinstance(last, ast.Expr) and not any(root_of(node) in owned for node in ast.walk(last)):
         result = ast.Assign([ast.Name(RESULT, ast.Store())], last.value)
         tree.body[-1] = ast.copy_location(result, last)
-    return ast.fix_missing_locations(tree)
+    ast.fix_missing_locations(tree)
+    return tree
 
 
 def _build_call(name: str, location: ast.AST, *arguments: ast.expr | str | int) -> ast.expr:

@@ -61,7 +61,7 @@ def prepare_cache_folder(results: Path) -> Path:
 
 
 def cache_simulation(
-    restore: Callable[[Any], ResultT],
+    restore: Callable[[Any], Any],
 ) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
     """Store the results of the decorated simulation. Its arguments need a unique `repr`, and JSON
     must be able to store its result.
@@ -88,7 +88,8 @@ def cache_simulation(
                 with short_lived():
                     result_json = json.dumps(simulate(*args, **kwargs), ensure_ascii=False)
                 _store_result(key, result_json)
-            return restore(json.loads(result_json))
+            restored: ResultT = restore(json.loads(result_json))
+            return restored
 
         return result_of
 

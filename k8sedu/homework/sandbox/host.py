@@ -76,8 +76,11 @@ def clamp_limits(limits: Limits, max_limits: Mapping[str, int]) -> Limits:
     """
     # The hard limit applies one second later.
     cpu_s = min(limits.cpu_s, max_limits.get("cpu_s", math.inf) - 1)
-    clamped = {name: min(getattr(limits, name), value) for name, value in max_limits.items()}
-    return limits._replace(**clamped | {"cpu_s": cpu_s})
+    clamped: dict[str, Any] = {
+        name: min(getattr(limits, name), value) for name, value in max_limits.items()
+    }
+    clamped["cpu_s"] = cpu_s
+    return limits._replace(**clamped)
 
 
 def find_heavy_imports(job: Job) -> list[str]:

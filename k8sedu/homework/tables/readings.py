@@ -152,7 +152,9 @@ def example(text: str) -> str:
     """Return a name by which the user can see whether the guess is right: one that looks wrong, if
     there is one.
     """
-    cells = [cell.strip() for cell in re.findall(r'[^\x00-\x1f,;"]+', text) if not cell.isascii()]
+    cells: list[str] = [
+        cell.strip() for cell in re.findall(r'[^\x00-\x1f,;"]+', text) if not cell.isascii()
+    ]
     if not cells:
         return ""
     garbled = (cell for cell in cells[:MAX_ACCIDENTAL_UTF8_LETTERS] if count_garbled_words(cell))

@@ -281,8 +281,9 @@ class ProxyCluster:
         ]
         supernet = networks[0]
         while supernet.prefixlen > 16 or not all(
-            supernet.supernet_of(network) for network in networks
-        ):  # type: ignore[arg-type]  # all are IPv4
+            supernet.supernet_of(network)  # type: ignore[arg-type]  # all are IPv4
+            for network in networks
+        ):
             supernet = supernet.supernet()
         return str(supernet)
 

@@ -160,9 +160,9 @@ def manager_timeline(
     are no new decisions.
     """
     names = (
-        list(_list_steps_with_frames(trace)[0].frame.more.managers)
+        list(_list_steps_with_frames(trace)[0].expect_frame().more.managers)
         if _read_mode(trace) == "swarm"
-        else ["manager"]  # type: ignore[union-attr]  # these have frames
+        else ["manager"]
     )
     ax = charts.axes(
         ax,

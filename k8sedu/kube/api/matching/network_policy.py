@@ -165,10 +165,11 @@ class NetworkPolicies:
         """Decide as `ask` does, for two different parties. Their addresses may be equal, because
         one example can stand for a whole range.
         """
-        for direction, pod, other_side in (
+        sides: tuple[tuple[Direction, Pod | None, Party], ...] = (
             ("Egress", client.pod, server),
             ("Ingress", server.pod, seen_as or client),
-        ):
+        )
+        for direction, pod, other_side in sides:
             is_own_node = (
                 pod is not None and other_side.node != "" and other_side.node == pod.spec.node_name
             )
@@ -176,7 +177,7 @@ class NetworkPolicies:
             if pod is not None and not is_own_node:
                 decision = self._decide_direction(
                     direction, pod, other_side, _Port(port, protocol, server.pod)
-                )  # type: ignore[arg-type]  # one of two
+                )
                 if not decision.is_allowed:
                     return decision
         return ALLOWED

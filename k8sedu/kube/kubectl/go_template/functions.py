@@ -13,6 +13,7 @@ import html
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
+from operator import not_
 from typing import Any
 from urllib.parse import quote_plus
 
@@ -180,10 +181,14 @@ def base64_decode(text: str) -> str:
         raise FunctionError("error calling base64decode: base64 decode failed") from None
 
 
+def _slice_value(value: Any, start: int = 0, end: int | None = None) -> Any:
+    return value[start:end]
+
+
 FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "and": lambda *values: next((value for value in values if not value), values[-1]),
     "or": lambda *values: next((value for value in values if value), values[-1]),
-    "not": lambda value: not value,
+    "not": not_,
     "eq": _make_comparison("eq", lambda a, b: a == b),
     "ne": _make_comparison("ne", lambda a, b: a != b),
     "lt": _make_comparison("lt", lambda a, b: a < b),
@@ -192,7 +197,7 @@ FUNCTIONS: Mapping[str, Callable[..., Any]] = {
     "ge": _make_comparison("ge", lambda a, b: a >= b),
     "index": index,
     "len": length,
-    "slice": lambda value, start=0, end=None: value[start:end],
+    "slice": _slice_value,
     "print": _join_values,
     "printf": printf,
     "println": lambda *values: " ".join(map(go_text, values)) + "\n",

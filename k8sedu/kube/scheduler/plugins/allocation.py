@@ -52,7 +52,8 @@ def most_allocated(allocatable: Ints, requested: Ints) -> Ints:
     [25, 100]
     """
     # Even a feasible node can exceed 100 %, because scores use defaults for missing requests.
-    return np.minimum(requested, allocatable) * MAX_SCORE // allocatable
+    capped: Ints = np.minimum(requested, allocatable)
+    return capped * MAX_SCORE // allocatable
 
 
 class Point(NamedTuple):

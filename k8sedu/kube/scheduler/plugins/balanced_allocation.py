@@ -60,7 +60,7 @@ class NodeResourcesBalancedAllocation(Plugin):
         if not has(self.release, "balance_change"):
             return with_pod
         before = [share._replace(requested=share.requested - share.of_pod) for share in shares]
-        improvement = with_pod - _score_balance(before, nodes)
+        improvement: Ints = with_pod - _score_balance(before, nodes)
         half = MAX_SCORE // 2
         return half + (half + improvement) // 2
 
