@@ -18,18 +18,19 @@ Left out: the election itself (lesson 1 shows one), executors, and lost messages
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any, Literal
+from typing import Any, Literal, cast
 
 import simpy
 
 from k8sedu.errors import K8sEduError
 from k8sedu.mesos.delay import DelayRule
 from k8sedu.mesos.master import Master, Offer
-from k8sedu.sim.durations import Duration, override_duration
+from k8sedu.sim.durations import override_duration
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import Reader, choice, number, positive
 from k8sedu.trace import Frozen, Trace, freeze
+from k8sedu.trace.scalars import Duration, Integer
 from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.cluster import Cluster, Placed
 from k8sedu.workload.jobs import Job, Workload, check_run
@@ -58,16 +59,16 @@ def simulate(
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
-    seed: int = 0,
+    seed: Integer = 0,
     duration: Duration | None = None,
-    duration_ms: int = 30_000,
+    duration_ms: Duration = 30_000,
     faults: OneOrMoreFaults = (),
-    offer_every_ms: int = 1_000,
-    think_ms: int = 100,
-    refuse_ms: int = 5_000,
-    offer_timeout_ms: int | None = None,
-    failover_ms: int = 6_000,
-    patience_ms: int = 0,
+    offer_every_ms: Duration = 1_000,
+    think_ms: Duration = 100,
+    refuse_ms: Duration = 5_000,
+    offer_timeout_ms: Duration | None = None,
+    failover_ms: Duration = 6_000,
+    patience_ms: Duration = 0,
     sleeping: Iterable[str] = (),
     frameworks: Literal["users", "kinds"] = "users",
     frames: bool = True,
@@ -92,8 +93,9 @@ def simulate(
         MesosRunError: a fault names an unknown machine, or the duration is not above 0. FaultError:
             a fault is not valid.
     """
+    seed = cast("int", seed)
     workload, lines = split_arguments(workload, script)
-    duration_ms = override_duration(duration, duration_ms, default=30_000, unit="ms")
+    duration_ms = cast("int", override_duration(duration, duration_ms, default=30_000, unit="ms"))
     check_run(workload, duration_ms=duration_ms)
     if workload is None:
         workload = make_default(seed)

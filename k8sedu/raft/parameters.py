@@ -43,6 +43,7 @@ from k8sedu.sim.settings import (
 )
 from k8sedu.sim.settings import expect as expect  # noqa: PLC0414 (exported from here)
 from k8sedu.trace import Frozen
+from k8sedu.trace.scalars import DurationRange
 
 SERVERS_MAX = SERVERS.most
 P = TypeVar("P")
@@ -252,7 +253,7 @@ def build_parameters(
     duration_ms: float | None,
     faults: OneOrMoreFaults,
     clients: Any,
-    disk_ms: float | Sequence[float],
+    disk_ms: DurationRange,
     **settings: Any,
 ) -> P:
     """Convert arguments to exact, checked parameters; a number of clients means clients with

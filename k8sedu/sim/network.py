@@ -17,12 +17,13 @@ import math
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from random import Random
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import check_numbers, shown
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.settings import read_value
+from k8sedu.trace.scalars import DurationRange, Number
 
 Link = tuple[str, str]
 """A link, from a sender to a receiver."""
@@ -68,6 +69,17 @@ class Network:
     duplication: float = 0.0
     reordering: bool = True
     slow_links: Mapping[Link, float | tuple[float, float]] = field(default_factory=dict)
+
+    if TYPE_CHECKING:
+        # The constructor accepts more than the fields hold, since `__post_init__` converts values.
+        def __init__(
+            self,
+            delay_ms: DurationRange = ...,
+            loss: Number = ...,
+            duplication: Number = ...,
+            reordering: bool = ...,  # noqa: FBT001  # as the dataclass generates it
+            slow_links: Mapping[Link, DurationRange] = ...,
+        ) -> None: ...
 
     def __post_init__(self) -> None:
         for name in ("delay_ms", "loss", "duplication", "reordering"):

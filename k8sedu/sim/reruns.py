@@ -22,7 +22,7 @@ import warnings
 from collections.abc import Callable, Iterable
 from itertools import zip_longest
 from pathlib import Path
-from typing import Any, NamedTuple, Protocol, SupportsIndex
+from typing import Any, NamedTuple, Protocol, SupportsIndex, cast
 
 from k8sedu.errors import warn_user
 from k8sedu.loading.suggestions import expected, suggests_keywords
@@ -34,6 +34,7 @@ from k8sedu.sim.scenario import Scenario, SimulationError, read
 from k8sedu.sim.settings import SettingWarning, UnknownParameterError, read_seed, read_value
 from k8sedu.trace import Step, Trace, TraceStepError
 from k8sedu.trace.moments import format_exact_time
+from k8sedu.trace.scalars import Duration, Integer
 from k8sedu.trace.violations import warn_of_violation
 
 
@@ -102,7 +103,7 @@ class Reruns(NamedTuple):
         script: OneOrMoreFaults = (),
         *,
         at_ms: float | None = None,
-        duration_ms: float | None = None,
+        duration_ms: Duration | None = None,
     ) -> Trace:
         """Repeat a run with more lines in its script; this is `Trace.fork`.
 
@@ -146,7 +147,7 @@ class Reruns(NamedTuple):
         step: SupportsIndex | Step,
         faults: OneOrMoreFaults = (),
         *,
-        duration_ms: float | None = None,
+        duration_ms: Duration | None = None,
     ) -> Trace:
         """Repeat a run with different faults after this step. Everything up to the time of the step
         stays identical.
@@ -179,7 +180,7 @@ class Reruns(NamedTuple):
         future_us = min([at_us + 1, *(fault.at_us for fault in new_faults)])
         return _warn_if_stopped(self._continue_run(trace, parameters, future_us))
 
-    def rerun(self, trace: Trace, *, seed: int | None = None, **changes: Any) -> Trace:
+    def rerun(self, trace: Trace, *, seed: Integer | None = None, **changes: Any) -> Trace:
         """Repeat a run from the beginning with changed parameters, named as in `Parameters`.
 
         A change of only the duration continues the run, so its steps stay identical. If nothing is
@@ -202,7 +203,7 @@ class Reruns(NamedTuple):
             raise UnknownParameterError(f"unknown parameter {unknown!r}{advice}")
         changes = {name: read_value(name, value) for name, value in changes.items()}
         parameters = old._replace(**changes).checked()
-        seed = trace.seed if seed is None else read_seed("seed", seed)
+        seed = trace.seed if seed is None else cast("int", read_seed("seed", seed))
         # Any change but that of the duration makes a new run, which shares no past with this one.
         if seed != trace.seed or parameters._replace(duration_us=old.duration_us) != old:
             frames = trace[0].frame is not None

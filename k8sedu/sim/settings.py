@@ -276,6 +276,9 @@ class Reader:
     ) -> Callable[[Callable[P, Trace]], Callable[P, Trace]]:
         """Read the keywords of a `simulate` before it runs; a decorator.
 
+        The hints of a `simulate` say what a caller may pass, such as a `Duration`. Its body gets
+        plain numbers, and uses `cast` where a type checker needs to know that.
+
         Args:
             needs: what some settings need in order to take effect.
             more: the settings that its `**settings` accepts, with their defaults.

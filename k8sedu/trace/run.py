@@ -47,7 +47,6 @@ from k8sedu.trace.violations import warn_of_violation
 if TYPE_CHECKING:
     # Only for the signatures of the verbs, so that editors can complete their results.
     from matplotlib.axes import Axes
-    from networkx import Graph
     from pandas import DataFrame
 
     from k8sedu.kube import Verdict
@@ -426,8 +425,8 @@ class Trace:
         return axes
 
     @suggests_keywords
-    def to_networkx(self, view: str | None = None, *, at: Moment | None = None) -> Graph[Any]:
-        """Return one moment of the run as a networkx graph.
+    def to_networkx(self, view: str | None = None, *, at: Moment | None = None) -> Any:
+        """Return one moment of the run as a networkx graph. The view decides if it is directed.
 
         Args:
             view: which graph. An unknown name lists the graphs of this run.
@@ -436,8 +435,7 @@ class Trace:
         grapher = find_view(self, view, "graph")
         time_us = self.duration_us if at is None else time_in(self, "at", at)
         step = at if isinstance(at, Step) else self._find_step(max(time_us, self.step(0).time_us))
-        graph: Graph[Any] = grapher.call(self, step)
-        return graph
+        return grapher.call(self, step)
 
     def lab(self, view: str | None = None, **options: Any) -> Explorer:
         """Open a lab in which you continue the run by hand.

@@ -5,11 +5,32 @@ Neither library is imported: their values are recognized by their attributes.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import timedelta
-from typing import Any, TypeAlias
+from typing import Any, Protocol, TypeAlias
 
-Duration: TypeAlias = float | str | timedelta
-"""Milliseconds, a text with a unit such as "10s", or a timedelta."""
+
+class NumPyValue(Protocol):
+    """A scalar or an array of NumPy or pandas."""
+
+    @property
+    def dtype(self) -> object:
+        """The type of its items."""
+
+    def tolist(self) -> object:
+        """Return it as Python's own values."""
+
+
+Integer: TypeAlias = int | NumPyValue
+"""A whole number, from Python or NumPy."""
+Number: TypeAlias = float | NumPyValue
+"""A number, from Python or NumPy."""
+Amount: TypeAlias = Number | str
+"""An amount of a resource: a number, or a text with a unit such as "250m"."""
+Duration: TypeAlias = Number | str | timedelta
+"""A text such as "10s", a timedelta, or a number: milliseconds, unless the name has a unit."""
+DurationRange: TypeAlias = Duration | Sequence[Duration]
+"""A time, or a minimum and a maximum."""
 
 
 def to_plain(value: Any) -> Any:

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import documents_fields
-from k8sedu.trace.scalars import to_amount
+from k8sedu.trace.scalars import Amount, to_amount
 
 MIB = 1024**2
 GIB = 1024**3
@@ -66,7 +66,9 @@ class Resources(NamedTuple):
     gpu_milli: int = 0
 
     @classmethod
-    def of(cls, *, cpu: str = "0", memory: str = "0", disk: str = "0", gpu: str = "0") -> Resources:
+    def of(
+        cls, *, cpu: Amount = "0", memory: Amount = "0", disk: Amount = "0", gpu: Amount = "0"
+    ) -> Resources:
         """Parse amounts with units: `cpu="250m"`, `memory="1Gi"`.
 
         Raises:
@@ -132,7 +134,7 @@ NAMES = ("cpu", "memory", "disk", "gpu")
 """The short names of the resources, in the order of the fields."""
 
 
-def parse_amount(text: str, kind: str) -> int:
+def parse_amount(text: Amount, kind: str) -> int:
     """Parse one amount: in millicores (`kind` "cpu"), thousandths of a GPU ("gpu") or bytes
     ("bytes").
 

@@ -23,7 +23,7 @@ from collections.abc import Iterable, Mapping
 from functools import partial
 from os import PathLike
 from pkgutil import resolve_name
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.borg.cluster_state.quota import Grant
 from k8sedu.borg.machine.reclamation import Estimation
@@ -38,11 +38,11 @@ from k8sedu.borg.sim.settings import (
 )
 from k8sedu.borg.sim.world import World
 from k8sedu.host.gc_pauses import pause_gc
-from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Duration, Integer
 from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run, freeze_workload
 from k8sedu.workload.sim import parameters_of
@@ -90,31 +90,31 @@ def simulate(
     script: OneOrMoreFaults = (),
     *,
     objects: str | PathLike[str] | Iterable[Any] | None = None,
-    arrivals: Iterable[tuple[int | str, Any]] = (),
-    nodes: int | None = None,
-    seed: int = 0,
+    arrivals: Iterable[tuple[Duration, Any]] = (),
+    nodes: Integer | None = None,
+    seed: Integer = 0,
     duration: Duration | None = None,
     scorer: str = "hybrid",
-    scorers: tuple[tuple[int, str], ...] = (),
+    scorers: Iterable[tuple[int, str]] = (),
     order: str = "round robin",
     preemption: bool = True,
     protect_prod: bool = True,
     reclamation: bool = False,
     estimation: Estimation = Estimation(),  # noqa: B008 (immutable)
-    quota: tuple[Grant, ...] | None = None,
+    quota: Iterable[Grant] | None = None,
     switches: Switches = ALL_ON,
     extras: Mapping[str, Mapping[str, Any]] = Frozen(),
-    ports: int = 0,
+    ports: Integer = 0,
     crashes: Mapping[str, tuple[str, ...]] = Frozen(),
     avoid_crashed_pairs: bool = True,
-    poll_every_ms: int = 2_000,
-    missed_max: int = 3,
-    drain_every_ms: int = 10_000,
-    pass_every_ms: int = 500,
-    think_ms: int = 10,
-    fetch_every_ms: int = 0,
-    checkpoint_every_ms: int = 10_000,
-    duration_ms: int | None = None,
+    poll_every_ms: Duration = 2_000,
+    missed_max: Integer = 3,
+    drain_every_ms: Duration = 10_000,
+    pass_every_ms: Duration = 500,
+    think_ms: Duration = 10,
+    fetch_every_ms: Duration = 0,
+    checkpoint_every_ms: Duration = 10_000,
+    duration_ms: Duration | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
 ) -> Trace:
@@ -144,6 +144,8 @@ def simulate(
     Raises:
         BorgRunError, FaultError: see the classes.
     """
+    seed = cast("int", seed)
+    nodes = cast("int | None", nodes)
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
     cell, lines = split_arguments(workload, script)
     if objects is not None or arrivals:
@@ -153,7 +155,7 @@ def simulate(
         if protect_prod:
             settings["extras"] = _add_owners(extras, owners)
     plan = read_sorted_faults(lines)
-    duration_ms = choose_duration_ms(plan, duration, duration_ms)
+    duration_ms = choose_duration_ms(plan, duration, cast("int | None", duration_ms))
     check_run(cell, duration_ms=duration_ms)
     cell = freeze_workload(cell) if cell else make_default(seed, nodes)
     plan = read_sorted_faults(plan + read_sorted_faults(faults))

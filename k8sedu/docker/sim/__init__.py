@@ -16,12 +16,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from pathlib import Path
+from typing import cast
 
 from k8sedu.docker.commands import PEERS, Command, commands_of_users, read
 from k8sedu.docker.sim.run import Run, Setting
 from k8sedu.errors import K8sEduError
 from k8sedu.limits import DURATION
-from k8sedu.sim.durations import Duration, override_duration
+from k8sedu.sim.durations import override_duration
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
@@ -30,6 +31,7 @@ from k8sedu.sim.seeds import stream
 from k8sedu.sim.settings import Need, Reader, positive, switch, whole_number_rule
 from k8sedu.sim.shared_faults import request
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Duration, Integer
 
 __all__ = ["DockerRunError", "run_scenario", "scenario_of", "simulate"]
 
@@ -57,12 +59,12 @@ def simulate(
     commands: Iterable[str] | None = None,
     script: OneOrMoreFaults = (),
     *,
-    containers: int | None = None,
-    seed: int = 0,
-    every_ms: int = 1_000,
+    containers: Integer | None = None,
+    seed: Integer = 0,
+    every_ms: Duration = 1_000,
     duration: Duration | None = None,
     faults: OneOrMoreFaults = (),
-    duration_ms: int | None = None,
+    duration_ms: Duration | None = None,
     address: str = "192.168.0.10",
     client: str = "192.168.0.7",
     subnet: str = "172.17.0.0/16",
@@ -98,6 +100,8 @@ def simulate(
     Raises:
         CommandError, PortError, FaultError, DockerRunError: a line is not valid or cannot be run.
     """
+    seed = cast("int", seed)
+    containers = cast("int | None", containers)
     if commands is None:
         commands = (
             PEERS
@@ -105,7 +109,8 @@ def simulate(
             else commands_of_users(stream(seed, "crowd").choice, containers=containers)
         )
     requests = read_faults(
-        request(line, at_ms=every_ms * number) for number, line in enumerate(commands, start=1)
+        request(line, at_ms=cast("int", every_ms) * number)
+        for number, line in enumerate(commands, start=1)
     )
     plan = (*requests, *read_faults(script), *read_faults(faults))
     return _run_plan(

@@ -22,7 +22,7 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
@@ -47,7 +47,7 @@ from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.driver import choose_invariants, drive
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.processes import Processes, add_process_lines
-from k8sedu.sim.durations import Duration, read_duration_ms
+from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.processes import ProcessError
@@ -58,6 +58,7 @@ from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Step, Trace
+from k8sedu.trace.scalars import Duration, DurationRange, Integer, Number
 
 __all__ = [
     "Clients",
@@ -118,34 +119,34 @@ def _sends_messages(run: Trace, arguments: Mapping[str, Any]) -> bool:
 def simulate(
     script: OneOrMoreFaults = (),
     *,
-    size: int = 3,
-    seed: int = 0,
+    size: Integer = 3,
+    seed: Integer = 0,
     duration: Duration | None = None,
     processes: Processes = (),
     pre_vote: bool | None = None,
     check_quorum: bool | None = None,
-    election_timeout_ms: Range | None = None,
-    heartbeat_ms: float | None = None,
-    delay_ms: Range | None = None,
-    loss: float | None = None,
-    duplication: float | None = None,
-    duration_ms: float | None = None,
+    election_timeout_ms: DurationRange | None = None,
+    heartbeat_ms: Duration | None = None,
+    delay_ms: DurationRange | None = None,
+    loss: Number | None = None,
+    duplication: Number | None = None,
+    duration_ms: Duration | None = None,
     faults: OneOrMoreFaults = (),
-    clients: int | Clients = 0,
+    clients: Integer | Clients = 0,
     network: Network = Network(),
     config: Config = Config.etcd(),
     rules: Rules = ALL_RULES,
-    tick_us: int = 100_000,
-    disk_ms: float | tuple[float, float] = 0,
+    tick_us: Duration = 100_000,
+    disk_ms: DurationRange = 0,
     release: str = "3.5.1",
-    min_ttl_s: int = 2,
-    snapshot_count: int = 0,
-    catch_up_entries: int = 0,
-    order: int = 64,
-    page_records: int = 64,
-    spares: int = 0,
+    min_ttl_s: Duration = 2,
+    snapshot_count: Integer = 0,
+    catch_up_entries: Integer = 0,
+    order: Integer = 64,
+    page_records: Integer = 64,
+    spares: Integer = 0,
     lease_checkpoints: bool = False,
-    quota_bytes: int = 0,
+    quota_bytes: Integer = 0,
     strict_reconfig_check: bool = True,
     frames: bool = True,
     check: bool | None = None,
@@ -207,7 +208,8 @@ def simulate(
         SimulationError, FaultError, CommandError, ConfigError, ClientsError: the parameters are not
             valid.
     """
-    duration_ms = read_duration_ms(duration, duration_ms)
+    seed = cast("int", seed)
+    duration_ms = read_duration_ms(duration, cast("float | None", duration_ms))
     parameters = build_parameters(
         Parameters,
         "etcd",
@@ -234,8 +236,8 @@ def simulate(
     config = change_config(
         config,
         parameters.tick_us,
-        election_timeout_ms=election_timeout_ms,
-        heartbeat_ms=heartbeat_ms,
+        election_timeout_ms=cast("Range | None", election_timeout_ms),
+        heartbeat_ms=cast("float | None", heartbeat_ms),
         pre_vote=pre_vote,
         check_quorum=check_quorum,
     )

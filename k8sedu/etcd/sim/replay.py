@@ -15,7 +15,7 @@ import math
 from bisect import bisect_left
 from collections.abc import Iterable
 from contextlib import suppress
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.etcd import txn_trace
 from k8sedu.etcd.api import (
@@ -43,6 +43,7 @@ from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.scenario import SimulationError
 from k8sedu.sim.settings import Reader, whole_number_rule
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace.scalars import Integer
 
 STEP_US = 1_000_000
 SYSTEM = "etcd-store"
@@ -54,7 +55,11 @@ SYSTEM = "etcd-store"
     SimulationError, order=whole_number_rule(-math.inf), page_records=whole_number_rule(-math.inf)
 ).serves()
 def run_commands(
-    lines: str | Iterable[str], *, order: int = 4, page_records: int = 4, release: str = "3.5.1"
+    lines: str | Iterable[str],
+    *,
+    order: Integer = 4,
+    page_records: Integer = 4,
+    release: str = "3.5.1",
 ) -> Trace:
     """Run commands on an empty store and record every step.
 
@@ -76,7 +81,9 @@ def run_commands(
         CommandError: a line is not a command.
         OrderError, PageSizeError: the size of a tree is not valid.
     """
-    return Replay(order=order, page_records=page_records, release=release).run(lines)
+    return Replay(
+        order=cast("int", order), page_records=cast("int", page_records), release=release
+    ).run(lines)
 
 
 def fork_commands(

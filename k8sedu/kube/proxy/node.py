@@ -45,7 +45,7 @@ class Mode(Protocol):
         """Send a packet through the current rules."""
 
 
-MODES: dict[str, Callable[[ProxySettings], Mode]] = {
+MODES: dict[ModeName, Callable[[ProxySettings], Mode]] = {
     "iptables": Iptables,
     "ipvs": Ipvs,
     "nftables": Nftables,
@@ -109,7 +109,7 @@ class ProxyNode:
         return self.modes[name]
 
 
-def _create_mode(name: str, settings: ProxySettings) -> Mode:
+def _create_mode(name: ModeName, settings: ProxySettings) -> Mode:
     if name not in MODES:
         raise UnknownModeError(f"mode {name!r} is not known, expected one of {', '.join(MODES)}")
     return MODES[name](settings)

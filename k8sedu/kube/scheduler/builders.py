@@ -28,7 +28,7 @@ from k8sedu.kube.api.schema.unknown import unknown_fields
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.loading.suggestions import did_you_mean, keywords
 from k8sedu.sim.settings import SettingWarning, read_value
-from k8sedu.trace.scalars import to_amount
+from k8sedu.trace.scalars import Amount, Duration, Integer, to_amount
 
 ZONE = "topology.kubernetes.io/zone"
 HOSTNAME = "kubernetes.io/hostname"
@@ -51,9 +51,9 @@ def node(
     name: str,
     *,
     zone: str = "",
-    cpu: str = "4",
-    memory: str = "8Gi",
-    pods: int = 110,
+    cpu: Amount = "4",
+    memory: Amount = "8Gi",
+    pods: Integer = 110,
     labels: Mapping[str, str] | None = None,
     taints: Iterable[str] = (),
     resources: Mapping[str, Any] | None = None,
@@ -104,13 +104,13 @@ def node(
 def pod(
     name: str,
     *,
-    cpu: str = "",
-    memory: str = "",
+    cpu: Amount = "",
+    memory: Amount = "",
     node: str = "",
     labels: Mapping[str, str] | None = None,
     resources: Mapping[str, Any] | None = None,
     tolerations: Iterable[str] = (),
-    started_ms: int | None = None,
+    started_ms: Duration | None = None,
     namespace: str = "default",
     **spec: Any,
 ) -> Pod:

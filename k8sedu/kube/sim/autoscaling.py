@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from k8sedu.kube.api import kinds, manifest
 from k8sedu.kube.api.objects import (
@@ -45,6 +45,7 @@ from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import Reader, number
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Duration
 
 SYSTEM = "kube"
 SERVICE = "default/web"
@@ -131,13 +132,13 @@ def autoscale(
     load: str = LOAD,
     hpa: str | Mapping[str, Any] | None = None,
     *,
-    duration_s: int = 900,
+    duration_s: Duration = 900,
     requests: str = "250m",
     limit: str = "500m",
-    start_s: int = 5,
-    metric_resolution_s: int = 15,
-    sync_period_s: int = 15,
-    **rule: int,
+    start_s: Duration = 5,
+    metric_resolution_s: Duration = 15,
+    sync_period_s: Duration = 15,
+    **rule: Any,
 ) -> Trace:
     """Run an autoscaler under a load.
 
@@ -161,6 +162,8 @@ def autoscale(
         LoadError, ManifestError, ClusterError: the load, the manifest or a number is not valid.
         LimitError: the autoscaler asks for too many replicas.
     """
+    duration_s = cast("int", duration_s)
+    start_s = cast("int", start_s)
     rule = {OLDER_PARAMETER_NAMES.get(name, name): value for name, value in rule.items()}
     delays = Delays(
         start_s,

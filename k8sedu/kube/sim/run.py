@@ -25,12 +25,13 @@ from k8sedu.kube.sim.settings import READER, Settings
 from k8sedu.kube.sim.settling import LIMIT_MS, QUIET_MS, Settling
 from k8sedu.language import Words, plural
 from k8sedu.limits import DURATION, LINES, check_digits, shown
-from k8sedu.sim.durations import Duration, read_duration_ms
+from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults, script_lines
 from k8sedu.sim.scenario import Scenario, settings_of
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Trace
+from k8sedu.trace.scalars import Duration, Integer
 from k8sedu.workload.sim.reruns import Call
 
 DEFAULT_DURATION_MS = 60_000
@@ -58,16 +59,16 @@ def simulate(
     script: OneOrMoreFaults = (),
     *,
     objects: Objects = (),
-    nodes: int = 3,
-    seed: int = 0,
+    nodes: Integer = 3,
+    seed: Integer = 0,
     duration: Duration | None = None,
-    duration_s: float | None = None,
+    duration_s: Duration | None = None,
     faults: OneOrMoreFaults = (),
     commands: OneOrMoreFaults = (),
     controllers: Controller | Iterable[Controller] = (),
     frames: bool = True,
     without: Iterable[str] = (),
-    replica_quota: int | None = None,
+    replica_quota: Integer | None = None,
     check: bool = True,
     settle: bool = False,
     **settings: Any,
@@ -109,6 +110,7 @@ def simulate(
         ClusterError, ManifestError: a line, a setting or a manifest is not valid.
         LimitError: a workload asks for too many replicas, or the run is too long.
     """
+    nodes = cast("int", nodes)
     if is_script(manifests):
         script = [*script_lines(cast("Any", manifests)), *script_lines(script)]
         manifests = ""
@@ -134,7 +136,9 @@ def simulate(
         if isinstance(line, str):
             check_digits(line)
     lines = tuple(sorted(read_faults(plan_lines, SYSTEM), key=attrgetter("at_us")))
-    requested_ms = _read_duration_ms(duration, duration_s, settings.pop("duration_ms", None))
+    requested_ms = _read_duration_ms(
+        duration, cast("float | None", duration_s), settings.pop("duration_ms", None)
+    )
     duration_ms = _default_duration_ms(lines) if requested_ms is None else requested_ms
     settles = settle and requested_ms is None
     # A fault can take effect much later, so a run with faults has at least its usual length.
@@ -146,10 +150,14 @@ def simulate(
         files=read_named_files(script, files),
         without=validate_rule_names(without),
         controllers=tuple(controllers) if isinstance(controllers, Iterable) else controllers,
-        replica_quota=replica_quota,
+        replica_quota=cast("int | None", replica_quota),
     )
     return call.simulate(
-        faults=lines, duration_ms=duration_ms, seed=seed, frames=frames, settles=settles
+        faults=lines,
+        duration_ms=duration_ms,
+        seed=cast("int", seed),
+        frames=frames,
+        settles=settles,
     )
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
+from typing import cast
 
 from k8sedu.language import Words
 from k8sedu.limits import DURATION
@@ -18,11 +19,12 @@ from k8sedu.protocol.rules import check
 from k8sedu.protocol.sim.recording import Recording
 from k8sedu.protocol.sim.world import World
 from k8sedu.protocol.system import System
-from k8sedu.sim.durations import Duration, override_duration
+from k8sedu.sim.durations import override_duration
 from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults
 from k8sedu.sim.network import Network
 from k8sedu.sim.settings import Reader, SimulationError, expect, instance, positive
 from k8sedu.trace import Trace
+from k8sedu.trace.scalars import Duration, Integer
 
 READER = Reader(SimulationError, duration=positive, duration_ms=positive, network=instance(Network))
 
@@ -32,9 +34,9 @@ def simulate(
     system: System | str,
     script: OneOrMoreFaults = (),
     *,
-    seed: int = 0,
+    seed: Integer = 0,
     duration: Duration | None = None,
-    duration_ms: float = 3_000,
+    duration_ms: Duration = 3_000,
     faults: OneOrMoreFaults = (),
     network: Network | None = None,
     title: str | Words = "",
@@ -58,9 +60,10 @@ def simulate(
     Raises:
         SimulationError, FaultError: a setting or a fault is not valid.
     """
+    seed = cast("int", seed)
     system = system_of(system)
     expect(isinstance(seed, int), f"seed is {seed!r}", "a whole number")
-    duration_ms = override_duration(duration, duration_ms, default=3_000, unit="ms")
+    duration_ms = cast("float", override_duration(duration, duration_ms, default=3_000, unit="ms"))
     DURATION.check("duration_ms", duration_ms)
     until_us = round(duration_ms * 1000)
     plan = read_faults(script, "protocol") + read_faults(faults, "protocol")

@@ -17,6 +17,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain
+from typing import cast
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Message
@@ -35,7 +36,7 @@ from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.situations.situation import Situation
-from k8sedu.sim.durations import Duration, read_duration_ms
+from k8sedu.sim.durations import read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
@@ -45,6 +46,7 @@ from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
 from k8sedu.sim.settings import Need, instance
 from k8sedu.trace import Step, Trace
+from k8sedu.trace.scalars import Duration, DurationRange, Integer, Number
 
 __all__ = [
     "Clients",
@@ -68,26 +70,26 @@ __all__ = [
 def simulate(
     script: OneOrMoreFaults = (),
     *,
-    size: int = 5,
-    seed: int = 0,
+    size: Integer = 5,
+    seed: Integer = 0,
     duration: Duration | None = None,
     processes: Processes = (),
     pre_vote: bool | None = None,
     check_quorum: bool | None = None,
-    election_timeout_ms: Range | None = None,
-    heartbeat_ms: float | None = None,
-    delay_ms: Range | None = None,
-    loss: float | None = None,
-    duplication: float | None = None,
-    duration_ms: float | None = None,
+    election_timeout_ms: DurationRange | None = None,
+    heartbeat_ms: Duration | None = None,
+    delay_ms: DurationRange | None = None,
+    loss: Number | None = None,
+    duplication: Number | None = None,
+    duration_ms: Duration | None = None,
     faults: OneOrMoreFaults = (),
-    clients: int | Clients = 0,
+    clients: Integer | Clients = 0,
     network: Network = Network(),
     config: Config = Config(),
     rules: Rules = ALL_RULES,
-    tick_us: int = 1_000,
-    disk_ms: float | tuple[float, float] = 0,
-    spares: int = 0,
+    tick_us: Duration = 1_000,
+    disk_ms: DurationRange = 0,
+    spares: Integer = 0,
     logs: Mapping[str, Sequence[int]] | None = None,
     situation: Situation | str | None = None,
     frames: bool = True,
@@ -139,13 +141,14 @@ def simulate(
         SimulationError, FaultError, ConfigError, ClientsError: the parameters are not valid.
         ImpossibleLogsError: no run of Raft leads to the given logs.
     """
+    seed = cast("int", seed)
     if situation is not None:
         if not isinstance(situation, Situation):
             situation = Situation(situation, rules=rules)
         size = len(situation.servers)
         faults = chain(situation.faults, each_fault(faults))
     initial_logs = instance(Mapping)("logs", logs or {})
-    duration_ms = read_duration_ms(duration, duration_ms)
+    duration_ms = read_duration_ms(duration, cast("float | None", duration_ms))
     frozen_logs = tuple((name, tuple(terms)) for name, terms in initial_logs.items())
     parameters = build_parameters(
         Parameters,
@@ -166,8 +169,8 @@ def simulate(
     config = change_config(
         config,
         parameters.tick_us,
-        election_timeout_ms=election_timeout_ms,
-        heartbeat_ms=heartbeat_ms,
+        election_timeout_ms=cast("Range | None", election_timeout_ms),
+        heartbeat_ms=cast("float | None", heartbeat_ms),
         pre_vote=pre_vote,
         check_quorum=check_quorum,
     )

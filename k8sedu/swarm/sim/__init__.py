@@ -13,10 +13,10 @@ Source: docker-archive/classicswarm and moby/swarmkit; each file names its part.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.limits import MACHINES
-from k8sedu.sim.durations import Duration, override_duration
+from k8sedu.sim.durations import override_duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.settings import (
@@ -34,6 +34,7 @@ from k8sedu.swarm.mode.service import Restart, Service, Spec
 from k8sedu.swarm.sim import classic, services
 from k8sedu.swarm.sim.orders import Order, create, drain, rollback, scale, update
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Amount, Duration, Integer
 from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Job, Machine, Workload, check_run
 from k8sedu.workload.resources import Resources
@@ -84,9 +85,9 @@ def simulate(
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
-    seed: int = 0,
+    seed: Integer = 0,
     duration: Duration | None = None,
-    duration_ms: int = 30_000,
+    duration_ms: Duration = 30_000,
     faults: OneOrMoreFaults = (),
     mode: str = "classic",
     strategy: str = "spread",
@@ -118,8 +119,9 @@ def simulate(
     Raises:
         SwarmError, FaultError: see the classes.
     """
+    seed = cast("int", seed)
     workload, lines = split_arguments(workload, script)
-    duration_ms = override_duration(duration, duration_ms, default=30_000, unit="ms")
+    duration_ms = cast("int", override_duration(duration, duration_ms, default=30_000, unit="ms"))
     check_run(workload, duration_ms=duration_ms)
     if workload is None:
         workload = make_default(seed)
@@ -163,11 +165,11 @@ def simulate_services(
     wished: Iterable[Service] = (),
     script: OneOrMoreFaults = (),
     *,
-    nodes: int | Iterable[Machine] = 4,
+    nodes: Integer | Iterable[Machine] = 4,
     orders: Iterable[Order] = (),
-    seed: int = 0,
+    seed: Integer = 0,
     duration: Duration | None = None,
-    duration_ms: int = 60_000,
+    duration_ms: Duration = 60_000,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
     **settings: Any,
@@ -194,12 +196,13 @@ def simulate_services(
     Raises:
         SwarmError, FaultError: see the classes.
     """
+    nodes = cast("int | Iterable[Machine]", nodes)
     machines = fleet(nodes) if isinstance(nodes, int) else tuple(nodes)
     plan = sorted(
         [*(create(service, at_ms=1_000) for service in wished), *orders],
         key=lambda order: order.at_ms,
     )
-    duration_ms = override_duration(duration, duration_ms, default=60_000, unit="ms")
+    duration_ms = cast("int", override_duration(duration, duration_ms, default=60_000, unit="ms"))
     planned_faults = read_faults(script) + read_faults(faults)
     all_settings = services.settings(**{"tells_states": True, **settings})
     jobs = services.jobs_of(plan, machines)
@@ -213,7 +216,7 @@ def simulate_services(
     check_run(workload, duration_ms=duration_ms)
     recorder = Recorder(
         "swarm",
-        seed=seed,
+        seed=cast("int", seed),
         parameters=parameters_of(workload, **common, **all_settings, orders=commands),
         frames=frames,
     )
@@ -226,7 +229,7 @@ def simulate_services(
 
 
 def fleet(
-    count: int, *, cpu: str = "4", memory: str = "8Gi", zones: int = 2
+    count: int, *, cpu: Amount = "4", memory: Amount = "8Gi", zones: int = 2
 ) -> tuple[Machine, ...]:
     """Return `count` identical nodes n1, n2, … in `zones` zones.
 

@@ -27,6 +27,7 @@ from __future__ import annotations
 
 from operator import attrgetter
 from pathlib import Path
+from typing import cast
 
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.kubelet.behavior_language import read_scenario
@@ -37,13 +38,14 @@ from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.sim.files import locate_manifests, read_manifests
 from k8sedu.limits import DURATION
 from k8sedu.loading.suggestions import expected
-from k8sedu.sim.durations import Duration, override_duration
+from k8sedu.sim.durations import override_duration
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario as Plan
 from k8sedu.sim.scenario import read as read_plan
 from k8sedu.sim.settings import Reader, positive, switch
 from k8sedu.trace import Trace
+from k8sedu.trace.scalars import Duration, Integer
 
 __all__ = ["NodeRunError", "run_scenario", "simulate"]
 
@@ -60,12 +62,12 @@ def simulate(
     script: OneOrMoreFaults = (),
     *,
     duration: Duration | None = None,
-    duration_s: float = 60,
+    duration_s: Duration = 60,
     memory: str = "2Gi",
     disk: str = "",
     settings: str = "",
     faults: OneOrMoreFaults = (),
-    seed: int = 0,
+    seed: Integer = 0,
     frames: bool = True,
     all_probes: bool = True,
 ) -> Trace:
@@ -104,7 +106,7 @@ def simulate(
     pods, files = read_pods(manifest)
     scenario = read_scenario(behavior)
     check_names(scenario, pods)
-    duration_s = override_duration(duration, duration_s, default=60, unit="s")
+    duration_s = cast("float", override_duration(duration, duration_s, default=60, unit="s"))
     if duration_s > MAX_DURATION_S:
         raise NodeRunError(f"the run lasts {duration_s:g} s, expected at most a day")
     all_faults = read_faults(script, SYSTEM) + read_faults(faults, SYSTEM)
@@ -126,7 +128,7 @@ def simulate(
         "lines": script_lines,
     }
     parameters |= {name: text for name, text in (("disk", disk), ("settings", settings)) if text}
-    recorder = Recorder(SYSTEM, seed=seed, parameters=parameters, frames=frames)
+    recorder = Recorder(SYSTEM, seed=cast("int", seed), parameters=parameters, frames=frames)
     run = NodeRun(
         pods,
         scenario,

@@ -18,7 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from k8sedu.kube.proxy.example_service import EXAMPLE
 from k8sedu.kube.proxy.node import ModeName
@@ -29,12 +29,13 @@ from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings, scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
-from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
+from k8sedu.sim.durations import covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Duration, DurationRange, Integer, Number
 
 if TYPE_CHECKING:
     from k8sedu.kube.api.sources import Objects
@@ -129,23 +130,23 @@ def simulate(
     service_name: str | None = None,
     duration: Duration | None = None,
     mode: ModeName = "iptables",
-    nodes: int = _THREE,
-    pods: int = _THREE,
-    seed: int = 0,
-    duration_ms: int = _SIX_SECONDS,
-    requests_per_s: int = 10,
-    keep_open: int = 1,
+    nodes: Integer = _THREE,
+    pods: Integer = _THREE,
+    seed: Integer = 0,
+    duration_ms: Duration = _SIX_SECONDS,
+    requests_per_s: Number = 10,
+    keep_open: Integer = 1,
     protocol: str = _TCP,
-    affinity_seconds: int = _ZERO,
+    affinity_seconds: Duration = _ZERO,
     internal_policy: str = _CLUSTER,
     scheduler: str = "rr",
-    endpoints_delay_ms: tuple[int, int] = (50, 150),
-    watch_delay_ms: tuple[int, int] = (10, 60),
-    min_sync_ms: int = 1_000,
-    services: int = 10,
-    grace_ms: int = 2_000,
-    start_ms: int = 1_500,
-    outside_per_s: int = 0,
+    endpoints_delay_ms: DurationRange = (50, 150),
+    watch_delay_ms: DurationRange = (10, 60),
+    min_sync_ms: Duration = 1_000,
+    services: Integer = 10,
+    grace_ms: Duration = 2_000,
+    start_ms: Duration = 1_500,
+    outside_per_s: Number = 0,
     external_policy: str | None = None,
     faults: OneOrMoreFaults | None = None,
     frames: bool = True,
@@ -223,7 +224,7 @@ def simulate(
             )
     parameters = Parameters(settings, topology, plan, round(length_ms * 1_000))
     try:
-        return run(parameters.checked(), seed=seed, frames=frames)
+        return run(parameters.checked(), seed=cast("int", seed), frames=frames)
     except ProxyRunError as error:
         if script is not DEFAULT_SCRIPT or not error.is_about_script:
             raise

@@ -23,7 +23,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -47,7 +47,6 @@ from k8sedu.kube.scheduler.sim.settings import (
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.kube.sim.files import locate_manifests
 from k8sedu.limits import NODES, PODS
-from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import DifferentPastError
@@ -55,6 +54,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.scalars import Duration, Integer, Number
 from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.older_pods import is_older, name_pods
@@ -132,31 +132,31 @@ def simulate(
     *,
     objects: Objects = (),
     arrivals: Arrivals = (),
-    nodes: int | None = None,
-    seed: int = 0,
+    nodes: Integer | None = None,
+    seed: Integer = 0,
     duration: Duration | None = None,
     release: str = "1.35",
     profile: Profile | None = None,
     strategy: str = "LeastAllocated",
-    percentage_of_nodes_to_score: int = 0,
+    percentage_of_nodes_to_score: Integer = 0,
     tie_break: str = "",
     extras: Mapping[str, Mapping[str, Any]] = Frozen(),
-    initial_backoff_ms: int = 1_000,
-    max_backoff_ms: int = 10_000,
-    cycle_us: int = 1_000,
-    node_us: int = 2,
-    bind_ms: int = 20,
-    client_qps: int = 50,
-    client_burst: int = 100,
-    watch_ms: int = 5,
-    start_ms: int = 500,
-    stop_ms: int = 2_000,
-    heartbeat_ms: int = 10_000,
-    monitor_ms: int = 5_000,
-    grace_period_ms: int | None = None,
-    toleration_s: int = 300,
+    initial_backoff_ms: Duration = 1_000,
+    max_backoff_ms: Duration = 10_000,
+    cycle_us: Duration = 1_000,
+    node_us: Duration = 2,
+    bind_ms: Duration = 20,
+    client_qps: Number = 50,
+    client_burst: Integer = 100,
+    watch_ms: Duration = 5,
+    start_ms: Duration = 500,
+    stop_ms: Duration = 2_000,
+    heartbeat_ms: Duration = 10_000,
+    monitor_ms: Duration = 5_000,
+    grace_period_ms: Duration | None = None,
+    toleration_s: Duration = 300,
     changes: Iterable[str] = (),
-    duration_ms: int | None = None,
+    duration_ms: Duration | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
 ) -> Trace:
@@ -182,11 +182,13 @@ def simulate(
     Raises:
         RunError, OrderError, FaultError: a setting, a change or a fault is not valid.
     """
+    seed = cast("int", seed)
+    nodes = cast("int | None", nodes)
     # This must be the first statement, while `locals()` holds only the arguments.
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
     cell, lines = split_arguments(workload, script)
     plan = read_script(lines)
-    duration_ms = choose_duration_ms(plan, duration, duration_ms)
+    duration_ms = choose_duration_ms(plan, duration, cast("int | None", duration_ms))
     check_run(cell, duration_ms=duration_ms)
     NODES.check("nodes", nodes or 0)
     failures, orders = split_faults_and_orders(plan + read_faults(faults), changes)
