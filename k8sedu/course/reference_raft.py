@@ -30,7 +30,7 @@ several times faster than objects.
 class Server(Node):
     """One server of a Raft group."""
 
-    durable = ("current_term", "voted_for", "log")
+    durable: tuple[str, ...] = ("current_term", "voted_for", "log")
 
     def __init__(self, peers: list[str]) -> None:
         self.peers = peers

@@ -103,7 +103,7 @@ class Reruns(NamedTuple):
         script: OneOrMoreFaults = (),
         *,
         at_ms: float | None = None,
-        duration_ms: Duration | None = None,
+        duration_ms: float | None = None,
     ) -> Trace:
         """Repeat a run with more lines in its script; this is `Trace.fork`.
 

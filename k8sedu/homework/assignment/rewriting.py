@@ -52,14 +52,13 @@ def rewrite_test(
     """Return the test as it runs. `shared` are the names that it patches in the notebook, and
     `owned` are the student's.
     """
-    tree = _Rewriter(shared, owned, has_checks=has_checks).visit(tree)
-    last = tree.body[-1] if tree.body else None
+    rewritten: ast.Module = _Rewriter(shared, owned, has_checks=has_checks).visit(tree)
+    last = rewritten.body[-1] if rewritten.body else None
     # A last line such as `mean(rows)` only shows an answer, and is not meant as points.
     if isinstance(last, ast.Expr) and not any(root_of(node) in owned for node in ast.walk(last)):
         result = ast.Assign([ast.Name(RESULT, ast.Store())], last.value)
-        tree.body[-1] = ast.copy_location(result, last)
-    ast.fix_missing_locations(tree)
-    return tree
+        rewritten.body[-1] = ast.copy_location(result, last)
+    return ast.fix_missing_locations(rewritten)
 
 
 def _build_call(name: str, location: ast.AST, *arguments: ast.expr | str | int) -> ast.expr:

@@ -96,7 +96,7 @@ def request(language: str) -> str:
 def modes(language: str) -> str:
     """Draw the same packet in all four modes."""
     services = cluster()
-    node = services.node("node-1", MODES)  # type: ignore[arg-type]  # the names of all modes
+    node = services.node("node-1", MODES)
     packet = Packet(services.pod("client").status.pod_ip, 40_001, "10.96.12.7", 80)
     order = ("userspace", "iptables", "ipvs", "nftables")
     film = views.four_modes_film(

@@ -12,7 +12,6 @@ from __future__ import annotations
 import copy
 from collections import Counter
 from random import Random
-from typing import cast
 
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api.objects import EndpointSlice, Pod, Service
@@ -400,7 +399,7 @@ class LabState:
 def _check_mode(mode: str) -> ModeName:
     if mode not in MODES:
         raise LabError(f"got the mode {mode!r}, expected one of: {', '.join(MODES)}")
-    return cast(ModeName, mode)
+    return mode
 
 
 def _endpoint_of(pod: Pod) -> str:
