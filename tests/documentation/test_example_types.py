@@ -8,8 +8,6 @@ import sys
 import textwrap
 from pathlib import Path
 
-import pytest
-
 ROOT = Path(__file__).parents[2]
 PYTHON_BLOCK = re.compile(r"^( *)```python\n(?P<code>.*?)^\1```", re.MULTILINE | re.DOTALL)
 REJECTIONS = ("[arg-type]", "[call-arg]", "[call-overload]", "[dict-item]", "[list-item]")
@@ -60,7 +58,6 @@ def write_programs(folder: Path) -> None:
             (folder / f"{name}.py").write_text(program, encoding="utf-8")
 
 
-@pytest.mark.nightly
 def test_mypy_rejects_no_argument_in_the_manual(tmp_path: Path) -> None:
     """Other errors do not count: pages reuse variables, and use names that lessons provide."""
     write_programs(tmp_path)
