@@ -23,20 +23,20 @@ BUGS = {
     ),
     "the quorum line is one slot early": Bug(
         "k8sedu/raft/views/election/tally.py",
-        "line = left + need * pitch",
-        "line = left + (need - 1) * pitch",
+        "quorum_x = left + quorum * pitch",
+        "quorum_x = left + (quorum - 1) * pitch",
         "tests/raft/views/election/test_scene.py::test_the_tally_has_the_votes_that_a_candidate_has_counted[2]",
     ),
     "a quorum counts as too few": Bug(
         "k8sedu/raft/views/election/headlines.py",
-        "count(up, voters) < past.quorum",
-        "count(up, voters) <= past.quorum",
+        "(running_names, voters) < past.quorum",
+        "(running_names, voters) <= past.quorum",
         "tests/raft/views/election/test_scene.py::test_roles_timers_and_headlines_agree_with_the_run[2]",
     ),
     "an arrow crosses a label": Bug(
         "k8sedu/raft/views/election/traffic.py",
-        "return free[0][0], free[0][-1]",
-        "return way",
+        "return visible_runs[0][0], visible_runs[0][-1]",
+        "return path",
         "tests/raft/views/election/test_scene.py::test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server",
     ),
     "a crash gets no close-up": Bug(
@@ -46,9 +46,9 @@ BUGS = {
         "tests/raft/views/election/test_scene.py::test_a_crash_and_its_election_fill_the_lanes[0]",
     ),
     "expiry and revocation are swapped": Bug(
-        "k8sedu/etcd/views/lease/captions.py",
-        '("expired", "已到期") if m.is_expiry else',
-        '("expired", "已到期") if not m.is_expiry else',
+        "k8sedu/etcd/views/lease/headlines.py",
+        '("expired", "已到期") if moment.is_expiry else',
+        '("expired", "已到期") if not moment.is_expiry else',
         "tests/etcd/views/lease/test_film.py::test_titles_and_captions_are_true",
     ),
     "a reset looks like a KeepAlive": Bug(
@@ -65,14 +65,14 @@ BUGS = {
     ),
     "half of the members count as a quorum": Bug(
         "k8sedu/etcd/views/term_revision/moments.py",
-        "for each in self.members) > len(self.members)",
-        "for each in self.members) >= len(self.members)",
+        "for member in self.members) > len(self.members)",
+        "for member in self.members) >= len(self.members)",
         "tests/etcd/views/term_revision/test_film.py::test_half_of_the_members_is_no_quorum[4-True]",
     ),
     "the caption of a change is inverted": Bug(
         "k8sedu/etcd/views/term_revision/captions.py",
-        "    if not entry.is_change:\n        why",
-        "    if entry.is_change:\n        why",
+        "    if not entry.is_change:\n        return _describe_no",
+        "    if entry.is_change:\n        return _describe_no",
         "tests/etcd/views/term_revision/test_film.py::test_headlines_and_sentences_are_true[2]",
     ),
     "the wrong entries are hollow": Bug(
@@ -95,8 +95,8 @@ BUGS = {
     ),
     "the path from before a split is lit": Bug(
         "k8sedu/etcd/views/trees/index.py",
-        "walked = {name for name, _ in layout.path} if moment.reached else set()",
-        'walked = set(moment.frame["walk"]["nodes"]) & dict(layout.path).keys()',
+        "walked_nodes = {name for name, _ in layout.path} if moment.reached else set()",
+        'walked_nodes = set(moment.frame["walk"]["nodes"]) & dict(layout.path).keys()',
         "tests/etcd/views/trees/test_scene.py::test_the_path_after_a_split",
     ),
     "a fold counts one record too few": Bug(
@@ -107,8 +107,8 @@ BUGS = {
     ),
     "a full node seems to have room": Bug(
         "k8sedu/workload/views/decision/amounts.py",
-        "max(capacity[place] - used, 0)",
-        "max(capacity[place], 0)",
+        "max(capacity[index] - used, 0)",
+        "max(capacity[index], 0)",
         "tests/kube/scheduler/views/test_cycle.py::test_rows_agree_with_the_cluster",
     ),
     "the wrong machine is highlighted": Bug(
@@ -119,8 +119,8 @@ BUGS = {
     ),
     "victims count as staying": Bug(
         "k8sedu/borg/views/verdicts.py",
-        "for other in row.tasks if not self._may_preempt(other)]",
-        "for other in row.tasks]",
+        "for running_task in row.tasks if not self._may_preempt(running_task)]",
+        "for running_task in row.tasks]",
         "tests/borg/test_lab.py::test_a_waiting_task_is_followed",
     ),
     "a lost connection counts as arrived": Bug(

@@ -171,7 +171,7 @@ def apply_server_side(
 
     >>> me, you = (Manager(name, "Apply", "v1", frozenset()) for name in ("me", "you"))
     >>> mine = apply_server_side(
-    ...     None, {"metadata": {"name": "a"}, "data": {"x": "1", "y": "1"}}, by=me, force=False
+    ...     None, {"metadata": {"name": "a"}, "data": {"x": "1", "y": "1"}}, client=me, force=False
     ... )
     >>> apply_server_side(
     ...     mine, {"metadata": {"name": "a"}, "data": {"x": "2"}}, client=you, force=False
