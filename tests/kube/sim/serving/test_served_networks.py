@@ -188,5 +188,7 @@ def test_an_external_name_can_lead_to_a_service(served: ServedCluster) -> None:
 
 def test_a_debugger_has_a_log(served: ServedCluster) -> None:
     """`kubectl debug -i` reads it if the command has ended before kubectl has attached."""
-    served.do("debug friend --image=busybox -c tools -- echo hello")
-    until(lambda: body(served, f"{PODS}/friend/log?container=tools"), (200, "hello\n"))
+    served.do("run patient --image=busybox -- sleep 1d")
+    until(lambda: output(served, "patient", "echo up"), "up")
+    served.do("debug patient --image=busybox -c tools -- echo hello")
+    until(lambda: body(served, f"{PODS}/patient/log?container=tools"), (200, "hello\n"))
