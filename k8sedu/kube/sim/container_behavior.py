@@ -1,5 +1,8 @@
 """The behavior of containers: the defaults, and the behavior that a scenario specifies in addition
 to the manifest.
+
+No real program runs. A *guess* (or *doubt*) is a notice that tells the user what the simulation has
+assumed instead. Only *detailed nodes* (see `Settings`) report guesses.
 """
 
 from __future__ import annotations
@@ -41,6 +44,10 @@ RUNS_MS = "k8sedu/runs-ms"
 """The annotation that sets how long a Pod runs before it finishes by itself."""
 TERMINATED = 143
 """The exit code after SIGTERM (128 + 15)."""
+_COMMAND_NOT_FOUND = 127
+"""The exit code of a shell that cannot find a program."""
+_RUNS_UNTIL_STOPPED = (Run(),)
+"""The default of `Behavior.runs`."""
 READY = Probe(
     exec=Exec(command=("is-ready",)),
     period_seconds=1,
@@ -121,7 +128,7 @@ def _behavior_and_guess(
     if not settings.has_detailed_nodes or from_scenario is not None:
         return behavior, ""
     behavior = _add_sigterm_reaction(pod, container, behavior)
-    has_own_runs = from_manifest is not None and from_manifest.runs != (Run(),)
+    has_own_runs = from_manifest is not None and from_manifest.runs != _RUNS_UNTIL_STOPPED
     if is_prompt(container) or has_own_runs:
         return behavior, ""
     return behavior, first_guess(container, behavior)
@@ -145,8 +152,10 @@ def _add_sigterm_reaction(pod: Pod, container: Container, behavior: Behavior) ->
     """
     if is_prompt(container):
         return behavior._replace(stops_after_ms=None)
+    # Only in a base image such as alpine is the program known to have no handler.
     if short_name(container.image) not in SYSTEMS:
         return behavior
+    # In a shared process namespace, the pause container is process 1.
     if pod.spec.share_process_namespace:
         return behavior._replace(stop_code=TERMINATED)
     ignores_sigterm = (container.command or container.args)[:1] == ("httpd",)
@@ -157,6 +166,7 @@ def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Se
     """Return whether neither the scenario nor a known mistake decides how a container starts."""
     if _scenario_behavior(container, scenario):
         return False
+    # A negative count means that every pull fails.
     if _image_source(container.image, scenario, settings).failures < 0:
         return False
     return not (
@@ -198,12 +208,16 @@ def _manifest_behavior(pod: Pod, container: Container, settings: Settings) -> Be
         return behavior if is_debugger else behavior or known_server_behavior(container)
     if behavior is not None and _waits_for_input(container, behavior):
         return behavior._replace(command=("sleep", "infinity"))
+    # `prints` pairs each line of the log with its time since the start.
     if error := entrypoint_error(container):
-        return Behavior(runs=(Run(0, 127),), prints=((0, error),))
+        run = Run(ends_after_ms=0, exit_code=_COMMAND_NOT_FOUND)
+        return Behavior(runs=(run,), prints=((0, error),))
     if errors := failed_start(pod, container):
-        return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
+        run = Run(ends_after_ms=0, exit_code=1)
+        return Behavior(runs=(run,), prints=tuple((0, line) for line in errors))
     if goes_to_background(container):
-        return Behavior(runs=(Run(0),))
+        # A container ends with its first process, even if a daemon remains.
+        return Behavior(runs=(Run(ends_after_ms=0),))
     if errors := failed_workers(pod, container):
         return _build_hanging_behavior(container, (*(first_lines(container) or ()), *errors))
     if (lines := first_lines(container)) is not None:
@@ -222,6 +236,7 @@ def _waits_for_input(container: Container, behavior: Behavior) -> bool:
 
 def _build_hanging_behavior(container: Container, lines: tuple[str, ...]) -> Behavior:
     """Return the behavior of a server that accepts connections, but never responds."""
+    # From time 0 on, each probe times out.
     no_response: tuple[tuple[int, Answer], ...] = ((0, None),)
     probes = {"liveness": container.liveness_probe, "startup": container.startup_probe}
     kinds = [kind for kind, probe in probes.items() if probe is not None and probe.exec is None]
@@ -240,7 +255,7 @@ def apply_default_behavior(
     works_ms = behavior.works_ms
     if finite_runs and behavior.command:  # the container finishes when its command does
         works_ms = finite_runs[0].ends_after_ms
-    elif finite_runs and runs == (Run(),):
+    elif finite_runs and runs == _RUNS_UNTIL_STOPPED:
         runs = finite_runs
     return behavior._replace(
         runs=runs,

@@ -61,6 +61,7 @@ class Containers:
         if kubelet is None:
             raise NotFoundError.of(requested_kind, node)
         if not kubelet.can_speak:
+            # A running machine refuses a connection to a stopped kubelet; any other is silent.
             reason = (
                 "connect: connection refused"
                 if kubelet.has_power and kubelet.is_reachable

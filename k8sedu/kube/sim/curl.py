@@ -5,6 +5,9 @@ NetworkPolicies allow the connection or not, and a container responds.
 cluster, and you get the same errors: unknown host, connection refused, and timeout. Hosts
 outside the cluster are only modeled: they respond if the NetworkPolicies allow the connection.
 
+A *notice* tells the user where the simulation has guessed. The problem `SILENT` is a timeout, and a
+`Party` is one end of a connection as NetworkPolicies see it.
+
 Source: curl's exit codes 6, 7, 28 and 60; BusyBox, networking/wget.c; Kubernetes documentation,
 "DNS for Services and Pods".
 """
@@ -393,6 +396,7 @@ class Curl:
         kubelets = self.cluster.kubelets
         nodes = {node_ip(kubelet.number): rules_node for rules_node, kubelet in kubelets.on.items()}
         client_node = NO_NODE if source is None else source.spec.node_name
+        # A node port uses its own node's rules. Other addresses use those of the client's node.
         rules_node = nodes.get(address) or client_node or entry_node(kubelets)
         if rules_node not in kubelets.on or (source is not None and client_node not in kubelets.on):
             return None, ConnectionResult(problem=SILENT)
@@ -435,6 +439,7 @@ class Curl:
         self, source: Pod | None, ip: str, port: int, failure: Failure
     ) -> tuple[Party | None, ConnectionResult]:
         """Return the owner of a connection's final address, and what the client sees."""
+        # With any other failure, not even a refusal comes back, so the client times out.
         if failure not in {"", "no pod", "port closed"}:
             return None, ConnectionResult(problem=SILENT)
         pod = self.cluster.kubelets.pod_at(ip)
@@ -566,6 +571,7 @@ class Curl:
 
 def _parse_netcat_timeout_ms(words: list[str]) -> int:
     """Return how long `nc` waits for a connection."""
+    # The option -w has the seconds: `-w 3`, `-w3` or `-zvw3`.
     match = re.search(r"(?:^| )-[a-z]*w ?(\d{1,6})\b", " ".join(words))
     return int(match[1]) * 1000 if match else CONNECT_TIMEOUT_MS
 

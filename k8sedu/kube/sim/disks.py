@@ -133,6 +133,9 @@ class Disks:
     def _read_source_data(self, kind: str, namespace: str, name: str) -> Mapping[str, str] | None:
         """Return the data of a ConfigMap or Secret, the resources of a Node, or the `hostPath`
         behind a claim, or None if it does not exist or the API server does not respond.
+
+        Besides real kinds, `kind` can be "Token" for a service account's token, "NodeFolder" for
+        any `hostPath`, and "HostPath" for one that is not tied to a node.
         """
         if kind in {"HostPath", "NodeFolder"}:
             return self._host_path(f"{namespace}/{name}", only_unpinned=kind == "HostPath")
@@ -159,6 +162,7 @@ class Disks:
             return True
         claimed_volumes = [self._volume_of(key) for key in keys]
         volumes = [volume for volume in claimed_volumes if volume is not None]
+        # `is_attached` says that a volume needs attaching, not that this has happened.
         disks = [volume for volume in volumes if is_attached(volume)]
         if len(volumes) < len(keys) or not all(
             self._is_attached_to(volume, node) for volume in disks

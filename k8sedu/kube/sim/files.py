@@ -15,9 +15,9 @@ from k8sedu.text.decoding import TextInputError
 _FILE_ARGUMENT = re.compile(
     r"(?:-f[ =]?|--filename[ =]|\bapply )\s*([^\s=-]\S*\.(?:ya?ml|json))", re.IGNORECASE
 )
-"""The name of a manifest among the arguments of a command."""
+"""The name of a manifest in a command: `-f web.yaml`, `--filename=web.yml` or `apply web.json`."""
 _FILE_NAME = re.compile(r"(?:(?!: )[^\n{])+\.(?:ya?ml|json)", re.IGNORECASE)
-"""The name of a manifest, as opposed to its text."""
+"""The name of a manifest. Unlike its text, a name has no line break, no `{` and no `: `."""
 _LISTED_NAME = re.compile(r".+?(?:\.(?:ya?ml|json)(?=\s)|$)", re.IGNORECASE)
 """One of several names, which may contain spaces and be separated by spaces."""
 

@@ -4,6 +4,10 @@ predicate over one step of a run.
 They are checked while a run is simulated (`kube.simulate`), in a saved trace, and in the random
 runs of a search. A controller may react late, but it must never violate an invariant.
 
+Frames share their unchanged parts, so the checks use `is` to skip steps that cannot matter. In a
+frame, `sets` are the ReplicaSets. A Deployment may have at `most` so many Pods, needs at `least` so
+many available ones, and `observed` is its observed generation.
+
 Source: kubernetes, pkg/controller/deployment/util (MaxSurge, MaxUnavailable); Kubernetes
 documentation, "Deployments", "Controllers".
 """
@@ -76,6 +80,7 @@ def _check_surge(step: Step, before: Frozen, after: Frozen) -> str:
         max_pods = after.deployments[name].most
         if not after.deployments[name].observed:
             continue  # it may have adopted ReplicaSets that it has not yet scaled
+        # Scaling down lowers the limit before Pods are deleted, so only growth is a violation.
         if size > max_pods and size > _count_deployment_pods(before, after)[name]:
             return f"{name} has {size} Pods, expected at most {max_pods}"
     return ""

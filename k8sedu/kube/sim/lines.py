@@ -46,8 +46,11 @@ PHRASES = {"cut TARGET off": "cut off TARGET", "undo TARGET": "rollout undo TARG
 _REQUEST = re.compile(
     r"request\s+(POST|PUT|PATCH|DELETE)\s+(/\S*)(?:\s+as\s+(\S+))?(?:\s+by\s+(\S+))?(?:\s+(\S.*))?"
 )
+"""`request METHOD PATH [as CONTENT-TYPE] [by PROGRAM] [BODY]`."""
 _LOAD = re.compile(r"requests to (?:service/|svc/)?([a-z0-9./-]+)\s*[:：]\s*(.+)", re.IGNORECASE)
+"""Such as `requests to web: 50/s`."""
 _BEFORE_WRITE = re.compile(r"before write (\d+) of (\S+?)\s*[:：]\s*(\S.*)", re.IGNORECASE)
+"""Such as `before write 2 of shop-controller: delete pod web-0`."""
 
 
 class Lines(Shorthands[Fault]):
@@ -140,6 +143,7 @@ def _parse_command(text: str) -> Frozen:
     """Parse a user's command."""
     verb = text.lower().removeprefix("kubectl ").split()[0]
     if verb in {"scp", "ssh"}:
+        # This is called only for the error that it raises if the command is not valid.
         read_copy(text)
     if verb not in (*TOP_LEVEL_COMMANDS, *UNSUPPORTED_COMMANDS) and not _is_command(text):
         lines = (

@@ -36,13 +36,17 @@ utilization, the actual queue adds the rest.
 """
 
 _RATE = r"([0-9]+(?:\.[0-9]{1,3})?) ?/ ?s"
+"""Such as `50/s` or `0.5 / s`."""
 _TIME = r"([0-9][0-9.]* ?[a-z]+(?: ?[0-9][0-9.]* ?[a-z]+)*)"
+"""Such as `30s`, `2 min` or `1m 30s`."""
 _STEP = re.compile(
     rf"(?:{_RATE} ?)?(?:(?:rising|falling) to {_RATE} (?:in|within|over) {_TIME}|for {_TIME})?"
 )
+"""Such as `20/s`, `100/s for 30s` or `50/s rising to 400/s in 2 min`."""
 _WAVE = re.compile(rf"between {_RATE} and {_RATE} every {_TIME}")
 _REQUEST_COST = re.compile(rf"each (?:takes|needs) {_TIME}")
 _UNITS = ((r"min(ute)?s?", "m"), (r"sec(ond)?s?", "s"), (r"h(ou)?rs?", "h"))
+"""The spellings of each unit of time, and its symbol."""
 
 
 class LoadError(K8sEduError, ValueError):
@@ -152,6 +156,7 @@ def _parse_rate(rate: str) -> int:
 
 
 def _parse_duration_ms(time: str, text: str) -> int:
+    """Parse a positive duration such as `2 min`. `text` is the whole load, for the error."""
     for unit_pattern, symbol in _UNITS:
         time = re.sub(rf"(?<=[0-9 ]){unit_pattern}(?![a-z])", symbol, time)
     try:
@@ -202,11 +207,13 @@ class Queue(NamedTuple):
         (50, 50, 1400000)
         """
         arrival_rate = load.per_s(now_ms)
+        # Pods that do not respond still get their share of the requests, and all of these are lost.
         dead_rate = (
             arrival_rate * backends.dead // (backends.working + backends.dead)
             if backends.dead
             else 0
         )
+        # The rate that the working Pods can serve, in thousandths of a request per second.
         capacity = backends.working * backends.cpu_milli * 1_000_000 // load.request_us
         next_flow = flow(
             self.requests, comes_per_s=arrival_rate - dead_rate, answers_per_s=capacity, ms=step_ms

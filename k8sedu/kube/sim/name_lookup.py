@@ -50,6 +50,7 @@ class NameLookup:
             host = look_up_in_hosts_file(source, host) or host
         if is_loopback(host) or host == "0.0.0.0":
             return source.status.pod_ip
+        # An IPv4 address needs no lookup.
         if re.fullmatch(r"[\d.]+", host):
             return host
         resolver = self._resolver(source)
@@ -59,6 +60,7 @@ class NameLookup:
         addresses = [record.value for record in records if record.type in ADDRESSES]
         if addresses:
             return addresses[self._rng.randrange(len(addresses))]
+        # Records without an address end in an alias, whose target may be outside the cluster.
         name = records[-1].value if records else host
         return INTERNET_IP if self._is_on_internet(name) else ""
 
@@ -87,10 +89,12 @@ class NameLookup:
         address, such as `10-244-1-5.shop.pod.cluster.local`.
         """
         if kind == "PTR":
+            # A reverse lookup asks for 10.244.1.5 as `5.1.244.10.in-addr.arpa`.
             ip = ".".join(reversed(name.partition(".in-addr")[0].split(".")))
             owner = self._build_dns().name_of(ip)
             return (Record(name, "PTR", f"{owner}."),) if owner else ()
         dns = self._build_dns()
+        # The name is tried with each of the Pod's search domains, and the first answer counts.
         names = pod_dns(source.spec, source.namespace or "default").names(name)
         records = next(filter(None, (records_of(dns, full_name, kind) for full_name in names)), ())
         for observer in self.cluster.recording.observers:

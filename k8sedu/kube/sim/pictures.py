@@ -1,5 +1,5 @@
-"""The pictures of objects in frames. They contain only the fields that a film, a table or a test
-needs, which `recording` lists.
+"""Summaries of API objects for the frames of a run. A summary is called a *picture* here, although
+nothing is drawn. It has only the fields that a film, a table or a test needs, as `recording` lists.
 
 The picture of an object is created at each write, and all frames until the next write share it.
 """
@@ -311,17 +311,21 @@ class Pictures:
 
     def __init__(self) -> None:
         self.groups: dict[str, dict[str, Frozen]] = {GROUPS[kind.KIND]: {} for kind in PICTURES}
+        """Group, such as "pods" → the key of an object → its picture."""
         self.others: dict[tuple[str, str], None] = {}
+        """An ordered set of the kinds and keys of the objects that belong to no group."""
         self.custom = Frozen()
         """Custom resource, such as `Shop/default/web` → its picture."""
         self.slots: dict[str, tuple[str, ...]] = {}
-        """Node → the Pods on this node, each in a fixed slot."""
+        """Node → the Pods on this node, each in a fixed slot. A free slot is an empty string."""
         self._endpoints: dict[str, dict[str, tuple[str, ...]]] = {}
         """Service → slice → its ready Pods."""
         self.disks = DiskPictures()
         self.scaled: dict[str, str] = {}
         """Autoscaler → the object that it scales."""
         self._frozen_groups: dict[str, Frozen] = {}
+        # `Shared` reuses the previous result of its function while the arguments are unchanged.
+        """Immutable copies of `groups`, which frames share. A change drops its group's copy."""
         self._nodes = Shared(_add_machine_state)
         self._services = Shared(_add_traffic)
         self._all_nodes = Shared(self._build_nodes)

@@ -114,6 +114,7 @@ def simulate(
     if is_script(manifests):
         script = [*script_lines(cast("Any", manifests)), *script_lines(script)]
         manifests = ""
+    # A mapping only provides files for commands, so it can be combined with `objects`.
     has_files = isinstance(manifests, Mapping)
     if objects and manifests and not has_files:
         raise ClusterError("got both manifests and objects, expected only one of them")
@@ -204,8 +205,10 @@ def _run_cluster(
         )
         with live.cluster.recording.recorder.running(limit_us, lambda: live.now_us):
             live.go_on(lines, until_us=end_us)
+            # Unless the run `settles`, it has already reached `limit_us`, and this does nothing.
             settling.continue_run(live, limit_us=limit_us)
     run = live.finish()
+    # Settling may have prolonged the run, and a fork needs the actual duration.
     run_settings = run_settings._replace(duration_ms=run.parameters.duration_ms)
     return create_call(run_settings, lines, replica_quota=quota, **inputs).attach_to(run)
 

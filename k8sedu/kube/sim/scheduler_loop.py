@@ -6,6 +6,10 @@ adds only the timing. A scheduling cycle takes a millisecond and a little more f
 request to the API server takes 20 ms, and a watch event 5 ms. So the scheduler always works with a
 slightly outdated state. That is why it assumes Pods, and why a binding can fail.
 
+Time passes at each `yield`. Meanwhile the scheduler may stop, which changes `generation`, or the
+Pod may be deleted, so the code checks again afterward. `scheduler.tell` and `scheduler.consider`
+only report to the trace.
+
 Source: kubernetes 1.35, pkg/scheduler/schedule_one.go (ScheduleOne, schedulingCycle, bindingCycle,
 handleSchedulingFailure).
 """
@@ -131,6 +135,7 @@ class SchedulerLoop:
             try:
                 yield from self._schedule_one(queued_pod)
             except Exception as error:
+                # A served cluster outlives a bug in k8sedu, and retries the Pod later.
                 if not self.scheduler.cluster.survives(error, self.scheduler.name, queued_pod.pod):
                     raise
                 self.thinking = ""
@@ -247,7 +252,7 @@ class SchedulerLoop:
         self.messages.pop(pod.key, None)
         self.scheduler.consider(decision)
         self.scheduler.tell("assume", {"pod": pod.key, "node": node, "score": decision.score})
-        # the rate limit can make thousands of Pods wait for their binding
+        # Drop the scores to save memory: the rate limit can make thousands of bindings wait.
         self.env.process(self._run_binding_cycle(queued_pod, decision.without_scores(), status))
 
     def _run_binding_cycle(
@@ -313,7 +318,11 @@ class SchedulerLoop:
         return status
 
     def _reserve_request_us(self) -> int:
-        """Return how long a request waits because of the client's rate limit."""
+        """Return how long a request waits because of the client's rate limit.
+
+        Each call books the next free interval. Requests may run ahead of their bookings by a burst,
+        which is equivalent to a token bucket.
+        """
         if not self.settings.client_qps:
             return 0
         interval_us = SECOND_US // self.settings.client_qps
@@ -363,6 +372,7 @@ class SchedulerLoop:
         pod = queued_pod.pod
         generation = self.generation
         candidates = decision.diagnosis.candidates()
+        # Preemption begins its search at a random candidate.
         offset = self.rng.randrange(len(candidates)) if candidates else 0
         decision.cycle.state[f"{PREEMPTION}.offset"] = offset
         result = self.framework.post_filter(decision)
@@ -372,6 +382,7 @@ class SchedulerLoop:
             self.nominator.add(pod, result.nominated_node)
             yield from self.evictor.make_room(pod, result.nominated_node, result.victims)
         elif (attempt := decision.cycle.state.get(PREEMPTION)) is not None and attempt.was_eligible:
+            # Preemption was tried and has found no node, so an earlier nomination is void.
             self.nominator.delete(pod)
         if generation != self.generation:
             return
@@ -449,6 +460,7 @@ class SchedulerLoop:
         if new is not None and has_node(new):
             self._on_assigned_pod(old, new)
         elif old is not None and has_node(old):
+            # The Pod was deleted or has finished. Either way, its resources are free.
             self.cache.remove_pod(old)
             self.move(events.ASSIGNED_POD_DELETE, old, None)
         elif new is not None and self._is_responsible_for(new):

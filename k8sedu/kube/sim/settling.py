@@ -36,11 +36,13 @@ class Settling(Observer):
         self._first_jobs: dict[str, str] = {}
         """The UID of a CronJob → that of its first Job."""
         self._repeated_jobs: set[str] = set()
-        self._warned: set[str] = set()
+        """The UIDs of the second and later Jobs of CronJobs, which show nothing new."""
+        self._pods_with_failed_probe: set[str] = set()
         """The UIDs of the Pods with a failed probe."""
         self._started_ms: dict[tuple[str, str], int] = {}
         """The UID of a Pod and the name of a container → when it first ran."""
         self._succeeded: set[str] = set()
+        """The UIDs of the Pods that have been ready or have completed."""
         self._progress_ms = 0
         """When the latest Pod became ready for the first time, or completed its Job."""
 
@@ -61,7 +63,7 @@ class Settling(Observer):
             return
         self._objects[kind][uid] = api_object
         if kind == "Event" and api_object.reason == "Unhealthy":
-            self._warned.add(api_object.involved_object.uid)
+            self._pods_with_failed_probe.add(api_object.involved_object.uid)
         elif kind == "Job" and api_object.controller:
             if self._first_jobs.setdefault(api_object.controller.uid, uid) != uid:
                 self._repeated_jobs.add(uid)
@@ -99,6 +101,7 @@ class Settling(Observer):
             from k8sedu.kube.controllers.jobs.cronjob import find_first_due_ms
 
             due_ms = find_first_due_ms(cron_job)
+            # Wait for the first Job only if it is due within the limit.
             if due_ms is not None and now_ms < due_ms + QUIET_MS <= limit_ms:
                 return True
         return any(self._may_change(pod, now_ms) for pod in self._objects["Pod"].values())
@@ -121,10 +124,13 @@ class Settling(Observer):
             return True
         if pod.status.phase == "Failed":
             return False
-        is_suspect = is_failing or pod.metadata.uid in self._warned
+        is_suspect = is_failing or pod.metadata.uid in self._pods_with_failed_probe
         return self._awaits_probe_or_script(pod, now_ms, is_suspect=is_suspect)
 
     def _awaits_probe_or_script(self, pod: Any, now_ms: int, *, is_suspect: bool) -> bool:
+        """Return whether a container's probes or its script still need time to show a failure. A
+        Pod is suspect if it is failing, or if one of its probes has failed.
+        """
         created_ms = to_ms(pod.metadata.creation_timestamp)
         for container in (*filter(is_sidecar, pod.spec.init_containers), *pod.spec.containers):
             started_ms = self._started_ms.get((pod.metadata.uid, container.name))

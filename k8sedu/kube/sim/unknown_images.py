@@ -30,7 +30,9 @@ HOOK = "helm.sh/hook"
 ENDLESS = re.compile(
     r"\b(httpd|crond)\b[^;&|\n]* -v*f[^&]*$|^(watch |nc -l|top( -b)?$|ping [^-]\S*$)"
 )
-"""Matches the commands of BusyBox that never end by themselves."""
+"""Matches the commands of BusyBox that never end by themselves: `httpd -f` or `crond -f` in the
+foreground, `watch …`, `nc -l …`, `top`, and `ping HOST` without options.
+"""
 PLAIN = {*SYSTEMS, *PROGRAMS, "coredns", "kube-proxy", "metrics-server", "pause"}
 """Images without a simulated server about which there is nothing to guess."""
 TOOLBOXES = {"curlimages/curl", "nicolaka/netshoot"}
@@ -84,6 +86,7 @@ def first_guess(container: Container, behavior: Behavior) -> str:
     """
     image = container.image
     guess = _program_guess(container, behavior)
+    # Unless the simulation can check the image's name and tag, the notice admits that.
     is_checked = "/" not in image and short_name(image) in NEWEST
     is_checked = is_checked or image.removesuffix(":latest") in TOOLBOXES
     is_stock = knows_image(image) or short_name(image) in PLAIN

@@ -52,6 +52,7 @@ def autoscaler_problems(found: ApiObject) -> Problems:
         if not value:
             yield required(f"spec.scaleTargetRef.{name}")
     target = spec.scale_target_ref
+    # Of the kinds that can be scaled, only ReplicationController is in the unnamed core group.
     if target.kind != "ReplicationController" and "/" not in target.api_version:
         detail = "apiVersion must specify API group"
         yield invalid("spec.scaleTargetRef.apiVersion", target.api_version, detail)
@@ -67,6 +68,7 @@ def _validate_metric(metric: Metric, field: str) -> Problems:
     if not metric.type:
         yield required(f"{field}.type", "must specify a metric source type")
         return
+    # The type `ContainerResource` has its source in the field `containerResource`.
     path = f"{field}.{metric.type[0].lower()}{metric.type[1:]}"
     if getattr(metric, SOURCES[metric.type]) is None:
         yield required(path, "must populate information for the given metric source")

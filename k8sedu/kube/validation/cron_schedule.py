@@ -115,6 +115,7 @@ class Schedule(NamedTuple):
         )
         if not self.zone:
             return local_times
+        # The zone's offsets from UTC a day before this day begins, and a day after it ends.
         offsets = {offset_ms(self.zone, (day + days) * DAY_MS) for days in (-1, 2)}
         if len(offsets) == 1:
             (offset,) = offsets
@@ -155,7 +156,8 @@ def parse(text: str) -> Schedule:
     minutes, hours, days, months, weekdays = (
         _parse_field(part, bounds) for part, bounds in zip(parts, FIELDS, strict=True)
     )
-    is_either = not (_is_wildcard(parts[2]) or _is_wildcard(parts[4]))
+    _, _, day_field, _, weekday_field = parts
+    is_either = not (_is_wildcard(day_field) or _is_wildcard(weekday_field))
     return Schedule(minutes, hours, days, months, weekdays, is_either=is_either)
 
 

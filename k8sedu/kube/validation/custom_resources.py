@@ -114,33 +114,38 @@ def prune_unknown_fields(
     """
     if isinstance(value, list):
         pruned_items = [
-            prune_unknown_fields(item, schema.get("items") or {}, f"{path}[{field_path}]")
-            for field_path, item in enumerate(value)
+            prune_unknown_fields(item, schema.get("items") or {}, f"{path}[{index}]")
+            for index, item in enumerate(value)
         ]
         items = [item for item, _ in pruned_items]
         return items, [name for _, names in pruned_items for name in names]
     if not isinstance(value, dict) or "properties" not in schema:
         return value, []
     keeps_all = schema.get("x-kubernetes-preserve-unknown-fields")
-    is_object = not path or schema.get("x-kubernetes-embedded-resource")
+    is_root = not path
+    is_api_object = is_root or schema.get("x-kubernetes-embedded-resource")
     known_fields = {}
     removed_paths = []
     for name, item in value.items():
-        index = f"{path}.{name}" if path else name
-        if path and is_object and name == "metadata" and isinstance(item, dict):
+        field_path = name if is_root else f"{path}.{name}"
+        # The schema never prunes the root's metadata, even if it describes some of it.
+        is_root_metadata = is_root and name == "metadata"
+        if not is_root and is_api_object and name == "metadata" and isinstance(item, dict):
             known_fields[name] = {
                 key: part for key, part in item.items() if key in fields("ObjectMeta")
             }
-            removed_paths += [f"{index}.{key}" for key in item if key not in known_fields[name]]
-        elif name in schema["properties"] and (path or name != "metadata"):
+            removed_paths += [
+                f"{field_path}.{key}" for key in item if key not in known_fields[name]
+            ]
+        elif name in schema["properties"] and not is_root_metadata:
             known_fields[name], removed_below = prune_unknown_fields(
-                item, schema["properties"][name], index
+                item, schema["properties"][name], field_path
             )
             removed_paths += removed_below
-        elif keeps_all or (is_object and name in IMPLICIT_FIELDS):
+        elif keeps_all or (is_api_object and name in IMPLICIT_FIELDS):
             known_fields[name] = item
         else:
-            removed_paths.append(index)
+            removed_paths.append(field_path)
     return known_fields, removed_paths
 
 
@@ -209,9 +214,8 @@ def problems(value: Any, schema: Mapping[str, Any], path: str = "") -> Iterator[
                     f"{path}.{name}" if path else name, "Required value", "FieldValueRequired"
                 )
         for name in schema.get("properties") or value:
-            is_checked = path or name not in IMPLICIT_FIELDS - {
-                "metadata"
-            }  # a schema may limit the name
+            # At the root, skip apiVersion and kind, but not metadata: a schema may limit the name.
+            is_checked = path or name not in IMPLICIT_FIELDS - {"metadata"}
             if name in value and is_checked and (child_schema := _find_child_schema(schema, name)):
                 yield from problems(value[name], child_schema, f"{path}.{name}" if path else name)
     elif isinstance(value, list):
@@ -235,6 +239,7 @@ def _validate_unique_items(
         identity = {key: item[key] for key in item if key in (keys or ())} if has_keys else item
         text = json.dumps(identity, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
         occurrences[text] += 1
+        # A value is reported once, however often it is repeated.
         if occurrences[text] == 2:
             yield Problem(f"{path}[{index}]", f"Duplicate value: {text}", "FieldValueDuplicate")
 
@@ -274,6 +279,7 @@ def _validate_scalar(value: Any, schema: Mapping[str, Any], path: str) -> Iterat
     ):
         if not is_number or name not in schema or is_inside(value, schema[name]):
             continue
+        # The value is beyond the bound or on it. The latter is wrong only if it is exclusive.
         if schema.get(flag) or value != schema[name]:
             rule = relation if schema.get(flag) else f"{relation} or equal to"
             yield Problem(

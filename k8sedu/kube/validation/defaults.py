@@ -88,6 +88,7 @@ def with_defaults(found: ObjectT) -> ObjectT:
     ... )
     ('Always', '1', 'Always')
     """
+    # Only a custom resource has a `SCHEMA`. `BUILT_IN` is the name of a built-in kind.
     if found.SCHEMA:
         known_fields, _ = prune_unknown_fields(found.document(), found.SCHEMA)
         found = type(found).of(apply_schema_defaults(known_fields, found.SCHEMA))
@@ -123,6 +124,7 @@ def _set_service_defaults(document: Document) -> None:
     requested_policy = spec.get("internalTrafficPolicy")
     fill_constants(spec, ServiceSpec)
     if spec["type"] == "ExternalName" and not requested_policy:
+        # An ExternalName Service is only a DNS alias, so it does not get this default.
         del spec["internalTrafficPolicy"]
     if spec["sessionAffinity"] == "ClientIP":
         spec.setdefault("sessionAffinityConfig", {"clientIP": dict(defaults_of(ClientIpConfig))})
@@ -197,6 +199,7 @@ def _set_job_spec_defaults(spec: Document) -> None:
     if spec.get("completions") is None and spec.get("parallelism") is None:
         spec.update(completions=1, parallelism=1)
     if spec.get("backoffLimitPerIndex") is not None:
+        # The limit for each index takes over, so the Job's own is practically infinite.
         set_missing(spec, backoffLimit=2**31 - 1)
     fill_constants(spec, JobSpec)
     set_missing(

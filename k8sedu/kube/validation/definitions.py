@@ -89,6 +89,7 @@ def definition_problems(definition: Document) -> Iterator[Problem]:
     yield from _validate_names(names)
     yield from _validate_version_details(versions)
     yield from _validate_conversion(spec.get("conversion") or {})
+    # k8s.io, kubernetes.io and their subdomains belong to the Kubernetes project.
     is_protected_group = re.search(r"(^|\.)(k8s|kubernetes)\.io$", group)
     if is_protected_group and APPROVAL not in (metadata.get("annotations") or {}):
         yield required(f"metadata.annotations[{APPROVAL}]", NO_APPROVAL)
@@ -110,6 +111,7 @@ def _validate_versions(declared: Sequence[Document] | None) -> Iterator[Problem]
     """
     versions = declared or []
     for index, version in enumerate(versions):
+        # Versions follow the same rule as the names of Services: they are DNS-1035 labels.
         if message := service_problem(version.get("name") or ""):
             yield invalid(f"spec.versions[{index}].name", version.get("name") or "", message)
         if not (version.get("schema") or {}).get("openAPIV3Schema"):
@@ -121,6 +123,8 @@ def _validate_versions(declared: Sequence[Document] | None) -> Iterator[Problem]
         yield invalid(
             "spec.versions", go_structs, "must have exactly one version marked as storage version"
         )
+    # The real server copies the first name into the older field `spec.version`, and checks it
+    # again.
     first = versions[0].get("name") if versions else ""
     if first and (message := service_problem(first)):
         yield invalid("spec.version", first, message)
@@ -265,8 +269,8 @@ def _validate_root_schema(validation: Document, field: str) -> Iterator[Problem]
 
 
 def _validate_schema_node(schema: Document, field: str, parent: str) -> Iterator[Problem]:
-    """Yield the errors in a schema and in the schemas within it; `parent` is the part that contains
-    this schema.
+    """Yield the errors in a schema and in the schemas within it. `parent` is what messages call its
+    place: "object fields", "array items", or "" at the root.
     """
     kind = schema.get("type") or ""
     may_omit_type = (

@@ -114,7 +114,7 @@ def _ip_problem(text: str, family: str) -> str:
     except ValueError:
         example = "" if family else ", (e.g. 10.9.8.7 or 2001:db8::ffff)"
         return f"must be a valid {family or 'IP'} address{example}"
-    if family and ip.version != int(family[-1]):
+    if family and ip.version != int(family.removeprefix("IPv")):
         return f"must be a valid {family} address"
     return special_problem(ip)
 

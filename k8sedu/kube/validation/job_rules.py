@@ -173,6 +173,7 @@ def _validate_time_zone(name: str) -> Problems:
             name,
             "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
         )
+    # Go can load the zone `Local`, so that spelling gets only the error above.
     if name not in {*time_zones(), "Local"}:
         yield invalid("spec.timeZone", name, f"unknown time zone {name}")
 

@@ -47,6 +47,7 @@ def ingress_problems(found: ApiObject) -> Problems:
             yield from _validate_host(host, f"spec.tls[{index}].hosts[{number}]")
         yield from _validate_name(tls.get("secretName"), f"spec.tls[{index}].secretName")
     if not spec.rules and not spec.default_backend:
+        # The message quotes an empty list as [], and an omitted one as null.
         empty_rules: list[Any] | None = [] if spec.gives("rules") else None
         yield invalid("spec", empty_rules, "either `defaultBackend` or `rules` must be specified")
     if spec.default_backend:

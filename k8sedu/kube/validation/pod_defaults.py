@@ -120,6 +120,7 @@ def _parse_image_tag(image: str) -> str:
 
 
 def _set_probe_defaults(probe: Document) -> None:
+    # Unlike in `fill_constants`, an explicit 0 gets the default, too.
     for name, value in defaults_of(Probe):
         probe[name] = probe.get(name) or value
     if "httpGet" in probe:

@@ -32,9 +32,10 @@ from k8sedu.kube.validation.volume_rules import mount_problems, variable_problem
 Problems = Iterator[Problem]
 DELETION_COST = "controller.kubernetes.io/pod-deletion-cost"
 WHOLE_NUMBER = re.compile("0|[1-9][0-9]{0,9}|-[0-9]{1,20}")
+"""An integer such as `0`, `42` or `-7`. A positive one has no plus sign and no leading zero."""
 
 SYSCTL = re.compile(r"([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?")
-"""The names of kernel parameters."""
+"""The names of kernel parameters, such as `net.core.somaxconn` or `kernel/shm_rmid_forced`."""
 LONGEST_SYSCTL = 253
 RESIZE_POLICIES = ("NotRequired", "RestartContainer")
 SYSTEMS = ("linux", "windows")
@@ -75,6 +76,7 @@ def pod_template_problems(
     if shallow(template.spec).get("ephemeralContainers"):
         detail = "ephemeral containers not allowed in pod template"
         yield forbidden(f"{field}.spec.ephemeralContainers", detail)
+    # Always is the default, so the user has probably left the field out.
     if template.spec.restart_policy == "Always" and "Always" not in restart:
         yield required(
             f"{field}.spec.restartPolicy", f"valid values: {', '.join(map(json.dumps, restart))}"

@@ -196,6 +196,7 @@ def find_unspecified_resources(pod: Pod, hard: Iterable[str]) -> dict[str, list[
     → names of these containers, both sorted.
     """
     mandatory = sorted(set(hard) & set(MANDATORY_RESOURCES))
+    # If the Pod has resources of its own, its containers need not specify any.
     if not mandatory or pod.spec.resources is not None:
         return {}
     containers = [*pod.spec.containers, *pod.spec.init_containers]

@@ -86,10 +86,8 @@ def container_problems(resources: ResourceRequirements, field: str) -> Problems:
             if part == "requests":
                 yield from _validate_request_within_limit(name, amount, resources.limits, field)
     resource_names = {*resources.limits, *resources.requests}
-    if any(name.startswith(HUGE_PAGES) for name in resource_names) and not resource_names & {
-        "cpu",
-        "memory",
-    }:
+    has_huge_pages = any(name.startswith(HUGE_PAGES) for name in resource_names)
+    if has_huge_pages and not resource_names & {"cpu", "memory"}:
         yield forbidden(field, "HugePages require cpu or memory")
 
 
@@ -199,8 +197,10 @@ def scope_selector_problems(selector: ScopeSelector, hard: Iterable[str]) -> Pro
     """Yield the errors in the scope selector of a quota."""
     field = "spec.scopeSelector.matchExpressions"
     for term in selector.match_expressions:
-        if set(hard) & QUOTA_NAMES - SCOPES[term.scope_name]:
+        unsupported_names = QUOTA_NAMES - SCOPES[term.scope_name]
+        if set(hard) & unsupported_names:
             yield invalid(field, selector.document(), "unsupported scope applied to resource")
+        # Only PriorityClass and VolumeAttributesClass have a value to compare with.
         if not term.scope_name.endswith("Class") and term.operator != "Exists":
             yield invalid(f"{field}.operator", term.operator, ONLY_EXISTS)
         if term.operator in {"In", "NotIn"} and not term.values:
@@ -242,6 +242,7 @@ ORDER = (
 that the error names, and the error message.
 """
 ON_THE_WIRE = {"default_request": "defaultRequest"}
+"""Attribute → its name in JSON, if that differs."""
 
 
 def limit_problems(item: LimitRangeItem, field: str) -> Problems:
@@ -261,7 +262,7 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
             small = getattr(item, lower_field).get(name)
             large = getattr(item, upper_field).get(name)
             if small is not None and large is not None and small > large:
-                # the real server shows this value in the error, too
+                # Like the real server, quote the maximum if the default exceeds it.
                 value = (
                     large
                     if (lower_field, upper_field) == ("default", "max")

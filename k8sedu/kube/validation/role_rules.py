@@ -87,6 +87,7 @@ def binding_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     """Yield an error if an update changes the role of a binding."""
     role, before = (binding.document().get("roleRef") for binding in (found, old))
     if role and role != before:
+        # The real server's message has the names of Go's fields.
         reference = {
             "APIGroup": role.get("apiGroup", RBAC),
             "Kind": role.get("kind", ""),

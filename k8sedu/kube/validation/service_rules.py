@@ -118,7 +118,7 @@ def service_update_problems(found: ApiObject, old: ApiObject) -> Problems:
 
 
 def duplicate_problems(values: Sequence[str], field: str) -> Problems:
-    """Yield an error for each duplicate in a list."""
+    """Yield an error for each duplicate in a list. `{}` in `field` stands for its index."""
     for index, name in enumerate(values):
         if name in values[:index]:
             yield duplicate(field.format(index), name)

@@ -69,7 +69,9 @@ def claim_spec_problems(spec: PersistentVolumeClaimSpec, field: str) -> Problems
 
 
 def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
-    """Yield the forbidden changes to a claim. Only its size may grow."""
+    """Yield the forbidden changes to a claim. A bound claim may grow, and the volume and the
+    storage class may each be set once.
+    """
     new = cast(PersistentVolumeClaim, found)
     before = cast(PersistentVolumeClaim, old)
     mutable = ["resources"] if before.status.phase == "Bound" else []
@@ -85,6 +87,7 @@ def claim_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     new_request = new.spec.resources.requests.get("storage")
     capacity = before.status.capacity.get("storage")
     old_request = before.spec.resources.requests.get("storage")
+    # An expansion that has not happened yet may be taken back, but a volume cannot shrink.
     if (
         new_request is not None
         and capacity is not None

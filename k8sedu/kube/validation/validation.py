@@ -375,6 +375,7 @@ def _validate_daemon_rolling_update(rolling: RollingUpdate, field: str) -> Probl
 
 
 def _is_zero(value: IntOrString | None) -> bool:
+    """Return whether a value is 0 or 0%. None does not count as zero."""
     return str(value).removesuffix("%").strip("0") == ""
 
 
@@ -465,7 +466,7 @@ def _validate_node(node: ApiObject) -> Problems:
 
 
 def _validate_namespace(namespace: ApiObject) -> Problems:
-    """Check the labels that set the levels of Pod Security."""
+    """Check the labels of Pod Security: `…/enforce` has a level, `…/enforce-version` a release."""
     for key, value in namespace.labels.items():
         domain, _, name = key.partition("/")
         mode = name.removesuffix("-version")

@@ -51,10 +51,12 @@ HOST_PATH_TYPES = (
 FILE_FIELDS = tuple(
     f"metadata.{name}" for name in ("annotations", "labels", "name", "namespace", "uid")
 )
+"""The fields of a Pod that the downward API can put into a file."""
 VARIABLE_FIELDS = (
     "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName",
     "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs",
 )  # fmt: skip
+"""The fields of a Pod that it can put into an environment variable."""
 RESOURCES = tuple(
     f"{part}.{name}"
     for part in ("limits", "requests")
@@ -75,7 +77,8 @@ SOURCES = ("fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef")
 FIELDS = re.compile(
     r"metadata\.(name|namespace|uid|labels|annotations)(\['.*'\])?|spec\.(nodeName|serviceAccountName|host)|status\.(hostIPs?|podIPs?|phase)"
 )
-"""Fields of a Pod that a variable can refer to."""
+"""All field paths that the server recognizes, such as `status.podIP` or `metadata.labels['app']`.
+"""
 
 
 def volume_problems(spec: PodSpec, field: str) -> tuple[list[Problem], set[str]]:
@@ -245,6 +248,7 @@ def _validate_field_path(path: str | None, field: str, allowed: tuple[str, ...])
         yield required(field)
     elif not FIELDS.fullmatch(path):
         yield invalid(field, path, f"error converting fieldPath: field label not supported: {path}")
+    # A single label or annotation is allowed anywhere. `spec.host` is an old name of `nodeName`.
     elif "[" not in path and path not in {*allowed, "spec.host"}:
         yield unsupported(field, path, allowed)
 

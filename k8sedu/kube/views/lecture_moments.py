@@ -4,6 +4,10 @@ sentence.
 Everything that happens within a tenth of a second is one moment: a Pod is created, gets a node and
 starts. The numbers of a sentence come from the same frames as its picture.
 
+A `Beat` is a group of steps that the detailed film shows as one picture, and `beat.last` is the
+index of its last step. A *line* is a line of the run's script. `SENTENCES`, at the end, lists the
+functions that may describe a moment.
+
 Left out: the reasons. The lecturer explains them, and the detailed film shows them.
 """
 
@@ -31,6 +35,9 @@ faults share one moment.
 """
 STARTING = ("ContainerCreating", "Running")
 GONE = ("Gone", "Unknown")
+"""The states of a Pod on a lost node."""
+_MAX_COMMAND_LENGTH = 62
+_MAX_MARKED_UP_LENGTH = _MAX_COMMAND_LENGTH + 2 * len("**")
 FAILURES = {
     "ImagePullBackOff": Words("cannot pull its image", "无法拉取镜像"),
     "OOMKilled": Words("runs out of memory", "内存不足"),
@@ -171,6 +178,7 @@ class Names(NamedTuple):
             return name
         tag = pod.images[0].rpartition(":")[2]
         version = f"v{tag}" if tag[:1].isdigit() else tag
+        # If there are other workloads, the version alone would be ambiguous.
         return version if len(images) == len(self.versions) else f"{name} {version}"
 
     @property
@@ -223,6 +231,7 @@ def _describe_violation(_: Trace, moment: Moment, __: Names) -> CaptionWithSubje
         return None
     detail = next((step.detail for step in moment.steps if step.kind == "violation"), Frozen())
     if "zh" in detail:  # a search has found the mistake of a controller
+        # A slide has room only for the first part of the message, up to a change of emphasis.
         en = label_long_names(strong_parts(detail.message)[0][0]).rstrip(".: ")
         zh = label_long_names(strong_parts(detail.zh)[0][0]).rstrip("。：")
         return Words(f"**{en}.**", f"**{zh}。**"), ()
@@ -237,9 +246,11 @@ def _describe_command(trace: Trace, moment: Moment, __: Names) -> CaptionWithSub
     line = format_as_typed(moment.steps[0].detail.text)
     if " exec " in line and (output := _find_output_line(trace, moment.steps[0])):
         with_output = f"**{line}** → {output}"
-        if len(with_output) <= 66:
+        if len(with_output) <= _MAX_MARKED_UP_LENGTH:
             return Words(with_output, with_output), ()
-    text = f"**{line if len(line) <= 62 else line[:61] + '…'}**"
+    if len(line) > _MAX_COMMAND_LENGTH:
+        line = line[: _MAX_COMMAND_LENGTH - 1] + "…"
+    text = f"**{line}**"
     return Words(text, text), ()
 
 
@@ -265,6 +276,7 @@ def is_whole_plane(moment: Moment) -> bool:
     faults = [step for step in moment.steps if step.kind == "fault"]
     actors = {step.actor for step in faults}
     verbs = {step.detail.text.split()[0] for step in faults}
+    # A name with a slash, such as `kube-proxy/node-1`, belongs to a node.
     is_control_plane = all(
         name.startswith(("etcd", "kube-")) and "/" not in name for name in actors
     )
@@ -278,7 +290,7 @@ def _describe_fault(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects 
     faults = [step for step in moment.steps if step.kind == "fault"]
     is_node = any(step.actor in moment.after.nodes for step in faults)
     if is_whole_plane(moment):
-        lost_count = count_request_outcomes(moment.after)[1]
+        _, lost_count = count_request_outcomes(moment.after)
         if faults[0].detail.text.startswith("stop"):
             return Words(
                 "**The control plane stops,** with all controllers.",
@@ -288,10 +300,11 @@ def _describe_fault(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects 
             f"**The control plane is back.** {describe_losses(lost_count).en}",
             f"**控制平面回来了。**{describe_losses(lost_count).zh}",
         ), ()
-    marks = [fault_mark(step)[1] for step in faults]
+    marks = [text for _icon, text in map(fault_mark, faults)]
     en = " and ".join(mark.en for mark in marks)
     zh = "，".join(mark.zh for mark in marks)
-    if (word := en.partition(" ")[0]).isalpha() and word not in faults[0].actor:  # not a name
+    # Capitalize the sentence, unless it begins with a name such as etcd or node-1.
+    if (word := en.partition(" ")[0]).isalpha() and word not in faults[0].actor:
         en = en[:1].upper() + en[1:]
     if is_node and any(step.detail.text.startswith("stop") for step in faults):
         suffix = Words(" Not detected yet.", "尚未被发现。")
@@ -363,6 +376,7 @@ def _describe_finished_rollout(
         return None
     ready = [key for key, state in states_of(moment.after).items() if state == "Ready"]
     versions = {names.pod(moment.after.pods[key]) for key in ready}
+    # The version is named only after an update (a second ReplicaSet) that all Pods have received.
     if len(moment.after.get("sets", ())) < 2 or len(versions) != 1:
         count = len(ready)
         settled_states = {"Ready", "Terminating", "Completed", *GONE}
@@ -487,6 +501,7 @@ def _describe_controller_call(trace: Trace, moment: Moment, _: Names) -> Caption
     if listing is None or not verb:
         return None
     observed = describe_cache_read(*listing)
+    # `newer` has the outdated objects in the cache, each with the step that the cache missed.
     is_stale = any(cause >= 0 and trace[cause].kind in CHANGES for _, cause in call.detail.newer)
     suffix = Words(" Its cache is old.", "它的缓存是旧的。") if is_stale else Words("", "")
     verb_zh = {"create": "创建", "delete": "删除"}[verb]

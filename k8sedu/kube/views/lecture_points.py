@@ -1,4 +1,8 @@
-"""What each moment of a cluster's run means for its story: a line, an outcome, or the ending."""
+"""What each moment of a cluster's run means for its story: a line, an outcome, or the ending.
+
+A *line* is a command or fault of the run's script, and an *outcome* is what it leads to. Each
+`News` is a candidate for a slide, and `choose_news` selects among them by these roles.
+"""
 
 from __future__ import annotations
 
@@ -70,8 +74,8 @@ def find_news(trace: Trace, shown: Sequence[Moment], names: Names) -> list[News]
 
 
 def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
-    """Yield a moment for each line that leaves no step: one about an image or a load, or a fault
-    whose place is never reached.
+    """Yield a moment for each line that leaves no step: one about an image or a load, or a deferred
+    fault whose trigger, such as a certain write, never comes.
     """
     triggered_kinds = tuple(kind.name for kind in DEFERRED_FAULTS)
     for match in filter(None, map(_LINE.fullmatch, trace.parameters.get("lines", ()))):
@@ -154,7 +158,7 @@ def choose_news(news: Sequence[News]) -> list[News]:
         if number == len(points) - 1:
             points[number] = point._replace(role="ending")
         elif point.role == "detail":
-            # The last change before the next line is what the line before has led to.
+            # The last change between two lines of the script is the result of the first.
             is_result = points[number + 1].role == "line"
             points[number] = (
                 point._replace(role="outcome") if is_result else point._replace(topic="")

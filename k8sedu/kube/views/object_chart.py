@@ -54,6 +54,7 @@ class Spot(NamedTuple):
     x: float
     y: float
     role: str
+    """The name of its color."""
 
 
 @chart_without_time
@@ -96,6 +97,7 @@ def object_map(
         )
     layout = layout_of(trace)
     spots, rows = _lay_out_objects(graph, layout)
+    # A Pod and its owner get the color of the Pod's version, unless the Pod's state has its own.
     for key, pod in step.frame.pods.items():
         version = layout.colour(pod)
         roles = {f"Pod/{key}": POD_LOOKS[pod_state(pod)].choose_color(version), pod.owner: version}
@@ -149,6 +151,7 @@ def _parse_kind(name: str) -> str:
 
 def _draw_arrow(ax: Axes, source: Spot, target: Spot, theme: Theme) -> None:
     """Draw a line between the sides of two boxes."""
+    # Spots sort by x. The arrow joins the two sides that face each other.
     left, right = sorted((source, target))
     head = (target.x + WIDTH / 2 * (-1 if target is right else 1), target.y)
     tail = (source.x + WIDTH / 2 * (1 if source is left else -1), source.y)

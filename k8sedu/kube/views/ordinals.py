@@ -41,8 +41,11 @@ from k8sedu.trace.view_options import takes
 TITLE = Words("Stable names and disks", "稳定的名字和磁盘")
 WIDTH = 904.0
 TOP = 44.0
+"""The height of the headings above the first row."""
 ROW = 92.0
+"""The height of a row, in which a Pod is above its disk."""
 LEFT = 150.0
+"""The width of the names to the left of the first column."""
 MAX_ROWS = 5
 MAX_NODES = 4
 FONT_SIZE = 15.0
@@ -168,6 +171,7 @@ def ordinals_beats(trace: Trace) -> list[Beat]:
 
 def disk_beats(told: Sequence[Beat]) -> list[Beat]:
     """Return those of the given beats that the film shows."""
+    # The kind of a beat, such as "create Pod", has the kind of its object at the start of a word.
     return [
         beat
         for beat in told
@@ -205,6 +209,7 @@ def plan_of(trace: Trace, name: str = "") -> Plan:
         for pod in frame.pods.values()
         if pod.owner == f"StatefulSet/{key}" and pod.node
     )
+    # Sorting names by their length first puts node-2 before node-10.
     used_first = sorted(
         frames[-1].nodes, key=lambda node: (node not in used_nodes, len(node), node)
     )
@@ -244,7 +249,10 @@ def ordinals_scene(frame: Frozen, plan: Plan, caption: str | Words = "") -> Scen
 
 
 def _lay_out_phone_panels(plan: Plan) -> Iterator[Panel]:
-    """Yield the layout for a phone, where the name of a row is above its first column."""
+    """Yield the layout for a phone, where the name of a row is above its first column.
+
+    Each `Panel` maps a box of the wide picture to a box on the phone.
+    """
     phone_width = 14 * LETTERS_ACROSS
     name_height = 40.0
     rows = len(plan.ordinals)
@@ -372,6 +380,7 @@ def _draw_disk(frame: Frozen, plan: Plan, ordinal: int, pod: Frozen | None) -> I
         )
     shape_id = f"disk/{ordinal}"
     middle = y + DISK_HEIGHT / 2
+    # Labels are measured at a font size of 13, so the room is scaled to that size.
     text = label_objects(tuple(map(plan.claim, plan.ordinals)), (w - 40) * 13 / FONT_SIZE)[key]
     yield Rect(
         shape_id,

@@ -47,8 +47,10 @@ TOP = 8.0
 BOTTOM = 552.0
 NAME_COLUMN_WIDTH = 180.0
 HEAD = 44.0
+"""The height of the heading in a node's column."""
 GAP = 18.0
 CLOCK = 18.0, 30.0
+"""The position of the clock."""
 STATES = {
     "Ready": Words("running", "运行中"),
     "Terminating": Words("stopping", "停止中"),
@@ -59,7 +61,7 @@ states.
 
 
 WRITES = re.compile(r"exec (?P<pod>\S+) -- .*\becho (?P<text>[\w ]+?) *>")
-"""A command that writes a line to a file of a Pod."""
+"""A command that writes a line to a file of a Pod: `exec db-0 -- sh -c 'echo hi > /data/a'`."""
 
 
 class Rows(Protocol):
@@ -91,8 +93,10 @@ class Row(NamedTuple):
 
     name: str
     state: str
+    """Empty if the Pod does not exist."""
     node: str
     disk: str | None
+    """The disk's node; empty if it is on no node, and None if there is no disk."""
 
 
 def ordinals_lecture(
@@ -268,6 +272,9 @@ def _describe_stopping_pod(moment: Moment, rows: Rows) -> CaptionWithSubjects | 
 def _draw_slide(
     frame: Frozen, rows: Rows, subject: Sequence[str], disk_contents: Mapping[str, str]
 ) -> Iterator[Shape]:
+    """Draw the grid of names and nodes. A Pod is just above the middle of its row, and its disk
+    just below. The Pods and nodes in `subject` get a halo.
+    """
     labels = label_rows(rows)
     font_size = 36 if labels.width < 56 else SMALLEST
     left = LEFT + NAME_COLUMN_WIDTH

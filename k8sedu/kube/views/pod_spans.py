@@ -40,9 +40,12 @@ class Count(NamedTuple):
 
     time_us: int
     least: int
+    """How many Pods a rollout must keep available."""
     most: int
+    """How many Pods a rollout may have, including the surge."""
     ready: Counter[str]
     others: Counter[str]
+    """The Pods that are not ready."""
 
 
 def spans(trace: Trace) -> list[Span]:

@@ -181,6 +181,7 @@ def _draw_components(actor: str) -> Iterator[Shape]:
             stroke="orange" if is_acting else "ink",
             width=3,
         )
+        # Each word of the title has its own line, and the lines are centered in the box.
         en = title.en.split(" ")
         zh = title.zh.split(" ")
         for line, text in enumerate(zip(en, zh, strict=True)):
@@ -222,11 +223,13 @@ def _draw_pods(
         node = frame.pods[key].node
         state = states[key]
         if node in node_x:
+            # The Pods of a node form a row around its middle.
             count = sum(frame.pods[pod].node == node for pod in pods if pod in states)
             x = node_x[node] + w / 2 + (next_slot[node] - (count - 1) / 2) * (POD_W + 14)
             y = NODES_Y + 94
             next_slot[node] += 1
         else:
+            # Pending Pods line up in the API server, to the right of the ReplicaSet.
             x = 722 + number * (POD_W + 12)
             y = SERVER_Y + SERVER_H / 2
         is_ready = state == "Ready"

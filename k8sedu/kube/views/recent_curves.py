@@ -32,8 +32,10 @@ class Lane(NamedTuple):
 
     name: str | Words
     role: str
+    """The name of its color."""
     curves: list[dict[int, int]]
     top: int
+    """The value at the top of the scale."""
     format: Callable[[int], str]
     holds: bool = True
     """Whether a value is drawn as constant until the next one."""
@@ -99,7 +101,11 @@ def memory_film(samples: Sequence[Frozen], names: Sequence[str], *, start_us: in
 def _lanes_film(
     title: Words, lanes: list[Lane], captions: dict[int, Words], *, start_us: int, end_us: int
 ) -> Document:
-    """Return a frame for each measurement from `start_us` on. A sheet covers the later ones."""
+    """Return a frame for each measurement from `start_us` on.
+
+    Every frame has the whole curves. In each lane, a *sheet* in the background color hides the
+    future, and its left edge moves with the time. A `Ramp` maps times linearly to coordinates.
+    """
     first_us = min(captions)
     start_us = max(start_us, first_us)
     times = sorted({start_us, *(time_us for time_us in captions if time_us > start_us), end_us})
@@ -110,7 +116,9 @@ def _lanes_film(
         axis = Ramp(first_us, max(end_us, first_us + 1), LEFT, right)
         background = (*draw_lanes(lanes, axis), *_draw_ticks(axis))
         for span in pairwise([*times, end_us + 1]):
-            measured_us = max(time_us for time_us in captions if time_us <= span[0])
+            frame_start_us, _ = span
+            measured_us = max(time_us for time_us in captions if time_us <= frame_start_us)
+            # The sheet's left edge at the start and the end of the frame. Its right edge is fixed.
             edges = [axis.at(time_us) + 2 for time_us in span]
             width = Ramp(*span, *(right + 4 - edge for edge in edges))
             shapes = list(background)
@@ -122,7 +130,7 @@ def _lanes_film(
                 y = height * (row + 0.5) + 15
                 shapes.append(bold_text(f"lane/{row}/now", right + 10, y, text, size=18))
             scene = form._replace(height=FLOOR + 28).scene(shapes, caption=captions[measured_us])
-            yield Frame(span[0], "measurement", "", scene)
+            yield Frame(frame_start_us, "measurement", "", scene)
 
     phone = LazyFrames(len(times), lambda: draw(PHONE))
     return Document(
@@ -139,8 +147,11 @@ def draw_lanes(lanes: list[Lane], axis: Ramp) -> Iterator[Shape]:
         scale = (height - 30) / max(lane.top, 1)
         for number, curve in enumerate(lane.curves):
             points = [(axis.at(time_us), floor - scale * value) for time_us, value in curve.items()]
-            line = step_curve([*points, (axis.end, points[-1][1])]) if lane.holds else points
-            area = path_through([(line[0][0], floor), *line, (line[-1][0], floor)])
+            _, last_y = points[-1]
+            line = step_curve([*points, (axis.end, last_y)]) if lane.holds else points
+            first_x, _ = line[0]
+            last_x, _ = line[-1]
+            area = path_through([(first_x, floor), *line, (last_x, floor)])
             yield Path(f"{lane_id}/area/{number}", f"{area}Z", fill=f"tint:{lane.role}", layer=0)
             yield Path(
                 f"{lane_id}/{number}", path_through(line), stroke=lane.role, width=2.5, layer=1

@@ -20,6 +20,7 @@ NUMBERS_X = 40.0
 NUMBER_W = 220.0
 NUMBER_H = 240.0
 CONTROLLER = (330.0, 200.0, 230.0, 160.0)
+"""The controller's box: x, y, width and height."""
 LEFT = 640.0
 BAND_W = 600.0
 BAND_H = 172.0
@@ -44,6 +45,9 @@ def replicas_lecture(moments: Sequence[Moment], title: str | Words) -> Document:
 
 
 def _draw_slide(moment: Moment) -> Iterator[Shape]:
+    """Draw, from left to right, the desired (`wanted`) and actual (`there`) numbers, the
+    controller, and the Pods.
+    """
     is_equal = moment.there == moment.wanted
     rows = (
         ("wanted", 20.0, Words("desired", "期望"), moment.wanted, "blue"),
@@ -114,6 +118,7 @@ def _draw_pods(pods: Sequence[ReplicaState]) -> Iterator[Shape]:
         position = LEFT + 18, top + 24
         yield body_text(f"band/{number}/name", *position, title, size=SMALLEST)
         node_pods = [pod for pod in pods if pod.node == node]
+        # Pods that need a second row are about half as tall.
         height = 104.0 if len(node_pods) <= PER_ROW else 56.0
         for index, pod in enumerate(node_pods):
             row, column = divmod(index, PER_ROW)

@@ -4,6 +4,8 @@ them the Pods with their CPU usage.
 The curves are drawn once, and a moving sheet uncovers them from left to right. So the film is small
 and can also play backwards. The future load is a pale line on top of the sheet, because you can see
 it but the autoscaler cannot.
+
+A `Moment` is one measurement, and a `Beat` is an event that gets a frame and a caption.
 """
 
 from __future__ import annotations
@@ -57,6 +59,7 @@ ICONS = {
     "lost": "cross",
     "fault": "bolt",
 }
+"""Kind of beat → its icon. "held" is a postponed scale-down, and "most" is reaching the maximum."""
 
 
 @whole_animation
@@ -124,6 +127,7 @@ def _draw_scene(run: ScalingRun, beat: Beat, end_us: int, curves: tuple[Shape, .
     start_x = _time_to_x(run, beat.time_us)
     end_x = _time_to_x(run, min(end_us, run.duration_us))
     span = beat.time_us, end_us
+    # A `Ramp` changes linearly during the frame: the sheet's left edge follows the cursor.
     sheet = Rect(
         "sheet",
         Ramp(*span, start_x, end_x),
@@ -242,6 +246,7 @@ def _draw_pod_slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
     utilization = beat.utilization or 0
     target = beat.target or 100
     width = (RIGHT - LEFT) / count
+    # An autoscaler tolerates 10 % above its target. A full slot means at least 200 %.
     role = "vermillion" if utilization > 1.1 * target else "blue"
     level = (SLOT_HEIGHT - 4) * min(1.0, utilization / max(200, target))
     yield bold_right(

@@ -3,6 +3,9 @@
 The lost part of the load is red, so you can see both the number of Pods and its consequences for
 the clients.
 
+A `Moment` is one measurement, and a `Beat` is an event that may get a slide. Among its kinds,
+"held" is a postponed scale-down, and "most" means that the maximum number of Pods is reached.
+
 Left out: the curve of the latency, and the cost in Pod minutes; the detailed film has them.
 """
 
@@ -35,6 +38,7 @@ MIN_LABELED_WIDTH = 100.0
 ROLES: dict[str, Role] = {"start": "opening", "held": "detail", "most": "detail", "end": "ending"}
 """Kind of beat → its role in the story. Scaling and lost requests are outcomes."""
 LINES = ("fault", "command")
+"""The kinds of beats that are lines of the run's script."""
 
 
 def scaling_lecture(
@@ -89,6 +93,7 @@ def _draw_load_curve(run: ScalingRun) -> Iterator[Shape]:
     line = "M" + "L".join(f"{x} {y}" for x, y in points)
     ground = f"L{points[-1][0]} {FLOOR}L{points[0][0]} {FLOOR}Z"
     yield Path("load/area", line + ground, fill="tint:green")
+    # The red band lies between the load (`upper`) and the rate of answered requests (`lower`).
     upper: list[tuple[float, float]] = []
     lower: list[tuple[float, float]] = []
     for (before, now), (left, right) in zip(pairwise(run.moments), pairwise(points), strict=True):
@@ -152,6 +157,7 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
         yield body_text("cpu/target", LABEL_X, POD_TOP + 140, text, size=28)
     slots = min(run.most, MAX_BOXES)
     pitch = min(140.0, (RIGHT - LEFT) / slots)
+    # An autoscaler tolerates 10 % above its target. A full box means at least 200 %.
     is_busy = utilization is not None and target is not None and utilization > 1.1 * target
     scale = max(200, target or 0)
     for index in range(max(serving, replicas)):
@@ -192,6 +198,7 @@ def _draw_pods(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
                 fill=role,
             )
     if beat.kind in {"up", "down"}:
+        # Highlight the Pods that are being added or removed.
         first, last = sorted((min(serving, slots), min(replicas, slots)))
         if first < last:
             box = LEFT + pitch * first, POD_TOP, pitch * (last - first) - 10, POD_HEIGHT
@@ -252,6 +259,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
             f"**{formula}:** the autoscaler wants {plural(replicas, 'Pod')}.",
             f"**{formula}：**自动扩缩器要 {replicas} 个 Pod。",
         )
+    # The result differs from the formula's, so say why.
     reason = {
         "TooManyReplicas": Words("Capped at the maximum", "已到上限"),
         "ScaleUpLimit": Words("It can at most double", "每次最多翻一倍"),

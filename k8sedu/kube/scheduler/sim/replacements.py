@@ -6,6 +6,9 @@
 - A DaemonSet waits until the Pod has terminated, and until the node suits the Pod.
 - A Job counts the Pod as failed, and waits for its backoff.
 
+A *task* is one replica of a workload. It stays the same while one Pod replaces another. A *scope*
+is what shares a backoff and a failure limit: a whole Job, or the task of one of its indexes.
+
 The controllers' loops do not run here, because a script needs predictable names, and a dump of Pods
 lacks their owners.
 
@@ -66,10 +69,12 @@ class Replacements:
         self._owners: dict[tuple[str, str], ApiObject] = {}
         self._awaiting_replacement: dict[str, Pod] = {}
         """Task → its last Pod, which is no longer active."""
-        self._counted: set[str] = set()
+        self._counted_uids: set[str] = set()
         """The UIDs of the Pods whose end a Job has counted."""
         self._backoffs: dict[str, Failures] = {}
-        self._failures: Counter[str] = Counter()
+        """Scope → its failures since the last success."""
+        self._failure_counts: Counter[str] = Counter()
+        """Scope → the number of failures that count toward its limit."""
         self._closed: set[str] = set()
         """The Jobs and indexes that get no further Pod."""
 
@@ -88,6 +93,7 @@ class Replacements:
             return
         if owner_kind(pod) == Job.KIND:
             self._count_end(task, pod, is_gone=is_gone)
+        # A Pod that has succeeded by itself has done its work, and needs no replacement.
         if pod.status.phase != "Succeeded" or pod.metadata.deletion_timestamp:
             self._awaiting_replacement[task] = pod
             self._sync_later(task, self._cluster.given.watch_ms)
@@ -117,7 +123,7 @@ class Replacements:
                 return 0 if node and fit(pod, node).runs and not is_terminating else None
             case Job.KIND:
                 scope = self._find_scope(task, pod)
-                if pod.metadata.uid not in self._counted or {task, scope} & self._closed:
+                if pod.metadata.uid not in self._counted_uids or {task, scope} & self._closed:
                     return None
                 return wait_ms(self._backoffs[scope], now_ms=self._cluster.now_ms)
         return 0
@@ -126,6 +132,7 @@ class Replacements:
         if pod.key in self._pods and pod.metadata.deletion_timestamp:
             return None
         owner = self._find_owner(StatefulSet, pod)
+        # An owner without a name is the stand-in for a StatefulSet that the run lacks.
         if not owner.name or owner.spec.pod_management_policy == "Parallel":
             return 0
         for ordinal in range(ordinals_of(owner).start, ordinal_of(pod)):
@@ -145,9 +152,9 @@ class Replacements:
         job = self._find_owner(Job, pod)
         has_succeeded = pod.status.phase == "Succeeded"
         has_ended = has_succeeded or is_gone or has_failed(pod, job)
-        if not has_ended or pod.metadata.uid in self._counted:
+        if not has_ended or pod.metadata.uid in self._counted_uids:
             return
-        self._counted.add(pod.metadata.uid)
+        self._counted_uids.add(pod.metadata.uid)
         scope = self._find_scope(task, pod)
         backoff = self._backoffs.get(scope, Failures())
         if has_succeeded:
@@ -157,11 +164,12 @@ class Replacements:
         self._backoffs[scope] = update_failure_streak(backoff, [], [pod])
         verdict = apply_pod_failure_policy(job.spec.pod_failure_policy, pod)
         if verdict.counts:
-            self._failures[scope] += 1
+            self._failure_counts[scope] += 1
         limit = (
             job.spec.backoff_limit_per_index if has_per_index_limit(job) else job.spec.backoff_limit
         )
-        if verdict.message or verdict.gives_up or self._failures[scope] > (limit or 0):
+        # The policy's action FailJob sets `message`, and FailIndex sets `gives_up`.
+        if verdict.message or verdict.gives_up or self._failure_counts[scope] > (limit or 0):
             self._closed.add(scope)
 
     def _find_scope(self, task: str, pod: Pod) -> str:

@@ -72,6 +72,7 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     steps = _borg_steps(borg_run, borg_outcomes[task])
     pop = _find_pop_step(kube_run, kube_outcomes[task])
     before = cell_frame_of(borg_run[steps[0].index - 1])
+    # Borg calls its cluster a cell.
     cells = CellBoards(borg_run.parameters)
     nodes = RunBoards.of(kube_run)
     differing = _find_differing_machines(before, frame_of(pop))
@@ -102,6 +103,9 @@ def _find_first_outcomes(trace: Trace, success_kind: str) -> dict[str, Step]:
 
 
 def _choose_task(borg_run: Trace, shared: Sequence[str], choice: str | None) -> str:
+    """Return the user's `choice` among the tasks that both schedulers consider (`shared`). The
+    default is the first one that preempts in Borg, or else task 0 of the newest job.
+    """
     shared_set = set(shared)
     if choice is None:
         preempting = [step.detail.by for step in borg_run.where("preempt")]
@@ -128,6 +132,7 @@ def _borg_steps(trace: Trace, outcome: Step) -> list[Step]:
 
 
 def _find_pop_step(trace: Trace, outcome: Step) -> Step:
+    """Return the step that took the Pod from the queue, in the cycle that ends with `outcome`."""
     pops = (step for step in trace.where("pop") if step.detail.pod == outcome.detail.pod)
     return [step for step in pops if step.index < outcome.index][-1]
 
@@ -151,6 +156,7 @@ def _find_differing_machines(borg: ScheduleFrame, kube: RunFrame) -> tuple[str, 
 
 
 def _job_of(task: str) -> str:
+    """Return the job `web` of the task `web/0`."""
     return task.rpartition("/")[0]
 
 
@@ -249,12 +255,15 @@ def _arrange_by_job(
         borg_task = cells.task(name)
         shown_as = name if is_new and is_landing else _job_of(name)
         tag = "" if as_bilingual(task.tag).en == shown_as else task.tag
+        # The new task comes last, and the others are sorted from high to low priority.
         order = is_new, -cells.job(name).priority, shown_as
         return order, task._replace(role=borg_task.role, tag=tag, shown_as=shown_as)
 
     ordered = sorted(map(restyle, row.tasks), key=lambda keyed_task: keyed_task[0])
     row = row._replace(tasks=tuple(task for _, task in ordered))
     planned = [task.shown_as for task in row.tasks if task.state == "planned"]
+    # The node is rejected ("cross") for a lack of room (`asks`), some of which a nominated Pod
+    # holds.
     if planned and row.verdict and row.verdict.asks and row.verdict.sign == "cross":
         why = Words(f"no room: reserved for {planned[0]}", f"资源不足：已留给 {planned[0]}")
         return row._replace(verdict=row.verdict._replace(reasons=(why,), brief=None, asks=()))

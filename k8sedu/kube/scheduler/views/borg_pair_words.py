@@ -1,4 +1,8 @@
-"""The words of the comparison with Borg: each scheduler's rules, and why the two differ."""
+"""The words of the comparison with Borg: each scheduler's rules, and why the two differ.
+
+A machine is *disputed* if only one of the schedulers finds it feasible. `pair.unlike` has the
+machines that ran different jobs in the two runs even before this decision.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +11,7 @@ from collections.abc import Collection
 from k8sedu.borg.cluster_state.bands import may_preempt
 from k8sedu.kube.scheduler.views.borg_pair import Pair, Side
 from k8sedu.language import Words, join_with_commas, plural
+from k8sedu.workload.views.decision.board import FILTER
 
 PENDING = Words("Stays pending", "继续等待")
 
@@ -129,7 +134,8 @@ def _explain_feasibility(pair: Pair) -> Words:
     disputed = _list_disputed_machines(pair)
     if not disputed:
         return Words("They agree about every machine.", "两边对每台机器的结论都相同。")
-    rows = (row for row in pair.borg.boards[1].rows if row.name in disputed)
+    rows = (row for row in pair.borg.boards[FILTER].rows if row.name in disputed)
+    # An "exposed" task would be preempted if its machine were chosen.
     if any(task.state == "exposed" for row in rows for task in row.tasks):
         return Words(
             "Borg counts the room of tasks that it may preempt as free; the filter does not.",
@@ -155,6 +161,9 @@ def _summarize_choice(pair: Pair) -> Words:
 
 
 def _explain_choice(pair: Pair) -> Words:
+    """Return why the choices agree or differ. Different starting points are ruled out first, then a
+    tie, and only then are the schedulers' rules the reason.
+    """
     borg = pair.borg
     kube = pair.kube
     decisive = [name for name in pair.unlike if name in {borg.chosen, kube.chosen}]

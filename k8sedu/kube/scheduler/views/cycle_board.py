@@ -1,4 +1,8 @@
-"""The moments of one Pod's scheduling cycle as boards."""
+"""The moments of one Pod's scheduling cycle as boards.
+
+A `Board` is everything in one picture: the queue, a `Row` for each node, and a `Task` for each Pod.
+A `Moment` says how far the cycle has come, and its board reveals the results up to that point.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ STAGES = {
     **dict.fromkeys(("score", "select_host", "only", "post_filter"), SCORE),
     **dict.fromkeys(("bind", "nominate"), OUTCOME),
 }
+"""Kind of moment → the stage of the decision that it belongs to."""
 NO_VICTIMS = Words("no Pod of lower priority", "没有优先级更低的 Pod")
 EVICTIONS_INSUFFICIENT = Words("evictions would not suffice", "驱逐也不够")
 _MAX_PLUGIN_NAME_LENGTH = 20
@@ -107,6 +112,7 @@ class CycleBoards:
         }
         """Node → the number of filters that have run when it is rejected."""
         if not explanation.pre_filter.is_success:
+            # PreFilter has rejected the Pod, before any filter has run.
             self._rejections = dict.fromkeys(self._rejections, 0)
 
     def rejected_by(self, place: int) -> list[str]:
@@ -174,6 +180,7 @@ class CycleBoards:
         return moment.kind not in {"pop", "pre_filter", "filter"} and bool(self.explanation.node)
 
     def _add_verdict(self, row: Row, moment: Moment) -> Row:
+        """Return a node with as much of its verdict and its score as is known at this moment."""
         if self._is_rejected(row.name, moment):
             messages = self.explanation.verdicts[row.name].reasons
             verdict = nodes.build_rejection_verdict(row, messages, self.resources, self.pod.request)
@@ -182,6 +189,7 @@ class CycleBoards:
         if not self._is_filtered(moment):
             return row
         if row.name not in self._feasible:
+            # The search had found enough feasible nodes before it came to this one.
             return row._replace(verdict=Verdict("dot", (Words("not examined", "未检查"),)))
         verdict = nodes.build_passing_verdict(row, self.pod.request)
         if not moment.scorers:
@@ -220,6 +228,7 @@ class CycleBoards:
         )
 
     def _count_hidden(self, moment: Moment) -> Hidden:
+        """Count the nodes that have no row, and their verdicts so far."""
         visible = {row.name for row in self.rows}
         hidden = [name for name in self.explanation.nodes if name not in visible]
         feasible = len(self._feasible - visible) if self._is_filtered(moment) else 0
@@ -251,15 +260,19 @@ class CycleBoards:
     def _list_score_rules(self, moment: Moment) -> Iterator[Rule]:
         for plugin in self.scorers[: moment.scorers]:
             is_acting = plugin == moment.active
+            # A plugin that gives all nodes the same score makes no difference.
             if is_acting or len(set(self.explanation.weighted[plugin].values())) > 1:
                 name = short_name(plugin) if len(plugin) > _MAX_PLUGIN_NAME_LENGTH else plugin
                 weight = self.explanation.weights[plugin]
                 yield Rule(name, f"×{weight}", "acting" if is_acting else "done")
 
     def _add_outcome(self, board: Board, moment: Moment) -> Board:
+        """Add the note on what happens to the Pod, and put it on its node once it has one."""
         name = self.pod.name
         node = board.chosen
         if not board.chosen:
+            # While a nomination is still to come, it is too early to say that the Pod stays
+            # Pending.
             if moment.kind not in {"fit_error", "post_filter"} or self.nominated:
                 return board
             return board._replace(outcome=Words(f"{name} stays Pending", f"{name} 保持 Pending"))

@@ -177,6 +177,7 @@ def describe_selected_node(explanation: Explanation) -> Words:
             f"抢占已经提名 {node}，所以先尝试它，而它通过了所有过滤插件。",
         )
     rejected = sum(not status.is_success for status in explanation.verdicts.values())
+    # Some nodes are neither rejected nor the chosen one, so they were never examined.
     if rejected + 1 < len(explanation.nodes):
         return Words(
             f"{node} is the first node that passes the filter, and the search stops there.",

@@ -1,4 +1,9 @@
-"""The moments of a preemption as boards: the dry run on each node, and the choice among them."""
+"""The moments of a preemption as boards: the dry run on each node, and the choice among them.
+
+The dry run removes ("lifts") all Pods of lower priority from a node, and tries to put them back one
+by one. Each try is a *reprieve*, and the Pods that no longer fit are the victims. The candidate
+nodes are then compared in *rounds*, one criterion each; `left` has the nodes that survive a round.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +50,7 @@ class PreemptionProgress(NamedTuple):
     """The progress of the preemption."""
 
     kind: str
+    """The name of the moment; "nobody" if no eviction helps."""
     lifted: bool = False
     """Whether the dry run has removed the Pods of lower priority."""
     trials: int = 0
@@ -54,6 +60,7 @@ class PreemptionProgress(NamedTuple):
     rounds: int = 0
     """How many criteria have been applied."""
     node: str = ""
+    """The chosen node, once there is one."""
     evicted: bool = False
     settled: bool = False
     """Whether the victims have terminated."""
@@ -74,6 +81,7 @@ class PreemptionBoards:
             node for comparison in reversed(preemption.rounds) for node, _ in comparison.costs
         )
         self.first = tuple(dict.fromkeys((preemption.nominated_node, *finalists, *self.searches)))
+        """The nodes that most deserve a row: the winner, then those that were ruled out last."""
         names = limit_names(cluster.table.names, self.first, nodes.MAX_DRAWN_NODES)
         hidden_count = len(cluster.table.names) - len(names)
         self.hidden = Hidden(hidden_count, rejected=hidden_count)
@@ -177,7 +185,7 @@ class PreemptionBoards:
             if number == progress.rounds:
                 row = row._replace(score=Score(values[row.name], name=NAMES[criterion]))
             if row.name not in comparison.left:
-                # A node that loses a later round would be a confusing rival.
+                # Compare with a node that is still in the race, not one that has lost since.
                 rival = progress.node or self.found.rounds[progress.rounds - 1].left[0]
                 why = _explain_loss(criterion, values[row.name], rival, values[rival])
                 tasks = replace_task_states(row.tasks, (task.name for task in row.tasks), "")
@@ -205,6 +213,7 @@ class PreemptionBoards:
             # Each victim adds 2³¹ to the sum, so usually their number alone decides.
             if len(fewest) < len(costs) and set(fewest) == set(comparison.left):
                 return "victims", {node: str(count) for node, count in counts.items()}
+            # Remove the multiples of 2³¹ that all sums share, so that the numbers are readable.
             min_victims = min(counts.values())
             costs = {node: cost - min_victims * SHIFT for node, cost in costs.items()}
         return comparison.criterion, {
@@ -238,6 +247,7 @@ def _explain_loss(criterion: str, value: str, rival: str, rival_value: str) -> W
 
 
 def _abbreviate_number(value: int) -> str:
+    """Write a large number with an exponent: 2147483648 becomes "2.1e9"."""
     return (
         str(value) if abs(value) < 100_000 else f"{value:.1e}".replace("e+0", "e").replace("+", "")
     )

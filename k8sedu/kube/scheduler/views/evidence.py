@@ -65,7 +65,7 @@ class LabelsInUse:
 
 
 class Evidence:
-    """The rules of one Pod, checked against all nodes."""
+    """The rules of one Pod, checked against all nodes. `sites` has each node with its Pods."""
 
     def __init__(
         self, pod: PodInfo, sites: Mapping[str, NodeWithPods], counter: SpreadCounter
@@ -96,6 +96,7 @@ class Evidence:
         return tuple(ZoneCount(labels.name_zone(value), name, numbers[value]) for value in numbers)
 
     def _count_by_rule(self, key: str) -> Iterator[tuple[Selector, dict[str, int]]]:
+        """Yield, for each rule with this topology key, its selector and its Pod count by domain."""
         for constraint, _ in self._constraints:
             if constraint.topology_key == key:
                 yield constraint.selector, self._spread_counts[constraint].pods
@@ -175,6 +176,7 @@ class Evidence:
         for constraint in hard:
             counts = self._spread_counts[constraint]
             value = node.labels.get(constraint.topology_key, "")
+            # `self_match` adds the new Pod, if the constraint selects it.
             pod_count = counts.pods.get(value, 0) + counts.self_match
             skew = pod_count - counts.minimum
             if skew <= constraint.max_skew:

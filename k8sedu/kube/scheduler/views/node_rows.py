@@ -2,6 +2,10 @@
 
 Unlike Borg, the filter counts every Pod on a node. Only when all nodes have failed does PostFilter
 look for victims, so the third stage is either Score or PostFilter.
+
+Borg shares these pictures, so a Pod is a `Task`, with its priority as `tag` and its color as
+`role`. A `Verdict` begins with its icon: "check" for a feasible node, "cross" for a rejected one,
+"swap" for a candidate for preemption, and "flag" for the nominated node.
 """
 
 from __future__ import annotations
@@ -166,6 +170,7 @@ def build_rejection_verdict(
     scarce = {resources[index]: index for index in find_shortages(row, request)}
     in_use = {}
     other_messages = []
+    # A message such as "Insufficient cpu" is replaced with numbers. The others stay words.
     for message in messages:
         name = (values_of(reasons.INSUFFICIENT, message) or {}).get("resource", "")
         index = scarce.get(name, scarce.get(RESOURCE_NAMES_IN_RUNS.get(name, "")))

@@ -74,6 +74,7 @@ def spans_namespaces(pods: Iterable[PodInfo]) -> bool:
 def describe_selection(term: Term, pod: PodInfo, *, names_namespace: bool) -> Words:
     """Describe the Pods that a term selects. A namespace other than the Pod's is always named."""
     pods = as_bilingual(format_selector(term.selector))
+    # An empty selector matches everything.
     if term.selector == Selector():
         pods = Words("Pods of any kind", "任何 Pod")
     namespace_selector = term.namespace_selector
@@ -123,6 +124,7 @@ def _describe_toleration(toleration: Toleration) -> Words:
         taints = say("every {x} taint", "所有 {x} 污点", x=toleration.effect)
     else:
         taints = Words("every taint", "所有污点")
+    # A cordon is a NoSchedule taint, and an empty key or effect matches every one.
     if not toleration.key and toleration.effect in {"", "NoSchedule"}:
         taints = say("{x}, even a cordon", "{x}，包括不可调度标记", x=taints)
     seconds = toleration.toleration_seconds

@@ -1,6 +1,10 @@
 """A run of the Kubernetes scheduler as a film: every scheduling cycle stage by stage, with the
 waiting, the evictions and the failures between them.
 
+Each step of the trace becomes one or more `Moment`s, each with a `Board` (the contents of the
+picture) and a caption. A cycle begins with a "pop" step, and ends with "assume" or "refuse". A
+frame's `more` has the parts that only Kubernetes has, such as Pods and the scheduling queue.
+
 Left out: the plugins one by one; `cycle` shows them for a single Pod.
 """
 
@@ -116,6 +120,7 @@ def film_of(shown: Sequence[Moment], **more: Any) -> Document:
         **more,
     }
     if more.get("start") is not None:
+        # Convert the number of a step of the run into the number of a moment.
         first = bisect_left(shown, more["start"], key=lambda moment: moment.step)
         settings["start"] = min(first, len(shown) - 1)
     return draw_film(shown, **settings)
@@ -145,8 +150,9 @@ def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
 
 
 def _show_steps(trace: Trace, steps: Sequence[Step], boards: RunBoards) -> Iterator[list[Moment]]:
-    """Yield the moments of each step."""
+    """Yield the moments of each step. The last picture before a pause also says why a Pod waits."""
     cycle: RunCycle | None = None
+    # Pod → its latest cycle, if that has neither chosen nor nominated a node.
     refusals: dict[str, RunCycle] = {}
     created_us: dict[str, int] = {}
     for step, following in zip_longest(steps, steps[1:]):
@@ -249,7 +255,9 @@ def cycle_at(
 
 
 def _find_seen_cordons(trace: Trace, pop: Step) -> set[str]:
-    """Return the cordons that the watch has surely reported. Any Pod may pass a newer one."""
+    """Return the cordoned nodes that the scheduler surely knows of, given the delay of its watch.
+    If a Pod passes one of these, it must tolerate the cordon.
+    """
     seen_us = pop.time_us - 1000 * trace.parameters.get("watch_ms", 0)
     last_seen = bisect_left(trace.steps, seen_us, key=lambda step: step.time_us) - 1
     earlier = trace[max(last_seen, 0)]
@@ -263,6 +271,7 @@ def _find_seen_cordons(trace: Trace, pop: Step) -> set[str]:
 def _show_step(
     step: Step, cycle: RunCycle | None, boards: RunBoards, created_us: dict[str, int]
 ) -> Iterator[Moment]:
+    """Yield the moments of one step. `cycle` is the latest one, which may be another Pod's."""
     if cycle is None or cycle.key != step.detail.get("pod"):
         yield (
             _show_binding(step, boards, created_us)

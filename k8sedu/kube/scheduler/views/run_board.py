@@ -2,6 +2,10 @@
 
 A node counts what the scheduler counts: its Pods, also those that are terminating or only assumed,
 and, as outlines, the Pods that are nominated for it.
+
+A run describes its workload as Borg does: a Pod has a *key* (`default/web-0`) and runs a *task*
+(`web/0`) of a *job* (`web`). A `Task` is a Pod as it is drawn, and a `Demand` is its request and
+its rules in words. A frame's `more` has the parts that only Kubernetes has.
 """
 
 from __future__ import annotations
@@ -70,22 +74,26 @@ class RunBoards:
         self._spans_namespaces = spans_namespaces(self.infos.values())
         self._owners = group_tasks(parameters)
         self._colors = color_owners(self._owners.values())
-        self._users = runs.user_colors(parameters.jobs) if colour == "user" else {}
+        self._user_colors = runs.user_colors(parameters.jobs) if colour == "user" else {}
         self._priorities = {task: self.job(task).priority for task in self.infos}
         self._departures: dict[str, list[Step]] = {}
+        """Node → the steps that evict Pods from it."""
         self._drains: dict[str, Step] = {}
-        self._tasks: dict[str, str] = {}
+        """Node → the first command that drains it."""
+        self._task_by_pod: dict[str, str] = {}
         self._arrivals_us: dict[str, int] = {} if steps else dict.fromkeys(parameters.jobs, 0)
         """Job → when its first Pod appears."""
         for step in steps:
             self._read_step(step)
         self._has_priorities = len(set(self._priorities.values())) > 1
-        self._pods: dict[tuple[str, str, State], Task] = {}
-        self._rows: dict[tuple[object, ...], Row] = {}
+        self._pod_cache: dict[tuple[str, str, State], Task] = {}
+        self._row_cache: dict[tuple[object, ...], Row] = {}
         self._demands = self._collect_timed_demands()
-        self._counter = SpreadCounter()
+        self._spread_counter = SpreadCounter()
         owned = dict.fromkeys((self._owners[task], info) for task, info in self.infos.items())
-        self._selections = tuple(note_selected_pods((info for _, info in owned), list(owned)))
+        self._selector_footnotes = tuple(
+            note_selected_pods((info for _, info in owned), list(owned))
+        )
         self._pod_with_topology_rule = next(
             (pod for pod in self.infos.values() if list_topology_keys([pod])), None
         )
@@ -103,16 +111,18 @@ class RunBoards:
         return _read_pod(namespace, pod.labels, pod.rules, release, is_terminating=is_terminating)
 
     def _read_step(self, step: Step) -> None:
+        """Note the priority, arrival, eviction or drain that a step reveals."""
         key = step.detail.get("pod", "")
         # Only the API server knows the value of a Pod's PriorityClass.
         if pod := frame_of(step).more.pods.get(key):
             self._priorities[pod.task] = pod.priority
-            self._tasks[key] = pod.task
+            self._task_by_pod[key] = pod.task
             self._arrivals_us.setdefault(pod.task.rpartition("/")[0], step.time_us)
         if step.kind == "submit":
             self._arrivals_us.setdefault(step.detail.job, step.time_us)
-        if step.kind == "terminate" and step.detail.why in DEPARTURES and key in self._tasks:
+        if step.kind == "terminate" and step.detail.why in DEPARTURES and key in self._task_by_pod:
             self._departures.setdefault(step.detail.node, []).append(step)
+        # An "order" is a command of the script, such as "drain n1".
         if step.kind == "order" and not step.detail.problem:
             verb, _, node = step.detail.order.partition(" ")
             if verb == "drain":
@@ -124,6 +134,7 @@ class RunBoards:
 
     def _collect_timed_demands(self) -> list[tuple[Demand, float]]:
         """Return what the Pods of each owner demand, and since when; those with rules first."""
+        # Pods with the same owner, request and rules form a group, which has one demand.
         since_us: dict[tuple[str, tuple[Words, ...]], float] = {}
         kinds: dict[tuple[str, tuple[Words, ...]], list[Task]] = {}
         for task, template in self.parameters.pods.items():
@@ -133,7 +144,8 @@ class RunBoards:
             arrival_us = self._arrivals_us.get(task.rpartition("/")[0], inf)
             since_us[kind] = min(since_us.get(kind, inf), arrival_us)
         kinds_of_owner = Counter(owner for owner, _ in kinds)
-        # A controller's rules outlive its first Pod.
+        # A demand goes by its owner's name if that is unambiguous. This includes a controller with
+        # a single Pod, because the rules also apply to that Pod's replacements.
         controllers = {
             self._owners[task] for task, pod in self.parameters.pods.items() if pod.owner
         }
@@ -155,16 +167,16 @@ class RunBoards:
 
     def pod(self, key: str, task: str, state: State = "") -> Task:
         """Return the Pod with this key, which runs this task."""
-        if (key, task, state) not in self._pods:
+        if (key, task, state) not in self._pod_cache:
             job = self.job(task)
             owner = self._owners[task]
             request = runs.vector(job.request, self.resources)
-            role = self._users.get(job.user) or self._colors[owner]
+            role = self._user_colors.get(job.user) or self._colors[owner]
             priority = self._priorities[task]
             pod = nodes.pod_task(shorten_pod_key(key), priority, self.resources, request, role=role)
             tag = pod.tag if self._has_priorities else ""
-            self._pods[key, task, state] = pod._replace(state=state, owner=owner, tag=tag)
-        return self._pods[key, task, state]
+            self._pod_cache[key, task, state] = pod._replace(state=state, owner=owner, tag=tag)
+        return self._pod_cache[key, task, state]
 
     def needs(self, task: str) -> Words:
         """Return the requirements of a task in words."""
@@ -196,12 +208,16 @@ class RunBoards:
             name: NodeWithPods(_read_node(name, node), pods.get(name, {}))
             for name, node in kube.nodes.items()
         }
-        return Evidence(info, sites, self._counter)
+        return Evidence(info, sites, self._spread_counter)
 
     def list_footnotes(self, step: Step) -> tuple[Footnote, ...]:
         """Return the footnotes about Pods. Runs up to 0.6.0 have not recorded their budgets."""
         budgets = step.expect_frame().more.get("budgets")
-        return (*self._selections, note_budgets(budgets)) if budgets else self._selections
+        return (
+            (*self._selector_footnotes, note_budgets(budgets))
+            if budgets
+            else self._selector_footnotes
+        )
 
     def board(
         self,
@@ -262,7 +278,7 @@ class RunBoards:
         node = frame.more.nodes.get(name)
         departures = self.recall_departures(frame, time_us, name)
         cache_key = name, node, pods, departures
-        if cache_key not in self._rows:
+        if cache_key not in self._row_cache:
             machine = frame.machines[name]
             trouble = _find_trouble(node)
             capacity = runs.vector(machine.capacity, self.resources)
@@ -277,10 +293,10 @@ class RunBoards:
                 pod_limit=self.source.pod_limits.get(name),
             )
             row = row._replace(verdict=_describe_changes(row, departures))
-            self._rows[cache_key] = (
+            self._row_cache[cache_key] = (
                 self.labels.describe(row, _read_node(name, node)) if node else row
             )
-        return self._rows[cache_key]
+        return self._row_cache[cache_key]
 
     def recall_departures(self, frame: RunFrame, time_us: int, node: str) -> tuple[Words, ...]:
         """Return notes on the Pods evicted from a node so far, and on what blocks its drain."""
@@ -302,10 +318,12 @@ class RunBoards:
 
     def _describe_departures(self, steps: Sequence[Step]) -> Words:
         """Name the Pods that have left a node for one reason, and those that preempted them."""
-        pods = [self.pod(step.detail.pod, self._tasks[step.detail.pod]) for step in steps]
+        pods = [self.pod(step.detail.pod, self._task_by_pod[step.detail.pod]) for step in steps]
         keys = dict.fromkeys(step.detail.get("by", "") for step in steps)
         preemptors = [
-            self.pod(key, self._tasks[key])._replace(tag="") for key in keys if key in self._tasks
+            self.pod(key, self._task_by_pod[key])._replace(tag="")
+            for key in keys
+            if key in self._task_by_pod
         ]
         by = _list_pods(preemptors) or Words("another Pod", "其他 Pod")
         return say(*DEPARTURES[steps[0].detail.why], pods=_list_pods(pods), by=by)
@@ -366,13 +384,14 @@ def _build_node(
 
 
 def _read_taint(text: str) -> Mapping[str, str]:
+    """Parse a taint such as `gpu=yes:NoSchedule`."""
     label, _, effect = text.rpartition(":")
     key, _, value = label.partition("=")
     return {"key": key, "value": value, "effect": effect}
 
 
 def _list_pods(pods: Sequence[Task]) -> str:
-    """Return Pods in the notation of chips."""
+    """List Pods by owner and priority: "web ×2 · 100, db-0 · 500"."""
     groups: dict[tuple[str, str | Words], list[str]] = {}
     for pod in pods:
         groups.setdefault((pod.owner, pod.tag), []).append(pod.name)

@@ -42,6 +42,9 @@ class RunCycle:
     """The moments of the cycle that begins with `pop` and has its verdicts in `outcome`. If the Pod
     preempts, `nomination` is the step in between. The nodes in `first` are sure to get a row.
     `cordoned` has the nodes whose cordon the scheduler has seen.
+
+    `begin`, the `show_…` methods and `catch_up` each advance `self.board`, so they must be called
+    in the order of the steps.
     """
 
     def __init__(
@@ -63,6 +66,7 @@ class RunCycle:
         assert recorded is not None, "the outcome of a cycle has verdicts"
         self.task = recorded.task
         self.verdicts: runs.Verdicts = recorded.machines
+        """Node → the reason against it ("" if it is feasible), and its score or None."""
         self.pod = boards.pod(self.key, self.task)
         self.name = self.pod.name
         self.node = nomination.detail.node if nomination else recorded.chosen
@@ -225,6 +229,7 @@ class RunCycle:
             return self._add_verdict(row, step, evidence)
         if node and (barrier := evidence.find_barrier(row.name)):
             return self._add_verdict(row, step, evidence, barrier)
+        # No cordon or taint keeps the Pod off the node now, so such a reason is outdated.
         reason, _ = self.verdicts.get(row.name, ("", None))
         is_lifted = reason == reasons.CORDONED or is_taint_message(reason)
         if old_node and node and old_node.labels == node.labels and not is_lifted:
@@ -232,6 +237,7 @@ class RunCycle:
         return row
 
     def _add_obstacles(self, rows: Iterable[Row]) -> Iterator[Row]:
+        """Add to each rejected node why preemption does not help there."""
         obstacles = explain_failure(self.outcome)
         for row in rows:
             verdict = row.verdict

@@ -122,6 +122,7 @@ def _describe_preemption(nomination: Step, why: Words) -> Words:
 def _explain_missing_replicas(trace: Trace) -> Iterator[Words]:
     pods = frame_of(trace[-1]).more.pods
     for keys in RunSource(trace.steps).list_ordered_replicas():
+        # Ordered replicas start one by one, so the first that is not running holds up the others.
         unready = [key for key in keys if key not in pods or pods[key].phase != "Running"]
         missing = [key for key in unready if key not in pods]
         if missing and unready[0] in pods:

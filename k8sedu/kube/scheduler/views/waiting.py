@@ -58,6 +58,8 @@ STATES = {
     "leaving": (POD_LOOKS["Terminating"].words, "tint:grey", 0.24),
 }
 """State → its label, its color, and the thickness of its band."""
+_PLACED_STATES = frozenset({"bound", "leaving"})
+"""The states in which a Pod no longer waits."""
 LABELED_SHARE = 0.06
 """A backoff that takes more than this share of the axis has room for its duration."""
 
@@ -78,6 +80,7 @@ def spans(trace: Trace) -> list[Span]:
             f"got a trace of {trace.system!r}, expected a trace from kube.scheduler.simulate with"
             " frames"
         )
+    # Each Pod has one open span, which is closed when the Pod changes its state or disappears.
     open_spans: dict[str, Span] = {}
     order: list[str] = []
     span_list: list[Span] = []
@@ -113,6 +116,7 @@ def _list_pod_states(kube: KubeParts) -> Iterator[tuple[str, tuple[str, int]]]:
         if pod not in waiting and pod_state.node:
             yield pod, ("leaving" if pod_state.phase == "Terminating" else "bound", 0)
         elif pod not in waiting:
+            # A Pod that is neither queued nor assumed is in its cycle, or about to be queued.
             yield pod, ("bound" if pod in kube.assumed else "active", 0)
 
 
@@ -214,7 +218,7 @@ def _describe_queues(
 
 def _format_title(trace: Trace, visible_spans: list[Span]) -> Words:
     """Return a title about the Pod that has waited longest."""
-    waits = [span for span in visible_spans if span.state not in {"bound", "leaving"}]
+    waits = [span for span in visible_spans if span.state not in _PLACED_STATES]
     if not waits:
         return Words("No Pod waits in the queue", "没有 Pod 在队列中等待")
     (pod,) = _choose_lanes(waits, 1)
@@ -262,7 +266,7 @@ def _choose_lanes(span_list: list[Span], limit: int) -> list[str]:
     """Return the Pods that waited longest, in the order in which they were created."""
     waited_us: dict[str, int] = {}
     for span in span_list:
-        wait_us = span.end_us - span.start_us if span.state not in {"bound", "leaving"} else 0
+        wait_us = span.end_us - span.start_us if span.state not in _PLACED_STATES else 0
         waited_us[span.pod] = waited_us.get(span.pod, 0) + wait_us
     longest = set(sorted(waited_us, key=lambda pod: -waited_us[pod])[:limit])
     return [pod for pod in waited_us if pod in longest]
@@ -298,7 +302,7 @@ def backoff_table(trace: Trace) -> pd.DataFrame:
     pods = RunPods(trace)
     rows = []
     for span in waits:
-        if span.state not in {"bound", "leaving"}:
+        if span.state not in _PLACED_STATES:
             name = span.pod.removeprefix("default/")
             seconds = (span.end_us - span.start_us) / 1e6
             owner = pods.owner_of(span.pod) or None

@@ -2,6 +2,9 @@
 
 A reason always compares two nodes. What the winner has in common with its rival decides nothing,
 however many points it is worth.
+
+Preemption compares its candidates in *rounds*, one criterion each. The lowest cost wins, so the
+cost of "latest_start" is the negated start time. A round's `left` has the nodes that survive it.
 """
 
 from __future__ import annotations

@@ -88,10 +88,12 @@ class EtcdObserver(Observer):
         )
 
     def _apply_entry(self, entry: Entry) -> Frozen:
+        """Apply an entry to the observer's store, and remember the result for the other members."""
         store = self._server.store
         old_revision = store.revision
         request = _abridge_request(request_of(entry)[1])
         self._server.apply(entry.index, entry.term, request, now_ms=0)
+        # `store.news` has the last transaction's changes, as pairs of a revision and a record.
         record = store.news[0][1] if store.revision > old_revision else None
         key = readable(record.key) if record else ""
         if record and store.revision <= self._last_revision:
@@ -99,6 +101,7 @@ class EtcdObserver(Observer):
             if key.startswith(self._keys):
                 self.log.stores[store.revision] = self._frame
                 self.log.writes.setdefault(key, {})[store.revision] = self.cluster.now_us
+        # The traced store collects events, which would pile up unread.
         for events in (store.index.events, store.backend.events):
             if events:
                 events.clear()

@@ -1,4 +1,10 @@
-"""Observe the kubelets: what keeps each Pod from running, and how much of that is a guess."""
+"""Observe the kubelets: what keeps each Pod from running, and how much of that is a guess.
+
+A `Trouble` is such an obstacle, and its `Culprit` is the field of the manifest to blame. Its
+`Basis` says how certain it is: it follows from the "manifest" alone, from the "imitation" of a
+known image, or from a "guess". A *refusal* is a warning with which the kubelet declines to start a
+container.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +64,7 @@ class KubeletObserver(Observer):
         """Keep a warning until its container starts."""
         notes = self._notes.setdefault(uid, _Notes())
         if event.container:
+            # The kubelet has reached a container, so nothing blocks the whole Pod any longer.
             notes.refusals.pop("", None)
         if event.reason == "Unhealthy":
             notes.probes[event.container, event.field.partition(".")[0]] = event
@@ -162,6 +169,7 @@ def _list_unknown_hosts(cluster: Cluster, pod: Pod, notes: _Notes) -> Iterator[s
         service_informer, _ = cluster.proxies.informers
         services = {service.key for service in service_informer.cache}
         services |= {"default/kubernetes", "kube-system/kube-dns"}
+        # Any two adjacent parts may be a Service and its namespace, as in `db-0.db.shop.svc`.
         labels = [*host.rstrip(".").split("."), pod.namespace]
         keys = {f"{namespace}/{name}" for name, namespace in pairwise(labels)}
         if all(labels) and not keys & services:
@@ -169,6 +177,7 @@ def _list_unknown_hosts(cluster: Cluster, pod: Pod, notes: _Notes) -> Iterator[s
 
 
 def _list_ports(worker: PodWorker) -> tuple[int, ...]:
+    """Return the ports on which a Pod listens; empty if they are not all known."""
     if not worker.runtime.has_network:
         return ()
     from k8sedu.kube.images.image_servers.servers import server_of  # it loads the shell
@@ -269,6 +278,7 @@ class _Inspection:
     def _list_failing_probes(self, record: ContainerRecord) -> Iterator[Trouble]:
         behavior = self.worker.runtime.behavior(record.name)
         for (name, kind), prober in self.worker.syncer.probers.probers.items():
+            # If the probe's result is still going to change, it is too early to blame it.
             is_early = behavior.changes_after_ms(kind, self.cluster.now_ms - record.started_ms)
             is_failing = name == record.name and prober.is_failing and not is_early
             if is_failing and (trouble := self._explain_probe(kind)):
@@ -284,6 +294,7 @@ class _Inspection:
         if probe is None:  # the script has added it
             basis: Basis = "imitation"
         elif probe.exec:
+            # Files that are known even for a container without an image do not depend on one.
             is_image_independent = knows_files(Container(), probe.exec.command)
             basis = self._find_basis(is_known=is_known or is_image_independent)
         elif misses_pod(self.worker.pod, probe) or not port_of(container, probe):
@@ -348,6 +359,7 @@ class _Inspection:
         shared_volumes = {
             mount.name for other in unknown_containers for mount in other.volume_mounts
         }
+        # In a real cluster, these volumes may hold files that the simulation does not know.
         opaque_volumes = {
             volume.name
             for volume in pod.spec.volumes
@@ -356,9 +368,11 @@ class _Inspection:
             or (volume.empty_dir is not None and volume.name in shared_volumes)
         }
         lacks_files = any(mount.name in opaque_volumes for mount in self.container.volume_mounts)
+        # A Pod that has looked up a host may depend on that host's responses.
         return "imitation" if is_known and not lacks_files and not self.notes.lookups else "guess"
 
     def _is_understood(self, container: Container) -> bool:
+        """Return whether the simulation imitates both a container's image and its whole script."""
         record = self.worker.runtime.seen.find(container.name)
         script = self.worker.runtime.commands.scripts.get(record.id) if record else None
         return is_imitated(container.image) and not (script and script.unknown.is_unsure)
@@ -375,6 +389,7 @@ class _Inspection:
         container = self.container
         scenario = self.cluster.scenario
         source, behavior = forecast_start(pod, container, scenario, self.cluster.settings)
+        # A negative count means that every pull fails.
         if source.failures < 0:
             yield Trouble(
                 kind="forecast",

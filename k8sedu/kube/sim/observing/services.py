@@ -34,7 +34,9 @@ class ServiceObserver(Observer):
         self.snapshots: list[Snapshot] = []
         self.has_policies = False
         self._seen: set[tuple[str, str]] = set()
+        """The pairs of a Service and a failure that have had a snapshot since the last line."""
         self._answered: set[str] = set()
+        """The Services that have answered once. Failures before that are not counted."""
 
     def attach(self, cluster: Cluster) -> None:
         """Keep the cluster."""
@@ -43,6 +45,7 @@ class ServiceObserver(Observer):
     def on_write(self, version: Version) -> None:
         """Keep the latest version of the objects that routing depends on."""
         self.has_policies |= version.object.kind == "NetworkPolicy"
+        # An object of any other kind goes into a throwaway dictionary.
         by_key = self.objects.get(version.object.kind, {})
         by_key[version.object.key] = version.object
         if version.is_gone:
@@ -54,6 +57,7 @@ class ServiceObserver(Observer):
             self._seen.clear()
             self.snapshots.append(self.take_snapshot(kind, actor, detail))
         if "revision" in detail:
+            # A write is named after the kind of its object, such as "Pod".
             kind = detail["object"].partition("/")[0]
         if kind == "synced" or kind in self.objects:
             last = self.snapshots[-1].step
@@ -119,6 +123,7 @@ class ServiceObserver(Observer):
             request for request in self.requests[lead_in_start:skipped] if not request.failure
         ]
         recent.requests = [*answers, *self.requests[skipped:]]
+        # A snapshot has the number of requests before it, which must not include the dropped ones.
         skipped -= len(answers)
         recent.snapshots = [Snapshot(opening, self.snapshots[first - 1].state, len(answers))]
         for index, (step, state, count) in enumerate(self.snapshots[first:], 1):

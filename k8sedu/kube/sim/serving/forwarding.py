@@ -17,7 +17,9 @@ from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.kube.sim.curl import ConnectionResult, Curl
 
 HEAD = re.compile(rb"([A-Z]+) (\S+) HTTP/1\.[01]\r?\n")
+"""The first line of a request, such as `GET /a HTTP/1.1`."""
 END = b"\r\n\r\n"
+"""The empty line that ends the headers."""
 CLOSE = ("Connection", "close")
 
 
@@ -77,6 +79,7 @@ class PodConnection:
     def receive(self, data: bytes) -> bytes:
         """Return the response to the data, which is empty while a request is not complete."""
         self._received += data
+        # The second match recognizes a first line whose line break has not arrived yet.
         if HEAD.match(self._received) is None and not HEAD.match(self._received + END):
             return self._exchange_plain_text()
         request = read_request(self._received)

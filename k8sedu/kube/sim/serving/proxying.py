@@ -25,6 +25,7 @@ from k8sedu.kube.sim.curl_errors import SILENT
 
 PATH = re.compile(r"(/api/v1/namespaces/([^/]+)/(pods|services)/([^/]+)/proxy)(/.*)?")
 LINK = re.compile(r"""(\b(?:href|src|action)=["'])(/(?!/))""")
+"""The start of a link to a path on the same host: `href="/`, but not `href="//`."""
 MOVED = 301
 CREDENTIALS = ("authorization", PREFIX)
 """The headers that contain a token, which the Pod must not see."""
@@ -53,6 +54,7 @@ def proxy_request(request: Request, curl: Curl, check: Callable[[Request], None]
         check(request._replace(path=prefix))
     except ApiError as error:
         return refusal(error)
+    # Redirect `…/proxy` to `…/proxy/`, so that relative links in the page work.
     if path is None and request.method in {"GET", "HEAD"}:
         return Answer(MOVED, headers=(("Location", f"{prefix}{target}"),))
     try:

@@ -17,8 +17,10 @@ from k8sedu.text.control_characters import one_line
 HIDDEN = "***"
 MAX_LOGGED_CHARACTERS = 2_000
 _PARAMETER = re.compile(r"(?<=[?&])([^=&]*)=[^&]*")
+"""One `name=value` in the query of a URL."""
 _CREDENTIAL = re.compile(r"token|password|authorization", re.IGNORECASE)
 _ACCOUNT_TOKEN = re.compile(r"\beyJ[\w-]+\.eyJ[\w.-]+")
+"""A JSON Web Token. Its first two parts are JSON objects in Base64, which begin with `eyJ`."""
 _PREFIX = re.compile(r"^/[\w-]{32}(?=/|\?|$)")
 """The token of another cluster in front of a path, as an outdated address has it."""
 
@@ -45,6 +47,7 @@ def redact_for_log(text: str, token: str) -> str:
     ... )
     /api?limit=5&%74oken=*** ***\x1b[2J
     """
+    # The final cut comes after masking, because half a token would not be recognized.
     text = _PARAMETER.sub(_mask_credential, text[: 2 * MAX_LOGGED_CHARACTERS])
     if token and token in unquote(text):
         text = unquote(text).replace(token, HIDDEN)

@@ -99,6 +99,7 @@ class Supervisor:
             self.cluster.later(delay_us, action)
 
     def _back_off(self, part: str) -> int:
+        """Record a crash of this part, and return the delay before its restart."""
         now_us = self.cluster.now_us
         last_delay_us, last_crash_us = self._back_offs.get(part, (0, 0))
         should_reset = not last_delay_us or now_us - last_crash_us > BACK_OFF_RESET_US
@@ -113,6 +114,7 @@ class Supervisor:
         return next(filter(None, names), "")
 
     def _name_component(self, owner: object) -> str:
+        """Return the component that this `self` of a stack frame belongs to; empty if none."""
         if isinstance(owner, Worker):
             return owner.connection.name
         if isinstance(owner, Kubelet | Proxy):

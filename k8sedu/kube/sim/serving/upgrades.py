@@ -47,6 +47,9 @@ BINARY = "binary.k8s.io"
 FORWARD = "SPDY/3.1+portforward.k8s.io"
 KINDS = {"stdout": 1, "stderr": 2, "error": 3}
 """Type of a SPDY stream → the corresponding WebSocket channel."""
+_STDIN_CHANNEL = b"\0"
+_CLOSE_STDIN = b"\xff\0"
+"""Channel 255 signals the end of the channel whose number follows."""
 MISSING = 'kubectl exec needs the package "wsproto"; `k8sedu doctor` says how to install it'
 MakeTerminal = Callable[[Callable[[int, bytes], None], Callable[[float], bool]], Conversation]
 """Takes a function that sends data on a channel, and one that waits for some seconds and returns
@@ -65,6 +68,8 @@ class UpgradeError(K8sEduError, ValueError):
 
 class WebSocket:
     """One WebSocket, whose upgrade request has already been read.
+
+    `known` has the supported subprotocols, the preferred one first.
 
     Raises:
         UpgradeError: wsproto is not installed, or none of the requested protocols is supported.
@@ -86,6 +91,7 @@ class WebSocket:
         self._send_lock = threading.Lock()
         self._is_closed = False
         self._protocol = WSConnection(ConnectionType.SERVER)
+        # wsproto must parse the handshake itself, so the request is rebuilt for it.
         lines = [f"{name}: {value}" for name, value in headers.items()]
         self._protocol.receive_data("\r\n".join([f"GET {path} HTTP/1.1", *lines, "", ""]).encode())
         handshake = next(iter(self._protocol.events()))
@@ -144,9 +150,9 @@ def exec_by_websocket(web: WebSocket, make: MakeTerminal) -> None:
         web.close()
         return
     for message in inbox:
-        if message[:1] == b"\0":
+        if message.startswith(_STDIN_CHANNEL):
             is_over = terminal.type(message[1:])
-        elif message[:2] == b"\xff\0":  # the end of stdin
+        elif message.startswith(_CLOSE_STDIN):
             is_over = terminal.end_of_input()
         if is_over:
             break
@@ -161,7 +167,7 @@ def send_by_websocket(web: WebSocket, data: bytes) -> None:
 
 def _extract_keystrokes(message: bytes) -> bytes:
     """Return the keystrokes in a message."""
-    return message[1:] if message[:1] == b"\0" else b""
+    return message[1:] if message.startswith(_STDIN_CHANNEL) else b""
 
 
 def forward_by_websocket(web: WebSocket, ports: list[int], answer: Forward) -> None:

@@ -1,4 +1,8 @@
-"""Draw a node: its name and notes, its Pods, a bar for each resource, and its verdict and score."""
+"""Draw a node: its name and notes, its Pods, a bar for each resource, and its verdict and score.
+
+A node is a card or, in a large cluster, a single line; `layout.Slots` says where its parts go.
+Coordinates are relative to the node's upper left corner, and the `y` of a text is its middle.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,7 @@ def draw_node(
 ) -> tuple[Shape, ...]:
     """Draw a node, or the sum of the nodes in `names`, and a `request` that does not fit on it."""
     shape_id = f"node/{row.name}" if len(names) == 1 else f"rest/{row.name}"
+    # Drop what a cached drawing does not need, here and below, so that the cache hits more often.
     undecided_row = row._replace(verdict=None, score=None, victims=())
     parts = list(_draw_state(shape_id, undecided_row, names, style))
     if row.verdict:
@@ -137,6 +142,7 @@ def _draw_notes(shape_id: str, row: Row, style: Style) -> Iterator[Shape]:
         )
         extra_width = max(min(math.ceil(widest(full_text) - slot.w), free_width), 0)
         slot = slot._replace(x=slot.x - extra_width, w=slot.w + extra_width)
+    # Notes that share a card's first line with the name are aligned to the right.
     is_beside_name = style.slots.is_card and slot.y == style.slots.name.y
     draw_text = muted_right if is_beside_name else muted_text
     x = slot.x + slot.w if is_beside_name else slot.x
@@ -171,6 +177,7 @@ def _draw_arrivals(
 
 
 def _locate_bar(resource_index: int, slots: Slots) -> Area:
+    """Return the area of a resource's bar, between its unit and its numbers if it has any."""
     x, y, width, _ = slots.bars
     if slots.has_numbers:
         top = y + LINE * resource_index - BAR_HEIGHT // 2

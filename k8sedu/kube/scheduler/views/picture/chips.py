@@ -1,4 +1,6 @@
-"""Pods as chips. A chip has the size of its name, whatever its Pods request."""
+"""Draw Pods as chips: small rounded labels such as "web ×3 · 100" (owner, count, priority). A chip
+has the size of its text, whatever its Pods request.
+"""
 
 from __future__ import annotations
 
@@ -88,6 +90,7 @@ def _name_chip(pods: Sequence[Task], labels: Labels, detail: Detail) -> str:
     text = labels[first.owner or first.name]
     if len(pods) > 1:
         text = f"{text} ×{len(pods)}"
+    # A Pod with a state takes part in the decision, so it keeps its name and priority (`tag`).
     elif first.state or (detail == "names" and _has_plain_name(first)):
         text = labels[first.name]
     has_priority = first.tag and (first.state or detail != "owners")
@@ -117,6 +120,7 @@ def fit_pods(
     pods: tuple[Task, ...], labels: Labels, room: float, lines: int
 ) -> tuple[PlacedChip, ...]:
     """Lay out Pods in a number of lines, with as much detail as fits."""
+    # Try the full names first, and then the shortened `labels` with less and less detail.
     placements = flow_chips(group_pods(pods, NO_LABELS), room)
     if _has_room(placements, room, lines):
         return tuple(placements)
@@ -138,7 +142,9 @@ def _has_room(placements: Sequence[PlacedChip], room: float, lines: int) -> bool
 
 
 def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[PlacedChip, ...]:
-    """Replace the chips that do not fit with a count. Small groups without a state go first."""
+    """Replace the chips that do not fit with a count such as "+5". The acting Pod is kept longest,
+    then the other Pods with a state, and then the largest groups.
+    """
     ranking = sorted(
         range(len(chips)),
         key=lambda index: (
@@ -147,6 +153,7 @@ def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[
             -len(chips[index].pods),
         ),
     )
+    # Start from a generous estimate of how many chips fit, and drop one at a time.
     max_chips = min(len(chips), lines * max(int(room // (2 * PADDING)), 0))
     for count in range(max_chips, -1, -1):
         visible_chips = [chips[index] for index in sorted(ranking[:count])]
@@ -160,7 +167,9 @@ def _collapse_overflow(chips: Sequence[Chip], room: float, lines: int) -> tuple[
 
 @lru_cache(maxsize=1024)
 def draw_chip(own: str, chip: Chip, x: float, y: float) -> Group:
-    """Draw a chip that begins at `x`, with its middle at `y`. Pointing at it lists its Pods."""
+    """Draw a chip with the shape ID `own`, which begins at `x` and has its middle at `y`. Pointing
+    at it lists its Pods.
+    """
     first = chip.pods[0]
     role = "grey" if chip.is_rest else first.role
     box_style: dict[str, Any] = {"fill": f"tint:{role}", "stroke": role, "width": 1}

@@ -1,6 +1,9 @@
 """A board in words: the queue, the rules, each node with its Pods, and the decision so far.
 
 A verdict has a row of its own, because it changes far more often than its node does.
+
+A `Row` is a node, and a `StateRow` is a row of the description. The latter also names the part of
+the picture that it describes, such as "nodes" or "queue".
 """
 
 from __future__ import annotations

@@ -39,7 +39,11 @@ class NodeGroup(NamedTuple):
 
 
 def fold_nodes(rows: Sequence[Row], subjects: Container[str], max_lines: int) -> list[NodeGroup]:
-    """Return the nodes of each line. Zones never mix, and each of the `subjects` stays alone."""
+    """Return the nodes of each line. Zones never mix, and each of the `subjects` stays alone.
+
+    Start with as few lines as possible, and split them by one of the `GROUPING_KEYS` after another,
+    wherever the result still fits into `max_lines`.
+    """
     lines = _split_line(rows, lambda row: (row.zone, row.name if row.name in subjects else ""))
     for grouping_key in GROUPING_KEYS:
         spare_lines = max_lines - len(lines)
@@ -50,9 +54,11 @@ def fold_nodes(rows: Sequence[Row], subjects: Container[str], max_lines: int) ->
         lines = []
         for line in fullest_first:
             parts = _split_line(line, grouping_key)
-            if len(parts) - 1 > spare_lines:
+            added_lines = len(parts) - 1
+            if added_lines > spare_lines:
                 parts = [line]
-            spare_lines -= len(parts) - 1
+            else:
+                spare_lines -= added_lines
             lines += parts
     order = {row.name: number for number, row in enumerate(rows)}
     lines.sort(key=lambda line: order[line[0].name])
@@ -115,10 +121,13 @@ def count_verdicts(feasible: int, rejected: int) -> list[Words]:
 
 
 def _merge_verdicts(rows: Sequence[Row]) -> Verdict | None:
+    """Return the verdict that these nodes share, or else one that counts their verdicts."""
     verdict = rows[0].verdict
     if len(set(map(_verdict_reasons, rows))) == 1:
+        # `asks` marks one node's shortage in its bars, and means nothing in their sum.
         return verdict._replace(asks=()) if verdict else None
     signs = list(map(_verdict_sign, rows))
+    # "check" marks a feasible node, "cross" a rejected one, and "swap" one that needs preemption.
     counts = count_verdicts(signs.count("check"), signs.count("cross") + signs.count("swap"))
     if all(row.verdict and row.verdict.sign == "cross" and row.verdict.asks for row in rows):
         counts = [Words("too little room on each", "每个都放不下")]
@@ -129,6 +138,7 @@ def _merge_verdicts(rows: Sequence[Row]) -> Verdict | None:
 
 
 def _merge_scores(rows: Sequence[Row]) -> Score | None:
+    """Return the score that these nodes share, or else the range of their totals."""
     scores = [row.score for row in rows if row.score]
     if len(scores) < len(rows):
         return None

@@ -1,4 +1,9 @@
-"""The parts around the nodes: the clock, the queue, the Pods' rules, and the plugins so far."""
+"""The parts around the nodes: the clock, the queue, the Pods' rules, and the plugins so far.
+
+The *strip* is the top line, with the clock and the queue. Below it, the *banner* ("pill" in shape
+IDs) shows each `Demand`: a Pod's request and rules. A `Rule` is something else: a plugin or a
+criterion of preemption, in the bottom line.
+"""
 
 from __future__ import annotations
 
@@ -166,6 +171,7 @@ def _draw_queue(
         titles = [Words("pending:", "等待中：")]
         groups = [tuple(pod for group in groups for pod in group)]
     shapes: list[Shape] = []
+    # The queue is aligned to the right, so its parts are drawn from the last to the first.
     for number, title in reversed(list(enumerate(titles))):
         placements = chips.fit_pods(
             groups[number], labels, right - left - widest(title) - chips.GAP, 1

@@ -115,7 +115,11 @@ class _Contents(NamedTuple):
 
 
 def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) -> Grid | None:
-    """Return the grid of cards for all states of the nodes in `rows`; None if it has no room."""
+    """Return the grid of cards for all states of the nodes in `rows`; None if it has no room.
+
+    For each arrangement of the zones, shrink the contents of a card until they fit. The arrangement
+    that needs the least shrinking wins.
+    """
     sizes = [len(names) for names in zones.values()]
     if not 0 < sum(sizes) <= MAX_CARDS:
         return None
@@ -152,6 +156,7 @@ def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) 
 
 def _list_arrangements(sizes: Sequence[int], area: Area) -> list[tuple[bool, int]]:
     """Return pairs: whether the zones are side by side, and the columns of cards in a zone."""
+    # An upright area, as on a phone, has a single column.
     if area.w < area.h:
         return [(False, 1)]
     columns = 2 if max(sizes) == 4 else min(max(sizes), MAX_COLUMNS)  # four cards form a square
@@ -180,6 +185,7 @@ def place_nodes(
             line, column = divmod(number, columns)
             left = x + inset + column * (slots.w + gap)
             corners[name] = left, y + heading + line * (slots.h + gap)
+        # Zones that are side by side are all as tall as the one with the most nodes.
         count = max(map(len, zones.values())) if is_beside else len(names)
         height = heading + math.ceil(count / columns) * (slots.h + gap) - (0 if title else gap)
         areas[title] = Area(x, y, width, height)
@@ -253,6 +259,7 @@ def _plan_card(contents: _Contents, rows: Collection[Row], width: float, height:
 
 
 def _divide_card(contents: _Contents, width: float, height: float, name_width: float) -> Slots:
+    """Stack the name, notes, Pods, bars and verdict, with the spare height between them."""
     spacing = (height - contents.height) // EXTRA_HEIGHT_SHARES
     room = width - 2 * PADDING
     name = Slot(PADDING, spacing + NAME_HEIGHT / 2 + 1, name_width)
@@ -279,7 +286,11 @@ def _divide_card(contents: _Contents, width: float, height: float, name_width: f
 
 
 def plan_line(rows: Collection[Row], form: Form, labels: Labels, *, has_zones: bool) -> Slots:
-    """Return the slots of a node that is one line. On a phone, that line wraps."""
+    """Return the slots of a node that is one line. On a phone, that line wraps.
+
+    From left to right, it has the name, the bars, the Pods, the notes and the verdict. The Pods get
+    the width that the others leave.
+    """
     width = form.width - 2 * (MARGIN + GAP if has_zones else MARGIN)
     middle = chips.PITCH / 2
     name_width = max(_name_width(rows, labels), COUNT_WIDTH)

@@ -44,7 +44,9 @@ class Plan(NamedTuple):
     cards: Grid | None
     slots: Slots
     labels: Labels
+    """Shortened names for chips and texts."""
     titles: Labels
+    """The names of the nodes, shortened to fit their headings."""
 
 
 class Picture:
@@ -54,6 +56,7 @@ class Picture:
         self._boards = boards
         self._is_live = is_live
         self._plans: dict[str, Plan] = {}
+        # Boards share the rows that do not change, so each of these is measured only once.
         self._rows = list({id(row): row for board in boards for row in board.rows}.values())
         self._names = Names(boards, self._rows)
         self._queues = queues.list_queues(boards)
@@ -99,6 +102,7 @@ class Picture:
         )
 
     def _plan_layout(self, form: Form) -> Plan:
+        """Reserve the room that any board needs above and below the nodes, and place the nodes."""
         boards = self._boards
         labels = self._names.labels
         demands = {_select_essential_demands(board.demands) for board in boards}
@@ -197,6 +201,7 @@ def _select_essential_demands(demands: tuple[Demand, ...]) -> tuple[Demand, ...]
 
 
 def _list_zones(rows: Iterable[Row]) -> dict[str, list[str]]:
+    """Return zone → its nodes. Nodes that never have a zone are listed under the empty name."""
     zone_of: dict[str, str] = {}
     for row in rows:
         zone_of[row.name] = row.zone or zone_of.get(row.name, "")
@@ -252,6 +257,7 @@ def _draw_zone(title: str, count: ZoneCount | None, area: Area) -> Group:
     number = count.number if count else ""
     text = join_with_commas((count.pods, number), as_bilingual(": ")) if count else ""
     name = title
+    # If room is short, first reduce the title "zone=a" to "a", and then shorten the count's label.
     if widest(title) + widest(text) > room:
         name = label_name(title.partition("=")[2], room - widest(number))
     if count and widest(name) + widest(text) > room:

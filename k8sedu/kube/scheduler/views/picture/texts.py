@@ -13,9 +13,11 @@ from k8sedu.stage.scenes.text_metrics import fit, text_width, wrap
 
 LINE = 16.0
 CLAUSE_WIDTHS = (240, 180, 140, 110, 90)
+"""The widths to which clauses are cut, in the order in which they are tried."""
 MIN_WIDTH_WITH_ENDING = 140
 """A narrower clause keeps only its beginning, since a taint's effect would leave no key."""
 KEY_PREFIX = re.compile(r"[a-z0-9-]+(?:\.[a-z0-9-]+)+/")
+"""The domain in the key of a label or a taint, such as `node.kubernetes.io/`."""
 SEMICOLON = Words("; ", "；")
 
 
@@ -32,6 +34,7 @@ def break_lines(text: Words, room: float, most: int, *briefs: Words) -> tuple[Wo
     >>> [line.en for line in break_lines(Words("no CPU; no RAM left", "不足"), 90, 2)]
     ['no CPU', 'no RAM left']
     """
+    # `Words` is a pair, so this gives all English wordings, and then all Chinese ones.
     languages = zip(text, *briefs, strict=True)
     lines = (_break_first_fitting(wordings, room, most) for wordings in languages)
     return tuple(Words(*pair) for pair in zip_longest(*lines, fillvalue=" "))
@@ -80,7 +83,9 @@ def _break_text(text: str, room: float, max_lines: int) -> list[str]:
 def _break_first_fitting(wordings: Sequence[str], room: float, max_lines: int) -> list[str]:
     for text in wordings:
         if lines := _break_text(_drop_prefixes(text), room, max_lines):
+            # Restore the prefixes if that takes no more lines.
             return _break_text(text, room, len(lines)) or lines
+    # No wording fits, so the last one is cut off.
     lines = wrap(_drop_prefixes(wordings[-1]), room)
     limited_lines = [*lines[: max_lines - 1], " ".join(lines[max_lines - 1 :])]
     return [fit(line, room) for line in limited_lines if line]

@@ -4,6 +4,10 @@ A restart or a late notification may cost time, but it must not change which obj
 end. The run without faults may be the wrong one of the two, however (see `final_state`). So a run
 is never blamed for a result that an object created in its final state has, too.
 
+A *promise* is a property of every correct controller, and a `Breach` is its violation; its step is
+-1 if no single step is to blame. An `Outcome` is a finished run, and its *baselines* are similar
+runs without faults. Objects are matched by *group*: the name without its random suffix, `web-*`.
+
 Source: Sieve (OSDI 2022), section 4.3 (differential oracles).
 """
 
@@ -63,6 +67,7 @@ def ends_alike(outcome: Outcome, baselines: Baselines) -> Breach | None:
     if not _is_comparable(outcome, baselines):
         return None
     for group, breach in _find_count_mismatches(outcome, baselines.run_without_faults()):
+        # A mismatch counts only if it shows against every baseline.
         others = (baselines.run_delayed(), *_run_with_final_spec(baselines))
         if all(group in dict(_find_count_mismatches(outcome, other)) for other in others):
             return breach
@@ -108,9 +113,8 @@ def _find_count_mismatches(outcome: Outcome, baseline: Outcome) -> Iterator[tupl
     user_deletions = _count_user_deletions(baseline)
     for api_object in objects:
         group = group_of(api_object)
-        if (
-            counts[group] <= expected[group] or group in user_deletions
-        ):  # the object may be created again
+        # The controller may rightly recreate what a person has deleted.
+        if counts[group] <= expected[group] or group in user_deletions:
             continue
         if not is_new(outcome, api_object):
             extra_write = _find_extra_writes(outcome, baseline, "create").get(group)
@@ -133,32 +137,22 @@ def _find_field_mismatch(outcome: Outcome, baselines: Baselines) -> Breach | Non
     for group, api_object in index_unique_objects(outcome).items():
         if group not in baseline_objects:
             continue
-        for path, (value, baseline_value) in differences(
-            api_object, baseline_objects[group]
-        ).items():
-            if path[0] == "status":
-                baseline = baselines.run_without_faults()
-                if not controls_status(outcome, api_object) and not controls_status(
-                    baseline, baseline_objects[group]
-                ):
-                    continue
-            if is_resource_version_copy(
-                outcome, value, baselines.run_without_faults(), baseline_value
+        baseline_object = baseline_objects[group]
+        for path, (value, baseline_value) in differences(api_object, baseline_object).items():
+            baseline = baselines.run_without_faults()
+            if path[0] == "status" and not (
+                controls_status(outcome, api_object) or controls_status(baseline, baseline_object)
             ):
+                continue  # another controller writes this status
+            if is_resource_version_copy(outcome, value, baseline, baseline_value):
                 continue
-            fresh_objects = filter(
-                None,
-                (
-                    index_unique_objects(other).get(group)
-                    for other in _run_with_final_spec(baselines)
-                ),
-            )
-            if any(path not in differences(api_object, other) for other in fresh_objects):
-                continue
-            delayed_object = index_unique_objects(baselines.run_delayed(seed=1)).get(group)
-            if delayed_object is not None and path not in differences(
-                delayed_object, baseline_objects[group]
-            ):
+            fresh_runs = _run_with_final_spec(baselines)
+            fresh_objects = (index_unique_objects(run).get(group) for run in fresh_runs)
+            if any(path not in differences(api_object, fresh) for fresh in fresh_objects if fresh):
+                continue  # a new object gets this value, too, so the baseline may be the wrong run
+            # The field counts only if it is the same with other times and another seed.
+            delayed = index_unique_objects(baselines.run_delayed(seed=1)).get(group)
+            if delayed is not None and path not in differences(delayed, baseline_object):
                 message = _describe_field_mismatch(
                     api_object, ".".join(path), value, baseline_value
                 )
@@ -305,9 +299,8 @@ def _find_extra_object(outcome: Outcome, other: Outcome) -> ApiObject | None:
     our_counts = Counter(map(group_of, objects))
     their_counts = Counter(map(group_of, other_objects))
     for api_object in objects:
-        if our_counts[group_of(api_object)] > their_counts[group_of(api_object)] and not is_new(
-            outcome, api_object
-        ):
+        group = group_of(api_object)
+        if our_counts[group] > their_counts[group] and not is_new(outcome, api_object):
             return api_object
     return None
 
@@ -351,6 +344,7 @@ def _find_extra_writes(outcome: Outcome, baseline: Outcome, verb: str) -> dict[s
         baseline_times = [write.time_us for write in expected.get(group, ())]
         allowed_recreations = user_deletions[group] if verb == "create" else 0
         if len(group_writes) > len(baseline_times) + allowed_recreations:
+            # Blame the first write that comes far too early, or else the first without a match.
             early = (
                 write
                 for write, time_us in zip(group_writes, baseline_times, strict=False)

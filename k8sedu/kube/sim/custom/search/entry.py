@@ -1,4 +1,8 @@
-"""The entry point of the search, which takes a controller and returns a run in which it fails."""
+"""The entry point of the search, which takes a controller and returns a run in which it fails.
+
+A *promise* is a property of every correct controller, and a *breach* is its violation. A `Person`
+has the commands of a simulated user, and the *subjects* are the objects of the controller's kind.
+"""
 
 from __future__ import annotations
 
@@ -153,6 +157,7 @@ def prepare_users(controller: Controller, manifest: str) -> tuple[dict[str, str]
         metadata = {"metadata": {"name": NAMES[0]}}
         subjects = [{"apiVersion": cls.API_VERSION, "kind": cls.KIND, **metadata, **spec}]
     first = subjects[0]
+    # The search needs two objects, so a single one is copied under another name.
     if len(subjects) == 1:
         name = NAMES[0] if first["metadata"]["name"] == NAMES[1] else NAMES[1]
         subjects.append({**first, "metadata": {**first["metadata"], "name": name}})
@@ -200,6 +205,7 @@ def film(hunt: ControllerSearch, finding: Finding) -> Trace:
     controller_writes = outcome.own_writes()
     if outcome.is_endless and not breach.has_cause and len(controller_writes) > SHOWN_WRITES:
         last_step = controller_writes[SHOWN_WRITES].step
+    # -1 means that no step is to blame. Then the violation takes the place of the run's last step.
     steps = outcome.steps[: last_step + 1] if last_step >= 0 else outcome.steps[:-1]
     explanation = explain_breach(outcome, breach, hunt.variants.cause_in(outcome.lines))
     detail = Frozen(

@@ -20,7 +20,9 @@ Fields: TypeAlias = dict[tuple[str, ...], Any]
 """The path of a field → its value."""
 TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 RANDOM_END = re.compile(r"-(?=[a-z]*[0-9])[a-z0-9]{4,}$")
+"""A suffix that looks generated, such as `-x7k2p`: at least four characters, with a digit."""
 A_TIME = "a time"
+"""The placeholder for a masked time."""
 UID = re.compile(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
 _NODE_NAMES_AND_IPS = (*NODE_NUMBERS, *map(node_ip, NODE_NUMBERS.values()))
 NODE = re.compile(rf"\b({'|'.join(map(re.escape, _NODE_NAMES_AND_IPS))})\b")
@@ -63,8 +65,8 @@ def extract_desired_state(api_object: ApiObject) -> Fields:
 
 
 def group_of(found: ApiObject) -> str:
-    """Return the name of an object without its random suffix: `Pod web-*`. The controller may have
-    generated this suffix itself.
+    """Return the name of an object without its random suffix: `Pod default/web-*`. The controller
+    may have generated this suffix itself.
     """
     meta = found.metadata
     masked_name = RANDOM_END.sub("-*", UID.sub("*", meta.name))
@@ -99,6 +101,7 @@ def _mask_volatile_parts(value: Any) -> Any:
             if name != "observedGeneration"
         }
     if isinstance(value, list | tuple):
+        # A list whose items all have a type and a status is a list of conditions.
         if value and all(
             isinstance(item, Mapping) and {"type", "status"} <= {*item} for item in value
         ):
@@ -106,6 +109,7 @@ def _mask_volatile_parts(value: Any) -> Any:
         return [_mask_volatile_parts(child) for child in value]
     if isinstance(value, str):
         return A_TIME if TIME.match(value) else NODE.sub("a node", UID.sub("a UID", value))
+    # A number with a fraction is taken for a time in seconds.
     return A_TIME if isinstance(value, float) and not value.is_integer() else value
 
 
@@ -129,10 +133,9 @@ def differences(ours: ApiObject, theirs: ApiObject) -> dict[tuple[str, ...], tup
     for path in {**second, **first}:
         our_value = first.get(path)
         their_value = second.get(path)
-        is_different = our_value != their_value and first_sorted.get(path) != second_sorted.get(
-            path
-        )
-        if is_different and A_TIME not in (our_value, their_value):
+        differs_when_sorted = first_sorted.get(path) != second_sorted.get(path)
+        is_time = A_TIME in (our_value, their_value)
+        if our_value != their_value and differs_when_sorted and not is_time:
             differing[path] = (our_value, their_value)
     return differing
 

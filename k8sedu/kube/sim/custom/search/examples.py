@@ -142,7 +142,9 @@ def _has_required_fields(schema: Mapping[str, Any]) -> bool:
 def _generate_edge_cases(
     value: Any, schema: Mapping[str, Any], path: tuple[str, ...], *, is_strict: bool
 ) -> Iterator[Change]:
-    """Yield the edges of a value, including those that the schema forbids."""
+    """Yield the edge cases of a value, including those that the schema forbids. With `is_strict`,
+    any field may be removed; otherwise, only lists, maps and the entries of maps.
+    """
     if isinstance(value, dict):
         for field, field_schema in _map_field_schemas(schema, value).items():
             if field not in value:
@@ -154,6 +156,7 @@ def _generate_edge_cases(
             yield from _generate_edge_cases(
                 value[field], field_schema, (*path, field), is_strict=is_strict
             )
+            # The API server would fill in a field with a default again.
             if is_removable and "default" not in field_schema:
                 yield Change((*path, field), None)
     elif isinstance(value, list):

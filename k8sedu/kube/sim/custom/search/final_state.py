@@ -7,6 +7,9 @@ Some differences are harmless, such as a counter of updates or a random password
 therefore counts only in what depends on the spec, which means that it also differs between new
 objects with the earlier spec and the final one.
 
+The run with the new object is the *fresh* run. `specs` has each spec that the object has had, so
+the last is the final one. `comparisons` explains promises, baselines and groups.
+
 Source: Acto (SOSP 2023), section 3.3 (the differential oracle and the consistency oracle).
 """
 
@@ -41,7 +44,7 @@ from k8sedu.kube.sim.kubectl_user import NAME as PERSON
 from k8sedu.language import Words, plural, sentences
 
 PROBES = (1, 3)
-"""The values with which the search finds out what a number in the spec stands for."""
+"""Trial values for a number in the spec. A count or field that equals each in turn mirrors it."""
 EMPTY: tuple[Any, ...] = (None, {}, [])
 
 
@@ -55,10 +58,13 @@ def follows(outcome: Outcome, baselines: Baselines) -> Breach | None:
         if (message := _describe_ignored_zero(outcome, baselines, specs[-1], path)) is not None:
             return Breach("follows", message, -1, has_cause=True)
     earlier_specs = [spec for spec in specs[:-1] if spec != specs[-1]]
-    if not earlier_specs or any(
+    was_scaled_to_zero = any(
         dict(leaves(spec)).get(path) for spec in earlier_specs for path in zero_paths
-    ):
-        return None  # after scaling to 0, what once waited for a Pod may stay
+    )
+    # An object that was created once a Pod was ready may stay after scaling to 0, but a fresh run
+    # would never create it.
+    if not earlier_specs or was_scaled_to_zero:
+        return None
     fresh_run = baselines.run_created_with(specs[-1])
     mismatches = (
         *_describe_object_mismatches(outcome, fresh_run, baselines, earlier_specs),
@@ -101,6 +107,7 @@ def _describe_object_mismatches(
     actual = _count_groups(outcome)
     expected = _count_groups(fresh_run)
     kind = outcome.controller.kind
+    # Look for surplus objects first, and then, with the runs swapped, for missing ones.
     for run, counts, other_counts in ((outcome, actual, expected), (fresh_run, expected, actual)):
         for api_object in filterfalse(is_history, run.list_created_objects()):
             group = group_of(api_object)
@@ -110,7 +117,7 @@ def _describe_object_mismatches(
                 _count_groups(baselines.run_created_with(spec))[group] == expected[group]
                 for spec in earlier_specs
             ):
-                continue
+                continue  # the count does not depend on the spec
             name = title(api_object)
             if group.endswith("*"):
                 name = f"{group.partition('/')[2][:-1]}…"
@@ -155,9 +162,10 @@ def _describe_field_mismatches(
             old_values = _collect_differing_values(
                 group, path, new, [baselines.run_created_with(spec) for spec in specs[:-1]]
             )
-            if not old_values or (
-                is_status and value not in old_values
-            ):  # a status may record the past
+            if not old_values:
+                continue  # the field does not depend on the spec
+            # A status may record the past, so it is wrong only if it is stuck at an old value.
+            if is_status and value not in old_values:
                 continue
             if _collect_differing_values(
                 group, path, new, [baselines.run_created_with(specs[-1], seed=1)]
@@ -210,6 +218,7 @@ def _describe_ignored_zero(
     ]
     probes = [_collect_amounts(run) for run in runs]
     field = ".".join(("spec", *path))
+    # A wrong status usually reflects another mistake, so it is examined last.
     status_last = sorted(_collect_amounts(outcome).items(), key=lambda item: "status" in item[0])
     for key, value in status_last:
         is_copy = [str(probe.get(key)) for probe in probes] == [*map(str, PROBES)]
@@ -235,7 +244,10 @@ def _describe_amount(outcome: Outcome, key: tuple[str, ...], value: Any) -> Word
 
 
 def _collect_amounts(outcome: Outcome) -> Fields:
-    """Return the number of objects of each kind, and the fields of each group's only object."""
+    """Return the number of objects of each kind, and the fields of each group's only object.
+
+    A number has the key `(kind,)`, and a field has the key `(group, *path)`.
+    """
     kinds = Counter(
         api_object.KIND for api_object in filterfalse(is_history, outcome.list_created_objects())
     )

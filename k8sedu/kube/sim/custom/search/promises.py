@@ -1,6 +1,10 @@
 """What every controller promises, whatever it does. Each promise is a function that reads a run and
 returns how it was broken. Those that compare several runs are in `comparisons` and
 `final_state`.
+
+An `Outcome` is a finished run, and a `Breach` is a broken promise; its step is -1 if no single step
+is to blame. A *call* is one run of the reconcile function, for one *subject*. A run `is_endless` if
+it was cut off at the limit of writes or requests.
 """
 
 from __future__ import annotations
@@ -92,6 +96,7 @@ def _describe_endless_loop(outcome: Outcome, alive: Mapping[str, ApiObject]) -> 
     """
     writes = outcome.own_writes()
     if len(writes) < MAX_CONTROLLER_WRITES:
+        # So it is the limit of requests that has ended the run.
         message = Words(
             f"It does not stop: it has sent {MAX_CONTROLLER_REQUESTS:,} requests.",
             f"它停不下来：已经发送了 {MAX_CONTROLLER_REQUESTS:,} 个请求。",
@@ -102,6 +107,7 @@ def _describe_endless_loop(outcome: Outcome, alive: Mapping[str, ApiObject]) -> 
     uids = {api_object.metadata.uid for api_object in alive.values()}
     if (call is not None and call.detail.object not in alive) or (owners and not owners & uids):
         return None
+    # The rate is measured over the second half of the writes.
     count = len(writes) // 2
     took_s = (writes[-1].time_us - writes[-count].time_us) / 1e6
     message = Words(
@@ -169,6 +175,7 @@ def _check_spares_others(outcome: Outcome, _: Baselines) -> Breach | None:
 
 def _check_keeps_user_fields(outcome: Outcome, _: Baselines) -> Breach | None:
     """Check that the controller does not overwrite fields that a person has set."""
+    # By UID: the fields that a person has set, and all fields after the previous write.
     user_fields: dict[str, Fields] = {}
     previous_fields: dict[str, Fields] = {}
     for write in outcome.writes:
@@ -219,6 +226,7 @@ def _check_cleans_up(outcome: Outcome, _: Baselines) -> Breach | None:
             )
             return Breach("cleans up", message, -1)
     gone_names = set(map(format_object_name, deleted.values()))
+    # A name that has been reused may rightly have children again.
     gone_names -= set(map(format_object_name, outcome.objects))
     remaining_uids = {api_object.metadata.uid for api_object in outcome.objects}
     deletion_step = max(

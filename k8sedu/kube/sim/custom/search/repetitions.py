@@ -27,6 +27,7 @@ def find_recreation_loop(outcome: Outcome) -> Breach | None:
     end_us = outcome.writes[-1].time_us if outcome.is_endless else outcome.end_us
     for recreations in _collect_recreations(outcome).values():
         _, last_creation = recreations[-1]
+        # The loop counts as endless if it repeats, and is still going in the run's second half.
         if len(recreations) >= 2 and last_creation.time_us > end_us // 2:
             (_, first), (deletion, second) = recreations[:2]
             message = _describe_loop(outcome, deletion, first, second)
@@ -42,9 +43,9 @@ def _collect_recreations(outcome: Outcome) -> dict[str, list[tuple[Write, Write]
     for write in outcome.writes:
         group = group_of(write.object)
         is_by_controller = write.actor in outcome.actors
-        if write.verb == "delete" and not (
-            is_by_controller and outcome.pause_us
-        ):  # that may be a schedule
+        # A controller that has planned its next call may delete objects on a schedule.
+        may_be_scheduled = is_by_controller and outcome.pause_us
+        if write.verb == "delete" and not may_be_scheduled:
             deletions.setdefault(group, write)
         if write.is_gone or write.verb == "delete":
             gone_us[group] = write.time_us

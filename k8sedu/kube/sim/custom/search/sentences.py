@@ -4,6 +4,10 @@ The run contains everything that is needed for this sentence. Each call of the c
 which records what the function had read and which newer versions existed at that moment. Each fault
 is a step, too. So this module reads the run backwards from the wrong write to find the reason, and
 does not have to guess it from the code.
+
+Steps refer to each other by index, and a negative index means that there is no such step.
+`detail.because` is a step's cause. `detail.newer` pairs each outdated object in the cache with the
+step that wrote its current version. Each `_explain_…` function returns None if it does not apply.
 """
 
 from __future__ import annotations
@@ -205,6 +209,7 @@ def _explain_self_notification(outcome: Outcome, breach: Breach) -> Words | None
 def _explain_missing_watch(outcome: Outcome, breach: Breach) -> Words | None:
     """Say that the last call has read a kind whose later changes do not lead to a call."""
     calls = [step for step in outcome.steps if step.kind in {"call", "read"}]
+    # This applies only to a user's own promise that is broken at the end of the run.
     if breach.step >= 0 or breach.promise in PROMISES or not calls:
         return None
     last_reads = _trace_reads(outcome, calls[-1].index)

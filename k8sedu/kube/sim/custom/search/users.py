@@ -4,6 +4,9 @@ They omit an optional field, remove a key, ask for 0 or choose a long name. They
 an object of their own with a child's name, or leave everything alone for a long time. None of this
 needs a fault, so each story costs only a few runs.
 
+A `Story` is a sequence of a user's commands. A *child* is an object that the controller creates,
+and a *namesake* is a user's own object with a child's name.
+
 Source: Acto (SOSP 2023), section 3.2, which also removes fields and tries boundary values.
 """
 
@@ -103,6 +106,7 @@ class Users:
         metadata_fields = (self._field_schemas.get("metadata") or {}).get("properties") or {}
         name_schema = metadata_fields.get("name") or {}
         length = min(int(name_schema.get("maxLength", LONG_NAME)), 253)
+        # The names are `web-with-a-looo…ong-a` and `…-b`, each with exactly `length` characters.
         stem = f"{self._person.name}-with-a-l".ljust(length - 4, "o") + "ng-"
         names = [f"{stem[: length - 1]}{letter}" for letter in "ab"]
         commands = [self._variants.create(self._spec, "long-name", name=name) for name in names]
@@ -129,6 +133,7 @@ class Users:
         distinct_edits = dict.fromkeys(self._list_child_edits(outcomes[0], outcomes[1:]))
         for edit in islice(distinct_edits, MAX_CHILDREN):
             yield Story((person.create, edit)).lines()
+        # One run for each distinct wait. The harmless `get` only makes the run last that long.
         waits = {_choose_wait_s(outcome): outcome for outcome in reversed(outcomes)}
         for wait_s, outcome in sorted(waits.items()):
             yield (*outcome.lines, f"at {wait_s}s get {person.kind} {person.name}")
@@ -147,10 +152,10 @@ class Users:
             for other in filter(
                 None, (index_unique_objects(outcome).get(group) for outcome in others)
             ):
-                for path, values in differences(child, other).items():
-                    is_set = None not in values and path not in arbitrary
-                    if is_set and path[0] != "status" and "metadata" not in path:
-                        yield _build_patch_command(child, path, values[1])
+                for path, (value, other_value) in differences(child, other).items():
+                    follows_spec = None not in (value, other_value) and path not in arbitrary
+                    if follows_spec and path[0] != "status" and "metadata" not in path:
+                        yield _build_patch_command(child, path, other_value)
 
     def _plan_name_conflicts(self, outcomes: Sequence[Outcome]) -> Iterator[Story]:
         """Yield stories in which a child's name is taken. Only children with an owner count,
@@ -207,6 +212,7 @@ def named_for_kubectl(found: ApiObject) -> str:
 
 def _build_patch_command(child: ApiObject, path: tuple[str, ...], value: Any) -> str:
     """Return the command that replaces one field of an object."""
+    # Build a JSON pointer: ("spec", "ports[0]", "port") becomes /spec/ports/0/port.
     names = (name.replace("~", "~0").replace("/", "~1") for name in path)
     pointer = "".join("/" + re.sub(r"\[(\d+)\]$", r"/\1", name) for name in names)
     patch = json.dumps([{"op": "replace", "path": pointer, "value": value}], separators=(",", ":"))
@@ -241,10 +247,12 @@ def _choose_wait_s(outcome: Outcome) -> int:
     """Return how long to wait: for several requeued calls, and for a Job to expire repeatedly."""
     jobs = [write.object for write in outcome.own_writes() if isinstance(write.object, Job)]
     ttls_s = [job.spec.ttl_seconds_after_finished or 0 for job in jobs]
+    # Three lifetimes of a Job, each with a margin of 10 s.
     expired_s = 3 * (max(ttls_s, default=0) + 10)
     pause_s = outcome.pause_us / 1e6
     if not pause_s:
         return max(WAIT_S, expired_s)
+    # With a short pause between requeued calls, a long wait is costly, so the calls are capped.
     requeued_s = min(max(WAIT_S, 3 * pause_s), WAITED_CALLS * pause_s)
     return round(max(requeued_s, min(expired_s, MAX_WAITED_CALLS * pause_s))) + 1
 
