@@ -253,12 +253,17 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
         yield required(f"{field}.type")
     yield from _validate_limited_resources(item, field)
     if item.type == "Pod":
-        for part, amounts in (("default", item.default), ("defaultRequest", item.default_request)):
+        for field_name, amounts in (
+            ("default", item.default),
+            ("defaultRequest", item.default_request),
+        ):
             if amounts:
-                yield forbidden(f"{field}.{part}", "may not be specified when `type` is 'Pod'")
+                yield forbidden(
+                    f"{field}.{field_name}", "may not be specified when `type` is 'Pod'"
+                )
         item = item.without("default", "default_request")
     for name in dict.fromkeys([*item.max, *item.min, *item.default, *item.default_request]):
-        for lower_field, upper_field, part, message in ORDER:
+        for lower_field, upper_field, field_name, message in ORDER:
             small = getattr(item, lower_field).get(name)
             large = getattr(item, upper_field).get(name)
             if small is not None and large is not None and small > large:
@@ -266,10 +271,10 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
                 value = (
                     large
                     if (lower_field, upper_field) == ("default", "max")
-                    else getattr(item, part)[name]
+                    else getattr(item, field_name)[name]
                 )
                 yield invalid(
-                    f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]",
+                    f"{field}.{ON_THE_WIRE.get(field_name, field_name)}[{name}]",
                     str(value),
                     message.format(small, large),
                 )

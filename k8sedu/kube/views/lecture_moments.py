@@ -362,9 +362,9 @@ def _describe_recovery(trace: Trace, moment: Moment, _: Names) -> CaptionWithSub
         if service is None or not service.lost or not trace.where("traffic", service=key):
             continue
         name = key.rpartition("/")[2]
-        lost_count = describe_losses(service.lost)
+        losses = describe_losses(service.lost)
         return Words(
-            f"**{name} responds again.** {lost_count.en}", f"**{name} 又能应答了。**{lost_count.zh}"
+            f"**{name} responds again.** {losses.en}", f"**{name} 又能应答了。**{losses.zh}"
         ), ()
     return None
 

@@ -77,7 +77,7 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
     """Yield a moment for each line that leaves no step: one about an image or a load, or a deferred
     fault whose trigger, such as a certain write, never comes.
     """
-    triggered_kinds = tuple(kind.name for kind in DEFERRED_FAULTS)
+    deferred_kinds = tuple(kind.name for kind in DEFERRED_FAULTS)
     for match in filter(None, map(_LINE.fullmatch, trace.parameters.get("lines", ()))):
         text = match["text"]
         step = Step(
@@ -88,7 +88,7 @@ def find_unrecorded_lines(trace: Trace, start_us: int) -> Iterator[Moment]:
             detail=Frozen(text=text),
             frame=None,
         )
-        if text.startswith(triggered_kinds) and not _is_triggered(trace, step):
+        if text.startswith(deferred_kinds) and not _is_triggered(trace, step):
             step = step._replace(kind="untriggered")
         elif not text.startswith(("image ", "requests ")):
             continue

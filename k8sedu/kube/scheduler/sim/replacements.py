@@ -116,7 +116,7 @@ class Replacements:
         """Return how long the owner still waits; None if it waits for another write."""
         match owner_kind(pod):
             case StatefulSet.KIND:
-                return self._find_member_delay_ms(pod)
+                return self._find_stateful_set_delay_ms(pod)
             case DaemonSet.KIND:
                 is_terminating = pod.key in self._pods and is_leaving(pod)
                 node = self._nodes.get(node_of(pod))
@@ -128,7 +128,7 @@ class Replacements:
                 return wait_ms(self._backoffs[scope], now_ms=self._cluster.now_ms)
         return 0
 
-    def _find_member_delay_ms(self, pod: Pod) -> int | None:
+    def _find_stateful_set_delay_ms(self, pod: Pod) -> int | None:
         if pod.key in self._pods and pod.metadata.deletion_timestamp:
             return None
         owner = self._find_owner(StatefulSet, pod)

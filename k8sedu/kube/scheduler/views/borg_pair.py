@@ -73,19 +73,19 @@ def pair_of(borg_run: Trace, kube_run: Trace, task: str | None) -> Pair:
     pop = _find_pop_step(kube_run, kube_outcomes[task])
     before = cell_frame_of(borg_run[steps[0].index - 1])
     # Borg calls its cluster a cell.
-    cells = CellBoards(borg_run.parameters)
-    nodes = RunBoards.of(kube_run)
+    cell_boards = CellBoards(borg_run.parameters)
+    kube_boards = RunBoards.of(kube_run)
     differing = _find_differing_machines(before, frame_of(pop))
-    cycle = cycle_at(kube_run, pop, nodes)
+    cycle = cycle_at(kube_run, pop, kube_boards)
     assert cycle is not None, "the cycle has an outcome"
     verdicts = cell_frame_of(borg_outcomes[task]).verdicts
     assert verdicts is not None, "`_find_first_outcomes` returns only steps with verdicts"
     featured = _choose_featured_machines(verdicts, cycle.verdicts, cycle.node)
     return Pair(
         task,
-        cells.job(task).priority,
-        borg=_build_borg_side(borg_run, steps, cells, featured),
-        kube=_build_kube_side(kube_run, pop, cells, featured),
+        cell_boards.job(task).priority,
+        borg=_build_borg_side(borg_run, steps, cell_boards, featured),
+        kube=_build_kube_side(kube_run, pop, cell_boards, featured),
         machines=tuple(before.machines),
         first=featured,
         unlike=differing,

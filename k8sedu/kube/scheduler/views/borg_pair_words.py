@@ -166,15 +166,15 @@ def _explain_choice(pair: Pair) -> Words:
     """
     borg = pair.borg
     kube = pair.kube
-    decisive = [name for name in pair.unlike if name in {borg.chosen, kube.chosen}]
-    if decisive and borg.victims and not kube.chosen:
+    chosen_but_unlike = [name for name in pair.unlike if name in {borg.chosen, kube.chosen}]
+    if chosen_but_unlike and borg.victims and not kube.chosen:
         name = borg.chosen
         return Words(
             f"Earlier decisions differed: only in Borg does {name} have tasks that can make room.",
             f"之前的决策不同：只有在 Borg 中，{name} 上才有可以让位的任务。",
         )
-    if decisive and (borg.chosen, len(borg.victims)) != (kube.chosen, len(kube.victims)):
-        return _blame_earlier_decisions(decisive)
+    if chosen_but_unlike and (borg.chosen, len(borg.victims)) != (kube.chosen, len(kube.victims)):
+        return _blame_earlier_decisions(chosen_but_unlike)
     if tied := _name_tied_machines(pair):
         return Words(
             f"{tied.en} have the same score in Borg, so it could have chosen either.",

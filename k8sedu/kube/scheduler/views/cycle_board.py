@@ -78,9 +78,9 @@ class CycleBoards:
         self.scores = Scores(explanation.weighted, explanation.node, explanation.strategy)
         self.resources = nodes.resources_for(explanation.pod, explanation.residents.values())
         self.nominated = preemption.nominated_node if preemption is not None else ""
-        always = [self.nominated] if self.nominated else []
+        always_shown = [self.nominated] if self.nominated else []
         names = shown_nodes(
-            explanation, limit if limit < MAX_ROWS else nodes.MAX_DRAWN_NODES, always
+            explanation, limit if limit < MAX_ROWS else nodes.MAX_DRAWN_NODES, always_shown
         )
         residents = [info for name in names for info in explanation.residents.get(name, ())]
         infos = [explanation.pod, *residents]
@@ -92,17 +92,17 @@ class CycleBoards:
             self.pod, explanation.pod, self.resources, names_namespace=spans_namespaces(infos)
         )
         self._labels = LabelsInUse([explanation.pod], residents)
-        sites = {
+        nodes_with_pods = {
             name: NodeWithPods(
                 node, {shorten_pod_key(pod.key): pod for pod in explanation.residents.get(name, ())}
             )
             for name, node in explanation.node_objects.items()
         }
-        self._evidence = Evidence(explanation.pod, sites, SpreadCounter())
-        owned = [(self._pods[info.key].owner, info) for info in infos]
-        self._footnotes = tuple(note_selected_pods([explanation.pod], owned))
+        self._evidence = Evidence(explanation.pod, nodes_with_pods, SpreadCounter())
+        pods_with_owners = [(self._pods[info.key].owner, info) for info in infos]
+        self._footnotes = tuple(note_selected_pods([explanation.pod], pods_with_owners))
         # These nodes get a row first, so the best choice of four must precede that of six.
-        self.first = (*always, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
+        self.first = (*always_shown, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
         self.rows = list(self._build_rows(names, menus or {}))
         self._feasible = set(explanation.feasible)
         self._rejections = {
@@ -121,19 +121,21 @@ class CycleBoards:
 
     def board(self, moment: Moment) -> Board:
         """Return the board of a moment."""
-        is_stuck = not self.explanation.node
+        fits_nowhere = not self.explanation.node
         rows = tuple(self._add_verdict(row, moment) for row in self.rows)
-        landing = moment.chosen if moment.kind == "bind" else ""
-        terms = nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING
+        bound_node = moment.chosen if moment.kind == "bind" else ""
+        stage_names = (
+            nodes.PREEMPTING if fits_nowhere and self.preemption is not None else nodes.BINDING
+        )
         queue_section = nodes.section(self._name_queue(moment), [self.pod._replace(state="acting")])
         task = self.pod._replace(about=self.explanation.message or self.pod.about)
         request_text = describe_needs(self.resources, self.pod.request)
-        zone_counts = self._evidence.count_zones(self._labels, landing)
+        zone_counts = self._evidence.count_zones(self._labels, bound_node)
         rules = tuple(self._list_rules(moment))
         hidden = self._count_hidden(moment)
         chosen_node = moment.chosen or moment.nominated
         board = Board(
-            terms,
+            stage_names,
             self.resources,
             rows,
             hidden,

@@ -136,23 +136,23 @@ class RunBoards:
         """Return what the Pods of each owner demand, and since when; those with rules first."""
         # Pods with the same owner, request and rules form a group, which has one demand.
         since_us: dict[tuple[str, tuple[Words, ...]], float] = {}
-        kinds: dict[tuple[str, tuple[Words, ...]], list[Task]] = {}
+        groups: dict[tuple[str, tuple[Words, ...]], list[Task]] = {}
         for task, template in self.parameters.pods.items():
             pod, clauses = self.demand(template.key, task)
-            kind = pod.owner, clauses
-            kinds.setdefault(kind, []).append(pod)
+            group = pod.owner, clauses
+            groups.setdefault(group, []).append(pod)
             arrival_us = self._arrivals_us.get(task.rpartition("/")[0], inf)
-            since_us[kind] = min(since_us.get(kind, inf), arrival_us)
-        kinds_of_owner = Counter(owner for owner, _ in kinds)
+            since_us[group] = min(since_us.get(group, inf), arrival_us)
+        groups_per_owner = Counter(owner for owner, _ in groups)
         # A demand goes by its owner's name if that is unambiguous. This includes a controller with
         # a single Pod, because the rules also apply to that Pod's replacements.
         controllers = {
             self._owners[task] for task, pod in self.parameters.pods.items() if pod.owner
         }
         demands = []
-        for (owner, clauses), pods in kinds.items():
+        for (owner, clauses), pods in groups.items():
             is_shared = len(pods) > 1 or owner in controllers
-            name = owner if is_shared and kinds_of_owner[owner] == 1 else pods[0].name
+            name = owner if is_shared and groups_per_owner[owner] == 1 else pods[0].name
             demand = Demand(pods[0]._replace(name=name, state="", about=""), clauses)
             demands.append((demand, since_us[owner, clauses]))
         # The Pods that come last are usually what a run is about.

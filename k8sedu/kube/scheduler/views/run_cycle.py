@@ -81,14 +81,14 @@ class RunCycle:
             task=self.pod,
             needs=boards.needs(self.task),
             stage=QUEUE,
-            demands=(self._state_demand(),),
+            demands=(self._describe_demand(),),
             zone_counts=self._evidence.count_zones(boards.labels),
         )
         """The board of the latest moment."""
         self.why_chosen: Words | None = None
         """What has decided between the nodes, once they are scored."""
 
-    def _state_demand(self) -> Demand:
+    def _describe_demand(self) -> Demand:
         pod, clauses = self.boards.demand(self.key, self.task)
         # The policy comes from the PriorityClass, so a run has it only in the scheduler's message.
         if NEVER in self.outcome.detail.get("message", "") and NEVER_PREEMPTS not in clauses:
@@ -150,7 +150,7 @@ class RunCycle:
             )
         else:
             note = Words("no new victims", "没有新的牺牲者")
-            rows = tuple(self._add_obstacles(self.board.rows))
+            rows = tuple(self._add_preemption_failures(self.board.rows))
             self.board = self.board._replace(rows=rows, stage=SCORE, outcome=note)
             title = Words(
                 f"{self.name} stays Pending: no node passes the filter",
@@ -206,12 +206,12 @@ class RunCycle:
         """Return the board of a later step with the reasons why this Pod is still pending."""
         first = *subjects, *self.board.first
         board = self.boards.board(frame_of(step), step.time_us, first, acting=[self.key])
-        pod, (request, *rules) = self._state_demand()
+        pod, (request, *rules) = self._describe_demand()
         request = Words(f"still pending, {request.en}", f"仍在等待，{request.zh}")
         evidence = self.boards.gather_evidence(self._evidence.pod, frame_of(step))
         rows = (self._refresh_verdict(row, step, evidence) for row in board.rows)
         return board._replace(
-            rows=tuple(self._add_obstacles(rows)),
+            rows=tuple(self._add_preemption_failures(rows)),
             task=self.board.task,
             subjects=subjects,
             demands=(Demand(pod, (request, *rules)),),
@@ -231,12 +231,12 @@ class RunCycle:
             return self._add_verdict(row, step, evidence, barrier)
         # No cordon or taint keeps the Pod off the node now, so such a reason is outdated.
         reason, _ = self.verdicts.get(row.name, ("", None))
-        is_lifted = reason == reasons.CORDONED or is_taint_message(reason)
-        if old_node and node and old_node.labels == node.labels and not is_lifted:
+        is_outdated = reason == reasons.CORDONED or is_taint_message(reason)
+        if old_node and node and old_node.labels == node.labels and not is_outdated:
             return self._add_verdict(row, step, evidence)
         return row
 
-    def _add_obstacles(self, rows: Iterable[Row]) -> Iterator[Row]:
+    def _add_preemption_failures(self, rows: Iterable[Row]) -> Iterator[Row]:
         """Add to each rejected node why preemption does not help there."""
         obstacles = explain_failure(self.outcome)
         for row in rows:

@@ -86,8 +86,8 @@ class Scores:
         others = (name for name in self.totals if name != node)
         ranked = sorted(others, key=lambda name: -self.totals[name])
         self.runner_up = ranked[0] if ranked else ""
-        deficits = map(self.deciding, ranked if node in self.totals else ())
-        self.decisive = next(filter(None, deficits), "")
+        deciding_plugins = map(self.deciding, ranked if node in self.totals else ())
+        self.decisive = next(filter(None, deciding_plugins), "")
         """The plugin that decides against the best node with a lower total."""
 
     def deciding(self, rival: str) -> str:
@@ -106,8 +106,8 @@ class Scores:
         if not plugin:
             return self._explain_tie()
         lead = self.totals[self.node] - self.totals[self.runner_up]
-        is_part = self.gain(plugin, self.runner_up) < lead
-        mainly = Words("mainly ", "主要") if is_part else Words("", "")
+        explains_only_part = self.gain(plugin, self.runner_up) < lead
+        mainly = Words("mainly ", "主要") if explains_only_part else Words("", "")
         name = _shorten_if_long(plugin)
         because = say("because {merit}", "因为 {merit}", merit=self._describe_merit(plugin).better)
         terms = join_with_commas(

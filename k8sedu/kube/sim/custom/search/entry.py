@@ -61,41 +61,41 @@ def find_mistake(
     predicates = (promises,) if callable(promises) else promises
     left_out = (without,) if isinstance(without, str) else tuple(without)
     all_promises = (*select_built_in_promises(left_out), *map(make_custom_promise, predicates))
-    hunt = ControllerSearch(
+    search = ControllerSearch(
         controller, all_promises, *prepare_users(controller, manifest), without=left_out
     )
-    with doing(SEARCHING), hunt.watchdog.on_duty():
-        _check_created(hunt)
-        finding = hunt.find(seed=seed, tries=tries)
+    with doing(SEARCHING), search.watchdog.on_duty():
+        _check_created(search)
+        finding = search.find(seed=seed, tries=tries)
         if finding is None:
             return None
-        _check_repeatable(hunt, finding)
-        return film(hunt, finding)
+        _check_repeatable(search, finding)
+        return film(search, finding)
 
 
-def _check_created(hunt: ControllerSearch) -> None:
+def _check_created(search: ControllerSearch) -> None:
     """Make sure that people can create the first object. Otherwise, the controller is never called,
     and the search finds no mistake.
 
     Raises:
         SearchError: the API server rejects the object.
     """
-    outcome = hunt.run_baseline(Story((hunt.person.create,)).lines())
+    outcome = search.run_baseline(Story((search.person.create,)).lines())
     if not any(outcome.is_subject(write.object) for write in outcome.writes):
         answer = next(step for step in outcome.steps if step.kind == "answer")
         raise SearchError(
-            f"the API server rejects the {hunt.controller.kind} to begin with, expected a valid one"
+            f"the API server rejects the {search.controller.kind} to begin with, expected a valid one"
             f" in `manifest`: {answer.detail.problem}"
         )
 
 
-def _check_repeatable(hunt: ControllerSearch, finding: Finding) -> None:
+def _check_repeatable(search: ControllerSearch, finding: Finding) -> None:
     """Run a finding a second time, to make sure that the result is the same.
 
     Raises:
         SearchError: the second run is different.
     """
-    rerun = hunt.run(finding.outcome.lines)
+    rerun = search.run(finding.outcome.lines)
     if (rerun.steps, rerun.objects) != (finding.outcome.steps, finding.outcome.objects):
         raise SearchError(
             "the function did something else in a second run of the same events, expected the same"
@@ -184,18 +184,18 @@ def prepare_users(controller: Controller, manifest: str) -> tuple[dict[str, str]
     return files, person, other
 
 
-def _rerun_with_frames(hunt: ControllerSearch, finding: Finding) -> Finding:
+def _rerun_with_frames(search: ControllerSearch, finding: Finding) -> Finding:
     """Repeat a finding with frames. A whole cluster makes the better film. If the run is too long
     for it, or the controller keeps its promise there, the film shows the small cluster.
     """
     lines = finding.outcome.lines
     if finding.outcome.end_us <= LONGEST_WHOLE_US:
-        full_search = hunt.copy_for_whole_cluster()
+        full_search = search.copy_for_whole_cluster()
         outcome = full_search.run(lines, frames=True)
         breach = full_search.judge(outcome)
         if breach is not None and breach.promise == finding.breach.promise:
             return Finding(outcome, breach)
-    return Finding(hunt.run(lines, frames=True), finding.breach)
+    return Finding(search.run(lines, frames=True), finding.breach)
 
 
 def film(hunt: ControllerSearch, finding: Finding) -> Trace:

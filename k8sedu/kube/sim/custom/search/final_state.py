@@ -143,10 +143,10 @@ def _describe_object_mismatches(
 
 
 def _describe_field_mismatches(
-    outcome: Outcome, new: Outcome, baselines: Baselines, specs: Sequence[Document]
+    outcome: Outcome, fresh_run: Outcome, baselines: Baselines, specs: Sequence[Document]
 ) -> Iterator[Words]:
     """Describe each field that depends on the spec, and has another value for a new object."""
-    expected = index_unique_objects(new)
+    expected = index_unique_objects(fresh_run)
     kind = outcome.controller.kind
     for group, api_object in index_unique_objects(outcome).items():
         if group not in expected or is_history(api_object):
@@ -154,13 +154,13 @@ def _describe_field_mismatches(
         for path, (value, fresh_value) in differences(api_object, expected[group]).items():
             is_status = path[0] == "status"
             if (value in EMPTY and fresh_value in EMPTY) or is_resource_version_copy(
-                outcome, value, new, fresh_value
+                outcome, value, fresh_run, fresh_value
             ):
                 continue
-            if is_status and not controls_status(new, expected[group]):
+            if is_status and not controls_status(fresh_run, expected[group]):
                 continue
             old_values = _collect_differing_values(
-                group, path, new, [baselines.run_created_with(spec) for spec in specs[:-1]]
+                group, path, fresh_run, [baselines.run_created_with(spec) for spec in specs[:-1]]
             )
             if not old_values:
                 continue  # the field does not depend on the spec
@@ -168,7 +168,7 @@ def _describe_field_mismatches(
             if is_status and value not in old_values:
                 continue
             if _collect_differing_values(
-                group, path, new, [baselines.run_created_with(specs[-1], seed=1)]
+                group, path, fresh_run, [baselines.run_created_with(specs[-1], seed=1)]
             ):
                 continue  # the value is random
             field = ".".join(path)
@@ -216,13 +216,13 @@ def _describe_ignored_zero(
     runs = [
         baselines.run_created_with(merge(spec, Change(path, number).patch())) for number in PROBES
     ]
-    probes = [_collect_amounts(run) for run in runs]
+    trial_amounts = [_collect_amounts(run) for run in runs]
     field = ".".join(("spec", *path))
     # A wrong status usually reflects another mistake, so it is examined last.
     status_last = sorted(_collect_amounts(outcome).items(), key=lambda item: "status" in item[0])
     for key, value in status_last:
-        is_copy = [str(probe.get(key)) for probe in probes] == [*map(str, PROBES)]
-        if not is_copy or str(value) == "0":
+        mirrors_number = [str(probe.get(key)) for probe in trial_amounts] == [*map(str, PROBES)]
+        if not mirrors_number or str(value) == "0":
             continue
         message = _describe_amount(outcome, key, value)
         return Words(
