@@ -21,7 +21,7 @@ def test_the_site_is_built_where_it_is_asked_for(
 
     def build(home: Path, folder: Path, **options: Any) -> list[str]:
         asked.update(options, home=home)
-        options["told"](1, 2)
+        options["on_progress"](1, 2)
         folder.mkdir()
         (folder / "index.html").write_text("")
         return ["one: a picture without alternative text"]
