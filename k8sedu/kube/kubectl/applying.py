@@ -64,6 +64,7 @@ REFUSED = 'error when applying patch:\n{}\nto:\n{}\nfor: "{}"'
 def apply(call: Call) -> Iterator[OutputItem]:
     """Create or change objects to match the files."""
     if call.words and "filename" not in call.flags:
+        # Read `apply web.yaml` as `apply -f web.yaml`.
         call = call._replace(words=(), flags={**call.flags, "filename": call.words})
     if call.words:
         raise CommandError(
@@ -119,6 +120,7 @@ def each_document(
     for document in documents(call):
         is_empty = False
         if not isinstance(document, Manifest):
+            # This is the error about an object that could not be read.
             yield document
             continue
         try:
@@ -141,6 +143,7 @@ def _apply_on_server(call: Call, manifest: Manifest) -> ApiObject:
     try:
         stored: ApiObject = call.server.apply(manifest.document, force=force)
         if "dryRun" not in call.server.options and _migrate_managers(call, manifest, stored):
+            # Apply again, to remove the migrated fields that are no longer in the file.
             stored = call.server.apply(manifest.document, force=force)
     except ConflictError as error:
         raise CommandError(f"{error.message}\n{CONFLICTS}") from None
@@ -201,7 +204,8 @@ def _patch_three_way(call: Call, manifest: Manifest, stored: ApiObject) -> tuple
 
 def view_last_applied(call: Call) -> Iterator[OutputItem]:
     """Show the file that was last applied to an object."""
-    output_format = parse_output_format(call, frozenset(("json", "yaml")))[0] or "yaml"
+    requested_format, _ = parse_output_format(call, frozenset(("json", "yaml")))
+    output_format = requested_format or "yaml"
 
     def show(api_object: ApiObject) -> Iterator[OutputItem]:
         if LAST_APPLIED not in api_object.metadata.annotations:
@@ -253,6 +257,7 @@ def _missing_name_error(manifest: Manifest) -> CommandError:
 def _describe_target(manifest: Manifest) -> str:
     """Return the resource and the name of an object, as an error message shows them."""
     version = manifest.document["apiVersion"]
+    # The core group has an empty name, so its version is shown as "/v1".
     version = version if "/" in version else f"/{version}"
     return (
         f'Resource: "{version}, Resource={manifest.cls.RESOURCE}", GroupVersionKind: "{version},'

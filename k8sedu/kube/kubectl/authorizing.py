@@ -82,11 +82,14 @@ def can_i(call: Call) -> Iterator[OutputItem]:
     if not call.has("quiet"):
         yield "yes" if is_allowed else "no"
     if not is_allowed:
+        # Exit with 1, without a message.
         yield Note("", is_failure=True)
 
 
 def _parse_action(call: Call, verb: str, target: str) -> tuple[list[str], Any]:
-    """Return warnings about an action, and its attributes for the permission check."""
+    """Return warnings about an action, and its attributes for the permission check. The target is
+    a path such as `/healthz`, or `TYPE[.GROUP][/NAME]`.
+    """
     notes = [f"Warning: verb '{verb}' is not a known verb\n"] if verb not in VERBS else []
     if target.startswith("/"):
         return notes, Attributes(verb, path=target)

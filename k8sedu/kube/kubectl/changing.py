@@ -50,6 +50,7 @@ def scale(call: Call) -> Iterator[OutputItem]:
         raise CommandError(INVALID_REPLICA_COUNT)
 
     def change(workload: Any) -> Iterator[OutputItem]:
+        # `REPLICAS` is the path of the field. `--current-replicas=-1` sets no precondition.
         current = next(iter(find(f".{workload.REPLICAS}", workload.document())), 1)
         if call.number("current-replicas", -1) not in {-1, current}:
             raise CommandError(
@@ -111,6 +112,7 @@ def _edit_metadata(call: Call, field: Literal["labels", "annotations"]) -> Itera
 
 
 def _is_change(word: str) -> bool:
+    """Return whether a word sets a key (`app=web`) or removes one (`app-`)."""
     return "=" in word[1:] or word.endswith("-")
 
 

@@ -139,9 +139,11 @@ class Kubectl:
             verb = VERBS[name]
             output = _run_with_notices(name, call)
             timeout_ms = span_ms(call.text("timeout", verb.default_timeout))
+            # A timeout of 0 sets no deadline.
             until_ms = now_ms + timeout_ms if timeout_ms else None
             result = _collect_result(_interleave_warnings(output, call), line, until_ms)
         except OverCapacityError:
+            # This is a limit of the simulation, not an error that kubectl would print.
             raise
         except K8sEduError as error:
             return Result((), format_kubectl_error(error), 1)
@@ -185,6 +187,7 @@ class Kubectl:
             flag_words = (f"--{flag}={value}" for flag in flags for value in flags[flag])
             call = call._replace(cause=" ".join(("kubectl", name, *arguments, *flag_words)))
         client.options = _write_options(name, call)
+        # `CHANGING` has whole names (`rollout undo`) and first words (`set` for `set image`).
         is_change = bool({name, name.partition(" ")[0]} & CHANGING) and call.dry_run == "none"
         if self.on_change and is_change:
             client.on_reply = self.on_change

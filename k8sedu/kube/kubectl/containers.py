@@ -46,6 +46,7 @@ class _NoPodsError(NotFoundError):
 
 def execute(call: Call) -> Iterator[OutputItem]:
     """Run a command in a container: `exec web -- ls /data`."""
+    # The pseudo-flag "--" holds the number of arguments before the `--`.
     start = int(call.text("--", "1"))
     if not call.words[:start]:
         raise CommandError("pod, type/name or --filename must be specified")
@@ -69,6 +70,7 @@ def _run_in_container(
     """Send a command to a container, and yield its output."""
     if container not in {container.name for container in all_containers(pod)}:
         raise BadRequestError(f"container {container} is not valid for pod {pod.name}")
+    # This request only lets the API server refuse the command; the node runs it below.
     call.server.create_subresource(Pod, pod.name, "exec", {}, namespace=pod.namespace)
     spec = next(entry for entry in all_containers(pod) if entry.name == container)
     if call.has("tty") and not lacks(spec, words[0]):
@@ -109,6 +111,7 @@ def logs(call: Call) -> Iterator[OutputItem]:
         if container_name not in names:
             raise CommandError(f"container {container_name} is not valid for pod {pod.name}")
         names = [container_name]
+    # This request only lets the API server refuse the command; the lines come from the node.
     call.server.get(Pod, pod.name, namespace=pod.namespace, subresource="log")
     for name in names:
         yield from (Note(f"Warning: {guess}") for guess in _require_nodes(call).guesses(pod, name))
@@ -130,6 +133,7 @@ def _move_container_to_flag(call: Call) -> Call:
         raise CommandError(
             f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE_LOGS_HELP}"
         )
+    # If -c is repeated, the last one counts.
     containers = (*call.words[1:], *call.flags.get("container", ())[-1:])
     if len(containers) > 1:
         raise CommandError("only one of -c or an inline [CONTAINER] arg is allowed")
@@ -181,7 +185,8 @@ def log_of(
     )
     status = next((entry for entry in statuses if entry.name == name), None)
     if status is None:
-        nodes.logs(pod, "")  # only a kubelet can explain why; this fails if none answers
+        # A real API server forwards the request even so. This raises if the kubelet is unreachable.
+        nodes.logs(pod, "")
     waiting = status.state.waiting if status is not None else None
     if is_previous and (status is None or status.last_state.terminated is None):
         raise BadRequestError(

@@ -38,6 +38,7 @@ from k8sedu.kube.kubectl.roles import warn_about_verbs
 from k8sedu.text.json_input import loads
 
 IMAGE = re.compile(r"[\w.-]+(:\d+)?(/[\w.-]+)*(:[\w][\w.-]*)?(@\w+:\w+)?")
+"""An image reference, such as `registry:5000/shop/web:2@sha256:1234`."""
 SUBTYPES_BY_KIND = {"service": tuple(SERVICES), "secret": ("docker-registry", "generic", "tls")}
 """Kinds for which `create` also requires a type."""
 SEE_RUN = "See 'kubectl run -h' for help and examples"
@@ -95,6 +96,7 @@ def creating(kind: str) -> Command:
         except ApiError as error:
             if not generator.failure:
                 raise
+            # The message about a Service names its type, which is the first word.
             raise FailedError(generator.failure.format(SERVICES.get(words[0], "")), error) from None
 
     return create
@@ -201,6 +203,7 @@ def expose(call: Call) -> Iterator[OutputItem]:
         if invalid := [port for port in call.texts("port") if not port.isdecimal()]:
             raise CommandError(f'strconv.Atoi: parsing "{invalid[0]}": invalid syntax')
         ports = [int(port) for port in call.texts("port")] or _ports_of(api_object)
+        # Only a headless Service needs no ports.
         if not ports and call.text("cluster-ip") != "None":
             raise CommandError("couldn't find port via --port flag or introspection")
         target_flag = call.text("target-port")
@@ -210,6 +213,7 @@ def expose(call: Call) -> Iterator[OutputItem]:
             for port in ports
         ]
         if len(port_list) > 1:
+            # A Service with several ports must name each one.
             port_list = [
                 {"name": f"port-{number}", **port} for number, port in enumerate(port_list, 1)
             ]
@@ -328,7 +332,7 @@ def autoscale(call: Call) -> Iterator[OutputItem]:
 
 def _build_metric(name: str, value: str, unit: str) -> Document:
     """Return the target for a resource: a percentage of the request, or an amount; a number without
-    a unit counts in the smallest unit.
+    a unit counts in `unit`.
     """
     try:
         amount = Quantity(f"{value}{unit}" if value.isdecimal() else value.removesuffix("%"))

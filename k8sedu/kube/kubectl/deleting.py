@@ -71,6 +71,7 @@ def delete(call: Call) -> Iterator[OutputItem]:
                 yield item
             continue
         try:
+            # Finalizers and grace periods keep an object on the server for a while.
             is_terminating = _delete_object(call, item, cascade, grace_s)
         except ApiError as error:
             yield error

@@ -37,6 +37,7 @@ def list_preferred_resources(resources: Iterable[Resource] = ()) -> list[Resourc
 
     by_name: dict[tuple[str, str], Resource] = {}
     for resource in resources or built_in():
+        # The first version in the list is the preferred one.
         by_name.setdefault((resource.group, resource.name), resource)
     return sorted(by_name.values(), key=lambda resource: (resource.group, resource.name))
 

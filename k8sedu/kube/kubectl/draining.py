@@ -24,6 +24,8 @@ from k8sedu.kube.kubectl.targets import find_objects
 
 RETRY_MS = 5_000
 MIRROR = "kubernetes.io/config.mirror"
+"""The annotation of a mirror Pod, which stands for a static Pod and cannot be evicted."""
+# The three reasons why a Pod stops the command.
 DAEMON = "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)"
 LOCAL = "Pods with local storage (use --delete-emptydir-data to override)"
 BARE = "Pods that declare no controller (use --force to override)"
@@ -93,6 +95,7 @@ def _drain_nodes(call: Call, state: Draining) -> Iterator[OutputItem]:
             remaining += yield from _advance_eviction(call, eviction)
         state = state._replace(evictions=remaining)
         if state.evictions:
+            # `continue_draining` rebuilds the state from this tuple.
             yield PendingCommand(tuple(state), timeout_message=_timeout_message(call, state))
             return
         yield f"node/{node} drained{call.mark}"
@@ -193,7 +196,9 @@ def verdict(call: Call, pod: Pod) -> Verdict:
 def _advance_eviction(
     call: Call, eviction: PendingEviction
 ) -> Generator[OutputItem, None, tuple[PendingEviction, ...]]:
-    """Evict a Pod, or check whether it is gone. Return the Pod if it still exists."""
+    """Evict a Pod, or check whether it is gone. Return a tuple with the updated eviction, or an
+    empty tuple if there is nothing left to wait for.
+    """
     pod = eviction.pod
     if not eviction.is_leaving and call.now_ms >= eviction.next_ms:
         yield f"evicting pod {pod.namespace}/{pod.name}{call.mark}"

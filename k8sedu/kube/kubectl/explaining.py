@@ -2,6 +2,10 @@
 
 You can look up the name of a field without a browser: `explain pod.spec.containers`.
 
+The schema gives each field's type in `holds`, in a short notation: "" is a string, "#" an integer,
+"?" a boolean, "*" any value, "[Container]" a list, and "{Quantity}" a map. `strip("[]{}")` leaves
+the type of the items.
+
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/explain/v2/templates/plaintext.tmpl.
 Left out: the text of the real documentation; see `rest.explained`.
 """
@@ -54,7 +58,7 @@ def explain(call: Call) -> Iterator[OutputItem]:
         f"VERSION:    {resource.version.rpartition('/')[2]}",
         "",
     )
-    # The schema writes a list type as `[Container]`, and a map type as `{Quantity}`.
+    # Follow the path from the type of the whole object to that of the field.
     type_name = kinds()[resource.version, resource.kind].holds
     explanation = ""
     for depth, name in enumerate(path):

@@ -58,13 +58,15 @@ def documents(call: Call) -> Iterator[Manifest | Exception]:
     """
     for source in _list_source_files(call):
         text = call.file(source, 'the path "{}" does not exist')
+        # With a list for `twice`, duplicate keys are collected there instead of being errors.
         for part in manifest.parts(text, source, twice=[]):
             if (
                 not isinstance(part.value, Mapping)
                 or not part.value.get("apiVersion")
                 or not part.value.get("kind")
             ):
-                manifest.load(text, source)  # the message names the format of the text
+                # This is not an object. Loading the file raises the error that explains why.
+                manifest.load(text, source)
             try:
                 yield _build_manifest(call, source, part)
             except CommandError as error:
@@ -98,6 +100,7 @@ def _build_manifest(call: Call, source: str, part: manifest.Part) -> Manifest:
         raise CommandError(f"resource mapping not found {subject}: {reason}")
     _check_metadata(source, metadata)
     if cls.IS_CUSTOM:
+        # Send the later requests about this kind in the file's version.
         call.server.versions[cls] = version
     if cls.NAMESPACED and not call.has("local"):
         metadata["namespace"] = _resolve_namespace(call, metadata.get("namespace") or "")

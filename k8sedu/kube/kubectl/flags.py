@@ -23,20 +23,27 @@ from k8sedu.kube.kubectl.real_flags import is_real
 from k8sedu.text.spelling import nearest
 
 BLANKS = "\u00a0\u2007\u202f\u3000\ufeff"
+"""Unicode spaces that separate words like plain ones."""
 STRAIGHT_QUOTES = str.maketrans(
     {"“": '"', "”": '"', "„": '"', "‘": "'", "’": "'", "＂": '"', "＇": "'"}
 )
 SHELL_OPERATORS = {"|", "||", "&&", "&", ";", ">", ">>", "<", "2>&1"}
 PROMPTS = {"$", "%", "❯", "➜"}
 DASHES = re.compile(r"^[—–―－−]{1,2}(?=\w)")
+"""A typographic dash that stands for `--`, as in `—overwrite`."""
 WORD = re.compile(
     rf"""(?:[^ \t\r\n{BLANKS}'"\\]++|\\.|'[^']*+'|"(?:[^"\\]++|\\.)*+"|(?P<open>['"\\]))++""",
     re.DOTALL,
 )
-"""A word with its quotes. `shlex` needs quadratic time for a long word, such as a copied file."""
+"""A word with its quotes: a run of plain characters, escaped ones and quoted strings. The group
+`open` is a quote that is never closed, or a final backslash. `shlex` needs quadratic time for a
+long word, such as a copied file.
+"""
 QUOTED = re.compile(r"""\\(.)|'([^']*+)'|"((?:[^"\\]++|\\.)*+)\"""", re.DOTALL)
+"""An escaped character, a single-quoted string or a double-quoted one, each in its own group."""
 LONGEST_CACHED = 10_000
 FORM = re.compile(r"(?P<name>[\w-]+)(,(?P<short>\w))?(?P<takes>=#?)?(\?(?P<bare>\w+))?")
+"""The declaration of a `Flag`, such as `all`, `selector,l=`, `replicas=#` or `dry-run=?client`."""
 
 
 class Flag(NamedTuple):
@@ -51,6 +58,7 @@ class Flag(NamedTuple):
 
 
 SPANS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
+"""The unit of a duration → its milliseconds."""
 
 
 def span_ms(text: str) -> int:
@@ -90,7 +98,7 @@ def pairs(words: Iterable[str], problem: str) -> list[tuple[str, str]]:
 
 
 Flags = Mapping[str, tuple[str, ...]]
-"""Name → its values, in order."""
+"""Name → its values, in order. The pseudo-flag "--" holds the number of arguments before `--`."""
 
 
 @lru_cache(maxsize=256)
@@ -122,6 +130,7 @@ def split(line: str) -> list[str]:
 
 def _remove_quotes(match: re.Match[str]) -> str:
     escaped, single, double = match.groups("")
+    # Only one of the three groups has matched; the others are empty.
     return escaped + single + re.sub(r'\\(["\\])', r"\1", double)
 
 
@@ -180,6 +189,7 @@ def _parse_flag_word(
     """Return the flags in one word; `-it` contains two."""
     if word.startswith("--"):
         name, equals, text = word[2:].partition("=")
+        # `supported` also has the short letters, but `--n` must not mean `-n`.
         flag = supported.get(name) if len(name) > 1 else None
         if flag is None and len(name) > 1 and is_real(verb, name):
             raise _unsupported_flag_error(f"--{name}", verb)
@@ -197,11 +207,9 @@ def _parse_flag_word(
                 f"unknown shorthand flag: '{letters[0]}' in -{word[1:]}", "", supported, verb
             )
         letters = letters[1:]
-        value = (
-            letters.removeprefix("=")
-            if letters and (flag.takes or letters.startswith("="))
-            else None
-        )
+        # The rest of the word is a value (`-nshop`, `-n=shop`), or else more flags (`-it`).
+        has_inline_value = letters and (flag.takes or letters.startswith("="))
+        value = letters.removeprefix("=") if has_inline_value else None
         yield flag, _read_flag_value(flag, f"-{flag.short}, --{flag.name}", value, remaining, verb)
         if value is not None:
             return
@@ -225,6 +233,9 @@ def _unknown_flag_error(
 def _read_flag_value(
     flag: Flag, label: str, inline_value: str | None, remaining: Iterator[str], verb: str
 ) -> str:
+    """Return the checked value of a flag. If it needs one and has no `inline_value`, consume the
+    next of the `remaining` words.
+    """
     help_ = f"\nSee 'kubectl {verb} --help' for usage."
     if inline_value is None and (flag.bare or not flag.takes):
         return flag.bare or "true"

@@ -63,6 +63,7 @@ def get(call: Call) -> Iterator[OutputItem]:
         yield Note(NO_TYPE, is_failure=True)
         return
     targets = targets_of(call, call.words) if "filename" not in call.flags else []
+    # A target without a name, as in `get pods`, stands for all selected objects of its kind.
     is_list = bool(targets) and not targets[0].name
     items = (
         [item for target in targets for item in list_selected_objects(call, target.cls)]
@@ -142,6 +143,7 @@ def _print_custom_columns(
     """Return a table with custom columns: `NAME:.metadata.name,IMAGE:.spec.containers[*].image`."""
     if call.text("output").startswith("custom-columns-file"):
         text = call.file(template, "open {}: no such file or directory")
+        # The file has the titles in its first line, and the paths in its second.
         titles, paths = (line.split() for line in text.splitlines()[:2])
         template = ",".join(map(":".join, zip(titles, paths, strict=True)))
     columns = [column.partition(":") for column in template.split(",")]

@@ -16,6 +16,7 @@ Document = dict[str, Any]
 RULE = re.compile(
     r"(?P<host>[^/=]*)(?P<path>/[^=]*)=(?P<service>[^:,=]+):(?P<port>[^,=]+)(?P<tls>,tls(=(?P<secret>[^,]*))?)?"
 )
+"""`host/path=service:port[,tls[=secret]]`. The host may be empty; a path with `*` is a prefix."""
 NO_INGRESS_RULES = (
     "not enough information provided: every ingress has to either specify a default-backend (which"
     " catches all traffic) or a list of rules (which catch specific paths)"
@@ -70,7 +71,7 @@ def _build_backend(service: str, port: str) -> Document:
 def _build_rules_and_tls(rules: list[re.Match[str]]) -> Document:
     """Return the paths of each host, and the certificates of the hosts that have one."""
     hosts: dict[str, list[Document]] = {}
-    certificates: dict[str, list[str]] = {}
+    certificates: dict[str, list[str]] = {}  # the name of a Secret, or "" → its hosts
     for rule in rules:
         path = {
             "path": rule["path"].removesuffix("*"),

@@ -35,6 +35,7 @@ def _read_entries(call: Call) -> Iterator[tuple[str, str]]:
         call.flags.get("from-literal", ()), "invalid literal source {}, expected key=value"
     )
     for word in call.flags.get("from-file", ()):
+        # The word is `PATH` or `KEY=PATH`. By default, the key is the name of the file.
         name, _, path = word.rpartition("=")
         folder_files = call.files_in(path)
         if folder_files and name:

@@ -3,6 +3,10 @@
 A run stores the user's files unchanged, so that a verdict can quote their lines. Whatever differs
 from them goes into further files below `GENERATED`. So a saved run can be repeated from its files
 and lines alone, and a manifest that needs no preparation gives the same run as in every release.
+
+A *dump* is the output of `kubectl get -o yaml` in a real cluster. *Reducing* it leaves what a user
+would apply: `reduce_dump` returns each object unchanged, changed, or as None if it is dropped. The
+`lines` of a preparation are those of a scenario, such as `at 0s apply web.yaml`.
 """
 
 from __future__ import annotations
@@ -26,6 +30,7 @@ NODES = f"{GENERATED}nodes.json"
 """The file with the nodes of a run, if they are not the usual ones."""
 NAMESPACE_FILE = f"{GENERATED}namespaces.json"
 DISK_REQUEST = re.compile(r"ephemeral-storage\W?:")
+"""Finds the key `ephemeral-storage` in YAML or JSON."""
 PLAIN_NAME = re.compile(r"\w[\w./-]*", re.ASCII)
 """A name that a line of a scenario can contain."""
 Reduction: TypeAlias = tuple[Found, ApiObject | None]
@@ -98,6 +103,7 @@ def _plan_start(
     *,
     awaits_quotas: bool,
 ) -> Preparation:
+    """Return the files and lines that set up the nodes, then the namespaces, then the objects."""
     files = dict(user_files)
     reduced = list(reduce_dump([original.object for original in documents]))
     nodes = {item.name: item for item in reduced if isinstance(item, Node)}
@@ -116,6 +122,8 @@ def _plan_start(
         user_files, list(zip(documents, reduced, strict=True)), awaits_quotas=awaits_quotas
     )
     for number, (time_s, name, pairs) in enumerate(batches, start=1):
+        # Apply the user's own file if the batch is all of it, unchanged. Otherwise generate a file,
+        # without the Nodes, with which the cluster already starts.
         is_whole = len(pairs) == sum(document.source == name for document in documents)
         if is_whole and PLAIN_NAME.fullmatch(name) and all(_is_as_written(*pair) for pair in pairs):
             lines.append(f"at {time_s}s apply {name}")
@@ -155,7 +163,9 @@ def _list_batches(
 
 
 def _is_as_written(original: Found, item: ApiObject | None) -> bool:
-    """A generated name counts as a change, because `kubectl apply` needs a name."""
+    """Return whether an object can be applied as the user wrote it. A generated name counts as a
+    change, because `kubectl apply` needs a name.
+    """
     has_new_name = original.object.name != (original.document.get("metadata") or {}).get("name", "")
     return item is original.object and not isinstance(item, Node) and not has_new_name
 

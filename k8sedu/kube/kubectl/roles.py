@@ -70,6 +70,7 @@ def _build_rules(call: Call) -> list[Document]:
     """Return one rule for each API group."""
     groups: dict[str, list[str]] = {}
     for word in dict.fromkeys(call.texts("resource")):
+        # The word is `TYPE[.GROUP][/SUBRESOURCE]`, such as `deployments.apps/scale`.
         qualified_name, slash, subresource = word.partition("/")
         type_name, _, api_group = qualified_name.partition(".")
         if type_name == "*":

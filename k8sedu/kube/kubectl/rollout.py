@@ -86,7 +86,7 @@ def _watch_rollouts(
     call: Call, names: Sequence[tuple[str, str, str]], last: str
 ) -> Iterator[OutputItem]:
     """Show the progress of the first rollout, and continue with the next one when the first is
-    complete. `last` is the previous message about the first one.
+    complete. `last_message` is the previous message about the first one, which is not repeated.
     """
     for index, (kind, namespace, name) in enumerate(names):
         workload = call.server.get(resource(kind), name, namespace=namespace)
@@ -107,6 +107,7 @@ def _watch_rollouts(
         if index or message != last:
             yield message
         if not is_done and call.text("watch", "true") == "true":
+            # `continue_rollout_status` passes this pair back to this function.
             yield PendingCommand((tuple(names[index:]), message))
             return
 
@@ -186,6 +187,7 @@ def _check_stateful_set_rollout(stateful_set: StatefulSet) -> tuple[bool, str]:
     if current.ready_replicas < desired:
         return False, f"Waiting for {desired - current.ready_replicas} pods to be ready..."
     rolling = stateful_set.spec.update_strategy.rolling_update
+    # Pods whose ordinal is below the partition keep the old template.
     partition = (rolling.partition or 0) if rolling is not None else 0
     if current.updated_replicas < desired - partition:
         counts = f"{current.updated_replicas} out of {desired - partition}"
@@ -226,6 +228,7 @@ def revisions(call: Call, found: Any) -> dict[int, Revision]:
         raise CommandError(f'no history viewer has been implemented for "{found.KIND}"')
     history = {}
     for revision in list_controlled_objects(call, ControllerRevision, found):
+        # A ControllerRevision holds the patch that restores the old template.
         old_object: Any = type(found).of(strategic(found.document(), plain(revision.data)))
         history[revision.revision] = Revision(
             revision.metadata.annotations.get(CHANGE_CAUSE, "<none>"), old_object.spec.template
@@ -235,7 +238,7 @@ def revisions(call: Call, found: Any) -> dict[int, Revision]:
 
 def show_history(call: Call) -> Iterator[OutputItem]:
     """List the revisions of an object, or show one of them."""
-    requested = call.number("revision")
+    requested = call.number("revision")  # 0 if the flag is missing
 
     def show(workload: Any) -> Iterator[OutputItem]:
         history = {
@@ -271,7 +274,7 @@ def show_history(call: Call) -> Iterator[OutputItem]:
 
 def undo_rollout(call: Call) -> Iterator[OutputItem]:
     """Roll out an earlier template again."""
-    requested = call.number("to-revision")
+    requested = call.number("to-revision")  # 0 if the flag is missing
 
     def change(workload: Any) -> Iterator[OutputItem]:
         history = {
@@ -288,9 +291,8 @@ def undo_rollout(call: Call) -> Iterator[OutputItem]:
                 if isinstance(workload, Deployment)
                 else "no last revision to roll back to"
             )
-        target_revision = (
-            requested or sorted(history)[-2]
-        )  # by default, the one before the current one
+        # The highest revision is the current one. The default is the one before it.
+        target_revision = requested or sorted(history)[-2]
         old_template = history[target_revision].template
         if is_same_template(old_template, workload.spec.template):
             yield from report_change(
@@ -299,27 +301,12 @@ def undo_rollout(call: Call) -> Iterator[OutputItem]:
                 f"skipped rollback (current template already matches revision {requested})",
             )
         elif isinstance(workload, Deployment):
-            yield from report_change(
-                call,
-                call.patch(
-                    workload,
-                    build_rollback_patch(
-                        workload,
-                        list_controlled_objects(call, ReplicaSet, workload),
-                        revision=requested,
-                    ),
-                ),
-                "rolled back",
-            )
+            replica_sets = list_controlled_objects(call, ReplicaSet, workload)
+            rollback = build_rollback_patch(workload, replica_sets, revision=requested)
+            yield from report_change(call, call.patch(workload, rollback), "rolled back")
         else:
-            yield from report_change(
-                call,
-                call.patch(
-                    workload,
-                    {"spec": {"template": {**old_template.document(), "$patch": "replace"}}},
-                ),
-                "rolled back",
-            )
+            replacement = {"spec": {"template": {**old_template.document(), "$patch": "replace"}}}
+            yield from report_change(call, call.patch(workload, replacement), "rolled back")
 
     return for_each_target(_default_to_all(call), call.words, change)
 

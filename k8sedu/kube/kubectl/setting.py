@@ -66,13 +66,15 @@ def set_env(call: Call) -> Iterator[OutputItem]:
     `--from=secret/login`.
     """
     names = tuple(word for word in call.words if "=" not in word and not word.endswith("-"))
+    # The name of a variable → the word that sets it (`COLOR=red`) or removes it (`COLOR-`).
     changes = {
         word.partition("=")[0].removesuffix("-"): word for word in call.words if word not in names
     }
     if call.has("list"):
         yield from _list_env(call, names)
         return
-    targets_of(call, names)  # a word without `=` is read as the name of an object
+    # Called only for its errors: a word without `=` must be part of an object's name.
+    targets_of(call, names)
     references = _build_key_references(call)
     if not changes and not references:
         raise CommandError("at least one environment variable must be provided")
@@ -122,6 +124,7 @@ def _patch_variables(
     items: list[Patch] = [{"name": name, "$patch": "delete"} for name in removed]
     for variable in (*literal, *references):
         old = current.get(variable["name"], {})
+        # A missing value is the same as an empty one.
         if {"value": "", **old} != {"value": "", **variable}:
             items.append(_replace_variable(old, variable))
     return items
@@ -132,6 +135,7 @@ def _replace_variable(old: Patch, new: Patch) -> Patch:
     removed_fields = {field: None for field in old if field not in new}
     if "valueFrom" not in new:
         return {**removed_fields, **new}
+    # Here, too, None removes a field.
     sources = dict.fromkeys(old.get("valueFrom", ()))
     return {**removed_fields, **new, "valueFrom": {**sources, **new["valueFrom"]}}
 
@@ -211,6 +215,7 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
 
     def change(container: Container) -> Patch:
         current = container.resources.document()
+        # Patch the requests or the limits only if one of the desired amounts is not set yet.
         new = {
             part: values
             for part, values in desired.items()
@@ -233,6 +238,7 @@ def set_resources(call: Call) -> Iterator[OutputItem]:
 
 def set_selector(call: Call) -> Iterator[OutputItem]:
     """Set the selector of a Service: `service web app=web,tier=front`."""
+    # A Service cannot select with an expression such as `tier in (front,back)`.
     if expression := re.search(r"([\w./-]+) +(in|notin) *\((.*?)\)", " ".join(call.words)):
         key, keyword, value_list = expression.groups()
         operator = "In" if keyword == "in" else "NotIn"
@@ -305,7 +311,8 @@ def _split_names_and_pairs(
     }
     if not names and "filename" not in call.flags:
         raise CommandError(NO_TARGET)
-    targets_of(call, names)  # a word without `=` is read as the name of an object
+    # Called only for its errors: a word without `=` must be part of an object's name.
+    targets_of(call, names)
     if not pairs:
         raise CommandError(f"at least one {noun} update is required")
     return names, pairs
@@ -318,8 +325,8 @@ def _patch_containers(
     check: Callable[[ApiObject, PodSpec], Iterator[OutputItem]],
     messages: tuple[str, str],
 ) -> Iterator[OutputItem]:
-    """Patch the containers of every object; an object that does not change is not reported. `check`
-    yields errors and warnings.
+    """Patch the containers of every object; an object that does not change is not reported.
+    `change` returns the patch for one container, if any. `check` yields errors and warnings.
     """
     failure, success = messages
 

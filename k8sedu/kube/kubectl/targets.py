@@ -37,6 +37,7 @@ ObjectT = TypeVar("ObjectT", bound=ApiObject)
 EVERYTHING = "pods,replicationcontrollers,services,daemonsets,deployments,replicasets,statefulsets,horizontalpodautoscalers,cronjobs,jobs"
 """The kinds that `all` selects. Many kinds are missing, such as ConfigMaps and Secrets."""
 VERSION = re.compile(r"v\d\w*\.?")
+"""The `v1.` in `deployments.v1.apps`."""
 MIXED = (
     "there is no need to specify a resource type as a separate argument when passing arguments in"
     " resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get"
@@ -55,7 +56,7 @@ NO_NAME_GIVEN = "resource(s) were provided, but no name was specified"
 
 
 class Target(NamedTuple):
-    """One object, or all selected objects of a kind."""
+    """One object, or without a name, all selected objects of a kind."""
 
     cls: type[ApiObject]
     name: str = ""
@@ -80,6 +81,7 @@ def kind_called(word: str, resources: Iterable[Resource] = ()) -> type[ApiObject
     name, _, qualifier = word.lower().partition(".")
     api_group = VERSION.sub("", qualifier)
     built_in = KINDS_BY_ALIAS.get(name)
+    # A group may be abbreviated, as in `ingress.networking`, or left out.
     if built_in is not None and group(built_in).startswith(api_group):
         return built_in
     custom = [resource for resource in resources if resource.cls.IS_CUSTOM]

@@ -49,6 +49,7 @@ def three_way(
         merges_lists: whether the server can merge lists. It replaces those of custom resources.
     """
     last, found = (version if isinstance(version, Mapping) else {} for version in (last, found))
+    # In a patch, None removes a field.
     patch: dict[str, Any] = {name: None for name in last if name not in wanted}
     for name, value in wanted.items():
         live_value = found.get(name)
@@ -74,6 +75,7 @@ def _patch_list(
     whole list.
     """
     if name in UNIONS:
+        # A list of plain values that is merged like a set.
         removed = [key for key in last if key not in desired]
         added = [key for key in desired if key not in live]
         parts = {f"$deleteFromPrimitiveList/{name}": removed, name: added}

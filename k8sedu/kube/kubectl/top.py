@@ -64,6 +64,7 @@ def pods(call: Call) -> Iterator[OutputItem]:
     )
     lines = [line for pod in pods for line in _build_pod_lines(pod, server.pod(pod.key), call)]
     rows: list[Sequence[str]] = [line.cells for line in _sort_lines(lines, call)]
+    # The sum leaves all columns empty but the last two, CPU and memory.
     if call.has("sum"):
         total = Line(
             ("",) * (len(columns) - 2),

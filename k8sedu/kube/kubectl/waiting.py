@@ -23,6 +23,7 @@ from k8sedu.kube.kubectl.flags import span_ms
 from k8sedu.kube.kubectl.targets import find_objects, targets
 
 JSONPATH = re.compile(r"(\{(?P<braced>[^{}]*)\}|(?P<bare>[^{}=]*))(=(?P<value>.*))?")
+"""A path with or without braces, and an optional value: `{.status.phase}=Running`."""
 NO_PATH = (
     "unexpected path string, expected a 'name1.name2' or '.name1.name2' or '{name1.name2}' or"
     " '{.name1.name2}'"
@@ -95,6 +96,7 @@ def wait(call: Call) -> Iterator[OutputItem]:
     items = list(find_objects(call, call.words))
     if not items:
         raise CommandError("no matching resources found")
+    # Report the errors. An object that is already gone is no error when waiting for its deletion.
     yield from (
         item
         for item in items
@@ -112,6 +114,9 @@ def continue_kubectl_wait(call: Call, pending: PendingCommand) -> Iterator[Outpu
 
 
 def _check_objects(call: Call, condition: WaitCondition, references: Any) -> Iterator[OutputItem]:
+    """Report the objects that meet the condition, and wait for the others. Each reference is a
+    `WaitForDeletion`, which only identifies an object here.
+    """
     pending = []
     for item in references:
         if (name := _name_if_met(call, condition, item)) is None:
@@ -155,6 +160,7 @@ def _is_met(condition: WaitCondition, api_object: Any) -> bool:
         values = find(condition.name, api_object.document())
         if condition.value and values and isinstance(values[0], dict | list):
             raise CommandError(NESTED)
+        # Without an expected value, it is enough that the path exists.
         return bool(values) and (not condition.value or format_result(values[0]) == condition.value)
     conditions = (api_object.document().get("status") or {}).get("conditions") or ()
     name = condition.name.lower()

@@ -35,7 +35,7 @@ class Actions(NamedTuple):
     ends_pod: bool = False
     """Whether to stop all containers of the Pod, and its sandbox."""
     sandbox: int | None = None
-    """The attempt number of the sandbox to create."""
+    """The attempt number of the sandbox to create, counted from 0, or None to create none."""
     kill: tuple[KillOrder, ...] = ()
     start: tuple[Container, ...] = ()
     """Containers to start, in this order; init containers come first."""
@@ -86,6 +86,7 @@ def _plan_in_sandbox(pod: Pod, observed: Observed, verdict: Verdict) -> Actions:
                 message += ", will be restarted"
         kill.append(KillOrder(record, container, grace_of(pod, container, fault.why), message))
     if not healthy_count and not start:
+        # Nothing keeps running and nothing restarts, so the Pod has finished.
         return Actions(ends_pod=True)
     return Actions(kill=tuple(kill), start=(*init_plan.start, *start))
 
@@ -94,6 +95,7 @@ def _plan_new_sandbox(pod: Pod, observed: Observed) -> Actions:
     """Return the next steps for a Pod without a working sandbox. If the Pod has run and its restart
     policy does not allow another run, it does not get a new sandbox.
     """
+    # The newest sandbox comes first.
     attempt = observed.sandboxes[0].attempt + 1 if observed.sandboxes else 0
     if pod.spec.restart_policy == "Never" and attempt and observed.containers:
         return Actions(ends_pod=True)
@@ -104,6 +106,7 @@ def _plan_new_sandbox(pod: Pod, observed: Observed) -> Actions:
     )
     if not start and any(observed.find(container.name) for container in pod.spec.containers):
         return Actions(ends_pod=True)
+    # Stop what is left of the old sandbox, and begin again with the first init container, if any.
     return Actions(ends_pod=True, sandbox=attempt, start=pod.spec.init_containers[:1] or start)
 
 
@@ -159,6 +162,7 @@ def _plan_init_containers(pod: Pod, observed: Observed, verdict: Verdict) -> Ini
     containers = pod.spec.init_containers
     if not containers:
         return InitContainerPlan(is_done=True)
+    # Once a main container has been created in this sandbox, the initialization is over.
     is_done = later_has_started = any(
         observed.find_active(container.name) for container in pod.spec.containers
     )
@@ -167,6 +171,7 @@ def _plan_init_containers(pod: Pod, observed: Observed, verdict: Verdict) -> Ini
     for index, container in reversed(list(enumerate(containers))):
         record = observed.find_active(container.name)
         if record is None:
+            # A sidecar whose turn has passed must keep running, so replace a missing one.
             if later_has_started and is_sidecar(container):
                 start.append(container)
             continue
@@ -178,10 +183,12 @@ def _plan_init_containers(pod: Pod, observed: Observed, verdict: Verdict) -> Ini
         if step.is_done and index == len(containers) - 1:
             is_done = True
         elif step.is_done and not later_has_started:
+            # This is the furthest container so far, so it is the next one's turn.
             start.append(containers[index + 1])
         kill += step.kill
         start += step.start
         later_has_started = True
+    # `start` was collected backward. If no container has started at all, the first one begins.
     return InitContainerPlan(
         is_done,
         kill=tuple(kill),
@@ -201,7 +208,7 @@ def _plan_started_init_container(
     container: Container, pod: Pod, record: ContainerRecord, verdict: Verdict
 ) -> InitContainerPlan:
     """Return the next steps for an init container that was started, and whether that container is
-    done.
+    done: an ordinary one when it has succeeded, and a sidecar when it has started.
     """
     if record.state == "created":
         return InitContainerPlan(start=(container,))
@@ -212,6 +219,7 @@ def _plan_started_init_container(
         return InitContainerPlan()
     has_started = container.startup_probe is None or verdict("startup", record.id)
     fault = _find_kill_reason(container, record, verdict)
+    # Until a sidecar has started, only its startup probe can have it killed.
     if fault is not None and (fault.why == "startup" or has_started):
         message = f"Init container {container.name} {fault.text}"
         order = KillOrder(record, container, grace_of(pod, container, fault.why), message)

@@ -28,7 +28,9 @@ from k8sedu.kube.kubelet.registry import ImageSource
 from k8sedu.text.spelling import nearest
 
 TIME = r"([0-9][0-9.]*(?:ms|s|m|h)[0-9smh]*)"
+"""A duration, such as `1.5s` or `1m30s`."""
 AMOUNT = r"([0-9][0-9.]*[A-Za-z]*)"
+"""A quantity, such as `200Mi`."""
 
 
 class BehaviorError(K8sEduError, ValueError):
@@ -47,9 +49,13 @@ class Notes(NamedTuple):
     """The facts collected from the phrases about one container."""
 
     fields: dict[str, Any]
+    """The arguments for the container's `Behavior`."""
     runs: list[Run]
+    """How each run ends. The last entry also applies to all later runs."""
     spans: list[tuple[int, int | None, str, Answer]]
-    """The start, the end, the kind of probe ("" for all), and its result."""
+    """The periods in which probes do not succeed: the start in milliseconds, the end (None for
+    never), the kind of probe ("" for all), and its result (False, or None for no response).
+    """
     source: dict[str, Any]
     """The arguments for the image's `ImageSource`."""
 
@@ -155,7 +161,9 @@ PHRASES: dict[str, tuple[str, Callable[..., None]]] = {
     ),
     "preStop fails": (r"prestop fails", _field_setter("pre_stop", lambda _: Hook(fails=True))),
 }
-"""An example of each phrase, its pattern, and the function that records it."""
+"""An example of each phrase → its pattern, and the function that records it. The function receives
+the `Notes` and the groups of the pattern.
+"""
 
 IMAGES: dict[str, tuple[str, Callable[..., None]]] = {
     "cannot be pulled": (r"cannot be pulled", lambda notes: notes.source.update(failures=-1)),
@@ -195,6 +203,7 @@ def read_scenario(text: str) -> Scenario:
     images = {}
     for line in filter(str.strip, normalize("NFKC", text).replace("、", ",").splitlines()):
         is_image = line.strip().lower().startswith("image ")
+        # The name of an image may itself contain a colon.
         name, colon, phrases = line.rpartition(":") if is_image else line.partition(":")
         if not colon or not name.strip():
             raise BehaviorError(

@@ -4,6 +4,10 @@ responses to probes and hooks.
 The containers share the Pod's volumes. So before the output or files of one container are read, all
 commands advance to the same time, step by step.
 
+A *guess* tells the user what the simulation has assumed about a program or an image that it does
+not know. Guesses are on only in a served cluster; elsewhere, a few are reported as *remarks*.
+`script.unknown.is_program` means that a script has started a program that may be a server.
+
 Source: Kubernetes documentation, "Define a Command and Arguments for a Container" and "Container
 Lifecycle Hooks".
 """
@@ -136,10 +140,12 @@ class Commands:
 
             errors = rejected_configuration(self.look(container, container_id))
             if errors:
-                return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
+                failed_start = Run(ends_after_ms=0, exit_code=1)
+                return Behavior(runs=(failed_start,), prints=tuple((0, line) for line in errors))
         if guess := self.guesses.at_start.get(container.name):
             self.guesses.tell(container.name, "image", guess)
         if self.guesses.is_on:
+            # A server creates its log files when it starts.
             for path in log_files(container):
                 self._append_to_file(container_id, path, "")
         if does.command:
@@ -201,11 +207,13 @@ class Commands:
         while (due_ms := self.next_ms) is not None and due_ms <= now_ms:
             rounds += 1
             if rounds == MAX_CATCH_UP_ROUNDS:
+                # Estimate from the rounds so far how long the last ones take, and skip to them.
                 last_rounds_ms = (due_ms - begin_ms) * LAST_ROUNDS // MAX_CATCH_UP_ROUNDS
                 self._skip_to(now_ms - last_rounds_ms)
             due_ids = [key for key, script in self.scripts.items() if script.next_ms == due_ms]
             for container_id in due_ids:
                 self._resume_script(container_id, due_ms)
+        # `tail -f` is never due. It now prints what the other commands have written.
         tailing_ids = [key for key, script in self.scripts.items() if script.output.follows]
         for container_id in tailing_ids:
             self._resume_script(container_id, now_ms)
@@ -317,7 +325,8 @@ class Commands:
         oldest lines.
         """
         if files := log_files(self.containers[container_id]):
-            self._append_to_file(container_id, files[0], "".join(f"{line}\n" for line in lines))
+            access_log, _ = files
+            self._append_to_file(container_id, access_log, "".join(f"{line}\n" for line in lines))
             return
         log = self.server_logs.setdefault(container_id, [])
         log += [(now_ms, line) for line in lines]
@@ -426,7 +435,6 @@ class Commands:
         script = self.scripts.get(container_id)
         if script is None or script.unknown.is_program:
             return False
-        is_process_one = not self._view_container(
-            container_id, now_ms
-        ).site.pod.spec.share_process_namespace
+        pod = self._view_container(container_id, now_ms).site.pod
+        is_process_one = not pod.spec.share_process_namespace
         return script.signal("TERM", now_ms) or is_process_one

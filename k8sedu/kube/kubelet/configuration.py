@@ -31,6 +31,7 @@ from k8sedu.kube.kubelet.messages import KEY_MISSING, MOUNT_FAILED, OBJECT_MISSI
 from k8sedu.kube.kubelet.records import ContainerEvent
 
 REFERENCE = re.compile(r"\$(\$|\(([^)]*)\))")
+"""`$$`, which is an escaped dollar sign, or `$(NAME)`, with the name in the second group."""
 ObjectDataLookup: TypeAlias = Callable[[str, str, str], Mapping[str, str] | None]
 """Returns the data of a ConfigMap or Secret, the allocatable resources of a Node, the token of a
 service account, or the `hostPath` behind a claim, or None if the object does not exist. The
@@ -230,6 +231,7 @@ def _read_key(
 ) -> str | None:
     data = _read_object_data(pod, kind, reference, lookup)
     key = reference["key"]
+    # Without an API server, every object is empty, so a missing key is no error.
     if key not in data and not reference.get("optional") and lookup is not lookup_empty_object:
         object_key = f"{pod.namespace or 'default'}/{reference['name']}"
         message = KEY_MISSING.format(key=key, kind=kind, object=object_key)
@@ -295,7 +297,7 @@ def _read_resource_field(
         amount = Quantity(node.get(resource, "0"))
     # An empty divisor is stored as "0".
     divisor = Quantity(str(source.get("divisor") or "1")).milli_value or 1_000
-    return str(-(-amount.milli_value // divisor))
+    return str(-(-amount.milli_value // divisor))  # rounds up
 
 
 # -- files -----------------------------------------------------------------------------------------
@@ -317,6 +319,7 @@ def files(pod: Pod, volume: Volume, known: ObjectDataLookup) -> Mapping[str, str
         MissingError: a required object or key is missing.
     """
     source = {key: value for key, value in volume.document().items() if key != "name"}
+    # A projected volume combines several sources. Any other volume is its own only source.
     parts = (source.get("projected") or {}).get("sources") or [source]
     file_sets = []
     for index, part in enumerate(parts):

@@ -60,6 +60,7 @@ def container_statuses(
     old_by_name = {status.name: status for status in before}
     statuses = []
     for container in containers:
+        # Records are listed newest first. A status shows the current run and the previous one.
         records = [record for record in seen.containers if record.name == container.name][:2]
         old_status = old_by_name.get(container.name)
         status = (
@@ -147,6 +148,7 @@ def _build_unlisted_status(
     status = status.evolve(restart_count=old.restart_count, last_state=old.last_state)
     if old.state.running is None or old.last_state.terminated is not None:
         return status
+    # The container was running and has vanished. Record an unknown end as its last state.
     message = (
         "The container could not be located when the pod was deleted.  The container used to be"
         " Running"
@@ -179,6 +181,7 @@ def _add_waiting_reason(
     """If a container should run but cannot be started, add the reason to its status."""
     latest = observed.find(container.name)
     if init and latest is not None and latest.state == "exited" and latest.exit_code == 0:
+        # A successful init container does not run again.
         return status
     if (
         init
@@ -187,6 +190,7 @@ def _add_waiting_reason(
         and status.state.waiting
         and _is_initialized(pod, observed)
     ):
+        # Its record is gone, but the main containers could only start after it had succeeded.
         message = (
             "Unable to get init container status from container runtime and pod has been"
             " initialized, treat it as exited normally"
@@ -197,6 +201,7 @@ def _add_waiting_reason(
     failure = failures.get(container.name)
     if failure is None or not should_start(container, pod, observed):
         return status
+    # The run that has just ended becomes the last state, and the container now waits.
     last = status.state if status.state.terminated is not None else status.last_state
     return status.evolve(
         last_state=last,

@@ -23,6 +23,7 @@ from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
 MIN_GRACE_S = 2
 FailedProbeKind = Literal["", "liveness", "startup"]
+"""The probe because of which a container is stopped; empty for any other reason."""
 
 
 def grace_of(pod: Pod, container: Container, why: FailedProbeKind = "") -> int:
@@ -64,6 +65,7 @@ class Victim:
 
     order: KillOrder
     grace_s: int
+    """What remains of the grace period."""
     stage: Literal["hook", "turn", "stop", "gone"] = "hook"
     """The container runs its preStop hook, waits for its turn, has received SIGTERM, or is gone."""
     since_ms: int = 0
@@ -114,6 +116,7 @@ class Killing:
             self._has_begun = True
             for victim in self.victims:
                 actions += self._start_pre_stop(victim, runtime, now_ms)
+        # The end of one container can make it another's turn, so repeat until nothing changes.
         while any(self._advance_stage(victim, runtime, now_ms, actions) for victim in self.victims):
             pass
         return actions
@@ -147,7 +150,9 @@ class Killing:
         now_ms: int,
         actions: list[Call | ContainerEvent],
     ) -> bool:
-        """Advance to the next stage if the current one is over."""
+        """Advance to the next stage if the current one is over, and return whether it was. Append
+        the calls and events to `actions`.
+        """
         if victim.hook_ends_ms is not None:
             self._watch_hook(victim, runtime, now_ms, actions)
         if victim.stage == "stop" and not runtime.is_running(victim.order.record.id):

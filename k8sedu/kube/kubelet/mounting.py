@@ -86,8 +86,10 @@ def _find_mount_conflict(files: Files, site: Site, mount_path: str) -> str:
         return ""
     is_nested = locate_container_path(site, path.rpartition("/")[0]).volume is not None
     if is_nested or not is_plain(site.container.image):
+        # The files below this mount are not those of a known image, so no conflict is certain.
         return ""
     if path == "/etc":
+        # The runtime cannot add its own /etc/hosts to a read-only volume.
         return 'error mounting "etc-hosts" to rootfs at "/etc/hosts": read-only file system'
     image_paths = image_files(site.container)
     is_file = files.read(site, path) is not None
@@ -130,6 +132,7 @@ class Mounting:
         self.files = files
         self.next_ms: int | None = now_ms
         self.until_ms = now_ms + MOUNT_TIMEOUT_MS
+        """The time at which the next timeout is reported."""
         self.wait_ms = FIRST_MOUNT_RETRY_MS
         self.is_done = False
 
@@ -146,6 +149,7 @@ class Mounting:
 
     def _look_for_disks(self, now_ms: int) -> list[ContainerEvent]:
         if self.files.has_disks(self.pod):
+            # Everything is mounted, so no further attempt is needed.
             self.cancel()
             return []
         self.next_ms = now_ms + DISK_POLL_MS

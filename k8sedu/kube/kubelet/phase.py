@@ -65,9 +65,9 @@ def phase_of(
         for container in pod.spec.init_containers
         if is_sidecar(container)
     ]
-    if "pending" in init_progress or (
-        not was_initialized and {"starting", "waiting", "unknown"} & set(sidecars)
-    ):
+    # A sidecar that is still starting holds the Pod back only until a main container has started.
+    has_unstarted_sidecar = bool({"starting", "waiting", "unknown"} & set(sidecars))
+    if "pending" in init_progress or (has_unstarted_sidecar and not was_initialized):
         return "Pending"
     if main["waiting"] or "waiting" in sidecars or main["unknown"] or "unknown" in sidecars:
         return "Pending"
@@ -78,9 +78,10 @@ def phase_of(
 
 def _phase_when_stopped(main: Counter[str], *, is_terminal: bool) -> Phase:
     """Return the phase of a Pod without running containers, from the counts of their progress."""
-    if main["restarts"] + main["restarts after success"] and not is_terminal:
+    will_restart = main["restarts after failure"] or main["restarts after success"]
+    if will_restart and not is_terminal:
         return "Running"
-    return "Failed" if main["failed"] + main["restarts"] else "Succeeded"
+    return "Failed" if main["failed"] or main["restarts after failure"] else "Succeeded"
 
 
 def _init_progress(container: Container, pod: Pod, status: ContainerStatus | None) -> str:
@@ -105,9 +106,10 @@ def _main_progress(container: Container, pod: Pod, status: ContainerStatus | Non
     ended = _last_termination(status)
     if ended is None:
         return "waiting"
+    # A container that is already waiting for its restart does not count as successful.
     has_succeeded = status.state.terminated is not None and not ended.exit_code
     if restarts_after(container, pod.spec, ended.exit_code):
-        return "restarts after success" if has_succeeded else "restarts"
+        return "restarts after success" if has_succeeded else "restarts after failure"
     return "succeeded" if has_succeeded else "failed"
 
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from k8sedu.kube.api.objects.pod import HttpGet
 from k8sedu.kube.images.inside import Inside
-from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
+from k8sedu.kube.images.known_images.http import NO_REPLY, HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.behavior import ANY_PORT
 from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.program_settings import undeclared_ports
@@ -37,6 +37,7 @@ class Listener(NamedTuple):
     server: Server | None
     """The server in the container, or None if its program is not known."""
     words: Words
+    """The command that has started the server."""
 
 
 def listener(worker: PodWorker, port: int, fetch: Fetch | None, *, now_ms: int) -> Listener | None:
@@ -45,6 +46,7 @@ def listener(worker: PodWorker, port: int, fetch: Fetch | None, *, now_ms: int) 
 
     runtime = worker.runtime
     unknown: list[Listener] = []
+    # The oldest container comes first.
     for record in reversed(runtime.seen.running):
         view = view_inside_container(worker, record.name, fetch)._replace(now_ms=now_ms)
         known_server = server_of(view)
@@ -67,6 +69,7 @@ def _find_database(port: int, view: Inside, words: Words) -> Server | None:
     from k8sedu.kube.images.image_servers.servers import SERVERS
 
     server = SERVERS.get(words[0].rpartition("/")[2]) if words else None
+    # Only a web server has `respond`.
     if server is None or server.respond is not None:
         return None
     return server if port in server.ports(view, words) else None
@@ -87,6 +90,7 @@ def _guess_listener(worker: PodWorker, unknown: list[Listener], port: int) -> Li
     for candidate in unknown:
         if not _ports_of(worker, candidate):
             return candidate
+    # No program listens. That is a guess, too, unless a scenario has set the program's port.
     for candidate in unknown:
         if not worker.runtime.behavior(candidate.record.name).port:
             declared = ", ".join(map(str, _ports_of(worker, candidate)))
@@ -163,7 +167,8 @@ def respond(
     if server is None:
         return HttpResponse(f"{worker.pod.name} answers ({view.site.container.image})\n")
     if server.respond is None:
-        return HttpResponse("", 0)
+        # This server does not speak HTTP.
+        return HttpResponse("", NO_REPLY)
     response = server.respond(view, words, request, port)
     worker.runtime.commands.write_log(record.id, response.log, now_ms=now_ms)
     if response.exit_code is not None:
@@ -227,6 +232,7 @@ def respond_to_text(
     if server is None or server.respond is None or not text.strip():
         return ""
     request_words = text.split()
+    # A request begins like `GET /path`.
     if len(request_words) > 1 and request_words[0].isupper() and request_words[1].startswith("/"):
         method, path = request_words[:2]
         request = HttpRequest(path, method, client=client)

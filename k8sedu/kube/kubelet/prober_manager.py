@@ -44,6 +44,7 @@ class ProberManager:
         self.is_brief = is_brief
         running = {record.id for record in runtime.seen.running}
         self.known = {status.name: status for status in known if status.container_id in running}
+        """Name → the earlier status of a container, until `add` hands it to the probers."""
         self.changes = 0
         """The number of times that a result has changed."""
         self.probers: dict[tuple[str, ProbeKind], Prober] = {}
@@ -59,6 +60,7 @@ class ProberManager:
                 if probe_of(container, kind) is None:
                     continue
                 if (container.name, kind) in self.probers:
+                    # All probers are added together, so an earlier sync has added the rest, too.
                     return
                 self.probers[container.name, kind] = Prober(
                     container, kind, now_ms=now_ms, known=self.known.get(container.name)
@@ -96,9 +98,12 @@ class ProberManager:
         if status.name in self.known:
             return bool(self.known[status.name].started), self.known[status.name].ready
         startup = self.probers.get((status.name, "startup"))
-        is_known = startup is not None and startup.container_id == status.container_id
-        if startup is not None and not (startup.result if is_known else status.started):
-            return False, False
+        if startup is not None:
+            # Until the prober has seen this run of the container, the status decides.
+            is_same_run = startup.container_id == status.container_id
+            has_started = startup.result if is_same_run else status.started
+            if not has_started:
+                return False, False
         readiness = self.probers.get((status.name, "readiness"))
         if readiness is None or (
             readiness.container_id == status.container_id and readiness.result
@@ -126,6 +131,7 @@ class ProberManager:
         prober = due[0] if is_first else due[-1]
         actions: list[Asked | ContainerEvent] = []
         if prober.is_waiting:
+            # The probe was sent earlier, and has now timed out.
             changed = self._record_result(prober, pod, answer=None, actions=actions)
         else:
             prober.wake(now_ms, self.random)
@@ -180,6 +186,7 @@ class ProberManager:
             )
             return changed
         if self.is_brief and attempt.answer and prober.result and prober.kind != "startup":
+            # Another success changes nothing, so skip ahead to when the answer may differ.
             prober.count_result(answer=True)
             prober.skip_until(
                 self.runtime.next_answer_ms(

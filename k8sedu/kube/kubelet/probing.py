@@ -11,6 +11,9 @@ container counts as alive but not ready. The first probe runs one period after t
 to manage the Pod, not after the container started. Only the readiness probe also runs at once
 whenever the kubelet syncs a Pod that is not ready.
 
+An `Answer` is True for a success, False for a failure, and None if there is no response or no
+result yet. A *tick* is the start of a period.
+
 Source: kubernetes 1.35, pkg/kubelet/prober/worker.go and prober_manager.go.
 Left out: the random delay after a kubelet's start; what HTTP, TCP and gRPC probes report besides
 success and failure.
@@ -40,6 +43,9 @@ from k8sedu.kube.kubelet.runtime import ContainerRuntime
 NEVER = 10**9
 """A number of periods that no run ever reaches."""
 INITIAL: dict[ProbeKind, Answer] = {"liveness": True, "readiness": False, "startup": None}
+"""The result of each kind of probe before it has run."""
+_TRIGGERED = 0
+"""The `next_ms` of a prober that should run at once, without waiting for its tick."""
 
 
 class Asked(NamedTuple):
@@ -194,26 +200,28 @@ class Prober:
     def trigger(self) -> None:
         """Probe as soon as possible."""
         if not self.is_waiting:
-            self.next_ms = 0
+            self.next_ms = _TRIGGERED
 
     def wake(self, now_ms: int, random: Random) -> None:
         """Start the next period. If the probe was triggered, its period starts now."""
         is_tick = self.tick_ms <= now_ms
-        is_triggered = self.next_ms == 0
+        is_triggered = self.next_ms == _TRIGGERED
         # If both are due, Go's `select` chooses between the trigger and the tick at random.
         if is_triggered and (not is_tick or random.random() < 0.5):
             self.tick_ms = now_ms + self.period_ms
         else:
+            # Advance by whole periods to the first tick after now.
             self.tick_ms += self.period_ms * ((now_ms - self.tick_ms) // self.period_ms + 1)
         self.next_ms = self.tick_ms
 
     def skip_until(self, until_ms: int | None) -> None:
         """Skip all probes before `until_ms`, because the results are known and change nothing."""
+        # The division rounds up.
         periods = NEVER if until_ms is None else -(-(until_ms - self.tick_ms) // self.period_ms)
         self.next_ms = self.tick_ms = self.tick_ms + self.period_ms * max(periods, 0)
 
     def stir(self, now_ms: int) -> None:
-        """Resume probing at the start of the next period."""
+        """Undo `skip_until`: go back by whole periods to the first tick after now."""
         self.tick_ms -= self.period_ms * max((self.tick_ms - now_ms - 1) // self.period_ms, 0)
         self.next_ms = min(self.next_ms, self.tick_ms)
 
@@ -248,6 +256,7 @@ class Prober:
             self._is_held = False
         if self._is_held or container_status.state.running is not None:
             return is_new
+        # A container that is not running fails every probe.
         changed = is_new or self.result is not False
         self.result = False
         return changed
@@ -278,6 +287,8 @@ class Prober:
             return Asked(self.kind, self.container.name, answer=False)
         timeout_ms = 1000 * self.probe.timeout_seconds
         is_late = runtime.delay_ms(self.container_id, port=self.port) > timeout_ms
+        # Begin with the answer from the container's behavior. If that is a success, the command,
+        # the protocol or the page can still turn it into a failure.
         answer = runtime.ask(self.container_id, self.kind, port=self.port, now_ms=now_ms)
         if self.probe.tcp_socket is not None:
             answer = answer is not False
@@ -337,12 +348,15 @@ class Prober:
         if is_late:
             field = "timeoutSeconds"
         elif probe.exec is not None:
-            field = f"exec.command[{0 if self.error else len(probe.exec.command) - 1}]"
+            # Blame the program if it could not run, and otherwise its last argument.
+            word_index = 0 if self.error else len(probe.exec.command) - 1
+            field = f"exec.command[{word_index}]"
         elif misses_pod(pod, probe):
             field = f"{handler}.host"
         elif is_refused or probe.http_get is None:
             field = f"{handler}.port"
         else:
+            # For an HTTP probe, `said` is a protocol error.
             field = "httpGet.scheme" if self.said else "httpGet.path"
         return f"{self.kind}Probe.{field}"
 

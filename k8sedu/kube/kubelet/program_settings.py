@@ -16,6 +16,7 @@ OWN_ADDRESS = re.compile(r"(?:\w+://)?(?:|\*|\+|0\.0\.0\.0|\[::\]|\[?\$\(POD_IP\
 """An address at which a program listens for other Pods: `:8080`, `0.0.0.0:8080`."""
 AGREED = "it has several ports and its probes agree on this one"
 PORT_SETTING = re.compile(r"(.*?)(?<![a-z])port")
+"""A normalized name that ends with the word "port": `db-port` (group: `db-`), but not `report`."""
 PEER_SUFFIXES = ("host", "hostname", "server")
 """The endings of settings that name another machine, as `DB_HOST` does beside `DB_PORT`."""
 
@@ -27,6 +28,7 @@ def settings_of(container: Container) -> Iterator[tuple[str, str]]:
     [('--port', '80'), ('-v', '2')]
     """
     words = [word for text in (*container.command, *container.args) for word in text.split()]
+    # The final "-" looks like another flag, so that a flag at the end gets no value.
     for word, following in pairwise((*words, "-")):
         name, sign, value = word.partition("=")
         if word.startswith("-") and (sign or not following.startswith("-")):
@@ -72,6 +74,7 @@ def _configured_ports(container: Container) -> dict[int, str]:
     {8081: '--probe-address'}
     """
     settings = dict(settings_of(container))
+    # The settings that could name another machine. `--host=0.0.0.0` names this one.
     remote = {
         _normalize_name(name) for name, value in settings.items() if value not in {"0.0.0.0", "::"}
     }

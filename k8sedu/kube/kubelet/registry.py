@@ -16,6 +16,7 @@ from k8sedu.kube.kubelet.image_gc import DEFAULT_IMAGE_BYTES
 
 MISSING = "manifest unknown"
 _MISSING = re.compile(r"nosuch|doesnotexist|non-?existent|:broken$|:404$|:1\.161$")
+"""The names and tags with which tutorials show a failed pull."""
 STARTUP_LOG_LINES = {
     "nginx": (
         "/docker-entrypoint.sh: Configuration complete; ready for start up",
@@ -69,6 +70,7 @@ REQUESTS_US = {"hpa-example": 50_000}
 square roots for each request.
 """
 IMAGE_FOLDERS = ("/bin/", "/etc/", "/lib/", "/opt/", "/sbin/", "/usr/", "/var/")
+"""The folders in which a real image has files that the simulation lacks."""
 FIXED = {"-c", "exit", "false", "sh", "sleep", "true"}
 """The words of commands that need no files and have the same result in every image."""
 PAGES = (None, "", "/", "/index.html")
@@ -213,6 +215,7 @@ def known_server_behavior(container: Container) -> Behavior | None:
         "liveness": container.liveness_probe,
         "startup": container.startup_probe,
     }
+    # Each timeline has one entry: from 0 ms on, the probe fails.
     failing_probes = {
         kind: ((0, False),)
         for kind, probe in probes.items()
@@ -238,6 +241,7 @@ def digest_of(image: str) -> str:
     if not slash:
         folder = "docker.io/library"
     elif "." not in host and ":" not in host and host != "localhost":
+        # The first part is not a host, but a user of Docker Hub.
         folder = f"docker.io/{folder}"
     repository = last.partition(":")[0]
     digest = digest or f"sha256:{sha256(name.encode()).hexdigest()}"

@@ -98,6 +98,7 @@ class ContainerRuntime:
         self.queues_ms: dict[str, int] = {}
         """Container → how long a new request waits in its queue."""
         self.seen = Observed()
+        """The sandboxes and containers, newest first. Each change replaces this value."""
         self._open_ports: set[int] = set()
         self._seen_at_port_check = self.seen
         self.changed: Callable[[], None] = lambda: None
@@ -108,6 +109,7 @@ class ContainerRuntime:
         """Container → the environment variables of its latest start."""
         self._pulls: dict[str, int] = {}
         self._starts: dict[str, int] = {}
+        """Container → the number of its latest run, counted from 0."""
         self._ends: dict[str, End] = {}
         self._images: dict[str, str] = {}
         """Container → its image."""
@@ -379,9 +381,10 @@ class ContainerRuntime:
         """
         if port and self.has_network and not self._is_open(port):
             return None
-        if port and any(self.behavior(name).port for name in self._images):
+        if port and any(self.behavior(name).port for name in self._images):  # set by a scenario
             return self.listener(port)
         if port and not self.commands.may_listen(container_id):
+            # This container's script has started no server, but another container may answer.
             running = self.seen.running
             return next((record for record in running if self.commands.may_listen(record.id)), None)
         return self.record(container_id)
@@ -498,6 +501,7 @@ class ContainerRuntime:
         if lines is None:
             return None
         times = self.commands.log_times(container_id)
+        # Only the commands' lines have times. The lines before them get the time of the start.
         times = [self.started_ms(container_id)] * (len(lines) - len(times)) + times
         return [
             f"{to_text(at_ms)[:-1]}.{at_ms % 1000:03}000000Z {line}"
@@ -525,6 +529,7 @@ class ContainerRuntime:
         record = self.seen.find(name)
         handler = (self._specs[name].lifecycle or {}).get(kind) or {}
         command = (handler.get("exec") or {}).get("command")
+        # `Hook()` is the default: neither a scenario nor an earlier run has set a result.
         if result == Hook() and command and record is not None:
             result, killed = self.commands.hook(record.id, tuple(command), now_ms=now_ms)
             if killed:

@@ -29,6 +29,7 @@ from k8sedu.kube.kubelet.worker import PodWorker
 
 FIRST_PID = 7
 STEP = 7
+"""The made-up IDs of processes other than process 1 begin at `FIRST_PID`, and are `STEP` apart."""
 UNKNOWN = 'this simulation does not know the programs, files and users of the image "{}"'
 MAX_EXEC_NOTICES = 6
 OWN_EXIT = ("exec", "exit")
@@ -54,6 +55,7 @@ def processes(pod: Pod, running: Mapping[str, Container], container: str) -> tup
     [(1, 'nginx', 'app')]
     """
     if not pod.spec.share_process_namespace:
+        # An ephemeral container also sees its target, which is then process 1.
         visible = [name for name in (target_of(pod, container), container) if name in running]
         return tuple(
             Process(1 + FIRST_PID * index, program(running[name]), name)

@@ -99,6 +99,7 @@ def path_problem(container: Container) -> str:
     'exec: "/tmp": permission denied'
     """
     is_system = short_name(container.image) in SYSTEMS
+    # A plain system has no entrypoint, so its `args` are the command.
     words = container.command or (container.args if is_system else ())
     if not words or not knows_image(container.image):
         return ""
@@ -106,7 +107,9 @@ def path_problem(container: Container) -> str:
     as_folder = f"{program.rstrip('/')}/"
     mounted = tuple(f"{mount.mount_path.rstrip('/')}/" for mount in container.volume_mounts)
     if as_folder.startswith(mounted):
+        # The program is in a volume, whose files are not known here.
         return ""
+    # A folder or a configuration file exists, but is not executable.
     if as_folder == "/tmp/" or (program.startswith("/etc/") and program in image_files(container)):
         return f'{CREATE}: exec: "{program}": permission denied'
     is_absent = is_system and program.startswith(OWN_FOLDERS)

@@ -82,6 +82,7 @@ def status_of(
         is_terminal=is_terminal,
         was_initialized=_has_started_main_container(pod, seen),
     )
+    # A finished Pod stays finished.
     for earlier_phase in (pod.status.phase, old.phase):
         if phase not in FINISHED and (earlier_phase in {"Succeeded", "Failed"}):
             phase = earlier_phase
@@ -92,6 +93,7 @@ def status_of(
     )
     if verdict is not None:
         phase = "Failed"
+    # The reason and the message remain for as long as the phase does.
     extra_fields = {
         name: getattr(old, name)
         for name in ("reason", "message")
@@ -148,6 +150,9 @@ def _has_started_main_container(pod: Pod, observed: Observed) -> bool:
 def _apply_probe_results(
     status: ContainerStatus, init: Container | None, health: ContainerHealthLookup
 ) -> ContainerStatus:
+    """Set `started` and `ready`. `init` is the spec of an init container, or None for a main one.
+    An init container other than a sidecar is ready once it has succeeded.
+    """
     started, ready = health(status)
     if init is not None and not is_sidecar(init):
         ready = status.state.terminated is not None and status.state.terminated.exit_code == 0
@@ -178,6 +183,7 @@ def merge_pod_status(pod: Pod, local: PodStatus, *, may_run: bool) -> PodStatus:
     stored = pod.status
     # Other components set DisruptionTarget, too. The kubelet's own counts once the Pod has stopped.
     shared = {DISRUPTED} if local.phase in FINISHED and not may_run else set()
+    # The kubelet's version counts for its own conditions, including those about resizing (`TYPES`).
     types = {
         *KUBELET_CONDITION_TYPES,
         *TYPES,
@@ -211,6 +217,7 @@ def finalize_pod_status(pod: Pod, status: PodStatus) -> PodStatus:
     init = status.init_container_statuses
     if _was_initialized(pod):
         main = tuple(_mark_terminated(container_status) for container_status in main)
+    # Init containers after the last one that was started never had their turn, and stay waiting.
     last_attempted = max(
         (
             index
@@ -243,6 +250,7 @@ def _was_initialized(pod: Pod) -> bool:
         return True
     if not init:
         return False
+    # No main container shows a start yet, so the last init container decides.
     if is_sidecar(pod.spec.init_containers[-1]):
         return init[-1].state.running is not None and bool(init[-1].started)
     return any(

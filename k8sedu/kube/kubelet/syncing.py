@@ -85,10 +85,16 @@ class Sync:
         self.images = images
         self.outcome = Outcome()
         self.kills = [kill_pod(pod, seen, now_ms=now_ms)] if actions.ends_pod else []
+        """The stops that are in progress. The sync waits for them before it does anything else."""
         self.orders = shuffle_kill_orders(actions.kill, random)
+        """The containers that remain to be stopped, one after another."""
         self.starts = list(actions.start)
-        self.is_begun = self.has_sandbox = False
+        """The containers that remain to be started. The first stays until `_finish_start`."""
+        self.is_begun = False
+        self.has_sandbox = False
+        """Whether the step that stops or creates the sandbox is done."""
         self.pulling: Container | None = None
+        """The container whose image is being pulled."""
         self.hooked: Container | None = None
         """The container whose postStart hook is running."""
         self.until_ms: int | None = None
@@ -108,11 +114,14 @@ class Sync:
         return performed
 
     def _take_step(self, now_ms: int, performed: list[Call | ContainerEvent]) -> bool:
-        """Take one step. Return whether that was possible."""
+        """Take one step, and append its actions to `performed`. Return False if the sync has to
+        wait. The order is: stop containers, prepare the sandbox, start containers.
+        """
         if not self.is_begun:
             self.is_begun = True
             performed += self.images.check_secrets(self.pod) if self.starts else []
-            if self.actions.sandbox:  # the first attempt has the number 0
+            # The first sandbox has the number 0, so any higher one is a replacement.
+            if self.actions.sandbox:
                 message = "Pod sandbox changed, it will be killed and re-created."
                 performed.append(ContainerEvent("Normal", "SandboxChanged", "", message))
         if self.kills:
@@ -246,9 +255,8 @@ class Sync:
             )
             return
         try:
-            environment = self.runtime.environments[container.name] = self._build_environment(
-                container
-            )
+            environment = self._build_environment(container)
+            self.runtime.environments[container.name] = environment
             mounted = expand_sub_paths(container, environment)
         except MissingError as error:
             failure = Failure("CreateContainerConfigError", str(error))
@@ -289,6 +297,7 @@ class Sync:
         files = self.runtime.files
         pod = self.pod
         if container.env:
+            # A variable can refer to the addresses, which the Pod's status may not have yet.
             pod_ip, host_ip = self.runtime.addresses
             pod = pod.evolve(status=pod.status.evolve(pod_ip=pod_ip, host_ip=host_ip))
         services = service_variables(files.services(pod))

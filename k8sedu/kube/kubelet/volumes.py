@@ -51,7 +51,7 @@ Scope: TypeAlias = Literal["container", "pod", "node", "claim", "object"]
 
 
 class ReadOnlyError(K8sEduError, OSError):
-    """Raised when a container writes to a read-only volume."""
+    """Raised when a container cannot change a file, by default because the volume is read-only."""
 
     why = "Read-only file system"
     """The reason in the error message of a program."""
@@ -85,6 +85,7 @@ class Place(NamedTuple):
     claim or another object.
     """
     volume: str = ""
+    """The name of the volume, or for a `hostPath`, its path on the node."""
     in_memory: bool = False
     """Whether the files are lost when the node loses power."""
 
@@ -163,6 +164,9 @@ class Files:
         """Returns the Services whose addresses a Pod gets as environment variables.
         """
         self._files: dict[Place, dict[str, str]] = {}
+        """Place → path → text. An empty folder is a path with a final slash. The empty path is a
+        volume that consists of a single file.
+        """
         self.modes: dict[tuple[Place, str], int] = {}
         """The file modes that programs have set; see `file_modes`."""
         self.owners: dict[tuple[Place, str], tuple[int, int]] = {}
@@ -278,6 +282,9 @@ class Files:
         return sorted(filter(None, names | mounted))
 
     def _load_files(self, site: Site, location: FileLocation) -> Mapping[str, str]:
+        """Return the files of a place. A volume from API objects is refreshed on each read, but a
+        `subPath` of it is a copy, which is filled only once.
+        """
         is_copy = location.volume is not None and location.place.scope == "container"
         if (is_copy and location.place not in self._files) or location.place.scope == "object":
             assert location.volume is not None, "only volumes are filled from objects"
@@ -310,6 +317,7 @@ class Files:
 
     def drop(self, scope: Scope, owner: str) -> None:
         """Delete the files of a container, Pod, node or claim that was removed."""
+        # A Pod also owns its volumes from API objects.
         scopes = ("pod", "object") if scope == "pod" else (scope,)
         self._files = {
             place: files
@@ -442,6 +450,7 @@ def locate_container_path(site: Site, path: str) -> FileLocation:
         return FileLocation(place, inner_path, volume, is_writable=not is_read_only)
     if mount.sub_path:
         place = Place("container", site.container_id, mount.name)
+    # `..data/color` is the same file as `color`.
     version = VERSION.match(inner_path)
     return FileLocation(
         place, inner_path[version.end() :] if version else inner_path, volume, is_writable=False

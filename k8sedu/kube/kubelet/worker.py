@@ -10,6 +10,10 @@ containers from the runtime. A change wakes the worker. After each sync the work
 next list, so that it never acts on data from before its own changes. This explains most delays: a
 crashed container restarts up to a second later, and a status is up to a second old.
 
+The `pleg` makes those lists. `updates` holds the pending and the active sync, `job` is the part of
+the active sync that takes time, and `sync` holds the Pod's stage. After the cleanup, the stage is
+"finished".
+
 Source: kubernetes 1.35, pkg/kubelet/pod_workers.go, kubelet.go (SyncPod, SyncTerminatingPod,
 SyncTerminatedPod) and pleg/generic.go.
 Left out: static pods, admission, cgroups.
@@ -44,7 +48,9 @@ from k8sedu.kube.kubelet.syncing import Sync, kill_pod
 KubeletAction: TypeAlias = Call | ContainerEvent | Asked | Reported | Released
 
 RESYNC_MS = 60_000
+"""The time until the next sync if nothing changes."""
 RETRY_MS = 10_000
+"""The time until the next sync after a failure without a back-off."""
 
 
 class PodWorker:
@@ -117,7 +123,7 @@ class PodWorker:
         )
         self.job: Sync | Killing | Mounting | None = None
         self._settled_inputs: tuple[object, ...] = ()
-        """The inputs of the last sync, if there was nothing to do."""
+        """The inputs of the last sync if there was nothing to do, and otherwise empty."""
         self._actions: list[KubeletAction] = []
 
     @property
@@ -156,6 +162,7 @@ class PodWorker:
             previous
         )
         statuses.may_differ = statuses.may_differ or has_changed or has_new_status
+        # A new status alone needs a sync only with readiness gates, which other clients set there.
         if not has_changed and not (pod.spec.readiness_gates and has_new_status):
             return
         if pod.metadata.deletion_timestamp is not None:
@@ -234,9 +241,11 @@ class PodWorker:
         ]
         deadline = self._deadline_ms()
         if deadline is not None:
+            # `after` is exclusive, but a list exactly at the deadline counts.
             due.append(pleg.after(deadline - 1))
         if self.runtime.commands.guesses.pending or (updates.is_pending and updates.active is None):
             due.append(self.now_ms)
+        # The next list matters only if it shows a change, or if a sync is waiting for it.
         if pleg.is_outdated or (updates.active is not None and self.job is None):
             due.append(pleg.next_ms)
         return min((time_ms for time_ms in due if time_ms is not None), default=None)
@@ -351,6 +360,7 @@ class PodWorker:
     def _sync_terminating_pod(self, pod: Pod, now_ms: int) -> None:
         """Stop all containers."""
         self._actions += self.syncer.observe(pod, self.pleg.seen, now_ms)
+        # Stop the probes that could kill a main container during its grace period.
         self.syncer.probers.spare(pod)
         grace_s = self.sync.grace_s or None
         self.job = kill_pod(pod, self.pleg.seen, grace_s=grace_s, now_ms=now_ms)
@@ -370,6 +380,7 @@ class PodWorker:
         elif isinstance(job, Sync):
             self._end_sync(job, update.pod, now_ms)
         else:
+            # The mounting has succeeded, or was canceled because the Pod is terminating.
             self._settled_inputs = ()
             if self.stage == "syncing":
                 self._sync_pod(update.pod, now_ms)
@@ -411,6 +422,7 @@ class PodWorker:
         self._end_round(0, now_ms)
 
     def _end_round(self, wait_ms: int, now_ms: int) -> None:
+        """Complete the active sync. The next one has to wait for a new list."""
         self.pleg.is_fresh = False
         self.updates.complete(wait_ms=wait_ms, now_ms=now_ms)
 

@@ -31,7 +31,7 @@ ROOTS: Mapping[str, tuple[str, ...]] = {
     "alpine": (*ROOT, "lib", "media", "mnt", "opt", "run", "sbin", "srv"),
     "debian": (*ROOT, *["boot", "lib", "lib64", "media", "mnt", "opt", "run", "sbin", "srv"]),
 }
-"""System → the folders in `/`."""
+"""System → the folders in `/`. The empty key stands for an unknown system."""
 IMAGE_ENVIRONMENTS: Mapping[str, Mapping[str, str]] = {
     "httpd": {"HTTPD_PREFIX": "/usr/local/apache2", "HTTPD_VERSION": "2.4.66"},
     "nginx": {"NJS_VERSION": "0.9.4", "PKG_RELEASE": "1~trixie"},
@@ -150,4 +150,5 @@ def prompt(image: str, shell: str, *, host: str, folder: str, is_root: bool = Tr
         return f"{short_folder} {sign} "
     if not shell.endswith("bash"):
         return f"{sign} "
+    # This is what bash calls a user that has no entry in /etc/passwd.
     return f"{'root' if is_root else 'I have no name!'}@{host}:{short_folder}{sign} "

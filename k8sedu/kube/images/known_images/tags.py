@@ -38,6 +38,7 @@ NEWEST = {
 }
 """Official image → a version number that its releases will not reach for some years."""
 MOST_PATCHES = 30
+"""The highest patch number that is accepted for the images in `FEW_PATCHES`."""
 FEW_PATCHES = {"alpine", "busybox", "nginx"}
 """Images whose third version number has always stayed far below the limit above."""
 NO_IMAGE = re.compile(r"not-?exist|not-?found|no-such|^(bad|fake|invalid|missing|wrong)-?image")
@@ -121,6 +122,7 @@ def _is_misspelled(name: str, official_images: Mapping[str, str]) -> bool:
     """
     if name[:-1] in official_images and name[-1] == name[-2]:
         return True
+    # A typo can be one letter shorter than the name that was meant.
     if len(name) < SHORTEST - 1 or name in REAL_WORDS:
         return False
     return any(_is_typo_of(name, official) for official in official_images)

@@ -111,7 +111,9 @@ CHECKS: Mapping[str, Callable[[Inside, str], str | None]] = {
     "file_owner": _describe_owner,
     "file_content": _describe_content,
 }
-"""Option → the function that returns its output, in the order in which mounttest runs them."""
+"""Option → the function that returns its output, or None if the file cannot be accessed. mounttest
+runs them in this order.
+"""
 
 
 def _run_mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
@@ -119,7 +121,7 @@ def _run_mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Out
     text = ""
     failures = 0
     for name, check in CHECKS.items():
-        if options.get(name):
+        if options.get(name):  # the value of each option is a path
             line = check(inside, options[name])
             if line is None:
                 failures += 1
@@ -131,11 +133,13 @@ def _run_mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Out
 
 
 def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
-    """Read a file repeatedly, for as long as the options specify."""
+    """Read a file repeatedly, for as long as the options specify.
+
+    Only a script can pause, so this inserts a shell loop around the helper command `agnhost read`.
+    """
     retry_time = options.get("retry_time", "")
-    rounds = (
-        int(retry_time) if retry_time.isdecimal() else DEFAULT_RETRY_TIME_S
-    ) // RETRY_INTERVAL_S
+    retry_s = int(retry_time) if retry_time.isdecimal() else DEFAULT_RETRY_TIME_S
+    rounds = retry_s // RETRY_INTERVAL_S
     stops_on_match = options.get("break_on_expected_content", "true") != "false"
     on_success = " && exit 0" if stops_on_match else ""
     script.stack.insert(
@@ -202,6 +206,7 @@ COMMANDS: Mapping[str, Callable[[Interpreter, Inside, list[str]], Output]] = {
     "nonewprivs": _run_nonewprivs,
     "read": _read_test_file,
 }
+"""Program → its function. `log` and `read` are helpers for the shell loops that others insert."""
 
 
 def run_agnhost(script: Interpreter, inside: Inside, words: list[str]) -> Output | None:

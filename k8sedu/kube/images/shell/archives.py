@@ -26,6 +26,7 @@ LINKS_NOTICE = (
 def tar(inside: Inside, words: list[str]) -> Output:
     """Create, list or extract an archive."""
     letters, archive, folder, paths = _parse_arguments(words)
+    # `folder` is the value of -C. The archive "-" is the standard input or output.
     if inside.files.is_detailed and not (inside.has_folder(folder) or inside.may_have(folder)):
         error = f"tar: can't change directory to '{folder}': {MISSING}\n"
         return Output(error=error, code=2 if inside.is_gnu else 1)
@@ -66,6 +67,7 @@ def _parse_arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
         elif word.startswith("--"):
             continue
         elif (word.startswith("-") and word != "-") or is_first:
+            # The first word holds options even without a hyphen, as in `tar xf`.
             letters += word.removeprefix("-")
             archive = remaining.pop(0) if word.endswith("f") and remaining else archive
         else:
@@ -84,7 +86,7 @@ def _create_archive(inside: Inside, archive: str, paths: list[str]) -> Output:
         for name in inside.walk(path.rstrip("/") or "/"):
             if inside.tell is not None and link_target(inside, name):
                 inside.tell(LINKS_NOTICE)
-            content = inside.content(name)
+            content = inside.content(name)  # None for a folder
             member = TarInfo(name.lstrip("/"))
             member.mode = mode_of(
                 inside.files, inside.site, inside.path(name), is_folder=content is None
@@ -134,6 +136,7 @@ def _extract_members(inside: Inside, contents: list[tuple[TarInfo, bytes | None]
             )
             continue
         try:
+            # A missing parent folder is no error, because tar creates it.
             if data is not None and inside.has_folder(f"{path}/.."):
                 check_write(inside, path)
             if data is not None:
@@ -141,6 +144,7 @@ def _extract_members(inside: Inside, contents: list[tuple[TarInfo, bytes | None]
                 location = locate_container_path(inside.site, path)
                 inside.files.modes[location.place, location.path] = member.mode & 0o777
             elif not inside.has_folder(path):
+                # An empty folder is stored as a path that ends with a slash.
                 inside.files.write(inside.site, f"{path.rstrip('/')}/", "")
         except ReadOnlyError as error:
             return Output(error=f"tar: can't open '{member.name}': {error.why}\n", code=1)

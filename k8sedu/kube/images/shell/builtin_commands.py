@@ -1,6 +1,11 @@
 """Commands that the shell itself executes because they change its state, such as `cd`, `export`,
 `exit`, `trap` and `wait`, and nested shells.
 
+A *frame* is one level of a script's call stack. It is either a shell of its own, or (`is_part`) a
+function, group or `eval` within the enclosing shell. Its `variables` include the special ones, such
+as `?` for the last exit code. A *dialect* is ash, dash or bash, or has no name if the shell is not
+known. An output with `takes_ms=None` means that the command does not end by itself.
+
 Source: POSIX, "Shell Command Language", 2.14.
 Left out: `getopts`; `read` does not wait for a keyboard.
 """
@@ -64,9 +69,11 @@ class Interpreter(Protocol):
 Builtin: TypeAlias = Callable[[Interpreter, Inside, list[str]], Output]
 SHELLS = ("sh", "bash", "ash", "dash", "zsh")
 TIMED_OUT = 143
-"""The exit code of `timeout` if it had to stop the command."""
+"""The exit code of BusyBox's `timeout` if it had to stop the command: 128 + SIGTERM."""
 GNU_TIMED_OUT = 124
+_COMMAND_NOT_FOUND = 127
 OPTIONS = {"a": "allexport", "e": "errexit", "u": "nounset"}
+"""The letter of a shell option → its name in `set -o`."""
 SIGNALS = {"0": "EXIT", "1": "HUP", "2": "INT", "3": "QUIT", "15": "TERM"}
 
 
@@ -76,8 +83,10 @@ def run_builtin(script: Interpreter, inside: Inside, words: list[str]) -> Output
     frame = script.frame
     if name in NOT_IN_DASH and frame.dialect.name == "dash":
         return frame.dialect.failure("program", name)
+    # `kill %1` and `kill $!` name a background job.
     if name == "kill" and words[-1] in {"%1", frame.variables.get("!")}:
         return Output(notices=("this simulation does not stop commands in the background (&)",))
+    # `echo` is the shell's own version, but `/bin/echo` is the program.
     builtin = OWN_VERSIONS.get(words[0]) or BUILTINS.get(name)
     if builtin is None:
         return None
@@ -104,13 +113,16 @@ def _run_nested_shell(script: Interpreter, inside: Inside, words: list[str]) -> 
     # `$0` is the word after an inline script, the name of a script file, or else the shell's name.
     positional = operands[1:] if is_inline else operands
     name, *arguments = positional or words[:1]
+    # The first frame only launches the command, so a shell that it starts is that same process.
     pid = inside.pid if len(script.stack.frames) == 1 else inside.unused_pid
     variables = {**inside.environment, "0": name, "$": str(pid), "?": "0", "PWD": inside.folder}
     frame = Frame(
         read_script(text, dialect.name), variables, _list_exported_names(inside, dialect.name)
     )
     if dialect.name:
+        # Lines are not tracked, so errors have a line number only in a script of one line.
         frame.dialect = dialect._replace(program=name, line=None if "\n" in text.strip() else 1)
+    # Without operands, the standard input was the script, and is used up.
     frame.input = script.input if operands else Input()
     frame.set_arguments(arguments)
     script.stack.enter(frame)
@@ -128,7 +140,9 @@ def run_file(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     interpreter = first_line[2:].split() if first_line.startswith("#!") and inside.is_served else []
     output = script.run([*(interpreter or [script.frame.dialect.name or "sh"]), *words], inside)
     # If the interpreter is missing, the error names the script.
-    return script.frame.dialect.failure("path", words[0]) if output.code == 127 else output
+    if output.code == _COMMAND_NOT_FOUND:
+        return script.frame.dialect.failure("path", words[0])
+    return output
 
 
 def _parse_shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
@@ -140,6 +154,7 @@ def _parse_shell_options(words: list[str]) -> tuple[dict[str, bool], list[str]]:
     options = {}
     remaining = list(words)
     while remaining and remaining[0][:1] in {"-", "+"} and (word := remaining.pop(0)) != "--":
+        # A long option stays in one piece: `--login` becomes "-login".
         letters = [word[1:]] if word.startswith("--") else list(word[1:])
         for letter in letters:
             name = remaining.pop(0) if letter == "o" and remaining else OPTIONS.get(letter, letter)
@@ -249,6 +264,7 @@ def _run_read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     line = script.input.line()
     variables = script.frame.variables
     text = line.removesuffix("\n")
+    # Without -r, a backslash only escapes the next character.
     if not any(re.match(r"-\w*r", word) for word in words):
         text = re.sub(r"\\(.?)", r"\1", text)
     separators = inside.environment.get("IFS", variables.get("IFS", " \t\n"))
@@ -323,6 +339,7 @@ def _run_exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
         return Output()
     script.stack.shell.at_exit = ""
     script.signals.traps.clear()
+    # Move each frame of this shell to the end of its code.
     for frame in reversed(script.stack.frames):
         frame.place = len(frame.code)
         if not frame.is_part:
@@ -331,6 +348,9 @@ def _run_exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
 
 
 def _run_wait(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    """Wait for the background commands. The clock knows when simple commands end. Jobs, such as
+    loops, have no known end, so they resume the script when the last one is done.
+    """
     clock = script.clock
     script.signals.is_waiting = True
     if words and script.jobs:
@@ -371,11 +391,13 @@ def _run_echo(script: Interpreter, inside: Inside, words: list[str]) -> Output:
 def _run_printf(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Print words in a format. dash has no hexadecimal escape sequences."""
     if words and script.frame.dialect.name == "dash":
+        # Double the backslash of `\x41`, so that it is printed as it is.
         words = [re.sub(r"(?<!\\)\\x", r"\\\\x", words[0]), *words[1:]]
     return TOOLS["printf"](inside, words)
 
 
 def _run_trap(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    """Run `trap ACTION SIGNAL…`. The action `-` removes the trap."""
     for word in words[1:]:
         if script.frame.dialect.name == "dash" and word.startswith(("SIG", "ERR")):
             return Output(error=f"trap: {word}: bad trap\n", code=1)
@@ -397,10 +419,10 @@ def timeout_exit_code(inside: Inside) -> int:
 
 
 def _run_timeout(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    """Run `timeout [OPTION…] DURATION COMMAND…`."""
     remaining = list(words)
-    while remaining and remaining[0].startswith(
-        "-"
-    ):  # no option changes how long the command may run
+    # Skip the options: none changes how long the command may run.
+    while remaining and remaining[0].startswith("-"):
         has_value = remaining.pop(0) in {"-k", "-s", "--kill-after", "--signal"}
         if has_value:
             remaining = remaining[1:]
@@ -413,6 +435,7 @@ def _run_timeout(script: Interpreter, inside: Inside, words: list[str]) -> Outpu
     depth = len(script.stack.frames)
     result = script.run(remaining[1:], inside)
     if len(script.stack.frames) > depth:
+        # The command is a nested shell, which has not run yet. `Script.go_on` enforces its limit.
         script.frame.ends_ms = inside.now_ms + limit_ms
     if result.takes_ms is None or result.takes_ms > limit_ms:
         return result._replace(takes_ms=limit_ms, code=timeout_exit_code(inside), follows="")
@@ -447,9 +470,9 @@ def _run_command_builtin(script: Interpreter, inside: Inside, words: list[str]) 
     if words[:1] != ["-v"]:
         return _run_wrapped_command(script, inside, words)
     output = script.run(["which", *words[1:]], inside)
-    return (
-        output._replace(code=127) if output.code and script.frame.dialect.name != "bash" else output
-    )
+    if output.code and script.frame.dialect.name != "bash":
+        return output._replace(code=_COMMAND_NOT_FOUND)
+    return output
 
 
 def _report_unsupported(*_: object) -> Output:

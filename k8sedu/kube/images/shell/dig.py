@@ -27,10 +27,12 @@ def dig(inside: Inside, words: list[str]) -> Output:
     if inside.fetch is None:
         return Output(code=NO_SERVER)
     name, query_type = _parse_question(words)
+    # A final dot makes a name absolute, so that no search domains are tried.
     query_name = name if "+search" in words else f"{name.rstrip('.')}."
     output = inside.fetch(["dig", query_name, query_type], "")
     if output.code:
         return output
+    # The simulated DNS returns one line for each record: "OWNER TYPE VALUE".
     records = [line.split(" ", 2) for line in output.text.splitlines()]
     values = [
         value if record_type in {"A", "AAAA"} else f"{value.rstrip('.')}."
@@ -61,6 +63,7 @@ def _parse_question(words: list[str]) -> tuple[str, str]:
     >>> _parse_question(["srv", "web", "+short"]), _parse_question(["-x", "10.96.0.1"])
     (('web', 'SRV'), ('1.0.96.10.in-addr.arpa', 'PTR'))
     """
+    # Words such as `+short` and `@server` are not part of the question.
     options, operands = parse_valued_options(
         [word for word in words if word[:1] not in "+@"], "qtx"
     )

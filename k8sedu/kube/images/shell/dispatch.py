@@ -22,7 +22,7 @@ from k8sedu.kube.images.shell.tools import TOOLS, run_tool
 from k8sedu.kube.images.shell.unknown_programs import NOT_FOUND, UnknownPrograms
 
 ENDS_PING = re.compile(r"-[4nq]*[cw]|--line")
-"""The options with which `ping` ends by itself."""
+"""The options with which `ping` ends by itself, such as `-c3` or `-qw5`."""
 
 
 class CommandHost(Interpreter, Protocol):
@@ -30,10 +30,11 @@ class CommandHost(Interpreter, Protocol):
 
     unknown: UnknownPrograms
     killed: str
+    """The container whose process the script has killed, if any."""
 
 
 def dispatch_command(script: CommandHost, words: list[str], inside: Inside) -> Output:
-    """Run one command with its arguments."""
+    """Run one command with its arguments. No words are the same as `:`, which does nothing."""
     name = words[0].rpartition("/")[2] if words else ":"
     if words and lacks(inside.site.container, words[0]) and not is_path(words[0], inside):
         return _report_missing(script, words[0])
@@ -45,6 +46,7 @@ def dispatch_command(script: CommandHost, words: list[str], inside: Inside) -> O
     if (output := _run_image_program(script, name, words, inside)) is not None:
         return output
     if name in TOOLS:
+        # `inside` still lists a process that this script has just killed.
         survivors = tuple(
             process
             for process in inside.processes
@@ -53,6 +55,7 @@ def dispatch_command(script: CommandHost, words: list[str], inside: Inside) -> O
         result = run_tool(name, inside._replace(processes=survivors), words[1:])
         script.killed = result.killed or script.killed
         return result
+    # `nc -l` listens, so it is not a client.
     if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
         script.unknown.is_unsure |= not inside.is_served
         return run_network_client([name, *words[1:]], inside)
@@ -82,10 +85,12 @@ def _run_image_program(
     if name == "nginx" and (output := nginx.command(inside, words[1:])) is not None:
         return output
     if name == "ping" and words[1:] and not any(map(ENDS_PING.match, words)):
+        # Print only the heading now. Only a script can pause, so a loop prints the replies.
         output = ping(inside, words[1:])
         loop = f"for n in $(seq 0 999); do ping --line $n {join(words[-1:])}; sleep 1; done"
         script.stack.insert(loop if not output.code else f"exit {output.code}")
         return output
+    # Only a container's own script starts servers, and not if its programs are set to take no time.
     is_server = name in SERVER_PROGRAMS and script.unknown.is_main
     return script.unknown.serve(words) if is_server and script.unknown.works_ms != 0 else None
 

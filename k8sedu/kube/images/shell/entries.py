@@ -39,7 +39,9 @@ def has_times(inside: Inside) -> bool:
 
 
 def entry_of(inside: Inside, word: str, *, follows: bool = True) -> Entry | None:
-    """Return the entry at a path, or None if there is none. `follows` looks behind a link."""
+    """Return the entry at a path, or None if there is none. With `follows`, a link yields the entry
+    of its target.
+    """
     text = inside.content(word)
     if not word or (text is None and not inside.has_folder(word)):
         return None
@@ -64,9 +66,9 @@ def written_ms(inside: Inside, word: str) -> int:
     location = locate_container_path(inside.site, inside.path(word).rstrip("/"))
     created_at = inside.site.pod.metadata.creation_timestamp
     times = inside.files.times
-    folder_ms = times.get(
-        (location.place, f"{location.path}/"), to_ms(created_at) if created_at else 0
-    )
+    created_ms = to_ms(created_at) if created_at else 0
+    # The path may name a folder, which is stored with a final slash.
+    folder_ms = times.get((location.place, f"{location.path}/"), created_ms)
     return times.get((location.place, location.path), folder_ms)
 
 
@@ -96,7 +98,9 @@ def real_path(inside: Inside, word: str) -> str:
     path = ""
     for name in filter(None, inside.path(word).split("/")):
         target = link_target(inside, f"{path}/{name}")
-        path += f"/{target.replace(DATA_LINK, _find_version_folder(inside, path), 1) or name}"
+        # A target such as `..data/color` leads through a second link.
+        resolved = target.replace(DATA_LINK, _find_version_folder(inside, path), 1)
+        path += f"/{resolved or name}"
     return path or "/"
 
 

@@ -23,6 +23,7 @@ from k8sedu.kube.images.shell.script_dialects import FailureError
 from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, UnknownFormError, skip
 
 NAME = re.compile(r"\$([A-Za-z_]\w*|[?#$@*!0-9])")
+"""A variable without braces: `$HOME`, `$1` or `$?`."""
 BRACES = re.compile(
     r"\$\{(#?)([A-Za-z_]\w*|[?@*#]|\d+)(?:\[(.+?)\])?(?:(:?[-=?+]|##?|%%?)(.*))?\}", re.DOTALL
 )
@@ -30,8 +31,11 @@ BRACES = re.compile(
 ITEMS = re.compile(r'"\$\{\w+\[@\]\}"')
 """All items of an array. An array is stored as one string, so its items cannot contain spaces."""
 SEQUENCE = re.compile(r"\{(-?\d+)\.\.(-?\d+)\}")
+"""`{1..5}`, the only brace expansion that is supported."""
 CHOICES = re.compile(r"(?<!\$)\{[^{}]*(?:,|\.\.)[^{}]*\}")
+"""Any brace expansion, such as `{a,b}` or `{a..z}`."""
 QUOTED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|\$\(.*\)""", re.DOTALL)
+"""The parts of a word in which braces are not expanded: escapes, quoted strings and `$(…)`."""
 MAX_SEQUENCE_LENGTH = 100_000
 """The maximum number of words in a sequence such as `{1..5}`, as for `seq`."""
 ARITHMETIC_ASSIGNMENT = re.compile(
@@ -112,9 +116,11 @@ def _split_fields(word: str, scope: Scope) -> Iterator[list[tuple[str, bool]]]:
         parts = (
             re.split(f"[{re.escape(separators)}]", text) if is_splittable and separators else [text]
         )
+        # Unlike spaces, a separator such as the comma in `a,,b` delimits empty fields.
         if separators.strip() and "" in parts[:-1]:
             scope.tell("this simulation drops the empty fields when it splits a value at IFS")
         for number, part in enumerate(parts):
+            # The first part continues the current word; each later one follows a separator.
             if number and current:
                 yield current
                 current = []
@@ -130,7 +136,9 @@ def text_of(word: str, scope: Scope) -> str:
 
 
 def document_of(word: str, scope: Scope) -> str:
-    """Return the text of a here-document, which is expanded unless the word begins with `'`."""
+    """Return the text of a here-document. The tokenizer has put a marker before it: `'` if it is
+    taken literally, and `"` if it is expanded.
+    """
     return (
         word[1:]
         if word[0] == "'"
@@ -167,6 +175,7 @@ def _trim_pattern(value: str, sign: str, pattern: str) -> str:
     ('2', 'web-db')
     """
     positions = range(len(value) + 1)
+    # Splitting from the left finds the shortest prefix, or the longest suffix, first.
     for position in positions if sign in {"#", "%%"} else reversed(positions):
         prefix = value[:position]
         suffix = value[position:]
@@ -183,9 +192,11 @@ def _expand_glob(pieces: list[tuple[str, bool]], scope: Scope) -> list[str]:
     word = "".join(text for text, _ in pieces)
     if not WILD.search(word) or not any(WILD.search(text) for text, quoted in pieces if not quoted):
         return [word]
+    # Brackets make a wildcard literal: a quoted `*` becomes `[*]`.
     pattern = "".join(WILD.sub(r"[\g<0>]", text) if quoted else text for text, quoted in pieces)
     parts = pattern.split("/")
     first_wildcard = next(index for index, part in enumerate(parts) if WILD.search(part))
+    # Descend one level for each part. Until the end, every path keeps a final slash.
     paths = ["".join(f"{part}/" for part in parts[:first_wildcard])]
     for part in parts[first_wildcard:]:
         paths = [
@@ -240,6 +251,7 @@ def _expand_double_quoted(text: str, scope: Scope, escaped: str = '$`"\\\n') -> 
             value, position = _expand_substitution(text, position, scope)
             yield value
         elif text[position] == "\\" and text[position + 1 : position + 2] in set(escaped):
+            # A backslash before a newline joins two lines.
             yield text[position + 1].replace("\n", "")
             position += 2
         else:
@@ -272,6 +284,7 @@ def _expand_parameter(text: str, scope: Scope) -> str:
     """Return the value of `${…}`."""
     match = BRACES.fullmatch(text)
     if match is None:
+        # `${a.b}` and `${a b}` are errors in every shell. Other forms may be valid, except in dash.
         is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
         raise FailureError("substitution", text) if is_malformed else UnknownFormError(text)
     is_length, name, subscript, sign, operand = match.groups()
@@ -297,13 +310,13 @@ def _apply_operator(
     is_missing = value is None or (value == "" and sign.startswith(":"))
     if sign[0] in "#%":
         value = _trim_pattern(value or "", sign, pattern_of(operand, scope))
-    elif sign[-1] == "+":
+    elif sign[-1] == "+":  # ${name:+alternative}
         value = "" if is_missing else text_of(operand, scope)
-    elif is_missing:
+    elif is_missing:  # ${name:-default}
         value = _expand_default(operand, scope)
-        if sign[-1] == "?":
+        if sign[-1] == "?":  # ${name:?error message}
             raise FailureError("required", name, value or "parameter not set")
-        if sign[-1] == "=":
+        if sign[-1] == "=":  # ${name:=default}
             scope.variables[name] = value
     return value
 
@@ -365,7 +378,7 @@ def calculate(text: str, scope: Scope) -> int:
     try:
         number = _evaluate_node(ast.parse(source, mode="eval").body, scope)
         return (number + 2**63) % 2**64 - 2**63  # integers have 64 bits, as in a real shell
-    except FailureError:
+    except FailureError:  # a ValueError, too, which the next clause must not replace
         raise
     except (SyntaxError, ValueError):
         raise UnknownFormError(f"(({text}))") from None
@@ -379,6 +392,7 @@ def _assign_variable(scope: Scope, name: str, sign: str, operand: str, *, is_pre
         changed = old + (1 if sign == "++" else -1)
         scope.variables[name] = str(changed)
         return changed if is_prefix else old
+    # `i += 2` becomes `7 + (2)` if i is 7.
     changed = calculate(f"{old} {sign[0]} ({operand})" if sign != "=" else operand, scope)
     scope.variables[name] = str(changed)
     return changed

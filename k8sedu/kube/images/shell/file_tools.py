@@ -4,6 +4,10 @@
 
 Each command reports the files that it cannot change, and continues with the others.
 
+`ReadOnlyError` stands for every refused change, and its `why` holds the reason. `letters` are the
+options of a command, such as "rf". `inside.content` returns None for a folder or a missing file;
+`inside.read` also does so for a file that the user may not read.
+
 Source: what BusyBox 1.37 and the GNU coreutils print.
 Left out: the umask, which is always 022.
 """
@@ -86,6 +90,7 @@ def _make_folder(inside: Inside, word: str) -> None:
         raise ReadOnlyError(path=word, why="Not a directory")
     if not inside.has_folder(word):
         check_write(inside, word)
+        # An empty folder is stored as a path that ends with a slash.
         inside.files.write(inside.site, f"{inside.path(word).rstrip('/')}/", "")
 
 
@@ -128,6 +133,7 @@ def _run_tee(inside: Inside, words: list[str]) -> Output:
 
 def _run_mkdir(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
+    # `options` knows no values, so the 700 of `-m 700` is the first of the paths.
     has_mode = len(paths) > 1 and any(word[:1] == "-" and word[-1] == "m" for word in words)
     mode = changed_mode(OPEN, paths[0]) if has_mode else None
 
@@ -135,6 +141,7 @@ def _run_mkdir(inside: Inside, words: list[str]) -> Output:
         if inside.content(path) is not None or ("p" not in letters and inside.has_folder(path)):
             raise ReadOnlyError(path=path, why="File exists")
         if "p" in letters:
+            # "a/b/c" has the parents "a/" and "a/b/".
             parents = accumulate(f"{name}/" for name in path.rstrip("/").split("/")[:-1])
             for parent in parents:
                 # GNU's error messages name a parent without the trailing slash.
@@ -151,6 +158,7 @@ def _run_rm(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
 
     def remove(path: str) -> str | None:
+        # The root folder counts as missing, so that it is never removed.
         entry = entry_of(inside, path) if inside.path(path).strip("/") else None
         if entry is None:
             if "f" not in letters:
@@ -186,6 +194,7 @@ def _check_removal(inside: Inside, word: str) -> None:
         raise DeniedError(path=path)
     entry = entry_of(inside, path)
     folder = entry_of(inside, f"{path}/..")
+    # In a sticky folder such as /tmp, only the owner of the folder or of the entry may remove it.
     is_guarded = folder and folder.mode & STICKY and not _acts_as_owner(inside, folder)
     if is_guarded and entry and not _acts_as_owner(inside, entry):
         _refuse_change(inside, path)
@@ -245,7 +254,8 @@ def _find_copy_error(name: str, inside: Inside, route: tuple[str, str], letters:
     if target_prefix.startswith(source_prefix):
         return f"cannot put '{source}' into itself"
     for path in inside.walk(source) if name == "cp" else ():
-        if inside.read(path) != inside.content(path):
+        is_unreadable = inside.read(path) != inside.content(path)
+        if is_unreadable:
             problem = (
                 f"cannot open '{path}' for reading" if inside.is_gnu else f"can't open '{path}'"
             )
@@ -266,7 +276,8 @@ def _copy_tree(inside: Inside, route: tuple[str, str], letters: str) -> None:
     for path in list(inside.walk(root)):
         target = destination + path[len(root) :]
         if entry := entry_of(inside, path):
-            copies.append((target, entry, entry_of(inside, target) is None))
+            is_new = entry_of(inside, target) is None
+            copies.append((target, entry, is_new))
         if (text := inside.content(path)) is None:
             _make_folder(inside, target)
         else:
@@ -286,7 +297,7 @@ def _copy_tree(inside: Inside, route: tuple[str, str], letters: str) -> None:
 def _preserve_attributes(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
     """Give a copy the mode and the owner of its original, as far as the user may."""
     entry = entry_of(inside, target)
-    if is_new or inside.tell is None or entry is None or _acts_as_owner(inside, entry):
+    if is_new or not inside.is_served or entry is None or _acts_as_owner(inside, entry):
         owner = (original.user, original.group) if is_allowed(inside.site, "CHOWN") else None
         _set_attributes(inside, target, original.mode, owner)
     else:
@@ -320,6 +331,7 @@ def _change_entries(
 
 
 def _run_chmod(inside: Inside, words: list[str]) -> Output:
+    # `options` would mistake a mode such as `-x` for an option.
     mode_spec, *paths = [word for word in words if word not in {"-R", "-v", "-f"}] or [""]
     if paths and changed_mode(0, mode_spec) is None:
         return Output(error=f"chmod: invalid mode '{mode_spec}'\n", code=1)
@@ -335,6 +347,7 @@ def _run_chmod(inside: Inside, words: list[str]) -> Output:
 
 def _run_chown(inside: Inside, words: list[str]) -> Output:
     if not inside.files.is_detailed:
+        # Files have owners only in a served cluster.
         return Output()
     letters, operands = options(words)
     owner_spec, *paths = operands or [""]

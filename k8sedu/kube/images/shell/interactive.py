@@ -9,6 +9,7 @@ CLIENTS = {"mysql": "mysql> ", "redis-cli": "{host}:{port}> "}
 VALUES = {"-h", "-p", "-a", "-n", "-u", "--user", "--pass", "--host", "--port"}
 """Options of database clients that take a value."""
 REDIS = "6379"
+"""The default port of Redis."""
 
 
 def program_of(words: list[str]) -> str:
@@ -28,12 +29,13 @@ def is_interactive(words: list[str]) -> bool:
     program = program_of(words)
     if program in SHELLS:
         return all(word in {"-l", "-i", "--login"} for word in words[1:])
+    if program not in CLIENTS:
+        return False
+    # Skip the options. Anything that remains is a statement to run, and so is `mysql -e …`.
     remaining = words[1:]
-    while (
-        program in CLIENTS and remaining and remaining[0].startswith("-") and remaining[0] != "-e"
-    ):
+    while remaining and remaining[0].startswith("-") and remaining[0] != "-e":
         remaining = remaining[2:] if remaining[0] in VALUES else remaining[1:]
-    return program in CLIENTS and not remaining
+    return not remaining
 
 
 def prompt_of_client(words: list[str]) -> str:
@@ -42,6 +44,7 @@ def prompt_of_client(words: list[str]) -> str:
     >>> prompt_of_client(["redis-cli", "-h", "cache"]), prompt_of_client(["sh"])
     ('cache:6379> ', '')
     """
+    # Map each word to the next one, which is its value if the word is an option.
     options = dict(zip(words, [*words[1:], ""], strict=True))
     host = options.get("-h", "127.0.0.1")
     port = options.get("-p", REDIS)

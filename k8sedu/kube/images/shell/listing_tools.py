@@ -2,6 +2,9 @@
 
     ls -l /data        stat -L -c %a /etc/key/password        find /data -type f
 
+`letters` are the options of a command, such as "la". `has_times` is true in a served cluster. Other
+clusters keep a simpler format of `ls`, because their recorded runs contain it.
+
 Source: what BusyBox 1.37 and the GNU coreutils print.
 Left out: inodes and link counts. `ls -l` always has the column widths of BusyBox.
 """
@@ -35,6 +38,7 @@ from k8sedu.kube.kubelet.volumes import locate_container_path
 TERMINAL_WIDTH = 80
 KINDS = {"-": "regular file", "d": "directory", "l": "symbolic link"}
 FIELD = re.compile(r"%(.)")
+"""A placeholder in the format of `stat`, such as `%a`."""
 
 
 def output_from_lines(lines: list[str], errors: list[str], code: int = 1) -> Output:
@@ -97,6 +101,7 @@ def _walk_listed_folders(inside: Inside, folders: list[str], letters: str) -> It
             continue
         root = f"{folder.rstrip('/')}/"
         for path, entry in walk_entries(inside, root, follows="L" in letters):
+            # Only the part below the root counts, including the slash before it.
             is_hidden = "/." in path[len(root) - 1 :]
             is_shown = "a" in letters.lower() or not is_hidden
             if entry.kind == "d" and path != root and is_shown:
@@ -200,6 +205,7 @@ def _split_stat_format(words: list[str]) -> tuple[str, list[str]]:
     other_words = list[str]()
     remaining = iter(words)
     for word in remaining:
+        # `-c %a`, `-c%a` or `-Lc %a`
         if match := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
             template = match[2] or next(remaining, "")
             if match[1]:
@@ -233,6 +239,7 @@ def _run_find(inside: Inside, words: list[str]) -> Output:
     arguments = [word for word in words if word != "-L"]
     roots = list(takewhile(lambda word: not word.startswith(("-", "!", "(")), arguments)) or ["."]
     depth = dict(pairwise(words)).get("-maxdepth", "")
+    # Nine digits are enough, and `int` refuses a very long number.
     max_depth = min(int(depth[:9]), DEPTH) if depth.isdecimal() else DEPTH
     lines = [
         path

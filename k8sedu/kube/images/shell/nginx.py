@@ -53,7 +53,9 @@ UNDERSTOOD = re.compile(
     rf"|error_log (/dev/stderr|stderr|{NGINX_LOGS}/error.log)( error| warn| notice)?",
     re.DOTALL,
 )
-"""The directives that are followed, or that do not change what a single site serves."""
+"""Matches the directives that the simulation applies, or that do not change what a single site
+serves. Their words are joined by spaces, as in `listen 80 default_server`.
+"""
 SITES = "/etc/nginx/conf.d"
 TEMPLATES = "/etc/nginx/templates"
 REDIRECTS = {301, 302, 303, 307, 308}
@@ -62,6 +64,7 @@ WORKER = 101
 CLOSE = 444
 """The code with which `return` closes the connection."""
 REASONS = {302: "Moved Temporarily", 405: "Not Allowed", 503: "Service Temporarily Unavailable"}
+"""The reason phrases in which nginx differs from the standard ones in `STATUS`."""
 ROOT = "/usr/share/nginx/html"
 PORT = 80
 CONTENT_TYPE_BY_EXTENSION = {
@@ -76,7 +79,9 @@ CONTENT_TYPE_BY_EXTENSION = {
 
 
 class Site(NamedTuple):
-    """A `server` block, preceded by the directives that it inherits."""
+    """A `server` block, preceded by the directives that it inherits. It is unrelated to
+    `inside.site`, which is the running container.
+    """
 
     ports: tuple[int, ...] = (PORT,)
     directives: tuple[Directive, ...] = ()
@@ -93,7 +98,9 @@ def read_configuration(text: str) -> tuple[Directive, ...]:
 
 
 def _tokenize(text: str) -> Iterator[tuple[str, str]]:
-    """Yield each token as `(sign, word)`, of which one is empty. Signs are `{`, `}` and `;`."""
+    """Yield each token as `(delimiter, word)`, of which one is empty. The delimiters are `{`, `}`
+    and `;`.
+    """
     for match in TOKEN.finditer(text):
         if not match[0].startswith("#"):
             double_quoted, single_quoted, sign, bare = match.groups()
@@ -140,6 +147,7 @@ def _expand_includes(
             is_skipped = path == MIME_TYPES or path in files or len(files) > MAX_INCLUDE_DEPTH
             text = None if is_skipped else inside.read(path)
             if text is None:
+                # Keep the directive, so that it can be reported as ignored.
                 yield ("include", path), ()
             else:
                 yield from _expand_includes(inside, read_configuration(text), (*files, path))
@@ -165,6 +173,7 @@ def _listens_on(words: tuple[str, ...], port: int) -> bool:
 
 def _parse_listen_host(words: tuple[str, ...]) -> str:
     if "ipv6only=off" in words:
+        # This IPv6 socket accepts IPv4 connections, too.
         return "*"
     address = words[1]
     return address.rpartition(":")[0] or address
@@ -178,6 +187,7 @@ def is_private(inside: Inside, port: int) -> bool:
         for words, _ in site.directives
         if _listens_on(words, port)
     ]
+    # A site without `listen` uses the default port at all addresses.
     is_default = port == PORT and any(
         not any(_find_listen_ports(site.directives)) for site in sites(inside)
     )
@@ -189,7 +199,7 @@ def is_private(inside: Inside, port: int) -> bool:
 
 
 def simplifications(inside: Inside, port: int) -> Iterator[str]:
-    """Yield what the response on a port leaves out, as sentences without their subject."""
+    """Yield what the response on a port leaves out. Each text continues "this simulation …"."""
     listening = [site for site in sites(inside) if port in site.ports]
     if inside.names(TEMPLATES):
         yield f"ignores the files in {TEMPLATES}"
@@ -276,6 +286,7 @@ def _match_location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Dire
     nested, nested_path = _match_location(block, path)
     if not nested_path:
         return block, words[-1]
+    # A nested location inherits the settings of the outer one, but not its way of responding.
     inherited = (
         directive
         for directive in block
@@ -318,6 +329,7 @@ class _Exchange:
         ]
         directives = (*site.directives, *block, *server_returns[:1])
         self.settings = {words[0]: words[1:] for words, _ in directives if len(words) > 1}
+        """Directive → its arguments. Of several directives with one name, the last one counts."""
         self.client = request.client.rpartition(":")[0]
         self.request_line = f"{request.method} {request.target} HTTP/1.1"
 
@@ -336,6 +348,7 @@ class _Exchange:
         return self._serve_index(path) if path.endswith("/") else self._serve_file(path)
 
     def _apply_return(self, code: str, text: str | None = None) -> HttpResponse:
+        """Apply `return URL`, `return CODE`, `return CODE URL` or `return CODE TEXT`."""
         if not re.fullmatch(r"\d{1,3}", code):
             return self._build_redirect(302, code)
         if text is None:
@@ -355,8 +368,10 @@ class _Exchange:
         """Return the URL to which `proxy_pass` sends the request."""
         scheme, _, host_and_path = url.partition("://")
         host, slash, path = host_and_path.partition("/")
+        # The host may name an `upstream` block, whose first server then gets the request.
         upstream = dict(self.site.directives).get(("upstream", host), ())
         host = next((words[1] for words, _ in upstream if words[1:] and words[0] == "server"), host)
+        # A path in the URL, even just "/", replaces the prefix that the location has matched.
         target = self.request.target[len(self.location_path) :] if slash else self.request.target
         return f"{scheme}://{host}{slash}{path}{target}"
 
@@ -369,6 +384,7 @@ class _Exchange:
         words = ["curl", "-sik", "-X", request.method, self._build_upstream_url(url)]
         words += [f"-H{name}: {value}" for name, value in request.headers.items() if name != "host"]
         output = self.inside.fetch([*words, "--data-raw", request.body], "")
+        # A refused connection fails at once, so a failure that took time is a timeout.
         if output.code and output.takes_ms:
             cause = "upstream timed out (110: Connection timed out)"
             return self._build_status_page(504, f"{cause} while connecting to upstream")
@@ -378,9 +394,8 @@ class _Exchange:
         head, _, body = output.text.partition("\n\n")
         headers = dict(re.findall(r"\n([\w-]+): (.*)", head))
         location_header = (("Location", headers["Location"]),) if "Location" in headers else ()
-        return HttpResponse(
-            body, int(head.split()[1]), headers.get("Content-Type", HTML), location_header
-        )
+        status = int(head.split()[1])  # HTTP/1.1 200 OK
+        return HttpResponse(body, status, headers.get("Content-Type", HTML), location_header)
 
     def _serve_index(self, folder: str) -> HttpResponse:
         paths = [folder + name for name in self.settings.get("index", ("index.html",))]
@@ -435,8 +450,9 @@ class _Exchange:
                 f' request: "{self.request_line}", host: "{self.request.host}"'
             )
             if files := log_files(self.inside.site.container):
+                _, error_log = files
                 with suppress(ReadOnlyError):
-                    write(self.inside, files[1], f"{line}\n", appends=True)
+                    write(self.inside, error_log, f"{line}\n", appends=True)
             else:
                 yield line
 

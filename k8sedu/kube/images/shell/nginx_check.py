@@ -19,7 +19,9 @@ from k8sedu.kube.kubelet.volumes import locate_container_path
 TOKEN = re.compile(
     r"""#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([{};])|((?:\$\{|\\.|[^\s{;])+)"""
 )
-"""A comment, or one of four groups: a word in double or single quotes, a sign, or a bare word."""
+"""A comment, or one of four groups: a word in double quotes, a word in single quotes, a delimiter
+(`{`, `}` or `;`), or a bare word.
+"""
 MAIN = "/etc/nginx/nginx.conf"
 MIME_TYPES = "/etc/nginx/mime.types"
 MAX_INCLUDE_DEPTH = 8
@@ -87,7 +89,9 @@ def list_included_files(inside: Inside, pattern: str) -> list[str]:
 
 
 def _split_statements(text: str) -> Iterator[tuple[list[str], str, int]]:
-    """Yield the words before each sign, the sign, and its line. The last sign is empty."""
+    """Yield the words before each delimiter, the delimiter, and its line. An empty delimiter marks
+    the end of the file.
+    """
     words: list[str] = []
     for match in TOKEN.finditer(text):
         double_quoted, single_quoted, sign, bare = match.groups()
@@ -110,6 +114,7 @@ def _find_syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> s
 
 def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
     name, *values = words
+    # Within `upstream`, `server` is a simple directive with an address.
     is_block = name in BLOCKS and context != "upstream"
     if context not in RULES[name].contexts and name != "include":
         return f'"{name}" directive is not allowed here'
@@ -117,11 +122,13 @@ def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
         fault = 'has no opening "{"' if is_block else 'is not terminated by ";"'
         return f'directive "{name}" {fault}'
     max_arguments = 0 if name == "server" and is_block else RULES[name].most
-    if not min(max_arguments, 1) <= len(values) <= max_arguments:
+    min_arguments = min(max_arguments, 1)
+    if not min_arguments <= len(values) <= max_arguments:
         return f'invalid number of arguments in "{name}" directive'
     # Without its semicolon, `listen` takes the next directive for a parameter.
     if name == "listen" and (swallowed := [word for word in values[1:] if word in RULES]):
         return f'invalid parameter "{swallowed[0]}"'
+    # A URL with a variable cannot be checked.
     if name == "proxy_pass" and not re.match(r"(?i)https?://|.*\$", values[0]):
         return "invalid URL prefix"
     return ""
@@ -130,6 +137,7 @@ def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
 def _find_duplicate(words: list[str], earlier: list[list[str]]) -> str:
     if words[0] in UNIQUE_DIRECTIVES and any(other[0] == words[0] for other in earlier):
         return f'"{words[0]}" directive is duplicate'
+    # Regular expressions (`~`) and named locations (`@`) are not checked for duplicates.
     if words[0] == "location" and words in earlier and words[1][:1] not in "~@":
         return f'duplicate location "{words[-1]}"'
     return ""
@@ -148,10 +156,14 @@ class Check:
         """The first mistake, or an empty string."""
 
     def _run_checks(self) -> Iterator[str]:
-        """Yield the result of each test. Each test relies on the success of the earlier ones."""
+        """Yield the problem that each test finds, or an empty string. The caller must stop at the
+        first problem, because each test relies on the success of the earlier ones.
+        """
         yield from self._check_file(MAIN, "main", ())
         upstreams = {words[1] for words, _ in self._seen if words[0] == "upstream"}
         for words, position in self._seen:
+            # nginx resolves the host in `proxy_pass http://web:80` or `server web:80` when it
+            # starts, unless the directive has a variable or the parameter `resolve`.
             match = re.match(r"(?:proxy_pass https?://|server )([\w.-]+)[^$]*$", " ".join(words))
             is_host_name = match is not None and match[1] not in {*upstreams, "unix"}
             if (
@@ -178,6 +190,7 @@ class Check:
         if text is not None and not has_cycle and len(includes) < MAX_INCLUDE_DEPTH:
             yield from self._check_text(text, path, context, includes)
         elif text is None and locate_container_path(self.inside.site, path).volume is not None:
+            # Only in a volume is a file certainly missing; the real image has more files.
             yield f'open() "{path}" failed (2: No such file or directory){"".join(includes[-1:])}'
         elif path != MIME_TYPES:
             self.unchecked.append(path)
@@ -185,7 +198,7 @@ class Check:
     def _check_text(
         self, text: str, path: str, context: str, includes: tuple[str, ...]
     ) -> Iterator[str]:
-        # For each open block: its name, and its directives so far.
+        # For each open block: its name (empty if it is unknown), and its directives so far.
         blocks: list[tuple[str, list[list[str]]]] = [(context, [])]
         for words, sign, line in _split_statements(text):
             position = f" in {path}:{line}"

@@ -56,6 +56,7 @@ CLIENT_CALL = re.compile(
     r"(?:^|[;&|(!]|-\w*c |\b(?:do|if|then|until|while) )\s*(curl|dig|getent|nc|nslookup|ping|wget) ",
     re.MULTILINE,
 )
+"""Captures a network client at the start of a command, as in `until nc …` or `sh -c curl …`."""
 PACKAGE_MANAGER = re.compile(r"\b(apk|apt|apt-get) ")
 LOOKUP = re.compile(r"\bnslookup (?:-\S+ )*([a-z][\w.-]*)(?=$|[\s;&|>)])")
 """Matches a lookup whose name is written out, without a variable."""
@@ -76,7 +77,7 @@ def report_shell_differences(
 
     Args:
         words: the command.
-        redirections: its signs, such as `>`, each with its file.
+        redirections: its operators, such as `>`, each with its file.
         output: its result.
         inside: the container.
     """
@@ -153,6 +154,7 @@ def _warn_about_processes(words: list[str], output: Output, inside: Inside) -> I
         containers = (container, *(site.container for site in inside.neighbours.values()))
         for image in dict.fromkeys(spec.image for spec in containers if not process_title(spec)):
             yield f'this simulation does not know the processes of "{image}", and shows its name'
+    # With an operand, `hostname` sets the name.
     if words[0] == "hostname" and options(words[1:])[1]:
         yield "this simulation does not change the hostname; a real container needs SYS_ADMIN"
     if output.killed and words[-1] == "1" and short_name(container.image) in SYSTEMS:
@@ -292,6 +294,7 @@ def _warn_about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
         for other in files.places():
             is_elsewhere = other.scope == "node" and other.owner != inside.site.pod.spec.node_name
             other_path = "" if other == place or is_elsewhere else files.node_folder(other)
+            # If one folder contains the other, its path sorts first.
             outer, inner = sorted(f"{path.rstrip('/')}/" for path in (host_path, other_path))
             if other_path and inner.startswith(outer):
                 yield (

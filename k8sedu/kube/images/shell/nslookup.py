@@ -15,7 +15,9 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.known_images.systems import system_of
 
 OLD_IMAGE = re.compile(r"busybox:1\.2[0-8]\b|busyboxplus|alpine:3\.(\d|10)\b")
+"""The images with the older format: BusyBox up to 1.28, and Alpine up to 3.10."""
 TYPE = re.compile(r"-(?:type|querytype|query|q)=(a|cname|srv)", re.IGNORECASE)
+"""The option that selects a record type, such as `-type=srv`."""
 FORMS = {"CNAME": "{}\tcanonical name = {}", "SRV": "{}\tservice = {}"}
 
 
@@ -28,6 +30,7 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
         return None
     kind = next((match[1].upper() for word in words if (match := TYPE.fullmatch(word))), "A")
     names = [word for word in words[1:] if not TYPE.fullmatch(word)]
+    # Reverse lookups of an address, and other options, are not handled here.
     if OLD_IMAGE.search(image) or len(names) != 1 or re.fullmatch(r"[\d.]+|-.*", names[0]):
         return None
     output = inside.fetch(["dig", names[0], kind], "")
@@ -40,9 +43,12 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
             _format_record(line, "" if is_busybox else ".") for line in output.text.splitlines()
         )
         return output._replace(text=f"{head}{''.join(records)}\n")
+    # An empty type asks for any record. If there is one, the name exists.
     if inside.fetch(["dig", names[0], ""], "").text:
         return Output(f"{head}*** Can't find {names[0]}: No answer\n\n")
-    queries = 2 if is_busybox and words[1:] == names else 1  # for A and AAAA
+    # Without a type, BusyBox asks for A and AAAA, and reports both failures.
+    has_type_option = words[1:] != names
+    queries = 2 if is_busybox and not has_type_option else 1
     return Output(head + f"** server can't find {names[0]}: NXDOMAIN\n\n" * queries, code=1)
 
 

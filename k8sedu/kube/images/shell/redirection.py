@@ -3,6 +3,8 @@ log of the container.
 
     echo done > /data/state          nginx -t > /dev/null 2>&1          echo "no database" >&2
 
+`files` are a command's redirections, as pairs of an operator and a path. `2>&1` has an empty path.
+
 Source: POSIX, "Shell Command Language", 2.7.
 Left out: descriptors beyond 0, 1 and 2.
 """
@@ -19,6 +21,7 @@ from k8sedu.kube.images.web_clients import END_OF_PAGE, find_cacert_error, not_s
 from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, locate_container_path
 from k8sedu.limits import EXEC_INPUT, MIB
 
+# The targets of a descriptor that are not files: standard output, standard error, and /dev/null.
 OUT = "&1"
 ERROR = "&2"
 NOWHERE = ""
@@ -54,14 +57,18 @@ def redirect_output(output: Output, files: Iterable[tuple[str, str]], inside: In
     Raises:
         ReadOnlyError: a file is in a read-only volume.
     """
+    # First find where each descriptor points. The order of the redirections matters.
     targets = {"1": OUT, "2": ERROR}
     for sign, path in files:
         descriptors = _parse_descriptors(sign)
         if ">&" in sign:
+            # `2>&1` sends descriptor 2 to wherever descriptor 1 points now.
             targets[descriptors] = targets[sign[-1]]
         elif sign[0] != "<":
             targets.update(dict.fromkeys(descriptors, DEVICES.get(path, path)))
+            # Opening creates the file, and `>` empties it.
             write(inside, path, "", appends=">>" in sign)
+    # Then deliver the output. The preface is error output that precedes the text.
     streams = {OUT: "", ERROR: "", NOWHERE: ""}
     keeps_stderr = targets["2"] == ERROR
     redirected_preface = "" if keeps_stderr else output.preface
@@ -122,6 +129,7 @@ def page_file(words: list[str]) -> str:
     if not output_letter:
         return ""
     for word, next_word in zip(words[1:], [*words[2:], ""], strict=False):
+        # The file is attached (`-qO/a`, `--output=/a`) or is the next word. "-" is standard output.
         if match := re.fullmatch(
             rf"-\w*{output_letter}(.*)|--output(?:-document)?(?:=(.*))?", word
         ):

@@ -76,6 +76,7 @@ def _read_settings(inside: Inside, words: tuple[str, ...]) -> dict[str, str]:
     """Return the settings in the configuration file and the arguments of the server."""
     file = next((word for word in words[1:] if word.endswith(".conf")), "")
     lines = [line.split(None, 1) for line in (inside.read(file) or "").splitlines()] if file else []
+    # The arguments `--port 7000` count as the line `port 7000`, and override the file.
     options = list(words)
     lines += [
         [word[2:], next_word]
@@ -98,6 +99,7 @@ def simplifications(inside: Inside, server: tuple[str, ...]) -> list[str]:
 
 
 def _expand_size_unit(value: str) -> str:
+    """Convert a size such as "2mb" to bytes. Leave any other value unchanged."""
     number = value.lower().rstrip("bkmg")
     unit = UNITS.get(value.lower()[len(number) :], 0)
     return str(int(number) * unit) if unit and number.isdecimal() else value
@@ -160,6 +162,7 @@ def _slice_list(data: Data, words: list[str]) -> Reply:
     first = int(words[1])
     last = int(words[2])
     items = _get_list(data, words[0])
+    # In Redis, a range includes its last index.
     return items[first : len(items) if last == -1 else last + 1]
 
 
@@ -191,6 +194,7 @@ COMMANDS: Mapping[str, tuple[int, Callable[[Data, list[str]], Reply]]] = {
 }
 """Command → the number of words that it needs, and the function that runs it."""
 ANY_NUMBER = {"auth", "del", "exists", "lpush", "ping", "rpush"}
+"""The commands that take a variable number of arguments."""
 WITH_OPTIONS = {"flushall", "lpop", "rpop", "set"}
 """The commands that accept further words, which have no effect here."""
 NO_PASSWORD = (
@@ -198,6 +202,7 @@ NO_PASSWORD = (
     " your configuration is correct?"
 )
 WITH_VALUE = {"-a", "-h", "-i", "-n", "-p", "-r", "-s", "-t", "-u", "--pass", "--user"}
+"""The options of `redis-cli` that are followed by a value."""
 FOLLOWED = {"-h", "-p", "--no-auth-warning", "--no-raw", "--raw"}
 """The options of `redis-cli` that cause no notice."""
 FEW_COMMANDS = f"this simulation knows only the Redis commands config get, {', '.join(COMMANDS)}"
@@ -283,6 +288,9 @@ def decode_redis_reply(text: str) -> Reply:
 
 
 def _parse_reply(lines: list[str]) -> Reply:
+    """Remove the lines of one reply from `lines`, and return that reply. Its first character is its
+    type: `*` array, `$` string (`$-1` is nil), `:` integer, `-` error, `+` status.
+    """
     line = lines.pop(0) if lines else "$-1"
     type_prefix = line[:1]
     payload = line[1:]
@@ -368,4 +376,5 @@ def _explain_connection_failure(failure: Output) -> str:
     # This is BusyBox's message for a name that does not resolve.
     if "bad address" in failure.error:
         return "Name or service not known"
+    # A refused connection fails at once.
     return "Connection timed out" if failure.takes_ms else "Connection refused"

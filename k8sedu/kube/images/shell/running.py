@@ -9,6 +9,11 @@ Other files have the state that outlasts a command: the running shells (`call_st
 (`script_clock`), the output (`script_output`), `signals`, and programs that this simulation does
 not support (`unknown_programs`).
 
+A *frame* is a shell, or (`is_part`) a function, group or `eval` within one. Its `place` is the
+index of the next instruction in its `code`, and its `files` are its redirections. A command that
+starts a frame only pushes it on the stack; later steps run it. `takes_ms=None` means that a command
+does not end by itself, and `follows` is the file of a running `tail -f`.
+
 Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 """
 
@@ -56,7 +61,9 @@ from k8sedu.kube.kubelet.volumes import ReadOnlyError
 AT_ONCE_MS = 60_000
 """The maximum simulated time of a command that has to finish at once."""
 Position: TypeAlias = Literal["alone", "early", "last", "behind"]
-"""The position of a command in its pipe, or that it runs alone in the background."""
+"""Where a command runs: "alone" without a pipe, "early" before a `|`, "last" at the end of a pipe,
+or "behind", which is alone in the background (`&`).
+"""
 JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
 MAX_BACKGROUND_JOBS = 50
 """The maximum number of loops, groups and functions in the background."""
@@ -107,7 +114,7 @@ class Script:
         self.jobs: list[Script] = []
         """The loops, groups and functions that run in the background."""
         self._may_fork = True
-        self._inner_code = 0
+        self._substitution_exit_code = 0
         """The exit code of the latest `$(…)`, which is also that of an assignment."""
 
     @property
@@ -147,6 +154,7 @@ class Script:
             self._run_jobs(inside)
             if not self.output.follows and not _is_due(self.clock.next_ms, inside):
                 return
+        # End the shells whose `timeout` has expired, without running their EXIT traps.
         while (ends_ms := self.stack.ends_ms) is not None and ends_ms <= inside.now_ms:
             self.output.follows = ""
             self.clock.next_ms = None
@@ -190,6 +198,7 @@ class Script:
             self.output.catch_up(inside)
             return
         if not self.stack.frames:
+            # This is the first call. The outermost frame consists of the command alone.
             environment = inside.environment
             stdin = Input(inside.given)
             code = (Do((literal(self.words),)),)
@@ -226,6 +235,7 @@ class Script:
         """
         frame = self.frame
         if frame.at_exit:
+            # Run the EXIT trap in place of the remaining code. Its `exit` leads back here.
             sets_code = f"(exit {code}) && :"  # for `$?` in the trap
             frame.code = read_script(f"{sets_code}; eval {join([frame.at_exit])}; exit {code}")
             frame.place = 0
@@ -301,6 +311,7 @@ class Script:
             self.frame.is_negated = pipeline.is_negated
             self.frame.is_tested = pipeline.is_tested
             if pipeline.is_tested and self.frame.is_part:
+                # `set -e` has no effect within a function that is used as a condition.
                 self.frame.stops_at_failure = False
         return self.clock.spend(output.takes_ms)
 
@@ -313,7 +324,7 @@ class Script:
         self.output.write(output.error, is_error=True)
 
     def _run_pipeline(self, pipeline: Do, inside: Inside) -> Output:
-        """Pass the output of each command to the next one."""
+        """Run the commands one after another, each with the whole output of the previous one."""
         commands = pipeline.commands
         is_terminal = inside.is_terminal and not any(frame.files for frame in self.stack.frames)
         self.input = self.frame.input
@@ -335,6 +346,7 @@ class Script:
             failure_code = output.code or failure_code
             if inside.is_served:  # recorded runs of other clusters keep their timing
                 self.clock.inner_ms += output.takes_ms or 0
+            # `tail -f` keeps the pipe open, unless a later command such as `head` closes it.
             followed_file = output.follows or (
                 "" if stops_reading(command.words) else followed_file
             )
@@ -343,7 +355,8 @@ class Script:
             last = last._replace(code=last.code or failure_code)
             if self.frame is not frame:
                 self.frame.pipe_code = failure_code
-        if self.unknown.is_program and output.takes_ms is None and not followed_file:  # nginx | tee
+        # `nginx | tee` runs as long as the server does, but `yes | …` ends with its reader.
+        if self.unknown.is_program and output.takes_ms is None and not followed_file:
             return last if commands[0].words[:1] == ("yes",) else last._replace(takes_ms=None)
         if not followed_file or stops_reading(commands[-1].words):
             return last
@@ -360,9 +373,10 @@ class Script:
         """Expand the words of a command and run it."""
         scope = self.scope(inside)
         frame = self.frame
-        self._inner_code = 0
+        self._substitution_exit_code = 0
         prefix_variables, raw_words = assignments(command.words, frame, scope)
         if raw_words and raw_words[0].startswith("(("):
+            # `((i < 3))` succeeds if its value is not zero.
             return Output(code=int(not calculate(raw_words[0][2:-2], scope)))
         words = words_of(raw_words, scope)
         self.clock.outermost.characters += sum(map(len, words)) + len(words)
@@ -379,6 +393,7 @@ class Script:
         if missing := self._open_input(files, context):
             return frame.dialect.failure("input", missing, context.why(missing))
         if {(">", ""), (">>", "")}.intersection(files):
+            # The file name is empty, as in `> "$UNSET"`.
             return frame.dialect.failure("output", "", NO_FILE)
         redirects_stdout = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
         context = context._replace(
@@ -386,6 +401,7 @@ class Script:
         )
         try:
             if code := command.code or frame.functions.get(words[0] if words else ""):
+                # A loop or a group, which has no words, or the call of a function.
                 inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
                 inner.files = open_redirections(files, context)
                 inner.input = self.input
@@ -393,8 +409,10 @@ class Script:
                     inner.call(words[1:], prefix_variables)
                 return self._enter_frame(inner, context, position)
             if not words:
-                return redirect_output(Output(code=self._inner_code), files, context)
+                # Only assignments or redirections, as in `a=$(date)` or `> file`.
+                return redirect_output(Output(code=self._substitution_exit_code), files, context)
             if position in {"early", "last"} and needs_subshell(words[0], context):
+                # In a pipe, a command such as `cd` must not change this shell.
                 inner = frame.inner((Do((literal(words),)),), is_apart=True)
                 inner.files = open_redirections(files, context)
                 inner.input = self.input
@@ -414,10 +432,12 @@ class Script:
         depth = len(self.stack.frames)
         appending = open_redirections(files, inside) if files else ()
         if words == ["exec"]:
+            # `exec > file` redirects the rest of the script.
             self.stack.shell.files += appending
             self.frame.input = self.input
         output = self.run(words, inside)
         if len(self.stack.frames) > depth:
+            # The command has started a frame, whose output is still to come.
             self.frame.files = appending
         self.clock.outermost.characters += len(output.text)
         if output.follows:
@@ -472,10 +492,11 @@ class Script:
 
         def substitute_command(text: str) -> str:
             inner = frame.inner(read_script(text, frame.dialect.name), is_apart=True)
+            # Only dash keeps `set -e` within `$(…)`.
             inner.stops_at_failure &= frame.dialect.name == "dash"
             result = self._run_to_end(inner, inside._replace(is_terminal=False), is_main=False)
             self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
-            self._inner_code = result.code
+            self._substitution_exit_code = result.code
             self._print_output(Output(error=result.error), inside)
             return result.text[:MAX_VARIABLE_LENGTH]
 
@@ -483,6 +504,7 @@ class Script:
             return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
 
         special = partial(special_value, frame, self.clock, inside)
+        # `set -u` is ignored in an unknown image, which may set more variables.
         is_strict = "nounset" in frame.options and inside.guesses is None
         notify = inside.tell or (lambda _: None)
         return Scope(

@@ -36,6 +36,9 @@ COMPOUND = frozenset(("while", "until", "for", "if", "case", "{", "("))
 """The words that begin a command with other commands in it."""
 
 ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")", ";;", "esac"}
+"""The tokens that end a block. The empty token is the end of the script."""
+_UNPATCHED = -1
+"""The target of a forward jump until `patch_jumps` sets it."""
 When: TypeAlias = Literal["always", "success", "failure"]
 
 
@@ -114,6 +117,7 @@ class Fail(NamedTuple):
 
 Instruction: TypeAlias = Do | Jump | Each | Take | Choose | Match | Define | EndLoop | Fail
 TRUE = Do((Command((":",)),))
+"""Does nothing but set the exit code to 0, as after an `if` in which no branch has run."""
 
 
 def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
@@ -142,12 +146,15 @@ def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
 
 
 class _Parser:
-    """Parses words and generates instructions."""
+    """A recursive-descent parser that generates instructions in one pass. A forward jump is added
+    without a target, and patched once the parser has reached that target.
+    """
 
     def __init__(self, remaining: Iterator[str], dialect: str) -> None:
         self.remaining = remaining
         self.dialect = dialect
         self.token = ""
+        """The next token, which has not been consumed yet; empty at the end of the script."""
         self.complete = 0
         """The number of instructions that belong to complete lines."""
         self.code: list[Instruction] = []
@@ -189,7 +196,7 @@ class _Parser:
 
     def add_jump(self, when: When = "always") -> int:
         """Add a jump whose target is set later."""
-        self.code.append(Jump(-1, when))
+        self.code.append(Jump(_UNPATCHED, when))
         return len(self.code) - 1
 
     def patch_jumps(self, *jumps: int) -> None:
@@ -218,6 +225,7 @@ class _Parser:
             self._parse_pipeline()
             self.patch_jumps(jump)
         if self._accept_token("&"):
+            # Only a single command can run in the background, so wrap anything longer in one.
             first = self.code[begin]
             if len(self.code) > begin + 1 or not isinstance(first, Do) or len(first.commands) > 1:
                 command = self._fold_into_command(begin)
@@ -230,6 +238,7 @@ class _Parser:
             raise self._syntax_error()
 
     def _mark_tested(self, begin: int) -> None:
+        """Exempt the commands from `begin` on from `set -e`, because they form a condition."""
         self.code[begin:] = [
             instruction._replace(is_tested=True) if isinstance(instruction, Do) else instruction
             for instruction in self.code[begin:]
@@ -248,6 +257,8 @@ class _Parser:
             return
         is_negated = self._accept_token("!")
         if self.token in COMPOUND - {"("}:
+            # Its instructions stay inline, unless `!`, `|` or a redirection applies to all of them.
+            # A subshell is never inline, so `_parse_command` handles it.
             begin = self._parse_compound()
             if not (is_negated or self.token == "|" or _is_redirection(self.token)):
                 return
@@ -256,6 +267,7 @@ class _Parser:
             commands = [self._parse_command()]
         words = commands[0].words
         if self.token == "(" and len(words) == 1 and "=" not in words[0]:
+            # `name()` defines a function; `name=(` would begin an array.
             self._parse_function(words[0])
         elif words[:1] in {("break",), ("continue",)} and self.loops:
             self._add_loop_jump(words)
@@ -320,7 +332,9 @@ class _Parser:
         return begin
 
     def _fold_into_command(self, begin: int) -> Command:
-        """Turn the instructions from `begin` on into one command."""
+        """Move the instructions from `begin` on out of `self.code`, into one command. Their jump
+        targets then count from the start of that command.
+        """
         code: list[Instruction] = []
         for instruction in self.code[begin:]:
             if not isinstance(instruction, Jump | Take | Match):
@@ -335,6 +349,7 @@ class _Parser:
     def _parse_group(self) -> None:
         end = "}" if self.take() == "{" else ")"
         loops = self.loops
+        # `break` cannot leave a subshell.
         self.loops = loops if end == "}" else []
         self.parse_block()
         self.take(end)
@@ -360,6 +375,7 @@ class _Parser:
         begin = len(self.code)
         self._parse_condition()
         self._parse_loop_body(begin, self.add_jump("success" if is_until else "failure"))
+        # A failed condition must not become the loop's exit code. `until` ends with a success.
         if not is_until:
             self.code.append(EndLoop())
 
@@ -376,10 +392,11 @@ class _Parser:
             while self.token not in {";", "\n", ""}:
                 words.append(self.take())
         else:
+            # Without `in`, the loop runs over the arguments.
             words.append('"$@"')
         while self.token in {";", "\n"}:
             self.take()
-        self.code += [Each(tuple(words)), Take(name, -1)]
+        self.code += [Each(tuple(words)), Take(name, _UNPATCHED)]
         take_index = len(self.code) - 1  # `Take` both begins a round and leaves the loop
         self._parse_loop_body(take_index, take_index)
 
@@ -390,11 +407,12 @@ class _Parser:
             for text in (start, step, condition.strip() or "1")
         )
         # Each round begins with the step, which the first round jumps over.
-        begin = len(self.code) + 2
-        self.code += [initialize, Jump(begin + 1), advance, test]
+        advance_index = len(self.code) + 2
+        test_index = advance_index + 1
+        self.code += [initialize, Jump(test_index), advance, test]
         while self.token in {";", "\n"}:
             self.take()
-        self._parse_loop_body(begin, self.add_jump("failure"))
+        self._parse_loop_body(advance_index, self.add_jump("failure"))
         self.code.append(TRUE)
 
     def _parse_if(self) -> None:
@@ -425,7 +443,7 @@ class _Parser:
         self._skip_lines()
         end_jumps = []
         while self.token not in {"esac", ""}:
-            self.code.append(Match(self._parse_patterns(), -1))
+            self.code.append(Match(self._parse_patterns(), _UNPATCHED))
             match_index = len(self.code) - 1
             self.parse_block(may_be_empty=True)
             end_jumps.append(self.add_jump())
@@ -452,7 +470,8 @@ class _Parser:
             self.take(")")
         self._skip_lines()
         if self.token not in COMPOUND:
-            self.take("{")
+            raise self._syntax_error("{")
+        # `break` cannot leave a function.
         loops = self.loops
         self.loops = []
         body = Do((self._parse_command(),))

@@ -11,15 +11,19 @@ from collections.abc import Iterator
 from k8sedu.errors import K8sEduError
 
 SIGN = re.compile(r"\n|;;|;|&&|\|\||&>>?|[012]?>&[012]|[012]?>>?|<<[<-]?|<|\||&|\(|\)")
+"""An operator: a separator (`;`, `&&`, `|`), a redirection (`>>`, `2>&1`), or a parenthesis."""
 UNKNOWN_SIGN = re.compile(r"[3-9]>|\d<|[<>]\(|<[&>]|[12]?>&(?![12])|0>|>\||\|&|;;?&")
+"""An operator of real shells that is not supported, such as `3>`, `<(`, `>|` or `|&`."""
 SMALL_SHELLS = {"ash", "dash"}
 """The shells without arrays, `((…))`, `<<<`, `+=` and `{1..5}`."""
 ARRAY = re.compile(r"\w+\+?=(?=\()")
+"""The `names=` in `names=(a b)`."""
 HERE = "<<"
 """The operator of a here-document. The word after it is the document, preceded by `'` if it is
 taken literally, and otherwise by `"`.
 """
 DOCUMENT = re.compile(r"<<(-?)[ \t]*([^\s;&|<>()]+)")
+"""The start of a here-document, such as `<<-EOF`. Its groups are the hyphen and the delimiter."""
 BREAKS = " \t\n;&|<>()"
 """The characters that end a word."""
 BLANKS = " \t\n"
@@ -52,6 +56,7 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
         elif text.startswith("\\\n", position):
             position += 2
         elif text[position] == "#":
+            # A comment ends with its line, or with the text.
             position = (text + "\n").index("\n", position)
         elif not in_condition and (match := DOCUMENT.match(text, position)):
             document, text = _extract_here_document(text, match, may_be_open=bool(dialect))
@@ -62,6 +67,7 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
             if text.startswith("]]", position):
                 end = position + 2
             token = text[position:end]
+            # Quote an operator such as `&&`, so that the parser takes it for a word.
             yield f"'{token}'" if SIGN.fullmatch(token) else token
             in_condition = token != "]]"
             position = max(end, position + 1)
@@ -78,7 +84,10 @@ def _find_token_end(text: str, position: int, dialect: str) -> int:
         raise UnknownFormError(f'"{unknown[0]}"')
     is_small = dialect in SMALL_SHELLS
     if dialect == "dash" and text.startswith("&>", position):
-        return position + 1  # so the command runs in the background, and keeps its output
+        # dash reads `&` and then `>`, so the command runs in the background and keeps its output.
+        return position + 1
+    # bash reads `((i++))` and `names=(a b)` as one word each. In the small shells, their
+    # parentheses are operators.
     if (sign := SIGN.match(text, position)) and (is_small or not text.startswith("((", position)):
         return sign.end()
     array = ARRAY.match(text, position) if is_small else None
@@ -88,7 +97,9 @@ def _find_token_end(text: str, position: int, dialect: str) -> int:
 def _extract_here_document(
     text: str, match: re.Match[str], *, may_be_open: bool
 ) -> tuple[str, str]:
-    """Return the document that begins on the next line, and the script without it."""
+    """Return the document that begins on the next line, and the script without it. With
+    `may_be_open`, a document without its closing delimiter extends to the end of the script.
+    """
     begin = _find_word_end(text, match.end(), "\n") + 1
     strips_tabs, delimiter = match.groups()
     end_word = re.sub(r"['\"\\]", "", delimiter)
@@ -100,6 +111,7 @@ def _extract_here_document(
         count = len(stripped_lines) if stripped_lines[-1] else len(stripped_lines) - 1
     else:
         raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
+    # A quoted delimiter, as in <<'EOF', turns expansion off; see `HERE` for this marker.
     quote = '"' if end_word == delimiter else "'"
     document = quote + "".join(f"{line}\n" for line in stripped_lines[:count])
     return document, text[:begin] + "\n".join(lines[count + 1 :])
@@ -141,6 +153,7 @@ def skip(text: str, place: int) -> int:
 
 def _skip_past_closer(text: str, position: int, closer: str) -> int:
     while position < len(text) and text[position] != closer:
+        # Within double quotes, these two characters open nothing.
         is_literal = closer == '"' and text[position] in "'("
         position = position + 1 if is_literal else skip(text, position)
     if position >= len(text):

@@ -31,6 +31,7 @@ from k8sedu.kube.images.shell.script_clock import ScriptClock
 from k8sedu.kube.images.shell.script_tokens import SMALL_SHELLS, ScriptError, tokens
 
 ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
+"""`name=value` or `name+=value`. Its groups are the name, the plus sign and the value."""
 MAX_VARIABLE_LENGTH = 100_000
 """The maximum length of a variable's value."""
 MAX_COMMAND_WORDS = 200_000
@@ -43,11 +44,15 @@ ARRAYS = "this simulation keeps an array as one string, so its items cannot cont
 def execute_control_flow(
     frame: Frame, instruction: Instruction, scope: Callable[[], Scope]
 ) -> None:
-    """Execute an instruction that is not a command."""
+    """Execute an instruction that is not a command.
+
+    `frame.place` is already the index of the next instruction. The variable `?` is the exit code.
+    """
     match instruction:
         case Jump() | EndLoop():
             _execute_jump(frame, instruction)
         case Each(words):
+            # A `for` loop stores its words under the index of its `Take`, which comes next.
             frame.lists[frame.place] = [item for word in words for item in expand(word, scope())]
             frame.variables["?"] = "0"
         case Take(name, _) if frame.lists[frame.place - 1]:
@@ -69,11 +74,18 @@ def execute_control_flow(
 
 
 def _execute_jump(frame: Frame, jump: Jump | EndLoop) -> None:
+    """Jump, or end a `while` loop.
+
+    Such a loop exits with the code of its last round, which the failing condition overwrites. So
+    each round saves its code under the index after the loop, where `EndLoop` restores it.
+    """
     code = frame.variables.get("?", "0")
     if isinstance(jump, EndLoop):
         frame.variables["?"] = frame.round_codes.pop(frame.place - 1, "0")
-    elif jump.when == "always":  # the end of a round, or `break`
-        frame.round_codes[max(frame.place, jump.to)] = code
+    elif jump.when == "always":
+        # The end of a round jumps back from the end of the loop, and `break` jumps forward to it.
+        index_after_loop = max(frame.place, jump.to)
+        frame.round_codes[index_after_loop] = code
         frame.place = jump.to
     elif (jump.when == "success") is (code == "0"):
         frame.place = jump.to
@@ -107,6 +119,7 @@ def words_of(raw: list[str], scope: Scope) -> list[str]:
     neither are the words in `[[ … ]]`.
     """
     if raw[:1] == ["[["]:
+        # The right side of a comparison is a pattern, as in `[[ $a == web-* ]]`.
         return [
             (pattern_of if previous in {"=", "==", "!="} else text_of)(word, scope)
             for previous, word in zip(["", *raw], raw, strict=False)

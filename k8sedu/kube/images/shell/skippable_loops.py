@@ -21,9 +21,13 @@ from k8sedu.kube.images.shell.script import Do, Instruction, Jump
 HARMLESS = {"echo", "printf", "date", "sleep", "true", ":"}
 """Commands that send no requests and cannot end a script."""
 ENDLESS = {("true",), (":",)}
+"""The conditions of an endless loop, each as the words of a command."""
 RISKY_EXPANSION = re.compile(r"`|\$\((?!\(|date\b)|\$\{")
-"""Parts of a word that run another command or could fail."""
+"""Parts of a word that run another command or could fail: backticks, `${…}`, and `$(…)` other than
+`$(date)` and `$((…))`.
+"""
 ASSIGNS = re.compile(r"[A-Za-z_]\w*=(?!\()")
+"""An assignment such as `i=1`, but not that of an array."""
 
 
 def skippable_loops(code: Sequence[Instruction]) -> tuple[range, ...]:
@@ -52,6 +56,10 @@ def skippable_loops(code: Sequence[Instruction]) -> tuple[range, ...]:
 
 
 def _is_skippable(body: Sequence[Instruction], begin: int, end: int) -> bool:
+    """Return whether a loop is a `while true` that sleeps, is harmless, and is never left.
+
+    `body` holds the condition, the jump out of the loop, and then the loop's commands.
+    """
     if len(body) <= 2:
         return False
     condition, exit_jump = body[:2]

@@ -54,6 +54,7 @@ def _run_df(inside: Inside, words: list[str]) -> Output:
     missing = [path for path in paths if not entry_of(inside, path) and not inside.may_have(path)]
     requested_mounts = [_find_mount(inside, path) for path in paths if path not in missing]
     for device, path, kib, _ in requested_mounts if paths else mounts(inside.site):
+        # The usage is made up: disks are one-fifth full, and file systems in memory are empty.
         used = kib // 5 if device not in {"shm", "tmpfs"} else 0
         sizes = [
             short_size(1024 * amount) if is_human_readable else amount
@@ -153,6 +154,7 @@ def _run_ip(inside: Inside, words: list[str]) -> Output:
             return Output(error="ip: RTNETLINK answers: Operation not permitted\n", code=2)
         return Output(notices=('this simulation accepts "ip", but does not change the network',))
     subject = next((word for word in words if not word.startswith("-")), "address")
+    # `ip` accepts any abbreviation, as in `ip r` or `ip addr`.
     if "route".startswith(subject):
         gateway = f"{inside.address.rpartition('.')[0]}.1"
         return Output(f"default via {gateway} dev eth0\n")
@@ -182,7 +184,7 @@ def _run_ifconfig(inside: Inside, _: list[str]) -> Output:
 
 
 def _host_rows(inside: Inside, name: str) -> list[list[str]]:
-    """Return the words of the IPv4 lines in `/etc/hosts` that have a name."""
+    """Return the IPv4 lines of `/etc/hosts` for this name, each as `[address, name, alias…]`."""
     rows = (line.split() for line in (inside.read("/etc/hosts") or "").splitlines())
     return [row for row in rows if name in row[1:] and "." in row[0]]
 
@@ -194,6 +196,7 @@ def _resolve_name(inside: Inside, name: str) -> list[str]:
     if inside.fetch is None:
         return []
     output = inside.fetch(["nslookup", name], "")
+    # The addresses before "Name:" are those of the name server.
     addresses = re.findall(r"^Address \d+: (\S+)", output.text.partition("Name:")[2], re.MULTILINE)
     return [] if output.code else addresses
 
@@ -219,6 +222,7 @@ def _host_names(inside: Inside, name: str) -> list[str]:
     if rows := _host_rows(inside, name):
         return rows[0][1:]
     records = inside.fetch(["dig", name, "A"], "").text.splitlines()
+    # Each record begins with its owner's name, and a chain of CNAMEs ends at the canonical one.
     owners = dict.fromkeys(record.split()[0].rstrip(".") for record in records)
     *aliases, canonical = owners or [name]
     return [canonical, *aliases]

@@ -22,6 +22,7 @@ NUMBER = re.compile(r"\s*[-+]?\d{1,18}\s*")
 NUMBER_COMPARISONS = {"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
 STRING_COMPARISONS = {"=": "eq", "==": "eq", "!=": "ne", "<": "lt", ">": "gt"}
 UNKNOWN = {"-G", "-N", "-ef", "-g", "-k", "-nt", "-ot", "-t", "-u", "-v"}
+"""The operators of `test` that this simulation does not support."""
 ARITHMETIC = {"+", "-", "*", "/", "%", "(", ")", "<", "<=", ">", ">=", "!="}
 
 
@@ -53,6 +54,7 @@ class Condition(NamedTuple):
 
     def _is_true(self, words: list[str]) -> bool:
         if len(words) < 2:
+            # A single word is true unless it is empty.
             return any(words)
         if len(words) == 3 and words[1] in {*NUMBER_COMPARISONS, *STRING_COMPARISONS, "=~"}:
             return self._compare_operands(*words)
@@ -68,15 +70,15 @@ class Condition(NamedTuple):
         if UNKNOWN.intersection(words[:2]):
             raise UnknownFormError(" ".join(words))
         if len(words) == 2 and re.fullmatch("-[A-Za-z]", words[0]):
+            # An empty word names no file, so only `-z` holds for it.
             return self.tests_word(*words) if words[1] else words[0] == "-z"
         reason = f"{words[0]}: unary operator expected" if len(words) == 2 else "too many arguments"
         raise FailureError("operand", *words[:2], reason)
 
     def _compare_operands(self, left: str, sign: str, right: str) -> bool:
         if sign in NUMBER_COMPARISONS:
-            return bool(
-                getattr(operator, sign[1:])(self._parse_integer(left), self._parse_integer(right))
-            )
+            compare = getattr(operator, sign[1:])  # `-lt` is `operator.lt`
+            return bool(compare(self._parse_integer(left), self._parse_integer(right)))
         if (sign == "==" and self.dialect.name == "dash") or (sign == "=~" and self.name != "[["):
             raise FailureError("operand", left, sign, f"{sign}: binary operator expected")
         if sign == "=~":
@@ -84,7 +86,9 @@ class Condition(NamedTuple):
                 raise UnknownFormError(right)
             return pattern(right).search(left) is not None
         if self.name == "[[" and "=" in sign:
-            return fnmatchcase(left, right) != (sign == "!=")
+            # In `[[ … ]]`, the right side of `=`, `==` and `!=` is a pattern.
+            matches = fnmatchcase(left, right)
+            return not matches if sign == "!=" else matches
         return bool(getattr(operator, STRING_COMPARISONS[sign])(left, right))
 
     def _parse_integer(self, word: str) -> int:

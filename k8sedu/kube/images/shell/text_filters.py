@@ -31,14 +31,16 @@ from k8sedu.kube.images.shell.text_sed import sed
 from k8sedu.kube.images.shell.text_tools import CLASSES, expand_escapes, knows_pattern, pattern
 
 AWK_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\$(?:\d+|NF)\b|N[FR]\b|,')
-"""The words that may follow `print`."""
+"""The words that may follow `print`: a quoted string, `$1`, `$NF`, `NF`, `NR`, or a comma."""
 MAX_DIFF_CHARACTERS = 20_000
 """The maximum number of characters in which `diff` looks for the changed lines."""
 OTHER_FORMAT = 'this simulation prints the output of "{}" as with {}'
 AWK = re.compile(
     r"\s*(?:(NR\s*(?:==|>|<|>=|<=|!=)\s*\d+)|/((?:[^/\\]|\\.)*)/)?\s*(?:\{\s*print\s*([^}]*)\})?\s*"
 )
-"""An awk program. Its groups are a condition on `NR`, a pattern, and the words after `print`."""
+"""An awk program, such as `NR > 1 {print $2}` or `/error/`. Its groups are a condition on the line
+number `NR`, a pattern, and the words after `print`.
+"""
 
 
 def parse_valued_options(words: list[str], letters: str) -> tuple[dict[str, str], list[str]]:
@@ -78,6 +80,7 @@ def _run_cut(inside: Inside, words: list[str]) -> Output:
     selection = options.get("f") or options.get("c") or options.get("b")
     if not selection:
         return Output(error="cut: expected a list of bytes, characters, or fields\n", code=1)
+    # A list has only numbers, commas and hyphens, and positions count from 1.
     if re.search(r"[^\d,-]|\b0", selection) or len(options.get("d", "\t")) != 1:
         return fail_as_unsupported("cut", " ".join(words))
     ranges = _parse_ranges(selection)
@@ -117,11 +120,14 @@ def _run_tr(inside: Inside, words: list[str]) -> Output:
     text = inside.given
     if "d" in letters:
         is_complement = "c" in letters
+        # -d deletes the characters in the set; with -c, it keeps only those.
         return Output("".join(char for char in text if (char in from_set) is is_complement))
     if to_set:
+        # A shorter second set repeats its last character.
         padded = to_set.ljust(len(from_set), to_set[-1])
         text = text.translate(str.maketrans(from_set, padded[: len(from_set)]))
     if "s" in letters:
+        # -s squeezes each run of one character into a single one.
         repeated = re.escape(to_set or from_set)
         text = re.sub(f"([{repeated}])\\1+", r"\1", text)
     return Output(text)
@@ -133,20 +139,23 @@ def _run_awk(inside: Inside, words: list[str]) -> Output:
     match = AWK.fullmatch(program)
     print_list = (match[3] or "$0") if match else ""
     separator = expand_escapes(options.get("F") or " ")
+    # A separator of one character is literal; a longer one is a regular expression.
     separator = re.escape(separator) if len(separator) == 1 else separator
-    if match is None or not program.strip() or AWK_WORD.sub("", print_list).strip("; \n"):
+    unsupported_words = AWK_WORD.sub("", print_list).strip("; \n")
+    if match is None or not program.strip() or unsupported_words:
         return fail_as_unsupported("awk", program, 2)
     number_test, line_pattern, _ = match.groups("")
     if not (knows_pattern(line_pattern) and knows_pattern(separator)):
         return fail_as_unsupported("awk", " ".join(words), 2)
     text, errors = input_of(inside, "awk", operands)
     lines = []
-    growth = -len(text)
+    growth = -len(text)  # the length of the output so far, minus that of the input
     for number, line in enumerate(text.splitlines(), 1):
         if number_test and not _matches_line_number(number_test, number):
             continue
         if line_pattern and pattern(line_pattern).search(line) is None:
             continue
+        # The default separator, a space (escaped above), stands for any run of whitespace.
         fields = line.split() if separator == r"\ " or not line else pattern(separator).split(line)
         parts = _evaluate_print_list(print_list, [line, *fields], number)
         growth += sum(map(len, parts)) + 1
@@ -187,9 +196,10 @@ def _run_base64(inside: Inside, words: list[str]) -> Output:
         return Output(error=errors, code=1)
     if not options.get("w", "0").isdecimal():
         return fail_as_unsupported("base64", " ".join(words))
+    # BusyBox has only `-d`.
     if (
         "--decode" in words
-        and inside.tell
+        and inside.is_served
         and system_of(inside.site.container.image) in {"alpine", "busybox"}
     ):
         return Output(error="base64: unrecognized option '--decode'\n", code=1)

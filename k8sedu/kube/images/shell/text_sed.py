@@ -21,12 +21,17 @@ from k8sedu.kube.images.shell.text_input import (
 from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
 
 ADDRESS = r"[1-9]\d{0,8}|\$|/(?:[^/\\]|\\.)+/"
+"""Selects lines: a line number, `$` for the last line, or `/pattern/`."""
 PART = r"(?:(?!(?P=sign))[^\\]|\\.)"
+"""One character of `old` or `new` in `s/old/new/`: anything but an unescaped delimiter."""
 COMMAND = re.compile(
     rf"(?:(?P<first>{ADDRESS})(?:,(?P<last>{ADDRESS}))?)? *(?:(?P<letter>[dp])|"
     rf"s(?P<sign>[^\\\w])(?P<old>{PART}+)(?P=sign)(?P<new>{PART}*)(?P=sign)(?P<flags>[gpiI]*))"
     r" *(?:[;\n][;\s]*|\Z)"
 )
+"""One command with up to two addresses, such as `2,$d` or `/port/s|80|8080|g`, and the semicolon or
+newline after it. The group `sign` is the delimiter of `s`, usually a slash.
+"""
 
 
 @dataclass
@@ -41,8 +46,10 @@ class _Step:
     def is_known(self) -> bool:
         """Whether the patterns and the escape sequences are supported."""
         parts = self.parts.groupdict("")
+        # The pattern of an address is between its slashes.
         texts = (parts["old"], parts["first"][1:-1], parts["last"][1:-1])
         groups = pattern(parts["old"], is_extended=self.is_extended).groups
+        # The letters and digits after a backslash. Escaped punctuation yields an empty string.
         escapes = set(re.findall(r"\\(?:([^\W_])|.)", parts["new"]))
         supported_escapes = {"", "n", "t", *map(str, range(groups + 1))}
         return escapes <= supported_escapes and all(
@@ -50,7 +57,9 @@ class _Step:
         )
 
     def selects(self, line: str, number: int, *, is_last: bool) -> bool:
-        """Return whether the command applies to the next line."""
+        """Return whether the command applies to a line. Call this once for each line, in order,
+        because it updates `is_in_range`.
+        """
 
         def is_at(address: str) -> bool:
             if address[0] == "/":
@@ -61,9 +70,11 @@ class _Step:
         if not last:
             return not first or is_at(first)
         if last.isdecimal() and number > int(last):
+            # Past its last line, a range selects only the lines that match its first address.
             return is_at(first)
         was_in_range = self.is_in_range
         self.is_in_range = not is_at(last) if was_in_range else is_at(first)
+        # The line that ends a range still belongs to it.
         return was_in_range or self.is_in_range
 
     def substitute(self, line: str) -> tuple[str, int]:
@@ -71,7 +82,7 @@ class _Step:
         old, new, flags = self.parts.group("old", "new", "flags")
         regex = pattern(old, is_extended=self.is_extended, ignores_case="i" in flags.lower())
         replacement = re.sub(r"\\(.)|&", _translate_escape, new)
-        count = 0 if "g" in flags else 1
+        count = 0 if "g" in flags else 1  # 0 replaces all matches
         # One substitution can square the length of a line, so its result is estimated first.
         unmatched, matches = regex.subn("", line, count=count)
         matched_length = len(line) - len(unmatched)
@@ -83,7 +94,7 @@ class _Step:
 
 def _translate_escape(special: re.Match[str]) -> str:
     """Translate `&` or an escape sequence in a replacement to the syntax of `re.sub`."""
-    letter = special[1] or "0"
+    letter = special[1] or "0"  # `&` is the whole match, group 0
     if letter.isdecimal():
         return rf"\g<{letter}>"
     return special[0] if letter in "nt\\" else letter
@@ -102,7 +113,7 @@ def _parse_program(program: str, *, is_extended: bool) -> list[_Step]:
 def _apply_steps(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
     lines = text.splitlines()
     output = list[str]()
-    growth = -len(text)
+    growth = -len(text)  # the length of the output so far, minus that of the input
     line_output: list[str] = []
     for number, original in enumerate(lines, 1):
         line = original
@@ -125,16 +136,18 @@ def _apply_steps(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
         check_growth(growth)
         output += line_output
     result = "".join(f"{line}\n" for line in output)
+    # If the last line had no newline, it is printed without one.
     return result[:-1] if line_output and not text.endswith("\n") else result
 
 
 def sed(inside: Inside, words: list[str]) -> Output:
     """Print the edited input, or with `-i` edit each file in place."""
+    # `-i.bak` keeps a backup with that suffix, whose letters must not be read as options.
     suffix = next((word[2:] for word in words if word.startswith("-i")), "")
     words = ["-i" if word.startswith("-i") else word for word in words]
     options = dict(each_option(words, "e"))
     paths = values_in(words, "e")
-    expressions = values_in(words, "e", "e")
+    expressions = values_in(words, "e", option="e")
     if not expressions and paths:  # without -e, the first operand is the program
         expressions = [paths.pop(0)]
     program = "\n".join(expressions).strip()
@@ -143,6 +156,7 @@ def sed(inside: Inside, words: list[str]) -> Output:
         return fail_as_unsupported("sed", program)
 
     def edit(text: str) -> str:
+        # Steps remember their ranges, so each text needs new ones.
         return _apply_steps(
             text, _parse_program(program, is_extended=is_extended), is_quiet="n" in options
         )

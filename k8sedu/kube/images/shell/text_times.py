@@ -62,23 +62,27 @@ def sleep(inside: Inside, words: list[str]) -> Output:
 
 def date(inside: Inside, words: list[str]) -> Output:
     """Print the time. Every container is in UTC."""
+    # -D, -d, -r and -s take a value. The letters of `-Iseconds` must not be read as such options.
     operands = values_in([word for word in words if not word.startswith("-I")], "Ddrs")
     # The only valid operand is one format, such as `+%F`.
     if invalid := [word for index, word in enumerate(operands) if index or word[:1] != "+"]:
         return Output(error=f"date: invalid date '{invalid[0]}'\n", code=1)
     date_format = operands[0][1:] if operands else ""
     for word in words:
+        # `-I`, `-uIs` or `--iso-8601=seconds`. The unit may be abbreviated, and defaults to "date".
         if iso := re.fullmatch(r"(?:-u?I|--iso[-\d]*=?)(\w*)", word):
             date_format = next(
                 (ISO_FORMS[unit] for unit in ISO_FORMS if unit.startswith(iso[1])), date_format
             )
+    # A placeholder such as `%-d` is unsupported if formatting leaves it unchanged.
     unknown = [
         part for part in re.findall(r"%[-_:^\d]*.", date_format) if as_date_form(part, 0) == part
     ]
     if not inside.environment.get("TZ", "UTC").endswith("UTC"):
         unknown.append("TZ")
     notices = (f'this simulation ignores {", ".join(unknown)} in "date"',) if unknown else ()
-    # A served cluster recognizes only the usual format, and shifts it on its way out.
+    # A served cluster converts times in the default format to its users' clock when it sends them.
+    # It cannot recognize a custom format, so that gets the clock's offset here.
     if date_format:
         return Output(
             f"{as_date_form(date_format, inside.now_ms + inside.files.clock_ms)}\n", notices=notices

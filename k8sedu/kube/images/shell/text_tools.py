@@ -4,6 +4,9 @@ r"""Commands that print and read text: `echo`, `cat`, `tail`, `grep` …
 
 They read the files in their arguments, or the output of the previous command if there are none.
 
+In `each_option(words, "cns")`, the letters are the options that take a value. `values_in` with the
+same arguments returns the operands.
+
 Source: what BusyBox prints; POSIX, "Utilities".
 Left out: most options, which are ignored.
 """
@@ -43,7 +46,9 @@ PIPED_ONCE = (
     'this simulation passes at most the present lines of "tail -f" through a pipe, no later ones'
 )
 TAIL = 10
+"""The number of lines that `head` and `tail` print by default."""
 MAX_QUANTIFIERS = 3
+"""Limits the `*`, `+`, `?` and `{…}` in a pattern, because each one multiplies the backtracking."""
 CLASSES = {
     "[:alnum:]": "0-9A-Za-z",
     "[:alpha:]": "A-Za-z",
@@ -59,6 +64,7 @@ CLASSES = {
     "[:xdigit:]": "0-9A-Fa-f",
 }
 CONVERSION = re.compile(r"%(-?0?\d{0,5}(?:\.\d{1,2})?)(.?)", re.DOTALL)
+"""A placeholder of `printf`, such as `%-8.2f`. Its groups are `-8.2` and `f`."""
 
 
 def options(words: list[str]) -> tuple[str, list[str]]:
@@ -120,12 +126,15 @@ def _run_printf(_: Inside, words: list[str]) -> Output:
             )
         except ValueError:
             return fail_as_unsupported("printf", " ".join(words))
+        # Each placeholder consumes an argument. A format without any would repeat forever.
         if not arguments or len(arguments) == previous_count:
             return Output(output)
 
 
 def _format_next_argument(width: str, conversion: str, arguments: list[str]) -> str:
-    """Convert the next argument. An unknown conversion or a bad number raises a ValueError."""
+    """Remove the first of the `arguments`, and convert it. An unknown conversion or a bad number
+    raises a ValueError.
+    """
     if conversion == "%":
         return "%"
     word = arguments.pop(0) if arguments else ""
@@ -204,8 +213,10 @@ def _run_tail(inside: Inside, words: list[str]) -> Output:
     flags = dict(each_option(words, "cns"))
     follows = bool({"f", "F", "--follow"} & set(flags))
     if output.notices or not paths:
+        # The count is unsupported, or there is no file to follow.
         return output
     if "F" not in flags and output.code and not read_files(inside, "tail", paths)[0]:
+        # None of the files can be read.
         gnu_message = "tail: no files remaining\n" if follows else ""
         message = gnu_message if inside.is_gnu else "tail: no files\n"
         return output._replace(error=output.error + message)
@@ -231,7 +242,8 @@ def _run_grep(inside: Inside, words: list[str]) -> Output:
     paths = values_in(words, "ABCem")
     if not paths and "e" not in flags:
         return Output(error="grep: missing pattern\n", code=2)
-    texts = values_in(words, "ABCem", "e") or [paths.pop(0)]
+    # Without -e, the first operand is the pattern.
+    texts = values_in(words, "ABCem", option="e") or [paths.pop(0)]
     is_extended = "E" in flags
     is_text = "F" in flags
     if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
@@ -318,6 +330,7 @@ def _run_wc(inside: Inside, words: list[str]) -> Output:
     if len(paths) > 1:
         rows.append((" total", total))
     columns = [letter for letter in total if letter in letters] or list(total)
+    # GNU pads to the width of the byte count, and BusyBox to 9. A single number is not padded.
     width = len(str(total["c"])) if inside.is_gnu else 9
     width = 0 if len(columns) == len(rows) == 1 else width
     lines = (
@@ -335,8 +348,10 @@ def _measure_text(text: str) -> dict[str, int]:
 def _run_basename(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 2:
         return Output(error="Usage: basename FILE [SUFFIX]\n", code=1)
+    # The base name of "/" is "/", and a suffix is not removed if it is the whole name.
     name = words[0].rstrip("/").rpartition("/")[2] or words[0][:1]
-    return Output(f"{name.removesuffix(''.join(words[1:])) or name}\n")
+    suffix = words[1] if len(words) == 2 else ""
+    return Output(f"{name.removesuffix(suffix) or name}\n")
 
 
 def _run_dirname(_: Inside, words: list[str]) -> Output:
@@ -346,6 +361,7 @@ def _run_dirname(_: Inside, words: list[str]) -> Output:
 
 
 def _run_seq(_: Inside, words: list[str]) -> Output:
+    """Run `seq LAST`, `seq FIRST LAST` or `seq FIRST STEP LAST`."""
     if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
         return fail_as_unsupported("seq", " ".join(words))
     numbers = [int(word) for word in words]

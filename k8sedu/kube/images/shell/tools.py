@@ -73,6 +73,7 @@ def _evaluate_unary_test(inside: Inside, operator: str, word: str) -> bool:
             return inside.may(word, RUN)
         case "-L" | "-h":
             return bool(link_target(inside, word))
+    # Every other test, such as `-e`, holds because the file exists.
     return {"-d": not is_file, "-f": is_file, "-s": entry.size_bytes > 0}.get(operator, True)
 
 
@@ -161,6 +162,7 @@ def _run_killall(inside: Inside, words: list[str]) -> Output:
     )
     if target is None:
         return Output(error=f"killall: {program}: no process killed\n", code=1)
+    # Signal 0 only tests whether the process exists.
     return Output() if "-0" in words else _run_kill(inside, [*words[:-1], str(target.pid)])
 
 

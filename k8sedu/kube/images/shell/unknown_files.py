@@ -42,11 +42,13 @@ def tolerate_missing_image_files(
     if not paths or not all(_may_exist(inside, path) for path in paths):
         return output
     if not unknown.is_main:
+        # Only the container's own program is kept going. Any other script sees the failure.
         _report_guess(inside, paths[0], "assumes that it does not exist")
         return output
     program_path = words[1] if words[0] == "exec" else words[0]
     program = program_path.rpartition("/")[2]
     if program in SHELLS:
+        # In `sh /app/start.sh`, the missing file is the script: treat it as an unknown program.
         return unknown.run(f'"{paths[0]}"', in_shell=True)
     _report_guess(
         inside, paths[0], f'assumes that it exists; "{program}" does nothing and succeeds'

@@ -65,9 +65,11 @@ def show_id(inside: Inside, words: list[str]) -> Output:
     groups = tuple(dict.fromkeys((account.group, *account.groups)))
     ids_by_option = {"u": (account.user,), "g": (account.group,), "G": groups}
     selected = [letter for letter in ids_by_option if letter in letters]
+    # -u, -g and -G exclude each other, and -n and -r need one of them.
     if len(selected) > 1 or (not selected and {"n", "r"} & set(letters)):
         return Output(error="Usage: id [-ugGnr] [USER]\n", code=1)
     if not selected:
+        # GNU lists the primary group first.
         return _print_all_ids(inside, account._replace(groups=groups) if inside.is_gnu else account)
     if "n" in letters:
         return _print_names(

@@ -66,6 +66,7 @@ def describe(call: Call) -> Iterator[OutputItem]:
         "/" in word for word in call.words
     ):
         raise CommandError("you may only specify a single resource type")
+    # A target without a name, as in `describe pods`, stands for all selected objects of its kind.
     is_list = bool(named_targets) and not named_targets[0].name
     items = (
         [item for target in named_targets for item in list_selected_objects(call, target.cls)]

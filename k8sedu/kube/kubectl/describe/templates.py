@@ -199,6 +199,7 @@ def _format_variable(variable: EnvVar) -> str:
     source: Any = variable.value_from
     if source is None:
         return variable.value
+    # `valueFrom` has a single key, which is the kind of the source.
     (kind, reference), *_ = source.items()
     if kind in {"configMapKeyRef", "secretKeyRef"}:
         origin = "of config map" if kind == "configMapKeyRef" else "in secret"

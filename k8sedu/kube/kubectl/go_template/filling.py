@@ -1,5 +1,9 @@
 """Evaluates a Go template with a value.
 
+`dot` is the current value, which a template writes as `.`; `range` and `with` set it for their
+body. The variable `$` is the value with which the template began. A "show" block prints a value,
+as `{{.name}}` does. An operand of the kind "word" is a function, and `said` is its source text.
+
 Source: text/template (exec.go) of Go; kubernetes,
 staging/src/k8s.io/cli-runtime/pkg/printers/template.go.
 """
@@ -75,6 +79,7 @@ class Filler:
     def __init__(self, template: str, defined: Mapping[str, tuple[Block, ...]]) -> None:
         self.template = template
         self.defined = defined
+        """The name of a template from `define` or `block` → its body."""
 
     def text(self, blocks: Iterable[Block], dot: Any, variables: Variables) -> str:
         """Evaluate the blocks and return their output."""
@@ -83,6 +88,7 @@ class Filler:
             try:
                 text += self._render_block(block, dot, variables)
             except LeaveError as leave:
+                # Pass the output so far up to the enclosing range.
                 raise LeaveError(text + leave.text, goes_on=leave.goes_on) from None
         return text
 
@@ -92,6 +98,7 @@ class Filler:
         if block.kind in {"break", "continue"}:
             raise LeaveError("", goes_on=block.kind == "continue")
         if block.kind in {"define", "template", "block"}:
+            # `define` declares a named template, `template` calls one, and `block` does both.
             value = self.value(block.pipeline, dot, variables) if block.pipeline.commands else None
             if block.text not in self.defined:
                 raise TemplateError(f'template: output: template "{block.text}" not defined')
@@ -141,6 +148,7 @@ class Filler:
         for command in pipeline.commands:
             piped = (self._evaluate_command(command, piped, dot, variables),)
         for name in pipeline.variables:
+            # `:=` declares in the innermost scope. `=` assigns where the variable was declared.
             target_scope = (
                 variables.maps[0]
                 if pipeline.declares

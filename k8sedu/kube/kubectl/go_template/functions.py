@@ -21,6 +21,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.errors import go_text
 
 VERB = re.compile(r"%(?P<flags>[-+# 0]*)(?P<width>\d+)?(?P<exact>\.\d+)?(?P<verb>[a-zA-Z%])")
+"""A placeholder of `printf`, such as `%-6.2f`. The group `exact` is the precision."""
 NAMES = {
     bool: "bool",
     int: "int64",
@@ -29,6 +30,7 @@ NAMES = {
     dict: "map[string]interface {}",
     list: "[]interface {}",
 }
+"""A Python type → its name in Go's error messages."""
 
 
 class FunctionError(K8sEduError, ValueError):
@@ -149,9 +151,8 @@ def _make_comparison(name: str, test: Callable[[Any, Any], bool]) -> Callable[..
         if not others:
             raise FunctionError(f"error calling {name}: missing argument for comparison")
         for other in others:
-            if type(first) is not type(other) and not (
-                name in {"eq", "ne"} and None in (first, other)
-            ):
+            is_nil_check = name in {"eq", "ne"} and None in (first, other)
+            if type(first) is not type(other) and not is_nil_check:
                 kinds = " and ".join(
                     NAMES.get(type(operand), "<nil>") for operand in (first, other)
                 )
@@ -167,6 +168,7 @@ def _escape_javascript(text: str) -> str:
     """Escape a string for JavaScript, including JavaScript inside a web page."""
     for letter in "<>&=":
         text = text.replace(letter, f"\\u{ord(letter):04X}")
+    # JSON escapes the rest. Drop its quotes, and undo its doubling of the backslashes added above.
     return json.dumps(text, ensure_ascii=False)[1:-1].replace("\\\\u", "\\u").replace("'", "\\'")
 
 

@@ -1,6 +1,10 @@
 """Parses a Go template into a tree: literal text, values to print, and blocks that end with
 `{{end}}`.
 
+An *action* is what stands between `{{` and `}}`. The reader takes the actions one at a time, and
+its parsing methods consume the tokens of the current one from the front of `words`. A `place` is an
+offset in the template.
+
 Source: text/template/parse (lex.go, parse.go) of Go.
 Left out: complex numbers.
 """
@@ -19,12 +23,20 @@ ACTION = re.compile(
     r"""(?P<cut>\s*\{\{-(?=\s)|\{\{)(?P<inside>(/\*.*?\*/|"(\\.|[^"\\\n])*"|`[^`]*`|(?!\}\}).)*)\}\}""",
     re.DOTALL,
 )
+"""An action. A `}}` in a comment or a string does not end it. `{{- ` includes the spaces before it,
+which removes them from the output.
+"""
 TOKEN = re.compile(
     r"""(?P<text>"(?:\\.|[^"\\])*"|`[^`]*`)
     | (?P<number>[+-]?(?:0x[0-9a-fA-F]+|\d[\d_]*(?:\.\d+)?(?:e[+-]?\d+)?)|'[^'\\]')
     | (?P<variable>\$\w*) | (?P<field>\.\w+) | (?P<dot>\.) | (?P<word>\w+) | (?P<sign>:=|=|\||\(|\)|,)""",
     re.VERBOSE,
 )
+"""A token. The name of the group is its kind: "text" is a string, "word" a keyword or a function,
+and "sign" an operator or punctuation.
+"""
+_LITERAL_TEXT = -1
+"""Stands in for the position of a part of the template that is not an action."""
 BLOCK_KEYWORDS = frozenset(("if", "range", "with", "define", "block"))
 WORDS = {"true": True, "false": False, "nil": None}
 
@@ -49,6 +61,7 @@ class Operand(NamedTuple):
     """
 
     kind: str
+    """The kind of its first token: "sign" for parentheses, and "text" also for true, false, nil."""
     value: Any
     place: int
     """The offset in the template that an error message reports."""
@@ -71,12 +84,14 @@ class Block(NamedTuple):
     """A part of a template."""
 
     kind: str
-    """`text`, `show`, or its keyword: `if`, `range`, `with`, `template`, `define`, `break`.
-    """
+    """`text`, `show` for an action that prints a value, or a keyword such as `if` or `range`."""
     text: str = ""
+    """The literal text, or the name after `define`, `template` or `block`."""
     pipeline: Pipeline = Pipeline(())
     inside: tuple[Block, ...] = ()
+    """The body."""
     otherwise: tuple[Block, ...] = ()
+    """The body after `{{else}}`."""
 
 
 class Reader:
@@ -89,6 +104,7 @@ class Reader:
     def __init__(self, template: str) -> None:
         self.template = template
         self.parts = _split_template(template)
+        """The parts that have not been read yet. Nested calls of `blocks` share this iterator."""
         self.words: list[Token] = []
         """The remaining tokens of the current action."""
         self.end = ""
@@ -102,15 +118,15 @@ class Reader:
         return TemplateError(f"template: output:{line}: {why}")
 
     def blocks(self, *, within: str = "", is_last: bool = False) -> tuple[Block, ...]:
-        """Read the blocks up to the end of the enclosing block or of the template. A block cannot
-        have a second `else`.
+        """Read the blocks up to the end of the enclosing block or of the template. `within` is the
+        keyword of the enclosing block. `is_last` is set after its `else`, and forbids a second one.
 
         Raises:
             TemplateError: something is missing or in the wrong place.
         """
         block_list: list[Block] = []
         for text, start in self.parts:
-            if start < 0:  # literal text
+            if start == _LITERAL_TEXT:
                 if "{{" in text:
                     raise self.problem("unclosed action", len(self.template))
                 block_list += [Block("text", text)] if text else []
@@ -124,7 +140,8 @@ class Reader:
                     raise self.problem("expected end; found {{else}}", start)
                 self.end = first
                 return tuple(block_list)
-            if self.words or not text.strip().startswith("/*"):
+            is_comment = not self.words and text.strip().startswith("/*")
+            if not is_comment:
                 block_list.append(self._parse_block(first, start))
         if within:
             raise self.problem("unexpected EOF", len(self.template))
@@ -168,8 +185,10 @@ class Reader:
                 is_apart = position == 0 or text[position - 1].isspace()
                 tokens.append(Token(token.lastgroup or "", token[0], start + position, is_apart))
                 position = token.end()
-            elif text[position].isspace() or text.startswith("/*", position):
-                position = position + 1 if text[position].isspace() else len(text)
+            elif text[position].isspace():
+                position += 1
+            elif text.startswith("/*", position):  # a comment fills the rest of its action
+                position = len(text)
             else:
                 raise self.problem(_describe_bad_character(text, position), start + position)
         return tokens
@@ -216,9 +235,11 @@ class Reader:
             token = token._replace(kind="text")
         elif token.kind == "word" and token.text not in FUNCTIONS:
             raise self.problem(f'function "{token.text}" not defined', token.place)
+        # `.a.b` is one operand, but `.a .b` are two.
         fields = [token] if token.kind == "field" else []
         while self.words and self.words[0].kind == "field" and not self.words[0].is_apart:
             fields.append(self.words.pop(0))
+        # Go reports an error in a chain of fields at the second one.
         position = fields[1].place if token.kind == "field" and len(fields) > 1 else token.place
         last_token = fields[-1] if fields else token
         source = self.template[token.place : last_token.place + len(last_token.text)]
@@ -257,16 +278,16 @@ def _parse_constant(text: str) -> Any:
 
 
 def _split_template(template: str) -> Iterator[tuple[str, int]]:
-    """Split a template into literal text, with the position -1, and actions with their positions.
+    """Split a template into literal text and actions, each with its position or `_LITERAL_TEXT`.
     A dash in the braces removes the adjacent spaces.
     """
     position = 0
     trims = False
     for action in ACTION.finditer(template):
         text = template[position : action.start()]
-        yield (text.lstrip() if trims else text), -1
+        yield (text.lstrip() if trims else text), _LITERAL_TEXT
         content = action["inside"]
         trims = re.search(r"\s-$", content) is not None
         yield (content[:-2] if trims else content), action.start("inside")
         position = action.end()
-    yield (template[position:].lstrip() if trims else template[position:]), -1
+    yield (template[position:].lstrip() if trims else template[position:]), _LITERAL_TEXT

@@ -2,6 +2,10 @@
 probes a container every few seconds, and only changed results become a beat.
 
 Containers of one Pod that start or stop at the same time form one beat.
+
+A step's actor is "pod" or "pod/container". Each `_classify_…` function returns the kind of beat, or
+an empty string to hide the step. In a frame, a probe has its latest `answer`, how many `times` in a
+row it gave it, and the number of failures `needed` to take effect.
 """
 
 from __future__ import annotations
@@ -194,6 +198,7 @@ def _classify_requests(trace: Trace, step: Step) -> str:
 
 
 def _classify_status(trace: Trace, step: Step) -> str:
+    """Return the kind of beat for a new status: a crash loop, a change of readiness, or the end."""
     before, after = before_and_after(trace, step)
     is_waiting = any(
         container.state == "backing off" for container in after.get("containers", Frozen()).values()
@@ -208,6 +213,7 @@ def _classify_status(trace: Trace, step: Step) -> str:
         has_readiness_probe = any(
             "readiness" in container.probes for container in after.containers.values()
         )
+        # Without a readiness probe, readiness only mirrors restarts, which have their own beats.
         if after.is_ready and (has_readiness_probe or not after.restarts):
             return "ready"
         return "unready" if has_readiness_probe else ""

@@ -65,6 +65,7 @@ def film(
         FilmError: the trace is from another system, or has no frames.
     """
     film_beats, times = _schedule_beats(trace)
+    # Begin at the last beat up to `start_s`, but keep all beats at time 0 if none is later.
     earlier_indexes = (
         index for index, beat in enumerate(film_beats) if 0 < beat.step.time_us / 1e6 <= start_s
     )
@@ -117,8 +118,8 @@ def node_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
 
 
 def _schedule_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
-    """Return the beats, the times at which they are shown, and the end of the run. If two beats
-    happen at the same time, the second one is shown a microsecond later.
+    """Return the beats, and the times at which they are shown, followed by the end of the run. If
+    two beats happen at the same time, the second one is shown a microsecond later.
     """
     if trace.system != SYSTEM or not len(trace) or trace[0].frame is None:
         raise FilmError(

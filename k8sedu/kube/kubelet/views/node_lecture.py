@@ -1,6 +1,10 @@
 """A picture of one node that can be read from the last row of a lecture hall. It shows the Pods as
 houses, their containers, and the kubelet's probes.
 
+A *beat* is a step of the detailed film. Each beat that is worth a slide becomes a `Point`, whose
+`place` is the beat's index, and `choose_steps` selects among them. The kubelet is on the left, and
+the Pods share the rest of the width equally.
+
 Left out: volumes, phases and grace periods, which the detailed film shows.
 """
 
@@ -183,6 +187,7 @@ def _draw_free_memory(node: Frozen) -> Iterator[Shape]:
         return
     free_mib = (node.memory - node.used) // MIB
     yield Label("memory", _SIDEBAR_X, 450, Words("memory left", "剩余内存"), size=SMALLEST)
+    # `least` is the free memory below which the kubelet evicts Pods.
     is_near_eviction = node.memory - node.used < 1.2 * node.least
     if is_near_eviction:
         yield Icon("memory/short", _SIDEBAR_X, 405, "alert", size=50, fill="bad")
@@ -270,7 +275,9 @@ def _draw_container(
     box: tuple[float, float, float, float],
     last_bytes: int,
 ) -> Group:
-    """Draw a container, which is filled while it is running and dashed otherwise."""
+    """Draw a container, which is filled while it is running and dashed otherwise. `last_bytes` is
+    its latest memory usage other than 0. Usage is shown next to the request.
+    """
     if container.state == "running":
         below: str | Words = ""
         if container.memory:

@@ -1,5 +1,8 @@
 """The picture of a container in its Pod's house, with its state, its probe results, and its memory
 usage.
+
+From top to bottom, a room has a title, as many lines about the state and the probes as fit, and a
+memory bar. Each line is drawn at y = 0 and then moved to its row. A `role` is a color of the theme.
 """
 
 from __future__ import annotations
@@ -87,6 +90,7 @@ def draw_container_room(
     """
     shape_id = f"room/{name}"
     look = CONTAINER_LOOKS[state_of(container)]
+    # The warning color overrides the color of the Pod.
     edge = look.role if look.role == "vermillion" else role
     fill = "paper" if look.fill == "empty" else f"tint:{edge}"
     shapes: list[Shape] = [
@@ -140,7 +144,7 @@ def _draw_state(
         exit_text = f"{container.reason} ({container.exit_code})"
         yield (body_text(f"{shape_id}/end", _TEXT_X, 0, exit_text, size=FONT_SIZE),)
     templates = {"stopping": Words("SIGKILL in {} s", "{} 秒后 SIGKILL")}
-    due_us = 1_000 * container.until_ms
+    due_us = 1_000 * container.until_ms  # 0 if the container waits for nothing
     if due_us and due_us <= span.start_us:  # after a long back-off, the next sync comes later
         overdue = Words("at the next sync", "下次同步时")
         yield (body_text(f"{shape_id}/state", _TEXT_X, 0, overdue, size=FONT_SIZE),)
@@ -182,6 +186,7 @@ def _draw_probes(
             continue
         question = PROBES[kind]
         answer = ANSWERS[result.answer]
+        # "2/3" counts the failures until the container is killed, which readiness never causes.
         count = (
             f" {result.times}/{result.needed}"
             if result.answer in {"no", "no answer"} and kind != "readiness"

@@ -3,6 +3,9 @@
 The roof shows what the containers of a Pod share, which is one address and the volumes. The pause
 container is the floor, which keeps running while other containers start and terminate. The
 kubelet's next action moves to the house of its Pod, and a probe is shown as a question mark.
+
+`layout.plots` has the Pods for which there is space, and a *room* is the box of a container. In the
+state of a Pod, `pause` says whether its pause container is running. A `role` is a theme color.
 """
 
 from __future__ import annotations
@@ -170,6 +173,7 @@ class ResourceUsage(NamedTuple):
     least: int
     """The minimum amount that has to be available."""
     pressure: str
+    """The node condition that reports a shortage, such as `MemoryPressure`."""
 
 
 def _draw_meter(shape_id: str, box: Box, usage: ResourceUsage, view: View) -> Iterator[Shape]:
@@ -207,6 +211,7 @@ def _draw_meter(shape_id: str, box: Box, usage: ResourceUsage, view: View) -> It
         if has_pressure
         else Words("eviction limit", "从这里开始驱逐")
     )
+    # A meter of half the width shows this label only under pressure.
     if has_pressure or box.w == MEMORY.w:
         yield body_right(f"{shape_id}/evicts", box.x + box.w, box.y + 7, label, size=FONT_SIZE)
 
@@ -232,6 +237,7 @@ def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
     role = view.layout.colour(pod)
     look = _choose_pod_look(picture)
     fill, stroke, ink = look.paint(role if picture.pause else "")
+    # The roof is a trapezoid, whose top edge is 16 units shorter on each side.
     outline = f"M0 {ROOF}L16 0H{box.w - 16}L{box.w} {ROOF}Z"
     walls = Rect(
         f"{shape_id}/walls",
@@ -261,7 +267,7 @@ def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
         f"{shape_id}/address", box.w / 2, 33, _describe_address(picture), size=FONT_SIZE, fill=ink
     )
     shapes: list[Shape] = [walls, roof, sign, name, address, *_draw_volumes(shape_id, picture, box)]
-    if pod in view.layout.asked:
+    if pod in view.layout.asked:  # the Pod receives requests during this run
         shapes += _draw_requests(shape_id, picture)
     shapes += _draw_pause_container(shape_id, picture, box, role)
     description = Words(f"Pod {pod}: {picture.status}", f"Pod {pod}：{picture.status}")

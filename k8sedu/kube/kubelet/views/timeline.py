@@ -4,6 +4,8 @@ terminated, and how long it waited.
 The lane of the pause container shows why a Pod keeps its address: the pause container keeps running
 while the others start and terminate. If a Pod receives requests (`at 20s send web 150`), another
 lane shows how many are served and lost each second.
+
+Lane number n is centered at y = n. The y axis points down, so a mark above a lane has a smaller y.
 """
 
 from __future__ import annotations
@@ -38,6 +40,8 @@ LANE = 0.46
 _BAR_HEIGHT = 0.46
 _PAUSE_BAR_HEIGHT = 0.2
 """The heights of the bars, as fractions of a lane."""
+_REQUESTS_HEIGHT = 0.6
+"""The height of the bar for the highest rate of requests, as a fraction of a lane."""
 PAUSE = "pause"
 REQUESTS = "requests"
 MARKED: dict[str, IncidentCategory] = {
@@ -125,6 +129,7 @@ def spans(trace: Trace) -> list[Span]:
     lanes: dict[str, list[Span]] = {}
     for step in trace:
         states = dict(_read_lane_states(step.frame or Frozen(pods=Frozen())))
+        # Close the spans whose state has changed, and open one in each lane that has none.
         for lane, span in [*open_spans.items()]:
             if states.get(lane) != span.state:
                 lanes[lane].append(open_spans.pop(lane)._replace(end_us=step.time_us))
@@ -377,9 +382,9 @@ def _draw_requests(
     for amounts, start_us, end_us in _merge_equal_seconds(steps):
         bottom = lane + 0.36
         for amount, role in zip(amounts, ("muted", "vermillion"), strict=True):
-            height = -0.6 * min(
-                amount / max_rate, 1.2
-            )  # a whole queue of requests may be lost at once
+            # Cap the bar, because a whole queue of requests may be lost at once.
+            relative_amount = min(amount / max_rate, 1.2)
+            height = -_REQUESTS_HEIGHT * relative_amount
             ax.bar(
                 start_us,
                 height,
@@ -415,4 +420,5 @@ def _merge_equal_seconds(steps: Iterable[Step]) -> Iterator[tuple[tuple[int, int
 
     for (amounts, _), group in groupby(enumerate(steps), key=group_key):
         times = [step.time_us for _, step in group]
+        # Each step reports the second before it.
         yield amounts, times[0] - SECOND_US, times[-1]
