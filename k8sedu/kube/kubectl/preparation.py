@@ -60,7 +60,7 @@ def prepare(
         manifests = [manifests]  # one object, not file names with their texts
     is_mapping = isinstance(manifests, Mapping)
     files = dict(manifests) if isinstance(manifests, Mapping) else _collect_files(manifests, reader)
-    remarks = list(reader.warnings)
+    file_warnings = list(reader.warnings)
     documents = [
         document
         for name, text in files.items()
@@ -68,7 +68,7 @@ def prepare(
         for document in reader.read(name, text)
     ]
     if not is_checked:
-        reader.warnings = remarks  # the API server reports the others
+        reader.warnings = file_warnings  # the API server reports the others
     reader.report()
     if is_mapping:
         return Preparation(files)

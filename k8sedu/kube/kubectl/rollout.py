@@ -83,7 +83,7 @@ def continue_rollout_status(call: Call, pending: PendingCommand) -> Iterator[Out
 
 
 def _watch_rollouts(
-    call: Call, names: Sequence[tuple[str, str, str]], last: str
+    call: Call, names: Sequence[tuple[str, str, str]], last_message: str
 ) -> Iterator[OutputItem]:
     """Show the progress of the first rollout, and continue with the next one when the first is
     complete. `last_message` is the previous message about the first one, which is not repeated.
@@ -104,7 +104,7 @@ def _watch_rollouts(
         except CommandError as error:
             yield error
             continue
-        if index or message != last:
+        if index or message != last_message:
             yield message
         if not is_done and call.text("watch", "true") == "true":
             # `continue_rollout_status` passes this pair back to this function.

@@ -81,8 +81,8 @@ def _guess_listener(worker: PodWorker, unknown: list[Listener], port: int) -> Li
     """
     for candidate in unknown:
         ports = _ports_of(worker, candidate)
-        is_described = bool(worker.runtime.behavior(candidate.record.name).port)
-        if port in ports or (port == ANY_PORT and not is_described):
+        has_scenario_port = bool(worker.runtime.behavior(candidate.record.name).port)
+        if port in ports or (port == ANY_PORT and not has_scenario_port):
             return candidate
     for candidate in unknown:
         if _evidence_for(worker, candidate, port):

@@ -30,9 +30,9 @@ def settings_of(container: Container) -> Iterator[tuple[str, str]]:
     words = [word for text in (*container.command, *container.args) for word in text.split()]
     # The final "-" looks like another flag, so that a flag at the end gets no value.
     for word, following in pairwise((*words, "-")):
-        name, sign, value = word.partition("=")
-        if word.startswith("-") and (sign or not following.startswith("-")):
-            yield name, (value if sign else following).strip("'\"")
+        name, equals, value = word.partition("=")
+        if word.startswith("-") and (equals or not following.startswith("-")):
+            yield name, (value if equals else following).strip("'\"")
     for variable in container.env:
         if variable.value:
             yield variable.name, variable.value

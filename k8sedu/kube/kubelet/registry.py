@@ -15,7 +15,7 @@ from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.image_gc import DEFAULT_IMAGE_BYTES
 
 MISSING = "manifest unknown"
-_MISSING = re.compile(r"nosuch|doesnotexist|non-?existent|:broken$|:404$|:1\.161$")
+_MISSING_IMAGE_NAME = re.compile(r"nosuch|doesnotexist|non-?existent|:broken$|:404$|:1\.161$")
 """The names and tags with which tutorials show a failed pull."""
 STARTUP_LOG_LINES = {
     "nginx": (
@@ -106,7 +106,7 @@ def is_missing(image: str) -> bool:
     >>> is_missing("nginx:1.29"), is_missing("nginx:1.161"), is_missing("shop/web:broken")
     (False, True, True)
     """
-    return _MISSING.search(image) is not None
+    return _MISSING_IMAGE_NAME.search(image) is not None
 
 
 def short_name(image: str) -> str:

@@ -184,13 +184,13 @@ def merge_pod_status(pod: Pod, local: PodStatus, *, may_run: bool) -> PodStatus:
     # Other components set DisruptionTarget, too. The kubelet's own counts once the Pod has stopped.
     shared = {DISRUPTED} if local.phase in FINISHED and not may_run else set()
     # The kubelet's version counts for its own conditions, including those about resizing (`TYPES`).
-    types = {
+    own_types = {
         *KUBELET_CONDITION_TYPES,
         *TYPES,
         *shared.intersection(condition.type for condition in local.conditions),
     }
-    conditions = tuple(condition for condition in local.conditions if condition.type in types)
-    foreign = tuple(condition for condition in stored.conditions if condition.type not in types)
+    conditions = tuple(condition for condition in local.conditions if condition.type in own_types)
+    foreign = tuple(condition for condition in stored.conditions if condition.type not in own_types)
     status = local.evolve(conditions=foreign + conditions)
     if local.phase in FINISHED and stored.phase not in FINISHED and may_run:
         status = status.without("phase", "reason", "message").evolve(

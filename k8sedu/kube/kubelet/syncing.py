@@ -249,9 +249,9 @@ class Sync:
     ) -> None:
         if problem := root_problem(self.pod, container):
             is_root = security_of(self.pod, container).get("runAsUser") == 0
-            path = "securityContext.runAsUser" if is_root else "securityContext.runAsNonRoot"
+            field_path = "securityContext.runAsUser" if is_root else "securityContext.runAsNonRoot"
             self._fail_start(
-                container, Failure("CreateContainerConfigError", problem), performed, path
+                container, Failure("CreateContainerConfigError", problem), performed, field_path
             )
             return
         try:
@@ -273,8 +273,10 @@ class Sync:
         problem = path_problem(container) or start_problem(container)
         if problem := problem or runtime_problem(self.runtime.files, site):
             self.runtime.refuse(container_id, problem, now_ms=now_ms)
-            path = find_start_field(self.runtime.files, site)
-            self._fail_start(container, Failure("RunContainerError", problem), performed, path)
+            field_path = find_start_field(self.runtime.files, site)
+            self._fail_start(
+                container, Failure("RunContainerError", problem), performed, field_path
+            )
             return
         self.runtime.files.make_sub_paths(site)
         self.runtime.start(container_id, now_ms=now_ms)
@@ -338,7 +340,7 @@ class Sync:
         container: Container,
         failure: Failure,
         performed: list[Call | ContainerEvent],
-        path: str = "",
+        field_path: str = "",
         missing: Missing | None = None,
     ) -> None:
         cause = (
@@ -352,7 +354,7 @@ class Sync:
                 reason="Failed",
                 container=container.name,
                 message=START_FAILED.format(cause=cause),
-                field=path,
+                field=field_path,
                 missing=missing,
             )
         )

@@ -168,7 +168,7 @@ def pattern_of(word: str, scope: Scope) -> str:
     return "".join(parts)
 
 
-def _trim_pattern(value: str, sign: str, pattern: str) -> str:
+def _trim_pattern(value: str, trim_operator: str, pattern: str) -> str:
     """Remove the shortest (`#`) or longest (`##`) prefix that matches, or such a suffix (`%`).
 
     >>> _trim_pattern("web-db-2", "##", "*-"), _trim_pattern("web-db-2", "%", "-*")
@@ -176,10 +176,10 @@ def _trim_pattern(value: str, sign: str, pattern: str) -> str:
     """
     positions = range(len(value) + 1)
     # Splitting from the left finds the shortest prefix, or the longest suffix, first.
-    for position in positions if sign in {"#", "%%"} else reversed(positions):
+    for position in positions if trim_operator in {"#", "%%"} else reversed(positions):
         prefix = value[:position]
         suffix = value[position:]
-        removed, remainder = (prefix, suffix) if sign[0] == "#" else (suffix, prefix)
+        removed, remainder = (prefix, suffix) if trim_operator[0] == "#" else (suffix, prefix)
         if fnmatchcase(removed, pattern):
             return remainder
     return value
@@ -287,10 +287,10 @@ def _expand_parameter(text: str, scope: Scope) -> str:
         # `${a.b}` and `${a b}` are errors in every shell. Other forms may be valid, except in dash.
         is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
         raise FailureError("substitution", text) if is_malformed else UnknownFormError(text)
-    is_length, name, subscript, sign, operand = match.groups()
+    is_length, name, subscript, modifier, operand = match.groups()
     if subscript and scope.dialect in SMALL_SHELLS:  # these shells have no arrays
         raise FailureError("substitution", text)
-    value = scope.value(name, is_needed=sign is None)
+    value = scope.value(name, is_needed=modifier is None)
     if subscript is not None:
         items = (value or "").split()
         if subscript not in "@*":
@@ -298,25 +298,25 @@ def _expand_parameter(text: str, scope: Scope) -> str:
             value = items[index] if index < len(items) else ""
         elif is_length:
             return str(len(items))
-    if sign is not None:
-        value = _apply_operator(name, value, sign, operand, scope)
+    if modifier is not None:
+        value = _apply_operator(name, value, modifier, operand, scope)
     return str(len(value or "")) if is_length else value or ""
 
 
 def _apply_operator(
-    name: str, value: str | None, sign: str, operand: str, scope: Scope
+    name: str, value: str | None, modifier: str, operand: str, scope: Scope
 ) -> str | None:
     """Apply an operator such as `:-` or `##`. With a colon, an empty value counts as missing."""
-    is_missing = value is None or (value == "" and sign.startswith(":"))
-    if sign[0] in "#%":
-        value = _trim_pattern(value or "", sign, pattern_of(operand, scope))
-    elif sign[-1] == "+":  # ${name:+alternative}
+    is_missing = value is None or (value == "" and modifier.startswith(":"))
+    if modifier[0] in "#%":
+        value = _trim_pattern(value or "", modifier, pattern_of(operand, scope))
+    elif modifier[-1] == "+":  # ${name:+alternative}
         value = "" if is_missing else text_of(operand, scope)
     elif is_missing:  # ${name:-default}
         value = _expand_default(operand, scope)
-        if sign[-1] == "?":  # ${name:?error message}
+        if modifier[-1] == "?":  # ${name:?error message}
             raise FailureError("required", name, value or "parameter not set")
-        if sign[-1] == "=":  # ${name:=default}
+        if modifier[-1] == "=":  # ${name:=default}
             scope.variables[name] = value
     return value
 
@@ -361,15 +361,15 @@ def calculate(text: str, scope: Scope) -> int:
     """
     assignment = ARITHMETIC_ASSIGNMENT.fullmatch(text)
     if assignment is not None:
-        prefix_sign, prefixed_name, variable, sign, operand = assignment.groups()
-        if scope.dialect == "dash" and (prefix_sign or sign in {"++", "--"}):
+        prefix_operator, prefixed_name, variable, trailing_operator, operand = assignment.groups()
+        if scope.dialect == "dash" and (prefix_operator or trailing_operator in {"++", "--"}):
             scope.tell('this simulation accepts ++ and --, which the real "sh" of this image lacks')
         return _assign_variable(
             scope,
             prefixed_name or variable,
-            prefix_sign or sign,
+            prefix_operator or trailing_operator,
             operand or "",
-            is_prefix=bool(prefix_sign),
+            is_prefix=bool(prefix_operator),
         )
     # Translate the logical operators, so that Python's parser can read the expression.
     expanded = "".join(_expand_double_quoted(text, scope))
@@ -386,14 +386,19 @@ def calculate(text: str, scope: Scope) -> int:
         raise FailureError("zero", text) from None
 
 
-def _assign_variable(scope: Scope, name: str, sign: str, operand: str, *, is_prefix: bool) -> int:
+def _assign_variable(
+    scope: Scope, name: str, assignment_operator: str, operand: str, *, is_prefix: bool
+) -> int:
     old = calculate(scope.variables.get(name, "0"), scope)
-    if sign in {"++", "--"}:
-        changed = old + (1 if sign == "++" else -1)
+    if assignment_operator in {"++", "--"}:
+        changed = old + (1 if assignment_operator == "++" else -1)
         scope.variables[name] = str(changed)
         return changed if is_prefix else old
     # `i += 2` becomes `7 + (2)` if i is 7.
-    changed = calculate(f"{old} {sign[0]} ({operand})" if sign != "=" else operand, scope)
+    changed = calculate(
+        f"{old} {assignment_operator[0]} ({operand})" if assignment_operator != "=" else operand,
+        scope,
+    )
     scope.variables[name] = str(changed)
     return changed
 

@@ -103,8 +103,8 @@ def _tokenize(text: str) -> Iterator[tuple[str, str]]:
     """
     for match in TOKEN.finditer(text):
         if not match[0].startswith("#"):
-            double_quoted, single_quoted, sign, bare = match.groups()
-            yield sign or "", _unescape_word(double_quoted or single_quoted or bare or "")
+            double_quoted, single_quoted, delimiter, bare = match.groups()
+            yield delimiter or "", _unescape_word(double_quoted or single_quoted or bare or "")
 
 
 def _unescape_word(word: str) -> str:
@@ -113,11 +113,11 @@ def _unescape_word(word: str) -> str:
 
 def _parse_block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
     words: tuple[str, ...] = ()
-    for sign, word in tokens:
-        if sign == "}":
+    for delimiter, word in tokens:
+        if delimiter == "}":
             return
-        if sign:
-            yield words, tuple(_parse_block(tokens)) if sign == "{" else ()
+        if delimiter:
+            yield words, tuple(_parse_block(tokens)) if delimiter == "{" else ()
             words = ()
         else:
             words = (*words, word)

@@ -94,31 +94,31 @@ def _split_statements(text: str) -> Iterator[tuple[list[str], str, int]]:
     """
     words: list[str] = []
     for match in TOKEN.finditer(text):
-        double_quoted, single_quoted, sign, bare = match.groups()
-        if sign:
-            yield words, sign, text.count("\n", 0, match.start()) + 1
+        double_quoted, single_quoted, delimiter, bare = match.groups()
+        if delimiter:
+            yield words, delimiter, text.count("\n", 0, match.start()) + 1
             words = []
         elif not match[0].startswith("#"):
             words.append(double_quoted or single_quoted or bare or "")
     yield words, "", text.count("\n") + 1
 
 
-def _find_syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
-    if not sign and words:
+def _find_syntax_problem(words: list[str], delimiter: str, *, is_in_block: bool) -> str:
+    if not delimiter and words:
         return 'unexpected end of file, expecting ";" or "}"'
-    if not sign:
+    if not delimiter:
         return 'unexpected end of file, expecting "}"' if is_in_block else ""
-    is_expected = (is_in_block and not words) if sign == "}" else bool(words)
-    return "" if is_expected else f'unexpected "{sign}"'
+    is_expected = (is_in_block and not words) if delimiter == "}" else bool(words)
+    return "" if is_expected else f'unexpected "{delimiter}"'
 
 
-def _find_directive_problem(words: list[str], sign: str, context: str) -> str:
+def _find_directive_problem(words: list[str], delimiter: str, context: str) -> str:
     name, *values = words
     # Within `upstream`, `server` is a simple directive with an address.
     is_block = name in BLOCKS and context != "upstream"
     if context not in RULES[name].contexts and name != "include":
         return f'"{name}" directive is not allowed here'
-    if is_block != (sign == "{"):
+    if is_block != (delimiter == "{"):
         fault = 'has no opening "{"' if is_block else 'is not terminated by ";"'
         return f'directive "{name}" {fault}'
     max_arguments = 0 if name == "server" and is_block else RULES[name].most
@@ -200,13 +200,13 @@ class Check:
     ) -> Iterator[str]:
         # For each open block: its name (empty if it is unknown), and its directives so far.
         blocks: list[tuple[str, list[list[str]]]] = [(context, [])]
-        for words, sign, line in _split_statements(text):
+        for words, delimiter, line in _split_statements(text):
             position = f" in {path}:{line}"
             context, earlier = blocks[-1]
             is_known = bool(context and words) and words[0] in RULES
-            problem = _find_syntax_problem(words, sign, is_in_block=len(blocks) > 1)
+            problem = _find_syntax_problem(words, delimiter, is_in_block=len(blocks) > 1)
             if is_known and not problem:
-                problem = _find_directive_problem(words, sign, context) or _find_duplicate(
+                problem = _find_directive_problem(words, delimiter, context) or _find_duplicate(
                     words, earlier
                 )
                 earlier.append(words)
@@ -214,9 +214,9 @@ class Check:
             elif context and path != MIME_TYPES:
                 self.unchecked += words[:1]
             yield problem + position if problem else ""
-            if sign == "{":  # the block of an unknown directive has rules of its own
+            if delimiter == "{":  # the block of an unknown directive has rules of its own
                 blocks.append((words[0] if is_known else "", []))
-            elif sign == "}":
+            elif delimiter == "}":
                 blocks.pop()
             elif is_known and words[0] == "include":
                 for included_path in list_included_files(self.inside, words[1]):

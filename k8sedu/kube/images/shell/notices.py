@@ -86,8 +86,8 @@ def report_shell_differences(
     command = list(dropwhile(WRAPPER.fullmatch, words)) or words
     paths = [word for word in command[1:] if "/" in word and "://" not in word]
     paths = [] if command[0] in {"echo", "printf"} else paths
-    redirected = [path for sign, path in redirections if path and not sign.startswith("<<")]
-    written = [path for sign, path in redirections if path and ">" in sign]
+    redirected = [path for operator, path in redirections if path and not operator.startswith("<<")]
+    written = [path for operator, path in redirections if path and ">" in operator]
     command_notices = (
         *_warn_about_program(command, output, inside.site.container),
         *_warn_about_processes(command, output, inside),

@@ -59,15 +59,15 @@ def redirect_output(output: Output, files: Iterable[tuple[str, str]], inside: In
     """
     # First find where each descriptor points. The order of the redirections matters.
     targets = {"1": OUT, "2": ERROR}
-    for sign, path in files:
-        descriptors = _parse_descriptors(sign)
-        if ">&" in sign:
+    for operator, path in files:
+        descriptors = _parse_descriptors(operator)
+        if ">&" in operator:
             # `2>&1` sends descriptor 2 to wherever descriptor 1 points now.
-            targets[descriptors] = targets[sign[-1]]
-        elif sign[0] != "<":
+            targets[descriptors] = targets[operator[-1]]
+        elif operator[0] != "<":
             targets.update(dict.fromkeys(descriptors, DEVICES.get(path, path)))
             # Opening creates the file, and `>` empties it.
-            write(inside, path, "", appends=">>" in sign)
+            write(inside, path, "", appends=">>" in operator)
     # Then deliver the output. The preface is error output that precedes the text.
     streams = {OUT: "", ERROR: "", NOWHERE: ""}
     keeps_stderr = targets["2"] == ERROR
@@ -86,11 +86,11 @@ def redirect_output(output: Output, files: Iterable[tuple[str, str]], inside: In
     )
 
 
-def _parse_descriptors(sign: str) -> str:
+def _parse_descriptors(operator: str) -> str:
     """Return the descriptors that an operator redirects: "1", "2", or "12" for both."""
-    if sign[0] == "&":
+    if operator[0] == "&":
         return "12"
-    return "2" if sign[0] == "2" else "1"
+    return "2" if operator[0] == "2" else "1"
 
 
 def open_redirections(
@@ -102,9 +102,11 @@ def open_redirections(
     Raises:
         ReadOnlyError: a file is in a read-only volume.
     """
-    files = [(sign, path and inside.path(path)) for sign, path in files if sign[0] != "<"]
+    files = [
+        (operator, path and inside.path(path)) for operator, path in files if operator[0] != "<"
+    ]
     redirect_output(Output(), files, inside)
-    return tuple((re.sub(">+$", ">>", sign), path) for sign, path in files)
+    return tuple((re.sub(">+$", ">>", operator), path) for operator, path in files)
 
 
 def page_file(words: list[str]) -> str:

@@ -386,16 +386,18 @@ class Script:
         context = inside._replace(
             environment=environment, folder=frame.variables.get("PWD", inside.folder)
         )
-        files = [
-            (sign, document_of(word, scope) if sign == HERE else text_of(word, scope))
-            for sign, word in command.files
+        redirections = [
+            (operator, document_of(word, scope) if operator == HERE else text_of(word, scope))
+            for operator, word in command.files
         ]
-        if missing := self._open_input(files, context):
+        if missing := self._open_input(redirections, context):
             return frame.dialect.failure("input", missing, context.why(missing))
-        if {(">", ""), (">>", "")}.intersection(files):
+        if {(">", ""), (">>", "")}.intersection(redirections):
             # The file name is empty, as in `> "$UNSET"`.
             return frame.dialect.failure("output", "", NO_FILE)
-        redirects_stdout = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
+        redirects_stdout = any(
+            operator.startswith((">", "1>", "&>")) for operator, _ in redirections
+        )
         context = context._replace(
             given=self.input.text, is_terminal=context.is_terminal and not redirects_stdout
         )
@@ -403,34 +405,40 @@ class Script:
             if code := command.code or frame.functions.get(words[0] if words else ""):
                 # A loop or a group, which has no words, or the call of a function.
                 inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
-                inner.files = open_redirections(files, context)
+                inner.files = open_redirections(redirections, context)
                 inner.input = self.input
                 if words:
                     inner.call(words[1:], prefix_variables)
                 return self._enter_frame(inner, context, position)
             if not words:
                 # Only assignments or redirections, as in `a=$(date)` or `> file`.
-                return redirect_output(Output(code=self._substitution_exit_code), files, context)
+                return redirect_output(
+                    Output(code=self._substitution_exit_code), redirections, context
+                )
             if position in {"early", "last"} and needs_subshell(words[0], context):
                 # In a pipe, a command such as `cd` must not change this shell.
                 inner = frame.inner((Do((literal(words),)),), is_apart=True)
-                inner.files = open_redirections(files, context)
+                inner.files = open_redirections(redirections, context)
                 inner.input = self.input
                 inner.variables |= prefix_variables
                 inner.exported |= set(prefix_variables)
                 return self._enter_frame(inner, context, position)
-            return self._run_redirected(words, files, context, position)
+            return self._run_redirected(words, redirections, context, position)
         except ReadOnlyError as error:
             shell = frame.dialect._replace(program=frame.variables.get("0", "sh"))
-            failed_path = context.as_typed(error.path, [word for _, word in files])
+            failed_path = context.as_typed(error.path, [word for _, word in redirections])
             return shell.failure("output", failed_path, error.why)
 
     def _run_redirected(
-        self, words: list[str], files: list[tuple[str, str]], inside: Inside, position: Position
+        self,
+        words: list[str],
+        redirections: list[tuple[str, str]],
+        inside: Inside,
+        position: Position,
     ) -> Output:
         """Run a command with its redirections. As in a real shell, `>` empties its file first."""
         depth = len(self.stack.frames)
-        appending = open_redirections(files, inside) if files else ()
+        appending = open_redirections(redirections, inside) if redirections else ()
         if words == ["exec"]:
             # `exec > file` redirects the rest of the script.
             self.stack.shell.files += appending
@@ -441,22 +449,22 @@ class Script:
             self.frame.files = appending
         self.clock.outermost.characters += len(output.text)
         if output.follows:
-            output = follow_notices(output, files, is_behind=position == "behind")
-        report_shell_differences(words, files, output, inside)
+            output = follow_notices(output, redirections, is_behind=position == "behind")
+        report_shell_differences(words, redirections, output, inside)
         return redirect_output(
             tolerate_missing_image_files(output, words, inside, self.unknown), appending, inside
         )
 
-    def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
+    def _open_input(self, redirections: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
-        for sign, word in files:
-            if sign == "<":
+        for operator, word in redirections:
+            if operator == "<":
                 text = inside.read(word)
                 if text is None:
                     return word or '""'
                 self.input = Input(text)
-            elif sign[0] == "<":  # a here-document, or a here-string (`<<<`)
-                self.input = Input(word if sign == HERE else word + "\n")
+            elif operator[0] == "<":  # a here-document, or a here-string (`<<<`)
+                self.input = Input(word if operator == HERE else word + "\n")
         return ""
 
     def _enter_frame(self, frame: Frame, inside: Inside, position: Position) -> Output:

@@ -304,17 +304,19 @@ class _Parser:
 
     def _parse_redirections(self) -> tuple[tuple[str, str], ...]:
         """Parse the redirections at this point."""
-        files = []
+        redirections = []
         while _is_redirection(self.token):
-            sign = self.take()
-            if sign == "<<<" and self.dialect in SMALL_SHELLS:
+            operator = self.take()
+            if operator == "<<<" and self.dialect in SMALL_SHELLS:
                 raise ScriptError("syntax error: unexpected redirection")
-            if REDIRECTS_WITH_OPERAND.fullmatch(sign) and (
+            if REDIRECTS_WITH_OPERAND.fullmatch(operator) and (
                 not self.token or SIGN.fullmatch(self.token)
             ):
                 raise self._syntax_error()
-            files.append((sign, self.take() if REDIRECTS_WITH_OPERAND.fullmatch(sign) else ""))
-        return tuple(files)
+            redirections.append(
+                (operator, self.take() if REDIRECTS_WITH_OPERAND.fullmatch(operator) else "")
+            )
+        return tuple(redirections)
 
     # -- forms with several parts ------------------------------------------------------------------
 

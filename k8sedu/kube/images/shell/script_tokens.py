@@ -82,15 +82,17 @@ def tokens(text: str, dialect: str = "") -> Iterator[str]:
 def _find_token_end(text: str, position: int, dialect: str) -> int:
     if unknown := UNKNOWN_SIGN.match(text, position):
         raise UnknownFormError(f'"{unknown[0]}"')
-    is_small = dialect in SMALL_SHELLS
+    is_small_shell = dialect in SMALL_SHELLS
     if dialect == "dash" and text.startswith("&>", position):
         # dash reads `&` and then `>`, so the command runs in the background and keeps its output.
         return position + 1
     # bash reads `((i++))` and `names=(a b)` as one word each. In the small shells, their
     # parentheses are operators.
-    if (sign := SIGN.match(text, position)) and (is_small or not text.startswith("((", position)):
-        return sign.end()
-    array = ARRAY.match(text, position) if is_small else None
+    if (operator := SIGN.match(text, position)) and (
+        is_small_shell or not text.startswith("((", position)
+    ):
+        return operator.end()
+    array = ARRAY.match(text, position) if is_small_shell else None
     return array.end() if array else _find_word_end(text, position, BREAKS)
 
 

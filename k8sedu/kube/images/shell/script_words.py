@@ -79,15 +79,15 @@ def _execute_jump(frame: Frame, jump: Jump | EndLoop) -> None:
     Such a loop exits with the code of its last round, which the failing condition overwrites. So
     each round saves its code under the index after the loop, where `EndLoop` restores it.
     """
-    code = frame.variables.get("?", "0")
+    exit_code = frame.variables.get("?", "0")
     if isinstance(jump, EndLoop):
         frame.variables["?"] = frame.round_codes.pop(frame.place - 1, "0")
     elif jump.when == "always":
         # The end of a round jumps back from the end of the loop, and `break` jumps forward to it.
         index_after_loop = max(frame.place, jump.to)
-        frame.round_codes[index_after_loop] = code
+        frame.round_codes[index_after_loop] = exit_code
         frame.place = jump.to
-    elif (jump.when == "success") is (code == "0"):
+    elif (jump.when == "success") is (exit_code == "0"):
         frame.place = jump.to
 
 

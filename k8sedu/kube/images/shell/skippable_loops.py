@@ -96,7 +96,7 @@ def _is_harmless(pipeline: Do) -> bool:
         command.words and (command.words[0] in HARMLESS or ASSIGNS.match(command.words[0]))
         for command in pipeline.commands
     )
-    reads = any(sign == "<" for command in pipeline.commands for sign, _ in command.files)
+    reads = any(operator == "<" for command in pipeline.commands for operator, _ in command.files)
     return (
         has_harmless_programs
         and not reads

@@ -75,21 +75,25 @@ class Condition(NamedTuple):
         reason = f"{words[0]}: unary operator expected" if len(words) == 2 else "too many arguments"
         raise FailureError("operand", *words[:2], reason)
 
-    def _compare_operands(self, left: str, sign: str, right: str) -> bool:
-        if sign in NUMBER_COMPARISONS:
-            compare = getattr(operator, sign[1:])  # `-lt` is `operator.lt`
+    def _compare_operands(self, left: str, comparison: str, right: str) -> bool:
+        if comparison in NUMBER_COMPARISONS:
+            compare = getattr(operator, comparison[1:])  # `-lt` is `operator.lt`
             return bool(compare(self._parse_integer(left), self._parse_integer(right)))
-        if (sign == "==" and self.dialect.name == "dash") or (sign == "=~" and self.name != "[["):
-            raise FailureError("operand", left, sign, f"{sign}: binary operator expected")
-        if sign == "=~":
+        if (comparison == "==" and self.dialect.name == "dash") or (
+            comparison == "=~" and self.name != "[["
+        ):
+            raise FailureError(
+                "operand", left, comparison, f"{comparison}: binary operator expected"
+            )
+        if comparison == "=~":
             if not knows_pattern(right):
                 raise UnknownFormError(right)
             return pattern(right).search(left) is not None
-        if self.name == "[[" and "=" in sign:
+        if self.name == "[[" and "=" in comparison:
             # In `[[ … ]]`, the right side of `=`, `==` and `!=` is a pattern.
             matches = fnmatchcase(left, right)
-            return not matches if sign == "!=" else matches
-        return bool(getattr(operator, STRING_COMPARISONS[sign])(left, right))
+            return not matches if comparison == "!=" else matches
+        return bool(getattr(operator, STRING_COMPARISONS[comparison])(left, right))
 
     def _parse_integer(self, word: str) -> int:
         if NUMBER.fullmatch(word):

@@ -177,7 +177,7 @@ def _evaluate_print_list(print_list: str, fields: list[str], number: int) -> lis
 
 
 def _matches_line_number(condition: str, number: int) -> bool:
-    sign, digits = re.findall(r"[=<>!]+|\d+", condition)
+    comparison, digits = re.findall(r"[=<>!]+|\d+", condition)
     operand = int(digits)
     return {
         "==": number == operand,
@@ -186,7 +186,7 @@ def _matches_line_number(condition: str, number: int) -> bool:
         "<": number < operand,
         ">=": number >= operand,
         "<=": number <= operand,
-    }[sign]
+    }[comparison]
 
 
 def _run_base64(inside: Inside, words: list[str]) -> Output:

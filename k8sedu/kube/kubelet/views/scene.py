@@ -220,23 +220,23 @@ def _draw_meter(shape_id: str, box: Box, usage: ResourceUsage, view: View) -> It
 
 
 def _draw_houses(view: View) -> Iterator[Shape]:
-    for pod, picture in view.frame.pods.items():
+    for pod, pod_state in view.frame.pods.items():
         if pod in view.layout.plots:
-            yield _draw_house(view, pod, picture)
-            yield from _draw_rooms(view, pod, picture)
+            yield _draw_house(view, pod, pod_state)
+            yield from _draw_rooms(view, pod, pod_state)
     hidden_count = sum(pod not in view.layout.plots for pod in view.frame.pods)
     if hidden_count:
         label = Words(f"+ {plural(hidden_count, 'more Pod')}", f"还有 {hidden_count} 个 Pod")
         yield body_right("houses/more", WIDTH, MEMORY.y + 45, label, size=FONT_SIZE)
 
 
-def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
+def _draw_house(view: View, pod: str, pod_state: Frozen) -> Group:
     """Draw the roof with the shared resources, and the floor."""
     box = view.layout.house(pod)
     shape_id = f"house/{pod}"
     role = view.layout.colour(pod)
-    look = _choose_pod_look(picture)
-    fill, stroke, ink = look.paint(role if picture.pause else "")
+    look = _choose_pod_look(pod_state)
+    fill, stroke, ink = look.paint(role if pod_state.pause else "")
     # The roof is a trapezoid, whose top edge is 16 units shorter on each side.
     outline = f"M0 {ROOF}L16 0H{box.w - 16}L{box.w} {ROOF}Z"
     walls = Rect(
@@ -264,39 +264,46 @@ def _draw_house(view: View, pod: str, picture: Frozen) -> Group:
         fill=ink,
     )
     address = Label(
-        f"{shape_id}/address", box.w / 2, 33, _describe_address(picture), size=FONT_SIZE, fill=ink
+        f"{shape_id}/address", box.w / 2, 33, _describe_address(pod_state), size=FONT_SIZE, fill=ink
     )
-    shapes: list[Shape] = [walls, roof, sign, name, address, *_draw_volumes(shape_id, picture, box)]
+    shapes: list[Shape] = [
+        walls,
+        roof,
+        sign,
+        name,
+        address,
+        *_draw_volumes(shape_id, pod_state, box),
+    ]
     if pod in view.layout.asked:  # the Pod receives requests during this run
-        shapes += _draw_requests(shape_id, picture)
-    shapes += _draw_pause_container(shape_id, picture, box, role)
-    description = Words(f"Pod {pod}: {picture.status}", f"Pod {pod}：{picture.status}")
+        shapes += _draw_requests(shape_id, pod_state)
+    shapes += _draw_pause_container(shape_id, pod_state, box, role)
+    description = Words(f"Pod {pod}: {pod_state.status}", f"Pod {pod}：{pod_state.status}")
     details = _list_recent_events(view, pod)
     return Group(shape_id, box.x, box.y, tuple(shapes), layer=3, label=description, details=details)
 
 
-def _choose_pod_look(picture: Frozen) -> Look:
-    if not picture.pause:
+def _choose_pod_look(pod_state: Frozen) -> Look:
+    if not pod_state.pause:
         return POD_LOOKS["Pending"]
-    if picture.is_ending:
+    if pod_state.is_ending:
         return POD_LOOKS["Terminating"]
-    return POD_LOOKS["Ready" if picture.is_ready else "Running"]
+    return POD_LOOKS["Ready" if pod_state.is_ready else "Running"]
 
 
-def _describe_address(picture: Frozen) -> str | Words:
+def _describe_address(pod_state: Frozen) -> str | Words:
     """Return a Pod's IP address, or the reason why it has none."""
-    if picture.pause:
-        return str(picture.ip)
-    if picture.reason:
-        return str(picture.reason)
-    return "" if picture.phase in {"Succeeded", "Failed"} else Words("no network", "没有网络")
+    if pod_state.pause:
+        return str(pod_state.ip)
+    if pod_state.reason:
+        return str(pod_state.reason)
+    return "" if pod_state.phase in {"Succeeded", "Failed"} else Words("no network", "没有网络")
 
 
-def _draw_volumes(shape_id: str, picture: Frozen, box: Box) -> Iterator[Shape]:
+def _draw_volumes(shape_id: str, pod_state: Frozen, box: Box) -> Iterator[Shape]:
     """Draw the volumes under the roof, where all containers can reach them."""
-    if picture.volumes:
+    if pod_state.volumes:
         names = fit(
-            ", ".join(f"{name} ({kind})" for name, kind in picture.volumes.items()),
+            ", ".join(f"{name} ({kind})" for name, kind in pod_state.volumes.items()),
             box.w - 34,
             FONT_SIZE,
         )
@@ -304,10 +311,10 @@ def _draw_volumes(shape_id: str, picture: Frozen, box: Box) -> Iterator[Shape]:
         yield body_text(f"{shape_id}/volumes", 26, ROOF + BAND / 2 + 1, names, size=FONT_SIZE)
 
 
-def _draw_requests(shape_id: str, picture: Frozen) -> Iterator[Shape]:
+def _draw_requests(shape_id: str, pod_state: Frozen) -> Iterator[Shape]:
     """Draw the number of requests to the Pod, and how many of them are lost."""
-    requests = picture.requests
-    lines_above = 1 if picture.volumes else 0
+    requests = pod_state.requests
+    lines_above = 1 if pod_state.volumes else 0
     y = ROOF + BAND * (lines_above + 0.5) + 1
     if requests:
         lost = (
@@ -322,10 +329,10 @@ def _draw_requests(shape_id: str, picture: Frozen) -> Iterator[Shape]:
         yield body_text(f"{shape_id}/requests", 26, y, label, size=FONT_SIZE)
 
 
-def _draw_pause_container(shape_id: str, picture: Frozen, box: Box, role: str) -> Iterator[Shape]:
+def _draw_pause_container(shape_id: str, pod_state: Frozen, box: Box, role: str) -> Iterator[Shape]:
     """Draw the floor: the pause container."""
     y = box.h - FLOOR
-    is_running = picture.pause
+    is_running = pod_state.pause
     fill, stroke = (f"tint:{role}", role) if is_running else ("paper", "grey")
     yield Rect(
         f"{shape_id}/floor", 0, y, box.w, FLOOR, fill=fill, stroke=stroke, dashed=not is_running
@@ -339,7 +346,7 @@ def _draw_pause_container(shape_id: str, picture: Frozen, box: Box, role: str) -
     yield Label(f"{shape_id}/pause", box.w / 2, y + FLOOR / 2, label, size=FONT_SIZE)
 
 
-def _draw_rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
+def _draw_rooms(view: View, pod: str, pod_state: Frozen) -> Iterator[Shape]:
     active_probes = {
         container_of(step): step.detail.probe
         for step in view.beat.steps
@@ -347,10 +354,10 @@ def _draw_rooms(view: View, pod: str, picture: Frozen) -> Iterator[Shape]:
     }
     role = view.layout.colour(pod)
     node_memory = view.frame.node.memory
-    for name, box in view.layout.rooms(pod, picture).items():
+    for name, box in view.layout.rooms(pod, pod_state).items():
         yield draw_container_room(
             f"{pod}/{name}",
-            picture.containers[name],
+            pod_state.containers[name],
             box,
             view.span,
             role=role,

@@ -144,9 +144,9 @@ def spans(trace: Trace) -> list[Span]:
 
 
 def _read_lane_states(frame: Frozen) -> Iterator[tuple[str, str]]:
-    for pod, picture in frame.pods.items():
-        yield f"{pod}/{PAUSE}", "running" if picture.pause else "waiting"
-        for name, container in picture.containers.items():
+    for pod, pod_state in frame.pods.items():
+        yield f"{pod}/{PAUSE}", "running" if pod_state.pause else "waiting"
+        for name, container in pod_state.containers.items():
             yield f"{pod}/{name}", state_of(container)
 
 
