@@ -24,6 +24,7 @@ from k8sedu.swarm.errors import SwarmError
 OPERATORS = ("==", "!=")
 _KEY = re.compile(r"(?i)[a-z_][a-z0-9\-_.]+")
 _VALUE = re.compile(r"(?i)[=!/]?~?[a-z0-9:\-_\s.*/()?+\[\]\\^$|]+")
+"""The characters that Swarm allows in a value, such as `ssd`, `~eu*` or `/host-[12]/`."""
 
 
 class Expression(NamedTuple):

@@ -5,6 +5,9 @@ holds, and otherwise one sentence. The same list is used for tests, students' ru
 list contains two well-known claims: `containers_outlive_managers`, and its downside,
 `no_decision_without_manager`. Both hold in both kinds of Swarm.
 
+`frame.more` is the part of a frame that is specific to Swarm. `STATES` ranks the states of a task
+in the order of its life, so a desired state up to "running" means that the task should run.
+
 Source: the guarantees in Docker's documentation (services, rolling updates), and moby/swarmkit,
 design/task_model.md.
 """

@@ -5,6 +5,8 @@ package `chardet`, which is loaded on first use, compares the text with the stat
 languages. It has learned them from prose, and a class list may have only two names. So readings
 with words that no name can be, such as `MŸller` or `J鰎g`, rank last, whatever their statistics.
 
+A *page* is a code page, and a *reading* is the text that the bytes give in one of them.
+
 The result is a guess, so callers must tell the user, or ask.
 
 >>> names = {"gbk": "王小明", "cp949": "김민준", "cp1254": "Ayşe Yılmaz", "cp1250": "Petr Dvořák"}
@@ -81,7 +83,9 @@ CLOSE_SCORE_RATIO = 0.5
 """A reading with at least this share of the best score fits about equally well."""
 SAMPLE_BYTES = 8_000
 _CELLS = re.compile(rb'[^\x00-\x1f,;"]+')
+"""Matches a cell of a CSV file: the bytes between separators, quotes and control characters."""
 _LABELS = {"x-gbk": "gbk", "x-sjis": "cp932", "windows-31j": "cp932", "macintosh": "mac_roman"}
+"""Names of encodings on the web → Python's names."""
 _SUPERSETS = {
     "big5": "cp950",
     "euc_kr": "cp949",
@@ -134,7 +138,8 @@ def readings(data: bytes, usual: tuple[str, ...] = ()) -> tuple[Reading, ...]:
     """
     sample = _sample_non_ascii_cells(data)
     guesses = _detect_encodings(sample)
-    # Several encodings may give the same text, so the text identifies a guess.
+    # Several encodings may give the same text, so the text identifies a guess. In reverse order,
+    # the highest confidence is written last and wins.
     confidences = {_try_decode(sample, page): confidence for page, confidence in reversed(guesses)}
     readings_by_text: dict[str, Reading] = {}
     unlisted = [page for page, confidence in guesses[:1] if confidence >= MIN_CONFIDENCE]
@@ -191,6 +196,7 @@ def page_named(name: str) -> str:
         TextInputError: there is no such encoding.
     """
     label = name.strip().lower()
+    # "windows-1252", "dos 850" and "1254" become "cp1252", "cp850" and "cp1254".
     label = re.sub(r"^(?:windows|dos)?[- ]?(\d+)$", r"cp\1", _LABELS.get(label, label))
     try:
         page = codecs.lookup(label).name
@@ -222,7 +228,9 @@ def _compute_prior_weight(words: Sequence[str], page: str, usual_pages: Sequence
     if page in FAMILY_NAME_FIRST:
         # Without words, the text has only punctuation, which is a letter in the other code pages.
         share = family_name_share(words) if words else 0.75
+        # The factor goes from 0.2 without any common family name to 8.2 if all words have one.
         weight *= 0.2 + 8 * share**2
+    # Names begin with a capital, so a word such as "šzlem" suggests a garbled one.
     uncapitalized = sum(word[0].islower() and not word[0].isascii() for word in words)
     return weight * main_language_share(words) * 0.3 ** min(uncapitalized, 2)
 
@@ -252,4 +260,5 @@ def _try_decode(data: bytes, page: str) -> str:
         text = data.decode(page)
     except (UnicodeError, LookupError):
         return ""
+    # Some code pages decode these bytes to control characters, which no real text has.
     return "" if re.search("[\x80-\x9f]", text) else text

@@ -52,10 +52,12 @@ TOTALS = frozenset(
     {"total", "totals", "grandtotal", "sum", "summe", "gesamt", "合计", "总计", "合計", "總計"}
 )
 _TOTAL_INITIALS = frozenset(word[0] for word in TOTALS)
+"""For a quick test that spares most rows the call of `fold_word`."""
 _SUM = re.compile(
     rf"(?:{'|'.join(TOTALS)}|average|mean|durchschnitt|mittelwert|moyenne|promedio|平均分?|人数)(?:\W.*)?",
     re.IGNORECASE,
 )
+"""Matches the name of a summary row, such as "Average" or "Total: 12 students"."""
 _ZERO_WIDTH = dict.fromkeys(
     map(
         ord,
@@ -65,7 +67,7 @@ _ZERO_WIDTH = dict.fromkeys(
 """Zero-width characters, which are often copied from emails and web pages."""
 _TEXT_FORMULA = re.compile(r'''(?<![^,;\t|])(?:"=""([^"\n]*)"""|="([^"\n]*)")(?=[,;\t|\s]|$)''')
 """Matches a value written as a formula, ="0012", which prevents a spreadsheet from converting it to
-a number.
+a number. It must fill its field. Group 1 is the value if the field is quoted, and group 2 if not.
 """
 
 Row: TypeAlias = dict[str, str]
@@ -171,6 +173,7 @@ class Table:
         self._absent_fields = {
             column.name: "" for column in columns if column.name not in self._positions
         }
+        # Separators at the end of the header give empty names, which rows need not fill.
         unnamed_at_end = next(
             (index for index, name in enumerate(reversed(self.header)) if name), 0
         )
@@ -179,9 +182,7 @@ class Table:
         self._lines = chain(head[self.header_line :], stream)
 
     def _reject_misspelled_columns(self) -> None:
-        """Raise an error for a misspelled or repeated column; otherwise its values would be lost
-        without a warning.
-        """
+        """Raise an error for a misspelled column, whose values would be lost without a warning."""
         absent = [column.name for column in self.columns if column.name not in self._positions]
         for position, name in enumerate(self.header):
             suggestion = (
@@ -249,12 +250,13 @@ class Table:
                 continue
             if fields is None:
                 return
-            # The first test is a shortcut for ordinary rows. A repeated header is skipped.
-            if (
+            # Most rows pass this quick test. Of the others, skip empty ones and repeated headers.
+            is_ordinary = (
                 width <= len(fields) <= max_fields
                 and fields[0]
                 and fields[0].casefold() != first_name
-            ):
+            )
+            if is_ordinary:
                 yield line, fields
             elif not _is_empty(fields) and [field.strip().casefold() for field in fields] != header:
                 yield line, self._check_field_count(fields)
@@ -306,8 +308,8 @@ class Table:
         """Normalize a number. Other texts are returned unchanged, so that the caller can report
         them.
 
-        Integers with a point as thousands separator also occur in tables with commas, because
-        LibreOffice lets users choose the field separator.
+        Commas between the fields imply a decimal point. But "4.000" in a column of integers stays
+        ambiguous, because LibreOffice lets users in any country choose the field separator.
         """
         has_decimal_point = self.separator == "," and ("," in text or not is_whole)
         number = read(text, point_is_decimal=True if has_decimal_point else None)
@@ -344,6 +346,7 @@ def _find_header(head: list[str], columns: Sequence[Column]) -> tuple[str, int, 
     """Return the separator, the last line of the header, and the column names. The header is the
     row with all required and most optional columns.
     """
+    # A rank is whether a row has all required columns, and then how many columns it has.
     best_rank = (False, 0)
     best_separator = ","
     best_line = 1
@@ -383,14 +386,12 @@ def _locate_columns(columns: Sequence[Column], names: list[str]) -> dict[str, in
     names.
     """
     folded_names = [fold_word(name) for name in names]
-    matches = (
-        (
-            column.name,
-            next((name for name in _fold_column_names(column) if name in folded_names), ""),
-        )
-        for column in columns
-    )
-    return {column: folded_names.index(name) for column, name in matches if name}
+    positions: dict[str, int] = {}
+    for column in columns:
+        best_name = next((name for name in _fold_column_names(column) if name in folded_names), "")
+        if best_name:
+            positions[column.name] = folded_names.index(best_name)
+    return positions
 
 
 @lru_cache(maxsize=256)

@@ -43,6 +43,7 @@ _COLOR_CODES = re.compile(r"\x1b\[[0-9;]*m")
 """Matches terminal color codes, which some programs also write to files.
 """
 _UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
+"""Matches an invalid byte, which `surrogateescape` has stored as U+DC00 plus its value."""
 
 
 class TextInputError(K8sEduError, ValueError):
@@ -62,6 +63,7 @@ def encoding_of(start: bytes) -> str:
     for mark, encoding in _BYTE_ORDER_MARKS:
         if start.startswith(mark):
             return encoding
+    # In UTF-16, each ASCII letter has a zero byte: first in big-endian, second in little-endian.
     head = start[:200]
     even_zeros = head[0::2].count(0)
     odd_zeros = head[1::2].count(0)

@@ -22,6 +22,7 @@ from html.entities import html5
 from unicodedata import lookup, normalize
 
 _TOKEN = re.compile(r"\\[A-Za-z]+|\\.|\d+(?:\.\d+)?|\s+|.", re.DOTALL)
+r"""A command (`\frac`), an escaped character (`\{`), a number, white space, or one character."""
 _SYMBOLS = {
     "cdot": "⋅", "cdots": "⋯", "ldots": "…", "dots": "…", "vdots": "⋮", "ddots": "⋱",
     "infty": "∞", "neq": "≠", "to": "→", "gets": "←", "implies": "⟹", "land": "∧", "lor": "∨",
@@ -36,12 +37,15 @@ _FUNCTIONS = _WITH_LIMITS | {
     "tanh", "cot", "sec", "csc", "det", "dim", "gcd", "deg", "arg", "ker", "Pr", "mod", "bmod",
 }  # fmt: skip
 _SPACES = {",": 0.17, ":": 0.22, ";": 0.28, " ": 0.25, "!": 0, "quad": 1, "qquad": 2}
+"""Spacing command → its width in em."""
 _ACCENTS = {"hat": "^", "widehat": "^", "bar": "¯", "overline": "‾", "vec": "→", "tilde": "~"}
 _ACCENTS |= {"dot": "˙", "ddot": "¨"}
 _TEXT_COMMANDS = {"text", "textrm", "textbf", "textit", "texttt", "mbox", "operatorname"}
 _TEXT_COMMANDS |= {"mathrm", "mathit", "mathsf", "mathtt"}
 _FONTS = {"mathbb": "DOUBLE-STRUCK", "mathcal": "SCRIPT", "mathbf": "BOLD", "boldsymbol": "BOLD"}
 _IGNORED = re.compile(r"(?:display|text)style|(?:no)?limits|[bB]igg?[lr]?|nonumber|notag")
+r"""Commands that only fine-tune the layout, such as `\displaystyle` and `\Bigl`."""
+# The left and the right bracket of each environment. As in LaTeX, a period means none.
 _ENVIRONMENT_BRACKETS = {
     "pmatrix": "()",
     "bmatrix": "[]",
@@ -73,6 +77,7 @@ class _FormulaParser:
         self._tokens = deque(_TOKEN.findall(tex))
 
     def _peek_token(self) -> str:
+        """Skip white space and return the next token; "" at the end of the formula."""
         while self._tokens and self._tokens[0].isspace():
             self._tokens.popleft()
         return self._tokens[0] if self._tokens else ""
@@ -120,6 +125,7 @@ class _FormulaParser:
         if scripts:
             has_limits = name in ("sum", "prod", "bigcup", "bigcap", *_WITH_LIMITS)
             below, above = ("under", "over") if has_limits else ("sub", "sup")
+            # The tag is msub, msup or msubsup; with limits, munder, mover or munderover.
             tag = "m"
             if "_" in scripts:
                 tag += below
@@ -129,7 +135,8 @@ class _FormulaParser:
         return base
 
     def _read_argument(self) -> str:
-        if self._peek_token()[:1].isdecimal():  # \frac12 has two arguments
+        if self._peek_token()[:1].isdecimal():
+            # \frac12 has two arguments, so put the number back as single digits.
             self._tokens.extendleft(reversed(self._take_token()))
         return self._read_atom()
 
@@ -148,6 +155,7 @@ class _FormulaParser:
             if not depth:
                 return "".join(parts)
             if token == "$" or re.match(r"\\[A-Za-z]", token):
+                # Formulas and commands within text are not supported.
                 break
             parts.append(token.removeprefix("\\"))
         raise ValueError(token)
@@ -175,7 +183,8 @@ class _FormulaParser:
         if name in _TEXT_COMMANDS:
             return f"<mtext>{escape(self._read_text()).replace(' ', '&#160;')}</mtext>"
         if name in _FONTS:
-            return f"<mi>{escape(''.join(_apply_font(name, letter) for letter in self._read_text()))}</mi>"
+            letters = "".join(_apply_font(name, letter) for letter in self._read_text())
+            return f"<mi>{escape(letters)}</mi>"
         if name == "left":
             return _enclose_in_brackets(
                 self._read_delimiter(), self._read_row_through("\\right"), self._read_delimiter()
@@ -219,7 +228,7 @@ class _FormulaParser:
         if name == "array":
             self._read_text()  # the alignment of the columns
         table = self.read_lines("\\end", name)
-        self._read_text()
+        self._read_text()  # the name after \end
         brackets = _ENVIRONMENT_BRACKETS[name]
         return _enclose_in_brackets(brackets[0], table, brackets[1])
 
@@ -230,6 +239,7 @@ def _render_simple_command(name: str) -> str:
         return f'<mspace width="{_SPACES[name]}em"></mspace>'
     if name in _FUNCTIONS:
         limits = ' movablelimits="true"' if name in _WITH_LIMITS else ""
+        # \bmod is printed as "mod".
         return f'<mo lspace="0.17em" rspace="0.17em"{limits}>{name.removeprefix("b")}</mo>'
     return "<mrow></mrow>" if _IGNORED.fullmatch(name) else _render_leaf(_look_up_symbol(name))
 

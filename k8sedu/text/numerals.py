@@ -24,8 +24,11 @@ _TO_ASCII = str.maketrans("０１２３４５６７８９．，＋－−", "0123
 """Full-width characters from Chinese and Japanese input methods, and the typographic minus sign.
 """
 _SPACED_THOUSANDS = re.compile(r"([+-]?[0-9]{1,3})((?:[\s'’_][0-9]{3})+)(?=[.,]|$)")
+"""Matches `4 000` or `1'234'567`, up to the decimal separator or the end."""
 _NUMBER = re.compile(r"([+-]?)([0-9]+(?:[.,][0-9]+)*)(?:[eE]([+-]?[0-9]{1,3}))?")
+"""The sign, the digits with their points and commas, and the exponent, as in `-1.234,5e3`."""
 _PUNCTUATED_THOUSANDS = re.compile(r"[0-9]{1,3}(?:([.,])[0-9]{3})(?:\1[0-9]{3})*")
+"""Matches `1.234.567` or `1,234`: groups of three, all with the same separator."""
 
 
 class AmbiguousNumberError(K8sEduError, ValueError):
@@ -89,7 +92,9 @@ def _normalize_separators(
     head, _, tail = digits.rpartition(separators[-1])
     if len(separators) > 1:
         if len(set(separators)) == 1:
+            # 1.234.567: a repeated separator can only separate thousands.
             return re.sub("[.,]", "", digits) if _PUNCTUATED_THOUSANDS.fullmatch(digits) else None
+        # 1.234,5: of two different separators, the last is the decimal one.
         return (
             f"{re.sub('[.,]', '', head)}.{tail}" if _PUNCTUATED_THOUSANDS.fullmatch(head) else None
         )

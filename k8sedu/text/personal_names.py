@@ -38,6 +38,7 @@ _WORDS = re.compile(
     rf"|[^\x00-\x7f{_WIDE_PUNCTUATION}{_PUNCTUATION}]"
     rf"|(?<=[A-Za-z])[{_PUNCTUATION}](?=[A-Za-z]))+"
 )
+"""Matches a word, including the symbols that a wrong code page has put into it, as in `M¸ller`."""
 _NAME_AFFIXES = re.compile(
     r"\b(?:[OoDdLl]|[Dd][ae]ll)[’´`](?=\w)|(?<=\w{4})’s$|(?<=[\u0400-\u04ff])’(?=\w)|^[MN][ªº]$"
 )
@@ -86,10 +87,12 @@ def script_of(word: str) -> str:
     >>> [script_of(word) for word in ("Jörg", "山田さくら", "Иван", "J鰎g", "M¸ller")]
     ['LATIN', 'CJK', 'CYRILLIC', '', '']
     """
+    # The categories L and M are letters and combining marks.
     if not word[:1].isalpha() or any(
         unicodedata.category(character)[0] not in "LM" for character in word
     ):
         return ""
+    # A Unicode name begins with the script: "CYRILLIC SMALL LETTER A".
     scripts = {unicodedata.name(letter, "?").split()[0] for letter in word} - {"COMBINING"}
     scripts = {"CJK" if script in _JAPANESE else script for script in scripts}
     return scripts.pop() if len(scripts) == 1 else ""
@@ -107,16 +110,19 @@ def is_misspelled(word: str, page: str = "") -> bool:
         return _is_misspelled_latin(word)
     if script in {"CYRILLIC", "GREEK"}:
         return not (word.istitle() or word.isupper() or word.islower())
+    # Korean lists are written in Hangul, so Chinese characters there suggest a wrong code page.
     return script not in SCRIPTS or (script == "CJK" and page == "cp949")
 
 
 def _is_misspelled_latin(word: str) -> bool:
+    # A word of only accented letters is another script in disguise: Èâàí for Иван.
     if len(word) > 2 and not any(map(str.isascii, word)):
         return True
     # A word may join names, as McDonald does, but hardly at a letter with an accent.
     after_initial = word[1:] if not word.replace("ß", "").isupper() else ""
     if any(letter.isupper() and not letter.isascii() for letter in after_initial):
         return True
+    # `lower` would turn the Turkish İ into two characters.
     lower = word.replace("İ", "i").lower()
     # Between two consonants, these letters are vowels that the wrong code page has garbled.
     if re.search("[b-df-hjkmnp-tv-xz][šžľ][b-df-hj-np-tv-xz]", lower):

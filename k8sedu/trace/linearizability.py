@@ -125,6 +125,7 @@ def _has_order(operations: list[Operation], model: Model) -> bool:
     must_place = sum(
         1 << number for number, operation in enumerate(operations) if operation.answered is not None
     )
+    # A state of the search is `placed` and the key's value. At first, both are empty.
     tried = {(0, "")}
     to_try = [(0, "")]
     while to_try:
@@ -178,6 +179,7 @@ def history_of(trace: Trace) -> list[Operation]:
 
 
 def _parse_operation(client: str, command: str, called: int) -> Operation:
+    """Parse a command such as `x=4`, `x+=2` or `x?`."""
     match = re.fullmatch(r"(\w+)(\+=|=|\?)(.*)", command, re.DOTALL)
     assert match, f"got the command {command!r}"
     return Operation(client, key=match[1], verb=match[2], value=match[3], called=called)

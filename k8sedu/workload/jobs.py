@@ -174,6 +174,7 @@ def _read_machine(machine: Machine) -> Machine:
 
 
 def _read_job(job: Job) -> Job:
+    """Return a job with frozen constraints, and with its numbers as plain Python numbers."""
     if type(job.constraints) is not Frozen:
         job = job._replace(constraints=Frozen(job.constraints))
     # A real trace has a million jobs, whose numbers are plain already.

@@ -34,7 +34,9 @@ def postpone_losses(run: Trace) -> Iterator[Step]:
     if run.system != "kube.scheduler":
         yield from run
         return
+    # Pod → its `lost` step, which is held back until the Pod is evicted or its node returns.
     stranded: dict[str, Step] = {}
+    # Pod → why it is being terminated.
     reasons: dict[str, str] = {}
     for step in name_pods(run):
         pod = step.detail.get("pod", "")
@@ -89,6 +91,7 @@ def put_commands_first(steps: Sequence[Step]) -> list[Step]:
     corrected = list(steps)
     for index, step in enumerate(steps):
         first_deletion = index
+        # One step must remain before the deletions, to supply the frame.
         while first_deletion > 1 and _is_caused_by(steps[first_deletion - 1], step):
             first_deletion -= 1
         if first_deletion < index:

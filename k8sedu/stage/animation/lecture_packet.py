@@ -87,6 +87,7 @@ def client(
     yield Label("client/name", CLIENT_X, 188, fit(text, CARD_W, 26), size=26)
     if card is None:
         return
+    # `card` holds the two lines; the `CARD_` constants describe the packet's box.
     first, second = card
     bounds = -CARD_W / 2, -CARD_H / 2, CARD_W, CARD_H
     box = Rect("packet/box", *bounds, r=14, fill="paper", stroke=role, width=5)

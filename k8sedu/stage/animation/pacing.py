@@ -12,6 +12,9 @@ buttons) and at the first step of each kind. After a turning point that ended a 
 at the first step of each kind, except for routine ones such as heartbeats. In a short film of
 single steps, it stops at every new caption. A walkthrough stops only at its sentences.
 
+A *move* is the transition from one step to the next. A constant that is a pair holds a minimum and
+a maximum.
+
 Left out: a setting for the reading speed; use the speed of the player.
 """
 
@@ -37,6 +40,7 @@ GLIDE_MS = 450
 SHORT_FILM = 40
 """Maximum number of steps in a short film, which stops at every new caption."""
 ROUTINE_SHARE = 0.08
+"""A kind of step is routine if it makes up more than this share of a film."""
 LONGEST_MOVE_MS = 1_400
 """Maximum duration of a transition; longer waits are shortened."""
 MOVE_TO_STOP_MS = (700, LONGEST_MOVE_MS)
@@ -48,9 +52,11 @@ _EARLY_REPEATS = 8
 SENTENCE_LETTER_MS = 45
 """A walkthrough's sentences are new to the reader, and none of them can be skimmed."""
 FLIGHT_MS = 600
+"""How long a walkthrough gives a message to reach its receiver."""
 WAIT_MS = (600, 3_000)
 """The minimum and maximum duration of the transition between two sentences, without flights."""
 LONGEST_WAY_MS = 5_000
+"""The maximum duration of all transitions between two sentences, including flights."""
 SAMPLE = 100
 """A long film's fullest picture is estimated from this many steps."""
 
@@ -127,6 +133,7 @@ def _clamp_ms(duration_ms: float, limits_ms: tuple[int, int]) -> float:
 
 def _count_letters(caption: str | Words) -> int:
     texts = caption if isinstance(caption, Words) else (caption,)
+    # The CJK blocks of Unicode begin at U+2E80.
     return max(sum(3 if letter > "\u2e80" else 1 for letter in text) for text in texts)
 
 
@@ -136,6 +143,7 @@ def _walkthrough_stops(document: Document) -> Iterator[Stop]:
     for first, after in pairwise([*sentences, len(frames)]):
         read_ms = READ_START_MS + SENTENCE_LETTER_MS * _count_letters(frames[first].scene.caption)
         moves = _time_sentence_transitions(document, frames[first : after + 1])
+        # The added 0 is used only for the film's last frame, which has no transition.
         for number, move_ms in zip(range(first, after), [*moves, 0], strict=False):
             yield Stop(read_ms if number == first else 0, move_ms)
 
@@ -182,6 +190,7 @@ def _captioned_steps(document: Document) -> frozenset[int]:
     routine_kinds = {kind for kind, count in counts.items() if count > routine_threshold}
     steps = [0]
     seen_kinds = {frames[0].kind}
+    # The kinds since the last turning point that ended a wait.
     recent_kinds = set[str]()
     for number, frame in enumerate(frames[1:], start=1):
         if number in turning_points and _unclamped_ms(document, number - 1) > LONGEST_MOVE_MS:
@@ -189,18 +198,18 @@ def _captioned_steps(document: Document) -> frozenset[int]:
         is_new = frame.kind not in seen_kinds or (
             frame.kind not in routine_kinds and frame.kind not in recent_kinds
         )
-        if (number in turning_points or is_new) and frame.scene.caption != frames[
-            steps[-1]
-        ].scene.caption:
-            steps.append(number)
+        if number in turning_points or is_new:
+            shown_caption = frames[steps[-1]].scene.caption
+            if frame.scene.caption != shown_caption:
+                steps.append(number)
         seen_kinds.add(frame.kind)
         recent_kinds.add(frame.kind)
     return frozenset(steps)
 
 
 def _turning_points(document: Document) -> frozenset[int]:
-    """Return the steps that have a mark or are the target of a button. If this is true of nearly
-    all steps, return none.
+    """Return the steps that have a mark or are the target of a button. A button that leads to more
+    than a quarter of all steps is ignored.
     """
     mark_times_us = {mark.time_us for mark in document.marks}
     numbers = {
@@ -264,7 +273,9 @@ def poster(document: Document) -> int:
 
 
 def find_telling_sentence(walkthrough: Document) -> int:
-    """Return the step of the last of the fullest sentences, before any answer."""
+    """Return the step of the sentence whose picture has the most shapes, before any answer is
+    revealed. In a tie, the later sentence wins.
+    """
     frames = list(takewhile(lambda frame: not frame.is_answer, walkthrough.frames))
     size_cache: dict[int, int] = {}
     sentences = [step for step, frame in enumerate(frames) if frame.is_key]

@@ -39,6 +39,7 @@ HEADLINE_YS = (35, 52)
 HEAD = 64
 """The height above each picture, for its label and its headline."""
 AFTER_HEADLINE = re.compile(r"(?<=[.。]\*\*)[^\[*]*(?=\[|$)")
+"""Matches the explanation after a bold sentence: " It won. " in "**n1 leads.** It won. [b] …"."""
 
 
 class _Instant(NamedTuple):
@@ -46,7 +47,7 @@ class _Instant(NamedTuple):
 
     time_us: int
     steps: tuple[int, ...]
-    """The step that each animation shows."""
+    """The step that each animation shows; -1 before its first step."""
     moving: tuple[int, ...]
     """The numbers of the animations that have just reached their step."""
 
@@ -151,8 +152,10 @@ class _Grid:
         self._frames = [film.phone or film.frames for film in self._films]
         self._instants = instants
         self._columns = columns
-        self._moved: dict[tuple[int, int, bool], tuple[Shape, Shape]] = {}
-        """Each shape with its copy. If it were freed, another shape could get its `id`."""
+        self._placed_shapes: dict[tuple[int, int, bool], tuple[Shape, Shape]] = {}
+        """(Cell number, `id` of a shape, whether its film is over) → the shape and its copy in the
+        cell. The original is kept because another shape could get its `id` if it were freed.
+        """
 
     @cached_property
     def _cell(self) -> tuple[float, float]:
@@ -164,15 +167,15 @@ class _Grid:
 
     def draw_frame(self, index: int) -> Frame:
         """Draw one step of the comparison."""
-        register_release(self._moved.clear)
+        register_release(self._placed_shapes.clear)
         time_us, steps, moving = self._instants[index]
         shapes = (shape for cell in enumerate(steps) for shape in self._draw_cell(*cell, time_us))
         new_frames = {
             self._labels[number]: self._frames[number][steps[number]] for number in moving
         }
-        new_frames = {
-            label: frame for label, frame in new_frames.items() if frame.is_key
-        } or new_frames
+        # If some animations reach a key frame, the caption speaks only of those.
+        key_frames = {label: frame for label, frame in new_frames.items() if frame.is_key}
+        new_frames = key_frames or new_frames
         width, height = self._cell
         rows = ceil(len(steps) / self._columns)
         scene = Scene(
@@ -213,7 +216,7 @@ class _Grid:
         is_over = time_us >= film.last_us
         for shape in scene.shapes:
             key = number, id(shape), is_over
-            if key not in self._moved:
+            if key not in self._placed_shapes:
                 prefix = f"{cell_id}/picture/"
                 copy = (
                     freeze_shape(shape, film.last_us, prefix)
@@ -222,8 +225,9 @@ class _Grid:
                 )
                 # One group for each shape keeps its layer, and lets frames share what is unchanged.
                 moved = Group(f"at/{copy.id}", x, y + HEAD, (copy,), layer=shape.layer)
-                self._moved[key] = shape, moved
-            yield self._moved[key][1]
+                self._placed_shapes[key] = shape, moved
+            _, placed_copy = self._placed_shapes[key]
+            yield placed_copy
 
 
 def _draw_head(cell_id: str, label: str, headline: Words, width: float) -> Iterator[Shape]:

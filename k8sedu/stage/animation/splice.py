@@ -37,6 +37,7 @@ class Spliced(CheckedFrames):
 
     def __getitem__(self, index: Any) -> Any:
         """Return a frame, or a tuple of frames for a slice."""
+        # A range resolves negative indexes and slices, and raises IndexError, just like a tuple.
         position = range(len(self))[index]
         if isinstance(position, range):
             return tuple(self[number] for number in position)

@@ -6,6 +6,8 @@ ten steps. The last step says how the run ended, and why.
 
 A view only says what each moment is. The chosen steps are its slides, the pauses of its page
 (`Frame.is_key`), and the labels of its charts.
+
+Here, a *line* is a command in the user's script, and a `number` is a position in the sorted points.
 """
 
 from __future__ import annotations
@@ -71,7 +73,7 @@ def choose_steps(points: Sequence[Point], *, aim: int = MAX_LECTURE_STEPS) -> li
     # A folded point repeats an earlier one, which has already shown the cause.
     causes = {ordered[number].cause for number, count in selected.items() if not count}
     selected |= {number: 0 for number in details if ordered[number].place in causes}
-    # Any free steps go first to the lines that were dropped, and then to details.
+    # Any free steps go first to dropped lines whose result is shown unfolded, and then to details.
     lines = [line for line, result in result_by_line.items() if selected.get(result) == 0]
     optional = [n for n in (*lines, *_interleave_topics(ordered, details)) if n not in selected]
     free_steps = max(aim - len(selected), 0)
@@ -97,9 +99,8 @@ def _select_required(points: Sequence[Point], aim: int) -> tuple[dict[int, int],
     if len(required) <= aim:
         return dict.fromkeys(required, 0), result_by_line
     topics = [_make_topic_key(points[number]) for number in required]
-    return {
-        required[position]: count for position, count in _fold_repetitions(topics)
-    }, result_by_line
+    fold_counts = {required[position]: count for position, count in _fold_repetitions(topics)}
+    return fold_counts, result_by_line
 
 
 def _is_result_of(result: Point, line: Point) -> bool:

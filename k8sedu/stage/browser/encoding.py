@@ -62,7 +62,7 @@ KINDS: dict[type[Shape], str] = {
     Group: "group",
 }
 Placed: TypeAlias = dict[str, tuple[Shape, dict[str, Json]]]
-"""Shapes by id, each with its parent."""
+"""Shapes by id, each with the fields that place it: `{"parent": 7}`, `{"card": True}` or `{}`."""
 TYPES = {name: kind for kind, name in KINDS.items()}
 PLACEMENT_FIELDS = ("kind", "parent", "card", "layer")
 ROLES = frozenset({"fill", "stroke", "text_fill", "halo"})
@@ -154,8 +154,9 @@ class Encoder:
         self.panels: dict[Panel, int] = {}
         self._description: Description = ()
         self._parts: dict[int, Placed] = {}
+        """The results of `flat`: each outermost shape with its contents."""
         self._shapes: dict[int, dict[str, Json]] = {}
-        """The encoded shapes by their `id`; `_parts` keeps them alive."""
+        """The encoded shapes by Python's `id()`; `_parts` keeps them alive."""
 
     @pause_gc()
     def film(self, document: Document) -> dict[str, Json]:
@@ -218,7 +219,7 @@ class Encoder:
 
     def _encode_timeline(self, document: Document) -> dict[str, Json]:
         bands = [
-            [*band[:2], self.text(band.text), canonical(band.role), band.faint]
+            [band.start_us, band.end_us, self.text(band.text), canonical(band.role), band.faint]
             for band in document.bands
         ]
         marks = [
@@ -283,6 +284,7 @@ class Encoder:
         previous: dict[int, Shape] = {}
         present_ids: set[str] = set()
         shape_count = 0
+        # The last value of each key of `encode_surroundings`. Those listed here start out empty.
         last_frame: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": [], "v": []}
         last_encoded: dict[str, dict[str, Json]] = {}
         panels: tuple[Panel, ...] = ()
@@ -299,9 +301,9 @@ class Encoder:
             shape_count += sum(map(len, added)) - sum(map(len, removed))
             present_ids.difference_update(old)
             present_ids.update(new)
-            if len(present_ids) < shape_count or len(current) < len(frame.scene.shapes) + len(
-                frame.scene.card
-            ):
+            outermost_count = len(frame.scene.shapes) + len(frame.scene.card)
+            # Either two shapes have the same id, or one object is in the scene twice.
+            if len(present_ids) < shape_count or len(current) < outermost_count:
                 frame.scene.check()  # raises an error that names the duplicate
             step = self._begin_step(frame)
             old_surroundings = surroundings
@@ -361,6 +363,7 @@ class Encoder:
             part = self._parts[key] = {}
             for name, placement in self.walk((shape,), {"card": True} if key < 0 else {}):
                 member = placement[0]
+                # Ids must be unique, and a clickable shape needs a label.
                 if name in part or ((member.details or member.menu) and not member.label):
                     Scene(shapes=(shape,)).check()  # raises an error that names the shape
                 part[name] = placement
@@ -381,8 +384,8 @@ class Encoder:
         shapes: Placed,
         written: dict[str, dict[str, Json]],
     ) -> Iterator[tuple[int, dict[str, Json]]]:
-        """Return new shapes in full and changed ones with only their changed fields. `written`
-        contains the last encoded state of each shape.
+        """Yield new shapes in full and changed ones with only their changed fields. `written`
+        contains the last encoded state of each shape, and is updated.
         """
         for key, placement in shapes.items():
             if before.get(key) == placement:
@@ -395,7 +398,7 @@ class Encoder:
             written[key] = new
             if new == old:  # a group in which only the contents have changed
                 continue
-            # The player builds a shape again only if it gets all of it.
+            # A change of placement needs a new element, which the player builds from a full shape.
             if old is None or list(map(old.get, PLACEMENT_FIELDS)) != list(
                 map(new.get, PLACEMENT_FIELDS)
             ):
@@ -452,9 +455,8 @@ def _copy_controls(short_film: Document, full_film: Document) -> Document:
         return short_film
     start = None
     if full_film.start is not None:
-        start_frame = full_film.frames[: full_film.start + 1][
-            -1
-        ]  # the last frame, if start is beyond it
+        # Slicing gives the last frame if `start` is beyond it.
+        start_frame = full_film.frames[: full_film.start + 1][-1]
         start = short_film.step_at(start_frame.time_us)
     return replace(
         short_film,
@@ -482,7 +484,7 @@ def _encode_handle(handle: Handle) -> list[Json]:
 
 
 def _index_by_identity(scene: Scene) -> dict[int, Shape]:
-    """Return the outermost shapes of a scene by their `id`, which is negative on the card."""
+    """Return the outermost shapes of a scene by Python's `id()`, negated for those on the card."""
     shapes = dict(zip(map(id, scene.shapes), scene.shapes, strict=True))
     for shape in scene.card:
         shapes[-id(shape)] = shape
@@ -499,16 +501,18 @@ def _merge_parts(parts: Iterable[Placed]) -> Placed:
 def merge_drawing_orders(scenes: Iterable[Scene]) -> list[str]:
     """Return all ids of a film in an order that agrees with the order in each scene.
 
+    Each new id is inserted into a linked list, right after its predecessor in its scene.
+
     >>> dot, ring, name = Circle("dot", 0, 0, 1), Circle("ring", 0, 0, 2), Label("name", 0, 0, "n1")
     >>> merge_drawing_orders([Scene(shapes=(dot, name)), Scene(shapes=(dot, ring, name))])
     ['dot', 'ring', 'name']
     """
     next_id: dict[str | None, str | None] = {None: None}  # a linked list that begins at None
-    earlier_shapes: dict[
-        int, tuple[Shape, str]
-    ] = {}  # shapes of earlier scenes, each with its last id
+    # `id()` of each outermost shape so far → the shape, to keep it alive, and the last id in it.
+    earlier_shapes: dict[int, tuple[Shape, str]] = {}
     for scene in scenes:
         parts = (*scene.shapes, *scene.card)
+        # Most parts are shared with earlier scenes; `map` and `compress` skip them quickly.
         is_new = map(not_, map(earlier_shapes.__contains__, map(id, parts)))
         for index in compress(count(), is_new):
             previous_id = earlier_shapes[id(parts[index - 1])][1] if index else None

@@ -106,6 +106,7 @@ def _apply_patch(json: dict[str, Json], patch: dict[str, Json]) -> dict[str, Jso
     tail = patch["rest"]
     tables = {name: json[name][: patch["tables"][name]] + tail[name] for name in TABLES}
     frames = json["frames"][:kept_count] + tail["frames"]
+    # The tail's timing begins one frame earlier than its frames (see `_compute_tail_stops`).
     timing = json["stops"][: kept_count - 1] + tail["stops"]
     icons = json["icons"] | tail["icons"]
     return {**tail, **tables, "frames": frames, "stops": timing, "icons": icons}

@@ -61,12 +61,15 @@ LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
 WIDGET_PARTS = ("stall", "stretches")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
+"""A comment at the end of a line of code, as in `let x = 1; // why`."""
 NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=[;,])\n|(?<=\})\n(?=[\w}])")
 """A line break at either end of a block, or after a statement or an item."""
 SPACED_OPERATOR = re.compile(
     r"""("[^"\n]*"|`\n[^`]*`|[`'/].*[`'/"])| ?([-+*;,:?(){}\[\]=<>|&!]+) ?"""
 )
-"""What may be a string or a regular expression, which keeps its spaces, or else an operator."""
+"""Group 1 is what may be a string or a regular expression, which keeps its spaces. Group 2 is an
+operator, which loses them: `x = "a + b"` becomes `x="a + b"`.
+"""
 
 
 @cache
@@ -75,7 +78,8 @@ def module() -> str:
     parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
     parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
     render = "(view) => player.render(view, Stretches)"
-    return f"{_bundle_player()}\n{parts}\nexport default {{ render: {render}, initialize: surviveStall }};\n"
+    default_export = f"export default {{ render: {render}, initialize: surviveStall }};"
+    return f"{_bundle_player()}\n{parts}\n{default_export}\n"
 
 
 @cache
@@ -92,10 +96,9 @@ def live_script() -> str:
     )
     parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in LIVE_PARTS)
     parts = re.sub(r"^export ", "", parts, flags=re.MULTILINE)
-    return (
-        f"{{\n{_bundle_player()}\n{_strip_comments(_read_source('static.js'))}\n{{\nconst WORKER ="
-        f" {worker}, UNPACKER = {unpacker};\n{parts}\n}}\n}}\n"
-    )
+    static = _strip_comments(_read_source("static.js"))
+    constants = f"const WORKER = {worker}, UNPACKER = {unpacker};"
+    return f"{{\n{_bundle_player()}\n{static}\n{{\n{constants}\n{parts}\n}}\n}}\n"
 
 
 @cache
@@ -114,7 +117,9 @@ def repeats_script() -> str:
 @cache
 def frame_script() -> str:
     """Return the script that fits a saved film into an iframe, and follows a talk's clicker."""
-    return f"{{\n{_strip_comments(_read_source('frame.js'))}\n{_strip_comments(_read_source('clicker.js'))}\n}}"
+    frame = _strip_comments(_read_source("frame.js"))
+    clicker = _strip_comments(_read_source("clicker.js"))
+    return f"{{\n{frame}\n{clicker}\n}}"
 
 
 @cache
@@ -128,21 +133,26 @@ def style() -> str:
 
 
 def _tighten_style(rules: str) -> str:
+    """Minify CSS: `a { color: red; }` becomes `a{color:red}`."""
     return re.sub(r" ?([{};]) ?|([:,]) ", r"\1\2", rules).replace(";}", "}")
 
 
 def _bundle_player() -> str:
+    """Return the joined and minified modules, which define `STYLE` and `player`."""
     script = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in MODULES)
     script = script.replace("export default {", "const player = {")
     script = re.sub(r"^import .*\n", "", script, flags=re.MULTILINE)
     script = re.sub(r"^export ", "", script, flags=re.MULTILINE)
+    # Some modules have CSS of their own, in constants whose names end in _STYLE.
     script = re.sub(r"(?<=_STYLE = `)[^`]*", lambda rules: _tighten_style(rules[0]), script)
     # `let` is shorter, and a correct script runs the same way with it.
     script = re.sub(r"^(for \()?const ", r"\1let ", script, flags=re.MULTILINE)
     script = SPACED_OPERATOR.sub(r"\1\2", script)
     script = NEEDLESS_BREAK.sub("", script)
+    # The style sheet is escaped for a JavaScript template literal.
     css = style().replace("\\", "\\\\").replace("`", "\\`").replace("${", "\\${")
-    # Nearly every length is a multiple of --u, so the script has a short form for these.
+    # Nearly every length is a multiple of --u. So `calc(2*var(--u))` is stored as `2U`, and
+    # expanded again in the browser.
     css = re.sub(r"calc\(([\d.]+)\*var\(--u\)\)", r"\1U", css)
     expand = r'.replace(/(?<=[ :,(])([\d.]+)U/g,"calc($1*var(--u))")'
     return f"const STYLE = `{css}`{expand};\n{script}"

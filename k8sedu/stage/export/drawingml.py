@@ -5,6 +5,9 @@ inset and alignment is written out, since a slide that is pasted into another ta
 from that talk's master. Only text directly on the slide's background has no color of its own, so
 that it stays readable on any background.
 
+A parameter `number` is the id of a shape on its slide. The XML gives lengths in English Metric
+Units (EMU), font sizes in hundredths of a point (75 per px), and ratios with 100,000 for 100 %.
+
 Source: ECMA-376, part 1, sections 19 (PresentationML) and 20 and 21 (DrawingML). PowerPoint rejects
 elements that are not in the order of that schema.
 Left out: formulas (OMML), which only PowerPoint shows.
@@ -40,6 +43,8 @@ PLAIN_TABLE = "{2D5ABB26-0587-4C30-8999-92F81FD0307C}"
 NUMBER_FIELD = "{6B7A1C52-3D0E-4F78-9A41-8C25E0D7B3F6}"
 NOT_XML = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 HAN = re.compile("[\u2e80-\u9fff\uff00-\uffef]")
+"""Matches a Chinese character or full-width punctuation."""
+_MAX_LIST_LEVEL = 8
 
 Link = Callable[[str], str]
 """Returns the id by which a slide refers to an address."""
@@ -58,7 +63,7 @@ class Placeholder(NamedTuple):
     """A place for text in a template, and the style of its first level."""
 
     role: str
-    """The attributes by which a shape refers to it."""
+    """The XML attributes by which a shape refers to it, such as ` type="body" idx="1"`."""
     box: Box
     """The room inside its margins."""
     size: float
@@ -232,7 +237,8 @@ def text_box(number: int, text: TextBox, link: Link, *, opacity: float = 1) -> s
     geometry = f"<a:xfrm>{write_bounds(text.box)}</a:xfrm>{rectangle(text.box, text.radius)}"
     outline = f'<a:ln w="{emu(1.5)}">{solid(text.stroke)}</a:ln>'
     properties = f"<p:spPr>{geometry}{solid(text.fill)}{outline}</p:spPr>"
-    return f"<p:sp><p:nvSpPr>{identity_xml}{role}</p:nvSpPr>{properties}{body if paragraphs else ''}</p:sp>"
+    content = properties + body if paragraphs else properties
+    return f"<p:sp><p:nvSpPr>{identity_xml}{role}</p:nvSpPr>{content}</p:sp>"
 
 
 def _fill_placeholder(number: int, text: TextBox, placeholder: Placeholder, link: Link) -> str:
@@ -242,11 +248,12 @@ def _fill_placeholder(number: int, text: TextBox, placeholder: Placeholder, link
         # A moved placeholder is only as high as its text, so the spacing must be the measured one.
         children = _write_spacing(replace(paragraph, leading=NATURAL_LEADING)) if is_moved else ""
         attributes = f' algn="{paragraph.align}"' if paragraph.align != "l" else ""
-        if paragraph.marker != "•" or not placeholder.has_bullets:
+        inherits_bullet = paragraph.marker == "•" and placeholder.has_bullets
+        if not inherits_bullet:
             attributes += _write_indents(paragraph)
             children += _write_bullet(paragraph)
         runs = "".join(_write_run(run, link, 1, placeholder) for run in paragraph.runs)
-        level = min(paragraph.level, 8)
+        level = min(paragraph.level, _MAX_LIST_LEVEL)
         paragraphs.append(f'<a:p><a:pPr lvl="{level}"{attributes}>{children}</a:pPr>{runs}</a:p>')
     transform = f"<a:xfrm>{write_bounds(text.box)}</a:xfrm>" if is_moved else ""
     insets = ' lIns="0" tIns="0" rIns="0" bIns="0" anchor="t"' if is_moved else ""
@@ -276,9 +283,8 @@ def _write_paragraph(
 ) -> str:
     runs = "".join(_write_run(run, link, opacity) for run in paragraph.runs)
     last_size = paragraph.runs[-1].size if paragraph.runs else size
-    attributes = (
-        f'{_write_indents(paragraph)} lvl="{min(paragraph.level, 8)}" algn="{paragraph.align}"'
-    )
+    level = min(paragraph.level, _MAX_LIST_LEVEL)
+    attributes = f'{_write_indents(paragraph)} lvl="{level}" algn="{paragraph.align}"'
     properties = f"<a:pPr{attributes}>{_write_spacing(paragraph)}{_write_bullet(paragraph)}</a:pPr>"
     return f'<a:p>{properties}{runs}<a:endParaRPr sz="{_to_centipoints(last_size)}"/></a:p>'
 
@@ -368,7 +374,11 @@ def _write_run_fonts(run: Run, placeholder: Placeholder | None) -> str:
 
 
 def table(number: int, content: Table, link: Link) -> str:
-    """Return a table as a shape."""
+    """Return a table as a shape.
+
+    The grid is derived from the boxes of the cells. Every place in it needs an element, so a merged
+    cell has its content at its top left, and empty elements elsewhere.
+    """
     xs = _find_edges([(cell.box.x, cell.box.width) for cell in content.cells])
     ys = _find_edges([(cell.box.y, cell.box.height) for cell in content.cells])
     grid = [[_write_cell(None, "", link) for _ in xs[1:]] for _ in ys[1:]]
@@ -409,6 +419,7 @@ def _find_edges(spans: Sequence[tuple[float, float]]) -> list[float]:
 def _find_covered_range(edges: Sequence[float], start: float, length: float) -> range:
     """Return the indexes of the rows or columns that a cell covers."""
     first = edges.index(round(start))
+    # The edges are rounded, so an overlap of up to 1 px does not count.
     stop = sum(edge < start + length - 1 for edge in edges[:-1])
     return range(first, max(first + 1, stop))
 

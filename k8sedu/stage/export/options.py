@@ -110,7 +110,7 @@ class Options:
         ((2, 9), (2, 4))
         """
         spans = self.spans(count)
-        return min(spans)[0], max(last for _, last in spans)
+        return min(first for first, _ in spans), max(last for _, last in spans)
 
     def spans(self, count: int) -> list[tuple[int, int]]:
         """Return the first and the last step of each part to export."""
@@ -149,6 +149,7 @@ def read_spans(steps: Any) -> list[tuple[int, int]]:
         return [(steps[0], steps[-1])] if _is_span(steps) else []
     spans = []
     for part in re.split("[,，]", steps):
+        # "4", "4-7", "12-" (to the end) or "-7" (from the start).
         match = re.fullmatch(r"(?P<first>[0-9]{1,9})?(?P<to>-(?P<last>[0-9]{1,9})?)?", part.strip())
         if match is None or not (match["first"] or match["last"]):
             return []

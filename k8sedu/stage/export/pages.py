@@ -6,6 +6,9 @@ same here as in `Player.still`.
 
 The title is above the picture and the caption below it. Both have room for their longest text, so
 the picture stays in place from page to page.
+
+A *mark* is a drawing primitive, such as a circle or a text, with its final position and color. The
+id of a mark that is not part of the scene, such as the paper or the title, starts with `#`.
 """
 
 from __future__ import annotations
@@ -108,6 +111,7 @@ class Pages:
         if len(spans := self.options.spans(count)) > 1:
             stops = pacing.stops(self.document)
             pauses = {n for first, last in spans for n in range(first, last) if stops[n].read_ms}
+            # Each span contributes its pauses and its two ends.
             self.document = select_film_steps(self.document, sorted(pauses.union(*spans)))
             self.options = replace(self.options, steps=(0, -1))
 
@@ -168,6 +172,7 @@ class Pages:
     def zoom_at(self, step: int) -> Zoom:
         """Return the zoom of a frame, in the coordinates of the page."""
         x, y, scale = zoom_of(self.document.frames[step].scene)
+        # The scene is scaled about its own corner, which is at (margin, top) on the page.
         return Zoom(x + (1 - scale) * self._margin, y + (1 - scale) * self._top, scale)
 
     def enlarge(self, marks: tuple[Mark, ...], zoom: Zoom) -> tuple[Mark, ...]:
@@ -234,6 +239,8 @@ class Pages:
     def _wrap_caption(self, step: int) -> list[str]:
         text = self._caption_at(step) if self.options.caption else ""
         bold = "".join(part for part, is_strong in strong_parts(text) if is_strong)
+        # `wrap` measures regular letters. So leave room for the wider bold ones, but no more than
+        # a fully bold line would need.
         bold_excess = (BOLD - 1) * text_width(bold, self._caption_size)
         line_width = max(self._inner_width - bold_excess, self._inner_width / BOLD)
         return balance_bold_markers(wrap(text, line_width, self._caption_size)) if text else []
@@ -241,8 +248,9 @@ class Pages:
     def _draw_picture(self, scene: Scene, pen: Pen) -> Iterator[Mark]:
         corner = self._margin, self._top
         for mark in flatten_to_marks(scene.shapes, pen, corner):
+            # The `numbers` of a rectangle are its width and height.
             if mark.id.endswith(CURTAIN) and mark.numbers[0] > 0:
-                # Without a stroke, smoothing leaves a hairline of the future at its edges.
+                # Without a stroke, antialiasing lets the hidden shapes show at the curtain's edges.
                 yield mark._replace(style=mark.style._replace(stroke=self.paper))
             else:
                 yield mark

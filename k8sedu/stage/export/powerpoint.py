@@ -32,6 +32,7 @@ GAP = 14
 """The margins of a slide at its sides and at its top and bottom, and the gap between its parts."""
 TITLE_SIZE = 32
 BESIDE_SIZE = 20
+"""The font size of the subtitle or the time beside the title."""
 CAPTION_SIZE = 24
 SHORT_CAPTION_SIZE = 30
 """For a lecture hall, if every caption then fits on one line."""
@@ -53,6 +54,7 @@ class Pictures:
         picture_options = replace(pages.options, title=False, caption=False)
         film = _match_aspect_ratio(pages.document, room)
         self._pages = Pages(film, picture_options)
+        # PowerPoint's Morph transition pairs shapes whose names are equal and start with "!!".
         self._prefix = f"!!{prefix}"
         self.steps = pages.steps
         # Where simulated time passes between two steps, few shapes are on both, and a shape that
@@ -65,17 +67,19 @@ class Pictures:
         x = room.x + (room.width - width) / 2
         y = room.y + (room.height - height) / 2
         self._box = Box(x - RIM, y - RIM, width + 2 * RIM, height + 2 * RIM)
+        # The marks' coordinates include the page's margin, which the slide leaves out.
         margin = scale * (self._pages.width - full_width(scene)) / 2
         self._origin = x - margin, y - margin
 
     def shapes(self, step: int) -> Iterator[Item]:
         """Yield the background, which carries the alternative text, and the shapes of a step."""
         page = self._pages.page(step)
-        # Title and caption are texts of the slide, so only a picture without rows repeats them.
+        # Screen readers already read the title and the caption, so these are only a fallback.
         slide_text = " — ".join(filter(None, (page.title, page.caption)))
         alt = self._pages.describe_state(step) or slide_text
         yield TextBox(f"{self._prefix}#paper", self._box, fill=self._pages.paper, alt=alt)
-        for mark in page.marks[1:]:
+        _paper, *marks = page.marks
+        for mark in marks:
             yield SlideMark(self._prefix + mark.id, mark, self._origin, self._scale)
 
     def group(self, step: int) -> Group:
@@ -168,10 +172,12 @@ def _build_headlines(pages: Pages) -> list[list[TextBox]]:
     for title, note in zip(titles, notes, strict=True):
         title_paragraph = Paragraph((Run(title, TITLE_SIZE, is_bold=True),))
         note_paragraph = Paragraph((Run(note, BESIDE_SIZE, muted),), align="r")
-        headline = [TextBox("!!#title", title_box, (title_paragraph,), is_title=True)]
+        headline = []
+        if title:
+            headline.append(TextBox("!!#title", title_box, (title_paragraph,), is_title=True))
         if note and not pages.document.is_walkthrough:
             headline.append(TextBox("!!#beside", note_box, (note_paragraph,), anchor="ctr"))
-        headlines.append(headline if title else headline[1:])
+        headlines.append(headline)
     return headlines
 
 

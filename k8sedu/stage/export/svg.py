@@ -2,6 +2,9 @@
 
 The animation uses SMIL, which browsers also play in an `<img>`. A program without SMIL shows the
 last step.
+
+Time is counted in *ticks*. A *shot* is a picture that lasts some ticks, and consists of *marks*,
+the drawing primitives. A *track* follows one mark through the shots, and becomes one SVG element.
 """
 
 from __future__ import annotations
@@ -23,6 +26,7 @@ from k8sedu.stage.scenes.outlines import arc_path, format_svg_number
 from k8sedu.stage.scenes.zoom import NO_ZOOM, Zoom
 
 PER_SECOND = 25
+"""Ticks per second."""
 
 
 class _Attribute(NamedTuple):
@@ -55,6 +59,8 @@ _SCALE = _Attribute(
 )
 _TRANSFORMS = {_SCALE: "scale", _POSITION: "translate"}
 _OPACITY = _make_numeric_attribute("opacity", lambda mark: mark.opacity, 0.03)
+# `Mark.numbers` holds a circle's radius, a rectangle's width and height, or an arc's radius and its
+# share of a full circle.
 _SIZES = {
     "circle": (_make_numeric_attribute("r", lambda mark: mark.numbers[0]),),
     "rect": (
@@ -101,6 +107,7 @@ def _write_document(pages: Pages, shots: Iterator[tuple[Shot, Zoom]], step: int)
     end_tick = max(track.spans[-1].end for track in tracks)
     opening_tag = _write_opening_tag(pages, step)
     elements = []
+    # The paper, the title and the caption have ids that start with "#". They are not zoomed.
     for is_outside_picture, group in groupby(
         tracks, lambda track: track.keys[0].mark.id.startswith("#")
     ):
@@ -145,7 +152,8 @@ def _apply_zoom(elements: str, zoom_track: Track, end_tick: int) -> str:
         return elements
     for attribute, name in _TRANSFORMS.items():
         value = attribute.text(zoom_track.keys[-1].mark)
-        elements = f'<g transform="{name}({value})">{_animate_attribute(zoom_track, attribute, end_tick)}{elements}</g>'
+        animation = _animate_attribute(zoom_track, attribute, end_tick)
+        elements = f'<g transform="{name}({value})">{animation}{elements}</g>'
     return elements
 
 
@@ -170,12 +178,14 @@ def _write_element(track: Track, end_tick: int) -> str:
     tag, attributes, content = _write_static_parts(mark)
     for attribute in (_POSITION, _OPACITY, *_SIZES.get(mark.kind, ())):
         value = attribute.text(mark)
+        # SVG's defaults, no translation and full opacity, are left out.
         if attribute is _POSITION:
             attributes += "" if value == "0 0" else f' transform="translate({value})"'
         elif attribute is not _OPACITY or value != "1":
             attributes += f' {attribute.name}="{value}"'
         content += _animate_attribute(track, attribute, end_tick)
     if track.spans[-1].end < end_tick:
+        # A program without SMIL must not show what is gone by the last step.
         attributes += ' display="none"'
     content += _animate_visibility(track, end_tick)
     return f"<{tag}{attributes}>{content}</{tag}>" if content else f"<{tag}{attributes}/>"
@@ -194,11 +204,8 @@ def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
         case "circle":
             return "circle", paint_attributes, ""
         case "rect":
-            return (
-                "rect",
-                paint_attributes + (f' rx="{format_svg_number(style.size)}"' if style.size else ""),
-                "",
-            )
+            corner_radius = f' rx="{format_svg_number(style.size)}"' if style.size else ""
+            return "rect", paint_attributes + corner_radius, ""
         case "arc":
             circle = arc_path(mark.numbers[0], 1)
             return (
@@ -208,6 +215,7 @@ def _write_static_parts(mark: Mark) -> tuple[str, str, str]:
             )
         case "path":
             return "path", f'{paint_attributes} d="{escape(style.d)}"', ""
+    # A line, whose `d` can change (see `_SIZES`).
     return "path", paint_attributes, ""
 
 
@@ -249,6 +257,7 @@ def _animate_visibility(track: Track, end_tick: int) -> str:
 
 
 def _write_animation(opening: str, points: dict[int, str], end_tick: int) -> str:
+    """Return a looping SMIL element for `points` (tick → value); nothing if all are equal."""
     if len(set(points.values())) == 1:
         return ""
     times = ";".join(f"{tick / end_tick:.5f}".rstrip("0").rstrip(".") for tick in points)

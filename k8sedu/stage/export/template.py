@@ -38,6 +38,7 @@ MAIN_PART = "application/vnd.openxmlformats-officedocument.presentationml.{}.mai
 ON_MASTER = {"ctrTitle": "title", "subTitle": "body", "obj": "body"}
 """The type of the master's placeholder from which one in a layout inherits, if it differs."""
 INSETS_EMU = {"lIns": 91_440, "tIns": 45_720, "rIns": 91_440, "bIns": 45_720}
+"""The default margins inside a placeholder: left, top, right and bottom."""
 EMU_PER_UNIT = {
     "mm": 36_000,
     "cm": 360_000,
@@ -47,7 +48,9 @@ EMU_PER_UNIT = {
     "pi": 152_400,
 }
 SMALLEST_SHARE = 0.4
-"""Of the slide's width and height. A smaller placeholder is for a subtitle or a remark."""
+"""The share of the slide's width and height that a placeholder for content must have. A smaller one
+is for a subtitle or a remark.
+"""
 
 THEME_ROLES = {
     "dk1": "ink",
@@ -113,6 +116,7 @@ class Template:
     def font_name(self) -> str:
         """The font of the text, even if its placeholder only refers to the theme."""
         font = self.content.bodies[0].font
+        # "+mj-lt" refers to the theme's major (heading) font, and "+mn-lt" to its minor one.
         group = "majorFont" if font.startswith("+mj") else "minorFont"
         theme = _find_theme_part(self.content.source.slide_master).blob.decode(errors="replace")
         match = re.search(rf'{group}>\s*<a:latin typeface="([^"]*)', theme)
@@ -167,10 +171,12 @@ def _open_empty(path: Path) -> Any:
         raise ValueError(part._content_type)
     part._content_type = MAIN_PART.format("presentation")  # nothing else marks a .potx
     deck = part.presentation
+    # The lists of slides, of custom shows, and of extensions such as sections.
     for element in deck.element.xpath("p:sldIdLst/* | p:custShowLst | p:extLst"):
         element.getparent().remove(element)
     for owner in (part, package):
         for key, relation in list(owner._rels.items()):
+            # "d-properties" is the end of "extended-properties", which lists the slides' titles.
             if relation.reltype.endswith(("/viewProps", "/thumbnail", "d-properties")):
                 owner._rels.pop(key)
     for owner in list(package.iter_parts()):
@@ -230,6 +236,7 @@ def _choose_layouts(deck: Any, path: Path | None) -> Template:
     min_width = SMALLEST_SHARE * (deck.slide_width or 0) / EMU_PER_PX
     min_height = SMALLEST_SHARE * (deck.slide_height or 0) / EMU_PER_PX
     candidates = [layout for layout in layouts if _has_large_body(layout, min_width, min_height)]
+    # `min_width` is 0 if the file gives no slide size.
     if not (candidates and min_width):
         raise ExportError(
             f"{path} has no layout with a title and a large placeholder for content; add one,"
@@ -277,6 +284,7 @@ def _is_opening(layout: Layout) -> bool:
 def _appearance_of(layout: Layout) -> tuple[object, ...]:
     """Return what two layouts must share, so that nobody notices a change between them."""
     source = layout.source
+    # The positions of all shapes other than placeholders, and the colors of the background.
     decorations = source.element.xpath("p:cSld/p:spTree/*[not(.//p:ph)]//a:off/@*")
     colors = source.element.xpath("p:cSld/p:bg//@val")
     return source.slide_master.part, layout.title, layout.number is None, decorations, colors
@@ -318,9 +326,11 @@ def _read_placeholder(layout: Any, shape: Any) -> Placeholder:
     shapes = [shape, *_find_shapes(master, kind)]
 
     def inherit(path: str, default: Any) -> Any:
+        """Return the value at an XPath in the layout's placeholder, or else in the master's."""
         return next((value for ancestor in shapes for value in ancestor.xpath(path)), default)
 
     def inherit_style(path: str, default: Any) -> Any:
+        """Like `inherit`, for the first text level, with the master's text styles as a fallback."""
         master_values = master.element.xpath(f"p:txStyles/p:{kind}Style/a:lvl1pPr/{path}")
         return inherit(f"p:txBody/a:lstStyle/a:lvl1pPr/{path}", next(iter(master_values), default))
 
@@ -385,9 +395,11 @@ def _restyle_placeholders(deck: Any) -> None:
         is_title = ON_MASTER.get(kind, kind) == "title"
         no_bullet = "<a:buNone/>" if number is not None else ""
         indent = 'marL="0" indent="0"' if no_bullet else ""
+        alignment = "ctr" if kind == "ftr" else "l"
+        centipoints = size * 75
         style = (
-            f'<a:lstStyle {XML_NAMESPACES}><a:lvl1pPr {indent} algn="{"ctr" if kind == "ftr" else "l"}">'
-            f'{no_bullet}<a:defRPr sz="{size * 75}" b="{is_title:d}"/></a:lvl1pPr></a:lstStyle>'
+            f'<a:lstStyle {XML_NAMESPACES}><a:lvl1pPr {indent} algn="{alignment}">'
+            f'{no_bullet}<a:defRPr sz="{centipoints}" b="{is_title:d}"/></a:lvl1pPr></a:lstStyle>'
         )
         shape.txBody.replace(shape.xpath("p:txBody/a:lstStyle")[0], parse_xml(style))
     # The deeper levels of a list must not be larger than the first one.

@@ -22,6 +22,7 @@ COUNT_EVERY = 5
 values is an element.
 """
 _NUMBER = re.compile(r"\d[\d.,\u202f]*")
+"""Matches a number such as "1,250.5", also with narrow spaces between its thousands."""
 
 
 class Keyframe(NamedTuple):
@@ -76,12 +77,15 @@ def tracks_of(shots: Iterable[Shot]) -> list[Track]:
     visible_marks: dict[str, Mark] = {}
     tick = 0
     for marks, ticks in shots:
+        # A shot of one tick is part of a motion. A pause always shows the exact numbers.
         holds_numbers = ticks == 1 and tick % COUNT_EVERY != 0
         visible_marks = {
             mark.id: _keep_old_numbers(mark, visible_marks.get(mark.id)) if holds_numbers else mark
             for mark in marks
         }
         indexes = []
+        # The marks come lowest first. So a track below one that this shot has already used would
+        # put its mark too low, and cannot be reused.
         highest = -1
         for mark in visible_marks.values():
             radius = round(mark.numbers[0], 1) if mark.kind == "arc" else 0
@@ -109,6 +113,9 @@ def _keep_old_numbers(mark: Mark, previous: Mark | None) -> Mark:
 
 def corners(ticks: Sequence[int], values: Sequence[Sequence[float]], tolerance: float) -> list[int]:
     """Return the positions of the points that straight lines between the others cannot replace.
+
+    Join the ends with a line. If the point farthest from it exceeds the tolerance, keep that point
+    and repeat on both sides of it.
 
     Source: Douglas and Peucker (1973).
 

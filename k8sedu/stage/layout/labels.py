@@ -17,8 +17,11 @@ from k8sedu.stage.scenes.text_metrics import BOLD, fit, text_width, widest
 LETTERS = "bcdfghjklmnpqrstvwxz2456789"
 """The characters of generated names. They contain no vowels, so that names do not form words."""
 _POD = re.compile(rf"(?P<owner>[^/ ]+?)(?P<hash>-[{LETTERS}]{{8,10}})?-(?P<end>[{LETTERS}]{{5}})")
+"""A generated Pod name, with or without a template's hash: `web-7d69448768-5lptw`, `job-5lptw`."""
 _HASH = re.compile(rf"(-[{LETTERS}]{{4}})[{LETTERS}]{{4,6}}$")
+"""The hash at the end of `web-7d69448768`. The group is the part that is kept, `-7d69`."""
 _DOMAIN = re.compile(r"^([\w-]+)(?:\.[\w-]+)+\.[a-z]{2,}$")
+"""A name such as `node1.ec2.internal`. The group is the host, `node1`."""
 _SEPARATORS = "-./_:= "
 _WORD = re.compile(rf"^[a-zA-Z]+(?=\d+$)|[^{_SEPARATORS}]*[{_SEPARATORS}]+|.+", re.DOTALL)
 """A word with the separators after it. `server12` has two words, but a hash has one."""
@@ -53,7 +56,8 @@ class Labels(dict[str, str]):
 
     @cached_property
     def _long_names(self) -> re.Pattern[str]:
-        names = sorted(filter(self.tooltip, self), key=len, reverse=True)
+        """Matches any shortened name as a whole word. If there is none, `(?!)` never matches."""
+        names = sorted((name for name in self if self.tooltip(name)), key=len, reverse=True)
         choices = "|".join(map(re.escape, names)) or "(?!)"
         return re.compile(rf"(?<![\w-])(?:{choices})(?![\w-])", re.ASCII)
 
@@ -74,6 +78,7 @@ def label_names(
     ['db-0', 'web…5lptw', 'web…x2k9p']
     """
     sorted_names = sorted(set(names))
+    # All texts are measured in regular letters of 13 px, so convert the width to that font.
     max_width = width * 13 / size / (BOLD if weight >= 600 else 1)
     shortest = sorted_names
     for texts in _drop_shared_words(sorted_names):
@@ -152,6 +157,7 @@ def _drop_shared_words(names: list[str]) -> Iterator[list[str]]:
     shared_at_end = _measure_common_prefix([words[:shared_at_start:-1] for words in word_lists])
     if all(name.startswith("/") for name in names):
         shared_at_end = 0  # the end of a path names the object, even if all paths share it
+    # Drop `start` words at the front, one more each time, and none or all of those at the end.
     for end in dict.fromkeys((0, shared_at_end)):
         for start in range(shared_at_start + 1):
             texts = ["".join(words[start : len(words) - end]) for words in word_lists]
@@ -177,9 +183,11 @@ def _shorten_distinctly(texts: Sequence[str], max_width: float) -> dict[str, str
             texts_by_label.setdefault(_cut_middle(text, max_width), []).append(text)
     for group in texts_by_label.values():
         for labels in _propose_labels(group, max_width):
-            if len(set(labels) - used_labels - {"…"}) == len(group):
+            usable_labels = set(labels) - used_labels - {"…"}
+            if len(usable_labels) == len(group):
                 break
         else:
+            # No cut tells the texts apart, so number them: "web…#1", "web…#2".
             numbers = (f"#{number}" for number in count(1))
             candidates = (_cut_before(group[0], number, max_width) for number in numbers)
             labels = list(
@@ -207,6 +215,7 @@ def _cut_middle(text: str, max_width: float) -> str:
     folder, _, name = text.rpartition("/")
     if folder and name and text_width(f"{folder[:3]}…/{name}") <= max_width:
         # The first part of a path says what kind of object it is, and the last part is its name.
+        # `folder[0]` is set aside because it may be a leading slash.
         first = folder[0] + folder[1:].partition("/")[0]
         return _cut_before(first, f"/{name}", max_width)
     last = _WORD.findall(text)[-1]
@@ -221,7 +230,7 @@ def _cut_middle(text: str, max_width: float) -> str:
 
 
 def _cut_before(start: str, end: str, max_width: float) -> str:
-    prefix = fit(f"{start[:_MAX_LABEL_LENGTH]}…", max_width - text_width(end)).rstrip(
-        f"{_SEPARATORS}…"
-    )
+    """Return "start…end", with as much of `start` as fits."""
+    prefix = fit(f"{start[:_MAX_LABEL_LENGTH]}…", max_width - text_width(end))
+    prefix = prefix.rstrip(f"{_SEPARATORS}…")
     return f"{prefix}…{end}"

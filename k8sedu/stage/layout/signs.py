@@ -1,4 +1,6 @@
-"""Small parts that mean the same in every drawing: a numbered step, a pill, and a thread."""
+"""Small parts that mean the same in every drawing: a numbered step, a pill (a text in a round box),
+and a thread (a thick arrow with round corners).
+"""
 
 from __future__ import annotations
 
@@ -92,6 +94,7 @@ def arrowhead(name: str, origin: Point, tip: Point, *, size: float, role: str) -
 
 
 def _write_rounded_path(route: Sequence[Point]) -> str:
+    """Return an SVG path in which each corner is the control point of a short quadratic curve."""
     parts = [f"M{_format_point(route[0])}"]
     for before, corner, after in zip(route, route[1:], route[2:], strict=False):
         radius = min(BEND, math.dist(before, corner) / 2, math.dist(corner, after) / 2)

@@ -2,10 +2,12 @@
 
 A curve that falls without a marked cause teaches nothing. So every incident in a chart's range gets
 a line, a label above the plot, and a row in the chart's description. If the labels have no room,
-their names are shortened. Then the lines get numbers and a key, in which similar incidents may
-share an entry. No incident is dropped, and no verb is cut.
+their names are shortened. If that is not enough, the lines get numbers and a *key*, a legend such as
+"1: n1 crashes    2: n1 is back". Similar incidents may share an entry of the key. No incident is
+dropped, and no verb is cut.
 
-The `gid` of a line is `fault/<time_us>`, `leader/<time_us>` or `command/<time_us>`.
+The `gid` of a line is `fault/<time_us>`, `leader/<time_us>` or `command/<time_us>`. A repair counts
+as a fault there.
 
 Left out: faults that had no effect, such as the crash of a machine that was already down.
 """
@@ -38,14 +40,20 @@ IncidentCategory: TypeAlias = Literal["fault", "repair", "leader", "command"]
 Kind: TypeAlias = tuple[IncidentCategory, Words]
 """What a kind of step is, and its label with `{}` for the actor."""
 ROLES = {"fault": "vermillion", "repair": "green", "leader": "blue", "command": "grey"}
+"""The color of each category, by its name in the theme."""
 SIZE_PT = 9
 ROW_PT = 12
 LONGEST_PT = 190
+"""The width that a shortened label should fit."""
 MAX_LABEL_ROWS = 3
 MAX_KEY_ROWS = 5
 """In a key that would be longer, similar incidents share an entry."""
 OVERHANG_PT = 20
 """How far a label may reach past the left edge of the plot."""
+_PAD_PT = 3
+"""The distance between the plot and the lowest row of labels."""
+_LABEL_GAP_PT = 6
+_MAX_NUMBER_LIST_PT = 90
 
 CRASHES: Kind = "fault", Words("{} crashes", "{} 崩溃")
 IS_BACK: Kind = "repair", Words("{} is back", "{} 恢复")
@@ -91,6 +99,7 @@ def mark(
     """Mark the incidents inside the chart's range. Call it after `charts.time_axis`.
 
     An incident has the color of its kind, unless `roles` gives it another, such as that of a term.
+    `unit_us` is the duration of one unit on the x axis.
 
     >>> ax = charts.axes()
     >>> charts.time_axis(ax, start_us=0, end_us=1_000)
@@ -115,13 +124,15 @@ def mark(
             )
             for incident in visible
         ]
-        ax.add_artist(_Labels(ax, labels, _list_wordings(visible, language)))
+        ax.add_artist(_LabelLayout(ax, labels, _list_wordings(visible, language)))
         charts.set_headline(ax, title_of(ax), theme=theme, pad=10 + labels_height_pt(ax))
 
 
 def labels_height_pt(ax: Axes) -> float:
     """Return the room that the labels of `mark` take between a plot and its title."""
-    rows = max((artist.rows for artist in ax.artists if isinstance(artist, _Labels)), default=0)
+    rows = max(
+        (artist.rows for artist in ax.artists if isinstance(artist, _LabelLayout)), default=0
+    )
     return charts.scale_pt(ROW_PT) * rows
 
 
@@ -141,19 +152,23 @@ def _describe_incidents(incidents: Sequence[Incident]) -> Iterator[StateRow]:
 class _Wordings(NamedTuple):
     """Three ways to name all incidents of a chart. Each list has one text for each incident."""
 
-    whole: list[str]
+    full: list[str]
     short: list[str]
+    """With shortened names."""
     grouped: list[str]
+    """With the same text for all similar incidents: "n1 crashes (+2 similar)"."""
 
 
 def _list_wordings(incidents: Sequence[Incident], language: str | None) -> _Wordings:
     names = frozenset(name for incident in incidents for name in incident.names if name)
     full_texts = [localize(incident.text, language) for incident in incidents]
+    # The texts are already localized, so `.en` only unwraps them, whatever their language.
     short_texts = [
         fit_sentence(as_bilingual(text), names, LONGEST_PT, SIZE_PT).en for text in full_texts
     ]
-    blanks = Labels(dict.fromkeys(names, ""))
-    patterns = [blanks.rewrite(as_bilingual(text)) for text in full_texts]
+    # A pattern is a text without its names, so similar incidents have the same pattern.
+    name_eraser = Labels(dict.fromkeys(names, ""))
+    patterns = [name_eraser.rewrite(as_bilingual(text)) for text in full_texts]
     entries = {}
     for pattern, count in Counter(patterns).items():
         first = short_texts[patterns.index(pattern)]
@@ -167,18 +182,19 @@ def _list_wordings(incidents: Sequence[Incident], language: str | None) -> _Word
 def _draw_mark(
     ax: Axes, incident: Incident, role: str, *, theme: Theme, language: str | None, unit_us: int
 ) -> Annotation:
-    name = "fault" if incident.what == "repair" else incident.what
+    """Draw an incident's line and label. Return the label, which `_LabelLayout` will place."""
+    gid_prefix = "fault" if incident.what == "repair" else incident.what
     color = colour(role, theme)
     x = incident.time_us / unit_us
     line = ax.axvline(x, color=color, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
-    line.set_gid(f"{name}/{incident.time_us}")
+    line.set_gid(f"{gid_prefix}/{incident.time_us}")
     text = localize(incident.text, language)
     text_color = colour(f"text:{role}", theme)
     return ax.annotate(
         text,
         (x, 1),
         xycoords=ax.get_xaxis_transform(),
-        xytext=(0, 3),
+        xytext=(0, _PAD_PT),
         textcoords="offset points",
         verticalalignment="bottom",
         color=text_color,
@@ -190,44 +206,53 @@ def _draw_mark(
     )
 
 
-class _Labels(Artist):
+class _LabelLayout(Artist):
     """Puts each label into the lowest row with room for it. It does so when the chart is drawn,
     because only then is the width of the Axes known.
+
+    This artist paints nothing. Its low z-order makes it run before the labels are painted, and it
+    changes their text, position and visibility. `rows` is fixed at the start, because the title
+    must leave room for them. With a key, the numbers take the lowest row and the key the others.
     """
 
     def __init__(self, ax: Axes, labels: list[Annotation], wordings: _Wordings) -> None:
         super().__init__()
         self.set(zorder=-1, in_layout=False)
         self._ax = ax
-        self._zoom = charts.scale_pt(1)
+        self._font_scale = charts.scale_pt(1)
         self._labels = labels
         self._wordings = wordings
         self._key = ax.annotate(
-            "", (0, 1), (0, 3 + ROW_PT * self._zoom), "axes fraction", "offset points", va="bottom"
+            "",
+            (0, 1),
+            (0, _PAD_PT + ROW_PT * self._font_scale),
+            "axes fraction",
+            "offset points",
+            va="bottom",
         )
         self._key.set(fontsize=charts.scale_pt(SIZE_PT), parse_math=False, in_layout=False)
         # The key gets its text only after the figure has chosen the fonts of all others.
-        letters = "".join([*wordings.whole, *wordings.grouped])
+        letters = "".join([*wordings.full, *wordings.grouped])
         font, _ = add_fallback_fonts(self._key.get_fontproperties(), letters)
         self._key.set_fontproperties(font)
         self.rows = min(len(labels), MAX_LABEL_ROWS)
         width = 0.85 * self._width_pt()  # the layout may still narrow the plot
-        if not self._place_labels(width):
-            key = _wrap_key(self._choose_key(width, MAX_KEY_ROWS), width)
-            self.rows = max(self.rows, 1 + len(key))
+        if not self._try_full_or_short_texts(width):
+            key_lines = _wrap_key(self._choose_key_texts(width, MAX_KEY_ROWS), width)
+            self.rows = max(self.rows, 1 + len(key_lines))
 
     def draw(self, renderer: RendererBase) -> None:  # noqa: ARG002 (Matplotlib's signature)
         """Place the labels, or else their numbers and the key."""
         width = self._width_pt()
         self._key.set_text("")
-        if not self._place_labels(width):
-            texts = self._choose_key(width, self.rows - 1)
+        if not self._try_full_or_short_texts(width):
+            texts = self._choose_key_texts(width, self.rows - 1)
             self._place_numbers(texts, width)
             self._key.set_text("\n".join(_wrap_key(texts, width)))
 
     def _width_pt(self) -> float:
         """Return the width of the Axes, as if the letters had the size `SIZE_PT`."""
-        return charts.width_pt(self._ax) / self._zoom
+        return charts.width_pt(self._ax) / self._font_scale
 
     def _locate_label(self, label: Annotation) -> float:
         """Return a label's place between the left edge (0) and the right edge (1)."""
@@ -243,18 +268,25 @@ class _Labels(Artist):
         return [(label, text) for label, text in pairs if text and label.get_visible()]
 
     def _align_label(self, label: Annotation, width: float) -> tuple[float, float]:
-        """Turn a label away from the right edge, and return its ends in points, with a gap."""
+        """Put a label to the right of its line, or to the left if it would leave the plot. Return
+        its left and right ends in points, including the gap after it.
+        """
         x = width * self._locate_label(label)
         label_width = text_width(label.get_text(), SIZE_PT)
         is_flipped = x + label_width > width
         label.set_horizontalalignment("right" if is_flipped else "left")
-        return (x - label_width, x + 6) if is_flipped else (x, x + label_width + 6)
+        if is_flipped:
+            return x - label_width, x + _LABEL_GAP_PT
+        return x, x + label_width + _LABEL_GAP_PT
 
-    def _place_labels(self, width: float) -> bool:
+    def _try_full_or_short_texts(self, width: float) -> bool:
         full_texts, short_texts, _ = self._wordings
-        return self._place_texts(full_texts, width) or self._place_texts(short_texts, width)
+        return self._try_texts(full_texts, width) or self._try_texts(short_texts, width)
 
-    def _place_texts(self, texts: Sequence[str], width: float) -> bool:
+    def _try_texts(self, texts: Sequence[str], width: float) -> bool:
+        """Give the labels these texts, place them from left to right, and return whether all fit.
+        After a failure, the labels are only partly placed.
+        """
         row_ends = [-float(OVERHANG_PT)] * self.rows
         for label, text in self._show_labels_in_range(texts):
             label.set_text(text)
@@ -263,41 +295,52 @@ class _Labels(Artist):
             if row is None:
                 return False
             row_ends[row] = right
-            label.xyann = (0, 3 + ROW_PT * self._zoom * row)
+            label.xyann = (0, _PAD_PT + ROW_PT * self._font_scale * row)
         return True
 
     def _place_numbers(self, texts: Sequence[str], width: float) -> None:
         """Give equal texts one number, and lines that are too close one label."""
         number_of = _number_texts(texts)
+        # The labels that stay visible, from left to right, each with the numbers that it shows.
         groups: list[tuple[Annotation, set[int]]] = []
         for label, text in self._show_labels_in_range(texts):
-            label.set(text=str(number_of[text]), position=(0, 3))
+            label.set(text=str(number_of[text]), position=(0, _PAD_PT))
             groups.append((label, {number_of[text]}))
+            # A merged label is wider, so it may flip and overlap its own left neighbor in turn.
             while len(groups) > 1:
-                (first, numbers), (last, last_numbers) = groups[-2:]
-                _, first_right = self._align_label(first, width)
-                last_left, _ = self._align_label(last, width)
-                if first_right <= last_left:
+                (left_label, left_numbers), (right_label, right_numbers) = groups[-2:]
+                _, left_end = self._align_label(left_label, width)
+                right_start, _ = self._align_label(right_label, width)
+                if left_end <= right_start:
                     break
                 groups.pop()
-                last.set_visible(False)
-                numbers |= last_numbers
-                is_range = len(numbers) > 2 and len(numbers) == max(numbers) - min(numbers) + 1
-                listing = ",".join(map(str, sorted(numbers)))
-                first.set_text(f"{min(numbers)}–{max(numbers)}" if is_range else fit(listing, 90))
-        self._align_label(groups[0][0], width)
+                right_label.set_visible(False)
+                left_numbers.update(right_numbers)
+                left_label.set_text(_format_numbers(left_numbers))
+        # The loop aligns labels in pairs, so it misses a label that is left alone.
+        first_label, _ = groups[0]
+        self._align_label(first_label, width)
 
-    def _choose_key(self, width: float, max_rows: int) -> list[str]:
+    def _choose_key_texts(self, width: float, max_rows: int) -> list[str]:
         """Return the fullest texts whose key has room, or else the grouped ones."""
         fitting = (texts for texts in self._wordings if len(_wrap_key(texts, width)) <= max_rows)
         return next(fitting, self._wordings.grouped)
 
 
+def _format_numbers(numbers: set[int]) -> str:
+    """Return "2–5" for three or more consecutive numbers, and otherwise a list such as "2,5"."""
+    is_range = len(numbers) > 2 and len(numbers) == max(numbers) - min(numbers) + 1
+    listing = ",".join(map(str, sorted(numbers)))
+    return f"{min(numbers)}–{max(numbers)}" if is_range else fit(listing, _MAX_NUMBER_LIST_PT)
+
+
 def _number_texts(texts: Sequence[str]) -> dict[str, int]:
+    """Number the distinct, non-empty texts from 1, in order of appearance."""
     return {text: number for number, text in enumerate(dict.fromkeys(filter(None, texts)), 1)}
 
 
 def _wrap_key(texts: Sequence[str], width: float) -> list[str]:
+    """Return the lines of the key, each with as many entries as fit."""
     lines: list[str] = []
     for text, number in _number_texts(texts).items():
         entry = f"{number}: {text}"

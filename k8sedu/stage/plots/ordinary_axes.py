@@ -103,6 +103,7 @@ def title_of(ax: Axes) -> str:
 def replace_title(ax: Axes, title: str) -> None:
     """Change the words of the headline, and keep its place and style."""
     old_title = title_of(ax)
+    # matplotlib has no public attribute for the left title, so find it by its text.
     texts = (
         child for child in ax.get_children() if isinstance(child, Text) and child not in ax.texts
     )
@@ -138,6 +139,7 @@ def allow_title_override(ax: Axes) -> None:
 
 
 def _set_only_title(ax: Axes, *arguments: Any, **options: Any) -> Text:
+    """Stand in for `ax.set_title` once. Removing the override restores matplotlib's method."""
     vars(ax).pop("set_title", None)
     # matplotlib resets the pad with each title, which would put it on top of a chart's legend.
     offset = ax.title.get_transform().transform((0, 1))[1] - ax.bbox.y1
@@ -161,6 +163,8 @@ def convert_to_seconds(ax: Axes, *, keep: Iterable[Artist], language: str | None
 
 
 def _scale_artist(ax: Axes, artist: Artist) -> None:
+    """Put a division of x by a million before an artist's transforms. Its data stay unchanged."""
+
     def scale(coordinates: Any) -> Any:
         if isinstance(coordinates, tuple):  # an annotation can have one system for x, one for y
             return scale(coordinates[0]), coordinates[1]
@@ -198,7 +202,8 @@ def stack_axes(
         rows = list(np.array(list(ax), dtype=object).flat)
         if len(rows) != count:
             raise charts.ChartError(f"ax has {len(rows)} Axes, expected {count}, one for each run")
-        sized_axes(rows[0], figsize, theme="light")  # rejects a size
+        # Called only for its error, because `figsize` cannot be combined with given Axes.
+        sized_axes(rows[0], figsize, theme="light")
         return rows
     check_axes(ax)
     width, height = ROW_INCHES
@@ -228,5 +233,6 @@ def share_time(rows: Sequence[Axes], limits: Sequence[tuple[float, float]]) -> N
         if row is not rows[0] and len(row.get_shared_x_axes().get_siblings(row)) == 1:
             row.sharex(rows[0])
         row.set_xlim(min(lefts), max(rights))
+        # Only the bottom row keeps the label of the axis.
         if row.get_position().y0 > rows[-1].get_position().y1:
             row.xaxis.label.set_visible(False)

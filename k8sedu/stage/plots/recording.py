@@ -46,6 +46,7 @@ HATCH_OPACITY = 0.3
 MAX_RECORDED_SHAPES = 5_000
 SERIES = "series/"
 PARTS = Parts(things={r"series/(\d+)/\d+/name": "series/{}|axis"})
+"""The label `series/0/17/name` names all shapes under `series/0`, together with the axis."""
 
 
 def record_figure(figure: Figure, time_ax: Axes | None = None) -> Scene:
@@ -58,6 +59,7 @@ def record_figure(figure: Figure, time_ax: Axes | None = None) -> Scene:
         undo.callback(figure.set_dpi, figure.dpi)
         figure.set_dpi(DPI)
         for artist, name in _name_series(figure):
+            # A renderer sees no artists, but it gets their gid in `open_group`.
             undo.callback(artist.set_gid, artist.get_gid())
             artist.set_gid(SERIES + name)
         recorder = _Recorder(figure)
@@ -108,7 +110,9 @@ def _read_axis(figure: Figure, ax: Axes) -> TimeAxis:
 
 
 def _raise_text_above_curtain(shape: Shape, axis: TimeAxis | None) -> Shape:
-    """A text among the data appears as a whole, when the time reaches it."""
+    """Lift a text above the curtain that hides the future, which would cut it in two. A text among
+    the data then appears as a whole, when the time reaches it.
+    """
     if axis is None or shape.layer == NOTES or not isinstance(shape, Label):
         return shape
     assert isinstance(shape.x, float), shape
@@ -174,6 +178,7 @@ class _Recorder(RendererBase):
     ) -> None:
         style = self._read_style(gc, rgbFace)
         if not style.get("stroke") and style.get("fill", "paper") == "paper":
+            # The path is invisible, or is a background in the color of the paper.
             return
         strokes = list(self._flatten_path(gc, path.transformed(transform), is_area="fill" in style))
         xs = {x for stroke in strokes for x, _ in stroke}
@@ -192,11 +197,13 @@ class _Recorder(RendererBase):
 
     def _read_style(self, gc: GraphicsContextBase, face: Any) -> dict[str, Any]:
         style: dict[str, Any] = {}
-        if gc.get_linewidth() and gc.get_rgb()[3]:
+        stroke_alpha = gc.get_rgb()[3]
+        if gc.get_linewidth() and stroke_alpha:
+            _, dash_pattern = gc.get_dashes()
             style["stroke"] = _find_role(to_hex(gc.get_rgb()), self._theme)
             style["width"] = float(self.points_to_pixels(gc.get_linewidth()))
-            style["dashed"] = gc.get_dashes()[1] is not None
-            style["opacity"] = float(gc.get_rgb()[3])
+            style["dashed"] = dash_pattern is not None
+            style["opacity"] = float(stroke_alpha)
         if face is not None:
             opacity = float(face[3]) if len(face) > 3 else 1.0
             if opacity:
@@ -228,6 +235,7 @@ class _Recorder(RendererBase):
             yield stroke
 
     def _add_shape(self, shape: Shape) -> None:
+        """Record a shape, with an id such as `axis/3/mark` or `series/0/17/curve`."""
         if len(self.shapes) == MAX_RECORDED_SHAPES:
             raise ChartError(
                 f"the chart has more than {MAX_RECORDED_SHAPES} shapes; plot less of the run"
@@ -242,8 +250,7 @@ class _Recorder(RendererBase):
         id_prefix = "axis" if is_ruler else "chart"
         id_suffix = "mark"
         if series:
-            id_prefix = (
-                f"{SERIES}{self._series_numbers.setdefault(series, len(self._series_numbers))}"
-            )
+            series_number = self._series_numbers.setdefault(series, len(self._series_numbers))
+            id_prefix = f"{SERIES}{series_number}"
             id_suffix = "name" if is_text else "curve"
         self.shapes.append(replace(shape, id=f"{id_prefix}/{len(self.shapes)}/{id_suffix}"))

@@ -28,7 +28,7 @@ INK_BLACK = {"#000000": PAPER["dark"]["ink"], "BLACK": PAPER["dark"]["ink"]}
 """Matplotlib's default black, replaced like ink."""
 
 COLOUR = re.compile(r"""((?<![\w-])fill(?:=["']|: ?)|)(#[0-9a-fA-F]{6})\b""")
-"""Matches a color. The first group is empty unless it is a fill color."""
+"""Matches a color (group 2). Group 1 is the `fill="` or `fill: ` before it, or else empty."""
 
 LETTERS = re.compile(
     r"""<text\b[^>]*>|<g id="text_\d+">(?P<box>\s*<g id="patch_\d+">.*?</g>)?.*?</g>\s*</g>""",
@@ -53,26 +53,29 @@ def recolor_svg(svg: str, theme: Theme) -> str:
     parts = []
     last = 0
     for match in LETTERS.finditer(svg):
+        # The box behind a text is recolored like any other shape.
         begin = match.end("box") if match["box"] else match.start()
         parts += [
             _replace_colors(svg[last:begin]),
-            _replace_colors(svg[begin : match.end()], keep_white=True),
+            _replace_colors(svg[begin : match.end()], is_text=True),
         ]
         last = match.end()
     return "".join([*parts, _replace_colors(svg[last:])])
 
 
-def _replace_colors(text: str, *, keep_white: bool = False) -> str:
+def _replace_colors(svg: str, *, is_text: bool = False) -> str:
+    """Recolor a piece of SVG. In text, white stays white, and colors are made readable."""
+
     def to_dark(match: re.Match[str]) -> str:
         fill_prefix, color = match.groups("")
         name = color.upper()
-        if keep_white and fill_prefix and name == PAPER["light"]["paper"]:
+        if is_text and fill_prefix and name == PAPER["light"]["paper"]:
             return match[0]
-        if keep_white and fill_prefix and name in PALETTE.values():
+        if is_text and fill_prefix and name in PALETTE.values():
             return fill_prefix + readable(name, "dark")
         return fill_prefix + (LIGHT_TO_DARK.get(name) or INK_BLACK.get(name) or color)
 
-    return COLOUR.sub(to_dark, text)
+    return COLOUR.sub(to_dark, svg)
 
 
 SWITCH = """<style>

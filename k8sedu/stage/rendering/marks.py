@@ -157,7 +157,9 @@ class Mark(NamedTuple):
         scale = zoom.scale
         numbers = tuple(scale * number for number in self.numbers)
         if self.kind == "arc":
-            numbers = numbers[0], self.numbers[1]  # the sweep is an angle, so it is not scaled
+            radius, sweep = self.numbers
+            numbers = scale * radius, sweep  # the sweep is an angle, so it is not scaled
+        # The size of a path is its scale, and 0 means that it has not been scaled.
         size = (self.style.size or 1) if self.kind == "path" else self.style.size
         dashes = tuple(round(scale * length) for length in self.style.dashes)
         style = self.style._replace(

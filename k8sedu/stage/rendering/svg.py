@@ -38,6 +38,8 @@ HEADER = 52.0
 TITLE_SIZE = 17
 LINE_OF_TITLE = 22.0
 LINE_OF_CAPTION = 20.0
+_CAPTION_PADDING = 32
+"""How much narrower the lines of a caption are than the width given to `_wrap_caption`."""
 
 
 def still(
@@ -60,7 +62,7 @@ def still(
     """
     pen = Pen(time_us, theme, language)
     inner_width = full_width(scene)
-    caption = _wrap_caption(scene, pen, inner_width + 32, 14)
+    caption = _wrap_caption(scene, pen, inner_width + _CAPTION_PADDING, 14)
     name = text_at(scene.title or title, time_us, language)
     headline = wrap(name, inner_width / BOLD, TITLE_SIZE)
     header_height = 20 + LINE_OF_TITLE * len(headline) if name or scene.subtitle else 8.0
@@ -72,9 +74,8 @@ def still(
     for row, line in enumerate(balance_bold_markers(caption)):
         baseline = header_height + 16 + LINE_OF_CAPTION * row
         parts.append(_draw_caption_line(line, margin, baseline, 14))
-    parts.append(
-        f'<g transform="translate({format_svg_number(margin)},{format_svg_number(top)})">{_draw_stage(scene, pen)}</g>'
-    )
+    transform = f"translate({format_svg_number(margin)},{format_svg_number(top)})"
+    parts.append(f'<g transform="{transform}">{_draw_stage(scene, pen)}</g>')
     if scene.card_width:
         parts.append(_draw_card(scene, pen, (margin, top), selected))
     label = name or pen.resolve_text(scene.caption).replace("**", "")
@@ -96,7 +97,8 @@ def _draw_stage(scene: Scene, pen: Pen) -> str:
     if scene.viewport is None:
         return shapes
     x, y, scale = zoom_of(scene)
-    return f'<g transform="translate({format_svg_number(x)},{format_svg_number(y)}) scale({scale:.4g})">{shapes}</g>'
+    transform = f"translate({format_svg_number(x)},{format_svg_number(y)}) scale({scale:.4g})"
+    return f'<g transform="{transform}">{shapes}</g>'
 
 
 def film_strip(
@@ -116,8 +118,9 @@ def film_strip(
     frames = [_require_frame(document, step) for step in steps]
     cell = Cell(frames[0].scene, columns)
     language = language or document.language
+    caption_width = cell.width + _CAPTION_PADDING
     captions = [
-        _wrap_caption(frame.scene, Pen(frame.time_us, theme, language), cell.width + 32, 13)
+        _wrap_caption(frame.scene, Pen(frame.time_us, theme, language), caption_width, 13)
         for frame in frames
     ]
     cell_height = cell.stage_height + 34 + 20 * max(map(len, captions))
@@ -211,9 +214,8 @@ def _draw_header(pen: Pen, headline: list[str], side_note: str, width: float, ma
     for row, line in enumerate(headline):
         if line:
             y = 36 + LINE_OF_TITLE * row
-            parts.append(
-                f'<text x="{format_svg_number(margin)}" y="{format_svg_number(y)}" {font}>{escape(line)}</text>'
-            )
+            position = f'x="{format_svg_number(margin)}" y="{format_svg_number(y)}"'
+            parts.append(f"<text {position} {font}>{escape(line)}</text>")
     free_width = width - 2 * margin - GAP - widest(headline[0], TITLE_SIZE, weight=600)
     if side_note and widest(side_note) <= free_width:
         parts.append(
@@ -230,7 +232,8 @@ def _draw_card(scene: Scene, pen: Pen, origin: tuple[float, float], selected: st
     border = f'<rect x="{x}" y="{y}" width="{width}" height="{height}" {style}/>'
     parts = [border, f'<g transform="translate({x},{y})">{shapes_to_svg(scene.card, pen)}</g>']
     if rule:
-        d = f"M{format_svg_number(rule.x)},{format_svg_number(rule.y)}h{format_svg_number(rule.numbers[2])}"
+        _, _, length, _ = rule.numbers
+        d = f"M{format_svg_number(rule.x)},{format_svg_number(rule.y)}h{format_svg_number(length)}"
         parts.append(f'<path d="{d}" stroke="{rule.style.stroke}"/>')
     return "".join([*parts, *(_draw_detail(text, pen) for text in texts)])
 
@@ -240,15 +243,17 @@ def _draw_detail(mark: Mark, pen: Pen) -> str:
     attributes = "" if mark.style.fill == pen.colour("ink") else f' fill="{mark.style.fill}"'
     if mark.style.anchor == "end":
         attributes += ' text-anchor="end" font-variant-numeric="tabular-nums"'
-    return f'<text x="{format_svg_number(mark.x)}" y="{format_svg_number(mark.y)}"{attributes}>{escape(mark.text)}</text>'
+    position = f'x="{format_svg_number(mark.x)}" y="{format_svg_number(mark.y)}"'
+    return f"<text {position}{attributes}>{escape(mark.text)}</text>"
 
 
 def _wrap_caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str]:
     text = text_at(scene.caption, pen.time_us, pen.language)
-    lines = wrap(text, width - 32, size) if text else []
+    max_width = width - _CAPTION_PADDING
+    lines = wrap(text, max_width, size) if text else []
     # Bold letters are wider than `wrap` assumes. The margin usually has room for the difference.
-    if any(_line_width(line, size) > width - 32 + MARGIN for line in balance_bold_markers(lines)):
-        return wrap(text, (width - 32) / BOLD, size)
+    if any(_line_width(line, size) > max_width + MARGIN for line in balance_bold_markers(lines)):
+        return wrap(text, max_width / BOLD, size)
     return lines
 
 

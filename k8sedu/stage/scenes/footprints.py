@@ -47,6 +47,9 @@ class Footprint(NamedTuple):
 def list_footprints(shapes: tuple[Shape, ...], time_us: int) -> list[Footprint]:
     """Return what can be seen of shapes: neither a time axis's curtain, nor what it covers.
 
+    The curtain is the rectangle that hides the time ahead of the playhead. Its id ends in "/ahead",
+    and it covers the layers below `CURTAIN`.
+
     >>> group = Group("a", 100, 0, (Rect("b", 1, 2, 3, 4), Rect("c", 0, 0, 9, 9, opacity=0)))
     >>> [footprint.box for footprint in list_footprints((group,), 0)]
     [Box(x=101, y=2, w=3, h=4)]
@@ -138,7 +141,9 @@ def _enclose_points(points: Iterable[Point]) -> Box:
 def rewrite_shapes(
     shapes: tuple[Shape, ...], rewrite: Callable[[Shape], Shape | None]
 ) -> tuple[Shape, ...]:
-    """Replace or remove shapes at any depth. A group that does not change stays the same object."""
+    """Replace or remove shapes at any depth. A group that does not change stays the same object,
+    and an empty one is removed.
+    """
     new_shapes = []
     for shape in filter(None, map(rewrite, shapes)):
         if not isinstance(shape, Group):

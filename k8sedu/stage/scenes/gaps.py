@@ -45,7 +45,8 @@ class Extents:
         if entry is None:
             # The entry keeps the shape alive, or another one could get its `id`.
             entry = self._cache[id(shape)] = shape, self._measure_new(shape)
-        return entry[1]
+        _, extent = entry
+        return extent
 
     def measure_all(self, shapes: Iterable[Shape], x: float = 0, y: float = 0) -> Extent:
         """Return the extent of the shapes of a group that stands at (x, y)."""
@@ -92,6 +93,7 @@ class Gaps:
         if self.edges is None:
             return
         left, top, right, bottom = self.edges
+        # Go down the rows. An empty row at the very bottom ends the last strip.
         filled_to_y = top
         for upper, lower in [*sorted(rows), (bottom, bottom)]:
             if upper - filled_to_y > MIN_STRIP_HEIGHT:
@@ -113,6 +115,7 @@ class Gaps:
         return replace(scene, shapes=shapes, axis=axis)
 
     def _measure_rise(self, y: float) -> float:
+        """Return how far a point moves up: the total height of the strips above it."""
         return sum(min(y, bottom) - top for top, bottom in self._strips if top < y)
 
     def _shift_up(self, y: float) -> float:
@@ -139,6 +142,7 @@ class Gaps:
         if lost_height and isinstance(shape, Rect):
             shape = replace(shape, h=_decrease_by(shape.h, lost_height))
         elif lost_height and isinstance(shape, Path):
+            # Only a backdrop can reach across a strip, and backdrops are rectangular.
             outline = rectangle_path(
                 round(right - left, 2), round(bottom - top - lost_height, 2), 0
             )

@@ -1,4 +1,8 @@
-"""Hide some parts of a scene, or dim all but some."""
+"""Hide some parts of a scene, or dim all but some.
+
+The *owners* of a shape are the parts that it belongs to. It is drawn only if all of them are
+visible. A shape without owners inherits those of its group.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +63,8 @@ class Mask:
         if id(shape) not in self._cache:
             # The entry keeps the shape alive, or another one could get its `id`.
             self._cache[id(shape)] = shape, self._prune_shape(shape, frozenset())
-        return self._cache[id(shape)][1]
+        _, pruned = self._cache[id(shape)]
+        return pruned
 
     def _prune_shape(self, shape: Shape, group_owners: frozenset[str]) -> Shape | None:
         """Return a shape without its hidden contents, or None if nothing of it is visible."""
@@ -77,7 +82,7 @@ class Mask:
 
 def dim_around(scene: Scene, parts: Parts, names: frozenset[str], patterns: Iterable[str]) -> Scene:
     """Return a scene in which only these parts and patterns of ids keep their opacity."""
-    # A dimmed curtain would let the future show through.
+    # The curtain ("…/ahead") hides the future on a time axis. Dimmed, it would let that show.
     in_focus = compile_pattern("|".join(["[^/]+/ahead", *patterns]))
 
     def dim(shape: Shape, group_owners: frozenset[str]) -> Iterator[Shape]:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 
 COMMAND = re.compile(r"([MLHVCSQTAZ])([^MLHVCSQTAZ]*)", re.IGNORECASE)
+"""The letter of a path command and its arguments, as in `L10,20`."""
 NUMBER = re.compile(r"-?(?:\d*\.\d+|\d+)(?:e[-+]?\d+)?")
 ARGUMENTS = {"H": 1, "V": 1, "C": 6, "S": 4, "Q": 4, "A": 7}
 """How many numbers a command takes, if not two."""
@@ -21,6 +22,7 @@ def format_svg_number(value: float) -> str:
     >>> format_svg_number(3.0), format_svg_number(2.345), format_svg_number(-0.001)
     ('3', '2.35', '0')
     """
+    # A half that is stored slightly too low, such as 2.675, must still round up.
     text = f"{value + 1e-9:.2f}".rstrip("0").rstrip(".")
     return "0" if text == "-0" else text
 
@@ -90,10 +92,13 @@ def path_points(d: str) -> Iterator[tuple[float, float]]:
             x, y = start
         # A command can repeat its arguments, which end with x and y. Lowercase means relative.
         for end in range(arity, len(numbers) + 1, arity):
+            arguments = numbers[end - arity : end]
             if command != "V":
-                x = numbers[end - min(arity, 2)] + (x if letter.islower() else 0)
+                x_argument = arguments[0] if command == "H" else arguments[-2]
+                x = x_argument + (x if letter.islower() else 0)
             if command != "H":
-                y = numbers[end - 1] + (y if letter.islower() else 0)
+                y = arguments[-1] + (y if letter.islower() else 0)
+            # Only the first point of an M begins a subpath; further points are lines.
             if command == "M" and end == arity:
                 start = x, y
             yield x, y

@@ -121,7 +121,9 @@ class Parts:
         return frozenset(name for name in requested if hidden.isdisjoint(self._walk_needs(name)))
 
     def detach(self, wanted: frozenset[str], dismissed: frozenset[str]) -> Parts:
-        """Return these parts without the dismissed needs that the wanted ones can do without."""
+        """Return these parts with other `needs`: if all that a detachable part is drawn on is
+        `dismissed`, it is drawn on its first alternative whose parts are all `wanted`.
+        """
         needs = dict(self.needs)
         for name, choices in self.detachable.items():
             if dismissed.issuperset(needs[name].split()):

@@ -27,9 +27,8 @@ def widest(text: str | Words, size: float = 13, *, weight: int = 400) -> float:
     30.0
     """
     texts = text if isinstance(text, Words) else (text,)
-    return max(text_width(translation, size) for translation in texts) * (
-        BOLD if weight >= 600 else 1.0
-    )
+    weight_factor = BOLD if weight >= 600 else 1.0
+    return max(text_width(translation, size) for translation in texts) * weight_factor
 
 
 @lru_cache(maxsize=8192)
@@ -113,6 +112,7 @@ def balance_bold_markers(lines: list[str]) -> list[str]:
 
 @cache
 def _letter_width(char: str) -> float:
+    """Return a width as a share of the font size. "W" and "F" are wide and full-width letters."""
     if unicodedata.east_asian_width(char) in "WF":
         return 1.0
     if char in "ijlIt.,:;'’|!()[] f·":
@@ -123,7 +123,10 @@ def _letter_width(char: str) -> float:
 
 
 def _split_at_breaks(text: str) -> list[str]:
-    """Split a text into spaces, and words or Chinese characters with their punctuation."""
+    """Split a text into spaces, and words or Chinese characters with their punctuation.
+
+    For example, "索引（next）， n1" gives "索", "引", "（next），", " " and "n1".
+    """
     return re.findall(
         r"[（《“‘]*(?:[\u2e80-\u9fff\uff00-\uffef]|[^\s\u2e80-\u9fff\uff00-\uffef]+)"
         r"[，。：；、！？）》”’]*|\s+",

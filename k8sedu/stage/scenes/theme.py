@@ -3,10 +3,12 @@
 The palette is by Okabe and Ito, whose colors are distinguishable with any kind of color vision.
 Terms cycle through it, with olive in the place of sky, whose tint looks like that of blue.
 
-`on:` is a readable text color on a role (with a contrast of at least 4.5 :
-1, tested for every role). `tint:` is a pale, opaque version of a color, so that a pale box hides
-the lines behind it; `wash:` is paler still, for the ground of a whole area. `text:` is the shade of
-a color in which text can be read on paper, on any wash, and on its own tint.
+A *role* is the name of a color, such as "ink", "blue" or "term-3". It can have a prefix:
+
+- `on:` is a readable text color on the role, with a contrast of at least 4.5:1.
+- `tint:` is a pale version. It is opaque, so that a pale box hides the lines behind it.
+- `wash:` is paler still, for the background of a whole area.
+- `text:` is a shade that can be read on paper, on any wash, and on the role's own tint.
 
 Source: Okabe and Ito, "Color Universal Design" (2008); WCAG 2.1, relative luminance and contrast
 ratio.
@@ -74,6 +76,7 @@ DARK_INK = "#111418"
 LIGHT_INK = "#FFFFFF"
 TINT = {"light": 0.28, "dark": 0.34}
 WASH = {"light": 0.09, "dark": 0.13}
+"""The share of the color in a tint and in a wash. The rest is paper."""
 SHADES = ("tint", "wash", "on", "text")
 MIN_TEXT_CONTRAST = 4.6
 """Minimum contrast of text, slightly above 4.5."""

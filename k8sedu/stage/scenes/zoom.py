@@ -127,11 +127,9 @@ def _iterate_edges(shapes: Iterable[Shape]) -> Iterator[Edges]:
             yield _translate_edges((0, 0, 0, 0), shape.x1, shape.y1)
             yield _translate_edges((0, 0, 0, 0), shape.x2, shape.y2)
         elif isinstance(shape, Rect):
-            # A curtain shrinks while it moves, so each end has its own size.
-            for ends in zip(
-                *map(_start_and_end, (shape.x, shape.y, shape.w, shape.h)), strict=True
-            ):
-                x, y, w, h = ends
+            # A rectangle may shrink while it moves, so measure it at the start and at the end.
+            endpoints = map(_start_and_end, (shape.x, shape.y, shape.w, shape.h))
+            for x, y, w, h in zip(*endpoints, strict=True):
                 yield x, y, x + w, y + h
         elif isinstance(shape, Label):
             edges = measure_text(shape.text, shape.size, shape.weight, shape.anchor)
@@ -149,6 +147,7 @@ def _iterate_edges(shapes: Iterable[Shape]) -> Iterator[Edges]:
 def measure_text(text: Text, size: float, weight: int, anchor: str) -> Edges:
     """Return the edges of a text around its anchor, in any language and at any time."""
     if isinstance(text, Countdown):
+        # Leave room for three digits.
         text = text.at(text.due_us - 999 * text.unit_us)
     width = widest(text, size, weight=weight)
     left = -width * LEFT_OF_ANCHOR[anchor]

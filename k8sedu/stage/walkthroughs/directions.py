@@ -1,4 +1,10 @@
-"""Read the names in a sentence's `show`, `hide`, `focus` and `note`, and report the wrong ones."""
+"""Read the names in a sentence's `show`, `hide`, `focus` and `note`, and report the wrong ones.
+
+A name means a *part* of the picture ("timers"), a *thing* in it ("n1"), or any *label* that can be
+read there. `follower@n2` is the label "follower" at n2. The key of a note can also be a moment
+(`1.5s`, `n1@now`), several names (`n1, n2`) or an arrow (`n1 -> n2`). A *form* is the layout for a
+page, a slide or a phone.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +47,7 @@ class Note(NamedTuple):
     kind: Literal["label", "bracket", "arrow", "step"] = "label"
     """A "step" is the label that the walkthrough itself gives to the step of a sentence."""
     is_kept: bool = False
+    """Whether the note stays for later sentences."""
 
     @property
     def address(self) -> str:
@@ -64,6 +71,9 @@ class Reader:
         self._parts = parts
         self._place = place
 
+    def _get_first_picture(self) -> Picture:
+        return next(iter(self._pictures()))
+
     def split(self, given: object) -> list[str]:
         """Return the names in a text or a list. A comma within a label does not separate names."""
         values = self._place.values
@@ -80,17 +90,20 @@ class Reader:
         return names
 
     def _is_one_label(self, pieces: list[str]) -> bool:
+        """Return whether the pieces between some commas are together the text of one label."""
         labels = [piece for piece in pieces if not is_part(piece, self._parts)]
         names = list(map(self.look_up, labels))
         if all(name and name.is_thing for name in names):
+            # "n1, n2" is two servers, even if a label has this very text.
             return False
         if all(name and name.is_whole for name in names):
+            # Each piece is a label by itself, so only an exact match may join them.
             return self._is_whole_label(", ".join(pieces))
         whole_name = self.look_up(", ".join(pieces))
         return bool(whole_name and whole_name.wordings)
 
     def _is_whole_label(self, text: str) -> bool:
-        return any(reads_as(label.text, text) for label in next(iter(self._pictures())).labels)
+        return any(reads_as(label.text, text) for label in self._get_first_picture().labels)
 
     def list_meanings(self, given: object) -> list[str]:
         """Return the names in a text. "n1, n2" means two servers, and any label with this text."""
@@ -132,8 +145,10 @@ class Reader:
         return name._replace(wordings=tuple(dict.fromkeys([*name.wordings, *texts])))
 
     def _suggest_names(self, text: str) -> str:
-        picture = next(iter(self._pictures()))
-        owner = picture.look_up(text.rpartition("@")[2].strip()) if "@" in text else None
+        """Return the end of the error message for an unknown name, with its leading punctuation."""
+        picture = self._get_first_picture()
+        _, at_sign, owner_text = text.rpartition("@")
+        owner = picture.look_up(owner_text.strip()) if at_sign else None
         if owner and owner.is_thing:
             texts = (mark.text.en for mark in picture.list_thing_shapes(owner) if mark.text)
             distinct_texts = list(dict.fromkeys(texts))
@@ -166,6 +181,7 @@ class Reader:
             key = ", ".join(map(str, raw_key)) if isinstance(raw_key, tuple) else str(raw_key)
             key = fill_in(key, self._place.values).strip()
             words = Words("", "")
+            # An empty text is allowed: the note then only marks its targets.
             if text not in ("", words):
                 words = write_words(text, self._place.values, limits.NOTE_LENGTH, "a note's length")
             # A note is bold as a whole.
@@ -175,6 +191,7 @@ class Reader:
     def _resolve_targets(self, note: Note) -> Note:
         """Return a note with the targets and the kind that its key describes."""
         ends = ARROW.split(note.key)
+        # A label may itself contain an arrow sign.
         if len(ends) > 1 and not self.look_up(note.key):
             targets = tuple(map(self._read_target, ends))
             if len(targets) != 2 or targets[0] == targets[1]:
@@ -188,7 +205,8 @@ class Reader:
         return note._replace(targets=targets, kind="bracket" if is_framed else "label")
 
     def _check_ends(self, key: str, targets: Iterable[Target]) -> None:
-        picture = next(iter(self._pictures()))
+        """Raise an error if one end of an arrow is a part that contains the other end."""
+        picture = self._get_first_picture()
         names = [target.name for target in targets if target.name]
         for part, other in permutations(filter(picture.find_again, names), 2):
             end = picture.locate_part(other) if other.is_part else picture.find_again(other)[0].box
@@ -202,8 +220,9 @@ class Reader:
         """Parse `name`, `1.5s`, `now` or `name@1.5s`. A label may look like a time, too."""
         row, _, moment = (piece.strip() for piece in text.rpartition("@"))
         if moment == NOW or TIME.fullmatch(moment):
-            axis = next(iter(self._pictures())).scene.axis
+            axis = self._get_first_picture().scene.axis
             name = self.look_up(text)
+            # A tick label of the axis stands for its moment, so it does not count as a label.
             is_label = (
                 name
                 and name.is_whole
@@ -227,7 +246,7 @@ class Reader:
         """A note can be about a whole part, unless a label has the same name."""
         if text not in self._parts.names or ((label := self.look_up(text)) and label.is_whole):
             return None
-        shapes = next(iter(self._pictures())).scene.shapes
+        shapes = self._get_first_picture().scene.shapes
         return Name(text, is_part=True) if text in self._parts.find_drawn(shapes) else None
 
 

@@ -1,5 +1,8 @@
 """Draw the shots of a walkthrough in one form: for a page, a slide or a phone.
 
+A *shot* is the plan for one frame. It either shows a sentence, or is part of the motion that leads
+to the next sentence. `number` is always an index into the shots.
+
 The view arranges each shot for its visible parts, and a mask removes the others. While the parts
 stay the same, so do their places and the zoom.
 """
@@ -47,8 +50,8 @@ class Drawing:
         self._sentences = [number for number, shot in enumerate(shots) if shot.is_sentence]
         self._title = title
         self._placements: dict[int, Placements] = {}
-        self._stage = partial(stage, form)
-        self._mask: Callable[[frozenset[str]], Mask] = cache(partial(Mask, film.parts))
+        self._get_staged_frames = partial(stage, form)
+        self._get_mask: Callable[[frozenset[str]], Mask] = cache(partial(Mask, film.parts))
         self.draw_frame = cache(self._draw_frame)
         self.count_names = cache(self._count_names)
         self._mask_step_cached = cache(self._mask_step)
@@ -77,7 +80,7 @@ class Drawing:
         elif shot.focus or shot.notes:
             goal = self.draw_frame(self.find_sentence(number)).scene
             scene = point_ahead(scene, shot, self._parts, goal)
-        source = self._stage(shot.visible)[shot.place.frame]
+        source = self._get_staged_frames(shot.visible)[shot.place.frame]
         return Frame(
             shot.place.time_us,
             source.kind,
@@ -99,6 +102,7 @@ class Drawing:
             if not any(note in other_notes for note in notes):
                 continue
             if other < number:
+                # Drawing a frame, which is cached, records its placements.
                 self.draw_frame(other)
                 earlier = self._placements[other]
             else:
@@ -133,7 +137,9 @@ class Drawing:
         for visible, shots in groupby(self._shots, lambda shot: shot.visible):
             scenes = [next(masked_scenes) for _ in shots]
             first_scene = scenes[0]
-            previous_area = layout[-1][1] if previous_parts and previous_parts <= visible else None
+            previous_area = None
+            if previous_parts and previous_parts <= visible:
+                _, previous_area = layout[-1]
             if self._parts.is_whole(visible):
                 area = Box(0, 0, first_scene.width, first_scene.height)
             elif self._parts.has_rows:
@@ -145,22 +151,27 @@ class Drawing:
             if first_scene.axis is not None:
                 area = area._replace(x=0, w=first_scene.width)  # a time keeps its place
             layout += ((scene, area) for scene in scenes)
+            # An empty picture gets the whole paper, which the next view must not inherit.
             previous_parts = visible if any(scene.shapes for scene in scenes) else frozenset()
         return layout
 
     def _mask_step(self, visible: frozenset[str], step: int) -> Scene:
-        return self._mask(visible).apply(self._stage(visible)[step].scene)
+        return self._get_mask(visible).apply(self._get_staged_frames(visible)[step].scene)
 
     def _draw_visible(self, shot: Shot) -> Scene:
         return hide_names(self._draw_parts(shot), shot.hidden, self._parts, shot.place.time_us)
 
     def _draw_parts(self, shot: Shot) -> Scene:
-        frames = self._stage(shot.visible)
+        """Return a shot's visible parts. Time stands still at a sentence, so the `fleeting` part
+        (the messages) gets trails there.
+        """
+        frames = self._get_staged_frames(shot.visible)
         scene = self._mask_step_cached(shot.visible, shot.place.frame)
         if not shot.is_sentence or self._parts.fleeting not in shot.visible:
             return scene
         trails = draw_current_trails(scene, shot.place.time_us)
         if self._parts.fleeting in (*shot.added, *shot.focus) and not trails:
+            # The sentence is about messages, but none is in flight.
             trails = draw_last_trails(frames, shot.place.frame)
             scene = add_row(scene, LAST_MESSAGES, (trail.label for trail in trails))
         return replace(scene, shapes=(*scene.shapes, *trails))

@@ -1,4 +1,7 @@
-"""Remove labels and things from a picture by their names, and from its description, too."""
+"""Remove labels and things from a picture by their names, and from its description, too.
+
+`names` explains the terms: label, thing, mark and box.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ def hide_names(scene: Scene, names: Sequence[Name], parts: Parts, time_us: int) 
     hidden_ids |= {
         shape.id for shape in shapes for name in names if _has_name(shape, name, time_us)
     }
+    # A line of a wrapped text stays, even if it happens to equal a name.
     hidden_ids -= collect_ids(line for name in names for line in picture.find_namesakes(name))
     for label in [label for label in picture.labels if label.shape.id in hidden_ids]:
         hidden_ids |= collect_ids(_list_dependent_shapes(picture, label, hidden_ids))
@@ -84,6 +88,7 @@ def _list_dependent_shapes(
 @lru_cache(maxsize=1024)
 def _hide_facts(row: StateRow, names: tuple[Name, ...]) -> StateRow | None:
     """Remove the facts that repeat a hidden label, because they could give an answer away."""
+    # A name such as `follower@n2` applies only to the rows about n2.
     relevant_names = [
         name for name in names if not name.neighbor or mentions(row.text, name.neighbor)
     ]

@@ -1,4 +1,12 @@
-"""Find what a name means in a picture. Whatever can be read there is a name."""
+"""Find what a name means in a picture. Whatever can be read there is a name.
+
+A *mark* is any visible shape with its bounds (a `Footprint`), and a *label* is a mark with text.
+`shape.label` is something else: the shape's tooltip. A *thing* is an object that the view declares,
+such as a server, and a *part* is a class of shapes, such as all timers. The *box* of a label is the
+rectangle or circle behind it. `Box.level` is the y of a center.
+
+Ids are paths, and show what belongs together: `node/n1/name` is the title of `node/n1`.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +41,7 @@ OVERHANG = 8
 """How far the estimated width of a label may reach beyond its box."""
 ICON_GAP = 9
 TYPED_FORMS = str.maketrans("’‘“”−–、", "''\"\"--,", "\u2060")
+"""Maps typographic punctuation to what a keyboard has, and removes the invisible word joiner."""
 CAPTION_ID = re.compile(r"(.+)/(?:text|name|label)(?:#.*)?")
 """The id of a label that names the shapes whose ids begin like its own."""
 
@@ -46,10 +55,10 @@ class Name(NamedTuple):
     is_whole: bool = False
     """Whether it was a whole label. Then it never means a part of another one."""
     is_single: bool = False
-    """Whether it means only the label in `ids`, of several with this text."""
+    """Whether it means only the label in `ids`, of several with this text, as in `follower@n2`."""
     is_thing: bool = False
     neighbor: str = ""
-    """What the author has named to single a label out."""
+    """The text after the `@`."""
     is_part: bool = False
     wordings: tuple[Words, ...] = ()
     """The whole texts of these labels."""
@@ -83,9 +92,11 @@ def mentions(text: str | Words | None, phrase: str) -> bool:
 @lru_cache(maxsize=1024)
 def _compile_phrase(phrase: str) -> re.Pattern[str]:
     normalized = normalize(phrase)
+    # Only an ASCII word or a path needs a boundary, because Chinese has none between its words.
     lookbehind = r"(?<!\w)" if re.match(r"[\w/]", normalized, re.ASCII) else ""
     lookahead = r"(?!\w)" if re.search(r"\w$", normalized, re.ASCII) else ""
     if normalized.isdigit():
+        # "1" is not in "web-1", "0.1" or "1.5".
         lookbehind = r"(?<![\w.-])"
         lookahead = r"(?!\w|\.\d)"
     return re.compile(lookbehind + re.escape(normalized) + lookahead, re.ASCII)
@@ -102,6 +113,7 @@ def _is_abbreviation(label: Footprint, name: str) -> bool:
     if label.shape.label:
         return False  # the tooltip has the whole name, so there is nothing to guess
     for wording in label.text or ():
+        # `normalize` turns "…" into three dots.
         pieces = normalize(wording).split("...")
         if any(pieces) and re.fullmatch(".+".join(map(re.escape, pieces)), normalize(name)):
             return True
@@ -241,8 +253,10 @@ class Picture:
             or reads_as(label.shape.label, text)
             or _omits_noun(label, text)
         ]
+        # If a title has this text, a line of a wrapped paragraph matches only by accident.
         if not thing_label_ids and any(TITLE_ID.fullmatch(label.shape.id) for label in labels):
             labels = [label for label in labels if not self._is_fragment(label)]
+        # False sorts first: prefer the visible text, then things, then names, then large letters.
         return sorted(
             labels,
             key=lambda label: (
@@ -321,6 +335,7 @@ class Picture:
             return True
         if self.parts.ids or not box.shape.stroke:
             return False
+        # In a picture without declared parts, the topmost text in an outlined box is its title.
         others = (mark for mark in self.list_contents(box) if mark.text and mark is not label)
         return all(mark.box.y > label.box.level for mark in others)
 
@@ -342,7 +357,8 @@ class Picture:
         for line in self.marks:
             if line.segments and not line.shape.id.startswith("axis/"):
                 # The last stroke of an arrowhead begins at its tip.
-                ends = line.segments[0][0], *line.segments[-1]
+                start, _ = line.segments[0]
+                ends = start, *line.segments[-1]
                 if any(holds(reach, Box(*end, 0, 0)) for end in ends):
                     yield from self._list_with_labels(line)
 
@@ -371,6 +387,7 @@ class Picture:
             related_marks = [mark for mark in self.marks if stem.match(mark.shape.id)]
         if any(mark.text and mark is not label for mark in related_marks):
             related_marks = []
+        # A label's arrow has the same id as the label, or the id of its parent.
         stems = label.shape.id, label.shape.id.rpartition("/")[0]
         for line in (mark for mark in self.marks if mark.segments and mark.shape.id in stems):
             related_marks += self._list_with_labels(line)

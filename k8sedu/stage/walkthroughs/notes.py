@@ -1,4 +1,10 @@
-"""Draw the notes of a sentence: labels, brackets and arrows."""
+"""Draw the notes of a sentence: labels, brackets and arrows.
+
+An *anchor* is where a note's target is, and a *stem* is the thin line from the note's text to it.
+Of all possible layouts, the one with the lowest *price* wins (see `room`). A note that is *kept*
+for several sentences reuses its earlier place while that is free. `Box.middle` and `Box.level` are
+the x and y of a center, and a box without a size stands for a point.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +47,7 @@ PADDING = 6
 LINE_HEIGHT = 1.3
 MAX_NOTE_LINES = 3
 SHORTEST_LINE = 55
+"""A text is not wrapped into lines narrower than this, in px."""
 PRICE_OF_LINE = 22
 BRACKET_GAP = 5
 BRACKET_DEPTH = 13
@@ -55,6 +62,7 @@ class Placements:
 
     routes: dict[tuple[Anchor, Anchor], Route] = field(default_factory=dict)
     texts: dict[tuple[Words, Box], tuple[Box, list[Words]]] = field(default_factory=dict)
+    """(Text, box of its target) → the box of the note and its lines."""
 
 
 class Neighbors(NamedTuple):
@@ -142,7 +150,7 @@ class _NoteDrawer:
             tuple(map(self._locate_target, note.targets)) for note in notes if note.kind == "arrow"
         ]
         sizes = [mark.shape.size for mark in picture.marks if isinstance(mark.shape, Label)]
-        self._size = max(median_low(sizes or [LETTER]), LETTER)
+        self._font_size = max(median_low(sizes or [LETTER]), LETTER)
 
     def mark_targets(self, note: Note) -> list[Anchor]:
         """Draw a note's bracket, arrow or dot. Return what its text is attached to."""
@@ -166,6 +174,9 @@ class _NoteDrawer:
         del self.shapes[count:]
 
     def _locate_target(self, target: Target) -> Anchor | None:
+        """Return None if the picture does not show the target. A moment lies on the time axis; with
+        a name, it lies on that curve or in that row.
+        """
         axis = self._picture.scene.axis
         if target.time_us is None:
             return self._locate_name(target.name) if target.name else None
@@ -187,6 +198,7 @@ class _NoteDrawer:
         return [curve for curve in curves if reads_as(curve.shape.label, name.text)]
 
     def _locate_series(self, name: Name, box: Box) -> Anchor:
+        """Return the point in the middle of a curve, or at the playhead if that is earlier."""
         axis = self._picture.scene.axis
         x = min(box.middle, axis.x(self._picture.time_us)) if axis else box.middle
         return Anchor(Box(x, min(self._interpolate_series(name, x), default=box.y), 0, 0))
@@ -209,8 +221,10 @@ class _NoteDrawer:
             return self._locate_series(name, series[0].box)
         label = labels[0]
         if label.segments:
+            # A line, found by its tooltip: point at its middle.
             start, end = label.segments[len(label.segments) // 2]
             return Anchor(Box((start[0] + end[0]) / 2, (start[1] + end[1]) / 2, 0, 0))
+        # Point at the label's whole box, unless the label is just one of several details in it.
         body = picture.find_box(label) or label
         has_neighbors = any(mark.text and mark is not label for mark in picture.list_contents(body))
         is_title = label.shape.id.endswith("/name") or picture.is_title(label, body)
@@ -220,6 +234,7 @@ class _NoteDrawer:
         return Anchor(grow(body.box, 1), is_round=isinstance(body.shape, Circle))
 
     def _mark_time(self, note_id: str, span: Box) -> Anchor:
+        """Draw a dot for one moment, or a bracket over several."""
         if not span.w and not span.h:
             for label in self._picture.labels:
                 if overlap(label.box, grow(span, DOT)):
@@ -263,7 +278,7 @@ class _NoteDrawer:
     def _fit_frame(self, box: Box) -> Box:
         """Return a frame that includes the short labels it would cut, such as a server's role."""
         frame = grow(box, BRACKET_GAP)
-        reach = grow(frame, 2 * self._size)
+        reach = grow(frame, 2 * self._font_size)
         search_area = frame._replace(y=frame.y - BRACKET_GAP, h=frame.h + 2 * BRACKET_GAP)
         labels = [label.box for label in self._picture.labels if overlap(search_area, label.box)]
         return grow(
@@ -282,6 +297,7 @@ class _NoteDrawer:
 
     def _draw_arrow(self, note_id: str, start: Anchor, end: Anchor) -> list[Anchor]:
         route = self._earlier.routes.get((start, end))
+        # Keep the route of the previous sentence, unless a text now interrupts it.
         if route is None or self.room.cut_line(route.points) != [route.points]:
             route = find_route(self.room, start, end, has_opposite=(end, start) in self._arrows)
         if route is None:
@@ -289,6 +305,7 @@ class _NoteDrawer:
         self.placements.routes[start, end] = route
         self.room.take_arrow(route.points)
         if route.is_detour:
+            # A detour may stop short of its targets, so frames show which they are.
             self._draw_pieces(
                 f"{note_id}/ends", [*list_sides(start.box), *list_sides(end.box)], width=2
             )
@@ -325,14 +342,14 @@ class _NoteDrawer:
             Rect(f"{note_id}/box", *box, r=4, fill=fill, stroke="ink", width=1, layer=LAYER + 1)
         )
         for number, line in enumerate(lines):
-            y = box.level + (number - (len(lines) - 1) / 2) * self._size * LINE_HEIGHT
+            y = box.level + (number - (len(lines) - 1) / 2) * self._font_size * LINE_HEIGHT
             self.shapes.append(
                 Label(
                     f"{note_id}/text/{number}",
                     box.middle,
                     y,
                     line,
-                    size=self._size,
+                    size=self._font_size,
                     weight=WEIGHT,
                     layer=LAYER + 2,
                 )
@@ -340,9 +357,11 @@ class _NoteDrawer:
         return box
 
     def _lay_out(self, text: Words, target: Box, *, is_moment: bool) -> tuple[Box, list[Words]]:
-        earlier = self._earlier.texts.get((text, target))
-        if earlier and self.room.can_write(earlier[0]):
-            return earlier
+        """Return a note's box and lines. Try more lines as long as that could lower the price."""
+        if earlier := self._earlier.texts.get((text, target)):
+            earlier_box, _ = earlier
+            if self.room.can_write(earlier_box):
+                return earlier
         layouts: list[_TextLayout] = []
         for line_count in range(1, MAX_NOTE_LINES + 1):
             wrap_price = (line_count - 1) * PRICE_OF_LINE
@@ -354,8 +373,10 @@ class _NoteDrawer:
                 _break_lines(text.en, line_count), _break_lines(text.zh, line_count), fillvalue=""
             )
             lines = [Words(*pair) for pair in pairs]
-            width = max(widest(line, self._size, weight=WEIGHT) for line in lines) + 2 * PADDING
-            height = len(lines) * self._size * LINE_HEIGHT + PADDING
+            width = (
+                max(widest(line, self._font_size, weight=WEIGHT) for line in lines) + 2 * PADDING
+            )
+            height = len(lines) * self._font_size * LINE_HEIGHT + PADDING
             price, box = self.room.find_place(target, width, height, is_moment=is_moment)
             layouts.append(_TextLayout(price + wrap_price, box, lines))
         best = min(layouts)
@@ -372,6 +393,7 @@ class _NoteDrawer:
         self._draw_segments(f"{make_note_id(note)}/stem", stems, width=1)
 
     def _draw_segments(self, shape_id: str, segments: Iterable[Segment], *, width: float) -> None:
+        """Draw straight lines, with a gap wherever they would cross a text."""
         pieces = (
             piece for segment in segments for piece in self.room.cut_line(sample_line(*segment))
         )

@@ -2,6 +2,9 @@
 
 A view leaves labels out where they crowd, without knowing which ones the sentences need. And a bar
 that begins at the playhead has no width yet.
+
+The *curtain* ("axis/ahead") hides all that lies ahead of the playhead. A *cue* is the line of the
+script or the request that caused a step, and a *sign* is a dot or an icon that marks the step.
 """
 
 from __future__ import annotations
@@ -45,6 +48,7 @@ def uncover_step(picture: Picture, shot: Shot) -> Scene:
         return scene
     time_us = shot.place.time_us
     opening_px = min(HEAD_START, axis.x(shot.next_us or axis.end_us) - axis.x(time_us) - 1)
+    # A place without facts is a plain time, with no step to uncover.
     if not shot.place.facts or opening_px < 0:
         opening_px = 0
     lines = tuple(shape for shape in scene.shapes if shape.id == "axis/playhead")
@@ -59,6 +63,7 @@ def uncover_step(picture: Picture, shot: Shot) -> Scene:
     moving_labels = [
         label for label in labels_ahead if _moves_with_curtain(label.shape, axis.end_us)
     ]
+    # These labels follow the curtain's new edge, as far as the paper allows.
     shifts = {
         label.shape.id: min(opening_px, scene.width - label.box.x - label.box.w)
         for label in moving_labels
@@ -116,6 +121,7 @@ def label_step(picture: Picture, shot: Shot) -> Iterator[Note]:
         mark for mark in picture.marks if mark.box.x < right and left < mark.box.x + mark.box.w
     ]
     signs = [mark for mark in nearby_marks if _is_new_sign(mark.shape, cue.time_us)]
+    # The text is that of the cue, or else the tooltip of the step's sign.
     if cue.text:
         signs = [sign for sign in signs if mentions(sign.shape.label, cue.subject)]
         is_labeled = any(_is_about(mark, cue) for mark in nearby_marks)

@@ -1,4 +1,9 @@
-"""Find the frame to which each sentence of a walkthrough belongs."""
+"""Find the frame to which each sentence of a walkthrough belongs.
+
+A sentence's `at` is a time, "end", a `Step`, a kind of step with names ("deliver c1"), or a line of
+the script. Here, a *step* is an event of the run and a *frame* a picture of the animation; not
+every step has a frame. *Repeats* are the steps in which several replicas handle the same event.
+"""
 
 from __future__ import annotations
 
@@ -57,6 +62,8 @@ class Playhead:
         """The time of an effect that stands for its cause → the time of that cause."""
         self.place = Place(0, film.time_of(0))
         self._script = Script(run) if run else None
+        # What sentences have matched so far, so that the same `at` finds the next occurrence: the
+        # numbers of the lines, and the index of the last step and frame (-1 for none).
         self._used_lines: set[int] = set()
         self._used_step = -1
         self._used_frame = -1
@@ -99,6 +106,7 @@ class Playhead:
 
     @property
     def _now_us(self) -> int:
+        """The time at which a search begins. After a skip to an effect, it is that of the cause."""
         now_us = self.place.time_us if self.place.frame else self._start_us
         return self._causes_us.get(now_us, now_us)
 
@@ -111,11 +119,13 @@ class Playhead:
         return range(max(self.place.frame, self._used_frame + 1), len(self._film.frames))
 
     def _find_next(self, kind: str, *names: str) -> Place | None:
+        """Go to the next step, or else frame, that has this kind and all these names."""
         steps = [step for step in self._steps_ahead() if step.kind == kind]
         # "deliver c1" means a message to c1, and only without one a message from c1.
         for step in sorted(steps, key=lambda step: step.actor not in names):
             if not list_names(step).issuperset(names):
                 continue
+            # Unless a replica is named, an event counts only once, at its first replica.
             if step.actor in names or self._find_repeats(step)[0] is step:
                 return self._enter_step(step)
         if steps:
@@ -172,6 +182,9 @@ class Playhead:
         return {key: value for key, value in details if write_value(value) == name}
 
     def _describe_missing(self, text: str) -> str:
+        """Return the error message for an `at` without a match. It suggests upcoming steps of the
+        same kind or, if there are none, similar kinds and lines.
+        """
         kind = text.split(maxsplit=1)[0]
         steps = [step for step in self._steps_ahead() if step.kind == kind]
         frames = (self._film.frames[number] for number in self._frames_ahead())
@@ -182,9 +195,8 @@ class Playhead:
         actors = [write_value(actor) for next_kind, actor in upcoming if next_kind == kind]
         step_names = {name for step in steps for name in list_names(step)}
         actors += sorted(name for name in step_names if KIND.match(name) and "=" not in name)
-        choices = [f"{kind} {actor}".strip() for actor in dict.fromkeys(actors)][
-            :MAX_SUGGESTED_STEPS
-        ]
+        choices = [f"{kind} {actor}".strip() for actor in dict.fromkeys(actors)]
+        choices = choices[:MAX_SUGGESTED_STEPS]
         kinds = sorted({"end", *(next_kind for next_kind, _ in upcoming if " " not in next_kind)})
         lines = self._script.lines if self._script else []
         texts = [line.beginning for line in lines if (line.time_us or self._now_us) >= self._now_us]
@@ -202,13 +214,13 @@ class Playhead:
         )
 
     def _enter_step(self, step: Step) -> Place:
+        """Mark a step and its frame as used, and return their place. Time never goes back."""
         self._used_step = step.index
         # A picture may show a write only when the other members have it, too.
         window_us = range(step.time_us, step.time_us + SPREAD_US)
         repeats = (repeat for repeat in self._find_repeats(step) if repeat.time_us in window_us)
-        drawn_step = next(filter(self._has_frame, repeats), None) or self._skip_to_effect(
-            step, window_us
-        )
+        drawn_repeat = next(filter(self._has_frame, repeats), None)
+        drawn_step = drawn_repeat or self._skip_to_effect(step, window_us)
         self._used_frame = max(self._find_frame(drawn_step), self.place.frame)
         time_us = max(step.time_us, self.place.time_us, self._film.time_of(self._used_frame))
         facts = self._facts_of(step) if self._facts_of else step.detail
@@ -254,6 +266,7 @@ class Playhead:
         step_indexes = [
             s.index for s in self._steps if (s.time_us, s.kind) == (step.time_us, step.kind)
         ]
+        # If each of these steps has a frame, they correspond in order.
         if len(frame_numbers) == len(step_indexes) and step.index in step_indexes:
             return frame_numbers[step_indexes.index(step.index)]
         return next((n for n in frame_numbers if film.frames[n].actor in list_names(step)), last)

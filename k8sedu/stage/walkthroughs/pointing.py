@@ -82,6 +82,8 @@ def _list_labels(picture: Picture) -> list[StateRow]:
 
 
 def _apply_focus(picture: Picture, shot: Shot) -> Scene:
+    """Dim all but the shot's focus, and add that focus to the description."""
+    # The patterns of the ids that stay bright.
     patterns: list[str] = []
     texts: list[str | Words | None] = []
     link_ends: Counter[str] = Counter()
@@ -101,12 +103,12 @@ def _apply_focus(picture: Picture, shot: Shot) -> Scene:
     patterns += [f"{re.escape(shape_id)}$" for shape_id, ends in link_ends.items() if ends > 1]
     parts = shot.visible.intersection(shot.focus)
     scene = add_row(picture.scene, HIGHLIGHTED, texts)
-    # A phone may have no room for the thing.
+    # If this layout omits all that is in focus, as a phone's may, nothing is dimmed.
     return dim_around(scene, picture.parts, parts, patterns) if parts or patterns else scene
 
 
 def add_row(scene: Scene, subject: Words, texts: Iterable[str | Words | None]) -> Scene:
-    """Describe what a walkthrough adds to a picture, unless that is read by its labels."""
+    """Add a row to the description. A picture without one gets none (see `_list_labels`)."""
     facts = tuple(Fact(text) for text in dict.fromkeys(texts) if text)
     if not facts or not scene.description:
         return scene

@@ -3,6 +3,9 @@
 A note never covers text, or the arrow of a note. Among the free places, it takes the cheapest:
 distance, covered lines and a wider view all have a price, in px of distance. There is always room
 below the picture.
+
+Occupied areas are recorded on a grid of small *cells*. `Box.middle` and `Box.level` are the x and y
+of a center, and a box without a size stands for a point.
 """
 
 from __future__ import annotations
@@ -93,9 +96,11 @@ class Room:
         self._paper = paper
         self._texts = _Cells()
         self._ink = _Cells()
+        """Lines and shapes without text, which a note may cover at a price."""
         self._arrows = _Cells()
         self._arrow_points: list[list[Point]] = []
         self._cards: list[Box] = []
+        """Tall outlined rectangles. A note inside one seems to be about it."""
 
     def take(self, marks: Iterable[Footprint]) -> None:
         """Keep later notes away from these shapes."""
@@ -114,7 +119,9 @@ class Room:
 
     def _take_lines(self, segments: Iterable[Segment]) -> None:
         for start, end in segments:
-            if start[0] == end[0] or start[1] == end[1]:
+            x1, y1 = start
+            x2, y2 = end
+            if x1 == x2 or y1 == y2:
                 self._ink.add(enclose([Box(*start, 0, 0), Box(*end, 0, 0)]))
             else:
                 for point in sample_line(start, end):
@@ -147,7 +154,11 @@ class Room:
     def find_place(
         self, target: Box, width: float, height: float, *, is_moment: bool = False
     ) -> tuple[float, Box]:
-        """Return the price and the place of a note of this size."""
+        """Return the price and the place of a note of this size.
+
+        Start with a place below the picture, and look for a cheaper one in growing rings around the
+        target. A note about a moment should be straight above or below it.
+        """
         best = Box(self.view.middle - width / 2, self.view.y + self.view.h, width, height)
         while not self.can_write(best):
             best = best._replace(y=best.y + CELL)
@@ -177,8 +188,10 @@ class Room:
         return price + self.price_view(box)
 
     def _is_misleading(self, box: Box, target: Box) -> bool:
+        """Return whether a note is on an unrelated card, or nearer another arrow than its own."""
         if any(overlap(card, box) for card in self._list_other_cards([target])):
             return True
+        # The target of an arrow's text is one of that arrow's points.
         center = find_center(target)
         if not any(center in points for points in self._arrow_points):
             return False
@@ -206,6 +219,7 @@ class Room:
         return PRICE_OF_LEAVING_VIEW + excess * PRICE_OF_SHRINKING
 
     def _measure_excess(self, view: Box) -> float:
+        """Return the factor by which a view must shrink to fit the paper; 1 if it fits."""
         return max(view.w / self._paper.w, view.h / self._paper.h, 1)
 
     def price_line(self, points: Iterable[Point]) -> float:

@@ -1,4 +1,9 @@
-"""Find the route of an arrow between two things in a finished picture."""
+"""Find the route of an arrow between two things in a finished picture.
+
+Try a straight line and then ever stronger curves, and take the one with the lowest price (see
+`room`). Between the rows of a crowded table, take a *detour* instead: sideways out of one row, up
+or down, and back into the other. `Box.middle` and `Box.level` are the x and y of a center.
+"""
 
 from __future__ import annotations
 
@@ -13,13 +18,16 @@ from k8sedu.stage.walkthroughs.room import Room, sample_line
 
 END_GAP = 3.5
 BENDS = (0, 16, -16, 34, -34, 60, -60, 90, -90, 130, -130)
+"""How far the middle of a curve is from the straight line, in px."""
 PRICE_OF_BEND = 0.5
 FEWEST_POINTS = 7
 """An arrow between neighbors bends until it is long enough to be seen."""
 LANE = 11
 """How far each of two opposite arrows keeps to its own side."""
 TALLEST_CELL = 32
+"""A taller target is not taken for a cell of a table."""
 DETOURS = (40, -40, 60, -60, 90, -90, 130, -130, 180, -180)
+"""How far to the side of its target the vertical part of a detour is tried, in px."""
 
 
 class Anchor(NamedTuple):
@@ -85,6 +93,7 @@ def _list_curves(room: Room, start: Anchor, end: Anchor, ends: Segment) -> list[
 
 
 def _is_message(start: Anchor, end: Anchor) -> bool:
+    """Return whether an arrow joins moments in two rows of a timeline, as a message does."""
     return start.is_moment and end.is_moment and start.box.y != end.box.y
 
 
@@ -101,6 +110,7 @@ def _is_crowded(room: Room, points: list[Point]) -> bool:
 def _list_detours(room: Room, start: Box, end: Box) -> Iterator[Route]:
     for distance in DETOURS:
         x = end.middle + distance
+        # Each leg runs from the vertical part toward its target, until it meets anything drawn.
         start_leg, end_leg = (
             list(takewhile(room.is_free, sample_line((x, box.level), find_center(box))))
             for box in (start, end)

@@ -78,6 +78,7 @@ class Script:
         )
 
     def _list_spellings(self, text: str) -> list[ScriptLine]:
+        """Return the readings of a text: as written, as "client: command", and as it is stored."""
         parsed_line = _read_line(text)
         spellings = [parsed_line]
         client, colon, command = parsed_line.text.partition(": ")
@@ -87,7 +88,8 @@ class Script:
         system = self._run.system.partition("-")[0]
         with suppress(K8sEduError):  # the beginning of a line need not be valid
             faults = read_faults([text], system)
-            # `crash n1 n2` is complete with its last name, and `until` comes later.
+            # One line can give several faults. Take the last of those that happen first: `n2` in
+            # `crash n1 n2 until 2s`, and not the restarts.
             last = [fault for fault in faults if fault.at_us == faults[0].at_us][-1]
             spellings.append(_read_line(last.format(system))._replace(time_us=parsed_line.time_us))
         return spellings
@@ -102,6 +104,9 @@ class Script:
         return outcome
 
     def _find_beginning(self, number: int) -> Step | None:
+        """Return the step with which a line begins: one that quotes it, or else the most similar
+        step at its time.
+        """
         line = self.lines[number]
         steps = self._run.steps
         later_steps = steps[bisect_left(steps, line.time_us or 0, key=attrgetter("time_us")) :]
@@ -129,7 +134,7 @@ class Script:
         line_steps = []
         start = 0
         for word in first_words:
-            # A watcher gets an event without having asked for it.
+            # Skip watch events: they have a client as their actor, but are not one of its lines.
             steps = (step for step in self._run.steps[start:] if "event" not in step.detail)
             matches = (step for step in steps if word == first_word_of(step))
             line_step = next(matches, None)

@@ -92,7 +92,8 @@ def write_words(
     if len(texts) != len(Words._fields) or not all(texts):
         raise WalkthroughError(f"got {short(text)}, expected a text or Words(english, chinese)")
     limit.check(what, max(map(len, texts)))
-    return Words(fill_in(texts[0], values), fill_in(texts[1], values, "zh"))
+    english, chinese = texts
+    return Words(fill_in(english, values), fill_in(chinese, values, "zh"))
 
 
 def fill_in(text: str, values: Mapping[str, object], language: str = "en") -> str:

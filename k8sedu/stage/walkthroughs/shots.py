@@ -1,4 +1,9 @@
-"""Plan a walkthrough: the moment of each frame, and what it shows."""
+"""Plan a walkthrough: the moment of each frame, and what it shows.
+
+A sentence can show or hide *parts* (classes of shapes, such as "timers") and single *labels*; the
+two are tracked separately. A *form* is the layout for a page, a slide or a phone. A *cue* is the
+line of the script that caused a sentence's step.
+"""
 
 from __future__ import annotations
 
@@ -97,6 +102,7 @@ def _choose_opening_parts(parts: Parts, sentences: Sequence[Say]) -> frozenset[s
     introduced: set[str] = set()
     withdrawn: set[str] = set()
     for sentence in sentences:
+        # A part that is hidden first and shown later must be visible at the start.
         introduced |= set(split_names(sentence.show)) - withdrawn
         withdrawn |= set(split_names(sentence.hide))
     return parts.choose(hide=[TITLE, *introduced.intersection(parts.names)])
@@ -112,9 +118,10 @@ class _Planner:
         self._parts = film.parts
         self._places = places
         self._stage = stage
-        self._visible = opening
-        self._dismissed: frozenset[str] = frozenset()
-        self._hidden: tuple[Name, ...] = ()
+        self._visible_parts = opening
+        self._dismissed_parts: frozenset[str] = frozenset()
+        """The parts that a `hide` has named, as opposed to those that were never shown."""
+        self._hidden_labels: tuple[Name, ...] = ()
         self._kept_notes: list[Note] = []
         self._draw_picture_cached = cache(self._draw_picture)
 
@@ -139,10 +146,10 @@ class _Planner:
         shot = Shot(
             place,
             caption,
-            self._visible,
+            self._visible_parts,
             added=tuple(to_show),
             answer=sentence.answer,
-            hidden=self._hidden,
+            hidden=self._hidden_labels,
             next_us=next(later_times_us, None),
         )
         try:
@@ -155,31 +162,36 @@ class _Planner:
 
     def _write_advice(self, missing_parts: str, to_hide: list[str]) -> str:
         """Advise showing a part, unless the sentence hides another part that it is drawn on."""
+        # `missing_parts` is written as a value of `show`: "servers, timers".
         for part in (name for name in split_names(missing_parts) if name in self._parts.names):
-            parts = self._parts.detach(self._visible | {part}, self._dismissed)
+            parts = self._parts.detach(self._visible_parts | {part}, self._dismissed_parts)
             if hidden_bases := sorted(parts.choose(show=part).intersection(to_hide) - {part}):
                 return f", because hide={hidden_bases[0]!r} also hides {part}"
         return f"; add show={missing_parts!r}"
 
     def _choose_parts(self, to_show: list[str], to_hide: list[str]) -> None:
+        """Update the visible parts. `hide="all"` leaves only what the same sentence shows."""
         parts = self._parts
         new_parts = parts.read(text for text in to_show if is_part(text, parts))
         if ALL in to_show and TITLE not in to_show:
             new_parts -= {TITLE}  # a headline would compete with the sentence
         hidden_parts = parts.read(text for text in to_hide if text != ALL and is_part(text, parts))
         if ALL in to_hide:
-            self._dismissed = hidden_parts
-            self._visible = parts.detach(new_parts, hidden_parts).choose(show=new_parts)
+            self._dismissed_parts = hidden_parts
+            self._visible_parts = parts.detach(new_parts, hidden_parts).choose(show=new_parts)
             self._kept_notes = []
         else:
-            self._dismissed = (self._dismissed - self._visible - new_parts) | hidden_parts
-            requested_parts = self._visible | new_parts
-            self._visible = parts.detach(requested_parts, self._dismissed).choose(
+            self._dismissed_parts = (
+                self._dismissed_parts - self._visible_parts - new_parts
+            ) | hidden_parts
+            requested_parts = self._visible_parts | new_parts
+            self._visible_parts = parts.detach(requested_parts, self._dismissed_parts).choose(
                 show=requested_parts, hide=hidden_parts
             )
 
     def _remove_notes(self, hide: object, reader: Reader) -> list[str]:
         """Remove the kept notes that a `hide` names, and return its other names."""
+        # The text of a note may contain commas, so try it as a whole before splitting it.
         is_one_note = isinstance(hide, str) and any(
             reads_as(note.text, hide) for note in self._kept_notes
         )
@@ -189,6 +201,7 @@ class _Planner:
         for text in texts:
             matching_notes = [note for note in self._kept_notes if reads_as(note.text, text)]
             if not matching_notes and not is_part(text, self._parts) and not reader.look_up(text):
+                # As a last resort, accept some words of any earlier note, even one that is gone.
                 matching_notes = [note for note in earlier_notes if mentions(note.text, text)]
             self._kept_notes = [note for note in self._kept_notes if note not in matching_notes]
             if not matching_notes:
@@ -196,18 +209,21 @@ class _Planner:
         return other_names
 
     def _show_label(self, text: str, reader: Reader) -> None:
+        """Reveal a hidden label. If it is not hidden, hide it in the earlier shots instead."""
         if text == ALL:
-            self._hidden = ()
+            self._hidden_labels = ()
         if is_part(text, self._parts):
             return
         name = reader.look_up(text)
         revealed_names = [
             hidden
-            for hidden in self._hidden
+            for hidden in self._hidden_labels
             if reads_as(hidden.text, text) or (name and hidden.ids & name.ids)
         ]
         if revealed_names:
-            self._hidden = tuple(hidden for hidden in self._hidden if hidden not in revealed_names)
+            self._hidden_labels = tuple(
+                hidden for hidden in self._hidden_labels if hidden not in revealed_names
+            )
             return
         if name is None or (not name.is_whole and did_you_mean(text, self._parts.names)):
             self._parts.read(text)  # raises the error for a misspelled part
@@ -223,11 +239,15 @@ class _Planner:
 
     def _hide_label(self, text: str, reader: Reader, place: Place) -> None:
         if place.cue and mentions(place.cue.text, text) and not reader.look_up(text):
-            self._hidden += (Name(text),)  # only the walkthrough itself would write it
+            # The view has no such label, but `label_step` would add one for the cue.
+            self._hidden_labels += (Name(text),)
         else:
-            self._hidden += (reader.add_wordings(reader.read_name(text)),)
+            self._hidden_labels += (reader.add_wordings(reader.read_name(text)),)
 
     def _add_pointers(self, shot: Shot, sentence: Say) -> Shot:
+        """Return a shot with its focus and notes. A kept note ends when another replaces it, or
+        when no form shows its targets.
+        """
         pictures = partial(self._list_pictures, len(self.shots))
         reader = Reader(pictures, self._parts, shot.place)
         new_notes = list(reader.read_notes(sentence))
@@ -250,14 +270,18 @@ class _Planner:
     def _read_focus(
         self, focus: list[str], reader: Reader, notes: list[Note], place: Place
     ) -> Iterator[Name]:
+        """Yield the labels and things in a focus. A note's text stands for its targets. Visible
+        parts and the words of the cue are valid, too, but yield nothing.
+        """
         for text in focus:
-            if text in self._visible:
+            if text in self._visible_parts:
                 continue
             name = reader.look_up(text)
             matching_notes = [note for note in notes if mentions(note.text, text)]
             if name and (name.is_whole or text not in self._parts.names):
                 yield name
             elif text in self._parts.names:
+                # The part is hidden; `add_sentence` adds the advice.
                 raise MissingNameError(text, "")
             elif matching_notes:
                 yield from (
@@ -269,23 +293,23 @@ class _Planner:
     def _find_needed(self, text: str, number: int) -> str:
         """Return what a sentence must show before it can point at a name."""
         if text in self._parts.names:
-            return "" if text in self._visible else text
-        if any(reads_as(name.text, text) for name in self._hidden):
+            return "" if text in self._visible_parts else text
+        if any(reads_as(name.text, text) for name in self._hidden_labels):
             return text
         full_picture = self._draw_picture_cached(number, PAGE, self._parts.choose(), ())
         name = Reader(lambda: [full_picture], self._parts, self._places[number]).look_up(text)
         labels = full_picture.find(name) if name else []
         owners = self._parts.owners(labels[0].shape.id) if labels else frozenset()
-        return ", ".join(sorted(owners - self._visible))
+        return ", ".join(sorted(owners - self._visible_parts))
 
     def _list_pictures(self, number: int) -> Iterator[Picture]:
         for form in (PAGE, FULL_SLIDE, PHONE):
-            yield self._draw_picture_cached(number, form, self._visible, self._hidden)
+            yield self._draw_picture_cached(number, form, self._visible_parts, self._hidden_labels)
 
     def _list_all_pictures(self, number: int) -> Iterator[Picture]:
         """A sentence can also hide what the one before has shown, or what is still to come."""
         for form in (PAGE, FULL_SLIDE, PHONE):
-            yield self._draw_picture_cached(number, form, self._visible, ())
+            yield self._draw_picture_cached(number, form, self._visible_parts, ())
         if self.shots:
             yield self._draw_picture_cached(number - 1, PAGE, self.shots[-1].visible, ())
         for later_number in range(number, len(self._places)):

@@ -79,6 +79,7 @@ class Beginning(NamedTuple):
     film: Document
     step: int
     events: int
+    """The number of events up to then."""
 
 
 OnAction: TypeAlias = Callable[[Event], Document | None]
@@ -118,6 +119,7 @@ class Explorer(Player):
     is_watched = False
     """Whether the current action comes from a browser, which reports where its playhead stops."""
     _waits_us: int | None = None
+    """The time at which the film is cut off while a question is open; see `wait_at`."""
     _chosen_parts: tuple[Parts, frozenset[str]] | None = None
     is_resuming = False
     """Whether actions from an earlier session are currently being repeated. During this time, only
@@ -167,9 +169,10 @@ class Explorer(Player):
 
     def apply_parts(self, film: Document) -> Document:
         """Return a film with the chosen parts. Another picture of the same lab stays whole."""
-        if self._chosen_parts is None or self._chosen_parts[0] is not film.parts:
+        if self._chosen_parts is None:
             return film
-        return mask_film(film, self._chosen_parts[1], before=self.film)
+        parts, visible = self._chosen_parts
+        return mask_film(film, visible, before=self.film) if parts is film.parts else film
 
     def stand_at(self, time_us: float) -> None:
         """Go to a time in the film. If the notebook is converted to a page, the film on the page
@@ -286,6 +289,7 @@ class Explorer(Player):
         film.
         """
         method: Any = getattr(type(self), event.shape or "", None)
+        # `records_call` sets `is_told`. A stored event must not be able to call any other method.
         if not getattr(method, "is_told", False):
             raise K8sEduError(f"a lab has no action {event.shape!r}")
         self.step = min(event.step, len(self.film.frames) - 1)
@@ -325,10 +329,8 @@ class Explorer(Player):
             return self.to_html(), ""
         try:
             return stage.live_page(self), ""
-        except (
-            K8sEduError,
-            ImportError,
-        ) as error:  # a page cannot create pages itself
+        except (K8sEduError, ImportError) as error:
+            # A page cannot create pages itself.
             return self.to_html(), str(error)
 
     def _build_download(self) -> dict[str, str]:
@@ -365,16 +367,19 @@ class Explorer(Player):
         elif "action" in content or "control" in content:
             event = Event(**{name: content[name] for name in Event._fields if name in content})
             if event.is_playing and self._is_story and len(self.events) == self._beginning.events:
-                film = self.film  # the action applies to the end of the opening film
+                # A first action during the opening film applies to its end, and so keeps the story.
+                film = self.film
                 event = event._replace(time_us=film.last_us, step=len(film.frames) - 1)
             if event.control == UNDO.id and self.card and self._would_undo_preparation():
-                # The mark is stored with the event, so an undo of an earlier release still applies.
+                # A task's setup must not be undone. Marking the event, instead of checking during a
+                # replay, keeps the undos that earlier releases have stored working.
                 event = event._replace(action=IGNORED)
             self.is_watched = True
             try:
                 self.act(event)
             finally:
                 self.is_watched = False
+            # `act` appends the event only if it has succeeded.
             if self._session is not None and self.events and self.events[-1] is event:
                 self._actions.append(event)
                 # If later cells have acted too, the reader's actions alone give another run.
@@ -440,6 +445,7 @@ class Explorer(Player):
         """Repeat the actions of an earlier session, which "start afresh" undoes."""
         self._beginning = self._capture_beginning()
         for number, action in enumerate(actions, start=1):
+            # Only the last action has to draw its film.
             self.is_resuming = number < len(actions)
             self._actions.append(Event(*action))
             with suppress(Exception):  # k8sedu or the reader's files have changed since then
@@ -511,7 +517,8 @@ def records_call(
         laboratory._finish_event(event)
         return result
 
-    wrapper.is_told = True  # type: ignore[attr-defined]  # marks it for `Explorer.act`, which calls only marked methods
+    # `Explorer._replay_call` calls only methods with this mark.
+    wrapper.is_told = True  # type: ignore[attr-defined]  # a function accepts any attribute
     return wrapper
 
 

@@ -71,6 +71,7 @@ def value_of(node: Node, key: str) -> str | None:
     name = key.casefold()
     for prefix, labels in ((NODE_LABELS, node.labels), (ENGINE_LABELS, node.engine_labels)):
         if name.startswith(prefix) and len(name) > len(prefix):
+            # Unlike the prefix, the name of a label is case-sensitive.
             return dict(labels).get(key[len(prefix) :], "")
     built_in_values = {
         "node.id": node.name,

@@ -79,9 +79,8 @@ def _replace_lost(
         if task.is_wanted and task not in lost_tasks
     }
     for task in lost_tasks:
-        is_tied_to_node = (
-            service.mode == "global" and not task.is_over
-        )  # other nodes have their own tasks
+        # A global task whose node is lost is not replaced: other nodes have their own tasks.
+        is_tied_to_node = service.mode == "global" and not task.is_over
         if is_tied_to_node or task.place in filled_places:
             changes.append(task._replace(desired="shutdown"))
             continue
@@ -108,6 +107,7 @@ def _reconcile_replicated(
         for place in _list_finished_places(service, store, restarts, now_ms)
         if place not in tasks_by_place
     ]
+    # This is negative after scaling down. Then no task is created, and the surplus is shut down.
     missing_count = service.replicas - len(tasks_by_place) - len(finished_places)
     used_slots = {slot for slot, _ in (*tasks_by_place, *finished_places)}
     free_slots = (

@@ -34,7 +34,8 @@ class Waiting(NamedTuple):
 class Restarts:
     """The leader's pending restarts.
 
-    Args:
+    Attributes:
+        waiting: the id of a ready task → what it waits for.
         history: (service, version, slot or node) → the times at which tasks there were replaced.
     """
 
@@ -52,6 +53,7 @@ class Restarts:
         node = store.nodes.get(task.node)
         is_drained = node is not None and node.availability == "drain"
         is_dead = task.is_over or node is None or node.status == "down"
+        # Draining is no crash, so there is no crash loop to slow down.
         delay_ms = 0 if is_drained else service.restart.delay_ms
         replacement = Task(
             task_id=new_id,
@@ -63,6 +65,7 @@ class Restarts:
             since_ms=now_ms,
         )
         if not task.slot:
+            # Slot 0 means a global service, whose tasks stay on their nodes.
             replacement = replacement._replace(node=task.node)
         self.delay(
             replacement.task_id,
@@ -90,6 +93,7 @@ class Restarts:
             policy.condition == "on-failure" and task.state == "complete"
         ):
             return False
+        # For both `max_attempts` and `window_ms`, 0 means no limit.
         if not policy.max_attempts:
             return True
         times = self.history.get((service.name, service.version, *task.place), [])

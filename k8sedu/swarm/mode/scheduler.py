@@ -156,6 +156,7 @@ class Group:
         """Place as many tasks as possible. For the others, return the reason why no node is
         suitable.
         """
+        # Placed tasks report the verdicts from before the placement, and the others those after it.
         verdicts = self.round.verdicts(self.like)
         self._place_in_subtree(len(self.left), self._build_tree())
         explanation = self.pipeline.explain()
@@ -168,6 +169,9 @@ class Group:
         ]
 
     def _build_tree(self) -> Branch:
+        """Build a tree with one level per preference. Its leaves hold only suitable nodes, but the
+        tasks on all nodes count.
+        """
         root = Branch()
         for info in self.round.infos.values():
             branch = root
@@ -225,6 +229,7 @@ class Group:
             key=cmp_to_key(self._compare_nodes),
         )
         full_indexes = list[int]()
+        # The index keeps growing across passes over the ranking. It is -1 once all nodes are full.
         index = 0
         placed_count = 0
         while ranking and self.left and placed_count < count and index >= 0:
@@ -233,7 +238,9 @@ class Group:
             self.decisions.append(Decision(task, {}))
             placed_count += 1
             if placed_count < count:
-                if index + 1 >= len(ranking) or self._compare_nodes(ranking[index + 1], info) < 0:
+                # The first pass stays on a node until the next one is better. Later passes rotate.
+                is_first_pass = index + 1 < len(ranking)
+                if not is_first_pass or self._compare_nodes(ranking[index + 1], info) < 0:
                     index += 1
                 index = self._find_next_suitable(index, ranking, full_indexes)
         return placed_count
@@ -241,8 +248,8 @@ class Group:
     def _find_next_suitable(
         self, start: int, ranking: list[NodeInfo], full_indexes: list[int]
     ) -> int:
-        """Return the index of the next suitable node, or -1. Unsuitable nodes are not checked
-        again.
+        """Return the index of the next suitable node, or -1. Unsuitable nodes are added to
+        `full_indexes`, and not checked again.
         """
         for index in range(start, start + len(ranking)):
             if index % len(ranking) not in full_indexes:

@@ -28,6 +28,7 @@ from k8sedu.swarm.mode.store import Change, Store
 from k8sedu.swarm.mode.task import STATES, Task
 
 Place = tuple[int, str]
+"""(slot, "") for a task of a replicated service, and (0, node) for one of a global service."""
 
 ROLLED_BACK = "update rolled back due to failure or early termination of task {task}"
 PAUSED = "{update} paused due to failure or early termination of task {task}"
@@ -66,6 +67,7 @@ class Updater:
         self.started: dict[str, int | None] = {}
         """New task → the time at which it started, or None if it has not started yet."""
         self.failed: dict[str, None] = {}
+        """The ids of the new tasks that have failed, as an ordered set."""
         self.monitor_until_ms: int | None = None
         self.is_done = False
 
@@ -148,6 +150,7 @@ class Updater:
                 and task is not None
                 and STATES[task.state] >= STATES["running"]
             ):
+                # If the new task has already ended, the old one must keep running.
                 if task.state == "running":
                     changes += [
                         _shut_down(old)
@@ -164,6 +167,7 @@ class Updater:
         """Start updating the next slots, up to the parallelism."""
         changes: list[Change] = []
         service = store.services[self.name]
+        # A parallelism of 0 means all slots at once.
         while self.queue and len(self.workers) < (self.config.parallelism or self.total):
             if not service.status:
                 service = service._replace(status="updating", message="update in progress")

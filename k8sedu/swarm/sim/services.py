@@ -10,6 +10,9 @@ heartbeats, and continues.
 Here, managers are separate machines without tasks (availability drain, as recommended for larger
 clusters).
 
+An *order* is a user's command, such as `docker service scale`. The *scribe* records the steps of
+the trace, and the *ledger* translates Swarm's services and tasks into the scribe's jobs.
+
 Source: moby/swarmkit, manager/manager.go, manager/state/raft (ticks of one second, elections after
 10 to 20, PreVote and CheckQuorum).
 Left out: promoting and demoting managers, certificates, and lost messages between managers and
@@ -162,6 +165,7 @@ class World:
         self.replicas.on_applied = self._handle_applied_entry
         self.replicas.on_event = self._handle_raft_event
         self.manager: Manager | None = None
+        """The control loops of the leader. Without a leader, this is None and `leader` is empty."""
         self.leader = ""
         self.view = Store()
         """The state as the latest leader knows it."""
@@ -179,6 +183,7 @@ class World:
         """Task id → the task as it was last committed."""
         self.seen_services: dict[str, Service] = {}
         self.verdicts: dict[str, dict[str, str]] = {}
+        """Task id → node → why the scheduler rejected it. Kept until the decision is committed."""
         self.in_flight = 0
         """The number of batches that are proposed, but not applied yet."""
         self._kicks = 0
@@ -232,6 +237,7 @@ class World:
     def _run_control_loops(self, delay_us: int, manager: Manager | None, _kick: int) -> Any:
         """Propose the leader's changes, or if there are none, wait for its next deadline."""
         yield self.env.timeout(delay_us)
+        # The leader may have changed meanwhile. If batches are in flight, the last one kicks again.
         if manager is None or manager is not self.manager or self.in_flight:
             return
         changes = drop_no_op_changes(manager.work(now_ms=self.now_ms), manager.store)
@@ -256,6 +262,7 @@ class World:
         """
         if name != self.leader and self.manager is not None:
             return
+        # A newly elected leader applies entries before its control loops have started.
         if self.manager is None and name != self.replicas.leader:
             return
         changes = read(data)
@@ -277,6 +284,7 @@ class World:
     def _start_leading(self, name: str, epoch: int, index: int, term: int) -> Any:
         """Start a new leader after it has applied all entries of its predecessors."""
         member = self.replicas.members[name]
+        # The epoch changes if the server crashes in the meantime.
         while (
             member.epoch == epoch
             and member.node.role == "leader"
@@ -315,6 +323,7 @@ class World:
                 self.note("node_" + change.status, change.name, {})
 
     def _observe_task(self, task: Task) -> None:
+        """Record how a committed task differs from its last state, and send it to its node."""
         old = self.seen.get(task.task_id)
         self.seen[task.task_id] = task
         if old == task:
@@ -329,6 +338,7 @@ class World:
             and old.message != task.message
             and task.task_id in self.verdicts
         ):
+            # The scheduler has a new reason why no node is suitable.
             self.ledger.record_refusal(self.now_us, task, self.verdicts.pop(task.task_id))
         if not task.is_wanted and STATES[task.state] < STATES["assigned"]:
             self.ledger.record_cancellation(task)
@@ -399,6 +409,7 @@ class World:
         was_refused = False
         while True:
             manager = self.manager
+            # Wait for a leader, and for the command's target, whose creation may be uncommitted.
             if manager is None or (
                 order.kind != "create"
                 and order.target not in {**self.view.services, **self.view.nodes}
@@ -424,6 +435,7 @@ class World:
             manager.order([change])
             self.kick()
             yield self.env.timeout(RETRY_US)
+            # Only a change of leader can lose the command.
             if self.manager is manager or _is_committed(order, change, self.view):
                 return
 
@@ -451,6 +463,7 @@ class World:
             was_leader = name == self.leader
             self.replicas.crash(name)
             if was_leader:
+                # The frame of the next step must already show that there is no leader.
                 self.manager = None
                 self.leader = ""
                 self.in_flight = 0
@@ -498,6 +511,7 @@ def _check_ports(service: Service, store: Store) -> None:
     """Raise an error if a different service in the cluster already uses an ingress port."""
     for port in service.spec.ports:
         for other in store.services.values():
+            # An ingress port is open on every node. Only two host ports can share a number.
             used_ports = [
                 other_port.published
                 for other_port in other.spec.ports

@@ -4,6 +4,8 @@ Classic Swarm has one manager. An eye on a host shows that the manager knows the
 box shows the number of stopped containers. Swarm mode has several managers: the leader has a crown,
 a stopped one a cross, and a note appears if there is no majority.
 
+`frame.more` is the part of a frame that is specific to Swarm.
+
 Left out: Raft's messages between the managers; `k8sedu.raft` draws them.
 """
 
@@ -112,7 +114,7 @@ def _draw_swarm_mode(frame: Frozen) -> Iterator[Shape]:
 def _draw_manager(
     name: str, manager: Frozen, x: float, y: float, r: float, *, is_leader: bool
 ) -> Iterator[Shape]:
-    number = name.rpartition("-")[2]
+    _, _, number = name.rpartition("-")  # "manager-2" is labeled "2"
     role = term_role(manager.term)
     details = (
         (Words("role", "角色"), manager.role or "–"),

@@ -126,7 +126,9 @@ def mesh_of(frame: Frozen) -> Mesh:
 def _build_request_scenes(
     mesh: Mesh, route: Route, port: int, answer_counts: dict[str, int]
 ) -> Iterator[tuple[str, Scene]]:
-    """Yield the scenes of a request: the client, every hop, and the answer."""
+    """Yield the kind and the scene of each step of a request: the client, every hop, and the
+    answer. The answer is also counted in `answer_counts`.
+    """
     positions = _locate_hops(mesh)
     request_caption = Words(
         f"**A request to {route.entered}:{port}.** Any node can accept it.",
@@ -137,6 +139,7 @@ def _build_request_scenes(
         _build_scene(mesh, request_caption, (WIDTH / 2, CLIENT_Y + 30), None, answer_counts),
     )
     for hop in route.hops:
+        # A VXLAN hop is drawn on the ingress network, below the node's port.
         position = positions[f"{hop.place} ingress" if hop.rule == "VXLAN" else hop.place]
         yield "hop", _build_scene(mesh, hop.says, position, hop, answer_counts)
     last_hop = route.hops[-1]
@@ -217,7 +220,9 @@ def _lay_out_tasks(mesh: Mesh) -> dict[str, tuple[Point, str]]:
             for backend in published.backends
             if backend.node == name
         ]
+        # A task with several published ports is listed once for each.
         node_tasks = list(dict.fromkeys(node_tasks))
+        # Two tasks share a row, and a single one is centered.
         for number, (task, role) in enumerate(node_tasks):
             row, column = divmod(number, 2)
             columns = min(2, len(node_tasks) - 2 * row)
@@ -271,7 +276,8 @@ def _draw_nodes_and_tasks(mesh: Mesh, answer_counts: dict[str, int]) -> Iterator
         yield from _draw_node(mesh, name, x, width, is_up=name not in mesh.down)
     for task, ((x, y), role) in _lay_out_tasks(mesh).items():
         yield Circle(f"task/{task}", x, y, 19, fill=f"tint:{role}", stroke=role, width=2, layer=3)
-        yield Label(f"task/{task}/name", x, y, task.rpartition(".")[2], weight=600, layer=4)
+        _, _, slot = task.rpartition(".")
+        yield Label(f"task/{task}/name", x, y, slot, weight=600, layer=4)
         count = answer_counts.get(task, 0)
         yield Label(
             f"task/{task}/count",

@@ -58,6 +58,7 @@ def mesh_lecture(mesh: Mesh, routes: Sequence[Route], title: str | Words) -> Doc
         for number, route in enumerate(routes)
         for kind in (("ask", "choose", "answer") if route.backend else ("ask", "refused"))
     ]
+    # A `Point` is a candidate for a slide; its `place` is its index in `steps`.
     points = [
         Point(position, PARTS[kind], _write_caption(route, kind, number), kind, subject=str(number))
         for position, (kind, route, number) in enumerate(steps)
@@ -152,6 +153,7 @@ def _draw_slide(mesh: Mesh, route: Route, kind: str) -> Iterator[Shape]:
 def _find_published_port(mesh: Mesh, route: Route) -> int:
     """Return the published port that the client called."""
     packet = route.hops[0].packet
+    # The first hop may already have rewritten the destination to the service's virtual IP.
     ports_by_vip = {published.vip: port for port, published in mesh.services.items()}
     return ports_by_vip.get(packet.destination, packet.destination_port)
 
@@ -176,7 +178,9 @@ def _find_backend_column(mesh: Mesh, route: Route) -> int | None:
 def _draw_node(
     mesh: Mesh, name: str, span: tuple[float, float], port: int, *, is_highlighted: bool
 ) -> Iterator[Shape]:
-    """Draw a node as a row: its name, the published port, and its tasks."""
+    """Draw a node as a row: its name, the published port, and its tasks. `span` is the y of the
+    row's middle, and its height.
+    """
     y, height = span
     shape_id = f"node/{name}"
     is_down = name in mesh.down

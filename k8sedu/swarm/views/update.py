@@ -5,6 +5,9 @@ A running task is filled with the color of its version. A task that is preparing
 has a dashed outline; one that is stopping is pale; a failed one has a cross. So you see at a glance
 how many tasks of each version are running.
 
+`frame.more` is the part of a frame that is specific to Swarm. `STATES` ranks the states of a task
+in the order of its life, so any state above "running" means that it has ended.
+
 Left out: more than twelve slots; the first twelve are drawn.
 """
 
@@ -60,6 +63,7 @@ KINDS = (
     "scale",
     "end",
 )
+"""The kinds of steps that become frames."""
 
 
 class Pill(NamedTuple):
@@ -166,6 +170,7 @@ def _choose_service(trace: Trace, name: str) -> str:
             f"got a trace of {trace.system!r}, expected a trace from swarm.simulate_services with"
             " frames"
         )
+    # An update is submitted as a job with its version in its name: web@2.
     updated = [
         step.detail.job.partition("@")[0]
         for step in trace.where("submit")
@@ -193,7 +198,8 @@ def _select_steps(trace: Trace, service: str) -> list[Step]:
 
 def _concerns_service(step: Step, service: str) -> bool:
     name = step.detail.get("task", step.detail.get("service", step.detail.get("job", "")))
-    # The names of tasks and jobs start with the service's name: web.1, web/1, web@2.
+    # The names of tasks and jobs start with the service's name: web.1, web/1, web@2. A step without
+    # a name, such as a manager's crash, concerns every service.
     return not name or name.split(".")[0].split("/")[0].split("@")[0] == service
 
 
@@ -286,6 +292,7 @@ def choose_task_style(task_id: str, task: Frozen, frame: Frozen) -> Pill:
     is_node_down = (
         bool(task.node) and task.node in frame.machines and not frame.machines[task.node].up
     )
+    # A task on a crashed node is drawn as failed even before the managers notice the crash.
     if task.state in {"failed", "rejected"} or (
         is_node_down and STATES[task.state] <= STATES["running"]
     ):

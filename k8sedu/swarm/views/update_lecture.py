@@ -67,7 +67,7 @@ def update_lecture(steps: Sequence[Step], service: str, title: str | Words) -> D
 
 
 def choose_update_steps(steps: Sequence[Step], service: str) -> list[Point]:
-    """Return the steps to show, from the first update onward."""
+    """Return the steps to show, from the first update onward. Each `place` indexes `steps`."""
     start = next((n for n, step in enumerate(steps) if step.detail.get("order") == "update"), 0)
     points = [Point(start, "opening", _describe_start(steps[start], service))]
     for position, step in enumerate(steps[start + 1 :], start=start + 1):

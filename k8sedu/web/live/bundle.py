@@ -42,7 +42,7 @@ USES_KUBE = re.compile(
     r"\b(kube|borg|managers|packing|np)\.\w"
     r"|\bk8sedu(\.| import [\w, ]*)(kube|borg|scheduler|service)\b"
 )
-"""Matches names in a page's recipes or code that require the second script."""
+"""Matches what requires the second script, such as `kube.lab` or `from k8sedu import borg`."""
 PACKAGES = ("simpy", "traitlets", "yaml")
 EXTRA_FILES = (
     "markup/__init__.py",
@@ -116,9 +116,8 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
     runtime = pyodide(pyodide_folder)
     package_sources = {name: shrink_chart_module(name, data) for name, data in sources()}
     modules = package_sources | task_sources() | numpy_of(runtime["numpy.whl"])
-    stdlib = unpack_archive(runtime["python_stdlib.zip"]) | _read_top_level_module(
-        "sitecustomize.py"
-    )
+    stdlib = unpack_archive(runtime["python_stdlib.zip"])
+    stdlib = stdlib | _read_top_level_module("sitecustomize.py")
     runtime |= {"python_stdlib.zip": pack_archive(stdlib)}
     bytecode = compile_modules(runtime, modules) if compiling else {}
     stdlib_archive = pack_archive(strip_comments(substitute_bytecode(stdlib, bytecode)))
@@ -135,10 +134,10 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
         "pyodide-lock.json": lock,
         "python_stdlib.zip": stdlib_archive,
     }
-    license_script = f"window.k8seduLicences = {_quote_for_javascript(collect_licenses(runtime['numpy.whl']))};\n"
+    licenses = _quote_for_javascript(collect_licenses(runtime["numpy.whl"]))
+    main_script = _pack_into_script(runtime_files | {"k8sedu.zip": pack_archive(common_modules)})
     return {
-        NAME: license_script
-        + _pack_into_script(runtime_files | {"k8sedu.zip": pack_archive(common_modules)}),
+        NAME: f"window.k8seduLicences = {licenses};\n{main_script}",
         KUBE: _pack_into_script({"kube.zip": pack_archive(kube_modules)}),
     }
 
@@ -154,6 +153,7 @@ def shrink_chart_module(name: str, data: bytes) -> bytes:
 
 
 def _pack_into_script(parts: Mapping[str, bytes]) -> str:
+    """Return a script that adds files to `window.k8seduPython`, compressed and in base64."""
     packed = {
         name: base64.b64encode(gzip.compress(data, 6, mtime=0)).decode()
         for name, data in parts.items()
@@ -216,6 +216,7 @@ def has_module(name: str) -> bool:
     if not submodules or submodules[0] not in TEACHING_TOOLS:
         return True
     path = name.replace(".", "/")
+    # The name may be a module, a package, or something inside a module.
     candidates = (f"{path}.py", f"{path}/__init__.py", f"{path.rpartition('/')[0]}.py")
     return any(map(FOR_TASKS.fullmatch, candidates))
 

@@ -116,7 +116,9 @@ def report(compute: Callable[[], object], show: Show) -> bool:
 def build_namespace(
     required_names: set[str], lesson: Iterable[str], providers: Mapping[str, Callable[[], object]]
 ) -> dict[str, Any]:
-    """Run the lines of the lesson that define some names, and return all that they define."""
+    """Run the lines of the lesson that define some names, and return all that they define. Other
+    names come from `providers`, or else from k8sedu, so `raft` needs no import.
+    """
     statements, missing = lines_for(required_names, lesson)
     namespace = {
         name: providers[name]() if name in providers else getattr(k8sedu, name)
@@ -183,6 +185,7 @@ def _explain_error(error: BaseException) -> str:
     if isinstance(error, FileNotFoundError):
         return describe_page_limit(FILES)
     if isinstance(error, SyntaxError) and (error.text or "").strip().startswith(("%", "!", "?")):
+        # IPython's own syntax, such as `%time` or `!ls`.
         return describe_page_limit(JUPYTER)
     detail = error.msg if isinstance(error, SyntaxError) else error
     python_message = f"{type(error).__name__}: {detail}".removesuffix(": ")

@@ -77,7 +77,10 @@ def _is_runnable_call(code: str, lesson: Sequence[str]) -> bool:
     except SyntaxError:
         return False
     value = body[0].value if len(body) == 1 and isinstance(body[0], ast.Expr) else None
-    if not isinstance(value, ast.Call) or not ast.unparse(value.func).rpartition(".")[2].islower():
+    if not isinstance(value, ast.Call):
+        return False
+    _, _, function_name = ast.unparse(value.func).rpartition(".")
+    if not function_name.islower():
         return False  # a class has no output
     _, undefined = lines_for(free_names(body), lesson)
     return undefined <= {*dir(builtins), *public_names(k8sedu)}

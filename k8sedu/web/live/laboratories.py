@@ -1,9 +1,9 @@
 """The Python side of a page with laboratories, which opens them from their recipes and exchanges
 JSON messages with the page.
 
-A recipe is the name of a laboratory with its arguments, as JSON; see
-`k8sedu.stage.widgets.explore.opens`. Only laboratories in the table can be opened, and no part of a
-recipe runs as code.
+A recipe is the JSON list `[name, args, kwargs, language, events]`, followed by a digest of the run
+if there are events; see `k8sedu.stage.widgets.explore.opens`. The page's *address*, its URL, can
+hold one. Only the `LABORATORIES` can be opened, and no part of a recipe runs as code.
 
 Left out: laboratories that were opened with Python objects, such as a run or a custom plugin,
 unless they have a task. The lesson's own code opens those.
@@ -48,6 +48,8 @@ FROM_LESSON = "lesson"
 """The name in the recipe of a lab that the lesson's code opens."""
 TaskSetup: TypeAlias = dict[str, Any]
 """The `data-tasks` of a lab or an editor (see `task_markup`), with the code of the `lesson`."""
+_EVENTS_INDEX = 4
+"""The position of the events in a recipe."""
 
 
 class RecipeError(K8sEduError, ValueError):
@@ -91,6 +93,7 @@ def _open_from_lesson(task_setup: TaskSetup) -> Explorer:
     from k8sedu.web.live.tasks import evaluate  # a page without tasks need not load their cards
 
     earlier_cells = task_setup["lesson"][: task_setup["cell"] + 1]
+    # A task's `on` is the Python expression for the lab that it checks.
     laboratory = cast(Explorer, evaluate(task_setup["tasks"][0]["on"], earlier_cells))
     laboratory.opened = Recipe(FROM_LESSON, (), {})
     laboratory.events.clear()  # the lesson's code repeats these itself
@@ -105,7 +108,7 @@ def _open_and_verify(recipe: str, task_setup: TaskSetup | None) -> Explorer:
         RecipeError: the events no longer lead to the same run.
     """
     laboratory = open_from_recipe(recipe, task_setup)
-    events, *digest = json.loads(recipe)[4:]
+    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
     if len(laboratory.events) < len(events) or digest not in ([], [laboratory.run_digest]):
         raise RecipeError("this release of k8sedu simulates the run in the address differently")
     return laboratory
@@ -133,8 +136,11 @@ class PageLabs:
         """A change of state that came from the page, and must not be sent back to it."""
 
     def hear(self, text: str) -> None:
-        """Handle a message from the page: `[key, recipe, step, question]`. A question with `code`
-        comes from a cell. A lab or a cell with tasks adds its `TaskSetup`.
+        """Handle a message from the page: `[key, recipe, step, request]`. A lab or a cell with
+        tasks adds its `TaskSetup`.
+
+        A request with `resume` restores the reader's session, one with `code` runs a cell, and one
+        with `show` opens the recipe from the address. Any other goes to the lab's widget.
         """
         key, recipe, step, question, *task_setup = json.loads(text)
         if any(task_setup):
@@ -192,7 +198,8 @@ class PageLabs:
         task_setup = self._task_setups[key]
         laboratory = open_from_recipe(task_setup["opening"], task_setup)
         laboratory.step = min(step, len(laboratory.film.frames) - 1)
-        events = json.loads(recipe)[4]
+        events = json.loads(recipe)[_EVENTS_INDEX]
+        # The first events are the lesson's own, which opening the lab has already repeated.
         laboratory.resume(events[len(laboratory.events) :])
         self._register_lab(key, laboratory)
         self._attach_tasks(key)
@@ -204,13 +211,14 @@ class PageLabs:
             with self.opened[key].hold_sync():
                 first, *_ = pose_beside(self.opened[key], task_setup["tasks"], task_setup["lesson"])
                 if is_attempted:
-                    first.look()
+                    first.look()  # check the task and show the verdict
 
     def _send_state(self, key: str, *names: str) -> None:
         self._send_to_page(key, "state", {name: getattr(self.opened[key], name) for name in names})
 
     def _register_lab(self, key: str, laboratory: Any) -> None:
         self.opened[key] = laboratory
+        # The widget sends its messages through `tell`.
         laboratory.tell = lambda kind, content: self._send_to_page(key, kind, content)
 
     def _send_to_page(self, key: str, kind: str, content: object) -> None:
@@ -222,7 +230,8 @@ class PageLabs:
     ) -> None:
         """Run a cell. It can use the laboratory above it as `laboratory`.
 
-        `beside` has that lab's key, recipe and step, and then its tasks if it has any.
+        `spoken` is the page's language. `beside` has that lab's key, recipe and step, and then its
+        tasks if it has any.
         """
         self.before_code()
         language(spoken)

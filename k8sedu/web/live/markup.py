@@ -3,6 +3,8 @@
 Before a film becomes a laboratory, the laboratory is opened once from its recipe. If the laboratory
 does not show the same film as the page, the page keeps the film. So the reader and Python in the
 page always see the same state.
+
+A *part* is the HTML of one notebook cell. A *recipe* is a JSON list that starts with a lab's name.
 """
 
 from __future__ import annotations
@@ -52,7 +54,7 @@ ABOUT = Words(
 
 def notice(code: str) -> str:
     """Return the notice about the software in a page with laboratories. The licenses are in
-    `python.js`.
+    `python.js`. `code` is the language, such as "en".
     """
     return (
         '<details class="about"'
@@ -95,6 +97,7 @@ def _render_below(source_cell: Cell, part: str, lesson: Sequence[str], language:
     if recipe := re.search(rf'{LIVE} data-recipe="([^"]*)"', part):
         name = json.loads(unescape(recipe[1]))[0]
         return cell(example_for(name)) if name in LABORATORIES else ""
+    # `data-live` without a recipe marks a lab that only the notebook can open.
     return f'<p class="remark">{FILM_ONLY.in_(language)}</p>' if 'data-live="true"' in part else ""
 
 
@@ -122,6 +125,8 @@ def _reproduces_film(recipe: str, html: str) -> bool:
     packed = re.search(r'class="k8sedu-data">([^<]+)<', html)
     if packed is None:
         return False
+    # Opening a recipe sets the language, which this block restores. The round trip through JSON
+    # turns tuples into lists, as in the page's copy.
     with using_language(language()):
         recipe_film = json.loads(json.dumps(encode(open_from_recipe(recipe).film)))
     page_film = json.loads(gzip.decompress(base64.b64decode(packed[1])))

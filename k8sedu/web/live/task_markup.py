@@ -2,6 +2,10 @@
 
 A lab or an editor gets the attribute `data-tasks`, which the page hands to `tasks` in its Python.
 
+A *part* is the HTML of one cell, and a *position* is an index among the code cells. A task's *card*
+is the data of the box that shows it. `card["lab"]` is the key of its lab, or empty for a task about
+code. Its *span* is the range of cells that show that lab or code.
+
 Left out: questions beside a lab, which a page shows below the lab, and tasks whose code imports
 what a page lacks. These keep their hints and their solution.
 """
@@ -45,6 +49,7 @@ def connect_tasks(cells: Sequence[Cell], parts: Sequence[str], language: str) ->
     """Return the parts of a page, one per cell, with working tasks."""
     code = [cell for cell in cells if cell.kind == "code"]
     html = [part for cell, part in zip(cells, parts, strict=True) if cell.kind == "code"]
+    # Tasks about the same lab or the same code share one attribute.
     entries_by_subject: dict[tuple[range, str], list[_Entry]] = defaultdict(list)
     for entry in _find_tasks(code, html):
         span = _span_of(entry, code)
@@ -96,7 +101,9 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
     if card["lab"]:
         positions = [
             index for index, cell in enumerate(code) if card["lab"] in _list_film_keys(cell)
-        ][:1]
+        ]
+        # If the lab is shown several times, the first one gets the task.
+        positions = positions[:1]
     elif card["cells"]:
         positions = [index for index, cell in enumerate(code) if cell.id in card["cells"]]
     else:  # a notebook without a source
@@ -111,6 +118,7 @@ def _span_of(entry: _Entry, code: Sequence[Cell]) -> range:
 
 
 def _list_film_keys(cell: Cell) -> list[str]:
+    """Return the key of each film in a cell's outputs, in order; "" for a film without one."""
     pages = (
         join_text_field(output.get("data", {}).get("text/html", "")) for output in cell.outputs
     )
@@ -139,12 +147,14 @@ def _attach_tasks_to_lab(
     part: str, code: Sequence[Cell], position: int, entries: Sequence[_Entry], language: str
 ) -> str:
     """Return a part in which the lab has its tasks, and the first card to show without Python."""
+    # A part has lost the keys of its films, so count which film of the cell is the lab.
     number = _list_film_keys(code[position]).index(entries[0].card["lab"])
     tag = list(re.finditer(rf"{FILM}([^>]*)", part))[number]
     attributes = ""
     if recipe := re.search(r'data-recipe="([^"]*)"', tag[1]):
         opening = unescape(recipe[1])
     else:
+        # Without a recipe, the page runs the lesson's code to open the lab.
         opening = json.dumps([FROM_LESSON, [], {}, language, []])
         attributes = f' {LIVE} data-recipe="{escape(opening)}"'
     with using_language(language):

@@ -58,6 +58,8 @@ def contents_of(
         for output in draft.results
         if output.kind in KINDS_WITH_MARKUP
     ]
+    # Macros and links reach across cells, so all parts are finished together. The loop below hands
+    # them back in the same order.
     finished = iter(_add_heading_anchors(diagrams.draw_diagrams(formulas.typeset(parts), theme)))
     contents = []
     for number, (cell, draft_outputs, remarks, alt_text_remarks) in enumerate(drafts, start=1):
@@ -143,11 +145,13 @@ def _add_heading_anchors(parts: Sequence[str]) -> list[str]:
     is its text with hyphens for spaces; on GitHub, it is in lowercase and has no punctuation.
     """
     html = "".join(parts)
+    # The links that have no target yet. The first heading that matches one takes it.
     links = {unquote(plain(link)) for link in re.findall(r'<a href="#([^"]+)"', html)}
     links -= set(re.findall(r'\sid="([^"]+)"', html))
 
     def add_anchors(match: re.Match[str]) -> str:
-        name = plain(match[2]).replace(" ", "-")
+        _level, heading = match.groups()
+        name = plain(heading).replace(" ", "-")
         anchors = sorted(links & {name, re.sub(r"[^\w-]", "", name).lower()})
         links.difference_update(anchors)
         return match[0] + "".join(f'<a id="{escape(link)}"></a>' for link in anchors)

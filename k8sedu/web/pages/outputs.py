@@ -51,7 +51,9 @@ ARTISTS = re.compile(
     r"(?:[\[(\s]|array\(|\{[^:<]*:)*"
     r"(?:<(?:Axes\w*:|\w*Axes:|matplotlib\.|seaborn\.|Figure size|\w+Container object)|Text\()"
 )
-"""Matches the text for matplotlib's objects, alone or in a container."""
+"""Matches the text for matplotlib's objects, alone or in a container: `<Axes: >`, `Text(0, 1, 'a')`
+or `[<matplotlib.lines.Line2D …>]`.
+"""
 
 TERMINAL_COLOUR = re.compile("\x1b" + r"\[[0-9;]*[A-Za-z]")
 BITMAPS = ("image/png", "image/jpeg", "image/gif", "image/webp")
@@ -82,7 +84,7 @@ def render_outputs(cell: Cell, theme: Theme) -> list[RenderedOutput]:
 
 
 def render_draft_outputs(cell: Cell, theme: Theme) -> list[RenderedOutput]:
-    """Return the outputs of a cell, with formulas and diagrams only marked (see `contents`)."""
+    """Return the outputs of a cell, with formulas and diagrams only marked (see `contents_of`)."""
     outputs: list[RenderedOutput] = []
     alts = _read_alt_texts(cell)
     was_stream = False
@@ -173,6 +175,10 @@ def _finish_markup(output: RenderedOutput) -> RenderedOutput:
 def _render_best_format(
     data: Mapping[str, Any], metadata: Mapping[str, Any], theme: Theme, alts: Sequence[str]
 ) -> RenderedOutput:
+    """Render the best format, in the order that the module's docstring gives. The kind "missing"
+    means a notice in place of the output, so a picture is preferred to it.
+    """
+    # A notebook may store a text as a list of lines.
     bundle: dict[str, Any] = {
         mime: join_text_field(value) if isinstance(value, list) and "json" not in mime else value
         for mime, value in data.items()
@@ -181,7 +187,7 @@ def _render_best_format(
     html = bundle.get("text/html", "")
     if match := BOTH_THEMES.search(html):
         wide = _render_best_format({"image/svg+xml": match[theme]}, metadata, theme, alts)
-        narrow = html.partition(ON_PHONE)[2]
+        _, _, narrow = html.partition(ON_PHONE)
         if not narrow:
             return wide
         return wide._replace(
@@ -194,10 +200,12 @@ def _render_best_format(
         return RenderedOutput(kind, charts.html_of(figure, alts[0] if alts else None))
     if "text/vnd.mermaid" in bundle:
         return RenderedOutput("prose", diagrams.mark_diagram(bundle["text/vnd.mermaid"]))
+    # HTML wins over a bitmap, but only a film wins over an SVG.
     if FILM in html or (html and picture_mime != "image/svg+xml"):
         html_output = _render_html(html)
         if html_output.kind != "missing" or not picture_mime:
             return html_output
+    # A formula is sharper than its bitmap.
     if picture_mime == "image/svg+xml" or (picture_mime and "text/latex" not in bundle):
         picture_metadata = {**metadata, **metadata.get(picture_mime, {})}
         alt = alts[0] if alts else picture_metadata.get("alt")
@@ -247,6 +255,7 @@ def _render_html(html: str) -> RenderedOutput:
     if FOLD in html:
         return RenderedOutput("fold", html)
     if charts.LOADER in html and "<div" not in re.sub(r"(?s)<script.*?</script>", "", html):
+        # This output only loads Plotly, which the page does itself.
         return RenderedOutput("html", "")
     if script := script_on_server(html):
         reason = f"the HTML output cannot be shown, because it loads {script} from the network"
@@ -308,10 +317,10 @@ def _render_picture(
         if "xmlns=" not in data:  # a page does not need it, but a picture does
             data = data.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
         if 'role="img"' not in data and "k8sedu" not in data:
-            class_attribute = (
-                ' class="plain"'  # its colors are unknown, so it keeps a white background
-            )
+            # This is not our drawing. Its colors are unknown, so it keeps a white background.
+            class_attribute = ' class="plain"'
         elif not ('role="img"' in data and PAPER["dark"]["paper"] in data):
+            # This is our drawing, and it is not dark already.
             data = recolor_svg(data, theme)
         alt = alt or read_alternative(data) or None
         address = data_uri(data.encode(), mime)

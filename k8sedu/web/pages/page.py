@@ -67,6 +67,7 @@ def page_of(
     """Return a notebook with outputs as HTML, and remarks for its author."""
     around = around or Surroundings()
     language = language or notebook.language
+    # A page always has the drawings of both themes; its style sheet chooses between them.
     contents = contents_of(notebook, theme="auto", language=language, left_out=(*LEFT_OUT, "notes"))
     remarks = [remark for content in contents for remark in content.remarks]
     contents = [content for content in contents if content.cell.kind in {"markdown", "code"}]
@@ -120,12 +121,11 @@ def render_full_page(
     """Return a complete page around a body. It contains the player if there is a film, and Python
     if there is a laboratory or a cell. `style` is added to the style sheet of all pages.
     """
-    python = (
-        " ".join(list_required_scripts(body, python))
-        if python and (LIVE in body or CODE in body)
-        else ""
-    )
-    scripts = render_player_scripts(python) if python or 'class="k8sedu-film"' in body else ""
+    python_paths = ""
+    if python and (LIVE in body or CODE in body):
+        python_paths = " ".join(list_required_scripts(body, python))
+    needs_player = python_paths or 'class="k8sedu-film"' in body
+    scripts = render_player_scripts(python_paths) if needs_player else ""
     scripts += PAGE_SCRIPT if CARD in body else ""
     scripts += charts.script(body)
     language_tag = "zh-Hans" if language == "zh" else "en"
@@ -135,7 +135,7 @@ def render_full_page(
         root_theme = f' data-theme="{theme}"'
         jupyter_theme = f' data-jp-theme-light="{"true" if theme == "light" else "false"}"'
     head = _render_head(title, style)
-    licenses = notice(language) if python else ""
+    licenses = notice(language) if python_paths else ""
     return (
         f'<!doctype html>\n<html lang="{language_tag}"{root_theme}>\n{head}\n'
         f"<body{jupyter_theme}>\n{deduplicate_films(body)}\n{licenses}{scripts}</body></html>\n"

@@ -44,6 +44,7 @@ def read(*paths: Path | str) -> Reading:
         if not file.is_dir()
     ]
     forms = {file: detect_format(file) for file in files}
+    # "openb nodes" and "openb pods" are the two tables of one kind, Alibaba's GPU trace.
     kinds = sorted({form.partition(" ")[0] for form in forms.values()})
     if len(kinds) != 1 or (kinds[0] in {"azure", "plain"} and len(files) > 1):
         listing = ", ".join(f"{file.name} ({form})" for file, form in forms.items()) or "no file"

@@ -72,8 +72,10 @@ class Event(NamedTuple):
     number: int
     """The ID of the collection or the machine."""
     task: int
+    """The index of an instance in its collection."""
     fields: dict[str, Any]
     request: Resources | None
+    """An instance's request, or a machine's capacity."""
 
 
 def parse(files: Iterable[tuple[str, Iterable[str]]], *, largest: Resources = LARGEST) -> Reading:
@@ -144,7 +146,7 @@ def _join_indented_objects(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
                 object_lines = []
         elif line.strip() == "{":
             object_lines = [line]
-            closing_line = line.rstrip()[:-1] + "}"
+            closing_line = line.rstrip().replace("{", "}")
             first_number = number
         else:
             yield number, line
@@ -212,6 +214,7 @@ def _parse_resources(row: dict[str, Any], column: str, largest: Resources) -> Re
         return None
     if not isinstance(sizes, dict):
         raise BadValueError(column, format_bad_value(sizes), "an object with cpus and memory")
+    # The keys are full names, such as "capacity.cpus", because an error quotes them.
     shares = {f"{column}.{key}": sizes.get(key) or 0 for key in ("cpus", "memory")}
     cpus, memory = (read_number(shares, key, maximum=1) for key in shares)
     return Resources(round(cpus * largest.cpu_millicores), round(memory * largest.memory_bytes))
@@ -243,6 +246,7 @@ def _collect_machines(events: list[Event], largest: Resources) -> tuple[list[Mac
 
 def _collect_jobs(events: list[Event]) -> tuple[list[Job], list[str]]:
     collections: dict[int, Event] = {}
+    # (Collection ID, instance index) → the history of that task: all its events.
     tasks: dict[tuple[int, int], list[Event]] = {}
     for event in events:
         if event.of == "collection" and (event.number not in collections or event.kind == "SUBMIT"):
@@ -254,6 +258,7 @@ def _collect_jobs(events: list[Event]) -> tuple[list[Job], list[str]]:
         for number, event in collections.items()
         if event.fields.get("collection_type") in (1, "1", "ALLOC_SET")
     ]
+    # Collection ID → request → the history of each task with that request.
     instances_by_request: dict[int, dict[Resources, list[list[Event]]]] = {}
     for (number, _), history in tasks.items():
         request = next((event.request for event in history if event.request is not None), None)
@@ -308,6 +313,7 @@ def _median_duration_ms(instances: list[list[Event]]) -> int | None:
             for event in history
             if event.kind in ENDS and event.time_us < AFTER_TRACE_US
         ]
+        # A task can be scheduled several times. Only its last run counts.
         if starts and ends and max(ends) > max(starts):
             durations_ms.append((max(ends) - max(starts)) // 1000)
     return max(1, median_low(durations_ms)) if durations_ms else None

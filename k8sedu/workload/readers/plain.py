@@ -51,6 +51,7 @@ FORMS = {
     "job": "job NAME user=ann tasks=3 cpu=500m memory=1Gi priority=200 at=0 for=8000",
     "at": "at 9000 crash m2",
 }
+"""The keyword of each kind of line → an example for error messages."""
 JOB_WORDS = ("user", "tasks", "priority", "at", "for", *NAMES)
 PLAYED = ("system", "seed", "duration", "duration_ms", "title", "title.en", "title.zh")
 """The first words of lines that only `k8sedu play` uses."""
@@ -188,6 +189,7 @@ def _format_attributes(attributes: Frozen, *, prefix: str = "") -> str:
 
 def _parse_lines(lines: Iterable[str]) -> Iterator[tuple[int, Line | BadValueError]]:
     for number, line in enumerate(lines, 1):
+        # A # starts a comment only at the beginning of a word.
         text = re.sub(r"(^|\s)#.*", "", line).strip()
         check_digits(text)
         # Text that is copied from a chat may have code fences.
@@ -212,6 +214,7 @@ def _parse_line(text: str) -> Line:
         raise BadValueError("NAME", "nothing", FORMS[form])
     for pair in arguments[positional_count:]:
         key, equals, value = pair.partition("=")
+        # Our own keys ignore case, but attributes keep theirs.
         key = key.lower() if key.lower() in JOB_WORDS else key
         if not (key and equals and value) or key in pairs:
             raise BadValueError(key or "1", repr(pair), "each word once, as WORD=VALUE")
@@ -233,7 +236,7 @@ def _parse_machines(line: Line, unique_names: UniqueNames) -> Iterator[Machine]:
         yield Machine(unique_names(_check_name(line.words[0])), capacity, attributes)
         return
     count = read_integer({"COUNT": line.words[0]}, "COUNT", minimum=1)
-    # an error, not a skipped row: without these machines, the rest would be a different workload
+    # Too many machines are an error, not a skipped row: the rest would be a different workload.
     MACHINES.check(
         f"with {line.text[:60]!r}, the number of machines", len(unique_names.seen) + count
     )
@@ -267,6 +270,7 @@ def _parse_job(line: Line, unique_names: UniqueNames) -> Job:
         arrival_ms=arrival_ms,
         duration_ms=duration_ms,
         constraints=Frozen(constraints),
+        # The name comes last, so that an invalid line does not use it up.
         name=unique_names(_check_name(line.words[0])),
     )
 

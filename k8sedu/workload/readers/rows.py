@@ -152,6 +152,7 @@ def read_integer(
         BadValueError: the value is not a whole number, or is too small.
     """
     value = row.get(column)
+    # Both limits on the length keep `int` away from huge strings, which are slow or raise an error.
     if (
         isinstance(value, str)
         and value.isdigit()
@@ -189,6 +190,7 @@ def read_number(row: Mapping[str, Any], column: str, *, maximum: float | None = 
         )
     except ValueError:
         number = float("nan")
+    # NaN fails every comparison, so this also rejects all that is not a number.
     if not 0 <= number <= (maximum if maximum is not None else 1e18):
         raise BadValueError(column, format_bad_value(value), expected)
     return number
@@ -199,4 +201,5 @@ def format_bad_value(value: Any) -> str:
     if value is None:
         return "nothing"
     text = repr(value)
+    # The last character is kept because it closes the quote or the bracket.
     return text if len(text) <= 60 else text[:57] + "…" + text[-1]

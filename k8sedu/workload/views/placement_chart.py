@@ -3,6 +3,9 @@
 Pods are grouped and colored by their owner, and so are Borg's tasks unless their priorities differ.
 Then a color and a hatching show the priority.
 
+The y axis counts *rows* downward, and a bar is one row high. `edges` are the y of the borders
+between lanes, so `edges[-1]` is the total height. A *role* is the name of a color in the theme.
+
 Left out: the sizes of the tasks, which the animation draws to scale.
 """
 
@@ -71,6 +74,7 @@ ENDINGS = (
     ({"preempted"}, "X", Words("preempted", "被抢占")),
     ({"evicted", "lost", "failed"}, "v", Words("evicted or lost", "被驱逐或丢失")),
 )
+"""The outcomes that are marked at the end of a bar, with their marker and their legend entry."""
 NOTICED: Kind = "command", Words("{} is marked unreachable", "{} 被判为不可达")
 JOINED: Kind = "command", Words("{} joins", "{} 加入")
 LABEL_PT = 9
@@ -99,6 +103,7 @@ MAX_HEIGHT_FOR_LANES_IN = 11
 CROWDED = (MAX_HEIGHT_IN - MARGINS_IN) / ROW_IN
 """With more rows, the bars become too low for their names, and are grouped."""
 BAR_LABELS_PT = (110, 60)
+"""The widths to which the name of a bar is shortened if it does not fit in full."""
 _HALF_BAR = 0.44
 """Half the height of a bar, in rows."""
 _LABEL_INSET_PT = 5
@@ -163,10 +168,12 @@ def draw_placements(
     required = _list_targets(run)
     all_lanes = fill_lanes(run, placements, names, period=(start_s, end_s))
     grouped = group_bars(all_lanes, owners, end_s - start_s)
+    # Only Pods get separate rows for each owner; other tasks share the rows of their lane.
     stacks = owners if run.system == "kube.scheduler" else {}
     lanes = _choose_lanes(all_lanes, grouped, stacks, [*required, *(names or ())], ax)
     bars, edges = stack_bars(lanes, stacks)
-    labels = _label_lanes(run, lanes, len(all_lanes) - len(lanes) + 1, language)
+    # The lanes that were folded away have been replaced by one `IDLE` lane.
+    labels = _label_lanes(run, lanes, idle_count=len(all_lanes) - len(lanes) + 1, language=language)
     left_pt = NAMES_MARGIN_PT + LETTER_WIDTH_PT * max(map(len, [PENDING.en, *labels.values()]))
     headline = find_headline(run, placements, start_ms=start_ms, end_ms=end_s * 1000)
     title = _fit_headline(run, headline.in_(language), left_pt)
@@ -199,7 +206,9 @@ def draw_placements(
     with charts.style(theme):
         # The legend gets a strip inside the Axes, because a user's figure has no room outside.
         strip_pt = 0 if _is_narrow(ax) else charts.scale_pt(LEGEND_PT)
-        ax.set_ylim(edges[-1] / max(1 - strip_pt / _measure_row_pt(ax), 0.5), 0)
+        # So far, y runs from 0 to 1, so one "row" is the whole height of the Axes.
+        lanes_share = max(1 - strip_pt / _measure_row_pt(ax), 0.5)
+        ax.set_ylim(edges[-1] / lanes_share, 0)
         _draw_lanes(ax, labels, edges, required, theme)
         _draw_bars(ax, bars, _choose_colors(run, owners, bars, language), language, theme)
         _draw_outages(ax, run, dict(zip(lanes, pairwise(edges), strict=True)), theme)
@@ -228,6 +237,7 @@ def _find_owners(run: Trace, placements: Iterable[Placement]) -> dict[str, str]:
 
 def _fit_headline(run: Trace, headline: str, left_pt: float) -> str:
     names = [*run.parameters.machines, *run.parameters.jobs]
+    # The headline is already localized, so `.en` only unwraps it.
     return fit_sentence(
         as_bilingual(headline), names, 72 * WIDTH_IN - left_pt, HEADLINE_PT, weight=600
     ).en
@@ -394,7 +404,9 @@ def _draw_bars(
             ax.add_collection(hatching, autolim=False)
     for outcomes, marker, label in ENDINGS:
         if ends := [
-            (bar.end_s, bar.y) for bar in bars if bar.lane and bar.placement.outcome in outcomes
+            (bar.end_s, bar.y)
+            for bar in bars
+            if bar.lane != QUEUE and bar.placement.outcome in outcomes
         ]:
             xs, ys = zip(*ends, strict=True)
             red = colour("vermillion", theme)
@@ -439,6 +451,9 @@ def _draw_outages(
 
 
 def _name_bars(ax: Axes, bars: Sequence[Bar], owners: Mapping[str, str]) -> None:
+    """Write on each bar the longest text that fits: its name with the reason why it is pending, its
+    name alone, an abbreviation, or only its count.
+    """
     size = min(_measure_row_pt(ax) - 1, charts.scale_pt(LABEL_PT))
     if size < charts.scale_pt(MIN_LABEL_PT):
         return
@@ -452,7 +467,7 @@ def _name_bars(ax: Axes, bars: Sequence[Bar], owners: Mapping[str, str]) -> None
         room_pt = (min(bar.end_s, right_s) - start_s) * pt_per_second
         texts = [bar.add_count(name), *(bar.add_count(labels[name]) for labels in abbreviations)]
         texts.append(bar.add_count("").strip())
-        if not bar.lane and bar.placement.pending_reason:
+        if bar.lane == QUEUE and bar.placement.pending_reason:
             texts.insert(0, f"{texts[0]}: {bar.placement.pending_reason}")
         if text := next((text for text in texts if text_width(text, size) <= room_pt), None):
             ax.text(start_s, bar.y, text, size=size, va="center", clip_on=True)

@@ -21,6 +21,7 @@ def find_headline(
         or period.describe_eviction()
         or period.describe_queue()
     )
+    # In Chinese, Latin words are padded with spaces, and one may end the headline.
     return Words(headline.en, headline.zh.strip())
 
 
@@ -92,7 +93,11 @@ class _Period:
     def _describe_replacement(
         self, removed: Sequence[Placement], since_ms: float | None = None
     ) -> Words:
-        """Count from a failure, or else from the end of each task or its earlier replacement."""
+        """Say whether, and how soon, the removed tasks were placed again.
+
+        The delay counts from `since_ms`, the time of a failure. Without one, it counts from when a
+        task ended or its replacement was queued, whichever came first.
+        """
         delays_ms = []
         for old in removed:
             later = (
@@ -123,6 +128,7 @@ class _Period:
         victims = [placement for placement in self.ended if placement.outcome == "preempted"]
         if not victims:
             return None
+        # `preempted_by` is a task, such as "web/0". The headline names its job.
         preemptor = _find_common_name(
             (placement.preempted_by or "").rpartition("/")[0] for placement in victims
         )
@@ -177,6 +183,7 @@ class _Period:
         )
 
     def _name_tasks(self, placements: Sequence[Placement]) -> Words:
+        """Return "3 tasks of web"; "3 tasks" for several jobs; or "web" for a job of one task."""
         count = self._format_count(len({placement.task for placement in placements}))
         job = _find_common_name(placement.job for placement in placements)
         if job and self.run.parameters.jobs[placements[0].job].tasks == 1:
@@ -185,5 +192,6 @@ class _Period:
 
 
 def _find_common_name(names: Iterable[str]) -> str:
+    """Return the name if all are the same, and otherwise an empty string."""
     first, *others = set(names)
     return "" if others else first

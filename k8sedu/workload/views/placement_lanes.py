@@ -9,6 +9,7 @@ from k8sedu.trace import Trace
 from k8sedu.workload.placements import Placement
 
 QUEUE = ""
+"""The lane of pending tasks. Other lanes have their machine's name, which is never blank."""
 IDLE = " "
 """The lane that stands for all machines without a task or a fault."""
 SIMULTANEOUS = 0.01
@@ -76,6 +77,7 @@ def fill_lanes(
     """Return the bars of each lane that reach into a period, which is in seconds."""
     machines = run.parameters.machines
     lane_names = {*(only or machines), *(placement.machine for placement in placements)}
+    # The queue is left out only if the user has asked for nothing but machines.
     if not only or not set(only) <= set(machines):
         lane_names.add(QUEUE)
     lanes: Lanes = {name: [] for name in (QUEUE, *machines) if name in lane_names}
@@ -96,7 +98,9 @@ def fill_lanes(
 def stack_bars(
     lanes: Mapping[str, list[Bar]], owners: Mapping[str, str]
 ) -> tuple[list[Bar], list[float]]:
-    """Put each bar into its owner's first free row in its lane. Also return the lanes' edges."""
+    """Put each bar into its owner's first free row in its lane. Also return the y of the borders
+    between the lanes, in rows. Tasks that are not in `owners` share their rows.
+    """
     bars = []
     edges = [0.0]
     for lane in lanes.values():

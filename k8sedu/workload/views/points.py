@@ -146,6 +146,7 @@ def join_ending(title: Words, why: Words) -> Words:
 def _find_obstacle(frame: Frozen) -> Words | None:
     """Return what stops all scheduling. Each manager has its own fields for that."""
     state = frame.get("more") or {}
+    # A field that this manager does not have counts as healthy.
     if not all(state.get(field, True) for field in ("ready", "leads")):
         return Words("There is no master.", "现在没有主控。")
     if not all(state.get(field, True) for field in ("manager", "leader")):
@@ -177,6 +178,7 @@ def _explain_queue(
 def _explain_refusal(
     reasons: Mapping[str, int], explain: Callable[[str], Words], max_length: int
 ) -> Words:
+    """List as many reasons as fit, the most frequent first, and always at least one."""
     if not reasons:
         return Words("No machine is available.", "没有可用的机器。")
     by_frequency = sorted(reasons, key=lambda reason: -reasons[reason])

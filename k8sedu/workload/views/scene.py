@@ -80,6 +80,7 @@ class ShapeCache:
     def __init__(self) -> None:
         """Start without any parts."""
         self._parts: dict[str, tuple[object, tuple[Shape, ...]]] = {}
+        """The name of a part → the inputs from which it was drawn, and its shapes."""
 
     def part(self, name: str, inputs: object, shapes: Iterator[Shape]) -> tuple[Shape, ...]:
         """Return the shapes of a part. `shapes` is only read if the inputs have changed."""
@@ -120,6 +121,7 @@ def schedule_scene(
     drawn = drawn or ShapeCache()
     next_task = frame.verdicts and frame.verdicts.task
     queue_inputs = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
+    # Machines are cached under their names, so the queue takes the empty name.
     shapes = [
         *drawn.part("", queue_inputs, _draw_queue(frame, colours, labels)),
         *_draw_titles(frame, hidden=len(names) - len(boxes)),
@@ -385,7 +387,7 @@ def _draw_columns(
 
 
 def _fit_heading(resource: str, room: float) -> Words:
-    """Return the name of a resource, shortened to the available room."""
+    """Return the longest form of a resource's name that fits: "memory", "mem" or "m"."""
     candidates = [Words(*(name[:length] for name in NAMES[resource])) for length in (9, 3, 1)]
     return next(
         (heading for heading in candidates if text_width(heading.en, FONT_SIZE) <= room),

@@ -1,6 +1,9 @@
 """A board in words: the machines, the queue, the decision so far, the master, and the history.
 
 What a machine runs has a row of its own, which stays the same while verdicts and scores change.
+
+`Row` is a machine of the board, whereas `StateRow` is a line of the description. The last argument
+of a `StateRow` names the part of the picture with which it is hidden.
 """
 
 from __future__ import annotations
@@ -54,6 +57,7 @@ def describe_board(board: Board, rows: Sequence[Row], hidden: Hidden) -> Descrip
 def describe_machines(board: Board, rows: Sequence[Row], hidden: Hidden) -> Iterator[StateRow]:
     """Yield what each machine has and runs, and the count of the other machines."""
     for row in rows:
+        # Without the verdict and the score, the cache hits throughout a decision.
         plain_row = row._replace(verdict=None, score=None)
         yield _describe_machine(plain_row, board.resources, board.attributes)
     if hidden.machines:
@@ -74,6 +78,7 @@ def describe_decision(board: Board, rows: Sequence[Row]) -> Iterator[StateRow]:
     if board.task is not None:
         subject = Words(f"Task {board.task.name}", f"任务 {board.task.name}")
         facts = [Fact(board.needs)]
+        # `asks` is set where the picture draws the request beside a machine's free room.
         if compared := [row.name for row in rows if row.verdict and row.verdict.asks]:
             names = join_with_and(compared)
             text = Words(f"compared with the room on {names.en}", f"与 {names.zh} 的空闲资源对比")
@@ -139,6 +144,7 @@ def _describe_machine(
     facts += [f"{key.name}={value}" for key, value in zip(attributes, row.attributes, strict=False)]
     facts += row.notes
     if resources:
+        # A planned task is not on the machine yet, so its room still counts as free.
         present = row._replace(tasks=tuple(task for task in row.tasks if task.state != "planned"))
         free = tuple(max(capacity - present.used(n), 0) for n, capacity in enumerate(row.capacity))
         facts.append(_format_amounts(Words("capacity {}", "容量 {}"), resources, row.capacity))
@@ -158,6 +164,7 @@ def _describe_section(section: Section) -> StateRow:
     facts = []
     unlisted = 0
     for index, group in enumerate(_group_tasks(section.tasks)):
+        # A task in a special state, such as the current one, is listed wherever it is in the queue.
         if index < MAX_QUEUED or group[0].state:
             first, *others = group
             if section.has_users and first.tag:
@@ -222,6 +229,7 @@ def _describe_verdicts(rows: Sequence[Row]) -> Iterator[Fact]:
     machines: dict[Words, list[str]] = {}
     for row in rows:
         if row.verdict:
+            # An "exposed" task becomes a victim if its machine is chosen.
             victims = tuple(task.name for task in row.tasks if task.state == "exposed")
             machines.setdefault(_format_verdict(row.verdict, victims), []).append(row.name)
     return (

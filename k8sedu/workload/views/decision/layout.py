@@ -1,4 +1,10 @@
-"""The positions of the parts of a decision in each form, and which machines get a row."""
+"""The positions of the parts of a decision in each form, and which machines get a row.
+
+A *form* is a page, a slide or a phone. From left to right, a row has the machine's name, its
+attributes, a bar per resource, and its score. The verdict is below the bars or beside them. The
+*pitch* is the height of a row, the *key* is the legend below the rows, and *gauges* show the
+reservation and the usage below a bar.
+"""
 
 from __future__ import annotations
 
@@ -159,6 +165,7 @@ def choose_visible_rows(board: Board, form: Form) -> tuple[list[Row], Hidden]:
     machines, feasible, rejected, down, tasks = board.hidden
     machines += len(omitted)
     feasible += signs.count("check")
+    # "swap" and "flag" mark machines that have room only after a preemption.
     rejected += signs.count("cross") + signs.count("swap") + signs.count("flag")
     down += sum(row.is_down for row in omitted)
     tasks += sum(len(row.tasks) for row in omitted)
@@ -217,6 +224,7 @@ def layout_of(
 
 def _grow_gauges(layout: Layout) -> Layout:
     """Give the gauges their share of the height that a row can spare."""
+    # `bar_y` is the margin both above and below. All of it but `ROW_GAP` can be used.
     height = layout.bar_h + max(2 * layout.bar_y - ROW_GAP, 0)
     growth = max(min(GAUGE_SHARE * height, height - MIN_BAR_HEIGHT, MAX_GAUGE_GROWTH), 0)
     return layout._replace(bar_h=min(layout.bar_h, height - growth), gauge_growth=growth)
@@ -253,6 +261,7 @@ def _place_attributes(
     columns = []
     for number, index in enumerate(map(names.index, visible)):
         attribute = attributes[index]
+        # Each column may take an equal share of the room that the earlier ones have left.
         max_width = room / (len(visible) - number) - ATTRIBUTE_GAP
         labels = label_names(attribute.values, max_width)
         heading = fit(attribute.name.rpartition("/")[2], max_width)

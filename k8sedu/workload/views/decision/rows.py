@@ -1,4 +1,12 @@
-"""A machine as a row: a bar for each resource with its tasks to scale, a verdict, and a score."""
+"""A machine as a row: a bar for each resource with its tasks to scale, a verdict, and a score.
+
+A task is a *block* in each bar, and has its name in the first. The *roster* names the tasks whose
+blocks are too narrow for that; it is written into *slots*, the free spaces of the row. A *band* is
+a class of priorities. The *landing* is a copy of the chosen machine below the other rows. `layout`
+explains pitch, key and gauges, and `board` the states of a task.
+
+Before a cached function is called, the fields that it does not need are cleared for more hits.
+"""
 
 from __future__ import annotations
 
@@ -91,7 +99,9 @@ def task_text_style(task: Task) -> dict[str, Any]:
 def draw_machine(
     own: str, row: Row, terms: Terms, layout: Layout, *, y: float, asked: Amounts
 ) -> Group:
-    """Draw a row whose upper edge is at `y`. `asked` is the request of the task in question."""
+    """Draw a row with the id `own`, whose upper edge is at `y`. `asked` is the request of the task
+    in question.
+    """
     area = layout.area
     middle = layout.bar_y + layout.bar_h / 2
     name = layout.labels[row.name]
@@ -147,6 +157,7 @@ def _draw_contents(
 def _find_unlabeled(
     row_id: str, row: Row, layout: Layout, parts: list[Shape]
 ) -> Iterator[Unlabeled]:
+    """Yield the tasks that have no name among `parts`, with a letter if their block fits one."""
     bar = layout.bars[0]
     middle = layout.bar_y + layout.bar_h / 2
     shapes = {part.id: part for part in parts}
@@ -173,14 +184,16 @@ def _find_slots(shape_id: str, row: Row, layout: Layout, parts: list[Shape]) -> 
     area = layout.area
     bar = layout.bars[0]
     middle = layout.bar_y + layout.bar_h / 2
+    # The free end of the first bar, unless the request is drawn there.
     if not (row.verdict and row.verdict.asks):
         x = bar.x + row.used(0) * bar.scale + 4
         yield Slot(x, middle, bar.x + row.capacity[0] * bar.scale - 3 - x)
     if shape_id == "landing":
-        return  # the thread ends behind its bars
+        return  # the task's orange arrow ends to the right of its bars
     right = area.scores - _SCORE_MARGIN if row.score else area.right
     verdict = [part for part in parts if part.id.startswith(f"{shape_id}/verdict")]
     if layout.is_beside:
+        # The column of the verdicts, if this row has none.
         x = area.narrow + GAP
         if not verdict and layout.pitch >= TWO_LINE_PITCH:
             yield Slot(x, middle - TIGHT_LINE / 2, right - x)
@@ -188,6 +201,7 @@ def _find_slots(shape_id: str, row: Row, layout: Layout, parts: list[Shape]) -> 
         elif not verdict:
             yield Slot(x, middle, right - x)
         return
+    # The rest of the verdict's line below the bars, and a second line if the row is tall enough.
     x = layout.indent
     if verdict:
         text = cast("Words", cast("Label", verdict[0]).text)
@@ -197,6 +211,7 @@ def _find_slots(shape_id: str, row: Row, layout: Layout, parts: list[Shape]) -> 
     if y + 1.5 * TIGHT_LINE <= layout.pitch:
         yield Slot(layout.indent, y + TIGHT_LINE, right - layout.indent)
     if layout.has_terms and not row.score:
+        # The column of the scores, while it is empty.
         x = area.bars + GAP
         offsets = (-TIGHT_LINE / 2, TIGHT_LINE / 2) if layout.pitch >= MIN_PITCH else (0,)
         yield from (Slot(x, middle + offset, right + GAP - 2 - x) for offset in offsets)
@@ -225,6 +240,7 @@ def _draw_bar(
         yield from _draw_block_cached(
             f"{bar_id}/{block.task.name}", block, layout, is_named=resource == 0
         )
+    # In the first bar, each block draws its own pattern.
     if resource and layout.has_key:
         yield from _draw_bands(bar_id, blocks, y + height - 0.5)
     yield from _draw_loans(bar_id, blocks, resource, layout, bar.x + width)
@@ -233,7 +249,9 @@ def _draw_bar(
 def _draw_loans(
     bar_id: str, blocks: list[Block], resource: int, layout: Layout, edge: float
 ) -> Iterator[Shape]:
-    """Continue each lender's block up to its limit, as a strip over the tasks that follow it."""
+    """Draw the part of each request that is lent to other tasks (Borg's resource reclamation), as a
+    strip over the blocks that follow. `edge` is the right end of the bar.
+    """
     bar = layout.bars[resource]
     for task, x, held_width in blocks:
         lent = task.lent[resource] if task.lent else 0
@@ -283,6 +301,7 @@ def _lay_out_blocks(row: Row, resource: int, bar: Bar, terms: Terms) -> Iterator
         task = group[0]
         if len(group) > 1:
             count = join_with_commas((str(len(group)), terms.tasks), as_bilingual(" "))
+            # The empty request is what marks a merged block for `_draw_block`.
             task = task._replace(tag=count, about=count, request=(), lent=())
         # A nominated Pod may wait for room that its victims still hold.
         room = bar.x + bar.w + GAP - NEXT_BAR_MARGIN - x
@@ -384,7 +403,8 @@ def _draw_requests(
             # The request is longer than the column; a pointed end shows that it continues.
             neck = format_svg_number(room - _TIP_LENGTH)
             tip = format_svg_number(room)
-            outline = f"M0,0H{neck}L{tip},{format_svg_number(height / 2)}L{neck},{format_svg_number(height)}H0Z"
+            tip_y = format_svg_number(height / 2)
+            outline = f"M0,0H{neck}L{tip},{tip_y}L{neck},{format_svg_number(height)}H0Z"
             yield Path(
                 shape_id, outline, x=x, y=y + REQUEST_INSET, fill=fill, stroke=role, dashed=True
             )
@@ -418,6 +438,7 @@ def _draw_verdict_cached(
 def _draw_verdict(
     row_id: str, verdict: Verdict, layout: Layout, *, has_score: bool
 ) -> Iterator[Shape]:
+    """Draw a verdict. If it is too wide, try smaller letters, two lines, and its brief form."""
     role = VERDICT_COLORS[verdict.sign]
     if layout.is_beside:
         x = layout.area.narrow + GAP + _SIGN_INSET
@@ -458,7 +479,7 @@ def _split_into_two_lines(verdict: Verdict, full_text: Words, room: float) -> li
 
 @lru_cache(maxsize=256)
 def draw_score(own: str, scored: Score, layout: Layout, y: float) -> Group:
-    """Draw the score of the row at `y`, below its terms if they have room."""
+    """Draw the score of the row at `y`, below its terms if they have room. `own` is its id."""
     left = layout.area.scores
     right = layout.area.right
     if not layout.has_terms:

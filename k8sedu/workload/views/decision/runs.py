@@ -161,11 +161,13 @@ def split_title_and_caption(sentence: Words, otherwise: Words) -> tuple[Words, W
         if not remainder.strip(".。"):
             captions.append(fallback)
         elif bold[-1] in ".:。：，":
+            # The bold part is complete, so the remainder can stand alone.
             captions.append(
                 remainder[0].upper() + remainder[1:]
                 if remainder.split()[0] in OPENERS
                 else remainder
             )
         else:
+            # The sentence runs on after its bold part, so the caption needs all of it.
             captions.append(text.replace("**", ""))
     return Words(*titles), Words(*captions)

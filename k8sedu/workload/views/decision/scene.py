@@ -3,6 +3,9 @@
 The rows show the present, so the chosen machine changes in its own row. A page and a phone repeat
 it at the end of the thread, from where its victims return to the queue. At the end of a run, its
 history is drawn there instead.
+
+The *thread* is a thick arrow, and the *pill* is the round box on it with the task's request. The
+*landing* is the chosen machine after the decision. A *cell* is Borg's word for a cluster.
 """
 
 from __future__ import annotations
@@ -294,6 +297,7 @@ def _draw_slide(board: Board, layout: Layout) -> Iterator[Shape]:
     has_clock = board.clock_us is not None
     if board.task is not None:
         right = _SLIDE_PILL_RIGHT_WITH_CLOCK if has_clock else _SLIDE_PILL_RIGHT
+        # A slide has no thread, so the pill stays at its starting place.
         yield _draw_pill(board._replace(stage=QUEUE), _SLIDE_PILL_LEFT, right, SLIDE_PILL_Y)
     if board.stage is not None and board.stage >= FILTER:
         position = layout.area.narrow + GAP, _SLIDE_FILTER_HEADING_Y
@@ -329,6 +333,7 @@ def _spare_victims(row: Row) -> Row:
 
 
 def _apply_landing(row: Row, landing: Row | None) -> Row:
+    """Give a row its tasks after the decision, and remove the outline of the request (`asks`)."""
     if landing is None or landing.name != row.name:
         return row
     return row._replace(
@@ -439,6 +444,7 @@ def _draw_pill(board: Board, left: float, right: float, y: float) -> Group:
 def _draw_tall_pill(full_text: Words, labels: Labels, left: float, right: float, y: float) -> Group:
     """Draw a request on two lines, so that its constraints are not cut off."""
     room = right - left - PILL_PADDING
+    # If the text needs more lines, shorten its names. If it still does, `fit` cuts the second line.
     lines = wrap_both_languages(full_text, room)
     if len(lines) > 2:
         lines = wrap_both_languages(labels.rewrite(full_text), room)
@@ -468,6 +474,7 @@ def _draw_thread(
         return _draw_thread_cached(
             (*start, (turn_x, y), turn, (bar_end + 8, turn_y)), is_arrow=True
         )
+    # Until the task lands, the thread ends above the column of the current stage.
     stops = {QUEUE: start_x + 40, FILTER: layout.area.bars}
     has_scores = any(row.score for row in board.rows)
     x = stops.get(board.stage or QUEUE, layout.area.right if has_scores else layout.area.bars)
