@@ -158,7 +158,7 @@ class _Grid:
         """
 
     @cached_property
-    def _cell(self) -> tuple[float, float]:
+    def _cell_size(self) -> tuple[float, float]:
         """The width and the height of a cell, with the gap after it."""
         scenes = [frames[0].scene for frames in self._frames]
         width = max(scene.width for scene in scenes)
@@ -176,7 +176,7 @@ class _Grid:
         # If some animations reach a key frame, the caption speaks only of those.
         key_frames = {label: frame for label, frame in new_frames.items() if frame.is_key}
         new_frames = key_frames or new_frames
-        width, height = self._cell
+        width, height = self._cell_size
         rows = ceil(len(steps) / self._columns)
         scene = Scene(
             shapes=tuple(shapes),
@@ -201,7 +201,7 @@ class _Grid:
 
     def _draw_cell(self, number: int, step: int, time_us: int) -> Iterator[Shape]:
         film = self._films[number]
-        width, height = self._cell
+        width, height = self._cell_size
         row, column = divmod(number, self._columns)
         x = column * width
         y = row * height

@@ -285,7 +285,7 @@ class Encoder:
         present_ids: set[str] = set()
         shape_count = 0
         # The last value of each key of `encode_surroundings`. Those listed here start out empty.
-        last_frame: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": [], "v": []}
+        last_texts: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": [], "v": []}
         last_encoded: dict[str, dict[str, Json]] = {}
         panels: tuple[Panel, ...] = ()
         surroundings = None
@@ -312,8 +312,8 @@ class Encoder:
             if surroundings != old_surroundings:
                 texts |= self.encode_surroundings(frame.scene)
             for key, value in texts.items():
-                if last_frame.get(key) != value:
-                    step[key] = last_frame[key] = value
+                if last_texts.get(key) != value:
+                    step[key] = last_texts[key] = value
             if frame.scene.panels != panels:
                 panels = frame.scene.panels
                 step["p"] = [

@@ -85,12 +85,12 @@ class Pages:
         self.first, self.last = self.options.span(len(self.document.frames))
         self.paper = colour("paper", self.theme)
         scene = self.document.frames[self.first].scene
-        zoom = 1.8 if scene.width > LARGE_PAPER else 1.0
-        self._margin = 16 * zoom
-        self._title_size = 18 * zoom
-        self._caption_size = 16 * zoom
+        text_scale = 1.8 if scene.width > LARGE_PAPER else 1.0
+        self._margin = 16 * text_scale
+        self._title_size = 18 * text_scale
+        self._caption_size = 16 * text_scale
         if self.document.is_walkthrough:
-            self._caption_size = SENTENCE_SIZE * zoom
+            self._caption_size = SENTENCE_SIZE * text_scale
         self._inner_width = full_width(scene)
         self.width = self._inner_width + 2 * self._margin
         title_rows = max(len(self._wrap_title(step)) for step in self.steps)

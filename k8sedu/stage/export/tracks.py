@@ -78,23 +78,25 @@ def tracks_of(shots: Iterable[Shot]) -> list[Track]:
     tick = 0
     for marks, ticks in shots:
         # A shot of one tick is part of a motion. A pause always shows the exact numbers.
-        holds_numbers = ticks == 1 and tick % COUNT_EVERY != 0
+        keeps_old_numbers = ticks == 1 and tick % COUNT_EVERY != 0
         visible_marks = {
-            mark.id: _keep_old_numbers(mark, visible_marks.get(mark.id)) if holds_numbers else mark
+            mark.id: _keep_old_numbers(mark, visible_marks.get(mark.id))
+            if keeps_old_numbers
+            else mark
             for mark in marks
         }
         indexes = []
         # The marks come lowest first. So a track below one that this shot has already used would
         # put its mark too low, and cannot be reused.
-        highest = -1
+        highest_z = -1
         for mark in visible_marks.values():
             radius = round(mark.numbers[0], 1) if mark.kind == "arc" else 0
             key = _TrackKey(mark.id, mark.kind, mark.style, radius)
-            if key not in index_of or z_order[index_of[key]] < highest:
+            if key not in index_of or z_order[index_of[key]] < highest_z:
                 index_of[key] = len(tracks)
                 tracks.append(Track())
             else:
-                highest = z_order[index_of[key]]
+                highest_z = z_order[index_of[key]]
             indexes.append(index_of[key])
             tracks[index_of[key]].add(mark, tick, tick + ticks)
         if len(z_order) < len(tracks):

@@ -51,11 +51,11 @@ class Labels(dict[str, str]):
 
     def rewrite(self, sentence: Words) -> Words:
         """Return a sentence with labels in place of the names."""
-        pattern = self._long_names
+        pattern = self._shortened_names_pattern
         return Words(*(pattern.sub(lambda match: self[match[0]], text) for text in sentence))
 
     @cached_property
-    def _long_names(self) -> re.Pattern[str]:
+    def _shortened_names_pattern(self) -> re.Pattern[str]:
         """Matches any shortened name as a whole word. If there is none, `(?!)` never matches."""
         names = sorted((name for name in self if self.tooltip(name)), key=len, reverse=True)
         choices = "|".join(map(re.escape, names)) or "(?!)"
@@ -99,7 +99,7 @@ def label_name(name: str, width: float = 230) -> str:
     """
     pod = _POD.fullmatch(name, name.rfind("/") + 1)
     if pod and pod["hash"]:
-        return _cut_before(name[: pod.end("owner")], pod["end"], width)
+        return _join_with_ellipsis(name[: pod.end("owner")], pod["end"], width)
     return _cut_middle(_HASH.sub(r"\1…", name), width)
 
 
@@ -189,7 +189,7 @@ def _shorten_distinctly(texts: Sequence[str], max_width: float) -> dict[str, str
         else:
             # No cut tells the texts apart, so number them: "web…#1", "web…#2".
             numbers = (f"#{number}" for number in count(1))
-            candidates = (_cut_before(group[0], number, max_width) for number in numbers)
+            candidates = (_join_with_ellipsis(group[0], number, max_width) for number in numbers)
             labels = list(
                 islice((label for label in candidates if label not in used_labels), len(group))
             )
@@ -216,20 +216,20 @@ def _cut_middle(text: str, max_width: float) -> str:
     if folder and name and text_width(f"{folder[:3]}…/{name}") <= max_width:
         # The first part of a path says what kind of object it is, and the last part is its name.
         # `folder[0]` is set aside because it may be a leading slash.
-        first = folder[0] + folder[1:].partition("/")[0]
-        return _cut_before(first, f"/{name}", max_width)
-    last = _WORD.findall(text)[-1]
-    if text.endswith("…") or text_width(f"…{last}") > max_width:
+        top_folder = folder[0] + folder[1:].partition("/")[0]
+        return _join_with_ellipsis(top_folder, f"/{name}", max_width)
+    last_word = _WORD.findall(text)[-1]
+    if text.endswith("…") or text_width(f"…{last_word}") > max_width:
         return fit(text[:_MAX_LABEL_LENGTH], max_width)
     # In etcd, other kinds have such names too, and only their folder tells them from Pods.
     if (pod := _POD.fullmatch(name)) and (pod["hash"] or not folder or "pods/" in text):
-        return _cut_before(pod["owner"], last, max_width)
-    if last.isalpha() and text_width(f"{text[:3]}…{last}") > max_width:
-        return f"…{last}"  # one or two letters before a word say nothing
-    return _cut_before(text.removesuffix(last), last, max_width)
+        return _join_with_ellipsis(pod["owner"], last_word, max_width)
+    if last_word.isalpha() and text_width(f"{text[:3]}…{last_word}") > max_width:
+        return f"…{last_word}"  # one or two letters before a word say nothing
+    return _join_with_ellipsis(text.removesuffix(last_word), last_word, max_width)
 
 
-def _cut_before(start: str, end: str, max_width: float) -> str:
+def _join_with_ellipsis(start: str, end: str, max_width: float) -> str:
     """Return "start…end", with as much of `start` as fits."""
     prefix = fit(f"{start[:_MAX_LABEL_LENGTH]}…", max_width - text_width(end))
     prefix = prefix.rstrip(f"{_SEPARATORS}…")

@@ -241,13 +241,13 @@ class _Recorder(RendererBase):
                 f"the chart has more than {MAX_RECORDED_SHAPES} shapes; plot less of the run"
             )
         series = next((group for group in self._groups if group.startswith(SERIES)), "")
-        is_ruler = "matplotlib.axis" in self._groups
+        is_axis = "matplotlib.axis" in self._groups
         is_text = isinstance(shape, Label)
-        if "legend" in self._groups or (is_ruler and is_text):
+        if "legend" in self._groups or (is_axis and is_text):
             shape = replace(shape, layer=NOTES)
         elif series:
             shape = replace(shape, label=series.removeprefix(SERIES))
-        id_prefix = "axis" if is_ruler else "chart"
+        id_prefix = "axis" if is_axis else "chart"
         id_suffix = "mark"
         if series:
             series_number = self._series_numbers.setdefault(series, len(self._series_numbers))

@@ -226,10 +226,12 @@ class _NoteDrawer:
             return Anchor(Box((start[0] + end[0]) / 2, (start[1] + end[1]) / 2, 0, 0))
         # Point at the label's whole box, unless the label is just one of several details in it.
         body = picture.find_box(label) or label
-        has_neighbors = any(mark.text and mark is not label for mark in picture.list_contents(body))
+        has_other_texts = any(
+            mark.text and mark is not label for mark in picture.list_contents(body)
+        )
         is_title = label.shape.id.endswith("/name") or picture.is_title(label, body)
         is_main_text = label.shape.id == body.shape.id.removesuffix("box") + "text"
-        if has_neighbors and not (name.is_thing or is_title or is_main_text):
+        if has_other_texts and not (name.is_thing or is_title or is_main_text):
             body = label
         return Anchor(grow(body.box, 1), is_round=isinstance(body.shape, Circle))
 

@@ -136,7 +136,7 @@ class Playhead:
             is_match = frame.kind == kind and set(names) <= {frame.actor, write_value(frame.actor)}
             if is_match and frame.time_us >= self.place.time_us:
                 self._used_frame = number
-                facts = self._read_cycle(frame) | {"actor": frame.actor}
+                facts = self._read_actor_details(frame) | {"actor": frame.actor}
                 return Place(number, frame.time_us, facts)
         return None
 
@@ -173,7 +173,7 @@ class Playhead:
             )
         return None
 
-    def _read_cycle(self, frame: Frame) -> dict[str, object]:
+    def _read_actor_details(self, frame: Frame) -> dict[str, object]:
         """Return the details of the last step about the same actor, such as the Pod of a cycle."""
         name = write_value(frame.actor)
         earlier = (step for step in reversed(self._steps) if step.time_us <= frame.time_us)

@@ -215,10 +215,10 @@ class Room:
         if holds(self.view, box):
             return 0
         wider = enclose([self.view, box])
-        excess = self._measure_excess(wider) - self._measure_excess(self.view)
+        excess = self._measure_shrink_factor(wider) - self._measure_shrink_factor(self.view)
         return PRICE_OF_LEAVING_VIEW + excess * PRICE_OF_SHRINKING
 
-    def _measure_excess(self, view: Box) -> float:
+    def _measure_shrink_factor(self, view: Box) -> float:
         """Return the factor by which a view must shrink to fit the paper; 1 if it fits."""
         return max(view.w / self._paper.w, view.h / self._paper.h, 1)
 

@@ -96,14 +96,14 @@ class Script:
 
     def find_step(self, number: int) -> Step | None:
         """Return the step in which a line takes effect. Some, such as `drop_next`, have none."""
-        step = self._find_beginning(number)
+        step = self._find_first_step(number)
         outcome_of = verbs_of(self._run.system).outcome_of
         if step is None or outcome_of is None:
             return step
         outcome: Step = outcome_of(self._run.steps[step.index :], self.lines[number].client)
         return outcome
 
-    def _find_beginning(self, number: int) -> Step | None:
+    def _find_first_step(self, number: int) -> Step | None:
         """Return the step with which a line begins: one that quotes it, or else the most similar
         step at its time.
         """
@@ -111,10 +111,10 @@ class Script:
         steps = self._run.steps
         later_steps = steps[bisect_left(steps, line.time_us or 0, key=attrgetter("time_us")) :]
         if quoting_steps := list(_find_quoting_steps(later_steps, line)):
-            beginnings = [step for step in quoting_steps if step.kind == quoting_steps[0].kind]
+            first_steps = [step for step in quoting_steps if step.kind == quoting_steps[0].kind]
             # The nth of several equal lines belongs to the nth such step.
             repetition = self.lines[:number].count(line)
-            return beginnings[min(repetition, len(beginnings) - 1)]
+            return first_steps[min(repetition, len(first_steps) - 1)]
         if line.time_us is None:
             return self._untimed_steps[number]
         return max(
@@ -154,7 +154,7 @@ class Script:
             return make_cue(command, max(times_us, default=step.time_us))
         for number, line in enumerate(self.lines):
             is_related = line.time_us == step.time_us and _count_shared_words(step, line)
-            if is_related and self._find_beginning(number) is step:
+            if is_related and self._find_first_step(number) is step:
                 cue = make_cue(line.beginning, step.time_us)
                 return cue._replace(subject=step.actor or cue.subject)
         return Cue(step.time_us)

@@ -153,7 +153,7 @@ class _Planner:
             next_us=next(later_times_us, None),
         )
         try:
-            self.shots.append(self._add_pointers(shot, sentence))
+            self.shots.append(self._add_focus_and_notes(shot, sentence))
         except MissingNameError as error:
             missing_parts = self._find_needed(error.name, number)
             if not missing_parts:
@@ -244,7 +244,7 @@ class _Planner:
         else:
             self._hidden_labels += (reader.add_wordings(reader.read_name(text)),)
 
-    def _add_pointers(self, shot: Shot, sentence: Say) -> Shot:
+    def _add_focus_and_notes(self, shot: Shot, sentence: Say) -> Shot:
         """Return a shot with its focus and notes. A kept note ends when another replaces it, or
         when no form shows its targets.
         """

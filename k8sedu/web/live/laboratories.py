@@ -142,23 +142,23 @@ class PageLabs:
         A request with `resume` restores the reader's session, one with `code` runs a cell, and one
         with `show` opens the recipe from the address. Any other goes to the lab's widget.
         """
-        key, recipe, step, question, *task_setup = json.loads(text)
+        key, recipe, step, request, *task_setup = json.loads(text)
         if any(task_setup):
             self._task_setups[key] = task_setup[0]
-        if question and "resume" in question:
+        if request and "resume" in request:
             self._resume_lab(key, recipe, step)
             self._send_state(key, "document", "step", "kept", "recipe")
             return
-        if question and "code" in question:
-            self._run_cell(key, **question)
+        if request and "code" in request:
+            self._run_cell(key, **request)
             return
-        if question and "show" in question:
+        if request and "show" in request:
             self._open_from_address(key, recipe, step)
             return
         with pause_gc():
             laboratory = self._sync_lab(key, recipe, step)
-            if question:
-                laboratory.hear(question)
+            if request:
+                laboratory.hear(request)
                 self._send_to_page(key, "recipe", laboratory.recipe)
 
     def _open_from_address(self, key: str, recipe: str, step: int) -> None:

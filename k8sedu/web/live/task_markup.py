@@ -148,15 +148,15 @@ def _attach_tasks_to_lab(
 ) -> str:
     """Return a part in which the lab has its tasks, and the first card to show without Python."""
     # A part has lost the keys of its films, so count which film of the cell is the lab.
-    number = _list_film_keys(code[position]).index(entries[0].card["lab"])
-    tag = list(re.finditer(rf"{FILM}([^>]*)", part))[number]
+    film_index = _list_film_keys(code[position]).index(entries[0].card["lab"])
+    tag = list(re.finditer(rf"{FILM}([^>]*)", part))[film_index]
     attributes = ""
     if recipe := re.search(r'data-recipe="([^"]*)"', tag[1]):
-        opening = unescape(recipe[1])
+        opening_recipe = unescape(recipe[1])
     else:
         # Without a recipe, the page runs the lesson's code to open the lab.
-        opening = json.dumps([FROM_LESSON, [], {}, language, []])
-        attributes = f' {LIVE} data-recipe="{escape(opening)}"'
+        opening_recipe = json.dumps([FROM_LESSON, [], {}, language, []])
+        attributes = f' {LIVE} data-recipe="{escape(opening_recipe)}"'
     with using_language(language):
         posed_tasks = [
             LabExercise(task["key"], Card("task", card, plain="", state={}), card["controls"])
@@ -165,7 +165,7 @@ def _attach_tasks_to_lab(
         view = view_of(posed_tasks, 0) | {"keys": [posed_task.name for posed_task in posed_tasks]}
     for posed_task in posed_tasks:
         posed_task.card.close()
-    attributes += _render_tasks_attribute(entries, card=view, opening=opening, cell=position)
+    attributes += _render_tasks_attribute(entries, card=view, opening=opening_recipe, cell=position)
     return part[: tag.end()] + attributes + part[tag.end() :]
 
 

@@ -165,13 +165,13 @@ def draw_placements(
     start_s = start_ms / 1000
     end_s = max(run.duration_us / 1e6 if end_ms is None else end_ms / 1000, start_s + 1e-3)
     owners = _find_owners(run, placements)
-    required = _list_targets(run)
+    required_lanes = _list_targets(run)
     all_lanes = fill_lanes(run, placements, names, period=(start_s, end_s))
     grouped = group_bars(all_lanes, owners, end_s - start_s)
     # Only Pods get separate rows for each owner; other tasks share the rows of their lane.
-    stacks = owners if run.system == "kube.scheduler" else {}
-    lanes = _choose_lanes(all_lanes, grouped, stacks, [*required, *(names or ())], ax)
-    bars, edges = stack_bars(lanes, stacks)
+    row_owners = owners if run.system == "kube.scheduler" else {}
+    lanes = _choose_lanes(all_lanes, grouped, row_owners, [*required_lanes, *(names or ())], ax)
+    bars, edges = stack_bars(lanes, row_owners)
     # The lanes that were folded away have been replaced by one `IDLE` lane.
     labels = _label_lanes(run, lanes, idle_count=len(all_lanes) - len(lanes) + 1, language=language)
     left_pt = NAMES_MARGIN_PT + LETTER_WIDTH_PT * max(map(len, [PENDING.en, *labels.values()]))
@@ -209,7 +209,7 @@ def draw_placements(
         # So far, y runs from 0 to 1, so one "row" is the whole height of the Axes.
         lanes_share = max(1 - strip_pt / _measure_row_pt(ax), 0.5)
         ax.set_ylim(edges[-1] / lanes_share, 0)
-        _draw_lanes(ax, labels, edges, required, theme)
+        _draw_lanes(ax, labels, edges, required_lanes, theme)
         _draw_bars(ax, bars, _choose_colors(run, owners, bars, language), language, theme)
         _draw_outages(ax, run, dict(zip(lanes, pairwise(edges), strict=True)), theme)
         settle_layout(ax)  # the names of the lanes have narrowed the bars
@@ -253,21 +253,25 @@ def _list_targets(run: Trace) -> list[str]:
 def _choose_lanes(
     lanes: Lanes,
     grouped: Lanes,
-    stacks: Mapping[str, str],
-    required: Collection[str],
+    row_owners: Mapping[str, str],
+    required_lanes: Collection[str],
     ax: Axes | None,
 ) -> Lanes:
     """Return the lanes as they are, or else without the empty ones and with grouped bars."""
     named_rows = _count_named_rows(ax)
-    if _count_rows(lanes, stacks) <= min(CROWDED, named_rows):
+    if _count_rows(lanes, row_owners) <= min(CROWDED, named_rows):
         return lanes
-    folded = fold_idle(grouped, required)
+    folded = fold_idle(grouped, required_lanes)
     # Without its label, a bar of several tasks would look like a single task.
-    return folded if _count_rows(folded, stacks) <= named_rows else fold_idle(lanes, required)
+    return (
+        folded
+        if _count_rows(folded, row_owners) <= named_rows
+        else fold_idle(lanes, required_lanes)
+    )
 
 
-def _count_rows(lanes: Lanes, stacks: Mapping[str, str]) -> float:
-    _, edges = stack_bars(lanes, stacks)
+def _count_rows(lanes: Lanes, row_owners: Mapping[str, str]) -> float:
+    _, edges = stack_bars(lanes, row_owners)
     return edges[-1]
 
 

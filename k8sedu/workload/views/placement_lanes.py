@@ -107,7 +107,7 @@ def stack_bars(
         groups: dict[str, list[Bar]] = {}
         for bar in sorted(lane, key=lambda bar: bar.start_s):
             groups.setdefault(owners.get(bar.placement.task, ""), []).append(bar)
-        rows = 0
+        rows_above = 0
         for owner in sorted(groups):
             row_ends_s: dict[int, float] = {}
             for bar in groups[owner]:
@@ -115,7 +115,7 @@ def stack_bars(
                     (row for row in row_ends_s if row_ends_s[row] <= bar.start_s), len(row_ends_s)
                 )
                 row_ends_s[row] = bar.end_s
-                bars.append(bar._replace(y=edges[-1] + rows + row + _FIRST_ROW_CENTER))
-            rows += len(row_ends_s)
-        edges.append(edges[-1] + max(rows, 1) + _LANE_PADDING)
+                bars.append(bar._replace(y=edges[-1] + rows_above + row + _FIRST_ROW_CENTER))
+            rows_above += len(row_ends_s)
+        edges.append(edges[-1] + max(rows_above, 1) + _LANE_PADDING)
     return bars, edges
