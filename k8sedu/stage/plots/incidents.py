@@ -2,8 +2,8 @@
 
 A curve that falls without a marked cause teaches nothing. So every incident in a chart's range gets
 a line, a label above the plot, and a row in the chart's description. If the labels have no room,
-their names are shortened. If that is not enough, the lines get numbers and a *key*, a legend such as
-"1: n1 crashes    2: n1 is back". Similar incidents may share an entry of the key. No incident is
+their names are shortened. If that is not enough, the lines get numbers and a *key*, a legend such
+as "1: n1 crashes    2: n1 is back". Similar incidents may share an entry of the key. No incident is
 dropped, and no verb is cut.
 
 The `gid` of a line is `fault/<time_us>`, `leader/<time_us>` or `command/<time_us>`. A repair counts
