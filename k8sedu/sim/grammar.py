@@ -33,10 +33,14 @@ RESERVED = frozenset({"at", "by", "from", "in", "to", "until"})
 """Keywords, which cannot be used as node names."""
 
 _NAME = re.compile(r"[^\W\d][\w.-]*")
+"""A name that does not begin with a digit, such as `n1` or `node-2.eu`."""
 _UNQUOTED = re.compile(r'[^\s"#|,]+')
 _WORD = re.compile(r'\s*("(?:[^"\\]|\\.)*"(?=\s|$)|[^\s"]+(?=\s|$))')
+"""The next word, in double quotes or without any, up to a space or the end of the line."""
 _QUOTED = r""""(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'"""
+"""Text in double or single quotes. The apostrophe in `it's` opens none."""
 _SHELL_COMMAND = r"\bexec\s(?:(?!;\s*at\s).)*"
+"""`exec` and its command, whose semicolons belong to the shell unless `at` follows."""
 _SEPARATOR = re.compile(rf"({_QUOTED}|{_SHELL_COMMAND})|;(?=\s|$|at\s)|(?<!\S)#.*")
 """A semicolon between lines, or a comment. The group matches text in which neither counts."""
 _UNITS_US = {
@@ -125,6 +129,7 @@ def format_time(time_us: int) -> str:
     >>> [format_time(time_us) for time_us in (80_000_000, 1_500_000, 20_000, 1_234_567)]
     ['80s', '1.5s', '20ms', '1234.567ms']
     """
+    # `format_ms` divides by 1000, so it also turns milliseconds into seconds.
     return f"{format_ms(time_us)}ms" if time_us % 100_000 else f"{format_ms(time_us // 1_000)}s"
 
 
@@ -160,6 +165,7 @@ def parse_time(word: str, *, unit_us: int = 1_000) -> int:
 
 def _count_time_words(unread: list[str]) -> int:
     """Return how many of these words make up the time at their beginning, as in `1.5 s`."""
+    # The longest form has three words: `0 days 00:00:01`.
     return next((n for n in (3, 2) if len(unread) >= n and TIME.fullmatch(" ".join(unread[:n]))), 1)
 
 
@@ -180,6 +186,7 @@ def split_time(line: str) -> tuple[int, str]:
     Raises:
         FaultError: the line does not begin with `at TIME`, or nothing follows.
     """
+    # The time is among the three words after `at`.
     length = _count_time_words(line.split(maxsplit=4)[1:4])
     match line.split(maxsplit=length + 1):
         case [_, *time, text] if has_time(line) and len(time) == length:
@@ -352,6 +359,7 @@ def _read_ratio(value: object) -> float:
     try:
         ratio = float(value)  # type: ignore[arg-type]  # anything else is reported below
     except (TypeError, ValueError):
+        # Out of range on purpose, to get the same error below.
         ratio = -1.0
     if not 0 <= ratio <= 1:
         raise FaultError(f"{value!r} is not a ratio from 0 to 1")

@@ -133,7 +133,7 @@ class Kind:
         return " ".join(["at MS", self.name, *(part.usage() for part in self.parts)])
 
     def read(self, left: list[str], at_us: int) -> Fault:
-        """Parse the words after the name.
+        """Parse the words after the name. `left` has the unread words, and is emptied.
 
         Raises:
             FaultError: the words do not match the arguments of this kind.
@@ -335,6 +335,7 @@ class Kinds(Shorthands[Fault]):
             return self.names[name]
         if self.fallback:
             fallback_kinds = cast("Kinds", vocabulary_of(self.fallback))
+            # For a misspelling of one of its names, the fallback raises the more helpful error.
             resembles_only_fallback = nearest(name, fallback_kinds.names) and not nearest(
                 name, self.names
             )
@@ -378,7 +379,9 @@ class Kinds(Shorthands[Fault]):
         return self[name].read(words(text[len(name) :]), at_us)
 
     def spell_out(self, text: str) -> str:
-        """Return the fault for a line that begins with none. A system with commands has some."""
+        """Rewrite a line that does not begin with a fault's name. A subclass can turn a command
+        such as `x=4` into a fault; this class only refuses lines such as `wait 2s`.
+        """
         if not self.fallback and (advice := explain_waiting(text)):
             raise FaultError(advice)
         return text

@@ -24,7 +24,9 @@ MAX_SUGGESTIONS = 3
 _WAITING = re.compile(r"(wait|sleep|keep running|run)\b", re.IGNORECASE)
 _ARGUMENT = re.compile(r"\b[A-Z][A-Z_]+\b")
 _TOKEN = re.compile(r"\[[^]]+]|\S+")
+"""One part of a phrase: a word, or optional words in brackets."""
 _WORD = r'(?:"(?:[^"\\]|\\.)*"|(?!until\s)[^\s"]+)'
+"""The value of an argument: a quoted text, or any word but `until`."""
 
 
 def rephrase(text: str, phrases: Phrases) -> list[str]:
@@ -34,9 +36,12 @@ def rephrase(text: str, phrases: Phrases) -> list[str]:
     ['partition n1 until 2s', 'partition n2 until 2s']
     """
     for phrase, line in phrases.items():
+        # In the pattern, every word ends with a space, even the last.
         if match := _compile_phrase(phrase).fullmatch(f"{text} "):
             arguments = match.groupdict(default="")
+            # "partition NAME" becomes "partition {NAME} {until}".
             template = _ARGUMENT.sub(r"{\g<0>}", line) + " {until}"
+            # A phrase without a name still gives one line.
             names = arguments.get("NAME", "").replace(",", " ").split() or [""]
             return [template.format_map(arguments | {"NAME": name}).strip() for name in names]
     return [text]
@@ -77,6 +82,7 @@ def _compile_phrase(phrase: str) -> re.Pattern[str]:
 def _translate_token(token: str) -> str:
     """Return the pattern of one part of a phrase, with the space after it."""
     if token == "NAME":
+        # Only this argument can be several words, one for each target.
         return rf"(?P<NAME>(?:{_WORD}\s+)+?)"
     if _ARGUMENT.fullmatch(token):
         return rf"(?P<{token}>{_WORD})\s+"

@@ -14,6 +14,8 @@ if they differ, unless the model can still behave as it did then (`as_released`)
 
 A run that such a fork returns carries checkpoints (`k8sedu.sim.checkpoints`), so its own forks
 simulate only from there. A plain run takes none and costs no more for it.
+
+Below, `future_us` is the first time at which a fork may differ from the run that it continues.
 """
 
 from __future__ import annotations

@@ -50,8 +50,10 @@ _LINE = re.compile(r'((?:"(?:[^"\\]|\\.)*"|[^"#]|(?<=\S)#)*)(?:#.*)?', re.DOTALL
 _PIECE = re.compile(r'(?:"(?:[^"\\]|\\.)*"|[^",])+')
 """One item of a list: everything up to a comma that is not in quotes."""
 _KEY = re.compile(r"[^\W\d]\w*(\.[^\W\d][\w-]*)?")
+"""A parameter's name with at most one dot: `size` or `drift.n1`."""
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 _PLAIN_TITLE = re.compile(r'[^\s"#]([^"#\x00-\x1f]*[^\s"#])?')
+"""A title that needs no quotes: no quote, `#` or control character, and no space at either end."""
 _LITERALS = {"true": True, "false": False, "none": None}
 _RESERVED = ("at", "system", "title")
 _SYSTEM_OF = {"scheduler": "kube.scheduler", "service": "kube.proxy", "kubelet": "kube.kubelet"}
@@ -216,6 +218,7 @@ def _store_parameter(settings: dict[str, Any], line: str) -> None:
         value = _format_duration_ms(value)
     table = settings.setdefault(group, {}) if member else settings
     name = member or group
+    # The table is not a dictionary if an earlier line gave the whole group a plain value.
     if not isinstance(table, dict) or name in table:
         raise ScenarioError(f"{key!r} appears twice")
     table[name] = _parse_title(value) if group == "title" else _parse_value(value)

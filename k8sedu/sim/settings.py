@@ -32,12 +32,16 @@ Rule: TypeAlias = Callable[[str, Any], Any]
 """`(name, value) -> plain value`; raises a SimulationError if the value is not valid."""
 
 _UNIT = re.compile(r"(?<!_per)_(us|ms|s|seconds)(?:_min|_max)?$")
+"""The unit in a setting's name, as in `ttl_s` or `delay_ms_max`; `writes_per_s` is not a time."""
 _UNITS_US = {"us": 1, "ms": 1_000, "s": 1_000_000, "seconds": 1_000_000}
 _LINE_TIME = re.compile(rf"(?:^|;)\s*at\s+({TIME.pattern})\s(?!\w*time)", re.MULTILINE)
-"""The time of a line. Those about timers, such as `at 1 timeout n1`, are usually that early."""
+"""The time of a line, for the warning that `at 2` probably means seconds. Lines about timers, such
+as `at 1 timeout n1`, do not match, because they often do mean milliseconds.
+"""
 _OTHER_NAMES = {"nodes": "size", "size": "nodes"}
 """What another model calls a setting, for the suggestion in an error."""
 _WRAPPERS = (__name__, "k8sedu.loading.")
+"""The modules that a warning skips, so that it points at the user's own line."""
 
 
 class SimulationError(K8sEduError, ValueError):
@@ -53,7 +57,7 @@ class SettingWarning(UserWarning):
 
 
 def expect(holds: bool, met: str, expected: str) -> None:  # noqa: FBT001  # reads as a sentence
-    """Raise a SimulationError if a condition does not hold."""
+    """Raise a SimulationError unless a condition holds. `met` says what was found instead."""
     if not holds:
         raise SimulationError(f"{met}, expected {expected}.")
 
@@ -82,6 +86,7 @@ def read_value(name: str, value: Any) -> Any:
 
 @cache
 def _unit_us(name: str) -> int:
+    """Return the unit of a setting in microseconds; 0 if the setting is not a time."""
     unit = _UNIT.search(name)
     if unit is None:
         return 1_000 if name == "duration" else 0
@@ -186,6 +191,7 @@ def choice(names: Collection[Any]) -> Rule:
         plain = to_plain(value)
         is_valid = isinstance(plain, str | int | float) and plain in names
         expect(is_valid, f"{name} is {short(plain)}", f"one of {options_text}")
+        # Return the option itself, since an equal value may have another type, as 3.0 does.
         return next(option for option in names if option == plain)
 
     return read
@@ -319,6 +325,7 @@ def _create_unknown_error(model_error: type[K8sEduError], sentence: str) -> K8sE
     """Return an UnknownParameterError that is also the model's own error, as programs expect."""
     if issubclass(UnknownParameterError, model_error):
         return UnknownParameterError(sentence)
+    # Pickle cannot import a class that is created here, so it calls this function again.
     members = {"__reduce__": lambda _: (_create_unknown_error, (model_error, sentence))}
     error_class = type("UnknownParameterError", (UnknownParameterError, model_error), members)
     error: K8sEduError = error_class(sentence)
@@ -339,6 +346,7 @@ def _find_likely_mistakes(arguments: Mapping[str, Any], short_ms: float) -> Iter
     lines = [line for script in scripts for line in (script if type(script) is list else [script])]
     text = "\n".join(line for line in lines if isinstance(line, str))
     times = [match[1] for match in _LINE_TIME.finditer(text)]
+    # An author who writes a unit anywhere knows about units.
     if times and all(time.replace(".", "").isdecimal() for time in times):
         last = max(times, key=float)
         if 0 < float(last) < short_ms / 10:

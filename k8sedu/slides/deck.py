@@ -97,6 +97,7 @@ def _bundle_modules() -> str:
     modules = "".join(
         _read_resource(f"slides/{name}.js") for name in ("split", "fit", "steps", "deck")
     )
+    # In one script, the modules share a scope: drop each import, and the keyword `export`.
     script = re.sub(r"(?m)^(?:import .*|export )", "", modules)
     return f"(() => {{\n{script}}})();"
 
@@ -176,9 +177,12 @@ def _number_fragments(html: str) -> str:
     indexes: dict[str, int] = {}
 
     def add_index(match: re.Match[str]) -> str:
+        # Blocks of the same step share an index. Any other fragment is keyed by its position.
         index = indexes.setdefault(match["step"] or f"at {match.start()}", len(indexes))
         return f'{match["start"]} data-fragment-index="{index}"'
 
+    # A tag with the class "fragment" and no index yet, such as `<div class="code fragment"`,
+    # and the ` data-step="2"` that `_render_block` may have put after it.
     fragment = (
         r"""(?P<start><\w+(?![^>]*data-fragment-index)[^>]*\sclass=["'][^"']*\bfragment\b[^"']*["'])"""
         r'(?: data-step="(?P<step>\d+)")?'

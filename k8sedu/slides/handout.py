@@ -3,6 +3,9 @@
 An answer is a cell with the tag `answer`, the mark on a correct choice, and what a click reveals
 below a heading that asks. A lesson's lecture has that tag on its explanations and solutions. A
 walkthrough keeps the sentences before its answer.
+
+A *fragment* is content that waits for a click. A *walkthrough* is an animation with one sentence
+per click; `block.clicks.answer` is the step of the sentence marked as its answer, or None.
 """
 
 from __future__ import annotations
@@ -14,7 +17,7 @@ from k8sedu.slides.structure import Block, Deck, Slide
 
 FRAGMENT = re.compile(r"""(?<=\sclass=["'])(?=[^"']*\bfragment\b)""")
 MARK = re.compile(r'(?<=\sclass=")(?=right (?:mark|value) fragment")')
-"""Both match the start of an element's classes."""
+"""Both match the empty position after `class="`, where `_hide_elements` inserts a class."""
 
 
 def make_handout_deck(deck: Deck) -> Deck:
@@ -84,6 +87,7 @@ def _withhold_answers(slide: Slide, answer_cells: set[str]) -> Slide:
         return replace(slide, blocks=[_hide_elements(MARK, block) for block in blocks])
     # The fragments before a marked sentence belong to the question.
     last_step = min(marked_steps, default=0)
+    # A walkthrough whose answer is at step 0 has no question to show.
     question_blocks = [
         _keep_question(block)
         for block in blocks
@@ -95,10 +99,12 @@ def _withhold_answers(slide: Slide, answer_cells: set[str]) -> Slide:
 
 
 def _keep_question(block: Block) -> Block:
+    """Return a block as it is before the answer; a plain animation shows its first step."""
     if block.clicks.is_walkthrough:
         return replace(block, still=None, stops=block.clicks.question)
     return replace(_hide_elements(FRAGMENT, block), still=0)
 
 
 def _hide_elements(classes: re.Pattern[str], block: Block) -> Block:
+    """Give the matching elements the class "withheld", which `deck.css` hides."""
     return replace(block, html=classes.sub("withheld ", block.html))

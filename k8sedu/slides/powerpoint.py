@@ -51,6 +51,8 @@ from k8sedu.stage.scenes.theme import Theme
 SurveyedElement = Mapping[str, Any]
 """One thing that `survey.js` has found on a slide."""
 
+_NO_FRAGMENT = -1
+"""The fragment number of whatever is visible before the first click."""
 LONGEST_ALT = 8_000
 LARGEST_TYPE = 40
 """The first font size that `fit.js` tries."""
@@ -94,8 +96,8 @@ class _Film(NamedTuple):
 
 @dataclass(slots=True)
 class _Sheet:
-    """One slide of the deck. Each part has the number of the fragment that reveals it, or -1. It
-    replaces an earlier part of the same name.
+    """One slide of the deck. Each part has the number of the fragment that reveals it, or
+    `_NO_FRAGMENT`. It replaces an earlier part of the same name.
     """
 
     layout: Layout
@@ -110,7 +112,8 @@ class _Sheet:
         clicks = list(self._generate_clicks())
         has_film = any(isinstance(part, _Film) for _, part in self.parts)
         if self.question and len(clicks) == 1 and not has_film:
-            clicks.append((-1, {}, "fade"))  # as in the deck, the answer waits for a click
+            # As in the deck, the answer waits for a click.
+            clicks.append((_NO_FRAGMENT, {}, "fade"))
         for number, (fragment, film_positions, transition) in enumerate(clicks, 1):
             is_answered = number == len(clicks) or self._shows_answer(fragment, film_positions)
             items = list(self.question if self.question and not is_answered else self.heading)
@@ -140,7 +143,7 @@ class _Sheet:
     def _generate_clicks(self) -> Iterator[tuple[int, dict[int, int], Transition]]:
         """Yield the last visible fragment, how far each film has come, and the transition."""
         film_positions: dict[int, int] = {}
-        for fragment in sorted({-1, *(revealed_at for revealed_at, _ in self.parts)}):
+        for fragment in sorted({_NO_FRAGMENT, *(revealed_at for revealed_at, _ in self.parts)}):
             yield fragment, dict(film_positions), "none" if fragment < 0 else "fade"
             for index, (revealed_at, part) in enumerate(self.parts):
                 if revealed_at == fragment and isinstance(part, _Film):
@@ -161,6 +164,7 @@ def lay_out(html: str, template: Template) -> str:
         "" if template.is_own else ".sheet { --accent: var(--ink); --muted: var(--ink) }",
     ]
     for name, layout in _index_layouts(template).items():
+        # A layout without a text placeholder borrows that of the content layout.
         body = (*layout.bodies, *template.content.bodies)[0]
         size = body.size / zoom
         margins = f"--title: {_format_margins(layout.title.box, zoom)}; --room: {_format_margins(body.box, zoom)}"
@@ -250,6 +254,7 @@ def _convert_notes_to_text(html: str) -> str:
 
 def _add_list_markers(html: str) -> str:
     """Write out the numbers, bullets and indentation that a browser adds to list items."""
+    # For each open list, outermost first, the markers of its remaining items.
     lists: list[Iterator[str]] = []
 
     def replace_tag(tag: re.Match[str]) -> str:
@@ -279,7 +284,8 @@ class _Reader:
         self.font = template.content.bodies[0].font
 
     def read_sheet(self, survey: SurveyedElement) -> _Sheet:
-        # Morph keeps an item in place if it has the same name on the next slide.
+        # PowerPoint's Morph transition keeps an item in place if it has the same name on the next
+        # slide. The prefix "!!" tells it to match by name.
         elements = {
             f"!!{element['kind']} {index}": element for index, element in enumerate(survey["items"])
         }
@@ -296,7 +302,7 @@ class _Reader:
             if element.get("is_footer") and self.template.content.footer:
                 if layout.footer:  # a title slide often has none
                     footer = self.read_plain_text(element["paragraphs"][0], layout.footer, name)
-                    sheet.parts.append((-1, footer))
+                    sheet.parts.append((_NO_FRAGMENT, footer))
             elif element["kind"] == "heading":
                 sheet.heading = self.read_heading(element, layout.title)
                 if element["question"]:
@@ -304,6 +310,7 @@ class _Reader:
                         self.read_plain_text(element["question"], layout.title, "!!title")
                     ]
             elif element["kind"] == "text":
+                # A text that is the slide's only content gets the whole placeholder.
                 is_alone = content == texts == [name] and bool(bodies)
                 sheet.parts += self.read_text(element, name, bodies[0].box if is_alone else None)
             else:
@@ -315,36 +322,38 @@ class _Reader:
                 sheet.parts.append((element["fragment"], readers[element["kind"]](element, name)))
         return sheet
 
-    def read_plain_text(self, found: SurveyedElement, own: Placeholder, name: str) -> TextBox:
+    def read_plain_text(
+        self, element: SurveyedElement, placeholder: Placeholder, name: str
+    ) -> TextBox:
         """Return a title or a footer in the style of its placeholder, but smaller if necessary."""
-        runs = self.read_paragraph(found).runs
-        size = _fit_size("".join(run.text for run in runs), own)
+        runs = self.read_paragraph(element).runs
+        size = _fit_size("".join(run.text for run in runs), placeholder)
         runs = tuple(replace(run, size=size, color=None, is_bold=False) for run in runs)
-        return TextBox(name, own.box, (Paragraph(runs),), placeholder=own)
+        return TextBox(name, placeholder.box, (Paragraph(runs),), placeholder=placeholder)
 
-    def read_heading(self, found: SurveyedElement, own: Placeholder) -> list[Item]:
-        title = self.read_plain_text(found["paragraphs"][0], own, "!!title")
-        if not found["picture"]:
+    def read_heading(self, element: SurveyedElement, placeholder: Placeholder) -> list[Item]:
+        title = self.read_plain_text(element["paragraphs"][0], placeholder, "!!title")
+        if not element["picture"]:
             return [title]
         # A heading with a formula is a picture. Above the slide, its text still names the slide.
         above = title.box._replace(y=-2 * title.box.height)
-        return [replace(title, box=above), self.read_picture(found["picture"], "heading")]
+        return [replace(title, box=above), self.read_picture(element["picture"], "heading")]
 
-    def read_paragraph(self, found: SurveyedElement, left: float = 0) -> Paragraph:
+    def read_paragraph(self, element: SurveyedElement, left: float = 0) -> Paragraph:
         """Return a paragraph of a box that begins at `left`."""
-        runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in found["runs"])
-        indent = found.get("left", left) - left
-        return Paragraph(**_pick_fields(Paragraph, found, runs=runs, left=indent))
+        runs = tuple(Run(**_pick_fields(Run, run), font=self.font) for run in element["runs"])
+        indent = element.get("left", left) - left
+        return Paragraph(**_pick_fields(Paragraph, element, runs=runs, left=indent))
 
     def read_text(
-        self, found: SurveyedElement, name: str, room: Box | None
+        self, element: SurveyedElement, name: str, room: Box | None
     ) -> Iterator[tuple[int, Item]]:
         """Yield a text again for each fragment that adds paragraphs to it."""
-        box = Box(*found["box"])
-        first_fragment = found["fragment"]
+        box = Box(*element["box"])
+        first_fragment = element["fragment"]
         paragraphs = [
             (paragraph.get("fragment", first_fragment), paragraph)
-            for paragraph in found["paragraphs"]
+            for paragraph in element["paragraphs"]
         ]
         for last_fragment in sorted({first_fragment, *(fragment for fragment, _ in paragraphs)}):
             visible = tuple(
@@ -352,22 +361,22 @@ class _Reader:
                 for revealed_at, paragraph in paragraphs
                 if revealed_at <= last_fragment
             )
-            values = _pick_fields(TextBox, found, box=room or box, paragraphs=visible)
+            values = _pick_fields(TextBox, element, box=room or box, paragraphs=visible)
             yield last_fragment, TextBox(name, **values)
 
-    def read_table(self, found: SurveyedElement, name: str) -> Item:
+    def read_table(self, element: SurveyedElement, name: str) -> Item:
         def read_cell(surveyed_cell: SurveyedElement) -> Cell:
             paragraph = self.read_paragraph(surveyed_cell["paragraph"])
             box = Box(*surveyed_cell["box"])
             return Cell(**_pick_fields(Cell, surveyed_cell, box=box, paragraph=paragraph))
 
-        return Table(name, tuple(map(read_cell, found["cells"])), found["has_header"])
+        return Table(name, tuple(map(read_cell, element["cells"])), element["has_header"])
 
-    def read_picture(self, found: SurveyedElement, name: str) -> Item:
-        box = Box(*found["box"])
-        alt = found["alt"][:LONGEST_ALT]
-        if "data" in found:
-            return Picture(name, box, base64.b64decode(found["data"]), alt)
+    def read_picture(self, element: SurveyedElement, name: str) -> Item:
+        box = Box(*element["box"])
+        alt = element["alt"][:LONGEST_ALT]
+        if "data" in element:
+            return Picture(name, box, base64.b64decode(element["data"]), alt)
         # A screenshot has whole pixels, and ends at the edge of the slide.
         zoom = _find_zoom(self.template)
         box = Box(*(length / zoom for length in box))
@@ -382,12 +391,12 @@ class _Reader:
         )
         return Picture(name, Box(*(length * zoom for length in box)), data, alt)
 
-    def read_film(self, found: SurveyedElement, name: str) -> _Film:
-        options = Options(theme=self.theme, short=found["is_short"], step=found["still"])
-        pages = Pages(decode(json.loads(found["film"])), options)
-        x, y, width, height = found["box"]
+    def read_film(self, element: SurveyedElement, name: str) -> _Film:
+        options = Options(theme=self.theme, short=element["is_short"], step=element["still"])
+        pages = Pages(decode(json.loads(element["film"])), options)
+        x, y, width, height = element["box"]
         body = self.template.content.bodies[0]
-        size = min(found["caption_size"], max(body.size, SMALLEST_CAPTION))
+        size = min(element["caption_size"], max(body.size, SMALLEST_CAPTION))
         line_width = width / (BOLD if self.template.is_own else WIDER_FONT)
         line_counts = (len(wrap(text, line_width, size)) for text in pages.captions if text)
         caption_height = min(
@@ -398,7 +407,8 @@ class _Reader:
         picture_area = Box(
             x + RIM, y + RIM, width - 2 * RIM, height - caption_height - CAPTION_GAP - 2 * RIM
         )
-        pictures = Pictures(pages, picture_area, prefix=f"{name.rpartition(' ')[2]}/")
+        _, _, element_index = name.rpartition(" ")
+        pictures = Pictures(pages, picture_area, prefix=f"{element_index}/")
         return _Film(pictures, name, caption, size, self.font)
 
 

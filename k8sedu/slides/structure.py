@@ -79,7 +79,9 @@ ANSWER_ARROW = " → "
 QUESTION_HEADING = re.compile(
     rf"(.*?[?？](?:</\w+>|&quot;|[!！)）”’])*)(?:{ANSWER_ARROW}|(?<=[？！])→ ?)(.+)", re.DOTALL
 )
-"""Matches a heading in which the arrow directly follows a question mark."""
+"""Matches a heading in which the arrow directly follows a question mark, or the closing tags and
+quotes after it. In "Who leads? → n5", group 1 is the question and group 2 the answer.
+"""
 
 UNSPLIT_HEADING_REMARK = (
     "the heading is shown whole; if its arrow leads to an answer, tag the cell question"
@@ -105,6 +107,7 @@ class Slide:
     level: int = 0
     below: bool = False
     again: bool = False
+    """Whether the heading only repeats that of the previous slide."""
     blocks: list[Block] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     question: str = ""
@@ -136,11 +139,13 @@ class Piece:
 
     cell: Cell
     level: int
+    """The level of the cell's heading, from 1 to 6; 0 if it has none."""
     title: str
     heading: str
     blocks: tuple[Block, ...]
     notes: str
     lines: float
+    """The estimated height, in lines of a slide."""
     remarks: tuple[str, ...]
 
 
@@ -190,6 +195,9 @@ def _postpone_answer(slides: Sequence[Slide]) -> None:
 
 
 def _find_answering_slide(slides: Sequence[Slide]) -> int:
+    """Return the index of the slide with a marked answer. Without one, it is the slide of the
+    first click if that belongs to a walkthrough, or else 0.
+    """
     blocks = [(index, block) for index, slide in enumerate(slides) for block in slide.blocks]
     for index, block in blocks:
         if block.clicks.answer is not None:
@@ -216,7 +224,10 @@ def _collect_remarks(contents: Sequence[Content]) -> list[str]:
 
 
 def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slide]:
-    """Fill slides with the pieces, in order. Notes before the first slide go to that slide."""
+    """Fill slides with the pieces, in order. Notes before the first slide go to that slide.
+
+    With `is_manual`, the author has marked where slides begin, and heights do not matter.
+    """
     slides: list[Slide] = []
     early_notes: list[str] = []
     column = 0
@@ -240,6 +251,7 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
             and not has_only_heading
         )
         starts_slide, is_subslide = _decide_slide_break(piece, is_manual=is_manual, is_full=is_full)
+        # An overflow is a slide that begins only because the previous one is full.
         is_overflow = starts_slide and not (is_manual or piece.heading)
         if starts_slide or not slides:
             slides.append(_start_slide(piece, slides, is_subslide=is_subslide and bool(slides)))
@@ -249,6 +261,7 @@ def _group_into_slides(pieces: Sequence[Piece], *, is_manual: bool) -> list[Slid
             used_lines = 0.0
         if piece.cell.is_marked_as("column"):
             column += 1
+        # A walkthrough that opens with its answer must not appear together with the question.
         is_all_answer = any(block.clicks.answer == 0 for block in piece.blocks)
         waits_for_click = piece.cell.is_marked_as("fragment") or (
             is_all_answer and slides[-1].question
@@ -279,6 +292,7 @@ def _lines_needed(pieces: Sequence[Piece]) -> list[float | None]:
     """
     needed: list[float | None] = [piece.lines for piece in pieces]
     visible = [index for index, piece in enumerate(pieces) if piece.blocks or piece.heading]
+    # Going backward lets the heights of a chain of introductions add up.
     for next_index, index in pairwise(reversed(visible)):
         if _is_style_sheet(pieces[next_index]):
             needed[next_index] = None  # its own slide would be empty

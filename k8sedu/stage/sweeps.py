@@ -64,6 +64,7 @@ def sweep(
 
 
 def _list_values(name: str, values: Any) -> Sequence[Any]:
+    """Return the values to try for one setting."""
     is_group = isinstance(values, str | bytes | Mapping | pd.DataFrame | Trace)
     is_scalar = not isinstance(values, Iterable) or getattr(values, "ndim", 1) == 0
     # A named tuple, such as a workload or `Clients`, is one value.
@@ -75,7 +76,8 @@ def _list_values(name: str, values: Any) -> Sequence[Any]:
         raise SweepError(f"{name} has no values, expected at least one")
     if len(items) > TRIALS.most:
         raise TRIALS.error(f"{name} has more than {TRIALS.most:,} values")
-    if isinstance(values, Set):  # its order differs between processes
+    if isinstance(values, Set):
+        # Its order differs between processes, so sort it: numbers first, the rest by their text.
         items.sort(
             key=lambda value: (0, value) if isinstance(value, int | float) else (1, repr(value))
         )
@@ -94,7 +96,8 @@ def _run_trial(function: Callable[..., Any], /, **settings: Any) -> Rows:
         else:
             result = result.to_dict()
     if isinstance(result, pd.DataFrame):
-        # This also copies, so that a slice does not keep a whole table alive.
+        # An index with labels becomes columns, except for the levels that are columns already.
+        # The copy ensures that a slice does not keep a whole table alive.
         has_labels = any(result.index.names) or result.index.inferred_type == "string"
         repeated = [name for name in result.index.names if name in result]
         if not has_labels or len(repeated) == result.index.nlevels:
@@ -129,6 +132,7 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
     else:
         result_table = pd.DataFrame([row for rows in results for row in rows])
     if len(result_table) and result_table.columns.empty:
+        # Every call has returned None or NaN.
         result_table["result"] = np.nan
     call_numbers = np.repeat(np.arange(grid.size), [len(rows) for rows in results])
     table = pd.DataFrame(index=result_table.index)
@@ -138,6 +142,7 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
         # A call's number has one digit for each setting, and the last setting varies fastest.
         positions = call_numbers // stride % len(values)
         table[name] = _to_column(values).take(positions).set_axis(table.index)
+        # Drop a result that only repeats a setting. One that differs is renamed below.
         if name in result_table and result_table[name].tolist() == table[name].tolist():
             del result_table[name]
     names = {name: f"result_{name}" for name in grid.axes}
@@ -146,6 +151,7 @@ def _build_table(grid: Grid, results: list[Rows]) -> pd.DataFrame:
 
 def _to_column(values: Sequence[Any]) -> pd.Series[Any]:
     """Return the values of a setting. A pair becomes a tuple, by which pandas can group."""
+    # Fill the cells one by one, or NumPy would turn the pairs into a second dimension.
     cells = np.empty(len(values), dtype=object)
     for position, value in enumerate(values):
         is_pair = isinstance(value, list) or (isinstance(value, np.ndarray) and value.ndim > 0)

@@ -75,6 +75,7 @@ def walkthrough(
 def _film_chart(
     run: Trace, view: ResolvedView, options: dict[str, Any], *, is_growing: bool
 ) -> Document:
+    """Turn a chart into an animation for a walkthrough; if it `is_growing`, it unfolds in time."""
     from k8sedu.stage.narration import film_chart
     from k8sedu.stage.plots.recording import fit_to_slide
 
@@ -165,6 +166,7 @@ def _draw_chart(run: Trace, view: ResolvedView, options: dict[str, Any]) -> Axes
 def _draw_moment(
     run: Trace, view: ResolvedView, at: object, ax: Axes | None, options: dict[str, Any]
 ) -> Axes:
+    """Draw the picture of an animation at one moment, by default its end."""
     from k8sedu.stage.plots.figure import SMALLEST_PT, figure, fix_margins, letter_size_pt
     from k8sedu.stage.plots.ordinary_axes import fit_title
 
@@ -173,6 +175,7 @@ def _draw_moment(
         at_ms = at_us / 1000
         if not options.get("start_ms", at_ms) <= at_ms <= options.get("end_ms", at_ms):
             raise MomentError(f"at is {at_ms:g} ms, expected a moment between start and end")
+    # A view may name a faster function with the same pictures, which takes only common options.
     stills = verbs_of(run.system).views[view.name].stills
     if stills and options.keys() <= {*COMMON["animation"], *PERIOD}:
         view = view._replace(function=resolve_name(stills))
@@ -204,6 +207,7 @@ def _draw_moment(
         language=film.language,
     )
     if frame.scene.axis is not None:
+        # The picture's axis is in microseconds, but users draw on it in seconds.
         left_us, right_us = result_ax.get_xlim()
         result_ax.set_xlim(left_us / 1e6, right_us / 1e6)
     if ax is None:

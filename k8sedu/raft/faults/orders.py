@@ -63,6 +63,7 @@ def request(world: World, *, data: str, node: str | None = None) -> None:
     if server is None or not server.is_free:
         _record_refusal(world, server, data, node=node or "")
         return
+    # The node has no clock of its own, so it is told the time before each call.
     server.node.now_ticks = server.ticks_at(world.now_us)
     world.propose(
         server,
@@ -89,7 +90,7 @@ def transfer(world: World, *, to: str) -> None:
         _record_refusal(world, server, f"transfer to {to}")
         return
     server.node.now_ticks = server.ticks_at(world.now_us)
-    world.carry_out(server, server.node.transfer_leadership(to), "", {})
+    world.carry_out(server, server.node.transfer_leadership(to), cause="", detail={})
 
 
 @Kind(

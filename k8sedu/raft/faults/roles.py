@@ -57,6 +57,7 @@ class GroupFaults(Kinds):
         for part in kind.parts:
             if holders and part.form in ("node", "nodes", "groups"):
                 arguments[part.field] = _replace_roles(arguments[part.field], holders)
+        # Split only now, so that the opposite fault names the same server even if its role changes.
         start, *ends = super().split_until(fault._replace(arguments=Frozen(arguments)))
         super().do(world, start)
         if ends:
@@ -83,7 +84,10 @@ def _find_obstacle(fault: Fault, holders: Mapping[str, str]) -> str:
 
 
 def find_holder(world: World, role: str, *, status: str, named: tuple[str, ...]) -> str:
-    """Return the first server of the highest term with this role, or an empty name."""
+    """Return the first server of the highest term with this role, or an empty name.
+
+    A follower must be a voter, and none of the servers that the same line has already `named`.
+    """
     servers = [
         server
         for server in world.servers.values()

@@ -76,6 +76,8 @@ class Checker:
             self.adopt(server)
             return None
         now = ObservedState.of(server)
+        # `ObservedState` has neither a candidate's tally nor a leader's view of its followers, so
+        # these two roles are checked even if nothing seems to have changed.
         if before == now and now.role != "candidate":
             return self._check_leader_progress(server, before) if now.role == "leader" else None
         return self._check_change(server, before, now)
@@ -95,6 +97,7 @@ class Checker:
         """Record that a server lost its memory; its term, vote and log are compared after the
         restart.
         """
+        # As in `adopt`, -1 makes the whole log count as new.
         self.history.seen[name] = self.history.seen[name]._replace(
             role="follower", truncations=-1, commit_index=0, last_applied=0
         )
@@ -110,9 +113,11 @@ class Checker:
         flags = _compute_change_flags(before, now)
         history = self.history
         if flags & ROLE or now.truncations != before.truncations:
+            # This cache of `leader_peers_consistent` relies on unchanged roles and entries.
             history.proven.clear()
         invariants = self._invariants_by_flags[flags]
         if not (invariants or flags & (LOG | COMMIT | OFFICE)):
+            # Nothing to check, and no entry or leader to record: skip building a `Change`.
             history.record_state(server.id, before, now)
             return None
         change = Change.between(before, server)
@@ -162,6 +167,7 @@ def _observe_frame(checker: Checker, server: FrameServer) -> Violation | None:
     if server.id not in checker.history.seen:
         checker.adopt(server)
         return None
+    # Each frame gives a new object for the server, just as a restart does.
     return checker.observe_restart(server)
 
 
@@ -171,7 +177,8 @@ def _group_by_flags(names: tuple[str, ...]) -> tuple[tuple[Invariant, ...], ...]
     violate.
     """
     invariants = [INVARIANTS[name] for name in names]
-    all_combinations = range(2 * OFFICE)  # this is the highest flag
+    # OFFICE is the highest bit, so every combination is an index into the result.
+    all_combinations = range(2 * OFFICE)
     return tuple(
         tuple(invariant for invariant in invariants if _can_violate(flags, invariant))
         for flags in all_combinations
@@ -190,6 +197,7 @@ def _compute_change_flags(before: ObservedState, now: ObservedState) -> int:
     if role == "leader":
         became_leader = before.role != "leader" or term != before.term
         flags = LEADING | OFFICE if became_leader else LEADING
+    # A candidate's tally is not in `ObservedState`, so any event may have changed it.
     if (
         role == "candidate"
         or role != before.role

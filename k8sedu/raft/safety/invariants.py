@@ -310,6 +310,7 @@ def commits_are_stored(history: History, change: Change) -> str:
         for name, other in history.servers.items()
         if _has_entry(other, last.index, last.term)
     }
+    # The commit may itself have applied a membership change, so either configuration counts.
     if _is_quorum(server.membership, holders) or _is_quorum(change.before.membership, holders):
         return ""
     return (
@@ -339,11 +340,13 @@ def leader_peers_consistent(history: History, change: Change) -> str:
         if verified_indexes.get(name) == index:
             continue
         follower = servers.get(name)
+        # In a newer term, another leader may rightly have overwritten the follower's entries.
         if follower is None or follower is leader or not index or follower.term > leader.term:
             continue
         if index != cached_index:  # most followers store the same entries
             cached_index = index
             term = log.term_at(index)
+        # An entry that either server has replaced with a snapshot cannot be compared.
         if term and index > follower.log.snapshot_index and follower.log.term_at(index) != term:
             return (
                 f"{leader.id} believes that {name} stores entry {index} of term {term}, but {name}"

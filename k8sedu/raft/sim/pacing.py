@@ -67,6 +67,7 @@ class Pacing(NamedTuple):
         earliest = read_faults(lines, self.system, start_us=start_us)
         if all(map(_is_timed, lines)):
             return earliest
+        # These times are provisional. With them, the script can be checked before the rehearsal.
         end_us = max(parameters.duration_us, *(fault.at_us for fault in earliest))
         full_parameters = parameters._replace(
             faults=parameters.faults + earliest, duration_us=end_us
@@ -96,6 +97,7 @@ class Pacing(NamedTuple):
         waiting = {} if _is_timed(lines[0]) else {0: (start_us, start_us)}
 
         def plan(number: int, faults: tuple[Fault, ...]) -> None:
+            """Schedule a line, and let the next one start waiting if it has no time."""
             faults_by_line[number] = faults
             schedule_faults(world, self.kinds, faults)
             if number + 1 < len(lines) and not _is_timed(lines[number + 1]):
@@ -123,6 +125,7 @@ class Pacing(NamedTuple):
 
     def _needs_leader(self, fault: Fault) -> bool:
         if fault.kind in ("restart", "resume"):
+            # `restart leader` means the server that was the leader; no other has to lead now.
             return False
         names_role = any(name in ROLES for name in fault.names(self.system))
         return names_role or fault.kind in ("request", "transfer", *MEMBERSHIP_CHANGES)
@@ -131,6 +134,7 @@ class Pacing(NamedTuple):
 def warn_of_vacant_roles(trace: Trace) -> None:
     """Warn the caller of `simulate` about the first line that named a role which no server had."""
     for step in trace.where("client_request"):
+        # `GroupFaults.do` records the reason as "no leader" or "no follower".
         role = step.detail.get("why", "").removeprefix("no ")
         if role in ROLES and role in step.detail.command.split():
             warn_user(

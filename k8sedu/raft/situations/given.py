@@ -8,6 +8,9 @@ The subtle check is that of elections. A server whose log is more up to date tha
 may still have voted for it, because a later leader can have sent it those old entries afterwards,
 even one that left no entry of its own (Figure 8).
 
+A log is written as the terms of its entries: `(1, 1, 3)`. An *entry* is written as the log that
+ends with it, so its index is `len(entry)` and its term is `entry[-1]`.
+
 Source: raft.pdf Figure 3, §5.4.1, §5.4.2.
 Left out: snapshots and membership changes; all given servers have always been the voters.
 """
@@ -108,6 +111,7 @@ class Leadership(NamedTuple):
 def find_leaderships(servers: Sequence[GivenServer]) -> dict[int, Leadership]:
     """Return the terms that are known to have had a leader, in ascending order."""
     by_term: dict[int, Leadership] = {}
+    # Leaders come first, so that among equally long logs the leader's own is kept.
     for server in sorted(servers, key=lambda server: not server.is_leader):
         for term, leadership in _read_leaderships(server):
             if term not in by_term or len(leadership.after) > len(by_term[term].after):
@@ -116,6 +120,7 @@ def find_leaderships(servers: Sequence[GivenServer]) -> dict[int, Leadership]:
 
 
 def _read_leaderships(server: GivenServer) -> Iterator[tuple[int, Leadership]]:
+    """Yield a leadership for each term in a server's log, and for the term that it leads."""
     log = server.log
     start = 0
     for term, entries in groupby(log):
@@ -156,6 +161,7 @@ def check_and_fill_terms(
             if broken_invariants & {"election_safety", "log_matching"}
             else _find_conflicts(with_terms)
         )
+        # A rule that only protects the clients' answers cannot make other logs possible.
         history_problems = () if broken_invariants - {"linearizability"} else _check_history(voters)
         reason = next(chain(conflicts, history_problems), None)
         if reason is None:
@@ -214,9 +220,8 @@ def choose_terms_and_votes(
         behind = [
             voter for voter in voters if voter.term is None and terms[voter.name] < newest_term
         ]
-        for server in sorted(behind, key=lambda server: recency(server.log))[
-            : max(missing_count, 0)
-        ]:
+        behind.sort(key=lambda server: recency(server.log))
+        for server in behind[: max(missing_count, 0)]:
             terms[server.name] = newest_term
         # Only a server in an earlier term can still become a candidate of the newest term.
         can_have_candidate = min(terms.values()) < newest_term
@@ -227,6 +232,7 @@ def choose_terms_and_votes(
                 and terms[server.name] == newest_term
                 and newest_term not in server.log
             ):
+                # With a better log, it cannot have voted for the leader, so it voted for itself.
                 was_rival = recency(server.log) > recency(leadership.before)
                 votes[server.name] = server.name if was_rival else leadership.witness.name
     return {name: (term, votes.get(name)) for name, term in terms.items()}
@@ -295,6 +301,7 @@ def _find_conflicts(servers: Sequence[GivenServer]) -> Iterator[Words]:
 
 
 def _describe_mismatch(term: int, first: Leadership, second: Leadership) -> Words:
+    """Explain why two logs cannot differ before their entries of the same term."""
     starts = len(first.before) + 1, len(second.before) + 1
     facts = {"a": first.witness.name, "b": second.witness.name, "t": term}
     if max(starts) <= min(len(first.after), len(second.after)):
@@ -379,6 +386,7 @@ def _check_election(
     in_older_term = [server for server in voters if server.current_term < term]
     ahead = [server for server in voters if _was_ahead(server, term, leaderships, voters)]
     non_supporters = [*in_older_term, *ahead]
+    # Each rival branch costs one more vote, unless its holder has already been counted.
     rival_entries = [
         entry
         for entry in _find_rival_branches(term, leaderships)
@@ -442,7 +450,8 @@ def _was_ahead(
     if not beats_leader or server.current_term < term:
         return False
     # No term can have had a leader unless a majority has reached it.
-    quorum_term = sorted(voter.current_term for voter in voters)[-majority(len(voters))]
+    ascending_terms = sorted(voter.current_term for voter in voters)
+    quorum_term = ascending_terms[-majority(len(voters))]
     # Any later leader that had these entries may have sent them after the vote.
     later_terms = range(term + 1, min(server.current_term, quorum_term) + 1)
     return not any(
@@ -489,6 +498,8 @@ def _check_commit(
         _find_leader_term_without(majority_log[:end], leaderships)
         for end in range(len(entry), len(majority_log) + 1)
     ):
+        # Committing a later entry would have committed this one, too. But each of them is missing
+        # from the log of some later leader.
         yield say(
             "{n} has commit index {i}, but the leader of term {u} was elected without entry {i} of"
             " term {t}, and no entry of a later term has committed it since (Leader Completeness).",

@@ -4,6 +4,8 @@ An entry survives if every future leader has it. It is not enough to look at the
 leader that crashes while it repairs a log leaves that log shorter, and so can make another server
 electable. `_find_future_leader_logs` follows these repairs.
 
+As in `given`, a log is a tuple of terms, and an entry is the log that ends with it.
+
 Source: raft.pdf §5.4.1 (the election restriction), §5.4.2 (entries from previous terms).
 Left out: messages that are still in flight, and lost disks.
 """
@@ -174,6 +176,7 @@ def _repair_partially(log: Terms, leader_log: Terms) -> Terms:
     common_length = len(common_log_prefix(log, leader_log))
     if common_length in (len(log), len(leader_log)):
         return log  # without a conflict, nothing is deleted
+    # The repair has either not begun, or has replaced the conflicting tail with a single entry.
     return min(log, leader_log[: common_length + 1], key=recency)
 
 
@@ -182,6 +185,7 @@ def _list_logs_before_election(server: GivenServer, servers: Sequence[GivenServe
     logs = {server.log}
     for leader in servers:
         if leader.is_leader and not leader.is_down and leader.current_term >= server.current_term:
+            # A current leader can still append an entry, and begin to replicate it.
             extended_log = (*leader.log, leader.current_term)
             logs.add(
                 extended_log if leader is server else _repair_partially(server.log, extended_log)
@@ -190,7 +194,11 @@ def _list_logs_before_election(server: GivenServer, servers: Sequence[GivenServe
 
 
 def _find_future_leader_logs(servers: Sequence[GivenServer]) -> set[Terms]:
-    """Return the logs with which a server can be elected, now or after unfinished repairs."""
+    """Return the logs with which a server can be elected, now or after unfinished repairs.
+
+    This is a graph search. A state is the logs of all servers, sorted because their owners do not
+    matter. In a move, an electable server starts to repair one log and then crashes.
+    """
     starts = product(*(_list_logs_before_election(server, servers) for server in servers))
     visited = {tuple(sorted(logs)) for logs in starts}
     unexplored = sorted(visited)
@@ -227,10 +235,12 @@ def predict_fates(servers: Sequence[GivenServer]) -> tuple[Fate, ...]:
     """
     leader_logs = sorted(_find_future_leader_logs(servers))
     # The common prefix of the first and the last log in sorted order is common to all of them.
-    safe = common_log_prefix(leader_logs[0], leader_logs[-1])
+    shared_prefix = common_log_prefix(leader_logs[0], leader_logs[-1])
     committed_log, why_committed = _find_last_committed(servers)
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}
-    safe = max((entry for entry in entries if log_contains(safe, entry)), key=len, default=())
+    # The prefix may end with an entry that the current leader has yet to append.
+    safe_entries = (entry for entry in entries if log_contains(shared_prefix, entry))
+    safe = max(safe_entries, key=len, default=())
     entry_fates = []
     for entry in sorted(entries, key=recency):
         holders = _find_holders(entry, servers)

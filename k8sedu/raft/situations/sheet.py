@@ -28,6 +28,7 @@ class SheetError(SimulationError):
     """The text of a situation cannot be read."""
 
 
+# The words for facts, as in "current term = 3", "committed up to 2", "is the leader", "has failed".
 _IS = r"\s*(?:[:=]|is\b|为|是)?\s*"
 _TERM = r"(?:(?:(?:in|of|for)\s+)?(?:current[ _-]?)?term|(?:当前)?任期号?)"
 _COMMIT = r"(?:commit(?:ted)?(?:[ _-]?index|\s+up\s+to)?|已?提交(?:索引|到)?)"
@@ -41,13 +42,17 @@ _FACT_FORMS = {
     # Filler words, which are removed without setting a field.
     "": r"followers?|跟随者|log\s*[:=]?|日志\s*[:=]?|empty|空",
 }
+# A fact must not be part of a longer word, or of a command such as `2:down` or `x=leader`.
 _FACT_PATTERNS = {
     field: re.compile(rf"(?<![a-z_=←])(?<!\d:)(?:{form})(?![a-z_=←])", re.IGNORECASE)
     for field, form in _FACT_FORMS.items()
 }
 _ROLES = {"is_leader": _LEADER, "is_down": _DOWN}
 _NAME = re.compile(
-    r"\((?P<enclosed>\w[\w-]*)\)|(?P<spaced>[^\W\d]+ (?:\d+|[A-Z]))(?=\s*(?:[:=|](?![^\W\d])|\())"
+    r"\((?P<enclosed>\w[\w-]*)\)"
+    # "Server 2" needs a delimiter after it; otherwise the 2 is an entry, as in "a 2:x=5".
+    r"|(?P<spaced>[^\W\d]+ (?:\d+|[A-Z]))(?=\s*(?:[:=|](?![^\W\d])|\())"
+    # A word, or a number with a delimiter: "3: 1 1" has a name, but "3:x=5" is an entry.
     r"|(?P<plain>[^\W\d][\w-]*|\d+(?=\s*[:=|](?![^\W\d]\w*[=←])))"
 )
 """A server's name: in parentheses as in `(c)`, with a space as in `Server 2`, or plain."""
@@ -65,6 +70,7 @@ _SKIPPED = re.compile(
     r"[\s|:+=-]*|```.*|[\s|]*(?:(?:log[ _]?)?index|idx|(?:日志)?索引)[\s|:,\d]*",
     re.IGNORECASE,
 )
+"""A table's rule (`|---|---|`), a Markdown code fence, or a row such as `log index: 1 2 3`."""
 _HEADING = (
     r"(?:(?:server|node|replica|peer|member|machine|name|id|log|entry|entries|index|position|slot)s?"
     r"|服务器|节点|副本|名称|日志|条目|索引|位置)"
@@ -93,6 +99,7 @@ def read(text: str) -> Sheet:
         SheetError: a line cannot be read; the message names it.
     """
     lines = list(_split_statements(text))
+    # A fault begins with a time and a verb: "at 20 timeout S5".
     faults = tuple(line for _, line in lines if re.match(r"at\s+\d\S*\s+[a-z]", line))
     lines = [(number, line) for number, line in lines if line not in faults]
     names = [_split_name(line)[0] for _, line in lines]
@@ -153,6 +160,7 @@ def _normalize_text(text: str) -> str:
 def _split_name(line: str) -> tuple[str, str]:
     """Split a line into the name at its beginning, if any, and the rest."""
     match = _NAME.match(line)
+    # Exactly one of the pattern's named groups takes part in a match.
     return (match[match.lastgroup or 0], line[match.end() :]) if match else ("", line)
 
 
@@ -196,6 +204,8 @@ def read_server(name: str, text: str) -> GivenServer:
 
 
 def _parse_entries(text: str) -> Iterator[tuple[int, str]]:
+    """Yield the term and the command, which may be empty, of each entry."""
+    # In "(1, 1) (2, 1)", one number of each pair is an index, which would be read as a term.
     if len(re.findall(r"\(\s*\d+\s*,\s*\d+\s*\)", text)) > 1:
         raise SheetError("got pairs of numbers, expected only the term of each entry, as in 1 1 2.")
     position = 0
@@ -277,6 +287,7 @@ def _split_into_names(text: str, names: Sequence[str]) -> list[str]:
 def _read_group(line: str, servers: dict[str, GivenServer]) -> dict[str, Any]:
     """Give the named servers their roles; return the facts that are about all servers."""
     numbers: dict[str, Any] = {}
+    # One part per role: "leader: S1, crashed: S2, S3" is split at its first comma only.
     for part in re.split(rf",\s*(?=(?:{_LEADER}|{_DOWN}){_IS}\w)", line, flags=re.IGNORECASE):
         facts, names_text = _extract_facts(part)
         roles = {field: facts.pop(field) for field in _ROLES if field in facts}

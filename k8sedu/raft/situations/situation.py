@@ -190,7 +190,10 @@ QUESTIONS = (
 
 def _grouping_key(fate: Fate) -> tuple[Words, int]:
     """Return the key by which adjacent entries share one line of the answers."""
-    return fate.reason, fate.term if fate.status in ("open", "doomed") else 0
+    # Committed and safe entries form one log, so their line can span terms. The others may compete
+    # for an index, so each term gets its own line.
+    term = fate.term if fate.status in ("open", "doomed") else 0
+    return fate.reason, term
 
 
 def _describe_fates(fates: Sequence[Fate]) -> Words:

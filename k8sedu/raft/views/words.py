@@ -60,6 +60,7 @@ STATUS_WORDS = {
 }
 
 _SESSION = re.compile(r"[^\s:]+:\d+ ")
+"""The client's name and the number of its request, such as "c1:3 "."""
 
 
 def command(data: str) -> str:
@@ -94,10 +95,13 @@ def format_entry_command(data: object) -> str:
     data = str(data)
     if not data.startswith('{"id":'):
         return command(data)
+    # The operation is the last field, after the ID.
     kind, request = list(json.loads(data).items())[-1]
     if kind == "put":
         return f"{request.get('key', '')}={request.get('value', '')}"
-    return f"{kind.removeprefix('lease_').partition('_')[0]} {request.get('key', '')}".rstrip()
+    # "lease_grant" becomes "grant", and "delete_range" becomes "delete".
+    verb, _, _ = kind.removeprefix("lease_").partition("_")
+    return f"{verb} {request.get('key', '')}".rstrip()
 
 
 def _column_width(server_count: int) -> float:
@@ -139,6 +143,7 @@ def label_commands(commands: Iterable[str], room: float) -> Labels:
         value = text.partition("=")[2]
         if label == f"…{value}" and text_width(f"…={value}") <= room:
             with_signs[text] = f"…={value}"
+    # The signs must not make two labels equal.
     return with_signs if len(set(with_signs.values())) == len(labels) else labels
 
 

@@ -164,6 +164,7 @@ def reason_for(counterexample: Counterexample) -> Words:
         lambda guard: replay(counterexample.system, counterexample.events, guard=guard)
     )
     if name == "linearizable":
+        # A request is (key, verb, value), and the verb of a read is "?".
         verbs = {call.request[1] for call in run.history if call.returned is not None}
         return REASONS[name] if "?" in verbs else _APPLIED_TWICE
     for server, state in states(run).items():

@@ -7,6 +7,17 @@ or a leader that counts a replica that does not exist. `reasons` explains what w
 The first rule of a stage is `watch_elections` or `watch_logs`. It reads the server that has just
 taken a step, so that the others only look at what has changed.
 
+`world.past` is the memory that the rules share during one run. Its keys are:
+
+- "layout", "states", "changes": how to read a server, each server's state, and the last changes.
+- "committed": the term of the latest commit, and all committed entries.
+- "entries": (position, term) → the first server with that entry, and what it had there.
+- ("leader", term): the first leader of a term.
+- ("votes", term): voter → candidate. `votes_are_final` writes it, and later rules read it.
+- ("candidacy", term, name): the end of a candidate's log, and the event that made it a candidate.
+
+A log is a tuple of (term, command). A *position* counts from 0, and an index from 1.
+
 Source: Ongaro and Ousterhout 2014, Figure 3, and sections 5.2 to 5.4 and 8.
 """
 
@@ -66,6 +77,7 @@ def watch_logs(world: World) -> None:
 def _record_changes(world: World, *, has_log: bool) -> None:
     past = world.past
     names = [world.actor]
+    # At the start, and after a step without a single actor, read every server.
     if "states" not in past or not world.actor:
         names = [name for name, node in world.nodes.items() if not isinstance(node, Client)]
     if "states" not in past:
@@ -151,6 +163,7 @@ def votes_go_to_candidates(world: World) -> None:
     for name, _, new in changes(world):
         if new.voted_for is not None:
             votes = world.past["votes", new.current_term]
+            # A candidate is a server that has voted for itself.
             assert votes.get(new.voted_for) == new.voted_for, say(
                 "{name} has voted_for = {vote} in term {term}, but {vote} is not a candidate in"
                 " that term",
@@ -191,6 +204,7 @@ def votes_need_a_current_log(world: World) -> None:
             world.past["candidacy", term, name] = _find_log_end(new.log), _last_event_label(world)
         elif new.voted_for and (term, new.voted_for) != (old.current_term, old.voted_for):
             candidacy = world.past.get(("candidacy", term, new.voted_for))
+            # A vote for a leader that has already won does no harm.
             if candidacy and world.past.get(("leader", term)) != new.voted_for:
                 candidate_end, _ = candidacy
                 assert candidate_end >= _find_log_end(new.log), _describe_log_comparison(
@@ -202,6 +216,7 @@ def votes_need_a_current_log(world: World) -> None:
 def newer_logs_get_votes(world: World) -> None:
     """A server that has not voted grants its vote to a candidate with a later last term."""
     for name, old, new in changes(world):
+        # Look only at a server that has just entered a new term without voting.
         if new.current_term == old.current_term or new.voted_for is not None:
             continue
         event = _last_event(world)
@@ -285,6 +300,7 @@ def state_machine_safety(world: World) -> None:
         )
         term, committed = world.past["committed"]
         prefix = new.log[: max(new.commit_index, 0)]
+        # The shorter of the two must be a prefix of the longer.
         assert prefix[: len(committed)] == committed[: len(prefix)], _describe_replaced_entry(
             name, prefix, committed
         )
@@ -355,9 +371,9 @@ def matches_are_true(world: World) -> None:
     group = states(world)
     for name, leader in group.items():
         for peer, index in leader.match_index.items():
-            # A follower in a later term may have replaced the entries that it confirmed.
             if peer == name or index <= 0 or peer not in group:
                 continue
+            # A follower in a later term may have replaced the entries that it confirmed.
             if group[peer].current_term <= leader.current_term:
                 assert _has_confirmed(group[peer], leader, index), _describe_false_match(
                     name, peer, group
@@ -402,6 +418,7 @@ def _find_log_end(log: Log) -> tuple[int, int]:
 def answers_are_committed(world: World) -> None:
     """A client gets an answer only after its request is committed."""
     if world.actor in states(world):
+        # Only a client's step can add an answer to the history.
         return
     _, committed = world.past["committed"]
     for call in world.history:
@@ -418,6 +435,7 @@ def answers_are_committed(world: World) -> None:
 @in_chinese("存储是线性一致的。")
 def linearizable(world: World) -> None:
     """The store is linearizable."""
+    # Only a client's step changes the history.
     if world.actor not in states(world):
         history = tuple(map(convert_to_operation, world.history))
         anomaly = _first_anomaly(history)

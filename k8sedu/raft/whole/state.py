@@ -69,6 +69,7 @@ class Layout(NamedTuple):
     """The value of `voted_for` in a server that has not voted."""
     has_log: bool = False
     placeholders: int = 0
+    """How many dummy entries precede the first real one."""
     no_index: int = 0
     """The index before the first entry: 0, or -1 if the author counts from 0."""
 
@@ -130,6 +131,7 @@ def layout_of(server: Any, *, has_log: bool) -> Layout:
         raise _make_value_error("voted_for", no_vote)
     if not has_log:
         return Layout(term_name, no_vote)
+    # A new server has stored and committed nothing, so its values show the author's conventions.
     return Layout(
         term_name,
         no_vote,
@@ -178,6 +180,7 @@ def _convert_log(log: tuple[Any, ...]) -> Log:
     if log and isinstance(log[-1], tuple):
         with suppress(TypeError):  # an entry contains a list or a dict
             return _convert_tuple_log(log, tuple(map(type, log)))
+    # Mutable entries cannot be the key of a cache, but their serialized form can.
     return _convert_packed_log(pack(log, "log"))
 
 

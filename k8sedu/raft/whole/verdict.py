@@ -4,6 +4,9 @@ Some servers elect no leader if the same server always times out first. That is 
 that restarts its election timer on every message, but also of a correct one that restarts it in
 every new term. With fair random timeouts, both elect a leader in the end. So such a run counts as a
 mistake only if it also shows a restart for no reason; otherwise it is only a hint.
+
+Such timeouts are called *unkind*. They occur in the *calm phase*, the last event of a run, in which
+the faults stop and the group must make progress.
 """
 
 from __future__ import annotations
@@ -227,6 +230,9 @@ def _find_short_counterexample(
 def _has_needless_timer_restart(counterexample: Counterexample) -> bool:
     """Return whether a server that does not lead restarts a timer because of a message that changes
     nothing, and that comes neither from a leader nor from the candidate that has its vote.
+
+    To find out, replay the run with the start of its calm phase as single events, and rebuild each
+    server from the variables that a step has recorded.
     """
     run = run_guarded(
         lambda guard: replay(counterexample.system, counterexample.events, guard=guard)
@@ -239,12 +245,15 @@ def _has_needless_timer_restart(counterexample: Counterexample) -> bool:
     # The steps that start the nodes get negative numbers, so that step 0 is the first event.
     for number, step in enumerate(beginning.replay().steps, -len(run.nodes)):
         if step.node not in counterexample.system.may_crash:
+            # Only servers may crash, so this skips the clients.
             continue
         server = counterexample.system.node(step.node)
         vars(server).update(step.variables)
         old = states.get(step.node)
         new = states[step.node] = run.past["layout"].read(server)
+        # Only a message of the calm phase counts.
         sender = step.message.sender if step.message and number >= len(events_before_calm) else ""
+        # A timer without a range of times was canceled, not restarted.
         if new == old and sender in states and any(times for _, times in step.timer_changes):
             roles = (new.role, states[sender].role)
             if "leader" not in roles and new.voted_for != sender:

@@ -103,6 +103,7 @@ class Functions:
         """What each call has printed. Thousands of calls must not flood a notebook."""
         self._first = first
         self._reads_dicts: dict[type, bool] = {}
+        """Kind of request → whether its function expects dictionaries; see `older_form`."""
         self._watchdogs = {
             kind: Watchdog(_find_source_file(function))
             for kind, function in self.by_request.items()
@@ -192,6 +193,7 @@ def _copy_request(request: Request) -> Request:
     """Return a request as it comes from a network: its terms and names are equal to the server's,
     but they are other objects. A function that compares them with `is` must fail here, too.
     """
+    # A round trip through text creates an equal object with a new identity.
     term = int(str(request.term))
     if isinstance(request, VoteRequest):
         name = request.candidate_id.encode().decode()
@@ -252,6 +254,7 @@ def _make_endless_loop_error(name: str, function: Any, error: BaseException) -> 
 
 
 def _explain_exception(name: str, function: Any, error: BaseException) -> CodeError:
+    # If the traceback never enters the student's code, the call itself has failed.
     if isinstance(error, TypeError) and not _list_student_lines(function, error):
         return _make_error(
             name,
@@ -385,6 +388,7 @@ def _check_log(name: str, log: Any, first: int) -> tuple[Entry, ...]:
         raise _make_field_error(
             name, "log", bad_value, Words("a list of entries", "由条目组成的列表")
         )
+    # `first` is also the number of placeholders: 1 or 0.
     if log[:first] != [BEFORE_FIRST] * first:
         raise _make_error(
             name,

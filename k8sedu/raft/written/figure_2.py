@@ -33,6 +33,7 @@ _RULE_OF_REFUSAL = {
     "entry is missing": "consistency",
     "entry is different": "consistency",
 }
+"""A result of `refusal` → the rule that the opposite reply breaks."""
 
 
 def decide(state: State, request: Request) -> Decision:
@@ -67,6 +68,7 @@ def decide(state: State, request: Request) -> Decision:
 
 def answer(server: Server, request: Request) -> bool:
     """Answer as a student's function does: change the server, and return True or False."""
+    # `server.log[0]` is a placeholder, which a `State` does not have.
     state = State(
         server.name,
         server.current_term,
@@ -91,10 +93,8 @@ def refusal(state: State, request: Request) -> str:
         if state.voted_for not in (None, request.candidate_id):
             return "voted for another"
         last_term = state.log[-1].term if state.log else 0
-        is_up_to_date = (request.last_log_term, request.last_log_index) >= (
-            last_term,
-            len(state.log),
-        )
+        candidate_log_end = request.last_log_term, request.last_log_index
+        is_up_to_date = candidate_log_end >= (last_term, len(state.log))
         return "" if is_up_to_date else "log is behind"
     index = request.prev_log_index
     if index > len(state.log):
@@ -120,6 +120,7 @@ def broken_rule(state: State, request: Request, decision: Decision) -> str:
         return "one vote"
     if (decision.log, decision.voted_for) != (expected.log, expected.voted_for):
         return "log"
+    # Only the commit index differs. Accept the literal reading of step 5 (see the top of the file).
     takes_step_5 = expected.accepts and request.leader_commit > state.commit_index
     literal_commit_index = min(request.leader_commit, request.prev_log_index + len(request.entries))
     return "" if takes_step_5 and decision.commit_index == literal_commit_index else "commit"
@@ -294,6 +295,7 @@ def _explain_wrong_log(
     state: State, request: AppendRequest, decision: Decision, expected: Decision
 ) -> Words:
     name = state.name
+    # The first index at which the student's log differs from the correct one.
     index = count_common_entries(decision.log, expected.log) + 1
     actual_entry = decision.log[index - 1] if index <= len(decision.log) else None
     expected_entry = expected.log[index - 1] if index <= len(expected.log) else None

@@ -12,6 +12,7 @@ from itertools import pairwise
 from unicodedata import east_asian_width
 
 MARKER = r"(?:[-*+]|\d+[.)]) +"
+"""The bullet or number of a list item: `- `, `* `, `1. ` or `1) `."""
 LIST = re.compile(
     rf"^{MARKER}[^\n]*(?:\n+(?:{MARKER}| {{2,}}\S)[^\n]*|\n(?!```)[^\s#][^\n]*)*", re.MULTILINE
 )
@@ -20,15 +21,19 @@ BLOCK = re.compile(
     rf"^```.*?^```|^\$\$.*?\$\$|{LIST.pattern}|^ *\S.*?(?=\n\n|\n```|\n(?:[-*+]|1[.)]) |\Z)",
     re.DOTALL | re.MULTILINE,
 )
+"""Matches a block of Markdown: fenced code, a `$$` formula, a list, or else a paragraph."""
 EXHIBIT = re.compile(
     rf"\A(?:```| {{4}}|\||<(?:div|table|svg|video)|\\begin|\\\[|{MARKER})|\$\$|!\[|<img"
 )
+"""Finds what makes a block an exhibit: code, a table, HTML, a formula, a list or an image."""
 IMAGE = re.compile(r"!\[|<img")
 FIGURE = re.compile(rf"\$\$|\\begin|\\\[|{IMAGE.pattern}")
 """Matches the start of a formula or a picture."""
 ITEM = re.compile(rf"^( *{MARKER})", re.MULTILINE)
 SENTENCE_END = re.compile(
+    # Skipped: inline code, math, links, parentheses and abbreviations.
     r"`[^`]*`|\$[^$]*\$|\[[^\]]*\]\([^)]*\)|\([^()]*\)|（[^（）]*）|\b(?:e\.g|i\.e|vs|Fig)\."
+    # The group `end`: English or Chinese punctuation, with a closing quote or `**` after it.
     r"|(?P<end>[.?!][”\"]?(?:\*\*)?\s+|[。？！]”?(?:\*\*(?=\s|$))?\s*)"
 )
 """Matches the end of a sentence, or something in which no sentence ends."""
@@ -71,8 +76,10 @@ def shorten_list(items: str, room: int) -> str:
     >>> shorten_list("1. A leader leads. It is alone.\n2. A follower waits. It is quiet.", 40)
     '1. A leader leads.\n2. A follower waits.'
     """
+    # A list with code, a table or a figure cannot be cut at sentences.
     if width_of(items) <= room or re.search(rf"```|\n *\||{FIGURE.pattern}", items):
         return items
+    # The pieces alternate between a marker and the text of its item.
     _, *pieces = ITEM.split(items)
     markers = pieces[::2]
     lines = []
@@ -115,6 +122,7 @@ def split_sentences(paragraph: str) -> list[str]:
     """
     text = paragraph.replace("\n", " ")
     ends = [match.end() for match in SENTENCE_END.finditer(text) if match["end"]]
+    # After an odd number of `**`, a bold passage is still open.
     cuts = [end for end in ends if text.count("**", 0, end) % 2 == 0]
     pieces = (text[start:end] for start, end in zip([0, *cuts], [*cuts, len(text)], strict=True))
     return [piece.strip() for piece in pieces if piece.strip()]
@@ -149,6 +157,7 @@ def key_sentences(markdown: str) -> list[str]:
             if "**" not in sentence:
                 continue
             needs_before = REFERS_BACK.match(sentence) and "**" not in before
+            # A very short sentence, such as "**Terms.**", needs the one after it.
             is_label = width_of(sentence) < 12 and "**" not in after
             keys.append(join([before if needs_before else "", sentence, after if is_label else ""]))
     return keys
@@ -180,6 +189,7 @@ def close_colons(words: str) -> str:
 
 def width_of(markdown: str) -> int:
     """Return the length of a text as it is shown. A Chinese character counts twice."""
+    # Remove the targets of links, and the signs of Markdown.
     text = re.sub(r"\]\([^)]*\)|[*`\[]", "", markdown)
     return len(text) + sum(east_asian_width(letter) in "WF" for letter in text)
 

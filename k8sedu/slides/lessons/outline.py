@@ -6,6 +6,10 @@ The text and the picture that lead up to a question or a task are its facts.
 
 An *exhibit* is a list, a listing, a table, a formula or an image in a text. *Cues* are the words
 that the author has chosen for a slide. Widths are counted in letters.
+
+A *prompt* is a question or a task, and its *situation* is the picture that it is about. A *finding*
+is the bold conclusion of an answer. A *still* is the last picture of an animation, and a
+*walkthrough* is an animation that brings its own sentences.
 """
 
 from __future__ import annotations
@@ -41,6 +45,7 @@ RUN_IT = re.compile(
     r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?"
     r"|，(?:然后|再|并)(?:重新)?运行(?:\w*单元格|它|一次|你的版本)?(?=[。*])"
 )
+"""Matches words such as ", and run the cell again", which mean nothing to an audience."""
 
 
 def lecture_of(
@@ -88,6 +93,7 @@ class _Outline:
         self.open_prompts = 0
         """While a question or a task is open, other slides may give its answer away."""
         self.answer_pictures: set[str] = set()
+        """The cells whose picture has been shown as part of an answer."""
         self.merged_tasks: dict[str, Output | None] = {}
         """A task that shares its demonstration's slide → the picture before its solution."""
         self.lines = 0
@@ -105,6 +111,7 @@ class _Outline:
             self.pending.append(replace(part, text=remaining_text))
 
     def add(self, part: Part) -> None:
+        """Take the next part. A text or a picture waits, since it may share a later slide."""
         if part.kind == "picture":
             self.pictures[part.cell] = part
         if part.kind in {"question", "task"}:
@@ -131,6 +138,7 @@ class _Outline:
         while self.pending:
             part = self.pending.pop(0)
             if part.kind == "facts":
+                # `_take_facts` has moved this whole text to the slide of a prompt.
                 self.notes.append(part.text)
             elif part.is_walkthrough:
                 # A heading that a slide has used already was written for other words.
@@ -200,6 +208,7 @@ class _Outline:
         announcement = prose.find_last_sentence(introduction)
         if announcement not in "".join(sentences):
             sentences.append(announcement)
+        # With a width of 0, only the last sentence stays above the list.
         above = prose.take_last(sentences, 0 if exhibits else 2 * LETTERS_PER_LINE)
         self._add_sentences(part, sentences[: len(sentences) - len(above)], exhibits, None)
         # A list without an introduction is a summary, which is already as short as it can be.
@@ -257,12 +266,11 @@ class _Outline:
         elif situation is None:
             listing = write_listing(part.code) if shows_code else exhibit
             self._add_slide(part, heading, text, exhibit="\n\n".join(exhibits) or listing)
-        elif (
-            text or part.cell in self.written_solutions
-        ):  # else the demonstration opens with the task
+        elif text or part.cell in self.written_solutions:
             exhibit = "" if part.cues else "\n\n".join(exhibits)
             self._add_slide(part, heading, text, situation.still, exhibit)
         else:
+            # The task has only a heading, so the slide of its demonstration can pose it.
             self.merged_tasks[part.cell] = situation.still.output
 
     def _take_situation(self, part: Part, *, shows_code: bool) -> Part | None:
@@ -311,11 +319,16 @@ class _Outline:
         return facts, exhibit
 
     def _add_answer(self, part: Part, results: Sequence[Part]) -> None:
+        """Add an answer's opening with its exhibits, then its pictures (`results`), and then a
+        slide for each later paragraph with bold words.
+        """
         markup = read_marks(part.text)
+        # The marks `( )` and `(x)` are the choices; the reply to each goes into the notes.
         replies = [f"- {item.text}: {item.more}" for item in markup.items if item.mark[0] == "("]
         self.notes += [markup.answer, "\n".join(replies)]
         paragraphs, exhibits = prose.split_blocks(markup.answer)
         heading = self._choose_answer_heading(part, paragraphs)
+        # A finding that has become the heading is not repeated below it.
         body = (
             passage.replace(heading, "") if "**" in heading else passage for passage in paragraphs
         )
@@ -364,6 +377,7 @@ class _Outline:
         return next(filter(_is_headline, prose.spoken_sentences(finding)), self.heading)
 
     def _add_demonstration(self, part: Part, results: Sequence[Part]) -> None:
+        """Add the solution of a task and its pictures (`results`); the finding takes a click."""
         markup = read_marks(part.text)
         success_text = markup.text("done")
         self.notes += [markup.text("solution"), success_text]
@@ -414,6 +428,7 @@ class _Outline:
         *,
         below: str = "",
     ) -> None:
+        """Add the cells of one slide, with the waiting notes, and update `lines`."""
         title = heading.replace("**", "").replace("， ", "，").rstrip(".。:： ")
         if prose.LIST.fullmatch(exhibit):  # a list is set like the words above it
             is_posed = part.kind in {"question", "task"}  # its answer may depend on every word
@@ -424,6 +439,7 @@ class _Outline:
             len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
         )
         self.used_headings.add(heading)
+        # The tag "answer" keeps a cell out of the handout.
         tags = ("answer",) if self.open_prompts and part.kind not in {"question", "task"} else ()
         heading_tags = () if part.cell in self.merged_tasks else tags
         self._add_cell(part.cell, f"## {title}", "slide", *heading_tags)
@@ -443,6 +459,7 @@ class _Outline:
             if part.kind == "text" and figure.cell in self.answer_pictures:
                 tags = ("answer",)  # a later text shows it again
             self._add_output(figure.cell, figure.output, tags)
+            # A picture fills the rest of the slide.
             self.lines = MAX_LISTING_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)

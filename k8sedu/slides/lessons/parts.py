@@ -18,8 +18,10 @@ from k8sedu.web.pages.outputs import CARD, FOLD, render_draft_outputs
 
 Output: TypeAlias = Mapping[str, Any]
 ONE_TEXT = re.compile(r"""\w+ \+?= (("{3}|'{3}|")(?:(?!\2).)*\2)""", re.DOTALL)
+"""The assignment of one string, such as `manifest = "kind: Pod"`; group 1 is the literal."""
 POSES_TEXT = re.compile(r"lessons\.(?:ask|task)\(\s*TEXT\s*[,)]")
 DEFINITION = re.compile(r"(?:@.*\n)*(?:def|class) .*(?:\n(?: .*)?)*")
+"""One function or class, with its decorators and its indented body."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -35,6 +37,7 @@ class Part:
     picture: str = ""
     """The id of the section whose picture the author has chosen for the slide."""
     plays: bool = False
+    """Whether the chosen picture plays as an animation, instead of showing its last step."""
     question: str = ""
     """The id that a question shares with its answer."""
     step: str = ""
@@ -93,7 +96,9 @@ def read_parts(
         if cell.kind == "markdown":
             kind = "notes" if is_notes else "text"
             parts.append(replace(base_part, kind=kind, text=cell.source))
-        elif cell.id in unsolved:  # an animation shows the problem, such as a counterexample
+        elif cell.id in unsolved:
+            # Of a cell that students must edit, keep only animations, which alone have "steps".
+            # They show the problem, such as a counterexample.
             parts += [
                 part
                 for part in _read_outputs(base_part, outputs.get(cell.id, ()))
@@ -124,7 +129,8 @@ def only_poses_text(step: Section) -> bool:
 
 
 def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
-    # In a formula, only double braces stand for a value.
+    # In a formula, only double braces stand for a value. So single braces are hidden as HTML
+    # entities during the substitution, and `unescape` restores them.
     escaped = formulas.replace_formulas(
         markdown.replace("&", "&amp;"), lambda tex, _, **__: re.sub(r"(?<!\{)\{", "&#123;", tex)
     )

@@ -1,4 +1,8 @@
-"""Show tables, animations and labs in their form for slides. An animation comes with a still."""
+"""Show tables, animations and labs in their form for slides.
+
+An animation (`film`) comes with a *still*, a picture of its last step. `film.lecture` is its short
+version for slides, if it has one. An `Explorer` is a lab.
+"""
 
 from __future__ import annotations
 
@@ -114,6 +118,7 @@ def _find_edited_slides(player: Player) -> Document | None:
     short_film = short_film.lecture or short_film
     slides = {(frame.time_us, frame.kind, frame.actor): frame for frame in short_film.frames}
     frames = []
+    # Give each chosen step the slide of the same event, but keep the step's own caption.
     for frame in player.film.frames:
         slide = slides.get((frame.time_us, frame.kind, frame.actor))
         if slide is None and frame.time_us == full_film.frames[-1].time_us:
@@ -122,4 +127,5 @@ def _find_edited_slides(player: Player) -> Document | None:
             slide = short_film.frame_at(frame.time_us - 1)  # a later one could give an answer away
         if slide is not None:
             frames.append(slide._replace(scene=replace(slide.scene, caption=frame.scene.caption)))
+    # `slide` is now that of the last step.
     return None if slide is None else lecture(player.film.title, frames)

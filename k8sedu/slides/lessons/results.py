@@ -42,6 +42,7 @@ def show_result(task: Task, solution: str) -> str:
 
 def show_run(task: Task, run: object, *, is_lab: bool = False) -> bool:
     """If a value is a run, play the view that the task's cell names, and return True."""
+    # In `run.play("election")`, the view is "election".
     view = re.search(r'\.(?:play|plot)\("(\w+)"', "\n".join(task.own_code))
     if not isinstance(run, Trace):
         return False
@@ -61,6 +62,8 @@ def _finish_cell(task: Task, solution: str) -> object:
         statements = ast.parse("\n".join(task.own_code)).body
     except SyntaxError:  # IPython's own syntax, such as %time
         return None
+    # Walk back to the last statement that the solution replaces. `assigned_names` counts a method
+    # call as a change, but `run.play(…)` and `run.plot(…)` only show the result.
     trailing_statements: list[ast.stmt] = []
     for statement in reversed(statements):
         code = ast.unparse(statement)
@@ -72,6 +75,7 @@ def _finish_cell(task: Task, solution: str) -> object:
     *setup, expression = map(ast.unparse, trailing_statements)
     exec("\n".join(setup), task.names)  # the lesson's own code
     value = eval(expression, task.names)
+    # As in Jupyter, a final semicolon hides the value.
     return None if task.own_code[-1].endswith(";") else value
 
 
@@ -85,6 +89,7 @@ def _find_checked_run(task: Task) -> object:
         runs.append(simulate(*args, **options))
         return runs[-1]
 
+    # The check may use any system, so wrap the `simulate` of every loaded package.
     with ExitStack() as patches, redirect_stdout(StringIO()):
         for name, module in list(sys.modules.items()):
             if not name.startswith("k8sedu."):

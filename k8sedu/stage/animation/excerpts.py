@@ -3,6 +3,9 @@
 Each change also applies to the form for a phone. The short version for slides follows a period and
 a title. It has other step numbers, so an animation with chosen steps or captions leaves it out.
 The slides of a walkthrough have the same numbers, and follow every change.
+
+The short version is `film.lecture`. The *scrubber* is the player's seek bar, and a frame with
+`is_key` is one at which the player pauses.
 """
 
 from __future__ import annotations
@@ -123,6 +126,7 @@ def replace_captions(film: Document, captions: Mapping[int, str | Words]) -> Doc
 
 
 def _cut_scrubber(film: Document, steps: Sequence[int], *, start_us: int, end_us: int) -> Document:
+    """Clip the bands and marks to a period, and renumber the steps for an excerpt of `steps`."""
     bands = (
         band._replace(start_us=max(band.start_us, start_us), end_us=min(band.end_us, end_us))
         for band in film.bands

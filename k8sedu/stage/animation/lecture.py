@@ -5,6 +5,9 @@ film: about ten steps with one picture, one caption, and no buttons. No letter i
 `SMALLEST`, which is more than 20 px on a slide 720 px high. The part that acts in a step has a
 halo. Parts that do nothing keep their colors.
 
+A `role` is the name of a color in the theme; "tint:" makes it pale, and "on:" gives the color of
+text on it. `name` is the ID of a shape.
+
 Left out: layout. Each system places its own parts.
 """
 
@@ -202,6 +205,7 @@ def block(
     evicted, so its box is empty and has a dashed edge.
     """
     x, y, w, h = box
+    # The text `below` gets a second line only if the box is high enough.
     line_offset = 18 if below and h >= 84 else 0
     ink = f"on:{role}" if role else "ink"
     edge: dict[str, Any] = {} if role else {"stroke": "bad", "width": 3, "dashed": True}

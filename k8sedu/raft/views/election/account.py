@@ -3,6 +3,9 @@ the latest news.
 
 An account follows from the one before it and one event. So a lab continues its picture from the
 account at the fork, and never reads the run from the beginning.
+
+A *race* is one candidate's attempt to win one term. The *news* is the last event worth a headline.
+The *silence* lasts from the loss of a leader to the next candidacy.
 """
 
 from __future__ import annotations
@@ -68,6 +71,7 @@ class Account(NamedTuple):
 
     def after(self, event: Event, past: Past = NO_PAST) -> Account:
         """Return the account after the next event; the same object if nothing changes."""
+        # Most events are plain replication, which changes no role and so needs little work.
         if event.before is not None and all(step.kind in REPLICATION for step in event.steps):
             return self._apply_replication(event, past)
         frame = frame_of(event.last)
@@ -135,6 +139,7 @@ class Account(NamedTuple):
         return (news, ()) if news else (self.news, self.back)
 
     def _apply_replication(self, event: Event, past: Past) -> Account:
+        """Hide the votes at their winner's first heartbeat, and make a commit the latest news."""
         account = self
         is_heartbeat = self.shows_votes and event.steps[0].kind == "heartbeat_timeout"
         if is_heartbeat and any(race.is_won for race in group_by_term(self.races)[-1]):

@@ -3,6 +3,10 @@
 The parts are the same everywhere: servers, votes, logs and lanes. When logs appear, the ring gives
 up its labels to make room. A slide with logs puts the servers in a row, each above its log. A phone
 with logs has the votes only during an election.
+
+A server is a *disc* with its timer around it. A name too long for the disc is written on a *plate*,
+a box across it. The *lanes* are the timeline, one lane per server. A `Form` is the medium: a page,
+a slide or a phone.
 """
 
 from __future__ import annotations
@@ -125,6 +129,7 @@ class Ring(NamedTuple):
         count = len(names)
         name_labels = label_servers(names)
         label_position = _label_position(count, box, has_long_names=name_overhang(names) > 0)
+        # The margins depend on the radius and the radius on the spacing, so start with an estimate.
         perimeter = math.pi * (box.w + box.h - ESTIMATED_MARGINS) / 2
         radius_by_width = box.w / RING_WIDTH_PER_RADIUS + 2
         radius_by_count = perimeter / count / 2 - TIMER_GAP - 1
@@ -187,6 +192,7 @@ class Ring(NamedTuple):
         dx = (x2 - x1) / length
         dy = (y2 - y1) / length
         inset = min(self.radius + TIMER_GAP + CLEARANCE, length * MAX_ARROW_INSET_SHARE)
+        # (dx, dy) is a unit vector. With y pointing down, (-dy, dx) points to its right.
         shift_x = -dy * aside
         shift_y = dx * aside
         start = round(x1 + dx * inset + shift_x, 1), round(y1 + dy * inset + shift_y, 1)
@@ -240,11 +246,13 @@ def _name_width(name_labels: Labels) -> float:
 
 
 def _letter_size(name_labels: Labels, radius: float, max_size: float) -> float:
+    """Return the font size at which the widest name fills a disc, within the limits."""
     fills_disc = SMALLEST_LETTER * 2 * radius // (BOLD * name_labels.width)
     return max(SMALLEST_LETTER, min(max_size, fills_disc))
 
 
 def _label_position(count: int, box: Box, *, has_long_names: bool) -> str:
+    """Return the value for `Ring.labels`; empty if labels have no room."""
     if count <= MAX_LABELED_SERVERS and box.w >= (WIDE_RING if has_long_names else MEDIUM_RING):
         return "beside"
     is_crowded = count > 6 and box.w < WIDE_RING  # the text would lie on the next server

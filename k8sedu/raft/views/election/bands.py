@@ -1,4 +1,6 @@
-"""The scrubber: terms as bands, events as marks, and the buttons that jump to them."""
+"""The scrubber, which is the player's seek bar: terms as colored bands, events as icons (marks),
+and the buttons that jump to them.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,9 @@ On a fast network, the silence before an election is thirty times as long as the
 one linear axis cannot show both. The close-up repeats the lanes from the timeout to the result on
 an axis of its own. It stands ahead of the playhead, where the lanes are still empty, and leaves
 before the playhead reaches it.
+
+A `Course` is what happens in a window of time, and `grid` is the geometry of its lanes. The
+*curtain* hides what lies ahead of the playhead. A gray *beam* connects the vote to its close-up.
 """
 
 from __future__ import annotations
@@ -74,6 +77,7 @@ def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
             if step.time_us > vote.end_us
             and (step.kind in fault_kinds or step.kind in CANDIDACY_KINDS)
         )
+        # It leaves at the next fault or candidacy, or when the playhead is half a gap away.
         until_us = min(next(interruptions_us, axis.end_us), axis.time_at(left - gap / 2))
         box = Box(left, grid.box.y - ABOVE, axis.right - left, grid.box.h + ABOVE + BELOW)
         yield CloseUp(vote, box, until_us)
@@ -85,12 +89,14 @@ def add_close_up(
     """Return the shapes of a window with a close-up. Labels in its place wait until it leaves."""
     box = close_up.box
     start_us, end_us, _ = close_up.vote
+    # A ramp without a duration is a switch: visible up to this time, and then gone.
     opacity = Ramp(close_up.until_us, close_up.until_us, 1.0, 0.0)
     x = grid.x(start_us)
     top = grid.box.y
     bottom = grid.box.y + grid.box.h
     outline = f"M{x},{top}L{box.x + BEAM_OVERLAP},{box.y}v{box.h}L{x},{bottom}Z"
     beam = Path("close-up/beam", outline, fill="grey", opacity=0.14)
+    # The excerpt begins a little before the timeout, and goes on twice as long after the result.
     margin_us = (end_us - start_us) // 12
     excerpt = course.between(start_us - margin_us, end_us + 2 * margin_us)
     # Blue arrows are heartbeats and entries, which would only hide the votes.
@@ -100,7 +106,7 @@ def add_close_up(
         ]
     )
     area = Box(box.x + PADDING, top, box.w - 2 * PADDING, grid.box.h)
-    zoomed_grid = Lanes.of(excerpt.window, area, 0)._replace(pitch=grid.pitch)
+    zoomed_grid = Lanes.of(excerpt.window, area, servers=0)._replace(pitch=grid.pitch)
     border = Rect("close-up/box", *box, r=8, fill="paper", stroke="grey", width=1)
     lanes = map(_prefix_id, draw_lanes(excerpt, zoomed_grid, full_us).shapes)
     parts = (
@@ -129,6 +135,7 @@ def _draw_marks(excerpt: Course, grid: Lanes) -> Iterator[Shape]:
     curtain_width = Ramp(axis.start_us, axis.end_us, box.w + 2, 2.0)
     yield Rect("close-up/ahead", playhead_x, box.y, curtain_width, box.h, fill="paper")
     yield Line("close-up/now", playhead_x, box.y, playhead_x, box.y + box.h, stroke="ink", width=1)
+    # The first step of a course precedes its window.
     for step in excerpt.steps[1:]:
         if step.actor not in grid.names:
             continue
@@ -173,6 +180,7 @@ def _draw_labels(close_up: CloseUp, excerpt: Course, grid: Lanes) -> Iterator[La
 
 
 def _delay_if_covered(shape: Shape, close_up: CloseUp) -> Shape:
+    """Hide a label or its background until the close-up is gone, if it reaches into its place."""
     if isinstance(shape, Group) and shape.layer >= NOTES:
         return replace(
             shape, shapes=tuple(_delay_if_covered(child, close_up) for child in shape.shapes)

@@ -23,6 +23,9 @@ the action is still on the time axis.
 def consequence(trace: Trace, now_us: int) -> Step:
     """Return the step at which to pause after an action at this time.
 
+    In order of preference, that is a violation or a new leader, a restarted server that hears its
+    leader, the end of a request or a repair, or simply a later step.
+
     >>> from k8sedu import raft
     >>> run = raft.simulate(seed=7, faults=["at 500 crash n5"])
     >>> consequence(run, 500_000).kind
@@ -33,6 +36,7 @@ def consequence(trace: Trace, now_us: int) -> Step:
     # A lab pauses at an election, so the next action has the time of an election that is over.
     new_steps = (step for step in later_steps if step.time_us > now_us or step.kind == "violation")
     if decisive := next((step for step in new_steps if step.kind in DECISIVE), None):
+        # If the win violates an invariant, show the violation, which ends the run.
         is_violation = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
         return trace[-1] if is_violation else decisive
     # A server that is back has rejoined when it hears its leader. The reader may want to act before
@@ -40,6 +44,7 @@ def consequence(trace: Trace, now_us: int) -> Step:
     returned_servers = {
         step.actor for step in later_steps if step.kind in RETURNS and step.time_us == now_us
     }
+    # Reading backward leaves the earliest contact of each server in the dictionary.
     first_contacts = {
         step.actor: step
         for step in reversed(later_steps)

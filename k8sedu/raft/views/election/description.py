@@ -2,6 +2,9 @@
 
 A film has thousands of frames, and most steps change one row. So rows are kept until what they say
 has changed, and a timer gives the time at which it runs out, not the time that is left.
+
+A last argument such as "votes terms" names the parts of the picture that a `Fact` or a `StateRow`
+belongs to. If one of those parts is hidden, it is left out.
 """
 
 from __future__ import annotations
@@ -52,6 +55,7 @@ REPLIES = {
 """Kind of message, and whether it is a refusal → its name."""
 
 Flight = tuple[str, str, str, bool, bool]
+"""A message in flight, as `_read_flight` returns it."""
 _read_flight = itemgetter("kind", "sender", "receiver", "reject", "lost")
 _read_group = itemgetter("role", "term", "voters", "outgoing", "learners")
 _read_server = itemgetter(
@@ -67,8 +71,9 @@ class Describer:
         self._past = past
         self._note = extras.note
         self._shows_all = shows_all
-        self._setup: tuple[object, ...] = ()
-        self._basis: object = None
+        # The rest is the cache: rows, and as their keys the state from which they were written.
+        self._group_key: tuple[object, ...] = ()
+        self._shared_server_key: object = None
         self._log_keys: dict[str, object] = {}
         self._group_rows: Description = ()
         self._nodes: dict[str, NodeFrame] = {}
@@ -81,8 +86,8 @@ class Describer:
         """Return all rows except the timeline. `lanes` are the servers that are shown in detail."""
         frame = frame_of(beat.event.last)
         account = beat.account
-        if (setup := (account, parts, lanes)) != self._setup:
-            self._setup = setup
+        if (setup := (account, parts, lanes)) != self._group_key:
+            self._group_key = setup
             self._group_rows = tuple(self._describe_group(frame, account, parts, lanes))
             self._forget_servers((_read_group(account.group), account.reigns, parts, lanes))
         self._update_servers(frame, account, parts, lanes)
@@ -94,8 +99,8 @@ class Describer:
 
     def _forget_servers(self, basis: object) -> None:
         """Drop the kept rows if something has changed on which all of them depend."""
-        if basis != self._basis:
-            self._basis = basis
+        if basis != self._shared_server_key:
+            self._shared_server_key = basis
             self._nodes.clear()
             self._server_keys.clear()
             self._server_rows.clear()
@@ -105,6 +110,7 @@ class Describer:
     def _update_servers(
         self, frame: GroupFrame, account: Account, layout: Arrangement, lanes: tuple[str, ...]
     ) -> None:
+        """Rewrite the cached rows of the servers and logs that have changed."""
         nodes = frame["nodes"]
         is_large_group = len(nodes) > MAX_DETAILED_SERVERS
         is_slide = layout.form.is_brief
@@ -112,6 +118,7 @@ class Describer:
         has_new_log = len(lanes) < len(nodes)  # a server without a row counts, too
         for name in lanes if is_large_group else nodes:
             node = nodes[name]
+            # On a slide, another server's commit index can change this server's row.
             if self._nodes.get(name) is node and not is_slide:
                 continue
             self._nodes[name] = node
@@ -126,6 +133,7 @@ class Describer:
             if layout.logs is None or name not in lanes:
                 continue
             commit_index = _find_committed(node, frame) if is_slide else node["commit_index"]
+            # The last entry stands for the whole log (Log Matching).
             log_key = node["log"][-1:], node["snapshot_index"], node["status"], commit_index
             if log_key != self._log_keys.get(name):
                 self._log_keys[name] = log_key
@@ -294,6 +302,7 @@ def _describe_ballots(candidate: str) -> StateRow:
 
 def describe_log(node: NodeFrame, commit_index: int, most_values: int) -> StateRow:
     """Return the end of a log. As in the picture, earlier entries are folded."""
+    # One more entry than can be listed, because the fold names the last entry in it.
     tail = node["log"][-MAX_ENTRIES - 1 :]
     start = len(tail)
     value_count = 0

@@ -54,6 +54,7 @@ def _describe_role(status: str, role: str, term: int, note: Words | None) -> Wor
 
 
 def _describe_votes(node: NodeFrame) -> Text:
+    """Return a candidate's tally, or else the server that this one has voted for."""
     if node["votes"]:
         return (
             describe_vote_count(node, granting_voters(node))

@@ -51,6 +51,7 @@ def find_obstacle(frame: GroupFrame, past: Past = NO_PAST) -> Words | None:
 def describe_reach(frame: GroupFrame, node: NodeFrame) -> Words:
     """Count the voters that a server reaches, itself included; of two sets, the weaker one."""
     names = reachable(frame, node["id"])
+    # The key is the number of reachable voters minus the number of unreachable ones.
     voters = min(
         quorums(node), key=lambda voters: 2 * count_voters_among(names, voters) - len(voters)
     )
@@ -94,6 +95,7 @@ def explain_end(
     `loss` is the share of messages that the network loses.
     """
     nodes = list(frame["nodes"].values())
+    # Ordered by term, so the last one is the current leader.
     leader_nodes = [frame["nodes"][name] for name in leaders(frame)]
     latest = find_newest_value(leader_nodes[-1:] or nodes, nodes)
     text = value_of(latest.row) if latest else ""

@@ -68,6 +68,7 @@ def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
 
 
 def _is_same_event(previous: Step, step: Step) -> bool:
+    # Steps without an actor, such as changes to the network, are never joined.
     is_same_moment = step.time_us == previous.time_us and step.actor == previous.actor != ""
     return is_same_moment and not step.kind.startswith(CAUSES)
 
@@ -78,6 +79,7 @@ def between(
     """Return the events in a time range, starting with the state at the start of the range."""
     end_us = float("inf") if end_ms is None else end_ms * 1000
     start_us = 0 if start_ms is None else start_ms * 1000
+    # The last event before the range has the state in which the range begins.
     first = max(
         (number for number, event in enumerate(all_events) if event.last.time_us < start_us),
         default=0,

@@ -3,6 +3,9 @@
 A trace has more detail than a viewer needs. The film shows all steps of an event as one, with the
 caption of the most important step. Replies to heartbeats are no steps, except in a lab.
 The film pauses at the steps that `k8sedu.stage.animation.story` chooses, which are also its slides.
+
+A *beat* is one step of the film, and its `Account` summarizes the run so far. A *window* is the
+range of time that the timeline shows at once. A `Form` is the medium: a page, a slide or a phone.
 """
 
 from __future__ import annotations
@@ -187,6 +190,7 @@ def _cut_into_windows(
     cutter = cutter_of(trace, setting, min(end_us, trace.duration_us))
     span_us = max(end_us - start_us, 1_000)
     if not setting.is_live and span_us <= cutter.width_us:
+        # The whole film fits in one window, so a lost leader needs none of its own.
         cutter = cutter._replace(before_loss_us=0)
     if not setting.is_live and span_us <= MAX_WINDOWS_ON_ONE_AXIS * cutter.width_us:
         # The mark of the last step needs a little room before the edge.
@@ -205,7 +209,8 @@ def _shift_last_window(last: Window, earlier: Sequence[Window], cutter: WindowCu
     """Nothing follows the last window, so it shows more of the past instead of an empty future,
     and reaches back to the last loss of a leader if that is near.
     """
-    shift_us = max(last.end_us - cutter.end_us - cutter.width_us // 50, 0)
+    right_margin_us = cutter.width_us // 50
+    shift_us = max(last.end_us - cutter.end_us - right_margin_us, 0)
     start_us = last.start_us - shift_us
     end_us = last.end_us - shift_us
     losses = [window for window in (*earlier, last) if cutter.is_loss(window.beats[0].event)]
@@ -292,6 +297,7 @@ class Script:
             and self.story
             and (find_obstacle(frame, past) or not leaders(frame))
         ):
+            # The story's ending says why the group has no leader or no quorum.
             text = self.story[-1].caption
         text = text or caption(event.step, event.before, frame, past)
         return adapt_caption(event, text) if adapt_caption else text
@@ -326,6 +332,7 @@ class Script:
         )
 
     def _prepare_stage(self, form: Form, parts: frozenset[str], period: Period) -> Stage:
+        """Return a stage for a walkthrough, which shows only some parts and one period."""
         course = self._course_in(period)
         if not course.window.beats[-1].account.has_logs:
             parts -= {"logs"}

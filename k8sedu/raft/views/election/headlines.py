@@ -52,6 +52,7 @@ def choose_headline(facts: HeadlineFacts, frame: GroupFrame, past: Past) -> Word
     for voters in quorums(facts.group):
         if voters and count_voters_among(running_names, voters) < past.quorum(len(voters)):
             return _describe_missing_quorum(count_voters_among(running_names, voters), len(voters))
+    # A race is one candidate's attempt to win one term.
     latest_races = group_by_term(facts.races)[-1] if facts.races else ()
     if latest_races and not any(race.is_won for race in latest_races):
         if any(race.is_open(frame) for race in latest_races):
@@ -231,6 +232,7 @@ def _describe_commit(step: Step, frame: GroupFrame) -> Words | None:
     if step.detail.get("by") != "majority":
         return None
     node = frame["nodes"][step.actor]
+    # The frame's log begins with the first entry after the snapshot.
     position = step.detail["index"] - node["snapshot_index"] - 1
     if not 0 <= position < len(node["log"]):
         return None

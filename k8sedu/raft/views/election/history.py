@@ -104,6 +104,7 @@ class Timeline:
         self._steps = [event.step for event in self._events]
         self._event_rows = list(map(_describe_event, self._events))
         self._rows: dict[int, Description] = {}
+        """The number of events so far → the result of `describe_until`."""
 
     @classmethod
     def of(cls, course: Course) -> Timeline:

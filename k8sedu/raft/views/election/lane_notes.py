@@ -3,6 +3,7 @@
 Marks come first, then the labels in the order of their importance. A label appears when what it
 says has become true, so the picture never tells the future. Labels stand above the playhead and
 have a halo, so that no line runs through their letters.
+A label has several `wordings` and `spots`, each in order of preference; it is left out if none fit.
 """
 
 from __future__ import annotations
@@ -138,7 +139,7 @@ class Annotator:
         self.steps = [step for step in course.steps if step.time_us >= course.window.start_us]
         self.shapes: list[Shape] = []
         axis_us = course.window.end_us - course.window.start_us
-        self.short = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
+        self._short_votes = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
 
     def draw_notes(self, *, is_crowded: bool = False) -> Group:
         """Return the marks and labels. On crowded lanes, the faults get their room first."""
@@ -162,6 +163,7 @@ class Annotator:
         if not is_crowded:
             unnamed = [step for step in faults if not self._label_fault(step)]
             if not self._label_crowded_faults(unnamed, is_brief=False):
+                # A fault is still unnamed, so start over with empty lanes.
                 return Annotator(self.course, self.grid).draw_notes(is_crowded=True)
         self._label_step_downs()
         self._label_silences()
@@ -478,6 +480,7 @@ class Annotator:
             late_us = step.time_us - times_us[0]
             is_explained = any(label.text == RUNS_OUT for label in self.notes.labels)
             wordings: list[str | Words] = [TIMEOUT] if is_explained else [RUNS_OUT, TIMEOUT]
+            # Only the first two timeouts of a term get a label; of PreVotes, only the first.
             if len(times_us) > 2 or (len(times_us) == 2 and step.kind != "become_candidate"):
                 continue
             # "And here" needs the label of the first timeout, which may have had no room.
@@ -497,7 +500,7 @@ class Annotator:
         for step in self.steps:
             if step.kind != kind or step.actor not in self.grid.names or step.index < first:
                 continue
-            if not any(vote.covers(step.time_us) for vote in self.short):
+            if not any(vote.covers(step.time_us) for vote in self._short_votes):
                 yield step
 
     def _label_votes(self) -> None:

@@ -93,6 +93,7 @@ class Stretch(NamedTuple):
     role: str
     term: int
     due_us: int | None
+    """When the election timer expires; None if it is not running."""
 
 
 class Silence(NamedTuple):
@@ -139,6 +140,7 @@ class Course(NamedTuple):
             window_steps[: window.last_index + 1 - window_steps[0].index] if window_steps else ()
         )
         first = window_steps[0].index if window_steps else window.last_index + 1
+        # The step before the window has the state in which the window begins.
         steps = (*trace[max(first - 1, 0) : first], *window_steps)
         stretches = _collect_stretches(steps, window)
         messages = _collect_messages(steps, window)
@@ -220,6 +222,7 @@ def _split_leadership(stretch: Stretch, leaderships: list[Stretch]) -> Iterator[
                 yield stretch._replace(start_us=start_us, end_us=first_us)
             yield stretch._replace(start_us=first_us, end_us=last_us, role="old_leader")
             start_us = last_us
+    # The rest of the stretch. One without a duration is kept if nothing was split off.
     if start_us < stretch.end_us or start_us == stretch.start_us:
         yield stretch._replace(start_us=start_us)
 
@@ -227,6 +230,7 @@ def _split_leadership(stretch: Stretch, leaderships: list[Stretch]) -> Iterator[
 def _collect_messages(
     steps: tuple[Step, ...], window: Window, *, has_replies: bool = False
 ) -> list[MessageFrame]:
+    """Return the messages that get an arrow; the module's docstring says which do not."""
     messages: dict[str, MessageFrame] = {}
     loss_steps: dict[str, Step] = {}
     for step in steps:
@@ -241,6 +245,7 @@ def _collect_messages(
             continue
         if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
             continue
+        # Judge a message by the state when it was lost, or else at the end of the window.
         last_step = loss_steps.get(number, steps[-1])
         is_down = frame_of(last_step)["nodes"][message["receiver"]]["status"] == "stopped"
         is_across = (message["sender"], message["receiver"]) in frame_of(last_step)["blocked"]
@@ -266,6 +271,7 @@ def _find_silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
         elif step.kind in ("crash", "pause") and leaders(frame_of(before)) == [step.actor]:
             since_us = step.time_us
         elif since_us is not None and ends_silence(step):
+            # Start at the last contact of this server, or else of any server, or else at the crash.
             start_us = heard_us.get(step.actor, max(heard_us.values(), default=since_us))
             is_measured = step.actor in heard_us or (step.kind == "resume" and bool(heard_us))
             silences.append(Silence(start_us, step.time_us, is_measured, since_us))
@@ -513,6 +519,7 @@ def _locate_loss(message: MessageFrame, grid: Lanes, cuts: list[Cut]) -> float:
                 lanes_on_own_side = next(
                     number for number, name in enumerate(crossed_lanes) if name not in side
                 )
+                # The arrow starts in the middle of its sender's lane, hence the half lane.
                 return (lanes_on_own_side - 0.5) / (len(crossed_lanes) - 1)
     return 1 - 0.25 / max(len(crossed_lanes) - 1, 1)
 
@@ -529,9 +536,8 @@ def _arrow_ends(
     y1 = grid.y(message["sender"])
     target_y = grid.y(message["receiver"])
     if course.sequence and not message["lost"] and not _is_replication(message):
-        target_y += math.copysign(
-            grid.high / 2, y1 - target_y
-        )  # a leader's bar would hide the head
+        # End at the near edge of the lane, because a leader's bar would hide the head.
+        target_y += math.copysign(grid.high / 2, y1 - target_y)
     x2 = grid.x(sent_us + share * (due_us - sent_us))
     y2 = round(y1 + share * (target_y - y1), 1)
     return x1, y1, x2, y2, share < max_share
@@ -552,6 +558,7 @@ def crossings(course: Course, grid: Lanes) -> Iterator[Box]:
         top, bottom = sorted((y1, y2))
         for y in levels:
             if top < bottom and top - half < y < bottom + half:
+                # Interpolate where the arrow enters and leaves the line of text.
                 edges = max(y - half, top), min(y + half, bottom)
                 left, right = sorted(x1 + (x2 - x1) * (edge - y1) / (y2 - y1) for edge in edges)
                 yield Box(left, y - 1, right - left, 2)

@@ -3,6 +3,8 @@
 Without logs, a slide has the ring and the votes, and one lane for the whole group. With logs, the
 servers stand in a row, each above its log, and one count says what the step is about: the votes of
 a candidate, or the copies of the newest value.
+
+The *story* is the list of key steps (`Point`), and a *beat* is any step of the full film.
 """
 
 from __future__ import annotations
@@ -85,6 +87,7 @@ class Slide:
             for step in steps
             if step.kind in summaries.GROUP_LANE_KINDS and step.time_us >= start_us
         ]
+        """The steps that show on the group's lane: changes of role, faults and violations."""
         events = list_events(self.first, self.turns, self.stage.names)
         self.timeline = Timeline(self.first, self.range_us, events)
 
@@ -156,6 +159,7 @@ class Slide:
         past = self.stage.setting.past
         assert parts.logs is not None
         voters = beat.account.group["voters"] or tuple(ring.places)
+        # A new leader's empty entries matter only if a mistake or a missing rule may affect logs.
         with_empty = past.has_mistakes or not VOTING_RULES.issuperset(past.off)
         if self.client is not None:
             yield self.client
@@ -207,6 +211,7 @@ def _transition_scene(before: Scene, after: Scene, beat: Beat) -> Scene | None:
         if leader is None or kind != "entry" or shape_id in old_ids:
             continue
         _, _, index_and_term = entry.partition("/")  # the ID is entry/SERVER/INDEX/TERM
+        # A follower's copy comes from the leader's log, and the leader's own from the client.
         source = groups.get(f"entry/{leader['id']}/{index_and_term}", shape)
         if source is shape:
             source = groups.get("client", shape)

@@ -2,6 +2,9 @@
 
 A caption has one line of about 60 characters. It states what happens; the lecturer explains why.
 Events that are not in the table keep the first clause of their long caption.
+
+In a `Moment`, `old` and `node` are the acting server before and after the step, `after` is the
+whole group, and `past.off` has the rules of Raft that are switched off. A *row* is a log entry.
 """
 
 from __future__ import annotations
@@ -38,7 +41,9 @@ from k8sedu.stage.layout.labels import label_name
 
 _MAX_LINE_LENGTH = 66
 _CLAUSE = re.compile(r"(.*?\*\*.+?\*\*.*?)(?:[.;:] |, (?:and|so|but) |[。；：，]|\.?$)", re.DOTALL)
-"""The bold beginning of a caption, and the clause after it."""
+"""The bold beginning of a caption, and the clause after it. In "**n1 wins** the vote, so it leads."
+group 1 is "**n1 wins** the vote".
+"""
 
 
 def describe(event: Event, kind: str, setting: Setting) -> Words:
@@ -49,6 +54,7 @@ def describe(event: Event, kind: str, setting: Setting) -> Words:
         return short
     long = caption(step, event.before, moment.after, moment.past)
     if "caption" in step.detail:
+        # The step brings its own caption; see `script_lines`.
         return long
     if setting.extras.caption:
         long = as_bilingual(setting.extras.caption(event._replace(steps=(step,)), long))
@@ -157,6 +163,7 @@ def _describe_vote(moment: Moment) -> Words:
             c=moment.get("to"),
         )
     if moment.past.off:
+        # With a rule switched off, "one vote per term" may be false.
         return say(
             "**{n} votes for {c}** in term {t}.",
             "**{n}** 在任期 {t} **投给 {c}。**",

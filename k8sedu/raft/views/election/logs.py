@@ -3,6 +3,9 @@
 A committed entry is full; one that is not committed is pale and has a dashed edge. An entry without
 a value shows its term. Entries that have no room, or that a snapshot has replaced, are folded into
 one box with their last index, so a short log never looks empty.
+
+A `row` is an entry as a frame stores it: (term, index, kind, data). `values` maps each command of
+the run to its short label, and `values.width` is the width of the widest label.
 """
 
 from __future__ import annotations
@@ -45,6 +48,7 @@ MAX_LINES = 6
 """The boxes below a server on a slide."""
 MAX_LINES_WITH_VALUES = 4
 DOWN = ("down", "down, pending")
+"""The results of `_choose_state` for the entries of a stopped server."""
 
 TITLE_X = 8
 TITLE_Y = 19
@@ -142,6 +146,7 @@ def _draw_box(
     label = Label(
         f"{shape_id}/text", 0, 0, text, size=text_size, weight=weight, fill=ink, label=tooltip
     )
+    # The term goes to the left of the centered value, if it fits there.
     if with_term and row[ROW_DATA] and widest(short_term) + 2 * ENTRY_GAP <= (w - widest(text)) / 2:
         return (
             border,
@@ -285,6 +290,7 @@ def lay_out_columns(
     """Return the newest indexes that have room, each with its left edge and its width."""
     room = box.w - NAMES_WIDTH - PADDING
     widths: list[tuple[int, float]] = []
+    # Fill the room from the newest index backward.
     for index in range(max(last_log_index(node) for node in nodes), 0, -1):
         rows = [row for node in nodes if (row := entry_at(node, index))]
         # A term is written with a "t" in front, so the index has room for one more digit.
@@ -299,6 +305,7 @@ def lay_out_columns(
         )
         width = max(width, min_width)
         room -= width
+        # Unless this is the first entry, the box of folded entries must still fit.
         if room < (FOLD_WIDTH if index > 1 else 0) or not rows:
             break
         widths.append((index, width))
@@ -378,6 +385,7 @@ def draw_footer(
     if not other_term_rows:
         return lines
     source = next(node for node in nodes if entry_at(node, latest.row[ROW_INDEX]) == latest.row)
+    # A rival is the last entry of another log that the newest value's own log lacks.
     if rival := max((row for row in other_term_rows if not _has_entry(source, row)), default=None):
         holders = sum(entry_at(node, rival[ROW_INDEX]) == rival for node in nodes)
         rival_value = NewestValue(tuple(rival), holders, is_committed(rival, everyone))

@@ -99,6 +99,7 @@ def _plan_act(act_events: Sequence[Event]) -> Iterator[Part]:
     changes = [event for event in act_events if event.step.kind in ("crash", "restart")]
     wins = [event for event in act_events if "become_leader" in event.kinds]
     candidacies = [event for event in act_events if "become_candidate" in event.kinds]
+    # The first act has no crash or restart; it skips the election and opens with the leader.
     if changes:
         yield Part(changes[-1], _change_caption(changes[-1]))
         before_win = [
@@ -181,6 +182,7 @@ def _win_caption(event: Event) -> Words:
         "**{n} leads now:** {v} of {s} votes are a majority.",
         "**{n} 成为新的领导者：**{s} 票中的 {v} 票已构成多数派。",
         n=event.step.actor,
+        # The winner has also voted for itself.
         v=len(_list_voters(event)) + 1,
         s=len(framed(event.last)["nodes"]),
     )

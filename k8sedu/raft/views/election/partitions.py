@@ -3,6 +3,9 @@ around each side of a row.
 
 The frame lists only blocked links. Servers that reach each other form a side. A link that is cut
 although both ends are on one side, for example in one direction only, gets an arrow with a cross.
+
+A *wall* is a dashed line from the inside of the ring outward through a *gap*, which is the space
+between two neighbors that are on different sides.
 """
 
 from __future__ import annotations
@@ -56,6 +59,7 @@ def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> Sides:
     unassigned = list(nodes)
     sides = []
     while unassigned:
+        # Breadth-first search, in which `side` is also the queue.
         side = [unassigned.pop(0)]
         explored_count = 0
         while explored_count < len(side):
@@ -134,6 +138,7 @@ def cut_off(frame: GroupFrame) -> frozenset[str]:
     sides = sides_of(frame)
     if len(sides) == 1:
         return frozenset(name for link in cut_links(frame) for name in link)
+    # Of equally large sides, the last one counts as the largest.
     largest = max(reversed(sides), key=len)
     return frozenset(frame["nodes"]) - frozenset(largest)
 
@@ -150,14 +155,16 @@ def draw_walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         tooltip = say(
             "partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(side) for side in sides)
         )
-        if len(gaps) == len(sides):
+        # With one gap per side, the servers of each side are neighbors on the ring.
+        are_sides_contiguous = len(gaps) == len(sides)
+        if are_sides_contiguous:
             yield from _draw_backgrounds(sides, majority_of(frame), ring)
         yield from _draw_wall(
             gaps,
             _locate_wall_junction(sides, ring),
             ring,
             tooltip,
-            is_whole=len(gaps) == len(sides),
+            is_whole=are_sides_contiguous,
         )
     if len(names) > MAX_LINKED_SERVERS:
         return
@@ -260,6 +267,7 @@ def draw_blocked_arcs(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
         middle = (start + end) / 2
         rise = round(min_rise + (max_rise - min_rise) * abs(distance) / ring.box.w)
         shape_id = f"cut/{sender}/{receiver}"
+        # A quadratic Bézier curve rises only halfway to its control point.
         arc = f"M{start},{y}Q{middle},{y - 2 * rise} {end},{y}"
         yield Path(shape_id, arc, stroke="bad", dashed=True, label=_name_cut(sender, receiver))
         yield Path(

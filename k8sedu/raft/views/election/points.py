@@ -1,6 +1,9 @@
 """Classify the steps of a Raft run, so that `k8sedu.stage.animation.story` can choose the key ones.
 
 A step is a line of the user's script, a change of leader, an outcome, or a detail.
+
+A *beat* is one step of the film, and its *place* is its index. The story compares the `topic` and
+the `subject` of points to find repetitions and related steps; neither string is ever displayed.
 """
 
 from __future__ import annotations
@@ -59,6 +62,7 @@ def find_points(beats: Sequence[Beat], setting: Setting) -> list[Point]:
         points += finder.read(index)
     last = beats[-1]
     if "violation" in last.event.kinds:
+        # A violation ends the run, so its own point is the ending.
         return [*points[:-1], points[-1]._replace(role="ending")]
     lost_values = [text for row, text in finder.dropped.items() if row[ROW_DATA]]
     end = endings.explain_end(
@@ -76,10 +80,14 @@ class _PointFinder:
         self.faults = FAULTS.index_by_step()
         nodes = frame_of(beats[0].event.last)["nodes"].values()
         self.committed = max(node["commit_index"] for node in nodes)
+        """The highest commit index so far, on any server."""
         self.dropped: dict[Any, str] = {}
+        """Each entry that was overwritten and not committed afterward → its value."""
         self.reported: set[object] = set()
         self.loss = 0.0
+        """The share of messages that the network currently loses."""
         self.vacant_since_us: int | None = None
+        """The last time at which the group had a leader; None before the first."""
         self.forced: set[str] = set()
         """The candidacies that the script has forced, each as "SERVER TERM"."""
         self.campaigns: dict[str, int] = {}
@@ -145,6 +153,7 @@ class _PointFinder:
         return lecture_captions.describe(event, kind, self.setting)
 
     def _is_new(self, *fact: object) -> bool:
+        """Return whether a fact has not been reported yet, and record it as reported."""
         is_new = fact not in self.reported
         self.reported.add(fact)
         return is_new
@@ -164,6 +173,7 @@ class _PointFinder:
                 (other.last.time_us, other.last.actor) == (step.time_us, step.actor)
                 for other in next_lines
             )
+        # Only the request of a simulated client has a receiver; the script's has none.
         return step.kind in self.faults or (
             step.kind == "client_request" and "to" not in step.detail
         )
@@ -177,6 +187,7 @@ class _PointFinder:
             case "message_lost":
                 return bool(moment.get("why") == "dropped on purpose")
             case "client_reply" | "client_gives_up":
+                # Only for a system with its own captions (etcd), and a command of the script.
                 return (
                     self.setting.extras.caption is not None and moment.get("command") in self.script
                 )
@@ -236,6 +247,7 @@ class _PointFinder:
             yield Point(index, role, self._describe_event(event, "become_follower"), "deposed")
 
     def _find_defeat_points(self, index: int) -> Iterator[Point]:
+        """Yield a defeat or a split vote if this step settles an election without a winner."""
         account = self.beats[index].account
         if not account.is_settled or self.beats[index - 1].account.is_settled:
             return
@@ -279,6 +291,7 @@ class _PointFinder:
         return index
 
     def _find_repair_points(self, index: int, moment: Moment) -> Iterator[Point]:
+        """Yield a follower's first rejection of entries, and the values that it then drops."""
         event = self.beats[index].event
         rejection = None
         if "refuse_entries" in event.kinds:

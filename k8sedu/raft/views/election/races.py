@@ -41,6 +41,7 @@ class Race(NamedTuple):
     def is_open(self, frame: GroupFrame) -> bool:
         """Return whether the candidate is running and still waits for these votes."""
         node = frame["nodes"][self.candidate]
+        # A pre-candidate asks about the next term without entering it.
         role, term = ("pre_candidate", self.term - 1) if self.is_pre else ("candidate", self.term)
         return (node["status"], node["role"], node["term"]) == ("up", role, term)
 
@@ -94,6 +95,7 @@ def find_latest_race(races: Races, candidate: str) -> Race | None:
 
 def group_by_term(races: Races) -> list[Races]:
     """Return the races of each term, oldest term first. The PreVotes of a term come separately."""
+    # False sorts first, so a term's PreVotes precede its real election.
     rounds = sorted({(race.term, not race.is_pre) for race in races})
     return [tuple(race for race in races if (race.term, not race.is_pre) == key) for key in rounds]
 
@@ -109,6 +111,7 @@ def is_split(races: Races) -> bool:
     quorum, or without any answer, even a single candidate would have lost.
     """
     contenders = [race for race in races if race.can_win and not race.is_pre]
+    # One granted vote is only the candidate's own.
     has_answers = any(race.refused or len(race.granted) > 1 for race in contenders)
     return has_answers and len(contenders) > 1 and not any(race.is_won for race in races)
 
@@ -149,6 +152,7 @@ def _record_refusal(races: Races, step: Step, frame: GroupFrame) -> Races:
     race = find_latest_race(races, step.detail.get("to", ""))
     if race is None or not race.is_open(frame) or step.actor in race.granted:
         return races
+    # A request that is ignored has no reason in the trace; the voter still hears its leader.
     reasons = dict(race.refused) | {step.actor: step.detail.get("why", "has a leader")}
     return _replace_race(races, race, race._replace(refused=tuple(reasons.items())))
 
@@ -164,6 +168,7 @@ def _record_win(races: Races, step: Step, event: Event) -> Races:
         races = _replace_race(races, races[-1], races[-1]._replace(granted=earlier_votes))
         race = races[-1]
     replies = (reply for reply in event.steps if reply.kind == "receive_request_vote_reply")
+    # A sole voter wins without any reply.
     deciding_voter = next((reply.detail.get("sender") for reply in replies), None) or step.actor
     granted = tuple(dict.fromkeys((*race.granted, deciding_voter)))
     return _replace_race(races, race, race._replace(granted=granted, is_won=True))

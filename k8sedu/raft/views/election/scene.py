@@ -3,6 +3,9 @@
 There is one drawing for a page, a slide and a phone. `election_scene` draws a single step. A film
 draws hundreds of similar ones, so `Stage` keeps each part until what it shows has changed.
 
+A `Beat` is one step of the film, and its `Account` summarizes the run so far. A `Course` is what
+happens in the window of time that the lanes show, and `grid` is the geometry of those lanes.
+
 Left out: the layout of data centers. All servers are on one ring, whatever their network distance.
 """
 
@@ -86,6 +89,7 @@ def election_scene(
     before = cast("GroupFrame | None", previous.frame if isinstance(previous, Step) else previous)
     frame = frame_of(step)
     event = Event((step,), before)
+    # Build a run of this one step. A made-up start event initializes the account from its frame.
     first = Event((step._replace(kind="start"),), None)
     account = Account(races=read_open_races(before or frame)).after(first)
     beats = (Beat(event, account.after(event), step.time_us),)
@@ -119,7 +123,7 @@ class Setting(NamedTuple):
     """What is the same in all pictures of a run."""
 
     full_us: int
-    """The time that a full ring stands for."""
+    """The time that a full timer ring stands for: the longest election timeout."""
     past: Past = NO_PAST
     extras: Extras = NO_EXTRAS
     is_live: bool = False
@@ -150,6 +154,7 @@ class Stage:
             has_logs: place_clients(arrange(form, names, has_logs=has_logs), setting.clients)
             for has_logs in (False, True)
         }
+        """Whether the picture has logs → its layout."""
         without_votes = between_elections(form, names, has_wide_logs=setting.has_given_logs)
         if setting.extras.note:
             without_votes = arrange_with_notes(form, names)
@@ -174,6 +179,7 @@ class Stage:
             return
         self._course = course
         self._timeline = Timeline.of(course)
+        # The lanes have the same place with and without logs.
         box = self.arrangements[False].lanes
         assert box is not None
         grid = self._grid = Lanes.of(course.window, box, len(self.names))
@@ -317,6 +323,7 @@ class Stage:
                 (look, ring, due_us),
                 lambda: servers.draw_timer(look, ring, due_us, full_us, is_brief=is_brief),
             )
+        # The details panel shows the log and the vote, so they are part of the cache key.
         log_key = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
         vote_key = node["voted_for"], node["votes"]
         state = (
@@ -341,6 +348,7 @@ class Stage:
         note = ROLES[look.role] if look.role in ("learner", "outside") else None
         details = node_details(node, note)
         if self.setting.extras.details:
+            # Another system's row replaces the last one, which shows the state machine.
             details = (*details[:-1], self.setting.extras.details(node))
         menu = None
         if self.setting.is_live:
@@ -350,6 +358,7 @@ class Stage:
             ("disc", name), (look, ring), lambda: servers.draw_disc(look, ring)
         )
         is_large_group = len(self.names) > MAX_DETAILED_SERVERS
+        # Leaders and candidates, the roles with a color, are enlarged and overlap their neighbors.
         layer = 3 if look.role in servers.COLORS and is_large_group else 2
         return Group(
             f"node/{name}",
@@ -458,6 +467,7 @@ class Stage:
     # -- logs and lanes ----------------------------------------------------------------------------
 
     def _draw_lanes(self, beat: Beat) -> Shapes:
+        """Return the lanes with the current close-up, or else `_window_shapes` itself."""
         if beat.account.shows_votes:
             for close_up, shapes in self._close_ups:
                 if close_up.vote.start_us <= beat.time_us < close_up.until_us:
@@ -509,7 +519,8 @@ class Stage:
             voting_nodes = [node for node in all_nodes if node["id"] in voters]
             yield from logs.draw_footer(voting_nodes, all_nodes, box, values)
 
-        is_large = len(nodes) < len(self.names)  # then the count has servers without a row
+        # The count below the logs also depends on the servers that have no row.
+        is_large = len(nodes) < len(self.names)
         key = names, voters, states, box, frame["blocked"], is_large and frame["nodes"]
         return self._draw_cached("logs", key, draw)
 

@@ -55,7 +55,11 @@ def events_with_lines(trace: Trace) -> list[Event]:
 def _match_lines_to_events(
     lines: list[tuple[Kind, Fault]], current: list[Event], preceding: Event
 ) -> Iterator[Event]:
-    """Yield the events of one instant with its lines. `preceding` is the event before them."""
+    """Yield the events of one instant with its lines. `preceding` is the event before them.
+
+    Each line claims the first free event in `current` that it can have caused, which is changed in
+    place. A line that finds none gets a placeholder, just before the next line's event.
+    """
     unmatched: list[tuple[Kind, Fault]] = []
     # The number of an event → the lines without a step that ran just before it.
     unmatched_before: dict[int, list[tuple[Kind, Fault]]] = {}
@@ -114,6 +118,7 @@ def _explain_delay(line: str, fault: Fault, frame: GroupFrame) -> Words | None:
             **arguments,
         )
     if fault.kind == "request" and arguments["node"] not in (None, *ROLES, *frame["nodes"]):
+        # The line names neither a server nor a role, so it names a client.
         return say("**The client is given “{data}”.**", "**客户端收到命令“{data}”。**", **arguments)
     node = leader_of(frame) or UNKNOWN_SERVER
     # Of the orders that do not wait, only a transfer can leave no step.

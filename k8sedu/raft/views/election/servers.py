@@ -4,6 +4,9 @@ A follower is hollow, a candidate has a dashed edge, a leader is filled and has 
 server that is down has a cross. The timer is an arc that runs down with the time, so it needs no
 frames. All timers have one scale: a full ring is the longest election timeout.
 
+The *track* is the pale circle on which the timer runs. A *plate* is a box across the disc for a
+long name. `ring.labels == "inside"` means that the servers stand in a row, as on a slide.
+
 Source: the design of RaftScope (timer arcs), with names, roles and history added.
 """
 
@@ -40,6 +43,7 @@ ROLES = {
     "outside": Words("no member", "非成员"),
 }
 COLORS = {"leader": "blue", "candidate": "orange", "pre_candidate": "orange"}
+"""The roles that stand out; `role in COLORS` is true for leaders and candidates."""
 COUNTDOWN = Words("{} ms left", "还剩 {} ms")
 SHORT_COUNTDOWN = Words("{} ms", "{} ms")
 LINE_HEIGHT = 16.0
@@ -147,7 +151,8 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     ink = f"on:{color}" if look.role == "leader" else "ink"
     parts = _draw_edge(look, r, color, is_in_row=is_in_row)
     if ring.plate and look.role != "leader":
-        parts = parts[-1:]  # the timer runs behind the plate, where its track would cover it
+        # Keep only the disc: the timer runs behind the plate, where its track would cover it.
+        parts = parts[-1:]
     if look.is_outdated and not is_in_row:
         ink = "ink"
         parts = [
@@ -165,6 +170,7 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
     has_icon = icon is not None and r >= ICON_RADIUS
     has_term = is_in_row and r > TERM_RADIUS
     rise = r * RISE_SHARE if has_term else 0.0
+    # A large disc has an icon and a name, a medium one only the name, a tiny one only the icon.
     if icon and (has_icon or r < MIN_RADIUS_FOR_NAME):
         fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
         y = -r * ICON_Y_SHARE - rise if has_icon else 0.0
@@ -199,6 +205,7 @@ def _draw_name(look: Look, ring: Ring, y: float, color: str, ink: str) -> list[S
 
 
 def _draw_edge(look: Look, r: float, color: str, *, is_in_row: bool) -> list[Shape]:
+    """Return the track or a leader's glow, if there is one, and then the disc itself."""
     shape_id = f"node/{look.name}"
     if look.role == "leader":
         glow = Circle(f"{shape_id}/track", 0, 0, r + TIMER_GAP + GLOW_WIDTH, fill=f"tint:{color}")
@@ -281,11 +288,13 @@ def draw_description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, 
         label = Label(label_id, x, y, text, fill="muted", halo="paper", layer=5)
         return (label, *_draw_term_badge(look, ring)) if look.note else (label,)
     if ring.labels == "inside" and ring.radius > TERM_RADIUS:
+        # The disc already shows the term.
         return ()
     if ring.labels != "beside":
         return _draw_term_badge(look, ring)
     x, y, anchor = _text_start(look.name, ring)
     if not look.note and not counts_down(look, is_brief=is_brief):
+        # Center two lines in the room for three.
         y += LINE_HEIGHT / 2
     ink = look.ink if look.role in COLORS else "muted"
     role = Label(

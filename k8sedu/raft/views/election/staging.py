@@ -1,6 +1,9 @@
 """Arrange Raft's picture for a walkthrough: only the visible parts get room.
 
 The arrangement depends on the parts and not on the moment, so an election moves nothing.
+
+The parts are "servers" (the ring), "votes", "logs" and "timeline" (the lanes). A *pitch* is the
+distance from one row to the next. Panels stay 1 unit from the edge, which keeps their border whole.
 """
 
 from __future__ import annotations
@@ -67,6 +70,7 @@ def join_windows(windows: Sequence[Window], period: Period) -> Window:
     """Return one window for a period."""
     start_us, end_us = period
     beats = [beat for window in windows for beat in window.beats if beat.time_us <= end_us]
+    # The last beat never counts as earlier, because a window needs at least one.
     earlier = [beat for beat in beats[:-1] if beat.time_us < start_us]
     before = earlier[-1].account if earlier else windows[0].before
     period_beats = tuple(beats[len(earlier) :])
@@ -110,6 +114,7 @@ def _arrange_without_ring(form: Form, names: tuple[str, ...], parts: frozenset[s
     rows = min(len(names), MAX_LANES)
     margins = {"logs": HEADER + FOOTER + GAP, "timeline": ABOVE_LANES + BELOW_LANES + KEY_HEIGHT}
     used_margins = [margin for name, margin in margins.items() if name in parts]
+    # The rows of all visible parts share the remaining height equally.
     pitch = max(
         (form.height - sum(used_margins)) // (rows * max(len(used_margins), 1)), LEAST_PITCH
     )
@@ -161,9 +166,11 @@ def _fill_top(
     logs = panel if "logs" in parts else None
     logs_height = SLIDE.height - LEAST_VOTES_HEIGHT - GAP - 2
     if votes and logs and "timeline" not in parts and _measure_logs(len(names)) <= logs_height:
+        # There is room for the votes below the logs.
         logs = panel._replace(h=logs_height)
         votes = panel._replace(y=logs.y + logs.h + GAP, h=LEAST_VOTES_HEIGHT)
     elif votes and logs:
+        # Three narrow columns: the ring, the logs and the votes.
         ring = ring._replace(x=0, w=NARROW_RING + name_overhang(names))
         votes = panel._replace(x=form.width - NARROW_VOTES - 1, w=NARROW_VOTES)
         logs = panel._replace(x=ring.w + GAP, w=votes.x - ring.w - 2 * GAP)

@@ -91,7 +91,8 @@ def draw_group_lane(
             yield draw_band(Silence(period.start_us, end_us, is_over=True), axis, box)
             # A gap that began before the axis is longer than its band.
             wordings = [Words("no leader", "没有领导者")]
-            if number or not axis.start_us:
+            is_start_on_axis = number > 0 or not axis.start_us
+            if is_start_on_axis:
                 length = duration(end_us - period.start_us)
                 wordings = [say("no leader for {d}", "{d} 没有领导者", d=length), length]
             notes.write(f"gap/{number}", wordings, spots, fill="text:bad", weight=600)
@@ -140,6 +141,7 @@ def list_ballot_signs(race: Race, frame: GroupFrame) -> dict[str, str]:
         elif race.is_won:
             continue
         elif (node["term"], node["voted_for"]) == (race.term, race.candidate):
+            # The vote is cast, but has not reached the candidate yet.
             signs[name] = "check"
         elif node["status"] == "up" and (race.candidate, name) not in frame["blocked"]:
             signs[name] = "question"
@@ -179,6 +181,7 @@ def draw_copy_counts(
         others = [node for node in all_nodes if node["id"] not in side]
         is_shared = newest is not None and any(newest.row in node["log"] for node in others)
         if newest is None or is_shared:
+            # No value belongs to this side alone, so count its servers instead.
             if len(sides) == 1:
                 continue
             count = len(running)

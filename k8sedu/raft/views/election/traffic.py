@@ -255,10 +255,12 @@ def _route_vote_arrow(voter: str, candidate: str, ring: Ring) -> tuple[Point, ..
     def is_hidden(point: Point) -> bool:
         return any(is_in(point, text) for text in texts)
 
+    # Split the line into the pieces that no text covers, and ignore tiny ones.
     runs = (list(run) for hidden, run in groupby(_sample_points(path), key=is_hidden) if not hidden)
     visible_runs = [run for run in runs if len(run) > 3]
     if len(visible_runs) == 1:
-        return visible_runs[0][0], visible_runs[0][-1]
+        [only_run] = visible_runs
+        return only_run[0], only_run[-1]
     for bent in _list_bent_paths(voter, candidate, ring):
         if not any(is_hidden(point) for leg in pairwise(bent) for point in _sample_points(leg)):
             return bent
@@ -329,6 +331,7 @@ def draw_late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> I
         lines = say("{k} more votes", "还有 {k} 票", k=len(late)), Words("are on the way", "在路上")
     notes = _place_vote_labels(races, ring)
     width = max(map(widest, lines))
+    # Avoid the late votes where they are now, then take the free place nearest the first of them.
     for message in late:
         sent_us = message["sent_us"]
         share = (win.time_us - sent_us) / max(message["due_us"] - sent_us, 1)

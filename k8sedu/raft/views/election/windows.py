@@ -38,6 +38,7 @@ AFTER_SHORT_WIN = 0.8
 SHORT_VOTE_SHARE = 0.04
 """The share of an axis below which the arrows of a vote cannot be told apart."""
 CAUSES = frozenset({"crash", "restart", "pause", "resume", "partition", "heal"})
+"""The kinds of faults that can open a new window."""
 ANSWERS = frozenset({"grant_vote", "refuse_vote"})
 ROLE_CHANGES = ("become_leader", "crash", "pause", "restart", "become_candidate", "resume")
 """The kinds of steps that earn a server of a large group a lane, most important first."""
@@ -105,7 +106,7 @@ def rounds(beats: Sequence[Beat]) -> Iterator[Round]:
 
 
 def longest_timeout_us(trace: Trace) -> int:
-    """Return the time that a full ring stands for."""
+    """Return the longest election timeout, which a full timer ring stands for; at least 1 ms."""
     ticks = trace.parameters.get("config", {}).get("election_ticks_max", 0)
     timers = (node["timer_total_us"] for node in frame_of(trace[0])["nodes"].values())
     return int(max(ticks * trace.parameters.get("tick_us", 0), *timers, 1_000))
@@ -132,6 +133,7 @@ class WindowCutter(NamedTuple):
         before = account
         beats: list[Beat] = []
         origin_us = start_us
+        # Where the window of a lost leader ends; None until the next win, and in other windows.
         closes_us: int | None = None
         for event in events:
             time_us = max(event.last.time_us, start_us)
@@ -294,5 +296,6 @@ def lanes_of(beats: Sequence[Beat], earlier: Sides = ()) -> tuple[str, ...]:
         if step.kind in ROLE_CHANGES
     )
     by_priority = (*_list_subjects(beats), *(actor for _, _, actor in role_changes), *nodes)
+    # One lane is left for the line that says how many servers are omitted.
     selected = [name for name in dict.fromkeys(by_priority) if name in nodes][: MAX_LANES - 1]
     return tuple(name for name in nodes if name in selected)

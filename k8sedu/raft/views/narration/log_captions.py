@@ -327,6 +327,7 @@ def explain_commit(m: Moment) -> Words:
 def _explain_majority_commit(m: Moment, index: int) -> Words:
     """Explain why an entry is committed, counted among the members before this step."""
     holders = stored_by(m.node, index) | {m.actor}
+    # Applying the entry may have changed the members.
     group = m.old if m.old["voters"] else m.node
     replica_count = sum(name in holders for name in group["voters"])
     size = len(group["voters"])
@@ -385,6 +386,7 @@ def _describe_applied_entries(m: Moment) -> Words:
 
 def heartbeat_timeout(m: Moment) -> Words:
     """Explain that a leader sends heartbeats."""
+    # The leader has a match index for itself, too.
     if len(m.node["match_index"]) == 1:
         return say(
             "**{n} is the only member:** there are no followers to send heartbeats to.",

@@ -49,6 +49,7 @@ def stores_unchecked(m: Moment) -> Facts | None:
     ):
         return None
     last_index, _ = last_entry(m.old)
+    # A log has no gaps, so an entry beyond its end lands at the next free index.
     stored_index = min(entries[0].index, last_index + 1)
     if stored_index == entries[0].index:
         why = say(
@@ -106,8 +107,8 @@ def keeps_conflict(m: Moment) -> Facts | None:
 )
 def cuts_too_much(m: Moment) -> Facts | None:
     """Explain that a follower deletes entries that this follower has already confirmed."""
-    last_index = last_entry(m.node)[0]
-    old_last_index = last_entry(m.old)[0]
+    last_index, _ = last_entry(m.node)
+    old_last_index, _ = last_entry(m.old)
     if last_index >= old_last_index:
         return None
     return {"now": last_index}
@@ -225,9 +226,8 @@ def changes_too_soon(m: Moment) -> Facts | None:
 )
 def counts_other_members(m: Moment) -> Facts | None:
     """Explain that a leader commits entries with fewer voters than others still count."""
-    leader_voters = m.old[
-        "voters"
-    ]  # the voters that it counted; applying the entry may change them
+    # The voters that the leader counted; applying the entry may change them.
+    leader_voters = m.old["voters"]
     dissenters = [
         node
         for name, node in m.after["nodes"].items()
@@ -237,6 +237,7 @@ def counts_other_members(m: Moment) -> Facts | None:
         and node["voters"] != leader_voters
     ]
     dissenter = max(dissenters, key=lambda node: len(node["voters"]), default=None)
+    # A difference of one voter is safe, because the two majorities still overlap.
     if (
         m.get("by") != "majority"
         or dissenter is None
@@ -308,7 +309,7 @@ def learns_old_value(m: Moment) -> Facts | None:
     new_leader = newer_leader(m, server) if request.endswith("?") else None
     if new_leader is None:
         return None
-    key = request[:-1]
+    key = request.removesuffix("?")
     answer = m.get("answer", "")
     current = new_leader["machine"].get(key, "")
     if answer == current:

@@ -15,6 +15,7 @@ from k8sedu.raft.views.words import command
 from k8sedu.text.templates import translate_by_template
 
 _ENTRY = re.compile(r'"(\d+)/\d+ Entry\w+ "(.*?)""')
+"""A quoted entry such as `"2/5 EntryNormal "x=4""`. Group 1 is its term, group 2 its command."""
 _TERM = re.compile(r" \(term (\d+)\)")
 """What follows a command in a message about etcd's entries."""
 
@@ -41,6 +42,7 @@ def _name_entry_in_chinese(match: re.Match[str]) -> str:
 
 
 def _make_translation(text: str) -> Words:
+    """Return a template with only the Chinese text; the English one is its key in `MESSAGES`."""
     return Words("", text)
 
 

@@ -114,13 +114,14 @@ def violation(m: Moment) -> Words:
     title = name.replace("_", " ").capitalize()
     message = translate_violation(str(m.get("message", "")))
     if student_mistake := m.get("mistake"):
+        mistake_en, mistake_zh = student_mistake
         return say(
             "**{name} is violated:** {message} The reason: {en}",
             "**违反了 {name}：**{message}原因：{zh}",
             name=title,
             message=message,
-            en=student_mistake[0].replace("**", ""),
-            zh=student_mistake[1].replace("**", ""),
+            en=mistake_en.replace("**", ""),
+            zh=mistake_zh.replace("**", ""),
         )
     return say(
         "**{name} is violated:** {message}{missing}",
@@ -216,7 +217,7 @@ def _describe_survivors(m: Moment) -> Words:
 
 def restart(m: Moment) -> Words:
     """Explain that a server restarts from its disk."""
-    index = last_entry(m.node)[0]
+    index, _ = last_entry(m.node)
     return say(
         "**{n} restarts** with term {t} and a log up to index {i} from its disk. It must relearn"
         " what is committed.",
@@ -302,6 +303,7 @@ def clock_drift(m: Moment) -> Words:
 
 def partition(m: Moment) -> Words:
     """Explain that the network is partitioned."""
+    # A step with a sender cuts one direction of one link. The other may be cut already.
     if (m.get("receiver"), m.get("sender")) in m.after["blocked"]:
         return say(
             "**{sender} and {receiver} are cut off** from each other in both directions.",

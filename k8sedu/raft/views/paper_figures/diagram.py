@@ -183,6 +183,7 @@ def _draw_role(role: str) -> Iterator[Shape]:
     ink = f"on:{style['fill']}" if "fill" in style else "ink"
     if role == "leader":
         yield Icon("role/leader/crown", x, y - 30, "crown", size=22, fill=ink)
+    # The Chinese name is followed by the English term, which gets a line of its own.
     chinese, _, english = name.zh.partition(" ")
     yield Label(
         f"role/{role}/name",
@@ -272,11 +273,14 @@ def _build_arc_path(start: _Point, end: _Point, route: Route) -> tuple[str, _Poi
 def _build_loop_path(center: _Point, route: Route) -> tuple[str, _Point]:
     """Return the path of an arrow from a circle back to itself, and its outermost point."""
     radius = _radius_at(center)
+    # For a loop, `bow` is a direction in degrees. The ends lie on both sides of it, just outside
+    # the circle, and the control points of the cubic Bézier curve farther out and farther apart.
     tail = _point_on_circle(center, radius + 4, route.bow - 17)
     tip = _point_on_circle(center, radius + 4, route.bow + 17)
     tail_control = _point_on_circle(center, radius + 56, route.bow - 24)
     tip_control = _point_on_circle(center, radius + 56, route.bow + 24)
-    curve = f"M{_format_point(tail)}C{_format_point(tail_control)} {_format_point(tip_control)} {_format_point(tip)}"
+    points = " ".join(map(_format_point, (tail_control, tip_control, tip)))
+    curve = f"M{_format_point(tail)}C{points}"
     head = arrow_head(*_move_toward(tip, tip_control, _ARROW_HEAD_LENGTH), *tip)
     return curve + head, _point_on_circle(center, radius + 42, route.bow)
 

@@ -49,6 +49,7 @@ class Block(NamedTuple):
 
     def corner(self, row: int, index: int) -> tuple[float, float]:
         """Return the upper left corner of an entry."""
+        # Larger boxes keep the same gaps as those of the default size.
         column_pitch = self.wide + PITCH - BOX
         row_pitch = self.high + ROW - BOX
         return self.x + (index - 1) * column_pitch, self.y + row * row_pitch
@@ -222,6 +223,7 @@ def _draw_panel(name: str, x: float) -> Iterator[Shape]:
             )
         for index, term in enumerate(panel.logs[server], start=1):
             yield from block.box(row, index, term)
+    # Each language wraps by itself, so one may need more lines than the other.
     lines = zip_longest(wrap(panel.says.en, 156), wrap(panel.says.zh, 156), fillvalue="")
     for number, (english, chinese) in enumerate(lines):
         yield body_text(
@@ -249,6 +251,7 @@ def _find_leader(panel: str) -> tuple[str, int]:
     """
     logs = FIGURE_8[panel].logs
     election = [action for action in story(panel) if action.kind == "elect"][-1]
+    # The 1 is the candidate's own vote.
     votes = 1 + sum(
         recency(logs[peer]) <= recency(logs[election.server]) for peer in election.peers
     )

@@ -64,8 +64,8 @@ def situation_figure(
     exam = situation if isinstance(situation, Situation) else Situation(situation)
     block = _lay_out_logs(exam.servers)
     longest = max(len(server.log) for server in exam.servers)
-    right = block.corner(0, max(longest, 2) + 1)[0]
-    bottom = block.corner(len(exam.servers), 1)[1]
+    # The logs end where one more column and one more row would begin.
+    right, bottom = block.corner(len(exam.servers), max(longest, 2) + 1)
     shapes = [
         muted_text("log/heading", block.x, 14, HEADING),
         *block.indices(longest, size=13),
@@ -106,7 +106,7 @@ def _lay_out_logs(servers: Sequence[GivenServer]) -> Block:
 def _draw_log_row(
     block: Block, row: int, server: GivenServer, statuses: dict[tuple[int, int], Status]
 ) -> Iterator[Shape]:
-    middle = block.corner(row, 1)[1] + block.high / 2
+    middle = _find_row_middle(block, row)
     yield bold_right(f"name/{row}", block.x - 12, middle, server.name, size=SIZE)
     if server.is_down or server.is_leader:
         yield Icon(f"sign/{row}", 12, middle, "cross" if server.is_down else "crown", size=15)
@@ -122,10 +122,16 @@ def _draw_log_row(
             yield from _draw_cross(f"log/{row}/{index}/never", x + block.wide, y)
 
 
+def _find_row_middle(block: Block, row: int) -> float:
+    _, top = block.corner(row, 1)
+    return top + block.high / 2
+
+
 def _draw_row_separators(block: Block, rows: int, right: float) -> Iterator[Shape]:
     """Draw a hairline between the rows, which leads the eye from a log to its facts."""
     for row in range(1, rows):
-        y = block.corner(row, 1)[1] - (ROW - BOX) / 2
+        _, top = block.corner(row, 1)
+        y = top - (ROW - BOX) / 2
         yield Line(f"rule/{row}", 2, y, right + 4, y, width=0.5, layer=-1)
 
 
@@ -179,7 +185,7 @@ def _draw_column(column: Column, block: Block, left: float) -> Iterator[Shape]:
     yield Label(f"{column.id}/heading", x, block.y - 14, column.heading, fill="muted")
     for row, cell in enumerate(column.cells):
         if cell:
-            y = block.corner(row, 1)[1] + block.high / 2
+            y = _find_row_middle(block, row)
             yield Label(f"{column.id}/{row}", x, y, cell, size=SIZE)
 
 

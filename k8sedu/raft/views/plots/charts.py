@@ -7,6 +7,8 @@ seconds behind `run.plot`), and every server has its own lane.
 Color shows the term and shape the role: a leader is filled, a follower pale, a candidate hatched,
 and a stopped server is a dashed line.
 
+The keyword `role=` of a `Canvas` method is not a Raft role: it names a color of the theme.
+
 Left out: zoom. Use `start_ms` and `end_ms` to select a time range in any of the three.
 """
 
@@ -117,7 +119,9 @@ def _draw_roles(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
 
 def _draw_lane(canvas: Canvas, lane: int, periods: list[tuple[Span, State]]) -> list[str]:
     """Draw the lane of one server, and return the roles for the legend."""
+    # The term that was last written in this lane; -1 at the start and after an outage.
     labeled_term = -1
+    # After an outage, the next label must leave room for the icon of the restart.
     follows_icon = False
     for span, server in periods:
         start, end = canvas.clip(span)
@@ -222,6 +226,7 @@ def _mark_incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float
             topic = "write" if is_write else ""
             points.append(Point(len(vertical_lines), "line", _fit_incident(name, step), topic))
             vertical_lines.append((x, gid))
+    # Every incident gets its line, but only those that an animation would pause at get a label.
     labels = {point.place: _label_with_skipped_count(point) for point in choose_steps(points)}
     for index, (x, gid) in enumerate(vertical_lines):
         canvas.rule(x, labels.get(index, ""), gid=gid)
@@ -344,6 +349,7 @@ def _draw_flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count
     style = style_of_message(flight.kind)
     drawn_share = 1.0
     if flight.is_lost:
+        # A lost message stops short: well before its receiver, or else just in front of it.
         drawn_share = 0.7 if flight.is_lost_on_its_way else 0.92
     draw = canvas.thread if count > ARROWS_MAX else canvas.arrow
     draw(
@@ -371,6 +377,7 @@ def _interpolate_point(
 
 def _add_message_legend(canvas: Canvas, messages: list[Flight]) -> None:
     styles = dict.fromkeys(style_of_message(flight.kind) for flight in messages)
+    # Each entry is (letter, color, label, whether the token is a ring).
     entries = [(style.letter, style.role, style.words, False) for style in styles]
     if any(flight.is_reply and not flight.is_refusal for flight in messages):
         entries.append(("+", "grey", Words("yes", "同意"), True))

@@ -13,6 +13,7 @@ from matplotlib.path import Path
 from k8sedu.stage.scenes.icons import outline
 
 _SVG_COMMAND = re.compile(r"([MLHVAZC])([^A-Za-z]*)")
+"""A command's letter and its numbers in an SVG path: "M3,8H13" has ("M", "3,8") and ("H", "13")."""
 
 
 def icon_path(name: str) -> tuple[Path, bool]:
@@ -48,6 +49,7 @@ def _list_command_points(
         return [(position[0], y) for y in numbers]
     if command == "A":
         points: list[tuple[float, float]] = []
+        # An arc has seven numbers. A circle needs neither the second radius nor the rotation.
         for offset in range(0, len(numbers), 7):
             r, _, _, is_large, is_clockwise, x, y = numbers[offset : offset + 7]
             points += _flatten_arc(

@@ -187,6 +187,7 @@ def summarize_elections(curves: Sequence[Curve]) -> Words:
         return Words("No election completes", "没有一次选举完成")
     fast = min(completed, key=lambda curve: curve.median_ms or 0.0)
     slow = max(completed, key=lambda curve: curve.median_ms or 0.0)
+    # `milliseconds` formats a time that is given in microseconds.
     fast_ms = milliseconds((fast.median_ms or 0.0) * 1000)
     slow_ms = milliseconds((slow.median_ms or 0.0) * 1000)
     english = f"Median election: {fast_ms} ms with timeouts {fast.name}"
