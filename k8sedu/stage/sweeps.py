@@ -65,10 +65,10 @@ def sweep(
 
 def _list_values(name: str, values: Any) -> Sequence[Any]:
     """Return the values to try for one setting."""
-    is_group = isinstance(values, str | bytes | Mapping | pd.DataFrame | Trace)
+    is_single_object = isinstance(values, str | bytes | Mapping | pd.DataFrame | Trace)
     is_scalar = not isinstance(values, Iterable) or getattr(values, "ndim", 1) == 0
     # A named tuple, such as a workload or `Clients`, is one value.
-    if is_group or is_scalar or hasattr(values, "_fields"):
+    if is_single_object or is_scalar or hasattr(values, "_fields"):
         return [values]
     # Stop just past the limit: the values may come from an endless generator.
     items = list(islice(values, TRIALS.most + 1))

@@ -64,13 +64,13 @@ class Pacing(NamedTuple):
             FaultError, CommandError: a line is not valid for this run.
         """
         lines = script_lines(script)
-        earliest = read_faults(lines, self.system, start_us=start_us)
+        provisional_faults = read_faults(lines, self.system, start_us=start_us)
         if all(map(_is_timed, lines)):
-            return earliest
+            return provisional_faults
         # These times are provisional. With them, the script can be checked before the rehearsal.
-        end_us = max(parameters.duration_us, *(fault.at_us for fault in earliest))
+        end_us = max(parameters.duration_us, *(fault.at_us for fault in provisional_faults))
         full_parameters = parameters._replace(
-            faults=parameters.faults + earliest, duration_us=end_us
+            faults=parameters.faults + provisional_faults, duration_us=end_us
         )
         full_parameters = full_parameters.checked()
         recorder = Recorder(

@@ -202,19 +202,21 @@ def _find_future_leader_logs(servers: Sequence[GivenServer]) -> set[Terms]:
     starts = product(*(_list_logs_before_election(server, servers) for server in servers))
     visited = {tuple(sorted(logs)) for logs in starts}
     unexplored = sorted(visited)
-    leaders = set()
+    leader_logs = set()
     while unexplored:
         logs = unexplored.pop()
-        winners = _find_electable_logs(logs)
-        leaders.update(winners)
-        for leader, (position, log) in product(winners, enumerate(logs)):
+        electable_logs = _find_electable_logs(logs)
+        leader_logs.update(electable_logs)
+        for leader_log, (position, log) in product(electable_logs, enumerate(logs)):
             repaired_logs = tuple(
-                sorted((*logs[:position], _repair_partially(log, leader), *logs[position + 1 :]))
+                sorted(
+                    (*logs[:position], _repair_partially(log, leader_log), *logs[position + 1 :])
+                )
             )
             if repaired_logs not in visited:
                 visited.add(repaired_logs)
                 unexplored.append(repaired_logs)
-    return leaders
+    return leader_logs
 
 
 # -- entries ---------------------------------------------------------------------------------------
@@ -240,7 +242,7 @@ def predict_fates(servers: Sequence[GivenServer]) -> tuple[Fate, ...]:
     entries = {server.log[:end] for server in servers for end in range(1, len(server.log) + 1)}
     # The prefix may end with an entry that the current leader has yet to append.
     safe_entries = (entry for entry in entries if log_contains(shared_prefix, entry))
-    safe = max(safe_entries, key=len, default=())
+    last_safe_entry = max(safe_entries, key=len, default=())
     entry_fates = []
     for entry in sorted(entries, key=recency):
         holders = _find_holders(entry, servers)
@@ -248,9 +250,9 @@ def predict_fates(servers: Sequence[GivenServer]) -> tuple[Fate, ...]:
         if log_contains(committed_log, entry):
             status = "committed"
             reason = why_committed
-        elif log_contains(safe, entry):
+        elif log_contains(last_safe_entry, entry):
             status = "safe"
-            reason = _explain_safe(safe, servers)
+            reason = _explain_safe(last_safe_entry, servers)
         elif any(log_contains(leader_log, entry) for leader_log in leader_logs):
             status = "open"
             reason = _explain_open(entry, servers)
@@ -273,12 +275,12 @@ def _find_last_committed(servers: Sequence[GivenServer]) -> tuple[Terms, Words]:
     committed_log = best_informed.log[: best_informed.commit_index or 0]
     majority_log = find_majority_log(servers)
     # Only a server that is still in the entry's term certainly has it from that term's leader.
-    witnesses = [
+    holders_in_term = [
         server
         for server in servers
         if log_contains(server.log, majority_log) and server.term == recency(majority_log)[0]
     ]
-    if len(majority_log) > len(committed_log) and len(witnesses) >= majority(len(servers)):
+    if len(majority_log) > len(committed_log) and len(holders_in_term) >= majority(len(servers)):
         return majority_log, say(
             "The leader of term {t} has replicated entry {i}, which is from its own term, to a"
             " majority ({n}). That commits this entry and all before it.",

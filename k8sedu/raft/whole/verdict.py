@@ -166,7 +166,7 @@ def check_server(
 
 def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
     """Add the first scripted run that fails to a verdict, or else what could not be checked."""
-    has_matches = False
+    has_match_index = False
     is_on_script = True
     for size, script in SCRIPTS:
         director = run_guarded(partial(Director, script, group(server, verdict.stage, size=size)))
@@ -179,10 +179,10 @@ def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
             return replace(verdict, system=run.system, counterexample=counterexample, hint=None)
         is_on_script &= director.is_on_script
         servers = rules.states(run)
-        has_matches |= any(
+        has_match_index |= any(
             peer in servers for state in servers.values() for peer in state.match_index
         )
-    gaps = {_NO_MATCH_INDEX: not has_matches, _OFF_SCRIPT: not is_on_script}
+    gaps = {_NO_MATCH_INDEX: not has_match_index, _OFF_SCRIPT: not is_on_script}
     return replace(verdict, unchecked=tuple(note for note in gaps if gaps[note]))
 
 

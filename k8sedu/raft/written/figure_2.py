@@ -156,15 +156,15 @@ def _explain_wrong_vote(state: State, request: VoteRequest, decision: Decision) 
             f"**{name} changes its {field}** when {candidate} only asks for a vote.",
             f"**{name} 改动了自己的 {field}，**而 {candidate} 只是来请求投票。",
         )
-    cause = refusal(state, request)
-    if not decision.accepts and not cause:
+    refusal_code = refusal(state, request)
+    if not decision.accepts and not refusal_code:
         return Words(
             f"**{name} denies {candidate} its vote** for no reason: it has not voted for another"
             f" server in term {term}, and {candidate}’s log is not older.",
             f"**{name} 不投给 {candidate}，**其实没有理由拒绝：它在任期 {term} 没有投给别人，"
             f"{candidate} 的 log 也不比它旧。",
         )
-    if decision.accepts and not cause:
+    if decision.accepts and not refusal_code:
         return Words(
             f"**{name} votes for {candidate} and does not remember it:** server.voted_for is"
             f" {decision.voted_for}.",
@@ -176,22 +176,22 @@ def _explain_wrong_vote(state: State, request: VoteRequest, decision: Decision) 
             f" {decision.voted_for}.",
             f"**{name} 拒绝投票，却改了 voted_for：**从 {state.voted_for} 变成 {decision.voted_for}。",
         )
-    reason = _explain_vote_refusal(cause, state, request)
+    explanation = _explain_vote_refusal(refusal_code, state, request)
     return Words(
-        f"**{name} votes for {candidate} in term {term},** {reason.en}",
-        f"**{name} 在任期 {term} 投给 {candidate}，**{reason.zh}",
+        f"**{name} votes for {candidate} in term {term},** {explanation.en}",
+        f"**{name} 在任期 {term} 投给 {candidate}，**{explanation.zh}",
     )
 
 
-def _explain_vote_refusal(cause: str, state: State, request: VoteRequest) -> Words:
+def _explain_vote_refusal(refusal_code: str, state: State, request: VoteRequest) -> Words:
     """Return the clause that says why the server should have refused its vote."""
     candidate = request.candidate_id
-    if cause == "stale term":
+    if refusal_code == "stale term":
         return Words(
             f"although {candidate} is still in the old term {request.term}.",
             f"而 {candidate} 请求的是旧的任期 {request.term}。",
         )
-    if cause == "voted for another":
+    if refusal_code == "voted for another":
         return Words(
             f"although it has already voted for {state.voted_for}.",
             f"而它已经投给了 {state.voted_for}。",
@@ -207,10 +207,10 @@ def _explain_wrong_reply(state: State, request: AppendRequest) -> Words:
     leader = request.leader_id
     index = request.prev_log_index
     payload = Words("entries", "条目") if request.entries else Words("a heartbeat", "心跳")
-    if cause := refusal(state, request):
-        reason = _explain_append_refusal(cause, request)
-        english = f"**{name} accepts {payload.en} from {leader},** {reason.en}"
-        chinese = f"**{name} 接受了 {leader} 的{payload.zh}，**{reason.zh}"
+    if refusal_code := refusal(state, request):
+        explanation = _explain_append_refusal(refusal_code, request)
+        english = f"**{name} accepts {payload.en} from {leader},** {explanation.en}"
+        chinese = f"**{name} 接受了 {leader} 的{payload.zh}，**{explanation.zh}"
     else:
         english = (
             f"**{name} refuses {payload.en} from {leader},** although its log matches up to index"
@@ -220,16 +220,16 @@ def _explain_wrong_reply(state: State, request: AppendRequest) -> Words:
     return Words(english, chinese)
 
 
-def _explain_append_refusal(cause: str, request: AppendRequest) -> Words:
+def _explain_append_refusal(refusal_code: str, request: AppendRequest) -> Words:
     """Return the clause that says why the server should have refused the entries."""
     leader = request.leader_id
     index = request.prev_log_index
-    if cause == "stale term":
+    if refusal_code == "stale term":
         return Words(
             f"although {leader} is the leader of the old term {request.term}.",
             f"而 {leader} 只是旧的任期 {request.term} 的领导者。",
         )
-    if cause == "entry is missing":
+    if refusal_code == "entry is missing":
         return Words(
             f"although the preceding entry, at index {index}, is not in its log.",
             f"而它的 log 里并没有前一个条目（索引 {index}）。",

@@ -106,16 +106,20 @@ def replace_captions(film: Document, captions: Mapping[int, str | Words]) -> Doc
 
     def rewrite(frames: Sequence[Frame]) -> tuple[Frame, ...]:
         result = list(frames)
-        for first, caption in sorted(captions.items()):
+        for key_step, caption in sorted(captions.items()):
             # The frames on the way repeat the caption. In a walkthrough, they lead up to its step.
-            neighbors = range(first, -1, -1) if film.is_walkthrough else range(first, len(frames))
+            neighbors = (
+                range(key_step, -1, -1) if film.is_walkthrough else range(key_step, len(frames))
+            )
             for number in neighbors:
                 frame = frames[number]
-                has_own_caption = frame.is_key or frame.scene.caption != frames[first].scene.caption
-                if number != first and has_own_caption:
+                has_own_caption = (
+                    frame.is_key or frame.scene.caption != frames[key_step].scene.caption
+                )
+                if number != key_step and has_own_caption:
                     break
                 scene = replace(frame.scene, caption=caption)
-                result[number] = frame._replace(scene=scene, is_key=number == first)
+                result[number] = frame._replace(scene=scene, is_key=number == key_step)
         return tuple(result)
 
     phone = rewrite(film.phone) if film.phone else None

@@ -239,8 +239,8 @@ def _collect_messages(
             loss_steps[str(step.detail.get("message"))] = step
     visible = []
     for number, message in messages.items():
-        is_extra = message["reject"] or message["kind"] in ACKNOWLEDGMENTS
-        has_arrow = has_replies if is_extra else message["kind"] in ARROW_COLORS
+        is_ack_or_refusal = message["reject"] or message["kind"] in ACKNOWLEDGMENTS
+        has_arrow = has_replies if is_ack_or_refusal else message["kind"] in ARROW_COLORS
         if not has_arrow or message["sent_us"] < window.start_us:
             continue
         if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
@@ -248,9 +248,9 @@ def _collect_messages(
         # Judge a message by the state when it was lost, or else at the end of the window.
         last_step = loss_steps.get(number, steps[-1])
         is_down = frame_of(last_step)["nodes"][message["receiver"]]["status"] == "stopped"
-        is_across = (message["sender"], message["receiver"]) in frame_of(last_step)["blocked"]
-        is_lost = number in loss_steps or message["due_us"] > last_step.time_us
-        if is_across and is_lost and _is_replication(message) and not has_replies:
+        is_blocked = (message["sender"], message["receiver"]) in frame_of(last_step)["blocked"]
+        is_undelivered = number in loss_steps or message["due_us"] > last_step.time_us
+        if is_blocked and is_undelivered and _is_replication(message) and not has_replies:
             continue
         if number not in loss_steps and not (is_down and message["due_us"] > last_step.time_us):
             visible.append(message)
@@ -260,26 +260,26 @@ def _collect_messages(
 
 
 def _find_silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
-    since_us = window.before.silent_since_us
-    if since_us is not None and since_us >= window.start_us:
-        since_us = None  # the steps of this window contain the crash
+    crash_us = window.before.silent_since_us
+    if crash_us is not None and crash_us >= window.start_us:
+        crash_us = None  # the steps of this window contain the crash
     silences = []
     heard_us: dict[str, int] = {}
     for before, step in pairwise(steps):
         if step.kind in LEADER_CONTACT_KINDS:
             heard_us[step.actor] = step.time_us
         elif step.kind in ("crash", "pause") and leaders(frame_of(before)) == [step.actor]:
-            since_us = step.time_us
-        elif since_us is not None and ends_silence(step):
+            crash_us = step.time_us
+        elif crash_us is not None and ends_silence(step):
             # Start at the last contact of this server, or else of any server, or else at the crash.
-            start_us = heard_us.get(step.actor, max(heard_us.values(), default=since_us))
+            start_us = heard_us.get(step.actor, max(heard_us.values(), default=crash_us))
             is_measured = step.actor in heard_us or (step.kind == "resume" and bool(heard_us))
-            silences.append(Silence(start_us, step.time_us, is_measured, since_us))
-            since_us = None
+            silences.append(Silence(start_us, step.time_us, is_measured, crash_us))
+            crash_us = None
             heard_us = {}
-    if since_us is not None:
-        start_us = max(heard_us.values(), default=since_us)
-        silences.append(Silence(start_us, window.until_us, is_over=False, crash_us=since_us))
+    if crash_us is not None:
+        start_us = max(heard_us.values(), default=crash_us)
+        silences.append(Silence(start_us, window.until_us, is_over=False, crash_us=crash_us))
     return silences
 
 

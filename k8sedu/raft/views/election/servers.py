@@ -167,20 +167,20 @@ def draw_disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
             )
         ]
     icon = {"leader": "crown", "stopped": "cross", "paused": "pause"}.get(look.role)
-    has_icon = icon is not None and r >= ICON_RADIUS
+    has_icon_above_name = icon is not None and r >= ICON_RADIUS
     has_term = is_in_row and r > TERM_RADIUS
     rise = r * RISE_SHARE if has_term else 0.0
     # A large disc has an icon and a name, a medium one only the name, a tiny one only the icon.
-    if icon and (has_icon or r < MIN_RADIUS_FOR_NAME):
+    if icon and (has_icon_above_name or r < MIN_RADIUS_FOR_NAME):
         fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
-        y = -r * ICON_Y_SHARE - rise if has_icon else 0.0
+        y = -r * ICON_Y_SHARE - rise if has_icon_above_name else 0.0
         size = max(r * ICON_SIZE_SHARE - rise * ICON_SHRINK_PER_RISE, MIN_ICON_SIZE)
         parts.append(
             Icon(f"{shape_id}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill)
         )
     if r >= MIN_RADIUS_FOR_NAME:
-        y = r * NAME_Y_SHARE if has_icon else 0.0
-        y -= rise * NAME_RISE_WITH_ICON if has_icon else rise
+        y = r * NAME_Y_SHARE if has_icon_above_name else 0.0
+        y -= rise * NAME_RISE_WITH_ICON if has_icon_above_name else rise
         parts += _draw_name(look, ring, round(y, 1), color, ink)
     if has_term:
         y = round(r * TERM_Y_SHARE, 1)

@@ -213,7 +213,7 @@ class WindowCutter(NamedTuple):
         for beat in beats:
             event = beat.event
             is_large = len(frame_of(event.last)["nodes"]) > MAX_DETAILED_SERVERS
-            if is_large and _is_folded(event, lanes):
+            if is_large and _is_routine_outside_lanes(event, lanes):
                 continue
             if self.shows_all or not _is_unseen(event):
                 yield beat
@@ -238,7 +238,7 @@ def _after_win_us(beats: Sequence[Beat], start_us: int) -> int:
     return won_us + round(AFTER_WIN * (won_us - start_us))
 
 
-def _is_folded(event: Event, lanes: tuple[str, ...]) -> bool:
+def _is_routine_outside_lanes(event: Event, lanes: tuple[str, ...]) -> bool:
     """Return whether an event is routine between the leader and a server without a lane."""
     first = event.steps[0]
     if first.actor in lanes and first.detail.get("sender", first.actor) in lanes:
