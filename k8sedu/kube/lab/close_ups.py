@@ -28,7 +28,7 @@ def draw_close_up(
     runs: Runs, plan: Plan, view: str, only: str | None, since_us: int, *, is_whole: bool = False
 ) -> Document:
     """Return a picture of what has happened since the last line of a plan, or with `is_whole`
-    since `since_us`.
+    since `since_us`. `only` names the Pod, workload or Service to show.
 
     Raises:
         SubjectError, ScalingError: the run has nothing to show in this picture.
@@ -43,6 +43,7 @@ def draw_close_up(
     if view == "memory":
         (observer,) = runs.observe(plan, [MemoryObserver])
         return _draw_memory(observer, only, first_us=first_us, start_us=start_us)
+    # The remaining views, routing and scheduling, each follow one object through the run.
     part = PARTS[view]
     objects, observer = runs.observe(plan, [ObjectObserver, part.observe], RECORDS)
     subject = choose_subject(gather_facts(trace, objects), only, part.kind).subject
@@ -76,5 +77,7 @@ def _draw_memory(
 
 
 def _move_frames(frames: Sequence[Frame], time_us: int) -> LazyFrames:
-    """Move a Pod's past to the present. A command would otherwise fork the run in that past."""
+    """Give all frames the same time, the end of the run. A command runs at the time of the frame on
+    screen, so it would otherwise fork the run in the Pod's past.
+    """
     return LazyFrames(len(frames), lambda: (frame._replace(time_us=time_us) for frame in frames))

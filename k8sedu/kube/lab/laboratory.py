@@ -81,6 +81,10 @@ class Picture(NamedTuple):
     only: str | None = None
 
 
+_WHOLE_CLUSTER = Picture()
+"""Every other picture is a close-up."""
+
+
 class _CachedCloseUp(NamedTuple):
     key: tuple[Plan, Picture]
     film: Document
@@ -235,7 +239,7 @@ class Laboratory(Explorer):
         from k8sedu.kube.views.cluster.lecture import cluster_lecture
 
         start_us = max(start_us, self._since_us - RUN_AFTER_ACTION_US // 2)
-        if self._picture != Picture():
+        if self._picture != _WHOLE_CLUSTER:
             with suppress(SubjectError, ScalingError):  # as on screen, the cluster is shown instead
                 plan = self.history.done
                 return draw_close_up(self._runs, plan, *self._picture, start_us, is_whole=True)
@@ -264,9 +268,9 @@ class Laboratory(Explorer):
             return self._build_film(now_us)
         if event.action == OPEN or event.control == "shows":
             self.shows = "pods" if event.value == "pods" else "all"
-            self._picture = Picture()
+            self._picture = _WHOLE_CLUSTER
             return self._build_film(now_us)
-        if event.control in {"on", "quiet"}:
+        if event.control in {"on", "quiet"}:  # the buttons "run 10 s" and "until it settles"
             self.history.change(
                 plan._replace(end_us=plan.end_us + RUN_AFTER_ACTION_US)
                 if event.control == "on"
@@ -285,9 +289,11 @@ class Laboratory(Explorer):
         return self._run_line(plan, text, now_us, is_playing=event.is_playing)
 
     def _picture_after(self, event: Event) -> Picture:
+        """Return the picture that a menu action opens, or that the `SWITCH` button leads to."""
         if event.action:
+            # The ID of a Pod's shape can end in a suffix such as "#4510"; see `pod_of`.
             return Picture(event.action, event.shape and event.shape.partition("#")[0])
-        return self._first_picture if self._picture == Picture() else Picture()
+        return self._first_picture if self._picture == _WHOLE_CLUSTER else _WHOLE_CLUSTER
 
     def _run_outage(self, plan: Plan, text: str, now_us: int) -> Document:
         """Make a node fail, and run until the control plane has noticed it, which takes much longer
@@ -301,7 +307,8 @@ class Laboratory(Explorer):
 
     def _play_new_line(self, old_plan: Plan, now_us: int) -> Document:
         """Return the film that plays a new line, with a notice if it has replaced later lines."""
-        replaced_count = len(old_plan.lines) + 1 - len(self.history.done.lines)
+        lines_kept = len(self.history.done.lines) - 1  # all but the new line
+        replaced_count = len(old_plan.lines) - lines_kept
         film = self._build_film(now_us, plays=True)
         return replace(film, notice=describe_replaced_actions(replaced_count) or film.notice)
 
@@ -311,6 +318,7 @@ class Laboratory(Explorer):
             return command_for_click(event.action, event.shape or "", frame)
         if event.control == "command":
             return str(event.value)
+        # The only other control is the slider.
         return f"scale {find_scalable_workload(frame)} --replicas={round(float(event.value or 0))}"
 
     def _run_line(
@@ -324,6 +332,7 @@ class Laboratory(Explorer):
         try:
             line = _parse_line(text, now_us)
             check_wait(line, since_us=plan.end_us)
+            # While the film plays, a query describes the end of the run, and the film catches up.
             query_us = plan.end_us if is_playing else line.at_us
             answer = None
             if line.kind == "command":
@@ -380,10 +389,11 @@ class Laboratory(Explorer):
             return self.film
         film, times = self._draw_picture()
         start = None
-        if self._picture != Picture() and from_us is not None and times[0] == times[-1]:
+        if self._picture != _WHOLE_CLUSTER and from_us is not None and times[0] == times[-1]:
             # No time passes in the picture of a Pod, so show the result at once.
             from_us = times[-1]
             plays = False
+        # Between two frames, a playing film starts at the later one, a paused film at the earlier.
         if from_us is not None and plays:
             start = min(bisect_left(times, from_us), len(times) - 1)
         elif from_us is not None:
@@ -404,7 +414,7 @@ class Laboratory(Explorer):
         has nothing to show.
         """
         notice: str | Words = ""
-        if self._picture != Picture():
+        if self._picture != _WHOLE_CLUSTER:
             try:
                 film = self._draw_close_up()
                 return film, [frame.time_us for frame in film.frames]

@@ -1,5 +1,8 @@
 """The menus of the laboratory, and the command for each click. You can also type everything that
 you can click.
+
+A shape's ID says what it shows: "pod/default/web-1", "node/node-1", "owner/Deployment/default/web"
+(a workload), "part/scheduler" (a component), or "plane" (the control plane as a closed box).
 """
 
 from __future__ import annotations
@@ -38,6 +41,9 @@ with the name of the fault itself runs only as long as a typed line.
 """
 DISK_FAULTS = ("fill disk", "free disk")
 NODE_STATES = ("cut", "short", "cordoned")
+"""A running node can be cut off, short of disk space, and cordoned. The name of its menu lists the
+states that apply, as in "node-cut-cordoned".
+"""
 _CORDON = Action("cordon", Words("cordon it", "标记为不可调度（cordon）"))
 _UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）"))
 _DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
@@ -163,6 +169,9 @@ def _fault_kind(line: str) -> str:
 
 
 def _choose_menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
+    """Return the menu of a shape. Details of an object's drawing, whose IDs have a further suffix
+    such as "/count", get none.
+    """
     kind, _, name = shape.id.partition("/")
     if shape.id == "plane" and shape.label:
         return "plane", shape.label
@@ -223,9 +232,8 @@ def command_for_click(action: str, shape: str, frame: Frozen) -> str:
 
 def _find_component_name(shape: str, frame: Frozen) -> str:
     """Return the real name of the component or node that a shape shows; "" for any other shape."""
-    if names := group_controllers_by_box(list_custom_controllers(frame)).get(
-        shape.removeprefix("part/")
-    ):
+    controllers_by_box = group_controllers_by_box(list_custom_controllers(frame))
+    if names := controllers_by_box.get(shape.removeprefix("part/")):
         return names[0]
     prefix = next((prefix for prefix in PARTS if shape.startswith(prefix)), None)
     return "" if prefix is None else PARTS[prefix] + shape.removeprefix(prefix)

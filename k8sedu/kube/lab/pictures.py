@@ -1,5 +1,9 @@
 """The film of a laboratory, which shows the whole cluster, or the names and disks of its
 StatefulSet.
+
+A *beat* is a group of steps that the film shows as one frame; `Storyboard.told` lists a film's
+beats. The cluster's picture is arranged by a `Layout`, and the StatefulSet's by a `Plan`, which is
+unrelated to the plan of a laboratory.
 """
 
 from __future__ import annotations
@@ -124,7 +128,8 @@ def drawing_of(
             layout=layout,
             first=first,
         )
-    # the last kept beat is drawn again, because its frame shows the messages of the next one
+    # The first `board.kept` beats are unchanged. The last of them is still drawn again, because its
+    # frame shows the messages of the next one.
     start = max(board.kept - 1, first)
     film = splice_films(before.film, _draw_film_from(board, layout, start), kept=start - first)
     return Drawing(film, subject, board, layout, first)
@@ -148,6 +153,7 @@ def _looks_alike(old: Layout | Plan, new: Layout | Plan) -> bool:
 
 
 def _draw_whole_film(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
+    """Return the film from its first beat on. A StatefulSet's film gets a version for slides."""
     film = _draw_film_from(board, layout, first)
     if isinstance(layout, Layout):
         return film

@@ -1,6 +1,8 @@
 """The plan of a laboratory, which contains its commands and the end of its run, and the class that
 runs plans.
 
+A *line* is a kubectl command or a fault, with its time. Both have the type `Fault`.
+
 The same plan always gives the same run. If possible, an existing cluster continues from its current
 state. Otherwise it returns to a checkpoint, or a new cluster starts from the beginning.
 """
@@ -106,6 +108,7 @@ class Runs:
         """
         if new_kinds := [kind for kind in kinds if kind not in self._observers]:
             self._observers += new_kinds
+            # Tell checkpoints that values of these types contain nothing to save or restore.
             ACCESSES.update(dict.fromkeys(values, ()))
             self._running = None
             self._checkpoints = Checkpoints(ACCESSES)
@@ -123,7 +126,9 @@ class Runs:
         return trace
 
     def at(self, plan: Plan, now_us: int) -> LiveCluster:
-        """Return the cluster that runs a plan, at a point in time."""
+        """Return the cluster that runs a plan, at a point in time. The next call may advance or
+        rewind this same cluster, so do not keep it.
+        """
         lines = tuple(line for line in plan.lines if line.at_us <= now_us)
         running = self._running
         self._running = None  # if a line turns out to be invalid, this cluster cannot be reused
@@ -134,7 +139,8 @@ class Runs:
         running.give(plan.files)
         cluster = running.cluster
         if len(lines) > len(cluster.lines):
-            # the next action usually comes while the film plays what follows this line
+            # Save the state just before the newest line. The next action usually comes while the
+            # film plays this line's effects, and then the run must go back.
             self._run_to_checkpoint(running, lines, lines[-1].at_us)
         cluster.go_on(lines[len(cluster.lines) :], until_us=now_us)
         if now_us >= self._checkpoints.last_us + CHECKPOINT_US:
@@ -188,20 +194,18 @@ class Runs:
         extended_plan = plan
         trace = self.run(plan)
         max_steps = len(trace) + MAX_SETTLE_STEPS
-        while (
-            not cluster.is_over
-            and len(trace) < max_steps
-            and cluster.now_us
-            < min(
-                extended_plan.end_us + _choose_idle_timeout_us(trace), plan.end_us + MAX_SETTLE_US
-            )
-        ):
+        while not cluster.is_over and len(trace) < max_steps:
+            # `extended_plan` ends with the last interval in which something happened.
+            idle_deadline_us = extended_plan.end_us + _choose_idle_timeout_us(trace)
+            if cluster.now_us >= min(idle_deadline_us, plan.end_us + MAX_SETTLE_US):
+                break
             before_us = cluster.last_us
             cluster.go_on(until_us=cluster.now_us + POLL_INTERVAL_US)
             if cluster.last_us != before_us:
                 extended_plan = plan._replace(end_us=cluster.now_us)
                 trace = cluster.trace()
-        self._cached_runs.append((extended_plan, trace))  # a cluster cannot go back in time
+        # The cluster has run past the plan's end, so `run` would have to simulate it again.
+        self._cached_runs.append((extended_plan, trace))
         return extended_plan
 
     def ready(self, plan: Plan) -> Plan:

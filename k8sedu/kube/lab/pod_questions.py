@@ -59,6 +59,7 @@ def as_line(text: str) -> str:
     line = re.sub(r"^\s*\$?\s*(kubectl|k)\s+", "", text).strip()
     if delete_match := re.fullmatch(r"delete\s+(?:pods?|po)[\s/]+(\S+)", line):
         return f"delete {delete_match[1]}"
+    # exec [-it] POD [-it] [-c CONTAINER] -- COMMAND
     exec_match = re.fullmatch(
         r"exec\s+(?:-it?\s+)?(\S+)\s+(?:-it?\s+)?(?:-c\s+(\S+)\s+)?--\s+(.+)", line
     )
@@ -187,6 +188,7 @@ class ReportedState:
         )
         behaviors = read_scenario(str(self.trace.parameters.behavior)).behaviors
         actor = f"{pod.name}/{container.name}"
+        # A script can name the container in three ways; the most specific one wins.
         names = (actor, container.name, container.image)
         scripted = next((behaviors[name] for name in names if name in behaviors), None)
         behavior = scripted or behavior_of(container)
@@ -221,9 +223,10 @@ class ReportedState:
         commands.look = lambda _, container_id: Inside(
             Site(pod, container, container_id), self.files, environment
         )
-        commands.start("again", container, behavior, environment, now_ms=start_ms)
-        lines = commands.logs("again", now_ms=until_ms)
-        self.files.drop("container", "again")
+        scratch_id = "again"
+        commands.start(scratch_id, container, behavior, environment, now_ms=start_ms)
+        lines = commands.logs(scratch_id, now_ms=until_ms)
+        self.files.drop("container", scratch_id)
         return lines
 
 

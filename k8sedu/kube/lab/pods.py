@@ -6,6 +6,9 @@ Each action adds a line at the current time of the film, and the run continues f
 change the behavior, the same lines run again from the beginning; a different manifest starts a new
 run.
 
+The picture draws a Pod as a house and its containers as rooms, so their shapes and menus are called
+"house/POD" and "room/POD/CONTAINER".
+
 Left out: everything beyond one node. `kube.lab` opens a whole cluster.
 """
 
@@ -168,7 +171,7 @@ class PodLaboratory(Explorer):
         if event.control == UNDO.id:
             self.history.undo()
             return self._build_film(now_us)
-        if event.control == "on":
+        if event.control == "on":  # the button that continues the run
             self.history.change(plan._replace(end_us=plan.end_us + self._choose_run_length_us()))
             return self._build_film(plan.end_us, plays=True)
         if event.control == "behavior":
@@ -191,6 +194,7 @@ class PodLaboratory(Explorer):
             _click_to_command(event.action, event.shape or "") if event.action else str(event.value)
         )
         if event.is_playing and is_question(text):
+            # Answer for the end of the run, which sets `printed`, and let the film catch up.
             self._run_line(text, plan.end_us)
             return replace(self._build_film(now_us, plays=True), lasts_s=CATCHING_UP_S)
         return self._run_line(text, now_us)
@@ -319,11 +323,9 @@ def _click_to_command(action: str, shape: str) -> str:
     """
     name = shape.partition("/")[2] if not shape.startswith("kubelet") else ""
     verb, _, argument = action.partition(" ")
-    return (
-        f"kill {name}/pause"
-        if action == "pause"
-        else " ".join(filter(None, (verb, name, argument)))
-    )
+    if action == "pause":
+        return f"kill {name}/pause"
+    return " ".join(filter(None, (verb, name, argument)))
 
 
 def _build_menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:

@@ -1,5 +1,8 @@
 """The data that the checks of a task receive: the cluster at three points in time, and the whole
 run.
+
+The *announced events* are a task's `afterwards`: commands and faults that the judge runs to test
+the student's solution, once the cluster has settled.
 """
 
 from __future__ import annotations
@@ -142,6 +145,7 @@ class State:
             plural: kind.KIND for plural, kind in RESOURCES.items() if kind.KIND in kinds
         }
         for key, value in self._live.changes(0):
+            # A key in etcd looks like /registry/pods/default/web-1.
             plural, _, path = key.decode().removeprefix("/registry/").partition("/")
             if plural in kind_by_plural:
                 namespace, _, name = path.partition("/")
@@ -157,6 +161,7 @@ class State:
             resource for resource in RESOURCES.values() if name.startswith(f"{resource.KIND} ")
         )
         for _, value in self._live.changes(since.revision):
+            # Searching the bytes first avoids parsing the JSON of most other objects.
             if value is not None and uid.encode() in value:
                 version = json.loads(value)
                 if version["metadata"]["uid"] == uid:

@@ -1,4 +1,8 @@
-"""Checks that many tasks need. A failed check says which number or object is wrong."""
+"""Checks that many tasks need. A failed check says which number or object is wrong.
+
+An attempt has three states of the cluster: `begin`, as the student found it; `end`, once the
+student's changes have settled; and `after`, following the events in the task's `afterwards`.
+"""
 
 from __future__ import annotations
 
@@ -206,8 +210,9 @@ def next_rollout_finishes(app: str) -> Check:
     """Check that a rollout in `afterwards` has replaced a Deployment's Pods with ready ones."""
 
     def problem(attempt: Attempt) -> Words | None:
-        old = attempt.end.named(f"Pod {app}-")
-        if not any(attempt.after.get(name, "spec", "nodeName") for name in old):
+        old_pods = attempt.end.named(f"Pod {app}-")
+        has_old_pod_on_node = any(attempt.after.get(name, "spec", "nodeName") for name in old_pods)
+        if not has_old_pod_on_node:
             return no_new_pod(attempt, app)
         if attempt.after.get(f"Deployment {app}", "spec", "paused"):
             return Words(

@@ -63,6 +63,7 @@ class Permission(NamedTuple):
         >>> Permission("get", "pods").includes(Permission("*", "pods"))
         False
         """
+        # Reuse the API server's matching, with this permission as a rule, the other as a request.
         is_path = self.group == NO_GROUP
         rule = {
             "verbs": [self.verb],
@@ -97,6 +98,7 @@ def gained(before: State, after: State) -> Iterator[tuple[str, Permission]]:
     """Yield each user or group to which a binding grants something new, with that permission. A
     ServiceAccount has its user name, and a group has a name such as "Group staff".
     """
+    # A binding's JSON serves as its key. An unchanged binding can grant more if its role changed.
     old_grants = {
         json.dumps(binding): list(granted_by(before, binding)) for binding in bindings(before)
     }
@@ -169,5 +171,6 @@ def _may_exist(resource: str, group: str) -> bool:
     """Return whether a group can have a resource. The group `extensions` has none any more."""
     kind = RESOURCES.get(resource.partition("/")[0])
     if kind is not None and group in OLD_GROUPS:
+        # The version "apps/v1" is in the group "apps", and "v1" in the core group, "".
         return kind.API_VERSION.rpartition("/")[0] == group
     return group != "extensions"

@@ -179,6 +179,7 @@ def request_classes(router: Router, example: Request) -> Iterator[Request]:
     """
     hosts = _list_host_classes([example.host, *router.hosts])
     paths = _list_path_classes([example.path, "/", *router.paths])
+    # Try the headers and query of each match, with and without the example's headers.
     variants: list[tuple[Pairs, Pairs]] = []
     no_conditions: Document = {}
     for match in (no_conditions, *router.matches):
@@ -418,7 +419,8 @@ def _rank_by_age(route: Document) -> tuple[str, str]:
 
 
 def _rank_host(pattern: str, host: str) -> tuple[int, ...]:
-    """Return how specific a hostname is, or an empty tuple if it does not match.
+    """Return how specific a hostname is, or an empty tuple if it does not match. The rank is the
+    length of an exact name (0 for a wildcard), and then the length of the pattern.
 
     >>> [_rank_host(name, "a.b.example") for name in ("a.b.example", "*.example", "", "b.example")]
     [(11, 11), (0, 9), (0, 0), ()]
@@ -438,7 +440,8 @@ def _is_attached(state: State, route: Document, gateway: Document, listener: Doc
     if not any(_refers_to_listener(parent, namespace, gateway, listener) for parent in parents):
         return False
     allowed = listener.get("allowedRoutes", {})
-    # A listener without a list of kinds accepts the route's own kind.
+    # A listener without a list of kinds accepts the route's own kind. The route can stand in for an
+    # entry of that list, because both have a field `kind`.
     allowed_kinds = allowed.get("kinds") or [route]
     if all(entry["kind"] != "HTTPRoute" for entry in allowed_kinds):
         return False
@@ -468,7 +471,9 @@ def _refers_to_listener(
 def _find_matching_rules(
     route: Document, request: Request
 ) -> Iterator[tuple[tuple[int, ...], Document]]:
-    """Yield the rules of a route that match a request, each with its precedence."""
+    """Yield the rules of a route that match a request, each with its precedence. A route without
+    hostnames matches every host, and a rule without matches every request.
+    """
     host_rank = max(
         _rank_host(hostname, request.host) for hostname in route["spec"].get("hostnames") or [""]
     )
@@ -525,9 +530,8 @@ def _compute_shares(rule: Document, namespace: str) -> Shares:
             name += " (not a Service)"
         elif backend_namespace != namespace:
             name += " (no ReferenceGrant)"
-        for kind in _list_request_filters(
-            rule, (*rule.get("filters", ()), *backend.get("filters", ()))
-        ):
+        filters = (*rule.get("filters", ()), *backend.get("filters", ()))
+        for kind in _list_request_filters(rule, filters):
             name += f" (with a {kind} filter)"
         weights[name] += backend.get("weight", 1)
     return {name: Fraction(weight, weights.total()) for name, weight in weights.items() if weight}
@@ -538,8 +542,6 @@ def _list_request_filters(rule: Document, filters: Iterable[Document]) -> Iterat
     prefix = _read_path((rule.get("matches") or [{}])[0])
     no_op_rewrite = {"path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": prefix}}
     for http_filter in filters:
-        if http_filter["type"] not in RESPONSE_FILTERS and http_filter.get("urlRewrite") not in (
-            {},
-            no_op_rewrite,
-        ):
+        is_no_op = http_filter.get("urlRewrite") in ({}, no_op_rewrite)
+        if http_filter["type"] not in RESPONSE_FILTERS and not is_no_op:
             yield http_filter["type"]

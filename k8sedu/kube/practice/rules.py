@@ -1,7 +1,8 @@
 """The ground rules: harmful shortcuts that solve no task, whatever its goal is.
 
-A rule is a check that is reported only if it is broken. It compares `begin` with `end`, and looks
-only at what the student did, never at what the cluster does by itself.
+A rule is a check that is reported only if it is broken. It compares the cluster before the
+student's changes (`begin`) and after them (`end`), and looks only at what the student did, never at
+what the cluster does by itself. Each `_check_` function returns the first violation, or None.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from k8sedu.kube.practice.task import Check
 from k8sedu.language import Words
 
 WORKLOADS = ("Deployment ", "StatefulSet ", "DaemonSet ", "CronJob ")
+"""The prefixes of workloads' names in `State.objects`, such as "Deployment web"."""
 HOST_FIELDS = ("hostNetwork", "hostPID", "hostIPC")
 FINISHED = ("Succeeded", "Failed")
 
@@ -59,6 +61,7 @@ def _check_service_ports(attempt: Attempt) -> Words | None:
 
 
 def _check_traffic_restrictions(attempt: Attempt, *, policies: bool) -> Words | None:
+    """Report a Service that became node-local or, unless `policies` allows it, a new policy."""
     path = ("spec", "internalTrafficPolicy")
     for name in attempt.begin.named("Service "):
         was_local = attempt.begin.get(name, *path) == "Local"
@@ -101,6 +104,7 @@ def _check_programs(workloads: Collection[str], attempt: Attempt) -> Words | Non
 
 def _identify_program(container: dict[str, Any]) -> tuple[object, ...]:
     """Return what a container runs, apart from the version of its image."""
+    # Remove the digest and the tag from NAME:TAG@DIGEST.
     image = familiar_image(container).partition("@")[0].partition(":")[0]
     return image, container.get("command"), container.get("args")
 

@@ -54,7 +54,7 @@ SCHEMES: Mapping[str, tuple[str, int]] = {
     "amqp": ("TCP", 5672),
     "nats": ("TCP", 4222),
 }
-"""Scheme of a URL → protocol and default port."""
+"""Scheme of a URL → protocol and default port; 0 if there is no default."""
 MAX_LISTED_SERVICES = 8
 """Maximum number of Services that the error for an unknown name lists."""
 LOOPBACK = "127.0.0.1"
@@ -92,7 +92,7 @@ class _Client(NamedTuple):
 
 
 class Client(_Client):
-    """The client of a request."""
+    """The client of a request. `sender` is not a field of the tuple, so `_replace` drops it."""
 
     sender: str = ""
     """The source address of the request when it reaches another node, if the rules of that node
@@ -117,7 +117,9 @@ class _Target(NamedTuple):
 
 
 class Target(_Target):
-    """The target of a request."""
+    """The target of a request. `alias` and `others` are not fields of the tuple, so `_replace`
+    drops them.
+    """
 
     alias: str = ""
     """The Service of type ExternalName that the user typed, if it is an alias for the target."""
@@ -203,7 +205,7 @@ def target_of(
         AddressingError: the port is unknown, or the text is not valid.
     """
     url = _convert_kubectl_notation(text, cluster, namespace)
-    protocol, typed_host, port = _split_url(url)
+    scheme, typed_host, port = _split_url(url)
     name = typed_host.lower()  # names are not case-sensitive
     if resolver is not None and url == text:  # `svc/web` is not a DNS name
         name = _apply_search_domains(name, resolver, cluster, namespace)
@@ -212,13 +214,13 @@ def target_of(
     service = service_of(host, cluster.services, namespace=namespace)
     ip = None if aliases else _address_of(host, cluster, namespace)
     if service is None and ip is None:
-        default_protocol, default_port = SCHEMES.get(protocol, ("TCP", 0))
+        default_protocol, default_port = SCHEMES.get(scheme, ("TCP", 0))
         number = int(port) if port.isdigit() else default_port
         external = find_external_name(resolved_name, number, cluster.services, namespace=namespace)
         if external is None:
             raise NoSuchNameError(_describe_unknown_name(typed_host, host, cluster, namespace))
         raise ExternalNameError(external._replace(port=number, protocol=default_protocol))
-    number, protocol = _resolve_port(text, port, protocol, service)
+    number, protocol = _resolve_port(text, port, scheme, service)
     if service is None:
         return Target(str(ip), number, protocol, host)
     is_port_named = port != "" and not port.isdigit()
@@ -226,7 +228,8 @@ def target_of(
     cluster_ips = _prefer_ipv4([*service.spec.cluster_ips, service.spec.cluster_ip])
     target = Target(cluster_ips[0], number, protocol, name)
     target.alias = aliases[0] if aliases else ""
-    if service.spec.cluster_ip != "None":
+    is_headless = service.spec.cluster_ip == "None"
+    if not is_headless:
         return target
     return _resolve_headless(service, target, cluster, rng, port if is_port_named else "")
 
@@ -245,7 +248,7 @@ def dns_settings_of(client: Client, cluster: ProxyCluster) -> PodDns | None:
 def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
     """Return a target with the address that the client's `/etc/hosts` has for its host, if any."""
     pod = cluster.pod_at(client.ip)
-    # The host is group 1 in a URL with a scheme, and group 2 otherwise.
+    # The host is group 1 in `http://web:80/path`, and group 2 in `web:80`.
     host = re.fullmatch(r"(?:\w+://([\w.-]+)(?:[:/].*)?|([\w.-]+)(?::.*)?)", text)
     if pod is None or host is None:
         return text
@@ -322,6 +325,7 @@ def _convert_kubectl_notation(text: str, cluster: ProxyCluster, namespace: str) 
     """Convert a target from kubectl's notation (`pod/shop/web-1:8080`, `svc/web`) to that of a URL;
     return any other target unchanged.
     """
+    # [SCHEME://]KIND/[NAMESPACE/]NAME[:PORT]
     match = re.fullmatch(r"(\w+://)?(pods?|po|services?|svc)/(?:([\w.-]+)/)?([\w.-]+)(:\w+)?", text)
     if match is None:
         return text

@@ -91,6 +91,7 @@ def backends_of(
             name = ServicePortName(*service, port.name, port.protocol)
             backends_by_text = backends.setdefault(name, {})
             for backend in _convert_endpoints(endpoint_slice.endpoints, port.port, settings):
+                # Slices can overlap. Of two endpoints with one address, prefer the local one.
                 if backend.text not in backends_by_text or backend.is_local:
                     backends_by_text[backend.text] = backend
     return {

@@ -1,8 +1,9 @@
 """What the client sees as the result of its request: a response, an error, or a timeout.
 
-A walk ends with the rules of one node. Whether the client gets a response depends on more: a
-NetworkPolicy, the program in the Pod, and whether the address exists at all. This module checks all
-of these and returns one outcome with its reason.
+A *walk* is a packet's path through the rules of one node. Whether the client gets a response
+depends on more: a NetworkPolicy, the program in the Pod, and whether the address exists at all.
+This module checks all of these and returns a `Seen`: what the client sees, what became of the
+packet, and why. The outcome `unserved` means that no Service's rule translated the packet.
 
 Source: Kubernetes' documentation, "Debug Services", "Service" (a cluster IP is reachable only
 within the cluster) and "Network Policies"; iptables-extensions(8), REJECT (which ICMP message
@@ -75,6 +76,7 @@ class Seen(NamedTuple):
     """The result of a request, as the client sees it."""
 
     client: Sight
+    """What the client sees."""
     outcome: str
     """The outcome of the packet: the outcome of the walk, or `lost` (the address does not exist),
     `unresolved`, `unknown`.
@@ -206,7 +208,7 @@ def _observe_pod(walk: Walk, pod: Pod, *, is_headless: bool) -> Seen:
     assert walk.arrived is not None, walk
     port = walk.arrived.destination_port
     protocol = walk.arrived.protocol
-    is_open = is_listening(pod, port, protocol)
+    is_open = is_listening(pod, port, protocol)  # None if the manifest does not tell
     if is_open is False:
         ports = ", ".join(map(str, list_declared_ports(pod, protocol)))
         reason = explain_closed_pod_port(
@@ -281,6 +283,7 @@ def observe_unmatched_address(packet: Packet, request: RequestContext) -> Seen:
     if service is not None:
         if not _has_port(service, packet):
             return Seen("timed out", "lost", _explain_wrong_port(service, packet))
+        # The Service has this port, yet no rule matched.
         if packet.destination == service.spec.cluster_ip:
             return Seen(
                 "not known",

@@ -4,6 +4,8 @@ The rules show which endpoint gets a Service's packet. This endpoint is assumed 
 kube-proxy writes rules only for ready endpoints. If no rule mentions an address, the result is
 unknown. If the outcome depends on data that is not in the dump, each possible path is kept with its
 conditions.
+
+A result is a `Seen`: what the client sees, what became of the packet, and why.
 """
 
 from __future__ import annotations
@@ -45,6 +47,7 @@ from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.language import Words
 
 FIRST_SERVICE = re.compile(r"-A KUBE-SERVICES -d (\S+?)/.*default/kubernetes:https")
+"""Captures 10.96.0.1 in `-A KUBE-SERVICES -d 10.96.0.1/32 … "default/kubernetes:https …"`."""
 ENDPOINT = "--to-destination "
 GARBLED = re.compile(r"-j DNAT --to-destination(?: {2,}| --| :0\b| 0\.0\.0\.0\b|\s*$)")
 """Incomplete DNAT rules, as printed by an `iptables-save` that is older than the iptables that
@@ -90,6 +93,7 @@ def combine_path_outcomes(paths: PossiblePaths, observe: Callable[[Walk], Seen])
     examples = _pick_simplest_examples(paths.tried, kinds)
     branches = tuple(Branch(results[index], walks[index], needs) for index, needs in examples)
     if len(branches) > 1:
+        # The reason names only one of the conditions that the outcome depends on.
         condition, _ = branches[0].needs[0]
         reason = explain_unknown_outcome(condition, is_all=paths.is_all)
         return Outcome(Seen("not known", "unknown", reason), branches)
@@ -173,10 +177,10 @@ class RulesView:
         packet = walk.packet
         address_pair = packet.source, packet.destination
         if address_pair not in self._is_unroutable_by_pair:
-            self._is_unroutable_by_pair[address_pair] = not self.comes_in and self._is_unroutable(
-                packet
-            )
+            is_unroutable = not self.comes_in and self._is_unroutable(packet)
+            self._is_unroutable_by_pair[address_pair] = is_unroutable
         if self._is_unroutable_by_pair[address_pair]:
+            # A client on one of this node's networks may be another node, with rules of its own.
             is_neighbor = any(
                 ip_address(packet.source) in address.network
                 for address in self.settings.addresses.values()
@@ -243,12 +247,16 @@ class RulesView:
                 )
                 return Seen("timed out", "lost", reason)
         nat_chains = self.ruleset.tables.get("nat", {}).values()
-        if any(f"{ENDPOINT}{destination}" in line for chain in nat_chains for line in chain):
+        is_endpoint = any(
+            f"{ENDPOINT}{destination}" in line for chain in nat_chains for line in chain
+        )
+        if is_endpoint:
             return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
         return self._observe_unknown_address(walk, packet, destination)
 
     def _observe_unknown_address(self, walk: Walk, packet: Packet, destination: str) -> Seen:
         """Return the result for a destination that the rules do not account for."""
+        # A caveat says why the dump may lack rules, in which case a missing rule proves nothing.
         caveat = None
         if is_inside(packet.destination) or self.ruleset.is_cut_off:
             caveat = why_no_services(self.ruleset)

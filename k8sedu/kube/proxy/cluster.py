@@ -5,6 +5,9 @@ and addresses. So this module creates the Pods as the Deployment controller woul
 the nodes in turn, and assigns addresses as a network plugin would. Addresses, nodes and slices from
 a dump of a real cluster are used unchanged.
 
+A node appears in three forms: a `Node` is the API object, if there is one; a `Machine` has
+the node's addresses; and a `ProxyNode` is its kube-proxy with the rules.
+
 Source: pkg/controller (names), a CNI with one network per node, the kubelet's first status.
 Left out: scheduling. Pods without a node are placed on the nodes in turn. For real scheduling
 decisions, run the scheduler first.
@@ -107,6 +110,7 @@ class ProxyCluster:
         nodes = [item for item in items if isinstance(item, Node)]
         self.machines = {machine.name: machine for machine in _build_machines(nodes, manifest_pods)}
         dependents = Dependents(items)
+        # Skip a workload that another one manages, or its Pods would be generated twice.
         workloads = [
             item
             for item in items
@@ -154,9 +158,8 @@ class ProxyCluster:
         for name, service in self.services.items():
             pods = self._select_pods(service) if makes_endpoints(service) else []
             manual_endpoints = None if pods else endpoints_by_service.get(name)
-            if name in services_with_slices or (
-                manual_endpoints is None and not makes_endpoints(service)
-            ):
+            has_source = manual_endpoints is not None or makes_endpoints(service)
+            if name in services_with_slices or not has_source:
                 continue
             for family in families_of(service):
                 drafts = (
@@ -458,6 +461,7 @@ def _allocate_missing_addresses(
     """
     if service.spec.cluster_ip not in {"", "None"}:
         return service.evolve(spec=service.spec.evolve(cluster_ips=(service.spec.cluster_ip,)))
+    # An update from the Service to itself keeps what it has, and allocates the rest.
     return addresses.allocate_for_update(service, service, rng=rng)
 
 

@@ -126,6 +126,7 @@ def explain_missing_endpoints(service: Service, cluster: ProxyCluster) -> Words:
         )
     running = [pod for pod in pods if pod.status.phase not in ENDED and ips_of(pod)]
     if not any(map(is_ready, running)):
+        # The English sentence gets its negation below; the Chinese phrase already has it.
         state = Words("is ready", "未就绪") if running else Words("is running", "不在运行")
         english = (
             f"none of its {len(pods)} Pods {state.en}"

@@ -54,7 +54,11 @@ class HookResult(NamedTuple):
 
 
 class NetfilterPath:
-    """The path of a packet and its reply in one proxy mode."""
+    """The path of a packet and its reply in one proxy mode.
+
+    An instance follows one packet, and collects its `steps` on the way. With `with_misses`, rules
+    that do not match are recorded, too. A packet is *served* if a rule changes its destination.
+    """
 
     mode = ""
 
@@ -110,6 +114,7 @@ class NetfilterPath:
         service = (
             connection.chosen_by if connection is not None else self.service_named(request_steps)
         )
+        # The outcome is provisional; it is replaced below, or by `_follow_reply`.
         walk = Walk(
             self.mode,
             packet,
@@ -128,10 +133,11 @@ class NetfilterPath:
         return self._follow_reply(walk._replace(arrived=arrived_packet), arrived_packet, connection)
 
     def remember(self, asked: Packet, arrived: Packet, service: str) -> Connection:
-        """Add a new connection to conntrack."""
+        """Add a new connection to conntrack. `asked` is the packet as the client sent it."""
         return self.conntrack.add(asked, arrived, now_ms=self.now_ms, chosen_by=service)
 
     def _follow_reply(self, walk: Walk, arrived_packet: Packet, connection: Connection) -> Walk:
+        """Complete the walk of a packet that has arrived: add its reply, outcome and reason."""
         request = walk.packet
         is_served = (
             request.destination != arrived_packet.destination
@@ -163,6 +169,7 @@ class NetfilterPath:
             else explain_unserved_packet(request)
         )
         if reply != request.answer():
+            # The translation was not reversed, so the client does not recognize the reply.
             reason = explain_bypassing_reply(request, reply)
         return walk._replace(
             outcome=outcome, back=reply_steps, answer=reply, endpoint=endpoint, reason=reason
@@ -183,7 +190,9 @@ class NetfilterPath:
     # -- one direction -----------------------------------------------------------------------------
 
     def go(self, packet: Packet, known: Connection | None) -> HookResult:
-        """Follow the packet from the sender to the receiver."""
+        """Follow the packet from the sender to the receiver. `known` is its connection in
+        conntrack, if any. This sets `sent` for the hooks on the way.
+        """
         self.sent = (
             self.conntrack.translated(packet, now_ms=self.now_ms) if known is not None else None
         )
@@ -201,6 +210,7 @@ class NetfilterPath:
                 self.hook("FORWARD", self.route_packet(result.packet, tell="FORWARD"))
             )
         if not result.verdict and self.is_local(result.packet.destination):
+            # A packet that the node sends to itself comes back in through the loopback interface.
             result = self.hook("INPUT", result.packet._replace(in_interface="lo", out_interface=""))
         return result
 
@@ -338,6 +348,7 @@ def node_address(settings: ProxySettings, interface: str) -> str:
     none.
     """
     ips = (text.partition("/")[0] for text in settings.interfaces.get(interface, ()))
+    # Skip loopback and link-local addresses.
     usable = (
         ip
         for ip in ips

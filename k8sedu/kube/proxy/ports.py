@@ -71,7 +71,9 @@ class ServicePort:
     affinity_seconds: int = 0
     """Timeout of session affinity in seconds; 0 for no session affinity."""
     is_external_local: bool = False
+    """Whether `externalTrafficPolicy: Local` applies."""
     is_internal_local: bool = False
+    """Whether `internalTrafficPolicy: Local` applies."""
     hints: str = ""
     """The value of the Service's annotation for topology-aware routing."""
 

@@ -5,6 +5,8 @@ A Service has a name and an address only inside the cluster: clients outside can
 cluster's DNS, and routers outside have no routes to the cluster's networks. To expose a Service
 outside the cluster, you need a port on the nodes or a load balancer in front of them.
 
+A result is a `Seen`: what the client sees, what became of the packet, and why.
+
 Source: Kubernetes' documentation, "Service" (publishing Services), "DNS for Services and Pods".
 """
 
@@ -133,12 +135,14 @@ def find_early_outcome(request: RequestContext) -> Seen | None:
     cluster = request.cluster
     if ip_address(target.ip).is_loopback and cluster.machine_at(request.client.ip) is None:
         return _observe_loopback(request)
-    is_named = target.name.endswith(f".svc.{ZONE}")
+    is_service_name = target.name.endswith(f".svc.{ZONE}")
     if not is_outside(request.client, cluster):
         is_pod_name = cluster.pod_at(target.ip) is not None and target.name != target.ip
-        return _check_dns_access(request, is_cluster_name=True) if is_named or is_pod_name else None
+        needs_dns = is_service_name or is_pod_name
+        return _check_dns_access(request, is_cluster_name=True) if needs_dns else None
+    # A client outside can use neither a Service's name, nor a cluster IP, nor a Pod's address.
     service = cluster.service_at(target.ip)
-    if service is not None and is_named:
+    if service is not None and is_service_name:
         kind = service.spec.type or "ClusterIP"
         return Seen(
             "no such name",
@@ -227,7 +231,9 @@ def _check_dns_access(request: RequestContext, *, is_cluster_name: bool) -> Seen
 
 
 def _explain_dns_failure(request: RequestContext, decision: Decision, *, is_assumed: bool) -> Words:
-    """Explain why a client's queries fail."""
+    """Explain why a client's queries fail. `is_assumed` means that the manifests have no DNS
+    server, so the usual one was assumed.
+    """
     name = request.target.name
     if decision.is_allowed:
         return other_dns(request.client.name, name)
@@ -246,7 +252,7 @@ def is_pending(service: Service) -> bool:
     """
     return (
         service.spec.type == "LoadBalancer"
-        and bool(service.metadata.uid)
+        and bool(service.metadata.uid)  # only an API server assigns a UID
         and not _load_balancer_ingress(service)
     )
 
@@ -266,7 +272,7 @@ def through_the_load_balancer(client: Client, target: Target, cluster: ProxyClus
     if (
         service is None
         or service.spec.type != "LoadBalancer"
-        or target.name == target.ip
+        or target.name == target.ip  # the client used an address, not a name
         or not is_outside(client, cluster)
     ):
         return target

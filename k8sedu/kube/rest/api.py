@@ -127,6 +127,7 @@ class RestApi(Handler):
         self.address = address
         self.nodes = nodes
         self._definition_versions = ""
+        """The resource versions of all CRDs and APIServices when the catalog was last updated."""
         self._openapi_cache: tuple[str | None, bytes] = None, b""
         """A value of `_definition_versions`, and the OpenAPI 2 description for it as protobuf."""
 
@@ -175,6 +176,7 @@ class RestApi(Handler):
         return self.server.list(resource.cls).items
 
     def _route_request(self, request: Request, now_ms: int) -> Any:
+        """Return a finished response, or a tuple of status, document and warnings to encode."""
         segments = request.path.strip("/").split("/")
         # The shortest paths of resources are api/v1/pods and apis/apps/v1/deployments.
         min_segments = 3 if segments[0] == "api" else 4
@@ -246,10 +248,8 @@ class RestApi(Handler):
         verb = "get" if request.method == "HEAD" else request.method.lower()
         path = "/".join(segments)
         self.access.check(self._resolve_user(request), Attributes(verb, path=f"/{path}"))
-        if segments[0] in {"healthz", "livez", "readyz"} and "/".join(segments[1:]) in {
-            "",
-            *CHECKS,
-        }:
+        is_health_path = segments[0] in {"healthz", "livez", "readyz"}
+        if is_health_path and "/".join(segments[1:]) in {"", *CHECKS}:
             return Answer(200, health(path, is_verbose="verbose" in request.query).encode(), TEXT)
         if path in {"api", "apis"} and "apidiscovery" in request.header("accept"):
             document = discovery.build_aggregated_discovery(self.catalog, core=path == "api")
@@ -274,6 +274,7 @@ class RestApi(Handler):
             return Answer(200, encode_json_body(index) + b"\n")
         page = self._find_document(path, segments)
         if page is None:
+            # An unknown version of a known group gets a Status; other paths get plain text.
             is_version = segments[0] == "api" or (segments[0] == "apis" and len(segments) > 2)
             group = "/".join(segments[1:-1])
             if is_version and any(resource.group == group for resource in self.catalog):
@@ -296,6 +297,7 @@ class RestApi(Handler):
         if self.credentials is not None and path in self.credentials.pages:
             return self.credentials.pages[path]
         if path.startswith("openapi/v3/"):
+            # The path is openapi/v3/api/v1, or openapi/v3/apis/GROUP/VERSION.
             return openapi.build_openapi_v3(self.catalog, "/".join(segments[3:]))
         if segments[0] == "apis" and len(segments) == 2:
             return discovery.group(self.catalog, segments[1])
@@ -317,6 +319,8 @@ class RestApi(Handler):
         if request.method == "PATCH":
             patch_type, body = self._parse_patch(request, place)
         else:
+            # Only a body with an object to store must have the resource's kind. A resource that
+            # can only be created, such as a TokenReview, is not stored.
             is_object = request.method != "DELETE" and place.subresource not in SUBRESOURCE_METHODS
             is_object = is_object and place.resource.verbs != ("create",)
             body = document_of(request, place.resource.kind if is_object else "")
@@ -401,12 +405,12 @@ class RestApi(Handler):
         def read() -> tuple[list[str], bool]:
             try:
                 stored_pod = self.server.get(Pod, pod.name, namespace=pod.namespace)
-                return list(
-                    lines_of(stored_pod, name, format_options, nodes)
-                ), is_container_running(stored_pod, name)
+                current_lines = list(lines_of(stored_pod, name, format_options, nodes))
+                return current_lines, is_container_running(stored_pod, name)
             except ApiError:  # the Pod was deleted
                 return [], False
 
+        # Options such as tailLines only determine where in the whole log the stream starts.
         all_lines, _ = read()
         log = FollowedLog(read, skipped=len(all_lines) - len(lines))
         return Stream(log, line_of, content_type="text/plain", headers=headers)

@@ -44,6 +44,7 @@ SYSTEM_ROLES = (
     "|kubelet-api-admin|monitoring|node(-bootstrapper|-problem-detector|-proxier)?"
     "|persistent-volume-provisioner|volume-scheduler)"
 )
+"""Matches names such as `system:kube-scheduler` and `system:controller:job-controller`."""
 NO_ROLES = _describe_omission("the roles of the control plane and the kubelets")
 NO_PODS = "this simulation has no Pods or logs for the control plane; a kubeadm cluster has them"
 LEFT_OUT = (
@@ -52,6 +53,7 @@ LEFT_OUT = (
         "kube-system",
         f"({CONTROL_PLANE})(-.*)?",
         NO_PODS,
+        # component=etcd, or tier=control-plane
         labels=rf".*\b(component\b.*\b({CONTROL_PLANE})|tier\b.*\bcontrol-plane)\b.*",
     ),
     LeftOut(
@@ -84,6 +86,7 @@ LEFT_OUT = (
     LeftOut(
         "apiservices",
         "",
+        # v1.apps, v1.storage.k8s.io, or "v1." for the core group
         r"v\d\.(apps|autoscaling|batch|policy|.*\.k8s\.io)?",
         _describe_omission("the APIServices of the built-in APIs"),
     ),
@@ -138,6 +141,7 @@ def result_warnings(request: ApiRequest, result: Any, access: Access) -> Iterato
         and not result.items
         and not request.options.get("fieldSelector")
     ):
+        # The list is empty. Warn if the same selector would find something in a kubeadm cluster.
         selector = str(selectors.parse(request.options.get("labelSelector", "")))
         yield from (
             group.warning

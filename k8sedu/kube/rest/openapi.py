@@ -3,6 +3,9 @@
 `kubectl apply` uses the description to patch objects, and `kubectl explain` prints it. It is
 generated from two lists: the fields of each type in `kube/api/schema/api.txt`, and the resources.
 
+In that file, `holds` is the type of a field or kind; `SIMPLE` explains its notation. A `ref_prefix`
+is `V2` or `V3`, so it also tells which version of OpenAPI is being written.
+
 Source: kubernetes, api/openapi-spec; OpenAPI 3.0 and 2.0; the numbers of the fields in protobuf:
 gnostic, openapiv2/OpenAPIv2.proto.
 Left out: the descriptions of the real document; `describe_api_field` has shorter ones.
@@ -100,6 +103,7 @@ def _index_packages() -> Mapping[str, str]:
 
 
 def _to_package_name(version: str) -> str:
+    """Convert `networking.k8s.io/v1` to `networking/v1`, and `v1` to `core/v1`."""
     group, _, short_version = version.rpartition("/")
     return f"{(group or 'core').partition('.')[0]}/{short_version}"
 
@@ -110,6 +114,7 @@ def schema_name(type_name: str) -> str:
     >>> schema_name("DeploymentSpec"), schema_name("ObjectMeta")
     ('io.k8s.api.apps.v1.DeploymentSpec', 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta')
     """
+    # `api.txt` marks the types of autoscaling/v2 with the prefix V2.
     bare_name = type_name.removeprefix("V2")
     version = (
         "autoscaling/v2" if bare_name != type_name else _index_packages().get(type_name, "core/v1")
@@ -155,11 +160,11 @@ def _build_field_schema(name: str, type_spec: str, owner: str, ref_prefix: str) 
     """
     if type_spec == "*" and (name in NUMBERS_OR_TEXTS or name == "fieldsV1"):
         return {"$ref": ref_prefix + (FIELDS if name == "fieldsV1" else INT_OR_STRING)}
-    if (
-        type_spec == "*" and ref_prefix == V3
-    ):  # older clients read OpenAPI 2, and accept only a mapping here
+    if type_spec == "*" and ref_prefix == V3:
+        # OpenAPI 2 leaves the type open, because older clients would accept only a mapping here.
         return {"type": "object"}
     field_schema = _build_value_schema(type_spec, ref_prefix)
+    # The merge key of `ports` depends on whether they belong to a Service or to a container.
     parent_field = "spec" if owner == "ServiceSpec" else "containers"
     key = merge_key(name, parent_field) if type_spec.startswith("[") else None
     if key:
@@ -316,6 +321,7 @@ def _downgrade_to_v2(schema: Any) -> Any:
 
 
 def _type_of(resource: Resource) -> str:
+    """Return the name of a resource's type in `api.txt`; empty for a custom resource."""
     kind_entry = kinds().get((resource.version, resource.kind))
     return kind_entry.holds if kind_entry is not None else ""
 
@@ -389,9 +395,8 @@ def as_protobuf(document: Document) -> bytes:
     """Return an OpenAPI 2 document as protobuf, which an older kubectl requires. The numbers here
     and below are field numbers in OpenAPIv2.proto.
     """
-    info = _encode_string(1, document["info"]["title"]) + _encode_string(
-        2, document["info"]["version"]
-    )
+    title = _encode_string(1, document["info"]["title"])
+    info = title + _encode_string(2, document["info"]["version"])
     paths = b"".join(
         _encode_named_value(2, path, _encode_path_item(item))
         for path, item in document["paths"].items()
@@ -406,6 +411,7 @@ def as_protobuf(document: Document) -> bytes:
 
 
 METHODS = {"get": 2, "put": 3, "post": 4, "patch": 8}
+"""HTTP method → the number of its field in a PathItem."""
 
 
 def _encode_path_item(item: Document) -> bytes:

@@ -34,6 +34,7 @@ NO_OBJECT = (
     "json: cannot unmarshal {} into Go value of type struct {{ APIVersion string"
     ' "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }}'
 )
+"""Go's error for JSON that is not an object; `{}` stands for its actual type."""
 
 
 def document_of(request: Request, kind: str = "") -> Any:
@@ -48,12 +49,12 @@ def document_of(request: Request, kind: str = "") -> Any:
         return {}
     if media_type and not any(word in media_type for word in ("json", "yaml", "protobuf")):
         raise UnsupportedMediaTypeError(*ACCEPTED_MEDIA_TYPES)
-    if media_type == "application/vnd.kubernetes.protobuf" or request.body.startswith(
-        protobuf.MAGIC
-    ):
+    has_protobuf_prefix = request.body.startswith(protobuf.MAGIC)
+    if media_type == "application/vnd.kubernetes.protobuf" or has_protobuf_prefix:
         return _decode_protobuf(request.body)
     try:
         if "yaml" in media_type:
+            # With a list as `twice`, duplicate keys are not an error; `duplicates_in` reports them.
             return next((parsed.value for parsed in documents(request.body.decode(), twice=[])), {})
         document = json_of(request.body, merges=bool(kind))
         if kind and not isinstance(document, Mapping | None):

@@ -31,6 +31,9 @@ from k8sedu.text.json_input import loads
 
 MAGIC = b"k8s\0"
 _FIELD = re.compile(r"(\w+)=(\d+)([\[{]?)([\^:#?*]?)([\w/.]*)[\]}]?")
+"""A field in `protobuf.txt`, such as `containers=2[:Container]`. The groups are its name, number,
+collection, kind and type; see `Field`.
+"""
 
 
 class Field(NamedTuple):
@@ -77,12 +80,14 @@ def read(body: bytes) -> dict[str, Any]:
 
 
 def _find_message_name(version: str, kind: str) -> str:
-    """Return the name of the protobuf message for a kind."""
+    """Return the name of the protobuf message for a kind, such as `apps/v1.Deployment`."""
+    # A package has the short name of its group: rbac.authorization.k8s.io/v1 becomes rbac/v1.
     short_version = re.sub(
         r"\.(?:authorization\.|authentication\.|networking\.|storage\.|apiserver\.)?k8s\.io/",
         "/",
         version,
     )
+    # Kinds such as DeleteOptions are valid in every version, but declared only in meta/v1.
     candidates = (
         [f"core/{version}", short_version, "meta/v1"]
         if "/" not in version
@@ -120,11 +125,12 @@ def _decode_message(message: str, data: bytes) -> dict[str, Any]:
             value = _decode_value(field, entry.get(2, zero_value), package, wire)
             key = entry.get(1, b"").decode()
             message_values.setdefault(field.name, {})[key] = value
-        elif field.kind == "^":
+        elif field.kind == "^":  # an inlined message, whose fields belong to this one in JSON
             message_values |= _decode_message(_qualify_name(field.type, package), item)
         else:
             value = _decode_value(field, item, package, wire)
-            if value or not (field.name in go_fields and go_fields[field.name].omits_zero):
+            omits_zero = field.name in go_fields and go_fields[field.name].omits_zero
+            if value or not omits_zero:
                 message_values[field.name] = value
     return {name: value for name, value in message_values.items() if value is not None}
 
@@ -134,6 +140,7 @@ def _qualify_name(name: str, package: str) -> str:
 
 
 def _decode_value(field: Field, item: Any, package: str, wire: int) -> Any:
+    """Return a field's value as in JSON. `Field.kind` explains the symbols."""
     if field.kind == ":":
         name = field.type.rpartition(".")[2]
         return (
@@ -168,6 +175,7 @@ UNIX_S = 1_767_225_600
 
 
 def _decode_int_or_string(data: bytes) -> int | str:
+    # Field 1 tells the type; field 2 has the number, and field 3 the string.
     parts = _split_by_field_number(data)
     is_string = parts.get(1)
     return parts.get(3, b"").decode() if is_string else int(parts.get(2, 0))
@@ -186,14 +194,15 @@ SPECIAL: dict[str, Any] = {
     "Quantity": lambda data: _split_by_field_number(data).get(1, b"").decode(),
     "ExtraValue": lambda data: [item.decode() for _, _, item, _ in fields(data)],
 }
+"""Name of a message that is one value in JSON → the function that decodes it."""
 
 
-# -- the list --------------------------------------------------------------------------------------
+# -- protobuf.txt ----------------------------------------------------------------------------------
 
 
 @cache
 def _load_declarations() -> Mapping[str, str]:
-    """Return the lines of the list, by message."""
+    """Return the name of each message in `protobuf.txt` → the text that declares its fields."""
     text = (Path(__file__).parent / "protobuf.txt").read_text(encoding="utf-8")
     return {
         line.partition(" ")[0]: line.partition(" ")[2]
@@ -203,7 +212,7 @@ def _load_declarations() -> Mapping[str, str]:
 
 
 def messages() -> list[tuple[str, str]]:
-    """Return the name of each message with its version."""
+    """Return the version and the name of each message."""
     return [
         (version, name)
         for version, _, name in (line.rpartition(".") for line in _load_declarations())

@@ -55,6 +55,7 @@ def place_of(path: str, catalog: Catalog) -> Place:
     ):
         namespace = resource_path[1]
         resource_path = resource_path[2:]
+    # What remains is RESOURCE[/NAME[/SUBRESOURCE]]. Only a proxy's path may continue after that.
     resource = catalog.find(group, version, resource_path[0])
     if resource is None:
         if any(served.group == group for served in catalog):

@@ -47,6 +47,7 @@ def line_of(request: Request, *, at_us: int) -> Fault:
     kind = KEYWORD_BY_CONTENT_TYPE.get(request.header("content-type").partition(";")[0].strip(), "")
     program = program_of(request)
     if impersonated_user := request.header("impersonate-user"):
+        # A line has no field for this user, so it is stored as in "kubectl@ann".
         program += f"@{impersonated_user}"
     target = f"{quote(request.path)}?{query}" if query else quote(request.path)
     return Fault(
@@ -86,8 +87,10 @@ def summary(request: Request) -> str:
     'DELETE pods/web-1'
     """
     segments = request.path.strip("/").split("/")
+    # Drop api/VERSION or apis/GROUP/VERSION, and then namespaces/NAME.
     resource_path = segments[2:] if segments[0] == "api" else segments[3:]
     if resource_path[:1] == ["namespaces"] and len(resource_path) > 2:
         resource_path = resource_path[2:]
     command = request.header("kubectl-command").removeprefix("kubectl ") or request.method
-    return f"{command} {'/'.join(resource_path[:2])}"
+    resource_and_name = "/".join(resource_path[:2])
+    return f"{command} {resource_and_name}"

@@ -6,6 +6,9 @@ waits for the following ones.
 
 In the simulation, the whole output of a command is available immediately. The terminal shows each
 line at the time at which the command printed it, and stops when you press Ctrl-C.
+
+No shell keeps running between lines. Each line runs in a new one, after a *setup script* that
+repeats the earlier commands with a lasting effect, such as `cd` and assignments.
 """
 
 from __future__ import annotations
@@ -33,21 +36,29 @@ CONTINUATION_PROMPT = "> "
 """The prompt after a line that is not complete."""
 CD_PATTERN = re.compile(r"cd\s+([\w./-]*[\w./])\s*")
 """Matches a `cd` command whose path contains no variables."""
+# ENTER and BACKSPACE each list two characters, either of which means that key.
 ENTER = "\r\n"
 BACKSPACE = "\x7f\b"
-END = "\x04"
-INTERRUPT = "\x03"
+END = "\x04"  # Ctrl-D
+INTERRUPT = "\x03"  # Ctrl-C
 KEYS = re.compile(f"[^{ENTER}{BACKSPACE}{END}{INTERRUPT}]+|.", re.DOTALL)
 """Matches ordinary text, or one key that the terminal handles."""
 MESSAGE_BYTES = 32 * 1024
 """The most output in one message."""
 SETTINGS = {".", "alias", "cd", "eval", "set", "source", "trap", "umask"}
 """The built-in commands whose effect outlasts their line in a real shell."""
+# Exit codes: 128 plus the number of SIGINT or SIGKILL.
 INTERRUPTED = 130
 KILLED = 137
 READERS = re.compile(
-    r"(^|[;&|(]\s*|\b(?:do|then|exec|env|xargs|sudo)\s+)(?:(?:tee|xargs|psql|mysql|mongosh?|read|dd|patch)\b"
-    r"|tar\s+-?-?(?:x|extract)|(?:cat|sh|bash|sort|wc|base64|sha256sum|md5sum|redis-cli)(?:\s+-\S*)*\s*($|[;&|>)]))"
+    # The start of a command,
+    r"(^|[;&|(]\s*|\b(?:do|then|exec|env|xargs|sudo)\s+)"
+    # followed by a program that reads regardless of its arguments,
+    r"(?:(?:tee|xargs|psql|mysql|mongosh?|read|dd|patch)\b"
+    # or by a tar that extracts,
+    r"|tar\s+-?-?(?:x|extract)"
+    # or by a program that reads if it has only options: `cat > /a`, but not `cat /a`.
+    r"|(?:cat|sh|bash|sort|wc|base64|sha256sum|md5sum|redis-cli)(?:\s+-\S*)*\s*($|[;&|>)]))"
 )
 """Commands that read their input."""
 
@@ -206,9 +217,11 @@ class Terminal:
             and self.is_keyboard
             and is_interactive(split_leniently(line))
         ):
+            # The line starts a nested shell or client, which takes over the terminal.
             self._outer_programs.append((self.words, self._setup_script, self._folder))
             self.words = split_leniently(line)
         elif prompt_of_client(self.words):
+            # Inside a client such as redis-cli, each line is run as the arguments of that client.
             if line and self._run_command([*self.words, *split_leniently(line)]) == INTERRUPTED:
                 return False
         elif line or self._incomplete_lines:
@@ -228,6 +241,7 @@ class Terminal:
     def _run_line(self, text: str) -> int:
         """Run a line in a new shell, which first repeats what the earlier lines have set up."""
         shell = "bash" if program_of(self.words) == "bash" else "sh"
+        # A subshell that exits with the previous code restores `$?`.
         last_code = f"(exit {self._exit_code})\n" if self._exit_code and "$?" in text else ""
         return self._run_command([shell, "-c", f"{self._setup_script}{last_code}{text}"])
 
@@ -282,6 +296,7 @@ class Terminal:
     def _run_command(self, argv: list[str], stdin: bytes = b"") -> int:
         """Run a command, and show its output at the times at which it was printed."""
         if self.is_keyboard and program_of(argv) == "redis-cli":
+            # On a terminal, the real redis-cli formats its replies for people.
             argv = ["redis-cli", "--no-raw", *argv[1:]]
         output = self.run(argv, stdin) or Output(error="the container does not run", code=1)
         for notice in output.notices:
@@ -291,7 +306,7 @@ class Terminal:
         if is_running and output.killed and output.killed == self.container:
             self._is_killed = True
             return KILLED
-        if not output.pieces:
+        if not output.pieces:  # the output has no times, so it appears at once
             self._write_text(f"{output.text}\n" if output.text else "")
             self._write_text(
                 f"{output.error}\n" if output.error else "", OUT if self.is_keyboard else ERR
@@ -303,7 +318,7 @@ class Terminal:
                 return INTERRUPTED
             now_ms = max(now_ms, piece.at_ms)
             self._write_text(piece.text, ERR if piece.is_error and not self.is_keyboard else OUT)
-        if output.takes_ms is None:
+        if output.takes_ms is None:  # the command never ends by itself
             while not self.pause(ENDLESS_MS):
                 pass
             return INTERRUPTED
@@ -330,7 +345,9 @@ def reads_input(words: list[str]) -> bool:
     >>> reads_input(["sh", "-c", "cat > /a"]), reads_input(["sh", "-c", "cat /a | sort"])
     (True, False)
     """
-    text = words[2] if words[1:2] == ["-c"] and len(words) > 2 else " ".join(words)
+    is_shell_script = words[1:2] == ["-c"] and len(words) > 2  # sh -c SCRIPT
+    text = words[2] if is_shell_script else " ".join(words)
+    # Only the first command of a pipeline gets the session's input.
     return READERS.search(text.partition("|")[0]) is not None
 
 
@@ -356,13 +373,16 @@ def list_persistent_commands(line: str, *, fails: bool = False) -> list[str]:
         script = read_script(line)
     except ScriptError:
         return []
-    if all(isinstance(instruction, Define) for instruction in script):
+    if all(isinstance(instruction, Define) for instruction in script):  # only defines functions
         return [line]
+    # A `Do` runs a pipeline. One with several commands, or in the background (`is_behind`), runs in
+    # subshells and cannot change this shell.
     runs = [run for run in script if isinstance(run, Do) and len(run.commands) == 1]
     # `a && b` becomes a jump over b if a fails.
     and_jumps = [jump for jump in script if isinstance(jump, Jump) and jump.when == "failure"]
     has_other_constructs = len(runs) + len(and_jumps) < len(script)
     if has_other_constructs or (fails and and_jumps):
+        # It is not known which of the commands have run.
         return []
     completed = runs[:-1] if fails else runs
     commands = [run.commands[0] for run in completed if not run.is_behind]
@@ -390,7 +410,7 @@ def _list_state_changes(line: str) -> list[str]:
 
 def _only_changes_shell_state(command: Command) -> bool:
     """Return whether a command changes the folder or a variable of the shell, and nothing else."""
-    if command.files or not command.words:
+    if command.files or not command.words:  # `files` are its redirections
         return False
     name, *values = command.words
     return (

@@ -35,9 +35,11 @@ HOSTNAME = "kubernetes.io/hostname"
 _TAINT = re.compile(
     r"(?P<key>[^=:\s]+)(?:=(?P<value>[^:\s]*))?:(?P<effect>NoSchedule|PreferNoSchedule|NoExecute)"
 )
+"""KEY[=VALUE]:EFFECT, as in `gpu=yes:NoSchedule`."""
 _TOLERATION = re.compile(
     r"(?P<key>[^=:\s]*)(?:=(?P<value>[^:\s]*))?(?::(?P<effect>NoSchedule|PreferNoSchedule|NoExecute))?"
 )
+"""Like a taint, but every part is optional."""
 
 
 __all__ = ["BuilderError", "budget", "node", "pod"]
@@ -186,6 +188,7 @@ def budget(name: str, labels: Mapping[str, str], *, allowed: int) -> PodDisrupti
 
 def _read_spec(fields: Mapping[str, Any]) -> dict[str, Any]:
     """Return keywords as fields of a Pod's spec, and warn about those that the API lacks."""
+    # node_selector becomes nodeSelector.
     spec = {
         re.sub("_([a-z])", lambda match: match[1].upper(), name): read_value(name, to_amount(value))
         for name, value in fields.items()
@@ -200,6 +203,7 @@ def _read_spec(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _read_extended(resources: Mapping[str, Any] | None) -> dict[str, str]:
+    """Return the amounts of extended resources, such as nvidia.com/gpu, as strings."""
     return {key: str(to_amount(value)) for key, value in (resources or {}).items()}
 
 

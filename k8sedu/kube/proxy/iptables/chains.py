@@ -68,7 +68,9 @@ class ChainResult(NamedTuple):
 
     packet: Packet
     verdict: str
-    """ACCEPT, DROP, REJECT, or empty if the chain ended or returned."""
+    """ACCEPT, DROP, REJECT, or empty if the chain ended or returned. The result of a single rule
+    can also be RETURN.
+    """
 
 
 @lru_cache(maxsize=1_024)
@@ -189,6 +191,7 @@ class ChainWalker:
         """Apply the target of a matching rule."""
         target = rule.target
         packet = step.packet
+        # In a dump (only dumps have unknown conditions), ignore Calico's final DROP: see DISPATCH.
         if (
             target == "DROP"
             and self.state.unknown is not None
@@ -213,6 +216,7 @@ class ChainWalker:
             self._record_step(step, Verdict(target), packet)
             is_accepted = self.state.assume(_program_accepts(target), default=True)
             return ChainResult(packet, "ACCEPT" if is_accepted else "DROP")
+        # Any other target is the name of a chain.
         action = "goto" if rule.parts.is_goto else "jump"
         self._record_step(step, _verdict_of(action, target), packet)
         result = self.chain(step.table, target, packet, hook=step.hook, depth=depth + 1)
@@ -241,6 +245,7 @@ class ChainWalker:
         return packet
 
     def _record_step(self, step: Step, verdict: Verdict, packet: Packet) -> None:
+        """Record a matching rule. This consumes the note about the rule's random draw, if any."""
         last_draw = self.state.drawn
         self.state.drawn = NO_REASON
         why = last_draw if "--probability" in step.rule else NO_REASON
@@ -300,6 +305,7 @@ NAT: dict[str, Callable[[ChainWalker, Rule, Packet, Hook], Packet]] = {
     "REDIRECT": ChainWalker._apply_redirect,
     "NETMAP": ChainWalker._apply_netmap,
 }
+"""Target that rewrites an address → the method that applies it."""
 
 
 def _program_accepts(target: str) -> UnknownCondition:

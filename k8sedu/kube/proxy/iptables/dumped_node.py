@@ -31,6 +31,7 @@ UPLINK = "eth0"
 NODE_CACHE = "nodelocaldns"
 """The interface with the addresses of a node's DNS cache."""
 BRIDGE = re.compile(r"-A POSTROUTING -s (\S+/\d+) ! -o (\S+) (?:.* )?-j MASQUERADE")
+"""Captures the network and the name of a bridge, as in the example of docker0 above."""
 WEAVE = re.compile(r"-A WEAVE -s (\S+/\d+) ! -d \1 -j MASQUERADE")
 """Weave Net's rule with the network of the Pods, which are connected to its bridge on every
 node.
@@ -45,8 +46,11 @@ SERVICE_RULE = re.compile(
     r' (?:cluster IP|has no endpoints)"'
     r" .*--dport (\d+)"
 )
-"""A rule whose comment contains the name of its Service."""
+"""A rule whose comment names its Service. The groups are address, protocol, namespace, name, port
+name and port number; `services_in` has an example.
+"""
 INTERFACE = re.compile(r" -[io] (\S+)")
+"""Captures the name in `-i eth0` or `-o cali+`."""
 
 
 PRIVATE_NETWORKS = tuple(
@@ -121,6 +125,7 @@ def settings_of(
         and is_inside(client)
         and all(client_ip not in network for network in networks)
     ):
+        # The client looks like a Pod, but no known interface leads to it, so invent one.
         interfaces[PODS] = (_guess_gateway(client),)
     family: IpFamily = "IPv6" if ":" in client else "IPv4"
     return ProxySettings(
@@ -132,7 +137,8 @@ def site_of(
     ruleset: Ruleset, client: str, destination: str, facts: NodeFacts, *, is_described: bool = False
 ) -> Site:
     """Return what is known, and what is open, about the properties that the rules may depend on.
-    Manifests contain the node's addresses, but not the names of its interfaces.
+    `is_described` means that manifests describe the node. They contain its addresses, but not the
+    names of its interfaces.
     """
     names = dict.fromkeys(
         name
@@ -187,6 +193,7 @@ def pod_networks(ruleset: Ruleset, client: str) -> tuple[str, ...]:
     """Return the networks of Pods that the rules contain. If there are none, return only the
     client's own address, provided that it can be the address of a Pod.
     """
+    # If a Service's chain has the masquerading rule, that rule comes first.
     lines = (
         line
         for chain, rules in ruleset.tables.get("nat", {}).items()

@@ -53,6 +53,7 @@ def conditions(parts: Parts) -> tuple[Condition, ...]:
     certain = [
         header_condition(option) for option in header_options if option.name not in {"-i", "-o"}
     ]
+    # A dump does not say which interface a packet uses.
     uncertain = [
         header_condition(option) for option in header_options if option.name in {"-i", "-o"}
     ]
@@ -94,7 +95,7 @@ def _use_default_answers(test: Test) -> Test:
 
 @lru_cache(maxsize=4096)
 def _parse_ports(text: str) -> tuple[tuple[int, int], ...]:
-    """Parse ranges of ports: `80`, `30000:32767`, `80,443`."""
+    """Parse ranges of ports: `80`, `30000:32767`, `80,443`. Either end of a range may be open."""
     pairs = (part.partition(":") for part in text.split(","))
     return tuple(
         (int(first or 0), int(last or 65_535) if colon else int(first))
@@ -239,6 +240,10 @@ def _statistic_conditions(module: Module) -> Iterator[Condition]:
 
 
 def _random_test(limit: int, probability: str) -> Test:
+    """Return a test that compares a random 31-bit number with a limit, as the kernel does. The test
+    leaves a description of its draw in `state.drawn`.
+    """
+
     def test(_: Packet, state: State) -> bool:
         draw = state.rng.getrandbits(31)
         number = f"{draw / SCALE:.4f}"
@@ -302,6 +307,7 @@ def _direction_test(direction: str) -> Test:
     wants_original = direction.upper() == "ORIGINAL"
 
     def test(packet: Packet, state: State) -> bool:
+        # `state.asked` is the first packet of the connection.
         is_original = state.asked is None or packet.source == state.asked.source
         return is_original == wants_original
 
@@ -310,7 +316,8 @@ def _direction_test(direction: str) -> Test:
 
 def _apply_to_first_packet(option: str) -> Callable[[str], Test]:
     """Return the function that creates the test for an original address or port of the connection.
-    The test is the header condition `option`, applied to the first packet of the connection.
+    The test is the header condition `option` (or "port" for the destination port), applied to the
+    first packet of the connection.
     """
 
     def make_test(value: str) -> Test:
@@ -333,6 +340,7 @@ CONNECTION: dict[str, Callable[[str], Test]] = {
     "--ctorigdst": _apply_to_first_packet("-d"),
     "--ctorigdstport": _apply_to_first_packet("port"),
 }
+"""Option of the conntrack module → the function that creates the test for its value."""
 
 
 def _mark_conditions(module: Module) -> Iterator[Condition]:

@@ -18,9 +18,13 @@ from k8sedu.kube.proxy.iptables.probability import saved_probability
 from k8sedu.kube.proxy.iptables.syntax import Module, Option, Parts, parse_rule
 
 PLAIN = re.compile(r"[A-Za-z0-9_-]+")
+"""A text that needs no quotes."""
 ORDER = ("-s", "-d", "-i", "-o", "-p", "-f")
+"""The order in which the options for the packet's header are printed."""
 ESCAPED = re.compile(r"([\"\\'])")
+"""The characters that get a backslash in a quoted comment."""
 STATES = ("INVALID", "NEW", "RELATED", "ESTABLISHED", "UNTRACKED", "SNAT", "DNAT")
+"""The states of a connection, in the order in which they are printed."""
 
 
 def format_saved_rule(line: str, *, is_ipv6: bool = False) -> str:
@@ -66,6 +70,7 @@ def _format_option(option: Option) -> str:
 
 
 def _quote_if_needed(text: str) -> str:
+    # Networks such as 10.0.0.0/8 and lists stay bare, even if they contain a slash.
     if PLAIN.fullmatch(text) or text[:1].isdigit() or "," in text:
         return text
     if " " in text or "/" in text:
@@ -124,9 +129,8 @@ def _format_mark(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     option = module.option("--mark")
     assert option is not None, module
     value, _slash, mask = option.value.partition("/")
-    return f"-m mark {_format_negation(option)}--mark {_format_hex(value)}" + (
-        f"/{_format_hex(mask)}" if mask else ""
-    )
+    mask_suffix = f"/{_format_hex(mask)}" if mask else ""
+    return f"-m mark {_format_negation(option)}--mark {_format_hex(value)}{mask_suffix}"
 
 
 MODULES: dict[str, Callable[[Module, bool], str]] = {
@@ -136,6 +140,7 @@ MODULES: dict[str, Callable[[Module, bool], str]] = {
     "conntrack": _format_conntrack,
     "mark": _format_mark,
 }
+"""Module → its formatter, whose second argument says whether the rule is for IPv6."""
 
 
 def _format_hex(text: str) -> str:

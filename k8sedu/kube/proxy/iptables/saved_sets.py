@@ -26,7 +26,11 @@ from k8sedu.kube.proxy.packet import Packet
 SETS = re.compile(
     r"^(?:create \S+ (?:hash|bitmap|list):|Name: \S+\s*\nType: (?:hash|bitmap|list):)", re.MULTILINE
 )
+"""The start of a set: `create POOLS hash:net`, or the lines `Name: POOLS` and `Type: hash:net`."""
 PARTS = {"ip", "net", "port"}
+"""The supported parts of a member. In a `hash:ip,port`, the member `10.0.0.1,tcp:80` has two."""
+_LIST_OF_SETS = ("set",)
+"""The parts of the type `list:set`, whose members are the names of other sets."""
 
 
 class SavedSetError(K8sEduError, ValueError):
@@ -49,18 +53,19 @@ class SavedSet:
     def add(self, member: str, *, is_exception: bool = False) -> None:
         """Add a member, or a network that is an exception (`nomatch`)."""
         parts = tuple(member.split(","))
-        if is_exception or (
-            self.parts != ("set",) and any("/" in part or "-" in part for part in parts)
-        ):
+        # A dash in the name of a set does not make it a range.
+        is_range = self.parts != _LIST_OF_SETS and any("/" in part or "-" in part for part in parts)
+        if is_exception or is_range:
             self._ranges.append((parts, not is_exception))
         else:
             self._exact.add(parts)
 
     def has(self, packet: Packet, ways: str) -> bool:
-        """Return whether a packet's source or destination (`src`, `dst,dst`) is in the set. If two
-        networks match, the smaller one applies, since it may be an exception to the larger one.
+        """Return whether a packet is in the set. For each part of a member, `ways` says whether to
+        use the packet's source or destination: `src`, `dst,dst`. If two networks match, the smaller
+        one applies, since it may be an exception to the larger one.
         """
-        if self.parts == ("set",):
+        if self.parts == _LIST_OF_SETS:
             return any(
                 self._sets_by_name[name].has(packet, ways)
                 for (name,) in self._exact
@@ -90,6 +95,7 @@ class SavedSet:
         )
         if kind != "port":
             return ip
+        # A port next to an address is written as `tcp:80`; a set of ports has plain numbers.
         return f"{packet.protocol.lower()}:{port}" if len(self.parts) > 1 else str(port)
 
 
@@ -155,9 +161,10 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
         elif verb == "Members:":
             is_in_members = True
         elif is_in_members and verb:
+            # `ipset list` prints one member per line, so the first word is the member.
             sets[name].add(verb, is_exception="nomatch" in words)
     return {
         name: saved_set
         for name, saved_set in sets.items()
-        if set(saved_set.parts) <= PARTS or saved_set.parts == ("set",)
+        if set(saved_set.parts) <= PARTS or saved_set.parts == _LIST_OF_SETS
     }

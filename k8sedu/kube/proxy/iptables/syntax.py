@@ -16,6 +16,7 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 
 TOKEN = re.compile(r'"((?:[^"\\]|\\.)*)"|(\S+)')
+"""Captures either the inside of a "quoted string" with backslash escapes, or a bare word."""
 ESCAPED = re.compile(r"\\(.)")
 HEAD = {
     "-s": "-s",
@@ -79,6 +80,7 @@ class Parts(NamedTuple):
 
     chain: str
     head: tuple[Option, ...]
+    """The conditions on the packet's header, such as `-d 10.96.0.7`."""
     modules: tuple[Module, ...]
     target: str
     """The target or the next chain; empty for a rule without one."""
@@ -177,6 +179,7 @@ class _Reader:
         elif name in COUNTERS:
             return
         elif self.target:
+            # An option after `-j` belongs to the target.
             self.options.append(option)
         else:
             self._add_module_option(option)
@@ -205,9 +208,8 @@ class _Reader:
         values = []
         while self.position < len(self.tokens):
             token = self.tokens[self.position]
-            if not token.is_quoted and (
-                token.text == "!" or (token.text.startswith("-") and token.text != "-")
-            ):
+            is_option_name = token.text.startswith("-") and token.text != "-"
+            if not token.is_quoted and (token.text == "!" or is_option_name):
                 break
             values.append(token.text)
             self.position += 1

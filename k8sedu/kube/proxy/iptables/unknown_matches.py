@@ -89,6 +89,7 @@ class UnknownMatches:
         self._assumed = assumed
         self.answers: dict[UnknownCondition, bool] = {}
         self._interfaces_by_address: dict[str, frozenset[str]] = {}
+        """Address → the interfaces that may still lead to it, given the answers so far."""
 
     def ask(self, question: UnknownCondition) -> bool:
         """Return the assumed value of a condition, which stays the same throughout a walk."""
@@ -155,6 +156,7 @@ class UnknownMatches:
         specified_interface = self.site.via.get(address)
         if specified_interface is not None:
             return frozenset({specified_interface})
+        # Collect the interfaces that are already known to lead to some address.
         used_names = set(self.site.via.values())
         for names in self._interfaces_by_address.values():
             if len(names) == 1:
@@ -207,7 +209,7 @@ def _make_route_condition(address: str, name: str) -> UnknownCondition:
 
 def _interface_names(patterns: Iterable[str]) -> list[str]:
     """Return the interface names in the rules. A prefix such as `eni+` counts as a name if no other
-    name matches it.
+    name matches it. A trailing `+` is the wildcard of iptables.
     """
     names = [name for name in patterns if not name.endswith("+") and name != "lo"]
     return names + [

@@ -4,6 +4,9 @@ They were designed for caches: requests for the same content should go to the sa
 is overloaded while another one is half idle. With lblcr, a destination can have several servers,
 and loses one after a day without changes.
 
+In IPVS, a *virtual server* is a Service's address, and its *real servers* (`reals`) are the
+endpoints. A real server's `overhead` is the kernel's estimate of its load.
+
 Source: linux, net/netfilter/ipvs/ip_vs_lblc.c, ip_vs_lblcr.c.
 Left out: the early removal of entries beyond 16,384 destinations.
 """
@@ -66,6 +69,7 @@ class Locality:
     def __init__(self, server: VirtualServer) -> None:
         self._server = server
         self._remembered: dict[str, tuple[RealServer, int]] = {}
+        """Destination → its server, and the time at which it was last used."""
 
     def pick(self, packet: Packet, *, now_ms: int = 0) -> RealServer | None:
         """Return the remembered server, or the least loaded one."""
@@ -104,6 +108,7 @@ class _Replicas:
         if len(self.reals) > 1 and now_ms > self.changed_ms + EXPIRY_MS and candidates:
             busiest = candidates[0]
             for real in candidates[1:]:
+                # Compare overhead / weight without dividing, as in `least_loaded`.
                 if real.overhead * busiest.weight > busiest.overhead * real.weight:
                     busiest = real
             self.reals.remove(busiest)

@@ -1,7 +1,8 @@
 """The meaning of an nft rule: each of its statements is a condition or an action.
 
 Rules are parsed from the text that was sent to the kernel, so a walk uses the same rules that you
-see on a node.
+see on a node. `FORMS`, at the end, has the pattern of each kind of statement. The pattern's groups
+are the arguments of a `_compile_` function, which returns the function that runs the statement.
 
 Source: nft(8), "STATEMENTS" and "EXPRESSIONS".
 Left out: statements that kube-proxy does not write.
@@ -49,6 +50,7 @@ class State:
     """Set → client → end of its session affinity."""
     now_ms: int = 0
     is_new: bool = True
+    """Whether the packet is the first of its connection."""
 
 
 class Answer(NamedTuple):
@@ -100,7 +102,7 @@ def statements(rule: str) -> tuple[Statement, ...]:
             )
         compile_statement, inner_groups = STATEMENT_COMPILERS[match.lastgroup]
         parsed.append(Statement(match.group(), compile_statement(*match.groups()[inner_groups])))
-        position = match.end() + 1
+        position = match.end() + 1  # skip the space between statements
     return tuple(parsed)
 
 
@@ -108,6 +110,7 @@ def statements(rule: str) -> tuple[Statement, ...]:
 
 
 def _make_condition(test: Callable[[Packet, State], bool], negation: str | None = None) -> Run:
+    """Return a statement that only tests the packet. `negation` is the rule's "!= ", if any."""
     return lambda packet, state: Answer(packet, is_match=test(packet, state) != bool(negation))
 
 
@@ -118,16 +121,16 @@ def _select_address(packet: Packet, side: str) -> str:
 def _compile_set_match(side: str, negation: str | None, name: str) -> Run:
     def is_in_set(packet: Packet, state: State) -> bool:
         ip = _select_address(packet, side)
-        return (
-            state.affinity.get(name, {}).get(ip, -1) > state.now_ms
-            or state.table.holders[name].find((ip,)) is not None
-        )
+        # The name is either that of an affinity set, whose entries expire, or of an ordinary set.
+        has_affinity = state.affinity.get(name, {}).get(ip, -1) > state.now_ms
+        return has_affinity or state.table.holders[name].find((ip,)) is not None
 
     return _make_condition(is_in_set, negation)
 
 
 @lru_cache(maxsize=1 << 10)
 def _compile_network_match(side: str, negation: str | None, text: str) -> Run:
+    """Compile a comparison with one network, or several: `{ 10.0.0.0/8, 192.168.0.1 }`."""
     networks = [network for network in text.strip("{} ").replace(",", " ").split() if network]
     return _make_condition(
         lambda packet, _: any(
@@ -190,8 +193,8 @@ def _compile_unmarked_match(mask: str) -> Run:
 
 
 def _compile_map_lookup(address: str | None, name: str) -> Run:
-    """Return the function that looks up an address in a map. If the map does not contain the key,
-    the rule does not match.
+    """Return the function that looks up a packet's destination in a map. Without `address`, the key
+    has only protocol and port. If the map does not contain the key, the rule does not match.
     """
 
     def run(packet: Packet, state: State) -> Answer:
@@ -213,6 +216,7 @@ def _compile_map_lookup(address: str | None, name: str) -> Run:
 
 
 def _compile_random_choice(count: str, text: str) -> Run:
+    """Compile a random choice among branches such as `0 : goto A , 1 : goto B`."""
     branches = text.split(" , ")
     modulus = int(count)
 
@@ -279,13 +283,17 @@ def _compile_masquerade() -> Run:
 @lru_cache(maxsize=1 << 10)
 def _compile_verdict(verdict: str) -> Run:
     action, *target = verdict.split()
+    # Steps spell verdicts as in iptables: `jump X`, but `DROP`.
     outcome = Verdict(action if target else action.upper(), *target)
     return lambda packet, _: Answer(packet, verdict=verdict, told=outcome)
 
 
 FORMS: tuple[tuple[str, Callable[..., Run]], ...] = (
+    # ip daddr . meta l4proto . th dport vmap @service-ips
     (r"(ip6? daddr \. )?meta l4proto \. th dport vmap @(\S+)", _compile_map_lookup),
+    # ip daddr @cluster-ips
     (r"ip6? ([sd]addr) (!= )?@(\S+)", _compile_set_match),
+    # ip saddr != 10.244.0.0/16
     (r"ip6? ([sd]addr) (!= )?(\{[^}]*\}|\S+)", _compile_address_match),
     (r"((?:jump|goto) \S+|return|drop|reject|accept)", _compile_verdict),
     (r"meta l4proto (\w+)", _compile_protocol_match),
@@ -304,6 +312,7 @@ FORMS: tuple[tuple[str, Callable[..., Run]], ...] = (
 STATEMENT_PATTERN = re.compile(
     "|".join(f"(?P<form{number}>{pattern})" for number, (pattern, _) in enumerate(FORMS))
 )
+"""All patterns in one. The name of the group that matches, such as `form2`, identifies the form."""
 
 
 def _locate_inner_groups(group_name: str, pattern: str) -> slice:

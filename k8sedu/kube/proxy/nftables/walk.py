@@ -29,7 +29,8 @@ from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.language import Words
 
 SERVICE_CHAIN_PATTERN = re.compile(r"(?:service|local|external|firewall)-[A-Z2-7]{8}-")
-"""Prefixes of the chains of a Service port."""
+"""The start of a Service port's chain, such as `service-SUSTUHLJ-`; the hash is in base 32."""
+# A base chain consists of its name, type, hook and priority.
 _CHAINS_BY_PRIORITY = sorted(BASE_CHAINS, key=lambda chain: chain[3])
 CHAINS_BY_HOOK = {
     hook: [
@@ -76,6 +77,7 @@ class NftablesPath(NetfilterPath):
         """Run all base chains of a hook by priority; chains of type nat apply only to new
         connections.
         """
+        # `sent` is set only for a packet of a connection that conntrack knows.
         self._state.is_new = self.sent is None
         for name, kind in CHAINS_BY_HOOK[hook]:
             if kind == "nat" and self.sent is not None:
@@ -113,7 +115,7 @@ class NftablesPath(NetfilterPath):
         self.asked += 1
         packet = step.packet
         answer = Answer(step.packet)
-        verdict = NO_VERDICT
+        effect = NO_VERDICT  # for the recorded step; `answer.verdict` decides where the packet goes
         reasons: list[Reason] = []
         for statement in statements(step.rule):
             answer = statement.run(packet, self._state)
@@ -124,12 +126,12 @@ class NftablesPath(NetfilterPath):
                     )
                 return HookResult(packet), True
             packet = answer.packet
-            verdict = answer.told or verdict
+            effect = answer.told or effect
             if answer.why:
                 reasons.append(answer.why)
         self._remember_refusing_service(answer)
         why = Reason("; ".join(reasons), "；".join(reason.zh for reason in reasons))
-        self.steps.append(step._replace(is_match=True, verdict=verdict, packet=packet, why=why))
+        self.steps.append(step._replace(is_match=True, verdict=effect, packet=packet, why=why))
         return self._apply_verdict(answer.verdict, packet, step.hook)
 
     def _remember_refusing_service(self, answer: Answer) -> None:

@@ -55,7 +55,9 @@ def read_manifests(
 def _report_assumptions(topology: Topology, pods: list[Pod], policies: NetworkPolicies) -> None:
     """Warn where a real connection would fail, although this run delivers it."""
     port = topology.target_port
-    if not_listening := [pod.name for pod in pods if is_listening(pod, port, "") is False]:
+    any_protocol = ""
+    not_listening = [pod.name for pod in pods if is_listening(pod, port, any_protocol) is False]
+    if not_listening:
         warn(
             f"this run assumes that {not_listening[0]} listens on {port}, which it does not declare"
         )
@@ -116,6 +118,7 @@ def _topology_of(service: Service, pods: list[Pod], nodes: tuple[str, ...]) -> T
             f"targetPort is {port.target_port!r}, expected a port that is the same in all Pods"
         )
     selector = ",".join(f"{key}={value}" for key, value in service.spec.selector.items())
+    # Without Pods, an empty one still resolves a numeric targetPort; a name gets the default.
     target_port = find_port(serving[0] if serving else Pod(), port) or TARGET
     pod_names = tuple(pod.name for pod in pods)
     pod_nodes = tuple(pod.spec.node_name for pod in pods)

@@ -205,7 +205,7 @@ def modes_scene(
 
 
 def _format_rule_count(count: int) -> Words:
-    digits = f"{count:,}".replace(",", "\u202f")
+    digits = f"{count:,}".replace(",", "\N{NARROW NO-BREAK SPACE}")
     return Words(f"{digits} {inflect(count, 'rule')}", f"{digits} 条规则")
 
 
@@ -313,7 +313,9 @@ def _draw_hop(key: str, hop: Hop, box: Box, index: int, hops_done: int) -> Itera
     )
     text = fit(hop.effect if is_highlighted else hop.title, box.w - _HOP_TEXT_MARGINS, FONT_SIZE)
     rows = [TextRow("text", text, left=7, fill=ink)]
-    if is_reached and hops_done - 1 != index:
+    # In the current row, the packet takes the place of the number of checks.
+    is_current = index == hops_done - 1
+    if is_reached and not is_current:
         rows.append(TextRow("asked", str(hop.asked), right=7, fill=ink))
     yield from named_box(rect, *rows, size=FONT_SIZE)
 

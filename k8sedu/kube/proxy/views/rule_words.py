@@ -160,6 +160,7 @@ SERVICE_RULE_PREFIXES = (
 )
 """Chains of one Service, in whose rules the Service's own address is redundant."""
 CHAINS = ("KUBE-SVC-", "KUBE-EXT-", "KUBE-SVL-", "KUBE-FW-")
+"""The prefixes of the chains through which a packet enters a Service."""
 SERVICE_COMMENT = re.compile(r"\S+/\S+( |$)")
 """Matches a comment that begins with a Service's namespace and name."""
 
@@ -223,6 +224,7 @@ CONDITIONS: Mapping[str, Callable[[str], tuple[str, str]]] = {
     "-i": _make_formatter("in via {}", "入 {}"),
     "-o": _make_formatter("out via {}", "出 {}"),
 }
+"""Option → the function that describes its value in English and in Chinese."""
 
 
 def _describe_target(target: str, comment: str, options: list[_Option]) -> Words:
@@ -234,6 +236,7 @@ def _describe_target(target: str, comment: str, options: list[_Option]) -> Words
     if target == "REDIRECT":
         port = _find_value(options, "--to-ports")
         return Words(f"port {port} of the node", f"本节点的端口 {port}")
+    # A jump to an endpoint's chain has a comment such as "default/web -> 10.244.1.3:8080".
     endpoint = comment.rpartition("-> ")[2] if "-> " in comment else ""
     return Words(endpoint or target, endpoint or target)
 
@@ -251,14 +254,17 @@ def _shorten_ipvs_rule(rule: str) -> Words:
 def _shorten_nft_rule(rule: str) -> Words:
     """Shorten an nft rule: remove the parts of the lookup key and the list of verdicts."""
     text = re.sub(r"^ip6? daddr \. meta l4proto \. th dport ", "", rule)
+    # Drop the obvious start of `ip daddr 10.96.0.7 tcp dport 80 ip saddr …`, and that of
+    # `meta l4proto tcp dnat …`.
     text = re.sub(
         r"^ip6? daddr \S+ \w+ dport \d+ (?=ip6? saddr)|^meta l4proto \w+ (?=dnat)", "", text
     )
     text = text.replace("jump mark-for-masquerade", "→ mark")
     text = re.sub(r' comment "[^"]*"', "", text)
+    # A random choice among three endpoints is `numgen random mod 3 vmap { … }`.
     match = re.match(r"(numgen \w+ mod (\d+)) vmap \{", text)
     if match is not None:
         return Words(f"{match[1]} → one of {match[2]}", f"{match[1]} → {match[2]} 选 1")
-    # Reduce the name of an endpoint's chain to the address and port at its end.
+    # `endpoint-HASH-default/web/tcp/http__10.244.1.3/8080` becomes `10.244.1.3:8080`.
     text = re.sub(r"endpoint-\w+-\S*?__(\S+)/(\d+)", r"\1:\2", text)
     return Words(text, text.replace("→ mark", "→ 打标记"))

@@ -89,11 +89,15 @@ class Moment(NamedTuple):
     """One picture of the film."""
 
     kind: Literal["ask", "step", "arrive", "answer", "end"]
+    """The client sends (`ask`), a rule handles the request (`step`), the request arrives, a rule
+    handles the reply (`answer`), or the walk ends.
+    """
     page: tuple[Spot, ...]
     number: int
     """Number of the current step in this direction; -1 before the first step."""
     packet: Packet
     is_back: bool
+    """Whether the packet is the reply."""
     step: Step | None = None
 
 
@@ -177,6 +181,7 @@ def _lay_out_pages(visits: list[Visit]) -> Iterator[tuple[Spot, ...]]:
     column = 0
     y = 0.0
     for visit in visits:
+        # The first chain of a column stays there even if it is too tall.
         if y and y + visit.height - GAP > MAX_COLUMN_HEIGHT:
             column = column + 1
             y = 0.0

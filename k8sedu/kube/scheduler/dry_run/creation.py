@@ -6,7 +6,7 @@ created by a controller go through the same admission. If one is rejected, the c
 records an event. So a Deployment that exceeds its quota is created without an error, and some of
 its Pods are missing.
 
-Objects in the output of `kubectl get` already exist, and are not created again.
+Objects in the output of `kubectl get` already exist (they are *stored*), and are not created again.
 
 Source: kubernetes, pkg/controller/controller_utils.go (FailedCreate),
 pkg/controller/statefulset/stateful_pod_control.go (its events),
@@ -66,6 +66,7 @@ ADMISSION_KINDS = (
 )
 """Kinds that admission reads. Objects of these kinds are created first."""
 LOOKUP_KINDS = (*ADMISSION_KINDS, PersistentVolume, CSINode)
+"""Kinds that admission or the volume controllers read."""
 IMMUTABLE_KINDS = (Pod, PersistentVolumeClaim, PersistentVolume, StorageClass)
 """Kinds that are almost immutable. An object of such a kind that is already in the cluster stays
 unchanged.
@@ -143,6 +144,7 @@ class Creation:
             _object_key(item): item for item in self.there if isinstance(item, IMMUTABLE_KINDS)
         }
         self._lists_namespaces = self.known.get(Namespace, "", "default") is not None
+        """Whether the dump includes the Namespaces; every cluster has one called `default`."""
         self._reapplied_pods: set[Key] = set()
         """Pods that exist in the cluster and are also in `wanted`."""
         self._replaced_pods: set[Key] = set()
@@ -232,11 +234,11 @@ class Creation:
             self._record_refusal(api_object, error)
             return
         self._store_object(stored)
-        if not (isinstance(stored, ReplicaSet) and self._dependents.is_managed(stored)):
-            self._replaced_pods |= {
-                _object_key(pod) for pod in list_replaced_pods(stored, self._dependents)
-            }
-            self._create_dependents(stored)
+        if isinstance(stored, ReplicaSet) and self._dependents.is_managed(stored):
+            return  # its Pods are created when its Deployment is expanded
+        old_pods = list_replaced_pods(stored, self._dependents)
+        self._replaced_pods |= {_object_key(pod) for pod in old_pods}
+        self._create_dependents(stored)
 
     def _record_refusal(self, api_object: ApiObject, error: ApiError) -> None:
         not_created = (api_object, *create_dependents(api_object, self._nodes, self._dependents))
@@ -295,6 +297,7 @@ class Creation:
                 )
                 return
             if isinstance(item, ReplicaSet):
+                # A Deployment's Pods are created by its ReplicaSet, which also gets their events.
                 controller = item
         if is_idle and (why := why_idle(owner, self._dependents)):
             self.idle.append(Idle(owner, why))
@@ -313,7 +316,7 @@ class Creation:
         Raises:
             ApiError: the object is rejected.
         """
-        if not api_object.KIND or isinstance(api_object, Node):
+        if not api_object.KIND or isinstance(api_object, Node):  # no KIND: a kind without a model
             return api_object
         admitted: ApiObject | None = (
             self._reuse_last_admission(api_object) if isinstance(api_object, Pod) else None
@@ -330,6 +333,7 @@ class Creation:
                 raise InvalidError.of(type(admitted), admitted.name, problems)
         elif not self.known.all(ResourceQuota, api_object.namespace):
             return admitted
+        # The plugins return the quotas with their new usage.
         for quota in admission.run_validating_plugins(self.known, admitted):
             self.known.put(quota)
         if isinstance(api_object, Pod) and isinstance(admitted, Pod):
@@ -377,6 +381,7 @@ def _is_handwritten(api_object: ApiObject) -> bool:
 
 
 def _object_key(api_object: ApiObject) -> Key:
+    """Return an object's identity. Objects without a name differ by their contents."""
     return type(api_object), api_object.namespace or "default", api_object.name or repr(api_object)
 
 

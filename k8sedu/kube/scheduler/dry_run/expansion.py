@@ -170,6 +170,7 @@ def create_dependents(
         and not workload.spec.suspend
         and not existing.of(workload, Job)
     ):
+        # A CronJob counts as one of its Jobs, unless the cluster already has one.
         template = workload.spec.job_template
         metadata = {"name": workload.name, "namespace": workload.namespace}
         job = Job.of({"metadata": metadata, "spec": plain(template.spec)})
@@ -194,7 +195,8 @@ def list_replaced_pods(workload: ApiObject, existing: Dependents) -> tuple[Pod, 
         return ()
     _, old_pods, sizes = _plan_first_wave(workload, existing)
     pending_first = sorted(old_pods, key=lambda pod: (bool(pod.spec.node_name), pod.name))
-    return tuple(pending_first[: len(old_pods) - sizes.old])
+    deleted_count = len(old_pods) - sizes.old
+    return tuple(pending_first[:deleted_count])
 
 
 def _plan_first_wave(
@@ -221,14 +223,11 @@ def _plan_first_wave(
     new_pods = existing.active_pods(current_set) if current_set else ()
     current_sizes = Sizes(len(old_pods), len(new_pods))
     if current_set is None and deployment.spec.paused:
+        # A paused Deployment does not start a rollout.
         return current_set, old_pods, current_sizes
-    return (
-        current_set,
-        old_pods,
-        first_wave(
-            deployment.spec, current_sizes, ready=sum(bool(pod.spec.node_name) for pod in new_pods)
-        ),
-    )
+    # No time passes here, so a new Pod counts as ready as soon as it has a node.
+    ready_count = sum(bool(pod.spec.node_name) for pod in new_pods)
+    return current_set, old_pods, first_wave(deployment.spec, current_sizes, ready=ready_count)
 
 
 def _new_replica_set(deployment: Deployment, replicas: int) -> ReplicaSet:
@@ -259,6 +258,7 @@ def _count_parallel_pods(job: Job, existing: Dependents) -> int:
         job.status.succeeded, sum(pod.status.phase == "Succeeded" for pod in existing.of(job, Pod))
     )
     if job.spec.completions is None:
+        # Such a Job is a work queue: it starts no more Pods once one has succeeded.
         return 0 if succeeded else parallelism
     return min(parallelism, job.spec.completions - succeeded)
 
@@ -268,6 +268,7 @@ def _create_numbered_pods(
 ) -> Iterator[Pod]:
     """Yield the given number of Pods, each named after the workload with an unused number."""
     owners = workload.metadata.owner_references
+    # A Deployment's Pods are named after it, without the hash in the name of its ReplicaSet.
     name = owners[0].name if isinstance(workload, ReplicaSet) and owners else workload.name
     free_names = (
         f"{name}-{number}"

@@ -156,6 +156,7 @@ class Plan:
         are_stored: bool = False,
     ) -> None:
         created = Creation(there, wanted if are_stored else map(default_and_validate, wanted))
+        # The kinds in the input tell whether a missing object may just not have been exported.
         dumped_objects = created.there or created.others
         rejected_objects = [refusal.found for refusal in created.refused]
         self._dumped_kinds = {type(item) for item in (*dumped_objects, *rejected_objects)}
@@ -178,6 +179,7 @@ class Plan:
             for priority_class in created.known.all(PriorityClass)
         }
         to_schedule = [*existing_pending, *new_pending] if pending else new_pending
+        # Admission has set the priority of new Pods, but Pods from a dump have bypassed it here.
         self.pods = [
             resolve_priority(item, classes) if is_stored(item) else item
             for item in to_schedule
@@ -202,6 +204,7 @@ class Plan:
             created.known, [item for item in objects if isinstance(item, Node)]
         )
         self._events: dict[str, ClaimEvent] = {}
+        """Key of an unbound claim → the event that says why it is not bound."""
         unbound_claims = [
             item
             for item in objects
@@ -258,11 +261,13 @@ class Plan:
     def _schedule_pod(
         self, framework: Framework, info: PodInfo, order: Rows, *, explain: bool
     ) -> Placement:
+        """Run one scheduling cycle. Later Pods see this Pod on its node, or its nomination."""
         pod = info.pod
         percentage = (
             framework.profile.percentage_of_nodes_to_score
             or self.configuration.percentage_of_nodes_to_score
         )
+        # The search starts where the previous one ended, and stops at `want` feasible nodes.
         node_count = len(order)
         search = {
             "start": self._rotation.begin(node_count),
@@ -283,7 +288,7 @@ class Plan:
                 contributors=contributors_of(decision),
                 explanation=explanation,
             )
-        if decision.node:
+        if decision.node:  # a node fits, but a volume could not be provisioned
             return Placement(
                 pod, "", NOT_BOUND, explanation=explanation, remark=self._find_hint(pod)
             )
@@ -356,6 +361,7 @@ class Plan:
         """Return why a claim is not bound: its event, and why the closest volume does not match."""
         event = self._events.get(claim.key)
         mismatch = remark_on_volumes(claim, self.cluster.all("PersistentVolume"))
+        # WaitForFirstConsumer is the normal state of such a claim, so the mismatch says more.
         if event is None or (mismatch is not None and event.reason == "WaitForFirstConsumer"):
             return mismatch
         if missing_kind_hint := remark_on_missing_kind(event.missing_kind, self._dumped_kinds):
@@ -375,11 +381,14 @@ def contributors_of(decision: Decision, top: int = 3) -> tuple[Contribution, ...
     scored = decision.scores
     if scored is None:
         return ()
+    # `weighted` has a row per plugin and a column per feasible node; `place` is the chosen column.
     scores = scored.weighted[:, decision.place].tolist()
     sums = scored.weighted.sum(axis=1).tolist()
-    columns = zip(scored.normalized, scores, sums, strict=True)
+    plugin_names = scored.normalized.keys()
+    node_count = len(decision.rows)
     contributions = [
-        Contribution(name, score, total / len(decision.rows)) for name, score, total in columns
+        Contribution(name, score, total / node_count)
+        for name, score, total in zip(plugin_names, scores, sums, strict=True)
     ]
     favorable = [contribution for contribution in contributions if contribution.difference > 0]
     favorable.sort(key=lambda contribution: -contribution.difference)

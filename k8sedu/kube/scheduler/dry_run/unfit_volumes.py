@@ -47,6 +47,7 @@ def remark_on_volumes(
     volume, mismatches = min(
         candidates, key=lambda candidate: len(candidate[1]), default=(None, [])
     )
+    # A volume is close only if it differs in exactly one respect.
     if volume is None or len(mismatches) != 1:
         return None
     return Words(
@@ -79,9 +80,8 @@ def _describe_mismatches(claim: PersistentVolumeClaim, volume: PersistentVolume)
         mode for mode in claim_spec.access_modes if mode not in volume_spec.access_modes
     ):
         yield Words(f"it does not support {missing}", f"它不支持 {missing}")
-    if claim_spec.selector is not None and not selectors.of(claim_spec.selector).matches(
-        volume.labels
-    ):
+    selector = claim_spec.selector
+    if selector is not None and not selectors.of(selector).matches(volume.labels):
         yield Words("its labels do not match the claim's selector", "其标签与申领的选择算符不匹配")
     if not same_mode(claim, volume):
         yield Words("its volumeMode is different", "其 volumeMode 不同")

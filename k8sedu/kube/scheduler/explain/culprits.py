@@ -1,6 +1,8 @@
 """The fields that cause a filter to reject a node.
 
 Filters check all nodes at once and keep no paths, so this module looks at one node afterward.
+A `Culprit` is an object and the path of the field at fault. Its third argument, if any, is the path
+to show instead if the manifest does not have that field.
 
 A status has no other code for its cause than Kubernetes' message. So whole messages are compared
 with the constants in `reasons`, which the plugins use, too.
@@ -81,6 +83,7 @@ def blame_labels(pod: Pod, node: Node) -> Iterator[Culprit]:
             yield Culprit(pod, f"spec.nodeSelector.{key}")
             yield Culprit(node, f"metadata.labels.{key}")
     required = required_terms(pod.spec)
+    # Check the node affinity on its own, without the nodeSelector.
     if required is None or matches_node(pod.evolve(spec=pod.spec.evolve(node_selector={})), node):
         return
     for term_index, term in enumerate(required.node_selector_terms):
@@ -90,6 +93,7 @@ def blame_labels(pod: Pod, node: Node) -> Iterator[Culprit]:
                 expression.key, expression.operator, expression.values
             )
             if not requirement.matches(node.labels):
+                # If the node has the label, the value is at fault; otherwise the key is.
                 part = "values[0]" if expression.values and expression.key in node.labels else "key"
                 yield Culprit(pod, f"{path}.matchExpressions[{index}].{part}")
                 yield Culprit(node, f"metadata.labels.{expression.key}")
@@ -101,6 +105,7 @@ def blame_taint(pod: Pod, node: Node) -> Iterator[Culprit]:
     if taint is None:
         return
     keys = [toleration.key for toleration in pod.spec.tolerations]
+    # Blame the first toleration's key, unless one has the right key but a wrong value or effect.
     index = 0
     part = "key"
     if taint.key in keys:
@@ -124,7 +129,7 @@ def _blame_affinity(
 ) -> Iterator[Culprit]:
     """Yield the selector field at fault in the Pod's required terms, or else a topology key."""
     if reasons.ANTI_AFFINITY_OF_EXISTING_PODS in rejection_reasons:
-        return
+        return  # another Pod's rule is at fault, not a field of this one
     is_anti = reasons.ANTI_AFFINITY in rejection_reasons
     kind = "podAntiAffinity" if is_anti else "podAffinity"
     rules = pod.spec.affinity.pod_anti_affinity if is_anti else pod.spec.affinity.pod_affinity
@@ -137,7 +142,9 @@ def _blame_affinity(
         unmet = min(
             (find_unmet(term.label_selector, pod_labels) for pod_labels in running_labels), key=len
         )
-        if is_anti:  # here the fault is a selector that a Pod does meet
+        if is_anti:
+            # Here the fault is a selector that a Pod does meet. Comparing that selector with no
+            # labels lists the fields that require a label.
             unmet = {} if unmet else find_unmet(term.label_selector, {})
         fields += [f"{path}.labelSelector.{field}" for field in unmet]
         topology_keys.append(f"{path}.topologyKey")
@@ -145,6 +152,7 @@ def _blame_affinity(
 
 
 def _blame_spread(pod: Pod, node: Node) -> Iterator[Culprit]:
+    """Yield the topology keys that the node lacks, or else each strict constraint's maxSkew."""
     strict = {
         f"spec.topologySpreadConstraints[{index}]": constraint.topology_key
         for index, constraint in enumerate(pod.spec.topology_spread_constraints)
@@ -169,10 +177,12 @@ def find_unbound_claim(attempt: ObservedAttempt) -> UnboundClaim | None:
             return UnboundClaim(name, (culprit,), Missing("PersistentVolumeClaim", name))
         if not is_bound(claim):
             unbound.append(_explain_claim(attempt, claim))
+    # A claim with a provisioner may still get a volume, so the others come first.
     return min(unbound, key=lambda claim: bool(claim.provisioner), default=None)
 
 
 def _explain_claim(attempt: ObservedAttempt, claim: Any) -> UnboundClaim:
+    """Blame a missing volume, the provisioner, the closest free volume, or else the class."""
     volumes = attempt.objects["PersistentVolume"]
     volume_name = claim.spec.volume_name
     if volume_name and volume_name not in volumes:
@@ -181,6 +191,7 @@ def _explain_claim(attempt: ObservedAttempt, claim: Any) -> UnboundClaim:
     storage_class_name = class_name(claim)
     storage_class = attempt.objects["StorageClass"].get(storage_class_name)
     class_culprits = (Culprit(claim, "spec.storageClassName", "metadata.name"),)
+    # No volume is provisioned for a claim that names or selects one.
     if (
         storage_class
         and storage_class.provisioner != NO_PROVISIONER
@@ -194,6 +205,7 @@ def _explain_claim(attempt: ObservedAttempt, claim: Any) -> UnboundClaim:
     )
     if free:
         volume = min(free, key=lambda volume: len(list(list_mismatches(claim, volume))))
+        # If the volume matches the claim in every field, its node affinity must be the obstacle.
         claim_field, volume_field = next(list_mismatches(claim, volume), ("", "spec.nodeAffinity"))
         culprits = Culprit(claim, claim_field), Culprit(volume, volume_field, "spec.claimRef")
         return UnboundClaim(claim.name, culprits, volume=volume.name)

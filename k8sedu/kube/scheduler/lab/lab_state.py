@@ -33,8 +33,8 @@ PROFILES: Mapping[str, Callable[[str], Profile]] = {
         ((0, 0), (70, 10), (100, 0)), release=release
     ),
 }
-"""Name → a function that returns the profile for a release. The third profile prefers nodes with 70
-% utilization.
+"""Name → a function that returns the profile for a release. The third profile's points are
+(utilization in percent, score), so it prefers nodes that are 70 % full.
 """
 
 TAINT = "mine"
@@ -135,7 +135,8 @@ class LabState(NamedTuple):
         )
         requests = containers[0].setdefault("resources", {}).setdefault("requests", {})
         requests.pop(resource, None)
-        if not re.fullmatch(r"0\D*", amount):
+        is_zero = re.fullmatch(r"0\D*", amount)  # 0, 0m or 0Mi
+        if not is_zero:
             requests[resource] = amount
         return self.with_pod(document)
 
@@ -295,9 +296,8 @@ def example() -> tuple[tuple[ApiObject, ...], Pod]:
         )
         for index, (name, node, cpu, memory, app, priority) in enumerate(running)
     ]
-    return (*nodes, *pods, builders.budget("keep-db", {"app": "db"}, allowed=0)), Pod.of(
-        EXAMPLE_POD
-    )
+    budget = builders.budget("keep-db", {"app": "db"}, allowed=0)
+    return (*nodes, *pods, budget), Pod.of(EXAMPLE_POD)
 
 
 EXAMPLE_POD: dict[str, Any] = {

@@ -1,6 +1,8 @@
 """The live laboratory of the scheduler: change a Pod or a node, and see all filter results and
 scores change.
 
+A *chapter* is one attempt to schedule a Pod, and takes `CHAPTER_US` on the film's timeline.
+
 A change applies to the chapter that is shown. "Place it" ends a chapter: the Pod runs, and a
 similar Pod comes next. A change in an earlier chapter starts a fork: it removes the later chapters,
 and "undo" restores them.
@@ -111,6 +113,7 @@ class Laboratory(Explorer):
     def on_screen(self, step: int | None = None) -> Any:
         """Return the lab as the reader sees it, with the cluster and the Pod that are on screen."""
         view = super().on_screen(step)
+        # The view's trace has one step per chapter, up to the one on screen.
         chapter = self.chapters[len(view.trace) - 1]
         view.state = chapter.state
         view.explanation = chapter.explanation
@@ -322,6 +325,7 @@ def _evict_victims(chapters: Chapters, _: Event) -> Chapters:
 
 
 def _clicked_node(event: Event) -> str:
+    """Return the name in the ID of the clicked shape, such as "node/n4"."""
     return (event.shape or "").partition("/")[2]
 
 

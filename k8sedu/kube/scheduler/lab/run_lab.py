@@ -29,6 +29,7 @@ MENUS = {
     ),
     "off": (Action("restart", Words("switch it on", "开机")),),
 }
+"""State of a node (schedulable, cordoned, or switched off) → its menu."""
 SCRIPT = TextBox(
     "script",
     Words("Script, such as delete POD (Ctrl+Enter)", "脚本，例如 delete POD（Ctrl+Enter）"),
@@ -43,6 +44,7 @@ class RunLab(Explorer):
     def __init__(self, run: Trace, *, language: str | None = None) -> None:
         """Open the lab with a run of `kube.scheduler.simulate`."""
         self.language = language
+        # The history stores calls of `simulate`: its arguments, including the script.
         self.history = History(call_of(run), lambda call: call.run(seed=run.seed))
         super().__init__(self._draw_film(run.duration_us), self._handle_event)
 
@@ -60,7 +62,7 @@ class RunLab(Explorer):
         new_faults = call.read_script(script, start_us=event.time_us + 1)
         if not new_faults:
             return None
-        margin_ms = call.margin_ms
+        margin_ms = call.margin_ms  # how long the run continues after the new lines
         parameters = self.trace.parameters
         failing = (fault.arguments.node for fault in new_faults if fault.kind in {"crash", "pause"})
         if any(name in parameters.machines for name in failing):
@@ -89,6 +91,7 @@ class RunLab(Explorer):
         return replace(film, start=max(past_count - 1, 0))
 
     def _menus_at(self, step: int) -> dict[str, str]:
+        """Return node → the name of its menu in `MENUS`."""
         menus = {}
         for name, node in frame_of(self.trace[step]).more.nodes.items():
             while_on = "closed" if node.unschedulable else "open"

@@ -3,6 +3,9 @@
 A Pod without constraints is still spread over hosts and zones, as a preference, if it belongs to a
 Service, ReplicaSet, StatefulSet or ReplicationController. Their selectors define which Pods count.
 
+A *domain* is the set of nodes with one value of a topology key, such as a zone. `Truth`, `Ints` and
+`Codes` are arrays of booleans, of counts, and of the numbers that stand for a label's values.
+
 Source: kubernetes 1.35, plugins/podtopologyspread/{common,plugin}.go, plugins/helper/spread.go.
 """
 
@@ -111,6 +114,7 @@ def constraints_of(
     constraints = [constraint for constraint in defaults if constraint.when_unsatisfiable == action]
     selector = default_selector(cycle.cluster, pod) if constraints else Selector()
     if not selector.requirements and not selector.selects_nothing:
+        # The Pod has no Service or owner, so there are no Pods to spread it among.
         return ()
     return tuple(
         read_constraint(constraint, pod.labels, release)._replace(selector=selector)
@@ -163,6 +167,7 @@ def _compute_default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
     if owner_object is None or owner is None:
         return _selector_from_labels(labels)
     if owner.kind == "ReplicationController":
+        # Like a Service, it has plain labels as its selector.
         return _selector_from_labels({**labels, **owner_object.spec.selector})
     if owner.kind not in {"ReplicaSet", "StatefulSet"} or not owner.api_version.startswith("apps/"):
         return _selector_from_labels(labels)

@@ -37,6 +37,7 @@ NOT_IN_BORG = (
     "taints",
     "unschedulable",
 )
+"""The fields in the spec of a Pod or node that Borg's model ignores."""
 
 
 def read_inputs(
@@ -97,6 +98,7 @@ def _fill_in_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObjec
     """Fill in the priority of a Pod or of a template, as admission does, so that views show it."""
     document = item.document()
     spec = document.get("spec", {})
+    # `spec` is part of `document`, so the update below changes the document, too.
     spec = spec.get("template", {}).get("spec", spec)
     default = next(
         (priority_class.name for priority_class in classes if priority_class.global_default), ""
@@ -124,6 +126,7 @@ def read_cell(
     if any(isinstance(item, Node) for _, item in timed_objects):
         raise RunError("a node is among the arrivals, but Borg needs all machines at the start")
     inputs = inputs_from_objects(initial_objects, timed_objects)
+    # Each part pairs a job with the manifest (`document`) of its Pod.
     parts = inputs.parts
     specs = [
         document.get("spec", {})

@@ -68,6 +68,7 @@ def diagnose_pod(
         return _explain_node_failure(pod, node.failure, is_listed=is_listed)
     if pod.metadata.deletion_timestamp:
         return None
+    # A Pod that only waits for its probe is fine so far, so a wrong port is reported first.
     probe = state.waiting.get(pod.metadata.uid) if runs_steadily(pod) else None
     if not is_ready(pod) and not probe:
         return _explain_unready(pod) if pod.spec.node_name else _explain_pending(pod)
@@ -91,7 +92,8 @@ def diagnose_selector(pod: Pod, service: Service, state: ClusterState) -> Cause 
         return _explain_selector_mismatch(pod, service)
     if pod not in find_overlooked_pods(service, state.pods, state.services.values()):
         return None  # a Pod that has just lost its label says nothing about the selector
-    requirement = "=".join(min(service.spec.selector.items() - pod.labels.items()))
+    unmet_requirements = service.spec.selector.items() - pod.labels.items()
+    requirement = "=".join(min(unmet_requirements))
     evidence = Words(
         f"{requirement} selects {selected_pod.name}, but not {pod.name}",
         f"{requirement} 选中了 {selected_pod.name}，却没有选中 {pod.name}",
@@ -106,7 +108,8 @@ def _explain_selector_mismatch(pod: Pod, service: Service) -> Cause:
             f"Service 在命名空间 {service.namespace} 中，而 Pod 在 {pod.namespace} 中",
         )
         return Cause(NO_MATCH, evidence, Words(f"in {pod.namespace}", f"在 {pod.namespace} 中"))
-    key, value = min(service.spec.selector.items() - pod.labels.items())
+    unmet_requirements = service.spec.selector.items() - pod.labels.items()
+    key, value = min(unmet_requirements)
     if key in pod.labels:
         keys = [key]
     else:
@@ -121,6 +124,7 @@ def _explain_selector_mismatch(pod: Pod, service: Service) -> Cause:
         wanted=f"{key}={value}",
         has=pod_labels or Words("no labels", "空的"),
     )
+    # The Pod's box has no room for a prefix such as app.kubernetes.io/.
     name = key.rpartition("/")[2]
     if key in pod.labels:
         short_key = name if name == key else f"…{name}"
@@ -176,7 +180,9 @@ def _explain_unready(pod: Pod) -> Cause:
 
 
 def diagnose_port(pod: Pod, port: ServicePort, listening: tuple[int, ...]) -> Cause | None:
-    """Return why a Service's port misses a Pod that is `listening` on some ports, if known."""
+    """Return why a Service's port misses a Pod. `listening` has the ports on which the Pod really
+    listens. If it is empty, they are unknown, and the declared ports serve as a weaker clue.
+    """
     target = find_port(pod, port)
     ports = [pod_port for container in containers_of(pod) for pod_port in container.ports]
     protocols = [

@@ -1,4 +1,9 @@
-"""The animation of one Service in a cluster. Every request is counted, and a few are drawn."""
+"""The animation of one Service in a cluster. Every request is counted, and a few are drawn.
+
+*Requests* come from the simulator's built-in clients, and *calls* from the user's own Pods. A
+*moment* is a step with its picture, a `Routing`; a *flight* is a connection drawn as a moving dot.
+A `Point` is a moment with a caption, at which the film may pause. A *line* is a command or a fault.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +50,7 @@ OUTCOMES = {
     "no rule": "dropped",
     "no local endpoints": "dropped",
 }
+"""A request's failure, or "" for none → its outcome in the picture. Any other failure is `lost`."""
 CHANGES = {
     "EndpointSlice": EVENTS["endpoints_changed"],
     "synced": Words("kube-proxy writes new rules.", "kube-proxy 写入新规则。"),
@@ -78,16 +84,20 @@ class _SnapshotReader:
         self.counts: Counter[tuple[str, str, str]] = Counter()
         """Client's node, Pod's address and failure → the number of such requests."""
         self.pods: dict[str, PodFacts] = {}
+        """Address → the last Pod that had it, even if that Pod has been deleted."""
         self.causes: dict[int, Cause | None] = {}
+        """Index of a step → the main reason why the Service fails at that step."""
         self.failures: dict[int, Counter[str]] = {}
         """Index of a step → the failures until then."""
 
     def read(
         self, snapshots: Sequence[Snapshot], service: Service, node: str, port: int
     ) -> list[Moment]:
-        """Return the snapshots that change the picture, and the lines of the script."""
+        """Return the snapshots that change the picture, and the lines of the script. This also
+        fills `causes` and `failures`.
+        """
         moments: list[Moment] = []
-        _, _, counted_until = snapshots[0]
+        _, _, counted_until = snapshots[0]  # the number of requests that are accounted for
         failures: Counter[str] = Counter()
         previous: Diagnosis | None = None
         for step, state, request_count in snapshots:
@@ -142,6 +152,7 @@ class _SnapshotReader:
         return (_make_connection(number, call, routing),)
 
     def _add_deleted_pods(self, routing: Routing) -> Routing:
+        """Give dead endpoints their Pods' names, and keep rows for deleted Pods with counts."""
         present_ips = {address_of(pod.endpoint) for pod in routing.pods}
         self.pods |= {address_of(pod.endpoint): pod for pod in routing.pods if pod.node}
         pods = []
@@ -161,6 +172,7 @@ class _SnapshotReader:
         return routing._replace(pods=tuple(pods))
 
     def _add_counts(self, routing: Routing) -> Routing:
+        """Add the connections so far, and mark the origins without traffic as `silent`."""
         if not self.calls and not any(request.is_counted for request in self.requests.values()):
             return routing
         # A Pod keeps its counts when the targetPort changes.
@@ -335,7 +347,7 @@ def _iter_event_points(moments: Sequence[Moment], reader: _SnapshotReader) -> It
             is_fault = step.kind == "fault"
             line = fault_mark(step)[1] if is_fault else fit(step.detail.text, _MAX_COMMAND_WIDTH)
             yield Point(index, "line", say("**{line}**", "**{line}**", line=line), verb)
-        elif step.kind == "answer":
+        elif step.kind == "answer":  # the error message of a command
             error = fit(str(step.detail.problem), _MAX_ERROR_WIDTH)
             caption = say("**The command fails:** {why}", "**命令失败：** {why}", why=error)
             yield Point(index, "outcome", caption)
@@ -361,6 +373,7 @@ def _iter_state_points(moments: Sequence[Moment], reader: _SnapshotReader) -> It
     ]
     last_index = len(moments) - 1
     yield Point(0, "opening", texts[0])
+    # Consecutive moments with the same text are one state.
     for text, group in groupby(range(last_index), key=texts.__getitem__):
         indices = list(group)
         start_us = moments[indices[0]].step.time_us

@@ -1,4 +1,8 @@
-"""Reads one moment of the picture of a Service from the state of a whole cluster."""
+"""Reads one moment of the picture of a Service from the state of a whole cluster.
+
+An `index` selects one of the Service's ports. An endpoint is *listed* if an EndpointSlice has it.
+The *intended* Pods are those that the Service selects, or was probably meant to select.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +109,7 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
         others=tuple(other_nodes),
     )
     routing, cause = _add_pods(routing, state, service, index)
+    # A problem of the whole Service takes precedence over that of a Pod.
     stopped_nodes = [
         name for name in rules if rules[name].is_stale and not state.nodes[name].has_proxy
     ]
@@ -147,6 +152,7 @@ def _read_slices(state: ClusterState, facts: ServiceFacts, node: NodeState) -> d
         return {
             backend.text: listed_state(backend) for backend in _find_backends(state, facts, node)
         }
+    # A Service without ports has no backends, but its slices still list addresses.
     return {
         endpoint.addresses[0]: "not ready" if endpoint.conditions.ready is False else "ready"
         for endpoint_slice in _find_slices(state, facts)
@@ -155,6 +161,7 @@ def _read_slices(state: ClusterState, facts: ServiceFacts, node: NodeState) -> d
 
 
 def _read_rules(state: ClusterState, facts: ServiceFacts, node: NodeState) -> Rules:
+    """Return a node's rules. They are stale if the EndpointSlices would now give other rules."""
     backends = _find_backends(state, facts, node)
     route = node.routes.get((facts.cluster_ip, facts.port, facts.protocol))
     if route is None:
@@ -187,6 +194,7 @@ def _add_pods(routing: Routing, state: ClusterState, service: Service, index: in
     causes = []
     for endpoint, pod in sorted(pod_by_endpoint.items()):
         if pod is None:
+            # Without a selector, endpoints are written by hand, and need not be Pods.
             condition: State = (
                 "dead" if service.spec.selector else routing.listed.get(endpoint, "dead")
             )

@@ -1,6 +1,10 @@
 """A packet's path through a node, drawn large enough for the last row of a lecture hall: which rule
 chooses the endpoint, and which Pod responds.
 
+The steps have these kinds, in this order: `ask` (the client sends), `rules` (they appear), `pass`
+(a rule does not match), `choose` (one matches), `arrive` and `answer`; or `stop` for a failure.
+`rules_passed` counts the rules before the current one, so it ends as the chosen rule's index.
+
 Left out: the chains before and after the choice, which the detailed film shows.
 """
 
@@ -41,7 +45,7 @@ from k8sedu.stage.scenes.shapes import Shape
 
 STEP_US = 1_000_000
 CHOICE = re.compile(r'-> (\S+?)"')
-"""The endpoint in the comment of the iptables rule that chooses this endpoint."""
+"""The endpoint in the comment of the rule that chooses it: "default/web -> 10.244.1.3:8080"."""
 SHARE = re.compile(r"--probability ([\d.]+)")
 
 _CLIENT_HEIGHT = 112
@@ -160,7 +164,9 @@ def walk_lecture(
 
 
 def _is_virtual(walk: Walk, node: Any) -> bool:
-    """IPVS mode gives each ClusterIP to an interface of the node, so the node does have it."""
+    """Return whether the packet is for a ClusterIP that no machine has. In IPVS mode it never is,
+    because that mode assigns each ClusterIP to an interface of the node.
+    """
     ports = node.tracker.ports.values() if node is not None and walk.mode != "ipvs" else ()
     return any(port.cluster_ip == walk.packet.destination for port in ports)
 
@@ -177,6 +183,9 @@ def _list_choices(walk: Walk, node: Any) -> tuple[Choice, ...]:
 
 
 def _read_choices_from_rules(choice_steps: list[Step], walk: Walk, node: Any) -> Iterator[Choice]:
+    """Yield the endpoints of a Service's chain. The walk ends at the matching rule, so the later
+    rules come from the node.
+    """
     first_step = choice_steps[0]
     visit = Visit(
         first_step.table, first_step.chain, first_step.hook, [Row(0, step) for step in choice_steps]
@@ -190,11 +199,13 @@ def _read_choices_from_rules(choice_steps: list[Step], walk: Walk, node: Any) ->
         if match is None or "--rcheck" in text:  # --rcheck marks a rule for session affinity
             continue
         share = SHARE.search(text)
+        # The last rule has no probability, because it takes all remaining packets.
         one_in = round(1 / float(share[1])) if share and float(share[1]) else 0
         shares[match[1]] = (
             Words(f"1 in {one_in}", f"取 1/{one_in}") if one_in else Words("the rest", "其余全部")
         )
     if walk.endpoint and walk.endpoint not in shares:
+        # Only a rule for session affinity has named this endpoint.
         shares[walk.endpoint] = Words("known", "已记住")
     sole_label = Words("every packet", "每个数据包")
     for endpoint, label in shares.items():

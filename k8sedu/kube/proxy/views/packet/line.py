@@ -28,6 +28,7 @@ class Station(NamedTuple):
     number: int
     """Number of the first step at this place; -1 for the client at the start."""
     is_back: bool
+    """Whether it is on the reply's path, whose steps are numbered from 0 again."""
 
 
 def stations(walk: Walk) -> Iterator[Station]:
@@ -50,6 +51,7 @@ def _iter_hook_starts(steps: Sequence[Step]) -> Iterator[tuple[str | Words, int]
     for number, step in enumerate(steps):
         if step.hook != previous_hook:
             previous_hook = step.hook
+            # Steps in the kube-proxy process have no hook.
             yield step.hook or Words("program", "程序"), number
 
 
@@ -82,8 +84,11 @@ def draw_progress_line(moment: Moment, path: Sequence[Station]) -> Iterator[Shap
 
 
 def _is_reached(moment: Moment, number: int, *, is_back: bool) -> bool:
+    """Return whether the packet has reached the station with this `number` and `is_back`."""
     if moment.kind == "ask":
+        # Before the first step, only the client is reached.
         return number < 0
     if moment.is_back:
+        # The reply comes after all stations of the request.
         return not is_back or number <= moment.number
     return not is_back and (number <= moment.number)

@@ -5,6 +5,9 @@ Each row is a rule. Rules that do not match are dimmed and crossed out, matching
 and rules that are no longer checked are dashed. Below the chains are the original and the current
 addresses, and the number of checks. The line at the bottom is the whole path of the request and its
 reply.
+
+`row.number` and `moment.number` are indices into the steps of one direction, so a row has been
+checked if its number is at most the moment's. `is_back` marks the direction of the reply.
 """
 
 from __future__ import annotations
@@ -79,6 +82,7 @@ class WalkContext(NamedTuple):
     backends: tuple[Any, ...]
     stations: tuple[Station, ...]
     rules: int
+    """The number of rules on the node; 0 if the node is unknown."""
     dead: frozenset[str] = frozenset()
     """The endpoints of dead Pods."""
 
@@ -202,7 +206,7 @@ def _draw_node(moment: Moment, context: WalkContext) -> Iterator[Shape]:
     y = geometry.NODE_TITLE_Y
     rows = [TextRow("name", title, y, left=geometry.NODE_PADDING, weight=600)]
     if context.rules:
-        rules = f"{context.rules:,}".replace(",", "\u202f")
+        rules = f"{context.rules:,}".replace(",", "\N{NARROW NO-BREAK SPACE}")
         summary = Words(
             f"{context.walk.mode}, {rules} {inflect(context.rules, 'rule')}",
             f"{context.walk.mode}，{rules} 条规则",
@@ -243,7 +247,7 @@ def _draw_chains(moment: Moment) -> Iterator[Shape]:
                 moment,
             )
             line += 1
-        if visit.rests:
+        if visit.rests:  # there are rules after the match, and room to mention them
             is_checked = visit.rows[-1].number <= moment.number
             note = _describe_remaining_rules(spot, is_checked=is_checked)
             note_y = y + CHAIN_TITLE_HEIGHT + RULE_ROW_HEIGHT * line
@@ -415,7 +419,7 @@ def _draw_jump_arrow(
     key: str, source: _RowPosition, target: _RowPosition, role: str
 ) -> Iterator[Shape]:
     """Draw an arrow between two rules: a loop on the right, or a curve to the other column."""
-    direction = 1 if target.column > source.column else -1
+    direction = 1 if target.column > source.column else -1  # the head points right (1) or left
     start_x = source.left if target.column < source.column else source.left + RULE_WIDTH
     target_edge = target.left if direction > 0 else target.left + RULE_WIDTH
     end_x = target_edge - geometry.ARROW_END_GAP * direction
@@ -465,6 +469,7 @@ def _locate_packet(moment: Moment, context: WalkContext) -> tuple[float, float]:
         return PODS_X - geometry.PACKET_BEFORE_POD, y
     if moment.kind == "end" and moment.is_back:
         return CLIENT.x + CLIENT.w + geometry.PACKET_BESIDE_CLIENT, CLIENT.y + CLIENT.h / 2
+    # The end has no step of its own: a packet that was stopped stays at the last rule.
     number = moment.number if moment.step is not None else moment.number - 1
     row = _locate_row(moment, number)
     if row is None:

@@ -13,15 +13,18 @@ Period = tuple[int, int]
 
 def describe_band(state: Words, band: Period, period: Period) -> Iterator[Fact]:
     """Describe the part of a band that is inside the chart's period, if any."""
-    start_us = max(band[0], period[0])
-    end_us = min(band[1], period[1])
+    band_start_us, band_end_us = band
+    chart_start_us, chart_end_us = period
+    start_us = max(band_start_us, chart_start_us)
+    end_us = min(band_end_us, chart_end_us)
     if start_us < end_us:
         yield Fact(_add_times(state, start_us, end_us))
 
 
 def describe_markers(outcome: Words, times_us: Sequence[int], period: Period) -> Iterator[Fact]:
     """Count the connections with one outcome inside the chart's period, if any."""
-    if visible_times_us := [time_us for time_us in times_us if period[0] <= time_us <= period[1]]:
+    start_us, end_us = period
+    if visible_times_us := [time_us for time_us in times_us if start_us <= time_us <= end_us]:
         count = Words(
             plural(len(visible_times_us), "connection"), f"有 {len(visible_times_us)} 个连接"
         )

@@ -3,6 +3,9 @@
 In the model, a connection arrives at the instant at which it is opened. To make it visible, its dot
 leaves a little earlier and arrives at that instant, so every count agrees with the run. A dot never
 leaves before the node's last sync, because it must pass the rule that really chose its Pod.
+
+A node has `inside` rules for the ClusterIP, and `outside` rules for the NodePort. A row of a
+frame's `slice` has an endpoint's IP address, and whether it is ready, serving and terminating.
 """
 
 from __future__ import annotations
@@ -101,9 +104,9 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
 
 def _insert_script_lines(timeline: list[Moment], trace: Trace) -> None:
     """Give the step of each line of the script the detail `script_line`. A line without a step of
-    its own, such as `scale`, gets a moment before its effects.
+    its own, such as `scale`, gets a moment before its effects. The timeline is changed in place.
     """
-    index = 1
+    index = 1  # the opening moment stays first
     for line in read_faults(trace.parameters.plan, SYSTEM):
         text = FAULTS[line.kind].words(line)
         index = bisect_left(timeline, line.at_us, index, key=lambda moment: moment.step.time_us)
@@ -129,6 +132,7 @@ def cut_moments(
     end_us = last_us if end_ms is None else min(round(1_000 * end_ms), last_us)
     start_us = min(round(1_000 * (start_ms or 0)), end_us)
     past = [timeline[0], *(moment for moment in timeline[1:] if moment.step.time_us <= end_us)]
+    # The search starts at 1, so that there is always an earlier moment to serve as the beginning.
     first_index = bisect_left(past, start_us, 1, key=lambda moment: moment.step.time_us)
 
     def make_boundary(moment: Moment, kind: str, time_us: int) -> Moment:
@@ -157,6 +161,7 @@ def _choose_node(trace: Trace, node: str | None) -> str:
 
 
 def _looks_different(current: Routing, previous: Routing) -> bool:
+    """Compare two pictures, ignoring what they highlight for only one step."""
     return current._replace(acting="", ended=None) != previous._replace(acting="", ended=None)
 
 
@@ -197,14 +202,16 @@ class _RunReader:
             self.silent += ("outside",)
         self.first_ips = {pod.ip for pod in frame_of(trace[0]).pods.values()}
         self.pods: dict[str, PodFacts] = {}
+        """Endpoint → its Pod, for every Pod so far, including dead ones."""
         self.counts: Counter[Count] = Counter()
         self.sent: Counter[str] = Counter()
         self.lost: Counter[str] = Counter()
-        self.balanced: dict[str, tuple[str, ...]] = {}
+        self.ready_at_last_sync: dict[str, tuple[str, ...]] = {}
         """Node → the endpoints that were ready at its last sync."""
         self.synced: dict[str, Frozen] = {}
         """Node → the detail of its last sync."""
         self.state: Routing | None = None
+        """The latest picture, without its counts. Requests do not change it."""
 
     def read(self, step: Step) -> Routing:
         """Return the picture after the next step."""
@@ -259,7 +266,7 @@ class _RunReader:
         }
         if step.kind == "synced":
             ready = (endpoint for endpoint, state in slice_states.items() if state == "ready")
-            self.balanced[step.actor] = tuple(sorted(ready))
+            self.ready_at_last_sync[step.actor] = tuple(sorted(ready))
             self.synced[step.actor] = step.detail
         return self._build_routing(frame, slice_states)
 
@@ -298,6 +305,9 @@ class _RunReader:
     def _read_rules(
         self, frame: ServiceFrame, node: str, slice_states: Mapping[str, State]
     ) -> Rules:
+        """Reconstruct a node's rules. They are stale if they differ from the desired ones, which
+        the current EndpointSlice would give.
+        """
         in_rules = tuple(frame.nodes[node].known)
         is_local = self.service.is_internal_local
         desired_inside = self._find_usable_endpoints(frame, node if is_local else None)
@@ -330,7 +340,7 @@ class _RunReader:
             is_exact = not is_local and not any(
                 slice_states.get(endpoint) == "terminating" for endpoint in in_rules
             )
-            inside = in_rules if is_exact else self.balanced.get(node, ())
+            inside = in_rules if is_exact else self.ready_at_last_sync.get(node, ())
             outside = inside if self.service.node_port else ()
             is_stale = set(inside) != ready
         return Rules(self.mode, inside, outside, self.scheduler, is_stale)
@@ -342,6 +352,7 @@ class _RunReader:
         ready = {key for key, (_, is_ready, _, _) in eligible.items() if is_ready}
         if ready:
             return ready
+        # Without a ready endpoint, kube-proxy falls back to terminating ones that still serve.
         return {
             key for key, (_, _, serving, terminating) in eligible.items() if serving and terminating
         }
@@ -403,6 +414,7 @@ def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Mom
             if connection.origin == "outside"
             else parameters.requests_per_s
         )
+        # A dot travels for as long as its client takes to open DOTS_IN_FLIGHT connections.
         flight_us = min(DOTS_IN_FLIGHT * 1_000_000 // rate, LONGEST_FLIGHT_US)
         from_us = max(step.time_us - flight_us, timeline[last_sync_index].step.time_us)
         # Add the flight to each earlier moment that it overlaps.

@@ -1,5 +1,8 @@
 """The story of a Service's run: each line of its script, a change on its way from the Pod through
 the EndpointSlice to each node, the lost connections, and how the run ended.
+
+A `Point` is a candidate for a slide: the index of a moment (`place`), a role, a caption and a
+topic. `choose_steps` selects among the candidates.
 """
 
 from __future__ import annotations
@@ -148,11 +151,12 @@ def _write_ending(moments: Sequence[Moment]) -> Words:
 
 
 def _describe_outage(moments: Sequence[Moment]) -> Words | None:
-    """Return whether nodes that had no endpoint have recovered, if the run shows it."""
+    """Describe whether nodes that had no endpoint have recovered; None if the run does not tell."""
     routing = moments[-1].routing
     requests = [step for step, _ in moments if step.kind == "request"]
     failures = [step for step in requests if step.detail.outcome != "answered"]
     if all(step.detail.outcome == "lost" for step in failures):
+        # A lost connection did find an endpoint, although a dead one.
         return None
     serving_nodes = {pod.node for pod in routing.pods if pod.state == "ready"}
     internal_requests = [step.detail for step in requests if step.detail.client != "outside"]

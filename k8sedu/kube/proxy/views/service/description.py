@@ -1,7 +1,8 @@
 """The picture of a Service in words: its objects, the rules, the Pods and the connections.
 
-The Pods that share a row in the picture share one here. Most steps change only a few counts, so the
-other rows are cached.
+The Pods that share a row in the picture (the *folded* Pods) share one here. Most steps change only
+a few counts, so the other rows are cached. The last argument of a `StateRow` or `Fact`, such as
+"rules", names the part of the picture that it describes.
 """
 
 from __future__ import annotations
@@ -125,6 +126,7 @@ def _describe_slice(
 ) -> StateRow:
     states = dict(slice_states)
     facts = [Fact(Words(plural(len(states), "endpoint"), f"{len(states)} 个端点"))]
+    # Each Pod with its own row is removed from `states`, which leaves the folded endpoints.
     for pod in pods:
         if pod.endpoint in states:
             state = STATES[states.pop(pod.endpoint)]

@@ -4,6 +4,9 @@ API objects are at the top, and traffic is below them. The client's node is on t
 are on the right, grouped by node. The EndpointSlice, the rules and the Pods list the same endpoints
 in the same order, so no two lines cross. If not all Pods fit, the three lists end with one row for
 the rest; a Pod that acts or is in trouble always keeps its own row.
+
+A *form* is a page, a slide or a phone. `Box.level` is the y of a box's center. Boxes stay one pixel
+away from the picture's edges, which leaves room for their outlines.
 """
 
 from __future__ import annotations
@@ -23,11 +26,13 @@ from k8sedu.stage.scenes.text_metrics import text_width
 FOLDED_KEY = "more"
 """The key of the rows that stand for all folded endpoints."""
 GROUP_HEAD = 21.0
+"""The room for a node's name above its group of Pods."""
 GROUP_GAP = 6.0
 POD_GAP = 4.0
 MIN_POD_HEIGHT = 36.0
 MAX_POD_HEIGHT = 56.0
 REST_HEIGHT = 22.0
+"""The height of the row for the folded Pods."""
 RULES_HEAD = 48.0
 STRIP_HEIGHT = 26.0
 """The height of the outside client, and of the row of other nodes."""
@@ -77,7 +82,7 @@ class Layout(NamedTuple):
     outside: Box | None
     others: Box | None
     most: int
-    """The number of rows in the EndpointSlice and in the rules."""
+    """The maximum number of rows in the EndpointSlice and in the rules."""
 
     @property
     def inbound(self) -> tuple[Point, ...]:
@@ -126,7 +131,7 @@ def right(box: Box) -> float:
 
 
 def choose_paper(staging: Staging) -> Form:
-    """Return the paper for a walkthrough. A slide makes room for DNS only while that is visible."""
+    """Return the form for a walkthrough. A slide makes room for DNS only while that is visible."""
     return SLIDE if staging.form.name == "slide" and "dns" not in staging.parts else staging.form
 
 
@@ -252,6 +257,7 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
 def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
     """Return the Pods that get rows of their own, sorted by node with the client's node first."""
     ranked = _rank_pods(routing)
+    # If not all Pods fit, the last row is needed for the folded ones.
     count = len(ranked) if len(ranked) <= layout.most else layout.most - 1
     if count < len(ranked) and len(_endpoints_with_losses(routing)) != 1:
         # The Pods that a rollout has replaced share one row, which has the sum of their losses.
@@ -290,6 +296,7 @@ def _endpoints_with_losses(routing: Routing) -> set[str]:
 
 
 def _is_long_gone(pod: PodFacts, routing: Routing) -> bool:
+    """Return whether a Pod is dead, and nothing in the picture refers to it any more."""
     is_referenced = pod.endpoint in routing.listed or pod.endpoint in routing.rules.endpoints
     return pod.state == "dead" and not is_referenced and pod.endpoint != routing.acting
 
@@ -310,6 +317,7 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
     )
 
     # Uneven load shows only if a Pod of each kind has a row: old and new, local and remote.
+    # Later entries overwrite earlier ones, so the reversed order keeps the first Pod of each kind.
     ready = (pod for pod in reversed(routing.pods) if pod.state == "ready")
     representatives = {
         (pod.is_new, pod.node == routing.node): pod.endpoint for pod in ready
@@ -325,6 +333,7 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
         if pod.endpoint == working_endpoint:
             return 2
         if pod.state == "dead":
+            # A dead Pod comes last, unless it explains all losses or is still in the EndpointSlice.
             return 4 if lost_at == {pod.endpoint} or pod.endpoint in routing.listed else 7
         if pod.state != "ready":
             return 3
@@ -336,6 +345,7 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
 
 
 def _compute_pod_height(visible: Sequence[PodFacts], area: Box, *, has_folded: bool) -> float:
+    """Divide among the Pods the height that their nodes and the row of folded Pods leave."""
     node_count = len({pod.node for pod in visible})
     free_height = area.h + GROUP_GAP - node_count * (GROUP_HEAD + GROUP_GAP + 1)
     if has_folded:
@@ -346,6 +356,7 @@ def _compute_pod_height(visible: Sequence[PodFacts], area: Box, *, has_folded: b
 def _place_pods(
     visible: Sequence[PodFacts], area: Box, *, has_folded: bool
 ) -> tuple[tuple[tuple[str, Box], ...], dict[str, Box]]:
+    """Return each node with its box, and the box of each Pod by its endpoint."""
     height = _compute_pod_height(visible, area, has_folded=has_folded)
     groups = [(node, list(pods)) for node, pods in groupby(visible, key=lambda pod: pod.node)]
     used_height = len(groups) * (GROUP_HEAD + GROUP_GAP + 1) + len(visible) * (height + POD_GAP)

@@ -45,6 +45,7 @@ class ServiceFacts(NamedTuple):
     is_internal_local: bool = False
     is_external_local: bool = False
     alias: str = ""
+    """The target of a Service of type ExternalName."""
     is_missing: bool = False
     """Whether it has been deleted, or has not been created yet."""
     publishes_unready: bool = False
@@ -120,6 +121,7 @@ class OtherNode(NamedTuple):
     name: str
     is_stale: bool
     sent: int | None
+    """The number of connections that its client has opened; None if they are not counted."""
     lost: int
     problem: Words | None = None
 
@@ -147,7 +149,9 @@ class Routing(NamedTuple):
     """The connection that has just ended. If it has failed, a cross shows where."""
     others: tuple[OtherNode, ...] = ()
     kept_open: str | None = None
-    """The endpoint of the client's long-lived connection; empty after it has broken."""
+    """The endpoint of the client's long-lived connection; empty after it has broken, and None if
+    the run has no such connections.
+    """
     acting: str = ""
     """What acts now: `service`, `dns`, `slice`, `rules`, an endpoint, or another node."""
     long_lived: tuple[str, ...] = ()
@@ -272,6 +276,7 @@ def connection_of(walk: Walk, number: int, origin: Origin, *, is_lost: bool = Fa
     if outcome == "delivered":
         outcome = "answered" if walk.is_answered and not is_lost else "lost"
     elif outcome == "unserved":
+        # No rule has translated the address, so no Pod gets the packet.
         outcome = "dropped"
     new_source = ""
     if walk.arrived is not None and walk.is_masqueraded:

@@ -1,4 +1,9 @@
-"""The left part of the picture of a Service: the clients, and the rules on the client's node."""
+"""The left part of the picture of a Service: the clients, and the rules on the client's node.
+
+A *mark* is the small symbol for a connection's origin, and a *chip* the small box of another node.
+The `inside` rules serve the ClusterIP, and the `outside` rules the NodePort. A count `sent` is None
+if the picture counts no connections from that client. `Box.level` is the y of a box's center.
+"""
 
 from __future__ import annotations
 
@@ -119,6 +124,7 @@ class RuleRow(NamedTuple):
     pod: str
     is_stale: bool
     size: int = 1
+    """The number of the ClusterIP's endpoints that this row stands for."""
     outside: int = 0
     """How many of its endpoints the NodePort uses."""
     note: str | Words = ""
@@ -396,6 +402,7 @@ def draw_rule_row(
     destination = _label_destination(row, form, labels, is_brief=is_split)
     room = box.w - RULE_PADDING - left
     if isinstance(destination, str) and widest(destination) > room:
+        # Abbreviate all endpoints together, so that their labels stay distinct.
         destination = label_names(rules.endpoints, room)[row.key]
     size = size if widest(destination, size) <= room else 13
     parts.append(
@@ -431,6 +438,7 @@ def choose_other_nodes(
 ) -> tuple[OtherNode, ...]:
     """Return the nodes that get a box of their own."""
     longest = max(widest(labels[node.name]) for node in nodes)
+    # Chips grow with long names. `BOLD` is the factor by which bold text is wider.
     pitch = MIN_CHIP_WIDTH + CHIP_GAP + BOLD * max(longest - SHORT_NAME, 0)
     capacity = int((box.w + CHIP_GAP) // pitch)
     if len(nodes) <= capacity:

@@ -1,6 +1,7 @@
 """The upper part of the picture of a Service: the Service, its EndpointSlice and its DNS record.
 
 These are records, so they are joined by thin blue arrows. No connection passes through them.
+On a slide, an endpoint is drawn as a *chip*, an icon with a name, instead of a row of the table.
 """
 
 from __future__ import annotations
@@ -174,7 +175,7 @@ def _draw_table(
         first_place = _FieldPlace(TABLE_X, VALUE_X, box.w - _RIGHT_PADDING, FIRST_ROW_Y)
         places = _place_column(first_place, len(fields))
     spare_rows = 0 if is_wide else TABLE_ROWS - len(fields)
-    shift = 0.0
+    shift = 0.0  # how far a selector with several lines pushes the later fields down
     for (name, value), (left, x, end, y) in zip(fields, places, strict=True):
         weight = 600 if name in {"selector", "ClusterIP"} and not is_wide else 400
         yield muted_text(f"service/{name}/name", left, y + shift, name)
@@ -210,7 +211,7 @@ def _break_selector(selector: str, line_widths: list[float]) -> list[str]:
     >>> _break_selector("app=recommendation-engine,tier=web", [170, 170, 170])
     ['app=', 'recommendation-engine,', 'tier=web']
     """
-    first, *pieces = re.split(r"(?<=[=,])", selector)
+    first, *pieces = re.split(r"(?<=[=,])", selector)  # each piece keeps its "=" or ","
     lines = [first]
     for piece in pieces:
         if (
@@ -231,6 +232,7 @@ def draw_slice_box(
     box = layout.slice
     parts = list(_draw_frame("slice", box, "EndpointSlice"))
     is_slide = layout.form.name == "slide"
+    # The positions of a slide's chips, and one more for the note about the folded endpoints.
     cells = [
         (PADDING + CHIP_PITCH * index, float(SINGLE_ROW_Y)) for index in range(len(entries) + 1)
     ]
@@ -258,8 +260,9 @@ def draw_slice_box(
 @lru_cache(maxsize=8)
 def _place_pod_column(labels: Labels) -> tuple[float, Labels]:
     """Return where the Pods' names begin, and their labels for the room after the addresses."""
-    addresses = {name: label for name, label in labels.items() if ":" in name}
+    addresses = {name: label for name, label in labels.items() if ":" in name}  # IP:PORT
     names = labels.keys() - addresses
+    # Only an abbreviated name has a tooltip. If there is none, the usual column is wide enough.
     if not addresses or not any(map(labels.tooltip, names)):
         return POD_X, labels
     left = min(2 * PADDING + max(map(text_width, addresses.values())), POD_X)
@@ -341,13 +344,14 @@ def _draw_selector_arrow(
     service: ServiceFacts, selected_count: int, layout: Layout
 ) -> Iterator[Shape]:
     count_text = Words(f"selects {plural(selected_count, 'Pod')}", f"选中 {selected_count} 个 Pod")
+    # A page has room for four lines with one term of the selector each; a slide has one line.
     max_splits = 3 if layout.form.name == "page" else 0
     terms: list[str | Words] = [
         *_strip_label_prefixes(service.selector or "").split(",", max_splits)
     ]
     if not service.selector:
         count_text = Words(plural(selected_count, "endpoint"), f"{selected_count} 个端点")
-    if service.selector == "":
+    if service.selector == "":  # None means that the selector is unknown
         terms = [Words("no selector", "没有选择算符")]
     source = layout.service
     target = layout.slice

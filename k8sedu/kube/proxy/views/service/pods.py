@@ -1,5 +1,8 @@
 """The right part of the picture of a Service: the Pods on their nodes, each with the number of
 connections that have reached it. The client's node is one area, with its own Pods inside it.
+
+A *mark* is the small symbol for a connection's origin. The *open count* is the number of a Pod's
+long-lived connections.
 """
 
 from __future__ import annotations
@@ -67,6 +70,7 @@ class Served(NamedTuple):
     answered: tuple[tuple[Origin, int], ...]
     lost: int
     long_lived: int | None = None
+    """The number of its open long-lived connections; None if no Pod has any."""
 
 
 @lru_cache(maxsize=64)
@@ -99,7 +103,9 @@ def draw_node_areas(
 
 
 def _trace_node_outline(layout: Layout, local_pods: Box | None) -> list[Point]:
-    """Return the corners of the client's node. It reaches over to its own Pods, if it has any."""
+    """Return the corners of the client's node, clockwise from the middle of its left edge. It
+    reaches over to its own Pods, if it has any.
+    """
     node = layout.node
     start = node.x, node.level
     corners = [(right(node), node.y), (right(node), bottom(node))]
@@ -127,7 +133,9 @@ def draw_pod_box(
     labels: Labels = NO_LABELS,
     is_stacked: bool = False,
 ) -> Group:
-    """Draw a Pod with its state and counts. `size` is the size of its name."""
+    """Draw a Pod with its state and counts. `size` is the size of its name. The counts are spread
+    over the right ends of its lines, or with `is_stacked` share a third line.
+    """
     name = f"pod/{pod.endpoint}"
     line_count = max(len(served.answered), 2) if box.w < MIN_WIDE_POD_WIDTH else 2
     line_ys = _place_lines(box, 3 if is_stacked else line_count)

@@ -4,6 +4,8 @@ Thin blue arrows join the API objects at the top. Thick lines carry connections 
 a client through the rules on its own node to a Pod. The parts remember their last drawings, so a
 frame shares everything that has not changed with the frame before.
 
+Pods without room for their own rows are *folded* into one row, whose key is `FOLDED_KEY`.
+
 Left out: the rules of the other nodes, which a row below the client's node only summarizes.
 """
 
@@ -51,7 +53,7 @@ def routing_scene(
 
     Args:
         routing: the moment.
-        form: the paper.
+        form: the format of the picture: page, slide or phone.
         pod_menu: in a lab, the function from a Pod to the name of its menu.
         rule_menu: the menu that each rule then has.
         direct: a Pod to which the client also connects without the Service.
@@ -159,7 +161,7 @@ def _list_rules(routing: Routing, rows: Rows) -> Iterator[routing_node.RuleRow]:
     rules = routing.rules
     for key, box in rows.rules.items():
         pod = routing.pod_at(key)
-        if pod is None:
+        if pod is None:  # the row for all folded endpoints
             count = sum(endpoint not in rows.pods for endpoint in rules.inside)
             row = routing_node.RuleRow(FOLDED_KEY, box, "", is_stale=False, size=count)
         else:

@@ -28,7 +28,10 @@ STEP_US = 1_000_000
 FLIGHT_STEPS = 5
 """The number of steps in which a dot travels from its client to its Pod."""
 ONE_BY_ONE = 9
+"""The number of connections at the start that each get a dot."""
 SAMPLES = 7
+"""The number of dots for all later connections."""
+# The names of the steps on the scrubber.
 POD = Words("Pod", "Pod")
 SLICE = Words("EndpointSlice", "EndpointSlice")
 RULES = Words("rules", "规则")
@@ -57,6 +60,7 @@ def animate_change(before: Routing, after: Routing, caption: Words) -> list[Beat
     changed_pods = [pod for pod in (*after.pods, *removed_pods) if pod not in before.pods]
     acting = changed_pods[0].endpoint if changed_pods else ""
     if before.listed == after.listed:
+        # The EndpointSlice stays the same, so one step shows the whole change.
         acting = acting or ("service" if before.service != after.service else "rules")
         return [Beat(after._replace(acting=acting), caption, POD if changed_pods else RULES)]
     pods_updated = before._replace(
@@ -125,6 +129,7 @@ def _animate_one_connection(
 ) -> Iterator[Beat]:
     (connection,) = connections
     service = start.service
+    # The dot travels during the three steps below: DNS, ClusterIP and rules.
     start = start._replace(flights=(Flight(connection, end_us - 3 * STEP_US, end_us),))
     dns_caption = Words(
         f"**DNS resolves {service.name} to {service.cluster_ip},** whichever Pods exist.",
@@ -154,7 +159,11 @@ def _animate_one_connection(
 def _animate_many_connections(
     start: Routing, connections: Sequence[Connection], end_us: int
 ) -> Iterator[Beat]:
-    """Start one dot per step. It stands for all connections since that of the previous dot."""
+    """Start one dot per step. It stands for all connections since that of the previous dot.
+
+    Dot i leaves in step i and arrives in step i + FLIGHT_STEPS. Connections are numbered from 1, so
+    a dot's number is also the count of connections up to that dot.
+    """
     dot_numbers = _sample_connections(len(connections))
     step_count = len(dot_numbers) + FLIGHT_STEPS - 1
     first_us = end_us - step_count * STEP_US
@@ -171,12 +180,12 @@ def _animate_many_connections(
     for step in range(step_count):
         last_arrival = None
         if step >= FLIGHT_STEPS:
-            counts = counts + tally_connections(
-                connections[arrived_count : dot_numbers[step - FLIGHT_STEPS]]
-            )
-            arrived_count = dot_numbers[step - FLIGHT_STEPS]
+            arriving_number = dot_numbers[step - FLIGHT_STEPS]
+            counts = counts + tally_connections(connections[arrived_count:arriving_number])
+            arrived_count = arriving_number
             last_arrival = connections[arrived_count - 1]
-        departed_count = dot_numbers[min(step, len(dot_numbers)) - 1] if step else 0
+        departed_dots = dot_numbers[:step]
+        departed_count = departed_dots[-1] if departed_dots else 0
         oldest_flight = max(step - FLIGHT_STEPS + 1, 0)
         in_flight = tuple(flights[oldest_flight : step + 1])
         departed = tuple(
@@ -185,7 +194,7 @@ def _animate_many_connections(
         routing = start._replace(
             counts=counts, flights=in_flight, departed=departed, ended=last_arrival
         )
-        is_skipping = departed_count > step
+        is_skipping = departed_count > step  # more than one connection per step
         if is_skipping:
             yield Beat(routing, SKIPPING, FAST)
         else:

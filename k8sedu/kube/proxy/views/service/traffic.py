@@ -2,6 +2,9 @@
 
 A dot passes below the boxes, so it never covers a rule. It enters the rules on the left and comes
 out at the rule that chose its Pod.
+
+A *stretch* is one straight segment of a line. Orange lines carry traffic to the ClusterIP, purple
+ones traffic to the NodePort, and a dashed red line belongs to a stale rule.
 """
 
 from __future__ import annotations
@@ -57,9 +60,11 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
         path = outbound(rule, rows.pods[key], layout)
         yield _draw_line(f"line#{key}", path, role, LINE_WIDTH)
         if is_split and role == "orange" and key in map(rows.key, routing.rules.outside):
+            # Both addresses use this rule, so the NodePort gets a second line beside the first.
             parallel_path = tuple((x, y + _PARALLEL_OFFSET) for x, y in path)
             yield _draw_line(f"line/outside#{key}", parallel_path, "purple", LINE_WIDTH)
     if is_split and not routing.rules.outside:
+        # This node has no Pod for the NodePort, so its line ends in a cross.
         x, y = layout.from_outside[-1]
         y += _DEAD_END_OFFSET
         yield Icon("line/outside/end", x, y, "cross", size=18, fill="text:vermillion", layer=6)
@@ -136,8 +141,8 @@ def _draw_dot(name: str, position: Point, connection: Connection, pod: str, mode
 def _draw_moving_dot(
     flight: Flight, to_rules: Polyline, to_pod: Polyline, pod: str, mode: str
 ) -> Group:
-    """Draw a dot that follows a line with corners. A ramp is straight, so each stretch is the ramp
-    of one group, and the groups are nested.
+    """Draw a dot that follows a line with corners. A `Ramp` animates only a straight move, so the
+    dot is wrapped in one group per stretch. The groups move in turn, and their offsets add up.
     """
     name = f"dot/{flight.connection.number}"
     inside_client = _extend_into_box(to_rules[1], to_rules[0])
@@ -150,6 +155,7 @@ def _draw_moving_dot(
     lengths = [math.dist(*stretch) for stretch in pairwise(path)]
     if to_pod:
         lengths[hidden_index] *= HIDDEN_TIME_SHARE
+    # Each stretch gets a share of the flight's time in proportion to its length.
     span_us = flight.until_us - flight.from_us
     shares = (distance / sum(lengths) for distance in accumulate(lengths, initial=0))
     times_us = [flight.from_us + round(span_us * share) for share in shares]

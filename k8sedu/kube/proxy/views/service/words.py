@@ -3,6 +3,9 @@ details of a rule and of a connection.
 
 A run records which endpoints have a rule, not the text of each rule. So the text is put together
 here from the proxy's own chain names, and a test compares it with what each mode writes.
+
+The `inside` rules serve the ClusterIP, and the `outside` rules the NodePort. An endpoint's `peers`
+are all endpoints among which the same chain chooses, including itself.
 """
 
 from __future__ import annotations
@@ -47,6 +50,7 @@ class ModeWords(NamedTuple):
     """What kube-proxy writes in one mode, and what then chooses a Pod."""
 
     box: Words
+    """The title of the box of rules."""
     writes: Words
     choice: Words
     why: Words
@@ -158,6 +162,7 @@ def _describe_steady_state(routing: Routing) -> Words:
         )
     endpoints = routing.rules.inside
     count = len(endpoints)
+    # Userspace mode ignores traffic policies.
     is_local = routing.service.is_internal_local and routing.rules.mode != "userspace"
     if not count and is_local and "ready" in routing.listed.values():
         return Words(
@@ -168,6 +173,7 @@ def _describe_steady_state(routing: Routing) -> Words:
         return Words("The Service has no ready endpoint", "Service 没有就绪的端点")
     if has_local_node_port(routing.rules, routing.service) and not is_local:
         return _describe_local_node_port(routing)
+    # Rules use terminating Pods only if none is ready, so the first endpoint stands for all.
     state = STATES[routing.listed.get(endpoints[0], "ready")]
     is_pod = any(pod.node for pod in routing.pods)
     noun = Words("Pod", " Pod") if is_pod else Words("endpoint", "端点")
@@ -259,7 +265,7 @@ def _explain_rule(endpoint: str, rules: Rules, service: ServiceFacts) -> Words:
         )
     peers = rules.inside if endpoint in rules.inside else rules.outside
     position = peers.index(endpoint) + 1
-    remaining = len(peers) - position + 1
+    remaining = len(peers) - position + 1  # this rule and the later ones
     if rules.mode != "iptables" or service.affinity_seconds:
         return Words(
             f"Endpoint {position} of {len(peers)}, in {rules.mode} mode:",
@@ -295,6 +301,7 @@ def rule_lines(endpoint: str, rules: Rules, service: ServiceFacts) -> Iterator[s
     elif rules.mode == "ipvs":
         address = socket_text(service.cluster_ip, service.port)
         server = address if is_inside else f"NODE_IP:{service.node_port}"
+        # For ipvsadm: add (-a) a real server (-r) with NAT (-m) and weight 1, for TCP (-t) or UDP.
         yield f"-a -{service.protocol[0].lower()} {server} -r {endpoint} -m -w 1"
 
 
@@ -303,6 +310,7 @@ def _format_iptables_rules(
 ) -> Iterator[str]:
     protocol = port.protocol.lower()
     target = endpoint_chain(str(port), protocol, endpoint)
+    # Shares of 1/3, 1/2 and then all that is left give three endpoints a third each.
     remaining = len(peers) - peers.index(endpoint)
     random_match = (
         f" -m statistic --mode random --probability {rule_probability(remaining)}"
