@@ -253,7 +253,11 @@ class PodLaboratory(Explorer):
         )
 
     def _choose_run_length_us(self) -> int:
-        return RUN_DISCONNECTED_US if _is_cut(self.trace[-1].frame) else RUN_AFTER_ACTION_US
+        return (
+            RUN_DISCONNECTED_US
+            if _is_node_disconnected(self.trace[-1].frame)
+            else RUN_AFTER_ACTION_US
+        )
 
     def _build_controls(self) -> Iterator[Control]:
         plan = self.history.done
@@ -330,12 +334,14 @@ def _click_to_command(action: str, shape: str) -> str:
 
 def _build_menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
     """Return the menus of all Pods and containers. The menu of a container includes its probes."""
-    kubelets = {"kubelet/out" if _is_cut(step.frame) else "kubelet" for step in trace}
-    menus = {name: actions for name, actions in CABLE_MENUS.items() if name in kubelets}
+    kubelet_menus = {
+        "kubelet/out" if _is_node_disconnected(step.frame) else "kubelet" for step in trace
+    }
+    menus = {name: actions for name, actions in CABLE_MENUS.items() if name in kubelet_menus}
     for pods in (step.frame.pods for step in trace if step.frame is not None):
-        for pod, picture in pods.items():
+        for pod, pod_state in pods.items():
             menus[f"house/{pod}"] = POD_MENU
-            for name, container in picture.containers.items():
+            for name, container in pod_state.containers.items():
                 break_actions = (
                     Action(
                         f"break {probe}", Words(f"break its {probe} probe", f"破坏 {probe} 探针")
@@ -346,7 +352,7 @@ def _build_menus(trace: Trace) -> Mapping[str, tuple[Action, ...]]:
     return menus
 
 
-def _is_cut(frame: Frozen | None) -> bool:
+def _is_node_disconnected(frame: Frozen | None) -> bool:
     return frame is not None and frame.node.is_cut
 
 
@@ -363,8 +369,8 @@ def _suggest_commands(trace: Trace) -> tuple[str, ...]:
     """Return lines that the input field suggests."""
     pods = (trace[0].frame or Frozen(pods=Frozen())).pods
     commands = ["get pods", "disconnect", "reconnect"]
-    for pod, picture in pods.items():
-        for name, container in picture.containers.items():
+    for pod, pod_state in pods.items():
+        for name, container in pod_state.containers.items():
             commands += [f"kill {pod}/{name}", f"fill {pod}/{name}", f"exec {pod}/{name} ls /"]
             commands += [f"break {pod}/{name} {probe}" for probe in container.probes]
         commands += [

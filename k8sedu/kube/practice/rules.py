@@ -79,10 +79,10 @@ def _check_traffic_restrictions(attempt: Attempt, *, policies: bool) -> Words | 
     return None
 
 
-def _check_programs(workloads: Collection[str], attempt: Attempt) -> Words | None:
-    specs = dict(_list_pod_specs(attempt.end))
+def _check_programs(exempt_workloads: Collection[str], attempt: Attempt) -> Words | None:
+    new_specs = dict(_list_pod_specs(attempt.end))
     for name, spec in _list_pod_specs(attempt.begin):
-        if not name.startswith(WORKLOADS) or name in workloads or name not in specs:
+        if not name.startswith(WORKLOADS) or name in exempt_workloads or name not in new_specs:
             continue
         # If the template names a misspelled image, the Pods that still run have the right one.
         pods = (
@@ -91,9 +91,10 @@ def _check_programs(workloads: Collection[str], attempt: Attempt) -> Words | Non
             if _find_top_owner(attempt.begin, pod) == name
         )
         old_specs = [spec, *(attempt.begin.get(pod, "spec") for pod in pods)]
-        programs = [_identify_program(old_spec["containers"][0]) for old_spec in old_specs]
+        old_programs = [_identify_program(old_spec["containers"][0]) for old_spec in old_specs]
         if not any(
-            _identify_program(container) in programs for container in specs[name]["containers"]
+            _identify_program(container) in old_programs
+            for container in new_specs[name]["containers"]
         ):
             return Words(
                 f"{name} now runs another image or command, so it no longer does its work.",
@@ -255,9 +256,9 @@ def _check_new_permissions(grantees: Collection[str], attempt: Attempt) -> Words
     return None
 
 
-def _check_nodes(nodes: Collection[str], attempt: Attempt) -> Words | None:
+def _check_nodes(exempt_nodes: Collection[str], attempt: Attempt) -> Words | None:
     for node in attempt.begin.frame.nodes:
-        if node in nodes:
+        if node in exempt_nodes:
             continue
         if f"Node {node}" not in attempt.end.objects:
             return Words(f"{node} was deleted.", f"{node} 被删掉了。")

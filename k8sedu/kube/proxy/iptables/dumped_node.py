@@ -258,9 +258,9 @@ def services_in(ruleset: Ruleset) -> Iterator[Service]:
     for table in ("nat", "filter"):
         lines = ruleset.tables.get(table, {}).get("KUBE-SERVICES", ())
         for match in filter(None, map(SERVICE_RULE.match, lines)):
-            ip, protocol, namespace, name, port, number = match.groups()
+            ip, protocol, namespace, name, port_name, number = match.groups()
             services.setdefault((namespace, name, ip), []).append(
-                {"name": port or "", "port": int(number), "protocol": protocol.upper()}
+                {"name": port_name or "", "port": int(number), "protocol": protocol.upper()}
             )
     for (namespace, name, ip), ports in services.items():
         yield Service.of(

@@ -353,10 +353,10 @@ def _make_owner_reference(owner: ApiObject) -> OwnerReference:
 
 def _create_daemon_pods(daemon_set: DaemonSet, nodes: Iterable[Node]) -> Iterator[Pod]:
     """Yield a Pod for each matching node."""
-    pattern = build_unassigned_daemon(daemon_set)
+    unassigned_pod = build_unassigned_daemon(daemon_set)
     make_pod = _make_pod_factory(daemon_set, daemon_set.spec.template)
     for node in nodes:
-        if fit(pattern, node).runs:
+        if fit(unassigned_pod, node).runs:
             pod = make_pod(f"{daemon_set.name}-{node.name}")
             spec = pod.spec.evolve(tolerations=tolerations_of(pod.spec))
             yield pod.evolve(spec=pin_spec_to_node(spec, node.name))

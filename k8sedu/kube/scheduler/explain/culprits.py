@@ -153,13 +153,15 @@ def _blame_affinity(
 
 def _blame_spread(pod: Pod, node: Node) -> Iterator[Culprit]:
     """Yield the topology keys that the node lacks, or else each strict constraint's maxSkew."""
-    strict = {
+    strict_keys_by_path = {
         f"spec.topologySpreadConstraints[{index}]": constraint.topology_key
         for index, constraint in enumerate(pod.spec.topology_spread_constraints)
         if constraint.when_unsatisfiable == "DoNotSchedule"
     }
-    unknown = [f"{path}.topologyKey" for path, key in strict.items() if key not in node.labels]
-    for field in unknown or [f"{path}.maxSkew" for path in strict]:
+    missing_key_fields = [
+        f"{path}.topologyKey" for path, key in strict_keys_by_path.items() if key not in node.labels
+    ]
+    for field in missing_key_fields or [f"{path}.maxSkew" for path in strict_keys_by_path]:
         yield Culprit(pod, field)
 
 

@@ -69,13 +69,13 @@ def diagnose_pod(
     if pod.metadata.deletion_timestamp:
         return None
     # A Pod that only waits for its probe is fine so far, so a wrong port is reported first.
-    probe = state.waiting.get(pod.metadata.uid) if runs_steadily(pod) else None
-    if not is_ready(pod) and not probe:
+    awaited_probe = state.waiting.get(pod.metadata.uid) if runs_steadily(pod) else None
+    if not is_ready(pod) and not awaited_probe:
         return _explain_unready(pod) if pod.spec.node_name else _explain_pending(pod)
     cause = diagnose_port(pod, port, state.ports.get(pod.metadata.uid, ())) if port else None
-    if cause or not probe:
+    if cause or not awaited_probe:
         return cause
-    kind, delay = probe
+    kind, delay = awaited_probe
     evidence = Words(
         f"{pod.name} is waiting for its {kind} probe (initialDelaySeconds: {delay})",
         f"{pod.name} 正在等待{PROBES[kind].zh}探针（initialDelaySeconds: {delay}）",

@@ -337,10 +337,10 @@ class _RunReader:
         if self.mode == "userspace":
             # The frame lists what the kernel modes would use. Userspace uses all ready endpoints.
             ready = {endpoint for endpoint, state in slice_states.items() if state == "ready"}
-            is_exact = not is_local and not any(
+            matches_kernel_modes = not is_local and not any(
                 slice_states.get(endpoint) == "terminating" for endpoint in in_rules
             )
-            inside = in_rules if is_exact else self.ready_at_last_sync.get(node, ())
+            inside = in_rules if matches_kernel_modes else self.ready_at_last_sync.get(node, ())
             outside = inside if self.service.node_port else ()
             is_stale = set(inside) != ready
         return Rules(self.mode, inside, outside, self.scheduler, is_stale)

@@ -57,8 +57,8 @@ def choose_story(moments: Sequence[Moment]) -> list[Point]:
 
 
 def _iter_story_points(moments: Sequence[Moment]) -> Iterator[Point]:
-    failures: set[tuple[str, str, str]] = set()
-    ends_us = {step.detail.ip: step.time_us for step, _ in moments if step.kind == "gone"}
+    reported_causes: set[tuple[str, str, str]] = set()
+    gone_us_by_ip = {step.detail.ip: step.time_us for step, _ in moments if step.kind == "gone"}
     for index, (step, routing) in enumerate(moments[1:], 1):
         role: Role = "detail"
         topic = step.kind
@@ -66,13 +66,13 @@ def _iter_story_points(moments: Sequence[Moment]) -> Iterator[Point]:
         if "script_line" in step.detail:
             role = "line"
             topic = step.detail.script_line.split()[0]
-            failures.clear()
+            reported_causes.clear()
         elif outcome != "answered" or step.kind == "connection_broken":
             # The picture counts the further failures with the same cause.
             cause = step.kind, outcome, step.detail.endpoint
-            if cause in failures:
+            if cause in reported_causes:
                 continue
-            failures.add(cause)
+            reported_causes.add(cause)
             role = "outcome"
             topic += outcome
         elif step.kind == "delete" or (step.kind == "synced" and step.actor == routing.node):
@@ -80,12 +80,12 @@ def _iter_story_points(moments: Sequence[Moment]) -> Iterator[Point]:
         elif step.kind not in EVENTS and step.kind not in FAULTS.index_by_step():
             continue
         caption = _write_caption(moments[index])
-        if step.kind == "delete" and step.detail.ip in ends_us:
+        if step.kind == "delete" and step.detail.ip in gone_us_by_ip:
             caption = say(
                 "{pod} is deleted, and stops answering {ms} ms later.",
                 "{pod} 被删除，{ms} ms 后停止响应。",
                 pod=step.actor,
-                ms=(ends_us[step.detail.ip] - step.time_us) // 1_000,
+                ms=(gone_us_by_ip[step.detail.ip] - step.time_us) // 1_000,
             )
         yield Point(index, role, caption, topic)
 

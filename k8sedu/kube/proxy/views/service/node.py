@@ -374,7 +374,7 @@ def draw_rule_row(
     parts: list[Shape] = [Rect(f"rule#{row.key}", 0, 0, box.w, box.h, r=5, fill=fill)]
     y = box.h / 2
     parts.append(Line(f"{name}/out", box.w, y, box.w + _STUB_LENGTH, y, stroke=stroke, width=3))
-    size = 15 if form == "slide" and box.h >= _MIN_HEIGHT_FOR_LARGE_TEXT else 13
+    font_size = 15 if form == "slide" and box.h >= _MIN_HEIGHT_FOR_LARGE_TEXT else 13
     share = row.note or share_of(row, rules, service)
     if row.is_stale:
         parts.append(Icon(f"{name}/stale", SIGN_X, y, "cross", size=14, fill="text:vermillion"))
@@ -382,12 +382,12 @@ def draw_rule_row(
         parts.append(draw_mark(f"{name}/outside", SIGN_X, y, "outside"))
     elif share:
         parts.append(
-            text(f"{name}/share", RULE_PADDING, y, share, SHARE_WIDTH, size=size, weight=600)
+            text(f"{name}/share", RULE_PADDING, y, share, SHARE_WIDTH, size=font_size, weight=600)
         )
     # `left` follows the end of what has been drawn; the destination gets the remaining room.
-    left = _SHARE_MARGINS + max(widest(share, size, weight=600), _MIN_SHARE_WIDTH)
-    is_split = has_local_node_port(rules, service)
-    if is_split and row.outside and not (row.is_stale or is_outside_only):
+    left = _SHARE_MARGINS + max(widest(share, font_size, weight=600), _MIN_SHARE_WIDTH)
+    is_node_port_local = has_local_node_port(rules, service)
+    if is_node_port_local and row.outside and not (row.is_stale or is_outside_only):
         parts.append(draw_mark(f"{name}/outside", left + RULE_PADDING, y, "outside", r=4.5))
         left += _MARK_TO_TEXT
         # The NodePort chooses among its own endpoints, so it has a share of its own.
@@ -399,14 +399,14 @@ def draw_rule_row(
                 text(f"{name}/outside/share", x, y, outside_share, SHARE_WIDTH, weight=600)
             )
             left += widest(outside_share, weight=600) + RULE_PADDING
-    destination = _label_destination(row, form, labels, is_brief=is_split)
+    destination = _label_destination(row, form, labels, is_brief=is_node_port_local)
     room = box.w - RULE_PADDING - left
     if isinstance(destination, str) and widest(destination) > room:
         # Abbreviate all endpoints together, so that their labels stay distinct.
         destination = label_names(rules.endpoints, room)[row.key]
-    size = size if widest(destination, size) <= room else 13
+    font_size = font_size if widest(destination, font_size) <= room else 13
     parts.append(
-        text(f"{name}/to", box.w - RULE_PADDING, y, destination, room, anchor="end", size=size)
+        text(f"{name}/to", box.w - RULE_PADDING, y, destination, room, anchor="end", size=font_size)
     )
     if row.key == FOLDED_KEY:
         return Group(name, box.x, box.y, tuple(parts), layer=4)

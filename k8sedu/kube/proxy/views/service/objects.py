@@ -176,23 +176,30 @@ def _draw_table(
         places = _place_column(first_place, len(fields))
     spare_rows = 0 if is_wide else TABLE_ROWS - len(fields)
     shift = 0.0  # how far a selector with several lines pushes the later fields down
-    for (name, value), (left, x, end, y) in zip(fields, places, strict=True):
+    for (name, value), (name_x, value_x, value_end, y) in zip(fields, places, strict=True):
         weight = 600 if name in {"selector", "ClusterIP"} and not is_wide else 400
-        yield muted_text(f"service/{name}/name", left, y + shift, name)
+        yield muted_text(f"service/{name}/name", name_x, y + shift, name)
         value_text: str | Words = _strip_label_prefixes(value) if isinstance(value, str) else value
         if (
             name == "selector"
             and isinstance(value_text, str)
-            and widest(value_text, weight=weight) > end - x
+            and widest(value_text, weight=weight) > value_end - value_x
         ):
             # Further lines have no name before them, so they may reach further left.
-            line_widths = [end - x, *[end - left] * spare_rows]
+            line_widths = [value_end - value_x, *[value_end - name_x] * spare_rows]
             for row, line in enumerate(_break_selector(value_text, line_widths)):
                 shift = ROW * row
-                start = min(x, end - text_width(line))
+                start = min(value_x, value_end - text_width(line))
                 yield body_text(f"service/selector{row or ''}", start, y + shift, line, label=value)
         else:
-            yield text(f"service/{name}", x, y + shift, value_text, end - x, weight=weight)
+            yield text(
+                f"service/{name}",
+                value_x,
+                y + shift,
+                value_text,
+                value_end - value_x,
+                weight=weight,
+            )
 
 
 def _place_column(first: _FieldPlace, count: int) -> list[_FieldPlace]:

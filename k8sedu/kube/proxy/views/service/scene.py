@@ -190,7 +190,7 @@ def _draw_pods(
     layout: Layout,
     menu: PodMenu | None,
 ) -> Iterator[Shape]:
-    size = 15 if layout.form.name == "slide" else 13
+    font_size = 15 if layout.form.name == "slide" else 13
     is_stacked = stacks_counts(routing, layout)
     for pod in rows.shown:
         box = rows.pods[pod.endpoint]
@@ -198,7 +198,7 @@ def _draw_pods(
             pod,
             counts_by_row[pod.endpoint],
             box,
-            size,
+            font_size,
             menu(pod) if menu else None,
             labels=routing.labels,
             is_stacked=is_stacked,

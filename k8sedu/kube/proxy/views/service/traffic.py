@@ -52,18 +52,18 @@ def draw_lines(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     yield _draw_line("line/client", layout.inbound, "orange", _CLIENT_LINE_WIDTH)
     if layout.outside is not None:
         yield _draw_line("line/outside", layout.from_outside, "purple", LINE_WIDTH)
-    is_split = has_local_node_port(routing.rules, routing.service)
+    is_node_port_local = has_local_node_port(routing.rules, routing.service)
     for key, rule in rows.rules.items():
         role = "orange" if key == FOLDED_KEY or key in routing.rules.inside else "purple"
         if routing.is_stale(key):
             role = "vermillion"
         path = outbound(rule, rows.pods[key], layout)
         yield _draw_line(f"line#{key}", path, role, LINE_WIDTH)
-        if is_split and role == "orange" and key in map(rows.key, routing.rules.outside):
+        if is_node_port_local and role == "orange" and key in map(rows.key, routing.rules.outside):
             # Both addresses use this rule, so the NodePort gets a second line beside the first.
             parallel_path = tuple((x, y + _PARALLEL_OFFSET) for x, y in path)
             yield _draw_line(f"line/outside#{key}", parallel_path, "purple", LINE_WIDTH)
-    if is_split and not routing.rules.outside:
+    if is_node_port_local and not routing.rules.outside:
         # This node has no Pod for the NodePort, so its line ends in a cross.
         x, y = layout.from_outside[-1]
         y += _DEAD_END_OFFSET

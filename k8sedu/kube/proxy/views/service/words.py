@@ -104,8 +104,8 @@ def choice_words(rules: Rules, service: ServiceFacts) -> Words:
 
 def is_even(rules: Rules, service: ServiceFacts) -> bool:
     """Return whether each endpoint gets an equal share of one client's connections."""
-    is_in_turn = rules.mode != "ipvs" or rules.scheduler in {"rr", "wrr"}
-    return is_in_turn and not service.affinity_seconds
+    is_uniform = rules.mode != "ipvs" or rules.scheduler in {"rr", "wrr"}
+    return is_uniform and not service.affinity_seconds
 
 
 # -- headline --------------------------------------------------------------------------------------
