@@ -39,6 +39,7 @@ DECIMAL_SUFFIX = {power: suffix for suffix, power in DECIMAL.items()}
 BINARY_SUFFIX = {power: suffix for suffix, power in BINARY.items()}
 
 _FORM = re.compile(r"([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[+-]?[0-9]*)")
+"""Splits `-1.5Gi` into its sign, whole digits, fraction digits and suffix (a unit or `e3`)."""
 _EXPONENT = re.compile(r"[eE][+-]?[0-9]+")
 
 
@@ -68,6 +69,7 @@ class Quantity:
     """The amount in nano-units."""
     format: Format
     _text: str
+    """The canonical text; empty until `__str__` has computed it."""
 
     def __new__(cls, text: str | int) -> Quantity:
         """Parse a quantity from a string, or create one from a whole number."""
@@ -97,6 +99,7 @@ class Quantity:
         return Quantity.of_nano(_divide_away_from_zero(self.nano, step) * step, self.format)
 
     def __add__(self, other: Quantity) -> Quantity:
+        # The result has the left operand's family of units, unless that operand is zero.
         return Quantity.of_nano(self.nano + other.nano, self.format if self.nano else other.format)
 
     def __sub__(self, other: Quantity) -> Quantity:
@@ -136,6 +139,8 @@ class Quantity:
 
 
 class _Parts(NamedTuple):
+    """The amount `sign * digits.fraction * base ** power`."""
+
     sign: int
     digits: str
     fraction: str
@@ -153,12 +158,14 @@ def parse(text: str) -> Quantity:
             large.
     """
     sign, digits, fraction, base, power, form = _split_quantity(text)
+    # Write the amount as a ratio of two integers, so that it is rounded only once.
     scaled_digits = int(digits + fraction or "0") * NANO
     numerator = scaled_digits * base ** max(power, 0)
     denominator = 10 ** len(fraction) * base ** max(-power, 0)
     nano = -(-numerator // denominator)  # rounded up
     if form == "BinarySI":
         nano = min(nano, MAX_BINARY_AMOUNT * NANO)
+        # Binary units cannot express an amount below 1.
         form = "DecimalSI" if 0 < nano < NANO else form
     return Quantity.of_nano(sign * nano, form)
 
@@ -216,6 +223,7 @@ def canonical(nano: int, form: Format) -> str:
         while not fraction and abs(units) >= 1024 and units % 1024 == 0:
             units = units // 1024
             power = power + 10
+        # Fractions, amounts below 1Ki and units beyond Ei fall back to the decimal form.
         if not fraction and abs(nano) >= 1024 * NANO and (not power or power in BINARY_SUFFIX):
             return f"{units}{BINARY_SUFFIX.get(power, '')}"
     return _format_decimal(nano, exponent_form=form == "DecimalExponent")

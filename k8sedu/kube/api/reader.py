@@ -3,6 +3,9 @@
 A manifest is checked as in kubectl and the API server, and all unknown kinds, versions and fields
 are reported at once. A dump has already passed an API server, possibly of a newer release than
 k8sedu knows, so it is always accepted.
+
+Here `is_wanted` marks objects that the user wants to create, as opposed to those of an existing
+cluster. An entry `is_exported` if it comes from a dump, and a *fault* is an error in a file.
 """
 
 from __future__ import annotations
@@ -69,6 +72,7 @@ class Reader:
         self.is_lenient = is_lenient
         self.schedules = schedules
         self.faults: list[K8sEduError] = []
+        """The errors in all texts so far; `report` raises them."""
         self.warnings: list[str] = []
         self.custom: Counter[str] = Counter()
         """Number of custom resources by kind."""
@@ -87,6 +91,7 @@ class Reader:
         count = 0
         earlier_fault_count = len(self.faults)
         try:
+            # `manifest.read` appends to both lists while it yields the objects.
             for entry in manifest.read(text, name, twice=duplicate_keys, faulty=object_errors):
                 self.faults += object_errors  # so that all errors follow the order of the file
                 object_errors.clear()

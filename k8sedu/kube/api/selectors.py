@@ -71,8 +71,8 @@ class Selector(NamedTuple):
     def matches(self, labels: Mapping[str, str]) -> bool:
         """Return whether the selector matches these labels."""
         # A plain loop, since this runs millions of times.
-        for key, test, values in self.requirements:
-            if not TESTS[test](labels.get(key), values):
+        for key, operator, values in self.requirements:
+            if not TESTS[operator](labels.get(key), values):
                 return False
         return not self.selects_nothing
 
@@ -209,7 +209,8 @@ def _convert_expression(expression: LabelSelectorRequirement) -> Requirement:
 
 # -- selectors on the command line -----------------------------------------------------------------
 
-_TOKEN = re.compile(r"\s*(?:(==|!=|[=!<>(),])|([^\s=!<>(),]+))")
+_TOKEN = re.compile(r"\s*(?:(?P<symbol>==|!=|[=!<>(),])|(?P<word>[^\s=!<>(),]+))")
+"""Matches a symbol such as `!=` or `(`, or a word such as `app` or `notin`."""
 UNREADABLE = "unable to parse requirement:"
 _SET_WORDS = {"in": "In", "notin": "NotIn"}
 
@@ -240,21 +241,23 @@ def parse(text: str) -> Selector:
 
 
 class _Tokens:
-    """The tokens of a selector."""
+    """The tokens of a selector. In a `server_message`, `{0}` stands for the unexpected token."""
 
     def __init__(self, text: str) -> None:
         self.text = text
         self._remaining: Iterator[re.Match[str]] = _TOKEN.finditer(text.rstrip())
         self.next = ""
+        """The token to be read next; empty at the end of the text."""
         self.is_word = False
         """True if the next token is a key or a value, and not an operator."""
         self.advance()
 
     def advance(self) -> str:
+        """Consume the next token, and return it."""
         current = self.next
         token = next(self._remaining, None)
-        self.next = (token[1] or token[2]) if token else ""
-        self.is_word = token is not None and token[2] is not None
+        self.next = (token["symbol"] or token["word"]) if token else ""
+        self.is_word = token is not None and token["word"] is not None
         return current
 
     def take(self, sign: str, *, expected: str, server_message: str) -> None:
@@ -284,6 +287,7 @@ def _parse_requirement(tokens: _Tokens) -> Requirement:
         return requirement(key, "Exists")
     sign = tokens.advance()
     if sign in EQUALITY:
+        # A label's value may be empty, as in `app=`.
         return requirement(key, sign, (tokens.advance() if tokens.is_word else "",))
     if sign in {">", "<"}:
         return requirement(
@@ -352,6 +356,7 @@ def parse_fields(text: str) -> tuple[FieldCondition, ...]:
 
 
 def _parse_field_condition(part: str, text: str) -> FieldCondition:
+    # A path, an operator and a value, as in `status.phase!=Failed`. A backslash escapes `=`.
     match = re.fullmatch(r"((?:[^=!\\]|\\.)+)(==|=|!=)((?:[^=\\]|\\.)*)", part)
     if match is None:
         message = (

@@ -20,8 +20,11 @@ SUFFIXES = {".yaml", ".yml", ".json"}
 CONTENT = re.compile(r"^[ \t]*(?!---[ \t\r]*$)[^\s#]", re.MULTILINE)
 """Matches a file that contains more than comments. In a folder, kubectl skips all other files."""
 TEXT = re.compile(r"\A\s*(\{|\Z)|\n|: ")
-"""Matches a string that is a manifest, and not its path."""
+"""Matches a string that is a manifest, and not its path: it is blank, begins with `{`, or contains
+a line break or `: `.
+"""
 MANIFEST = re.compile(r"\b(apiVersion|kind)\b", re.IGNORECASE)
+"""Matches a file that is meant as a manifest, unlike other YAML or JSON in the same folder."""
 
 
 class ObjectsError(K8sEduError, ValueError):

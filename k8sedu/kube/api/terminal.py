@@ -14,20 +14,31 @@ from __future__ import annotations
 import re
 
 ESCAPE_SEQUENCE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
+"""Matches a control sequence of a terminal, such as `ESC[31m` for red."""
 CHATTER = re.compile(
     r"""
-    [IWEF]\d{4}\ \d\d:\d\d:\d\d                                          # klog: W0312 12:00:00.123456   4711 warnings.go:70]
-    | ([Ww]arning|WARNING|WARN|INFO|NOTE|DEPRECATED)(:|\[)                # Warning: policy/v1beta1 PodSecurityPolicy is deprecated
-    | time="\d{4}-                                                       # what k3s and docker log
-    | (Flag\ --|Defaulted\ container|Switched\ to|Now\ using|Using\ |Found\ existing\ alias|Alias\ tip|Last\ login|Script\ started)
-    | (?!\s*[\w.-]+:\s) .* \b(kubectl|oc|k3s|microk8s|minikube|kind)\ .* \b(get|create|run|apply|describe|config|exec)\b   # the command
+    # klog: W0312 12:00:00.123456   4711 warnings.go:70]
+    [IWEF]\d{4}\ \d\d:\d\d:\d\d
+    # Warning: policy/v1beta1 PodSecurityPolicy is deprecated
+    | ([Ww]arning|WARNING|WARN|INFO|NOTE|DEPRECATED)(:|\[)
+    # A log line of k3s or docker: time="2026-03-12T12:00:00Z"
+    | time="\d{4}-
+    # Notices of kubectl, the shell and its plugins
+    | (Flag\ --|Defaulted\ container|Switched\ to|Now\ using|Using\ |Found\ existing\ alias
+       |Alias\ tip|Last\ login|Script\ started)
+    # A command such as `kubectl get pods`, unless it is the value of a YAML key
+    | (?!\s*[\w.-]+:\s) .* \b(kubectl|oc|k3s|microk8s|minikube|kind)\ .*
+      \b(get|create|run|apply|describe|config|exec)\b
+    # Other commands count only after a prompt: $ cat pod.yaml
     | .* [$#%>❯➜»]\ ?(sudo\ )?(cat|type|more|less|bat|Get-Content|ssh|k|kc)\ \S
     """,
     re.VERBOSE,
 )
+"""Matches a line that a terminal may show above the YAML."""
 PROMPT = re.compile(r"(\S*[@~\\/]\S*.*[$#%>]|[$%➜❯]|PS\ .*>|\^C)\s*")
-"""A line with a prompt, which is often the last line of text copied from a terminal."""
+"""Matches a line such as `me@host:~$`, `$` or `^C`, which often ends text from a terminal."""
 LONGEST_PROMPT = 500
+"""The number of characters at the end of a text that are searched for a prompt."""
 
 
 def strip_terminal_output(text: str) -> str:

@@ -18,6 +18,9 @@ from k8sedu.errors import K8sEduError
 EPOCH = "2026-01-01T00:00:00Z"
 """The date at which a simulation starts."""
 TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)")
+"""Matches a time in the API's format, such as `2026-03-01T09:15:02.25+08:00`. Groups 1 to 6 are the
+year to the second, 7 is the fraction of a second, and 8 is the zone.
+"""
 
 LENIENT_TIME = re.compile(
     r"(\d{4}-\d\d-\d\d)[ tT]+(\d\d:\d\d:\d\d(?:\.\d{1,9})?) ?(?:([zZ]|UTC)|([+-]\d\d):?(\d\d))?"
@@ -62,7 +65,7 @@ def to_text(now_ms: int) -> str:
 
 
 DAYS = ("Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed")
-"""The days of the week, starting with the day of `EPOCH`, a Thursday."""
+"""The days of the week. Both `EPOCH` and 1970-01-01 are Thursdays."""
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
@@ -158,6 +161,7 @@ def duration_text(ms: int) -> str:
 
 
 DURATION = re.compile(r"(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?)s)?(?:(\d+(?:\.\d+)?)ms)?")
+"""Matches `1h2m3.5s4ms`, in which each of the four parts is optional."""
 
 
 def duration_ms(text: str) -> int:
@@ -222,6 +226,7 @@ def age(since_ms: int) -> str:
     """
     seconds = int(since_ms / 1000)
     if seconds < 120:
+        # Clocks may differ slightly, so one second in the future still counts as now.
         return "<invalid>" if seconds < -1 else f"{max(seconds, 0)}s"
     for limit_s, unit_s, small_suffix, suffix, small_unit_s in AGES:
         if seconds < limit_s:

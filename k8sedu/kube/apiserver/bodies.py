@@ -42,7 +42,7 @@ def taken(
     *,
     kinds: Kinds,
 ) -> ApiObject:
-    """Return a request body as an object of its kind and namespace.
+    """Return the request body `found` as an object of its kind and namespace.
 
     If the body is an object instead of a document, it is parsed as well, since `evolve` accepts any
     value. Only the parts that the object shares with the stored one are known to be valid.
@@ -78,9 +78,8 @@ def taken(
     except (BadRequestError, InvalidError):
         if not isinstance(found, ApiObject):
             raise
-        api_object = read(
-            cls, plain(document)
-        )  # a part may have the right fields in a different class
+        # A part may have the right fields in a different class, so try again with plain data.
+        api_object = read(cls, plain(document))
     if namespace and cls.NAMESPACED and api_object.namespace != namespace:
         raise BadRequestError(WRONG_NAMESPACE)
     return api_object
@@ -109,6 +108,7 @@ def _to_document(api_object: ApiObject, stored: ApiObject | None) -> dict[str, A
         else to_plain_except_parsed(part)
         for name, part in parts.items()
     }
+    # New metadata becomes a mapping, so that the caller can fill in the namespace.
     metadata = parts.get("metadata")
     if isinstance(metadata, ObjectMeta) and metadata is not valid_parts.get("metadata"):
         document["metadata"] = {
@@ -168,7 +168,9 @@ server sorts them alphabetically.
 
 def describe_choice_error(error: ChoiceError) -> Problem:
     """Return the problem for a value that is not in its list of allowed values."""
+    # For access modes, the real server names the whole list instead of the item.
     field = error.path.removesuffix("[0]") if "accessModes" in error.path else error.path
+    # The last name in the path, without an index: `spec.policyTypes[1]` gives `policyTypes`.
     name = re.sub(r"\[\d+\]", "", field).rpartition(".")[2]
     return unsupported(field, error.met, ORDERS.get(name) or tuple(sorted(error.allowed)))
 

@@ -4,6 +4,8 @@ A rule belongs to one part of the schema, which it sees as `self`. A rule with `
 the new value with the stored one, so it is evaluated only for updates: `self == oldSelf` makes a
 field immutable. A rule that only a real server could evaluate is skipped with a warning.
 
+The path of the whole object is empty; errors print it as `<nil>`, as the real server does.
+
 Source: kubernetes, staging/src/k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel/
 validation.go and compilation.go.
 Left out: cost estimates.
@@ -156,6 +158,7 @@ def _evaluate_rule(rule: Rule, value: Any, old: Any, schema: Schema, path: str) 
     variables = {"self": to_cel_value(value, schema)}
     try:
         if compiled(expression).reads("oldSelf"):
+            # `Maybe` is CEL's optional value: a list with one item or none.
             stored = Maybe([] if old is None else [to_cel_value(old, schema)])
             if not stored and not rule.get("optionalOldSelf"):
                 return None
@@ -211,6 +214,7 @@ def wrong_rules(schema: Any, path: str, *, warn: Warn = _ignore_warning) -> Iter
     roots = [
         (version.get("schema") or {}).get("openAPIV3Schema") or {} for version in schema["versions"]
     ]
+    # If all versions have the same schema, errors are reported once, under `spec.validation`.
     is_shared = all(root == roots[0] for root in roots)
     for index, root in enumerate(roots[:1] if is_shared else roots):
         schema_field = "validation" if is_shared else f"versions[{index}].schema"
@@ -252,10 +256,9 @@ def _type_check_rule(
         if not (expression := rule.get(name)):
             continue
         try:
-            if checked_type(expression, {"self": self_type, "oldSelf": old_self_type}) not in (
-                expected_type,
-                DYN,
-            ):
+            actual_type = checked_type(expression, {"self": self_type, "oldSelf": old_self_type})
+            # DYN is a type that is known only at run time.
+            if actual_type not in (expected_type, DYN):
                 yield Problem(
                     f"{path}.{name}", f"Invalid value: {_format_rule(rule)}: {type_error}"
                 )

@@ -117,9 +117,11 @@ def mark_for_deletion(api_object: ObjectT, deletion: Deletion, *, now_ms: int) -
     ):
         return None
     meta = api_object.metadata
+    # An empty list of finalizers is left out, even if the manifest has spelled it out.
     if finalizers != meta.finalizers or (not finalizers and meta.gives("finalizers")):
         meta = meta.evolve(finalizers=finalizers) if finalizers else meta.without("finalizers")
     if not _shortens_grace_period(meta, grace_period_s):
+        # The object is already marked, and its deadline stays.
         has_changed = finalizers != api_object.metadata.finalizers
         return api_object.evolve(metadata=meta) if has_changed else api_object
     grace_start_ms = now_ms
@@ -192,6 +194,7 @@ def choose_grace_period_s(api_object: ApiObject, requested_s: int | None) -> int
     period_s = (
         api_object.spec.termination_grace_period_seconds if requested_s is None else requested_s
     )
+    # Kubernetes turns a negative period into the shortest one that does not force the deletion.
     return 1 if period_s < 0 else period_s
 
 
@@ -214,8 +217,8 @@ def _has_namespace_finalizer(api_object: ApiObject) -> bool:
 
 
 def _shortens_grace_period(meta: ObjectMeta, grace_period_s: int) -> bool:
-    """Return whether a delete shortens the remaining grace period. A later delete can only shorten
-    it.
+    """Return whether a delete sets a new deadline. The first one always does; a later one can only
+    shorten the grace period.
     """
     return not meta.deletion_timestamp or grace_period_s < (meta.deletion_grace_period_seconds or 0)
 

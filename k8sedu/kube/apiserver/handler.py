@@ -5,6 +5,9 @@ The real kubectl arrives here through `kube.rest`, which only translates HTTP. T
 lessons calls the handler directly. So both get the same answers. Controllers and kubelets need no
 permissions and send no text, so they use `ApiServer` itself.
 
+A request's `Place` is what its URL names: resource, namespace, name and subresource. A *trial* is a
+dry run. A *served* cluster runs in real time for real clients, unlike a simulated run.
+
 >>> from random import Random
 >>> from k8sedu.kube.apiserver import ApiServer
 >>> from k8sedu.kube.apiserver.handling.requests import Place
@@ -132,6 +135,7 @@ class Handler:
         self.authorize(request)
         request = parse(request)
         if place.resource.verbs == ("create",):
+            # Only reviews, such as TokenReview, can be created but never read.
             return Reply(self._handle_review(request, now_ms), is_created=True)
         if request.verb in {"get", "list", "watch"} or place.subresource in SESSIONS:
             return Reply(self._handle_read(request), deprecation(place))
@@ -178,6 +182,7 @@ class Handler:
         place = request.place
         resource = place.resource
         if MASTERS in user.groups:
+            # Administrators may do everything.
             return
         if request.verb == "patch":
             namespace = place.namespace if resource.namespaced else ""

@@ -7,6 +7,10 @@ the client sets `force`. Second, a field that a client no longer sends is remove
 another owner. Third, a client that updates the whole object, such as `kubectl scale` or an
 autoscaler, owns the fields that it has changed.
 
+`Fields` is a set of paths, each a tuple of steps as in `metadata.managedFields`. For example,
+`("f:spec", "f:containers", 'k:{"name":"web"}')` has two fields (`f:`) and a list item with its key
+(`k:`). A `Layout` says how the lists and mappings at a path are merged.
+
 Source: kubernetes documentation, "Server-Side Apply"; sigs.k8s.io/structured-merge-diff,
 merge/update.go.
 Left out: conversion of owned fields between versions.
@@ -42,6 +46,7 @@ class Manager(NamedTuple):
 
     name: str
     operation: str
+    """Apply for a server-side apply, and Update for any other write."""
     version: str
     fields: Fields
     time: str = ""
@@ -128,7 +133,8 @@ def track_update(
     An object without managers gets none until the first apply. `schema` is that of a custom
     resource.
     """
-    if old["metadata"].get("uid") and not managers_of(old):
+    is_stored = old["metadata"].get("uid")
+    if is_stored and not managers_of(old):
         return new
     if new.get("metadata", {}).get("managedFields") == [{}]:
         return replace_managers(new, ())  # a single empty entry removes all managers
@@ -216,6 +222,8 @@ def apply_server_side(
     previous_apply = next(
         (manager for manager in owners if manager.key == client.key), client._replace(time="")
     )
+    # Merge the document, and remove what the client has stopped sending. Any resulting change to
+    # another manager's field is a conflict.
     new = merge_applied(old, patch, layout)
     owned = applied_fields.union(*(manager.fields for manager in (*other_managers, *components)))
     for path in _list_abandoned_paths(previous_apply.fields, owned):
@@ -253,6 +261,7 @@ def _list_abandoned_paths(previously_applied: Fields, owned: Fields) -> list[tup
             is_field = step[0] == "f"  # as opposed to an item of a list
             if depth == len(path) or is_field:
                 candidates.add(path[:depth])
+    # Every object needs its metadata, even if no manager owns any of it.
     return sorted(candidates - owned_prefixes - {("f:metadata",)}, key=len)
 
 
@@ -372,6 +381,7 @@ def remove_field(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
         return {**document, name: remove_field(document[name], remaining_path, layout.field(name))}
     if isinstance(document, list):
         items = [(item_path(item, layout), item) for item in document]
+        # Drop the item at which the path ends, or descend into it if the path goes on.
         return [
             item if item_step != step else remove_field(item, remaining_path, layout.item)
             for item_step, item in items

@@ -1,4 +1,7 @@
-"""Every version of every object in a run, and the objects that `only=` stands for."""
+"""Every version of every object in a run, and the lookup of an object by its name.
+
+Users pass such a name to a picture to choose its subject: `only="deployment/web"`.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +38,7 @@ class Version(NamedTuple):
     verb: str
     object: Any
     is_gone: bool
+    """Whether this write has removed the object."""
 
 
 class FailedChange(NamedTuple):
@@ -84,6 +88,7 @@ class ObjectHistories:
 
     def __init__(self) -> None:
         self.by_kind: dict[str, dict[str, History]] = {kind: {} for kind in KINDS}
+        """Kind → the object's key, such as `default/web` → its history."""
         self.failed_changes: dict[tuple[str, str, str], FailedChange] = {}
         """The keys are the kind, the namespace and the name."""
         self.refusals: dict[str, ApiError] = {}
@@ -93,6 +98,7 @@ class ObjectHistories:
         """Append a version to the history of its object."""
         api_object = version.object
         history = self.by_kind.setdefault(api_object.kind, {}).setdefault(api_object.key, History())
+        # A failed creation is out of date once a later one succeeds, or the owner's spec changes.
         if version.verb == "create":
             self.refusals.pop(
                 api_object.controller.uid if api_object.controller else api_object.key, None
@@ -112,6 +118,7 @@ class ObjectHistories:
         named_kind = (
             KINDS_BY_ALIAS[prefix.lower()].KIND if prefix.lower() in KINDS_BY_ALIAS else prefix
         )
+        # The pairs of kind and name to try. First assume that the text begins with a kind.
         candidates = [
             (kind, after_prefix)
             for kind in self.by_kind
@@ -190,6 +197,7 @@ class ObjectHistories:
         pods = self.by_kind["Pod"].values()
         if named.latest.kind == "Service":
             selected = [pod for pod in pods if selects(named.latest, pod.latest)]
+            # Pods that fit better than the selected ones come first. With neither, guess.
             intended = self._find_overlooked(named) or selected
             return intended or [pod for pod in pods if self.is_for(named, pod)]
         return [

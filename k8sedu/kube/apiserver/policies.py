@@ -62,6 +62,8 @@ VARIABLES = dict.fromkeys(
     ("object", "oldObject", "params", "namespaceObject", "request", "variables"), DYN
 )
 """What an expression can use. A policy may match many kinds, so fields have no types."""
+
+# Warnings about a webhook. All take its name, the first three also the effect of a failed call.
 NOT_SERVED = "a simulated run does not call {}: only a served cluster calls webhooks; {}"
 UNREACHABLE = (
     "this cluster does not call {}: it calls only webhooks on this machine, such as"
@@ -135,11 +137,12 @@ class Policies:
         self.is_trial = False
         """Whether the current request is a dry run."""
         self._is_evicting = False
+        """True inside `eviction`, where the deletion of the Pod is not checked again."""
         self._review_count = 0
         """The number of reviews that were sent to webhooks."""
         self.outward: Callable[[bytes], bytes] = bytes
         """Changes the simulated dates in a document to real ones, which programs on this machine
-        expect.
+        expect. The default changes nothing.
         """
 
     def begin(self, user: User, *, is_trial: bool) -> None:
@@ -162,7 +165,8 @@ class Policies:
             ApiError: a policy or a webhook rejects it.
         """
         write = Write(operation, new, old, subresource)
-        if group(type(write.object)) == ADMISSION:  # so that a wrong policy can be corrected
+        if group(type(write.object)) == ADMISSION:
+            # Policies and webhooks themselves are exempt, so that a wrong one can be corrected.
             self._is_in_use = True
         elif self._is_in_use and not self._is_evicting:
             self._check_write(server, self._add_scale_documents(write))
@@ -201,7 +205,7 @@ class Policies:
             self._is_evicting = False
 
     def _add_scale_documents(self, write: Write) -> Write:
-        """Return a write with the documents that its subresource has."""
+        """If a write is for the subresource `scale`, add the new and the old Scale to it."""
         if write.subresource != "scale" or write.new is None or write.old is None:
             return write
         resource = self.catalog.of_kind(write.new.API_VERSION, write.new.KIND)
@@ -243,6 +247,7 @@ class Policies:
         constraints = spec.get("matchConstraints") or {}
         if not matches_constraints(server, constraints, write, must_match=True):
             return
+        # A binding can only narrow its policy's scope, so it needs no rules of its own.
         if not matches_constraints(
             server, binding_spec.get("matchResources") or {}, write, must_match=False
         ):
@@ -273,6 +278,7 @@ class Policies:
                 yield str(error), "Invalid"
             return
         if variables is None:
+            # A match condition is false, so the policy does not apply.
             return
         for validation in spec.get("validations") or ():
             expression = validation["expression"]
@@ -328,6 +334,7 @@ class Policies:
         resource = {**group_version, "resource": cls.RESOURCE}
         kind = {**group_version, "kind": cls.KIND}
         if write.sent is not None:
+            # The client has sent a Scale or an Eviction, and not the object itself.
             body, _ = write.sent
             body_group, _, body_version = body["apiVersion"].partition("/")
             kind = {"group": body_group, "version": body_version, "kind": body["kind"]}
@@ -404,6 +411,7 @@ class Policies:
 
     def _consult_webhook(self, server: Any, webhook: Document, write: Write) -> Any:
         """Let a webhook review a write, if it matches. Return its patch, if any."""
+        # A webhook has the same selectors as a policy, but another name for its rules.
         constraints = {**webhook, "resourceRules": webhook.get("rules") or []}
         if not matches_constraints(server, constraints, write, must_match=True):
             return None
@@ -477,16 +485,16 @@ def problems(document: Document) -> Iterator[Problem]:
             yield invalid(path, expression, str(error))
             continue
         expected_type = "string" if path.endswith("messageExpression") else "bool"
-        if re.search("validations|matchConditions", path) and actual_type.name not in {
-            expected_type,
-            "dyn",
-        }:
+        # Other expressions, such as variables, may have any type. `dyn` is known only at run time.
+        has_fixed_type = re.search("validations|matchConditions", path)
+        if has_fixed_type and actual_type.name not in {expected_type, "dyn"}:
             yield invalid(
                 path, expression, f"must evaluate to {expected_type} but got {actual_type}"
             )
 
 
 def _find_expressions(part: Any, path: str) -> Iterator[tuple[str, str]]:
+    """Yield the path and the text of each CEL expression in a part of a document."""
     if isinstance(part, Mapping):
         for name, value in part.items():
             field_path = f"{path}.{name}" if path else name

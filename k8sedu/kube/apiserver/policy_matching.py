@@ -59,6 +59,7 @@ def matches_constraints(
     if selector and not _selects_write(selector, write):
         return False
     selector = constraints.get("namespaceSelector")
+    # This selector does not restrict cluster-scoped objects, except for Namespaces themselves.
     if not selector or not (api_object.NAMESPACED or isinstance(api_object, Namespace)):
         return True
     namespace = (
@@ -103,6 +104,7 @@ def list_resource_patterns(resource: str, subresource: str) -> set[str]:
 
 def _matches_rule(rule: Document, write: Write) -> bool:
     cls = type(write.object)
+    # Field of the rule → the entries of which it must list at least one.
     matching = {
         "operations": {"*", write.operation},
         "apiGroups": {"*", group(cls)},

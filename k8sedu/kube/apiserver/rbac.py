@@ -30,6 +30,7 @@ from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.validation.role_rules import RBAC
 
 ACCOUNTS = "system:serviceaccount:"
+"""The prefix of a service account's user name; `NAMESPACE:NAME` follows."""
 AUTHENTICATION = "authentication.k8s.io"
 Document = Mapping[str, Any]
 
@@ -95,7 +96,8 @@ def service_account_groups(name: str) -> tuple[str, ...]:
     """
     if not name.startswith(ACCOUNTS):
         return ()
-    return ("system:serviceaccounts", f"system:serviceaccounts:{name.split(':')[2]}")
+    namespace = name.split(":")[2]
+    return ("system:serviceaccounts", f"system:serviceaccounts:{namespace}")
 
 
 def token_of(account: ApiObject) -> str:
@@ -141,9 +143,8 @@ class Access:
     def role(self, ref: Document, namespace: str) -> Document | None:
         """Return the role that a binding in a namespace refers to, or None if it does not exist."""
         if ref.get("kind") == "ClusterRole":
-            return (DEFAULT_ROLES | _index_by_name(self._list_documents("clusterroles"))).get(
-                ref.get("name", "")
-            )
+            cluster_roles = DEFAULT_ROLES | _index_by_name(self._list_documents("clusterroles"))
+            return cluster_roles.get(ref.get("name", ""))
         return _index_by_name(self._list_documents("roles", namespace)).get(ref.get("name", ""))
 
     def _list_bindings(self, user: User, namespace: str) -> Iterator[tuple[Document, Document]]:
@@ -193,8 +194,9 @@ class Access:
         return self._find_grant(user, wanted) is not None
 
     def _find_grant(self, user: User, request: Attributes) -> str | None:
-        """Return the binding that allows the user's request, or None if it is forbidden."""
+        """Return a sentence about the binding that allows a request, or None if it is forbidden."""
         if MASTERS in user.groups:
+            # Administrators may do everything without a binding, so there is none to describe.
             return ""
         granted = self._list_granted_rules(user, request.namespace)
         return next((reason for rule, reason in granted if rule_allows(rule, request)), None)
@@ -239,6 +241,7 @@ class Access:
         if kind == "SelfSubjectRulesReview":
             return {**document, "status": self._build_rules_status(user, spec.get("namespace", ""))}
         if kind != "SelfSubjectAccessReview" and ("user" in spec or "groups" in spec):
+            # The review asks about another user than its sender.
             user = User(spec.get("user", ""), tuple(spec.get("groups") or ()), "")
         request = _parse_attributes(spec)
         reason = self._find_grant(user, request)

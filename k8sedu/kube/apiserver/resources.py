@@ -5,6 +5,9 @@ A client has no built-in list of kinds. It asks the server, and learns that `dep
 cluster can serve kinds that the client has never seen: a CustomResourceDefinition adds a resource
 to this list.
 
+A kind has a *model* if k8sedu declares a class with its fields. For any other kind, a class is
+generated that only stores the document.
+
 Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go (APIResource); API
 concepts, "Resource URIs".
 """
@@ -150,6 +153,7 @@ class Catalog(Kinds):
     def __init__(self, classes: dict[str, type[ApiObject]] | None = None) -> None:
         self._classes_by_content = {} if classes is None else classes
         self._custom: dict[str, tuple[Resource, ...]] = {}
+        """UID of a CustomResourceDefinition → its resources, one for each served version."""
         self._ordered: list[Resource] = []
         """The custom resources by group, priority of the version, and name."""
         self._versions: dict[str, str] = {}
@@ -259,6 +263,7 @@ class Catalog(Kinds):
             (resource.version, resource.kind): resource.cls for resource in custom_resources
         }
         self._classes = {**_index_stored_classes(), **custom_classes}
+        # Reversed, so that the first resource with a name is the one that stays.
         self._custom_by_name = {
             name: resource.cls for resource in reversed(custom_resources) for name in resource.names
         }
@@ -279,12 +284,15 @@ class Catalog(Kinds):
         existing_class = next(
             (old.cls for old in old_resources if version == old.cls.API_VERSION), None
         )
-        if existing_class is not None:  # other clusters must not get the changed class
-            for key in [
+        if existing_class is not None:
+            # The class is about to be changed in place, so other clusters must no longer find it
+            # under the old content.
+            stale_keys = [
                 key
                 for key, cached_class in self._classes_by_content.items()
                 if cached_class is existing_class
-            ]:
+            ]
+            for key in stale_keys:
                 del self._classes_by_content[key]
         elif content in self._classes_by_content:
             return _list_served_resources(spec, self._classes_by_content[content])
@@ -356,7 +364,7 @@ STORED = {
     ],
     ("events.k8s.io/v1", "Event"): KINDS["v1", "Event"],
 }
-"""Versions in which clients read and write objects, but which are not stored; see `versions`."""
+"""A version that is served, but not stored → the class in which its objects are stored."""
 
 
 def create_kind_class(
@@ -407,7 +415,9 @@ def _build_custom_class(
     version: str,
     existing_class: type[ApiObject] | None,
 ) -> type[ApiObject]:
-    """Return the class of a custom resource, with the details of its stored version."""
+    """Return the class of a custom resource, with the details of its stored version. An
+    `existing_class` is updated in place.
+    """
     names = spec["names"]
     cls = existing_class or create_kind_class(
         version,

@@ -1,4 +1,6 @@
-"""The Pods that a Service selects, those that it was probably meant to select, and who may call."""
+"""Diagnoses a Service: the Pods it selects, those that it was probably meant to select, and the
+NetworkPolicies that block its clients. A `Culprit` is a field of a manifest that is to blame.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +28,7 @@ def count_missing_ports(service: Service, pod: Pod) -> int | None:
         return None
     containers = *pod.spec.containers, *pod.spec.init_containers
     ports = (port for container in containers for port in container.ports)
+    # A targetPort can refer to a container's port by its name or by its number.
     declared = {(key, port.protocol) for port in ports for key in (port.name, port.container_port)}
     return sum((port.target_port, port.protocol) not in declared for port in service.spec.ports)
 
@@ -77,10 +80,12 @@ def find_intended_pods(
         return selected + find_overlooked_pods(service, pods, services)
 
     def rank_pod(pod: Pod) -> tuple[int, ...]:
+        """Return a key by which the most likely Pod is the greatest; plausibility comes first."""
         missing_labels = service.spec.selector.items() - pod.labels.items()
         has_service_name = pod.name.startswith(service.name)
         has_no_service = not any(selects(other, pod) for other in services)
         is_in_namespace = pod.namespace == service.namespace
+        # Either the namespace is wrong, or the labels are, but not both.
         is_plausible = not missing_labels or (
             is_in_namespace and (has_no_service or has_service_name)
         )
@@ -105,6 +110,7 @@ def find_blocking_policies(
     container_ports = (
         declared for container in pod.spec.containers for declared in container.ports
     )
+    # Resolve a named targetPort. It remains a string if the Pod has no port with that name.
     number = next(
         (
             declared.container_port
@@ -121,6 +127,7 @@ def find_blocking_policies(
     has_outsiders = any(peer.ip_block or peer.namespace_selector is not None for peer in peers)
     if not isinstance(number, int) or has_outsiders or (peers and not clients):
         return None
+    # If there is no other workload, test with a Pod that has no labels.
     example_client = Pod.of(
         {
             "metadata": {"name": "client", "namespace": pod.namespace},
@@ -133,6 +140,7 @@ def find_blocking_policies(
     ]
     if any(decision.is_allowed for decision in decisions):
         return None
+    # Each near miss lists the fields that would have to change for one rule to allow a client.
     near_misses = [
         fields
         for client in clients or [example_client]
@@ -148,10 +156,12 @@ def find_blocking_policies(
     )
     if near_misses:
         return number, near_misses[0]
+    # There is no rule to repair, as in a default deny, so blame the policy's selector.
     blocking_policy = decisions[0].against[0]
     return number, [Culprit(blocking_policy, "spec.podSelector", "spec")]
 
 
 def _workload_of(pod: Pod) -> str:
+    """Return the name of a Pod's workload, such as `web` for the ReplicaSet `web-5d9c7b`."""
     name = pod.controller.name if pod.controller else pod.name
     return name.removesuffix(f"-{pod.labels.get('pod-template-hash', '')}")

@@ -37,6 +37,7 @@ Document = Mapping[str, Any]
 REVIEW = {"kind": "AdmissionReview", "apiVersion": "admission.k8s.io/v1"}
 MAX_RESPONSE_BYTES = 3 * 1024 * 1024
 EFFECTS = ("None", "NoneOnDryRun")
+"""The allowed values of a webhook's `sideEffects`."""
 WITHOUT = "without explanation"
 HEADERS = {
     "Content-Type": "application/json",
@@ -67,6 +68,7 @@ class DeniedError(ApiError):
         explanation = status.get("message") or status.get("reason")
         denied = f'admission webhook "{name}" denied the request'
         super().__init__(f"{denied}: {explanation}" if explanation else f"{denied} {WITHOUT}")
+        # A denial must be an HTTP error, even if the webhook has set no code or a code of success.
         self.code = max(400, int(status.get("code") or 0))
         self.reason = str(status.get("reason") or "")
 
@@ -168,6 +170,7 @@ def _post_review(webhook: Document, url: str, body: bytes, timeout_s: float) -> 
 
     address = parts.hostname or "", parts.port or 443
     try:
+        # The socket provides TLS, because the certificate may have another name than the host.
         connection = HTTPConnection(*address)
         connection.sock = _connect_tls(webhook["clientConfig"], address, timeout_s)
         try:

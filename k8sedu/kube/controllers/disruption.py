@@ -240,8 +240,8 @@ class DisruptionController:
     def _count_expected_pods(
         self, budget: PodDisruptionBudget, pods: Sequence[Pod], now_ms: int
     ) -> int:
-        """Return the number of expected Pods: the existing ones, or for a percentage the sum of
-        their owners' desired replicas.
+        """Return the number of expected Pods: the sum of their owners' desired replicas. Only if
+        `minAvailable` is a plain number are the existing Pods counted instead.
         """
         spec = budget.spec
         if spec.max_unavailable is None and not isinstance(spec.min_available, str):
@@ -289,8 +289,8 @@ class DisruptionController:
         return owner if owner is not None and owner.metadata.uid == reference.uid else None
 
     def _clear_stale_disruption(self, key: str, now_ms: int) -> Iterator[str]:
-        """Remove the condition `DisruptionTarget` from a Pod that still exists two minutes after
-        its disruption.
+        """Set the condition `DisruptionTarget` to False if a Pod still exists two minutes after its
+        disruption. The log of actions calls this `calm`.
         """
         pod = self.pods.cache.get(key.removeprefix(POD))
         if pod is None or not is_targeted(pod):
@@ -323,7 +323,9 @@ class DisruptionController:
 
 
 def is_targeted(pod: Pod) -> bool:
-    """Return whether this Pod was marked for disruption but not deleted."""
+    """Return whether this Pod was marked for disruption but not deleted. A kubelet's mark does not
+    count, because the kubelet terminates the Pod without deleting it.
+    """
     target = condition_of(pod.status.conditions, TARGET)
     is_active = not pod.metadata.deletion_timestamp and pod.status.phase not in FINISHED
     return (

@@ -4,6 +4,10 @@ A file in a volume from a ConfigMap or Secret has the mode that the volume speci
 write to the folder of an `emptyDir`. If the Pod has an `fsGroup`, the kubelet makes that group the
 owner of the files in its volumes.
 
+A `Site` is a running container with its Pod. A `FileLocation` is where a path in it leads: a
+`place` that stores files, such as a claim, and a path within that. `Files` records what containers
+have written. A *plain* image is one in which root is known to own every file.
+
 Source: Kubernetes documentation, "Configure a Security Context for a Pod or Container"; kubernetes
 1.35, pkg/volume/volume_linux.go (SetVolumeOwnership), pkg/volume/util/atomic_writer.go.
 Left out: permissions outside of served clusters.
@@ -65,6 +69,7 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     location = locate_container_path(site, path.rstrip("/") or "/")
     has_fs_group = files.shared_group(site, location) is not None
     if _is_from_objects(site, location) and not is_folder:
+        # A service account token is private if the kubelet knows which user or group needs it.
         is_private = _is_token(location) and (has_fs_group or _common_user(site) is not None)
         base_mode = 0o600 if is_private else _requested_mode(location)
         return (base_mode | 0o440) if has_fs_group else base_mode  # `fsGroup` adds read access
@@ -84,6 +89,7 @@ def _is_inherited(files: Files, site: Site, spot: FileLocation) -> bool:
     since = site.pod.metadata.creation_timestamp
     if spot.place.scope != "claim" or not since:
         return False
+    # The path of a folder is stored with a trailing slash.
     times = (files.times.get((spot.place, path)) for path in (spot.path, f"{spot.path}/"))
     # A timestamp has whole seconds.
     return any(time_ms is not None and time_ms < to_ms(since) + 1000 for time_ms in times)
@@ -104,6 +110,7 @@ def _is_mount(site: Site, path: str) -> bool:
 
 
 def _is_from_objects(site: Site, spot: FileLocation) -> bool:
+    """Return whether a file is in a volume that is filled from an object, such as a Secret."""
     return spot.volume is not None and place_of(spot.volume, site.pod).scope == "object"
 
 
@@ -138,6 +145,7 @@ def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool
     """Return whether the mode of a file lets the container's user `READ`, `WRITE` or `RUN` it."""
     mode = mode_of(files, site, path, is_folder=is_folder)
     if is_allowed(site, "DAC_OVERRIDE"):
+        # Root ignores modes, but can run a file only if some user may.
         return access != RUN or is_folder or bool(mode & 0o111)
     account = account_of(site.pod, site.container)
     user, group = owner_of(site, path, files)
@@ -166,6 +174,7 @@ def may_run(files: Files, site: Site, path: str) -> bool:
     """Return whether the mode of a file lets a container run it."""
     if is_known(files, site, path):
         return permits(files, site, path, RUN, is_folder=False)
+    # With a guessed user or owner, refuse only a mounted file that no user at all may run.
     is_object = _is_from_objects(site, locate_container_path(site, path))
     return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
 
@@ -197,8 +206,9 @@ def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, in
     location = locate_container_path(site, path.rstrip("/"))
     fs_group = files.shared_group(site, location)
     if owner := files.owners.get((location.place, location.path)):
-        is_changed = fs_group is not None and _is_inherited(files, site, location)
-        return (owner[0], fs_group or 0) if is_changed else owner
+        recorded_user, _ = owner
+        has_new_group = fs_group is not None and _is_inherited(files, site, location)
+        return (recorded_user, fs_group or 0) if has_new_group else owner
     if _is_token(location):
         return _common_user(site) or 0, fs_group or 0
     is_in_image = location.volume is None and (
@@ -219,6 +229,7 @@ def text_of(mode: int, kind: str = "-") -> str:
     letters = [
         letter if mode & (0o400 >> position) else "-" for position, letter in enumerate(LETTERS)
     ]
+    # These two bits replace the `x` of the group and of others; a capital means that `x` is unset.
     if mode & GROUP:
         letters[5] = "s" if letters[5] == "x" else "S"
     if mode & STICKY:

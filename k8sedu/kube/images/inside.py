@@ -4,6 +4,10 @@ A command sees the container's files, volumes and processes, and the processes o
 containers if the Pod shares its process namespace. Process 1 is the container's program. With
 `shareProcessNamespace` it is `pause`, which adopts orphaned processes.
 
+A `word` is a path as the user has typed it, which may be relative. A `Site` is a running container
+with its Pod. A *served* cluster runs in real time for real clients; only there are the files
+*detailed*, with permissions. In a *plain* image, root is known to own every file.
+
 The folder `shell` has the commands, and executes whole scripts.
 
 Source: Kubernetes documentation, "Share Process Namespace between Containers in a Pod".
@@ -36,6 +40,7 @@ from k8sedu.kube.kubelet.volumes import (
 )
 
 ROOT_OF = re.compile(r"/proc/(\d+)/root(/.*)")
+"""Matches `/proc/7/root/etc/hosts`; the groups are the process ID and the path that it sees."""
 NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
 PARTLY_KNOWN = (
     *IMAGE_FOLDERS,
@@ -164,10 +169,11 @@ class Inside(NamedTuple):
             path = path.rpartition("/")[0]
             access = RUN
             is_folder = True
-        if path and is_known(self.files, self.site, path):
+        refusing_path = path  # empty if none has refused
+        if refusing_path and is_known(self.files, self.site, refusing_path):
             return False
-        if path:
-            self.tell_unchecked(path)
+        if refusing_path:
+            self.tell_unchecked(refusing_path)
         return True
 
     def tell_unchecked(self, word: str) -> None:
@@ -281,11 +287,12 @@ class Inside(NamedTuple):
         is_mount = any(
             mount.mount_path.rstrip("/") == path for mount in self.site.container.volume_mounts
         )
+        # The root has an empty path here. A mount is a folder, unless it mounts a single file.
         if not path or (is_mount and self.content(path) is None):
             return True
-        if f"{path}/" in self._list_runtime_paths() or path[1:] in folders(
-            self.site.container.image
-        ):
+        if f"{path}/" in self._list_runtime_paths():
+            return True
+        if path.removeprefix("/") in folders(self.site.container.image):
             return True
         if any(path == f"/proc/{process.pid}" for process in self.processes):
             return True

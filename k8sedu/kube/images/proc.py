@@ -73,6 +73,7 @@ def mounts(site: Site) -> Iterator[Mount]:
 
 
 def _memory_kib(volume: Volume | None) -> int:
+    """Return the size of a volume in memory: its `sizeLimit`, or else the node's memory."""
     limit = (volume.empty_dir or {}).get("sizeLimit") if volume is not None else None
     return Quantity(str(limit or 0)).value // 1024 or MEMORY_KIB
 
@@ -105,6 +106,7 @@ def limits(container: Container) -> dict[str, str]:
     """
     cpu = container.resources.limits.get("cpu")
     memory = container.resources.limits.get("memory")
+    # `cpu.max` has the microseconds of CPU time that are allowed in each period of 100,000.
     return {
         "/sys/fs/cgroup/cpu.max": f"{100 * cpu.milli_value if cpu else 'max'} 100000\n",
         "/sys/fs/cgroup/memory.max": f"{memory.value if memory else 'max'}\n",
@@ -118,6 +120,8 @@ def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
     security = security_of(pod, container)
     profile = (security.get("seccompProfile") or {}).get("type", "Unconfined")
     is_filtered = profile != "Unconfined" and not security.get("privileged")
+    # Only root, user 0, gets the capabilities. The sets are the inheritable, permitted, effective,
+    # bounding and ambient ones.
     effective = 0 if user else bits
     capability_sets = {"Inh": 0, "Prm": effective, "Eff": effective, "Bnd": bits, "Amb": 0}
     no_new_privileges = 1 if security.get("allowPrivilegeEscalation") is False else 0
@@ -136,6 +140,7 @@ def file(site: Site, path: str, processes: Mapping[int, str]) -> str | None:
     """Return the content of a file in `/proc`, or None if it does not exist. `processes` maps each
     process ID to its command.
     """
+    # `/proc/self` is taken to be process 1. For `/proc/mounts`, the ID is empty.
     pid, _, name = path.removeprefix("/proc/").replace("self/", "1/").rpartition("/")
     if name == "mounts" and pid in {"", "1"}:
         rows = (

@@ -58,20 +58,25 @@ def behavior_of(container: Container) -> Behavior | None:
     """
     argv = (*container.command, *container.args)
     image = short_name(container.image)
+    # Without a `command`, the arguments go to the image's entrypoint. `agnhost liveness` is not
+    # executed, because `PROGRAMS` has a fixed behavior for it.
     if not container.command and image in OWN_PROGRAM and argv[-1:] != ("liveness",):
         return Behavior(command=command_line(container))
     if not container.command and image == "curl" and argv and not _is_installed(argv[0]):
+        # This image passes its arguments to curl, unless they begin with another program.
         return Behavior(command=("curl", *argv))
     name = argv[0].rpartition("/")[2] if container.command else image
     if name in PROGRAMS and (behavior := PROGRAMS[name](argv)) is not None:
         return behavior
     if is_prompt(container):
+        # An interactive shell waits for input, so it runs forever, like an unknown program.
         return None
     if not argv:
         return Behavior(command=("sh",)) if image in DEFAULT_SHELLS else None
     if _is_subcommand(container):
         return None
     name = argv[0].rpartition("/")[2]
+    # A program in a volume, such as a script from a ConfigMap, can be read and executed.
     is_mounted = any(
         argv[0].startswith(f"{mount.mount_path.rstrip('/')}/") for mount in container.volume_mounts
     )
@@ -136,7 +141,7 @@ def _simulate_perl(argv: Words) -> Behavior | None:
     if match is None:
         return None
     digits = int(match[1])
-    return Behavior(runs=(Run(0),), prints=((0, pi(digits)),))
+    return Behavior(runs=(Run(ends_after_ms=0),), prints=((0, pi(digits)),))
 
 
 def _simulate_agnhost(argv: Words) -> Behavior | None:
@@ -167,6 +172,7 @@ def _simulate_stress(argv: Words) -> Behavior | None:
         memory = processes * bytes_per_process + _parse_size(options.get("mem-total", "0"))
     except (ValueError, QuantityError, TimeError):
         return None
+    # Each process that allocates memory also keeps a CPU busy, unless `--vm-hang` lets it sleep.
     busy_cpus = cpus + (0 if "vm-hang" in options else processes)
     return Behavior(runs=runs, memory_bytes=memory, cpu_milli=1_000 * min(busy_cpus, MOST_CPUS))
 
@@ -210,6 +216,7 @@ def _arctan_of_inverse(inverse: int, unit: int) -> int:
     for exponent in count(1, 2):
         if not power:
             break
+        # x - x³/3 + x⁵/5 - …
         total += power // exponent if exponent % 4 == 1 else -(power // exponent)
         power //= inverse * inverse
     return total

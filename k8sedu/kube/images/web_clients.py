@@ -17,6 +17,9 @@ from k8sedu.kube.images.inside import Inside, Output
 from k8sedu.kube.images.known_images.http import FIRST_ERROR, HttpRequest, HttpResponse
 
 URL = re.compile(r"(?:(https?)://)?(?:[^/@]*@)?([\w.-]+)(?::(\d{1,5}))?([/?]\S*)?", re.IGNORECASE)
+"""Matches `https://user@web:8080/page?x=1`. The groups are the scheme, host, port and target; only
+the host is required.
+"""
 VALUES = {"curl": "AbcCdDeEFHKmoQrTuUwxXyYz", "wget": "OPTUYot"}
 """Program → its short options that take a value."""
 LONG_VALUES = {
@@ -52,8 +55,10 @@ NAMES = {
 }
 """Short option → its long name."""
 DATA = ("data", "data-raw", "data-binary", "data-urlencode", "post-data", "form")
+"""The options whose values make up the body of a request."""
 PORTS = {"http": 80, "https": 443}
 PROGRAMS = {"curl": "curl/8.14.1", "wget": "Wget"}
+"""Program → its User-Agent header."""
 LAST_PORT = 65_535
 TRY_HELP = "curl: try 'curl --help' or 'curl --manual' for more information\n"
 WRITE_OUT_VARIABLES = {
@@ -176,6 +181,7 @@ def _find_option_error(program: str, options: dict[str, list[str]]) -> Output | 
 
 
 def _describe_url_error(program: str, url: str) -> Output:
+    # Is the port the only problem, as in `web:http` or `web:99999`?
     port = re.fullmatch(r"(?:https?://)?[\w.-]+:(\w+)(/\S*)?", url)
     if port is None:
         notice = "this simulation knows only HTTP and HTTPS URLs with a name or an IPv4 address"
@@ -247,6 +253,7 @@ def _parse_arguments(program: str, arguments: list[str]) -> tuple[dict[str, list
                 ambiguous.append(remaining.pop(0))
             options.setdefault(name, []).append(value)
         elif word.startswith("-") and len(word) > 1:
+            # In `-qO-`, each letter is an option, until one takes the remainder as its value.
             letters = word[1:]
             while letters:
                 letter = letters[0]
@@ -258,6 +265,7 @@ def _parse_arguments(program: str, arguments: list[str]) -> tuple[dict[str, list
                 options.setdefault(NAMES.get(letter, letter), []).append(value)
         else:
             operands.append(word)
+    # Among the ambiguous words, one with a scheme is the most likely URL.
     return options, [*operands, *sorted(ambiguous, key=lambda word: "://" not in word)]
 
 
@@ -281,7 +289,8 @@ def format_client_output(call: Call, response: HttpResponse) -> tuple[str, str, 
     if "include" in options or "head" in options:
         text = head + text
     write_out = written_out(call, response)
-    if options.get("output", ["-"])[0] != "-" and write_out:
+    saves_to_file = options.get("output", ["-"])[0] != "-"
+    if saves_to_file and write_out:
         write_out = f"{END_OF_PAGE}{write_out}"
     verbose_log = _format_verbose_log(call, response) if "verbose" in options else ""
     return text + write_out, verbose_log, 0
@@ -303,6 +312,8 @@ def _format_wget_response(call: Call, response: HttpResponse, head: str) -> tupl
 
 def add_wget_progress(call: Call, output: Output, address: str) -> Output:
     r"""Add what BusyBox's `wget` reports about a connection, unless it is called with `-q`.
+
+    The report goes to the error output: `preface` appears before the page, and `error` after it.
 
     >>> output = add_wget_progress(
     ...     read_call(["wget", "-O-", "web"]), Output("hello\n"), "10.96.0.7"
@@ -367,6 +378,7 @@ def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0)
     status_code = f"{response.status:03}"
     size = len(response.body.encode(errors="surrogateescape"))
     url = f"{call.scheme}://{call.request.host}{call.request.target}"
+    # Even an instant response is shown as taking 2 ms.
     total_s = (takes_ms + 2) / 1000
     variables = {
         "http_code": status_code,

@@ -210,6 +210,7 @@ class NetworkPolicies:
             unmet = [
                 f"spec.podSelector.{field}" for field in find_unmet(selector, isolated_pod.labels)
             ]
+            # A selector that matches other Pods is probably correct, and meant for them.
             if unmet and any(selectors.of(selector).matches(pod.labels) for pod in pods):
                 continue
             for index, rule in enumerate(_list_rules(policy, decision.direction)):
@@ -221,6 +222,7 @@ class NetworkPolicies:
     def _list_unmet_fields(
         self, rule: IngressRule | EgressRule, peer_pod: Pod, port: _Port, namespace: str
     ) -> Iterator[list[str]]:
+        """Yield each set of fields whose correction would make a rule allow the connection."""
         unmet_ports = [] if port.is_among(rule.ports) else [port.find_unmet(rule.ports)]
         if self._is_peer(rule, Party(peer_pod.status.pod_ip, peer_pod), namespace):
             yield unmet_ports
@@ -249,6 +251,7 @@ class NetworkPolicies:
         if any(matches_on_port):
             return ALLOWED
         unknown_namespace = ""
+        # None marks a rule that might match, if the labels of the namespace were known.
         if None in matches_on_port and other_side.pod is not None:
             unknown_namespace = other_side.pod.namespace or "default"
         is_about_port = any(is_peer for _, is_peer in rule_matches)
@@ -275,6 +278,7 @@ class NetworkPolicies:
     def _matches_peer(
         self, peer: NetworkPolicyPeer, other_side: Party, namespace: str
     ) -> bool | None:
+        """Like `_is_peer`, for one entry of a rule. `namespace` is that of the policy."""
         if peer.ip_block is not None:
             return _contains_address(peer.ip_block, other_side.ip)
         if other_side.pod is None or (
@@ -286,6 +290,7 @@ class NetworkPolicies:
         if peer.namespace_selector is None:
             return pod_namespace == namespace
         selector = selectors.of(peer.namespace_selector)
+        # Of a namespace that no manifest describes, only the label with its name is known.
         if pod_namespace not in self._namespaces and any(
             requirement.key != NAMESPACE for requirement in selector.requirements
         ):
@@ -359,6 +364,7 @@ class _Port(NamedTuple):
             return True
         if isinstance(rule_port.port, int):
             return rule_port.port <= self.number <= (rule_port.end_port or rule_port.port)
+        # The rule names the port, so look that name up in the server's containers.
         return (rule_port.port, self.number, self.protocol) in {
             (port.name, port.container_port, port.protocol)
             for container in (self.pod.spec.containers if self.pod is not None else ())

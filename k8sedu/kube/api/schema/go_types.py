@@ -23,11 +23,15 @@ from k8sedu.kube.api.quantity import BINARY, DECIMAL
 TEMPLATE = "v1.PodTemplateSpec"
 NIL = "<nil>"
 UNSET = {"bool": "false", "int32": "0", "int64": "0"}
+"""Type → the text of its zero value. That of a string is empty."""
 TIME = "{Time:(time.Time){wall:(uint64)0 ext:(int64)0 loc:(*time.Location)<nil>}}"
 """The text of an unset time. The times in a template are never set."""
 DECIMALS = "(resource.infDecAmount){Dec:(*inf.Dec)<nil>}"
+"""The arbitrary-precision part of a quantity, which is unset for ordinary amounts."""
 MAPS = {"v1.ResourceList": "map[v1.ResourceName]resource.Quantity"}
+"""Named type → the map that it stands for."""
 _AMOUNT = re.compile(r"(\d+)(\D*)")
+"""Splits a canonical quantity such as `250m` into its number and its suffix."""
 
 
 SCALARS = frozenset(("bool", "string", "int32", "int64", "float64"))
@@ -146,9 +150,8 @@ def _format_unset(go_type: str) -> str:
         return f"({go_type}){TIME}"
     if go_type == "resource.Quantity":
         return f"({go_type}){_format_quantity('0')}"
-    is_nil = (
-        go_type[0] in "*[" or go_type.startswith("map") or go_type in MAPS
-    )  # a pointer, slice or map
+    # An unset pointer, slice or map is nil.
+    is_nil = go_type[0] in "*[" or go_type.startswith("map") or go_type in MAPS
     zero = NIL if is_nil else UNSET.get(go_type, "")
     return f"({go_type}){zero}"
 
@@ -202,6 +205,7 @@ def _format_quantity(text: str) -> str:
     assert match is not None
     number = int(match[1])
     suffix = match[2]
+    # Go's parser keeps the text only if a quick test shows that no larger unit would fit.
     if suffix in BINARY:
         value = number << BINARY[suffix]
         scale = 0

@@ -4,6 +4,9 @@
 tutorial. Sometimes the group belongs to a different kind, or the capitalization of the kind is
 wrong. A kind in a group that Kubernetes does not have is a custom resource.
 
+Here a `version` is an apiVersion, such as `apps/v1`. A `release` is a minor version of Kubernetes,
+such as 35 for 1.35, or None for the default release and later ones.
+
 Source: Kubernetes' "Deprecated API Migration Guide"; `table` for 1.22 and later. Custom resources
 have a group with a dot: apiextensions-apiserver, pkg/apis/apiextensions/validation/validation.go.
 """
@@ -58,8 +61,7 @@ REMOVED_VERSIONS: Mapping[tuple[str, str], int] = {
     )
     for kind in names.split()
 }
-"""Versions that were removed before the first release in the list: (apiVersion, kind) → the release
-that removed them.
+"""Versions that are too old for `table`: (apiVersion, kind) → the release that removed them.
 """
 
 
@@ -118,10 +120,9 @@ def why_not_served(version: str, kind: str, release: int | None = None) -> str:
     """
     if is_served(version, kind, release) or is_custom(version, kind):
         return ""
-    return (
-        f'no matches for kind "{kind}" in version'
-        f' "{version}"{_describe_availability(version, kind, release)}{_suggest_replacement(version, kind, release)}'
-    )
+    availability = _describe_availability(version, kind, release)
+    suggestion = _suggest_replacement(version, kind, release)
+    return f'no matches for kind "{kind}" in version "{version}"{availability}{suggestion}'
 
 
 def _describe_availability(version: str, kind: str, release: int | None) -> str:
@@ -141,6 +142,7 @@ def _suggest_replacement(version: str, kind: str, release: int | None) -> str:
     intended_kind = kind if kind in names else nearest(kind, names, cutoff=0.75)
     if not intended_kind:
         return ""
+    # Prefer a version in the group that the user has written.
     versions = sorted(
         _list_served_versions(intended_kind, release),
         key=lambda candidate: (

@@ -7,6 +7,9 @@ decoding, which reports the path of every unknown field. The errors here also su
 or place: `tolerations` inside a container belongs to the Pod, `resources.cpu` belongs under
 `requests`.
 
+The schema gives the type of a field as a string, `Listed.holds`: `PodSpec` is an object, `[T]` a
+list, `{T}` a mapping, `#` a number, `?` a boolean, `*` anything, and the empty string a string.
+
 Source: kubernetes, staging/src/k8s.io/apimachinery/pkg/runtime/serializer/json (strict decoding);
 API concepts, "Field validation".
 """
@@ -39,6 +42,7 @@ class Unknown(NamedTuple):
 
     path: str
     hint: str
+    """The end of the message, such as `; did you mean "image"?`; it may be empty."""
 
     @property
     def sentence(self) -> str:
@@ -92,12 +96,14 @@ def _check_object(
     """Yield the errors in an object, whose path and type are the last of the `ancestors`."""
     place = ancestors[-1]
     schema_fields = fields(place.type)
+    # If the schema lists no fields for a type, its content is not checked.
     for name, value in mapping.items() if schema_fields else ():
         path = f"{place.path}.{name}" if place.path else name
         field = schema_fields.get(name)
         if field is None or not field.is_in(release):
             yield Unknown(path, _suggest_fix(name, value, ancestors, release))
         elif value is not None and (type(value) is not str or field.holds):
+            # Null is always accepted, and a string in a string field needs no further check.
             yield from _check_value(value, field.holds, path, ancestors, release)
     for name, expected in NEEDED.get(place.type, {}).items():
         if not mapping.get(name):
@@ -108,7 +114,7 @@ def _check_value(
     value: Any, type_name: str, path: str, ancestors: tuple[_Place, ...], release: int | None
 ) -> Iterator[Unknown | FieldError]:
     """Yield the errors inside a field's value: an object, a list, a mapping or a plain value."""
-    type_prefix = type_name[:1]  # see `Listed.holds` for the notation
+    type_prefix = type_name[:1]
     if type_prefix == "[" and isinstance(value, list):
         for index, item in enumerate(value):
             yield from _check_value(item, type_name[1:-1], f"{path}[{index}]", ancestors, release)
@@ -118,6 +124,7 @@ def _check_value(
     elif type_prefix.isupper() and isinstance(value, dict):
         yield from _check_object(value, (*ancestors, _Place(path, type_name)), release)
     elif value is not None and type_prefix != "*" and type(value) not in PLAIN.get(type_prefix, ()):
+        # The type is wrong, except for a quantity: the schema says string, but a number will do.
         if type_prefix or not is_amount(path):
             yield FieldError(path, value, _describe_type(type_name))
         elif type(value) not in {int, float}:
@@ -133,6 +140,7 @@ def is_amount(path: str) -> bool:
     ... )
     (True, False)
     """
+    # The last three parts also cover a key that has a dot: `limits.nvidia.com/gpu`.
     return not QUANTITIES.isdisjoint(path.split(".")[-3:])
 
 
@@ -232,6 +240,7 @@ def _find_intended_paths(
         return [f"{parent_name}.{mapping}.{name}" for mapping in mappings]
     for place in reversed(ancestors):
         places = _find_nearest_paths(name, place.type, release)
+        # With three or more candidates, a suggestion would only be a guess.
         if 0 < len(places) < 3:
             return [_join_path(place.path, candidate) for candidate in places]
     return []
@@ -247,6 +256,7 @@ def _list_open_mappings(type_name: str, value: Any) -> list[str]:
         field.holds[:1] in {"{", "["} for field in schema_fields.values()
     ):
         return []
+    # In reverse order, `requests` comes before `limits`.
     return [name for name in reversed(list(schema_fields)) if schema_fields[name].holds == "{}"]
 
 

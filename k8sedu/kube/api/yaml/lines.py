@@ -24,8 +24,8 @@ class Part(NamedTuple):
     inside: dict[str, Part] | list[Part] | None = None
 
     def step(self, path: str) -> tuple[Part, str] | None:
-        """Follow one step of a path. Return the part and the rest of the path, or None if there is
-        no such part.
+        """Follow the first step of a path such as `containers[0].image`. Return that part and the
+        rest of the path, or None if there is no such part.
         """
         if isinstance(self.inside, list):
             index_match = re.match(r"\[(\d+)\]\.?", path)
@@ -53,7 +53,9 @@ class Lines:
 
     def __init__(self, text: str, before: int = 0) -> None:
         self.first = before + 1
+        """The line number in the file for the parser's line 0."""
         self.next: Callable[[], Any] = getattr(yaml, "CBaseLoader", yaml.BaseLoader)(text).get_event
+        """Consumes and returns the parser's next event, such as a scalar or the start of a list."""
         self.anchors: dict[str, tuple[Any, Part]] = {}
         """Name → the first event of the anchored value, and its lines."""
 
@@ -94,6 +96,7 @@ class Lines:
     def _read_key(self, key: Any) -> str:
         """Return the text of a key. Like any value, it may have an anchor or be an alias."""
         if key.anchor is not None:
+            # `part` registers a new anchor, so the lookup works for anchors and aliases alike.
             self.part(key, key.start_mark.line + self.first)
             key, _ = self.anchors[key.anchor]
         is_unquoted = key.implicit[0]

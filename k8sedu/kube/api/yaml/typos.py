@@ -71,6 +71,7 @@ SIMPLER_MESSAGES = (
 
 
 _HAS_KEY = re.compile(r"\s*(- +)*[^\s:#]+:(\s|$)|\s*(#|$)")
+"""Matches a line with a valid key, such as `- name: web`, or a comment or blank line."""
 
 
 def simplify_parser_message(problem: str) -> str:

@@ -5,6 +5,9 @@ The events are processed one by one and not stored. So a dump of thousands of no
 more memory than its values, and input that exceeds a limit is rejected at once, not after all of
 it has been parsed.
 
+In PyYAML's events, `implicit[0]` is true for an unquoted scalar, `anchor` is the name in either
+`&name` or `*name`, and lines count from 0.
+
 Source: PyYAML (events); for nested anchors, sigs.k8s.io/yaml (goyaml.v2, decode.go): in a document
 with up to 400,000 parts, nearly all of them may be repeated anchored values; with 4,000,000 parts,
 only a tenth of them.
@@ -43,9 +46,14 @@ class Builder:
     def __init__(self, text: str, twice: list[YamlError] | None = None) -> None:
         self.twice = twice
         self.next: Callable[[], Any] = getattr(yaml, "CBaseLoader", yaml.BaseLoader)(text).get_event
+        """Consumes and returns the parser's next event; None at the end of the text."""
         self.anchors: dict[str, Anchored | None] = {}
         """Name → anchored value; None while it is being built."""
-        self.parts = self.repeated = self.depth = 0
+        self.parts = 0
+        """The number of scalars, lists and mappings in this document, with aliases expanded."""
+        self.repeated = 0
+        """How many of these parts come from aliases."""
+        self.depth = 0
 
     def documents(self) -> Iterator[tuple[Any, Any, Any]]:
         """Yield the value of each document, and the parser's marks of its start and end."""
@@ -65,7 +73,8 @@ class Builder:
         parts_before = self.parts
         self.anchors[event.anchor] = None
         value = build(self, event)
-        self.anchors[event.anchor] = Anchored(event, value, self.parts - parts_before + 1)
+        nested_parts = self.parts - parts_before
+        self.anchors[event.anchor] = Anchored(event, value, nested_parts + 1)  # 1 for itself
         return value
 
     def sequence(self, event: Any) -> list[Any]:
@@ -135,10 +144,12 @@ class Builder:
                 event.start_mark.line + 1,
                 "<< must be followed by a mapping, or by an alias of one",
             )
+        # If several mappings have the same key, the first one wins.
         return {name: value for mapping in reversed(mappings) for name, value in mapping.items()}
 
     def _read_key(self, key: Any) -> str:
         if key.anchor is not None:
+            # `value` registers a new anchor, so the lookup works for anchors and aliases alike.
             self.value(key)
             key = self._resolve_alias(key).event
         if not isinstance(key, yaml.ScalarEvent):
@@ -168,7 +179,6 @@ class Builder:
 
 
 def _build_scalar(_: Builder, event: Any) -> Any:
-    # PyYAML sets `implicit[0]` for an unquoted scalar.
     return plain_word(event.value) if event.implicit[0] and event.tag is None else scalar(event)
 
 

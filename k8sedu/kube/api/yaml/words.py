@@ -17,6 +17,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.limits import DEPTH
 
 WORDS: dict[str, Any] = dict.fromkeys(("", "~", "null", "Null", "NULL"))
+"""The words for null, true and false → their values."""
 WORDS |= {
     form: value
     for word, value in (
@@ -31,8 +32,11 @@ WORDS |= {
 }
 WORDS |= {"y": True, "Y": True, "n": False, "N": False}
 NUMBERS = {f"tag:yaml.org,2002:{name}" for name in ("int", "float", "bool", "null")}
+"""The tags, such as `!!int`, with which even a quoted scalar is read like an unquoted word."""
 FLOAT = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?")
+"""Matches `1.5`, `.5` and `1e3`."""
 INTEGER = re.compile(r"[-+]?(0b[01_]+|0x[0-9a-fA-F_]+|0o[0-7]+|0[0-7_]*|[1-9][0-9_]*)")
+"""Matches `0b101`, `0x1F`, `0o644`, `0644` and `1_000`."""
 SPECIAL = {
     ".inf": float("inf"),
     "+.inf": float("inf"),
@@ -70,12 +74,13 @@ class YamlError(K8sEduError, ValueError):
 
 
 def scalar(found: Any) -> Any:
-    """Return the value of a scalar: a string if it is quoted or tagged, otherwise the value that
-    `plain_word` returns.
+    """Return the value of one of PyYAML's scalar events. A quoted scalar is a string, unless a tag
+    such as `!!int` says otherwise.
     """
     if found.tag == "tag:yaml.org,2002:binary":
         raise YamlError(found.start_mark.line + 1, "a binary value, expected a string in Base64")
-    return plain_word(found.value) if found.implicit[0] or found.tag in NUMBERS else found.value
+    is_unquoted = found.implicit[0]
+    return plain_word(found.value) if is_unquoted or found.tag in NUMBERS else found.value
 
 
 def plain_word(word: str) -> Any:
@@ -108,6 +113,7 @@ def plain_word(word: str) -> Any:
         digits = word.replace("_", "")
         unsigned = digits.lstrip("+-")
         is_octal = unsigned.startswith("0") and unsigned[1:].isdigit()
+        # With base 0, Python reads the prefixes 0b, 0o and 0x, but rejects a bare leading zero.
         number = int(unsigned, 8) if is_octal else int(unsigned, 0)
         return -number if digits.startswith("-") else number
     if FLOAT.fullmatch(word):

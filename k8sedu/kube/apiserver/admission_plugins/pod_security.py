@@ -62,6 +62,7 @@ SYSCTLS = frozenset(
         "net.ipv4.tcp_wmem",
     )
 )
+"""The sysctls that `baseline` allows."""
 VOLUMES = frozenset(
     (
         "configMap",
@@ -75,6 +76,7 @@ VOLUMES = frozenset(
         "secret",
     )
 )
+"""The volume types that `restricted` allows."""
 SELINUX_TYPES = ("", "container_t", "container_init_t", "container_kvm_t", "container_engine_t")
 SECCOMP = ("RuntimeDefault", "Localhost")
 Detail = Callable[[Spec], str]
@@ -191,6 +193,7 @@ def _check_host_ports(spec: Spec) -> str:
 
 def _check_volume_types(spec: Spec, is_allowed: Callable[[str], bool], type_noun: str) -> str:
     """Name the volumes of forbidden types. With a `type_noun`, name their types as well."""
+    # A volume's type is its one key besides `name`; a volume without one is an emptyDir.
     kinds = {
         volume["name"]: next((key for key in volume if key != "name"), "emptyDir")
         for volume in spec.get("volumes") or ()
@@ -209,9 +212,10 @@ def _check_sysctls(spec: Spec) -> str:
 def _check_contexts(spec: Spec, is_wrong: Callable[[Spec], Any], complaint: str) -> str:
     """Return a sentence about the Pod and the containers whose security context is wrong, or ""."""
     pod = "pod" if is_wrong(_security_context(spec)) else ""
-    containers = _build_container_check(
-        lambda container: is_wrong(_security_context(container)), ""
-    )(spec)
+    name_containers = _build_container_check(
+        lambda container: is_wrong(_security_context(container)), complaint=""
+    )
+    containers = name_containers(spec)
     offenders = " and ".join(filter(None, (pod, containers)))
     return f"{offenders} {complaint}" if offenders else ""
 
@@ -288,9 +292,8 @@ def _check_probe_hosts(spec: Spec) -> str:
     all_hosts = sorted(
         {host for container in _iter_containers(spec) for host in list_hosts(container)}
     )
-    check = _build_container_check(
-        list_hosts, _name_offenders(all_hosts, "", "uses probe or lifecycle host")
-    )
+    complaint = _name_offenders(all_hosts, "", noun="uses probe or lifecycle host")
+    check = _build_container_check(list_hosts, complaint)
     return check(spec)
 
 
@@ -299,7 +302,9 @@ CHECKS = (
         "restricted",
         "allowPrivilegeEscalation != false",
         _build_container_check(
-            lambda found: _security_context(found).get("allowPrivilegeEscalation") is not False,
+            lambda container: (
+                _security_context(container).get("allowPrivilegeEscalation") is not False
+            ),
             "must set securityContext.allowPrivilegeEscalation=false",
         ),
     ),
@@ -322,7 +327,7 @@ CHECKS = (
         "baseline",
         "privileged",
         _build_container_check(
-            lambda found: _security_context(found).get("privileged"),
+            lambda container: _security_context(container).get("privileged"),
             "must not set securityContext.privileged=true",
         ),
     ),
@@ -330,7 +335,7 @@ CHECKS = (
         "baseline",
         "procMount",
         _build_container_check(
-            lambda found: _security_context(found).get("procMount") == "Unmasked",
+            lambda container: _security_context(container).get("procMount") == "Unmasked",
             'must not set securityContext.procMount to "Unmasked"',
         ),
     ),
@@ -373,13 +378,14 @@ def violations(spec: Spec, level: str) -> dict[str, str]:
 
 
 def _read_level(namespace: Namespace | None, mode: str) -> tuple[str, str]:
-    """Return the level that a namespace sets for a mode (`enforce` or `warn`), first alone, then
-    with its version.
+    """Return the level that a namespace sets for a mode (`enforce` or `warn`), and its title for
+    messages: for example, `baseline` and `baseline:latest`.
     """
     labels = namespace.labels if namespace is not None else {}
     # `warn` defaults to `enforce`, so a workload whose Pods will be rejected gets a warning.
     source = mode if LABEL + mode in labels else "enforce"
     level = labels.get(LABEL + source, "privileged")
+    # A misspelled level counts as the strictest one.
     level = level if level in LEVELS else "restricted"
     version = labels.get(f"{LABEL}{mode}-version") or labels.get(f"{LABEL}{source}-version")
     return level, f"{level}:{version or 'latest'}"
@@ -465,7 +471,8 @@ def list_security_warnings(lookup: Lookup, api_object: ApiObject) -> Iterator[st
     if not isinstance(api_object, Pod):
         spec = spec["template"]["spec"]
     elif violations(spec, enforced_level):
-        return  # a new Pod gets an error instead, and an old one may still be labeled
+        # A new Pod is rejected instead, and an existing one can be relabeled without a warning.
+        return
     if details := violations(spec, level):
         yield f'would violate PodSecurity "{title}": {_format_violations(details)}'
 

@@ -76,6 +76,7 @@ def set_service_account(lookup: Lookup, pod: Pod) -> Pod:
     spec = spec.evolve(service_account_name=name, service_account=name)
     if account.image_pull_secrets and not spec.image_pull_secrets:
         spec = spec.evolve(image_pull_secrets=account.image_pull_secrets)
+    # The Pod's setting overrides the account's. If neither has one, the token is mounted.
     settings = (spec.automount_service_account_token, account.automount_service_account_token)
     mounts_token = next((setting for setting in settings if setting is not None), True)
     return pod.evolve(spec=_mount_token(spec, pod.metadata.uid) if mounts_token else spec)
@@ -204,6 +205,7 @@ def add_default_tolerations(
     tolerations: tuple[Toleration, ...], seconds: int = DEFAULT_TOLERATION_S
 ) -> tuple[Toleration, ...]:
     """Return the tolerations, including the default ones for unreachable nodes."""
+    # An empty key or effect in a toleration matches every taint.
     missing_keys = (
         key
         for key in NODE_FAILURE_TAINTS

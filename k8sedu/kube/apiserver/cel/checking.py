@@ -3,6 +3,10 @@
 Where the real check knows more, this one assumes `dyn`, which fits every type. So it may accept a
 wrong expression, but does not refuse a right one.
 
+The expression is a tree of `syntax.Node`, which describes its forms and parts. In the signature of
+a function, `A` and `B` are type variables. The `parts` of a type are its arguments: the item of a
+list or an optional, or the key and the value of a map.
+
 Source: github.com/google/cel-go, checker/checker.go.
 Left out: every error after the first.
 """
@@ -19,7 +23,7 @@ from k8sedu.kube.validation import patterns
 Scope = Mapping[str, Type]
 NEVER_NULL = {"bool", "int", "double", "string", "bytes", "list", "map"}
 LEFT_OUT = {"authorizer", "uint", "jsonpatch"}
-"""Names that a real server knows."""
+"""Names that a real server knows, but this one does not."""
 
 
 def checked_type(text: str, variables: Scope) -> Type:
@@ -43,12 +47,14 @@ def _is_assignable(expected: Type, actual: Type, bindings: dict[str, Type]) -> b
     """Return whether a type fits a parameter. Record the types of `A` and `B` in `bindings`."""
     if expected.name in {"A", "B"}:
         bound_type = bindings.setdefault(expected.name, actual)
+        # The first operand binds the variable. But `dyn` overrides it, and any type overrides null.
         if actual == DYN or bound_type.name == "null":
             bindings[expected.name] = actual
         return _is_assignable(bound_type, actual, {})
     names = {expected.name, actual.name}
     if "dyn" in names or ("null" in names and not names & NEVER_NULL):
         return True
+    # Otherwise both must be the same type, with parts that fit.
     pairs = zip(expected.parts, actual.parts, strict=False)
     return len(names) == 1 and all(_is_assignable(left, right, bindings) for left, right in pairs)
 
@@ -169,14 +175,18 @@ class _Checker:
                 results.append(_substitute_bindings(result, bindings))
         if not results:
             raise self._build_overload_error(node, node.value, operands)
-        if name == "matches" and node.parts[1].form == "literal":
+        if name == "matches" and (pattern := node.parts[1]).form == "literal":
+            # A constant regular expression can be checked right away.
             try:
-                patterns.compile_go_pattern(node.parts[1].value)
+                patterns.compile_go_pattern(pattern.value)
             except patterns.PatternError:
-                raise self._build_error(node.parts[1], "invalid matches argument") from None
+                raise self._build_error(pattern, "invalid matches argument") from None
         return _find_common_type(results)
 
     def _infer_loop(self, node: Node, scope: Scope) -> Type:
+        """Return the type of a macro such as `ports.map(p, p > 0, p + 1)`. Its parts are the
+        collection, at most one filter, and the body.
+        """
         target = self.infer_type(node.parts[0], scope)
         variables = self._infer_loop_variables(node, target)
         loop_scope = {**scope, **dict(zip(node.variables, variables, strict=True))}
@@ -206,6 +216,7 @@ class _Checker:
         if target.name == "map":
             return target.parts[:count]
         if target.name == ("optional" if node.value.startswith("opt") else "list"):
+            # A single variable gets the item; two get the index and the item.
             index_and_item = (INT, *target.parts)
             return index_and_item[-count:]
         message = "cannot be range of a comprehension (must be list, map, or dynamic)"

@@ -3,6 +3,9 @@
 An error does not always end the evaluation: `a || b` is true if either side is true, even if the
 other side reads a missing field. The same holds for `&&`, `all` and `exists`.
 
+The expression is a tree of `syntax.Node`, which describes its forms and parts. A `Maybe` is CEL's
+optional value: a tuple with one item or none.
+
 Source: github.com/google/cel-spec, doc/langdef.md, "Evaluation".
 """
 
@@ -55,6 +58,7 @@ def _select_member(node: Node, target: Any, key: Any) -> Any:
     """Return a field, an entry of a map, or an item of a list."""
     is_optional = node.is_optional or isinstance(target, Maybe)
     if isinstance(target, Maybe):
+        # An empty optional acts like an empty map, so the result is an empty optional, too.
         target = target[0] if target else {}
     if isinstance(target, list) and kind_of(key) == "int":
         is_present = 0 <= key < len(target)
@@ -77,6 +81,7 @@ def _call_overload(name: str, arguments: list[Any]) -> Any:
         raise UnsupportedError(f"`{name.lstrip('.')}` is not available in expressions")
     kinds = [kind_of(argument) for argument in arguments]
     for parameters, _, run in overloads()[name]:
+        # The type variable `A` and the type `dyn` accept any argument.
         if len(parameters) == len(kinds) and all(
             parameter.name in {kind, "A", "dyn"}
             for parameter, kind in zip(parameters, kinds, strict=True)
@@ -113,9 +118,9 @@ class _Evaluation:
             return _build_collection(node, operands)
         if node.form == "optional":
             return operands[0]
-        return _select_member(
-            node, operands[0], operands[1] if node.form == "index" else node.value
-        )
+        # What remains is `target[key]`, `target.key` or `has(target.key)`.
+        key = operands[1] if node.form == "index" else node.value
+        return _select_member(node, operands[0], key)
 
     def _is_true(self, node: Node, scope: Scope) -> bool:
         value = self.evaluate(node, scope)
@@ -130,7 +135,8 @@ class _Evaluation:
             try:
                 if self._is_true(node, scope) is decisive:
                     return decisive
-            except UnsupportedError as error:  # it might have been decisive
+            except UnsupportedError as error:
+                # This outranks other errors: on a real server, the condition might be decisive.
                 failure = error
             except CelError as error:
                 failure = failure or error
@@ -158,7 +164,8 @@ class _Evaluation:
 
     def _iterate_scopes(self, node: Node, scope: Scope) -> Iterator[Scope]:
         """Yield the variables for each iteration of a loop that passes its filter."""
-        target = self.evaluate(node.parts[0], scope)
+        collection, *filters, _body = node.parts
+        target = self.evaluate(collection, scope)
         if not isinstance(target, list | dict | Maybe):
             raise CelError(NO_OVERLOAD)
         pairs = target.items() if isinstance(target, dict) else enumerate(target)
@@ -166,10 +173,11 @@ class _Evaluation:
         iterations = pairs if len(node.variables) > 1 else zip(target)
         for values in iterations:
             loop_scope = {**scope, **dict(zip(node.variables, values, strict=True))}
-            if all(self._is_true(condition, loop_scope) for condition in node.parts[1:-1]):
+            if all(self._is_true(condition, loop_scope) for condition in filters):
                 yield loop_scope
 
     def _evaluate_loop(self, node: Node, scope: Scope) -> Any:
+        """Return the value of a macro such as `ports.all(port, port > 0)`."""
         name = node.value
         body = node.parts[-1]
         scopes = self._iterate_scopes(node, scope)
@@ -181,6 +189,7 @@ class _Evaluation:
             return sum(self._is_true(body, inner) for inner in scopes) == 1
         if name == "filter":
             return [inner[node.variables[0]] for inner in scopes if self._is_true(body, inner)]
+        # The other macros transform: pair each item or key with the body's result for it.
         pairs = [(inner[node.variables[0]], self.evaluate(body, inner)) for inner in scopes]
         if name == "sortBy":
             return [item for item, _ in sorted(pairs, key=lambda pair: pair[1])]

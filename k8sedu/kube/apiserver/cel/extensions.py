@@ -26,6 +26,7 @@ QUANTITY = "kubernetes.Quantity"
 NANO = 10**9
 NUMBER = "(0|[1-9][0-9]*)"
 VERSION = re.compile(rf"{NUMBER}\.{NUMBER}\.{NUMBER}(?:-([-.0-9A-Za-z]+))?(?:\+[-.0-9A-Za-z]+)?")
+"""Matches `1.2.3-rc.1+build5`. The groups are the three numbers and the prerelease, `rc.1`."""
 NAME_FORMATS: dict[str, Callable[[str], str]] = {
     "dns1123Label": names.label_problem,
     "dns1123Subdomain": names.subdomain_problem,
@@ -48,6 +49,7 @@ class Semver(NamedTuple):
     patch: int
     is_release: bool
     prerelease: tuple[tuple[bool, int | str], ...]
+    """For each identifier, whether it is text, and its value."""
 
 
 class Format(NamedTuple):
@@ -57,6 +59,7 @@ class Format(NamedTuple):
 
 
 def _parse_semver(text: str, normalize: bool = False) -> Semver:  # noqa: FBT001, FBT002 (CEL has no keywords)
+    """Parse a version. With `normalize`, a loose form such as `v1.02` counts as `1.2.0`."""
     if normalize and (loose_match := re.fullmatch(r"v?(\d+)(?:\.(\d+))?(?:\.(\d+)(.*))?", text)):
         *numbers, suffix = loose_match.groups()
         text = ".".join(str(int(number or 0)) for number in numbers) + (suffix or "")
@@ -93,6 +96,7 @@ def _split_host_port(url: SplitResult) -> tuple[str, str]:
 
 def _parse_ip(text: str) -> Any:
     address = ipaddress.ip_address(text)
+    # Kubernetes rejects zones (`fe80::1%eth0`) and IPv4 addresses in IPv6 form (`::ffff:1.2.3.4`).
     if "%" in text or getattr(address, "ipv4_mapped", None):
         raise ValueError(text)
     return address
@@ -131,10 +135,12 @@ def _as_integer(quantity: Quantity) -> int:
 
 
 def _validate_format(string_format: Format, text: str) -> Maybe:
+    """Return an optional list of problems, which has no value if the text is valid."""
     name = string_format.name.removesuffix("Prefix")
     if name not in NAME_FORMATS:
         raise UnsupportedError(f"the format {name} is not available")
-    if name != string_format.name:  # unlike a complete name, a prefix may end in a hyphen
+    if name != string_format.name:
+        # Unlike a complete name, a prefix may end in a hyphen, so check it with a letter instead.
         text = re.sub("(?<=.)-$", "a", text)
     problem = NAME_FORMATS[name](text)
     return Maybe([[problem]] if problem else [])
@@ -208,6 +214,7 @@ ADDRESSES: Overloads = {
     ".isUnspecified(net.IP) bool": lambda ip: ip.is_unspecified,
     ".isLoopback(net.IP) bool": lambda ip: ip.is_loopback,
     ".isLinkLocalUnicast(net.IP) bool": lambda ip: ip.is_link_local,
+    # These addresses are in 224.0.0.0/24, or begin with ff02, ff12 and so on.
     ".isLinkLocalMulticast(net.IP) bool": lambda ip: bool(re.match(r"224\.0\.0\.|ff.2:", str(ip))),
     ".isGlobalUnicast(net.IP) bool": _is_global_unicast,
     "cidr(string) net.CIDR": _to_cidr,
@@ -246,6 +253,7 @@ KINDS: dict[type, str] = {
     **dict.fromkeys((ipaddress.IPv4Address, ipaddress.IPv6Address), "net.IP"),
     **dict.fromkeys((ipaddress.IPv4Interface, ipaddress.IPv6Interface), "net.CIDR"),
 }
+"""Python type → the name of its type in CEL."""
 
 
 def kind_of(value: Any) -> str:
@@ -268,6 +276,7 @@ def overloads() -> dict[str, list[Overload]]:
     table["type(A) type"] = lambda value: Type(kind_of(value))
     by_name: dict[str, list[Overload]] = {}
     for signature, run in table.items():
+        # For example, `@in(A, map(A,B)) bool`. Only a comma between parameters has a space.
         call, _, result = signature.rpartition(" ")
         name, _, parameter_list = call[:-1].partition("(")
         parameters = tuple(_parse_type(part) for part in parameter_list.split(", ") if part)

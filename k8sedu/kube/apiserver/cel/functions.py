@@ -4,6 +4,10 @@ Each overload is a signature and what it does. The type check reads the signatur
 evaluation, to choose among the overloads. A name with a leading dot is a method, whose first
 parameter is the receiver. `A` and `B` stand for any type.
 
+For example, `.split(string, string) list(string)` is called as `text.split(",")`. In the name of an
+operator, underscores mark the operands: `_+_` adds, and `-_` negates. An optional value is a
+`Maybe`, a tuple with one item or none.
+
 Source: github.com/google/cel-spec, doc/langdef.md; github.com/google/cel-go, ext/README.md.
 """
 
@@ -40,6 +44,7 @@ CALENDAR: dict[str, Callable[[datetime], int]] = {
     "getSeconds": lambda moment: moment.second,
     "getMilliseconds": lambda moment: moment.microsecond // 1000,
 }
+"""The methods of a timestamp. Months and days count from 0, except in `getDate`; Sunday is 0."""
 
 
 def equal(one: Any, other: Any) -> bool:
@@ -97,6 +102,7 @@ def _quote_string(text: str) -> str:
 
 
 def _format_string(text: str, values: list[Any]) -> str:
+    """Fill placeholders such as `%s`, `%d` and `%.2f` with the values, in order."""
     remaining = list(values)
 
     def fill_placeholder(match: re.Match[str]) -> str:
@@ -133,6 +139,7 @@ def _take_slice(items: Sequence[Any], start: int, end: int | None = None) -> Seq
 
 
 def _split_string(text: str, separator: str, max_parts: int = -1) -> list[str]:
+    """Split as Go's `strings.SplitN` does: a negative `max_parts` means no limit."""
     if max_parts == 0:
         return []
     if separator:
@@ -183,8 +190,8 @@ OPERATORS: Overloads = {
     "@in(A, list(A)) bool": lambda value, items: any(equal(value, item) for item in items),
     "@in(A, map(A,B)) bool": lambda key, entries: key in entries,
     **{
-        f"_{sign}_({pair}) bool": compare
-        for sign, compare in COMPARISONS.items()
+        f"_{symbol}_({pair}) bool": compare
+        for symbol, compare in COMPARISONS.items()
         for pair in (*(f"{name}, {name}" for name in ORDERED), "int, double", "double, int")
     },
     **{
@@ -199,6 +206,7 @@ OPERATORS: Overloads = {
     "_-_(timestamp, duration) timestamp": operator.sub,
     "_-_(timestamp, timestamp) duration": operator.sub,
     "_/_(int, int) int": _divide_integers,
+    # Unlike in Python, dividing a double by zero gives infinity or NaN.
     "_/_(double, double) double": lambda left, right: left / right if right else left * math.inf,
     "_%_(int, int) int": lambda left, right: (
         left - right * _divide_integers(left, right, "modulus")
@@ -244,6 +252,7 @@ STRINGS: Overloads = {
     ".indexOf(string, string, int) int": str.find,
     ".lastIndexOf(string, string) int": str.rfind,
     ".lastIndexOf(string, string, int) int": lambda text, x, end: text.rfind(x, 0, end + len(x)),
+    # The methods of `bytes` change only ASCII letters.
     ".lowerAscii(string) string": lambda text: text.encode().lower().decode(),
     ".upperAscii(string) string": lambda text: text.encode().upper().decode(),
     ".trim(string) string": str.strip,
@@ -265,6 +274,7 @@ STRINGS: Overloads = {
 }
 LISTS: Overloads = {
     ".isSorted(list(A)) bool": lambda items: list(items) == sorted(items),
+    # Start from the first item, because a duration cannot be added to 0.
     ".sum(list(A)) A": lambda items: sum(items[1:], items[0]) if items else 0,
     ".min(list(A)) A": partial(_find_extreme, min),
     ".max(list(A)) A": partial(_find_extreme, max),

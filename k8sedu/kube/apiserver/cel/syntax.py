@@ -15,10 +15,13 @@ from k8sedu.kube.apiserver.cel.extensions import overloads
 from k8sedu.kube.apiserver.cel.values import CelError, NoCelError, UnsupportedError
 
 NOT_CODE = re.compile(
-    r"""[rR]('{3}|"{3}|['"]).*?\1|('{3}|"{3}|['"])(?:\\.|[^\\])*?\2|//[^\n]*""", re.DOTALL
+    r"""[rR]('{3}|"{3}|['"]).*?\1"""  # a raw string, up to the quotes that opened it
+    r"""|('{3}|"{3}|['"])(?:\\.|[^\\])*?\2"""  # a string with escapes
+    r"|//[^\n]*",  # a comment
+    re.DOTALL,
 )
-"""Strings and comments."""
 NOT_IN_GRAMMAR = re.compile(r"(?<=[.\[{,])\s*\?|,(?=\s*[\]}])")
+"""Matches up to the `?` in `a.?b` or `[?a]`, or the trailing comma in `[a,]`."""
 WORDS = {"true": True, "false": False, "null": None}
 LOOPS = {
     **dict.fromkeys(("all", "exists", "exists_one"), (2, 3)),
@@ -38,10 +41,24 @@ TYPE_NAMES = {
 
 
 class Node(NamedTuple):
-    """A part of an expression."""
+    """A part of an expression.
+
+    form      example          value       parts
+    literal   3                3
+    name      self             "self"
+    field     a.b              "b"         a
+    has       has(a.b)         "b"         a
+    index     a[i]                         a, i
+    list      [a, b]                       a, b
+    map       {k: v}                       keys and values in turn
+    optional  ?a in a literal              a
+    loop      a.map(x, f, b)   "map"       the collection a, the filter f if any, the body b
+    call      a + b            "_+_"       a, b
+    call      a.find(b)        ".find"     a, b
+    """
 
     form: str
-    """literal, name, field, has, index, list, map, optional, loop or call."""
+    """One of the forms above."""
     place: int
     """The offset in the text that an error points at."""
     value: Any = None
@@ -118,7 +135,11 @@ def _mask_non_code(match: re.Match[str]) -> str:
 
 
 class _TreeConverter:
-    """Converts the parser's tree, which has a level for each rule of the grammar."""
+    """Converts the parser's tree, which has a level for each rule of the grammar.
+
+    A subtree has the name of its rule in `data`, its offsets in `meta`, and `children`, which are
+    subtrees or tokens. Tokens have no `data`.
+    """
 
     def __init__(self, text: str, code: str) -> None:
         self.text = text
@@ -164,6 +185,9 @@ class _TreeConverter:
         return self.code[:offset].rstrip().endswith("?")
 
     def _convert_items(self, lists: list[Any]) -> tuple[Node, ...]:
+        """Convert the items of a literal or the arguments of a call. `lists` has one subtree that
+        holds them all, or is empty if there are none.
+        """
         return tuple(
             Node("optional", item.meta.start_pos, parts=(self.convert(item),))
             if self._follows_question_mark(item.meta.start_pos)
@@ -175,7 +199,9 @@ class _TreeConverter:
     def _convert_operator(self, tree: Any) -> Node:
         left, *other_operands = tree.children
         if tree.data in {"relation", "addition", "multiplication"}:
+            # These rules wrap the left operand and the operator in a subtree of their own.
             left = left.children[0]
+        # The tree has no token for the operator, so read it from the text.
         offset = self._skip_whitespace(left.meta.end_pos)
         symbol = self.code[offset : offset + 2]
         symbol = symbol if symbol in {"==", "!=", "<=", ">=", "&&", "||", "in"} else symbol[0]
@@ -183,6 +209,7 @@ class _TreeConverter:
         return Node("call", offset, name, tuple(map(self.convert, (left, *other_operands))))
 
     def _convert_member(self, tree: Any) -> Node:
+        """Convert `left[right]`, `left.right(arguments)` or `left.right`."""
         if tree.data == "member_object":
             raise UnsupportedError("objects cannot be constructed in expressions")
         left, right, *arguments = tree.children
@@ -196,6 +223,7 @@ class _TreeConverter:
         if tree.data == "member_dot_arg":
             return self._convert_call(right, (target,), self._convert_items(arguments))
         if (name := self.code[tree.meta.start_pos : right.end_pos]) in TYPE_NAMES:
+            # `google.protobuf.Duration` looks like a field, but is the name of a type.
             return Node("name", offset, name)
         is_optional = self._follows_question_mark(right.start_pos)
         return Node("field", offset, self._read_token(right), (target,), is_optional=is_optional)
@@ -211,6 +239,8 @@ class _TreeConverter:
                 raise compile_error(self.text, offset, "invalid argument to has() macro")
             return arguments[0]._replace(form="has", place=offset)
         if receiver and len(arguments) in LOOPS.get(name, ()):
+            # Up to two variables come first, as in `all(key, value, body)`. But in
+            # `map(x, filter, body)`, the second argument is a filter.
             variable_count = 1 if name == "map" else min(len(arguments) - 1, 2)
             if any(argument.form != "name" for argument in arguments[:variable_count]):
                 raise compile_error(self.text, offset, "argument must be a simple name")
@@ -247,8 +277,10 @@ def _parse_string(token: str) -> str | bytes:
     prefix = token.removesuffix(quoted).lower()
     body = quoted[3:-3] if quoted[:3] in {"'''", '"""'} else quoted[1:-1]
     if "b" in prefix:
+        # In Latin-1, each character stands for one byte, so escapes work as they do in a string.
         body = body.encode().decode("latin-1")
     if "r" not in prefix:
+        # For example: \101, \x41, \u0041, \U00000041, \n.
         body = re.sub(r"\\([0-3][0-7]{2}|[xX]..|u.{4}|U.{8}|.)", _decode_escape, body)
     return body.encode("latin-1") if "b" in prefix else body
 

@@ -47,7 +47,9 @@ class Type(NamedTuple):
 
     name: str
     parts: tuple[Type, ...] = ()
+    """The item type of a list or an optional, or the key and value types of a map."""
     fields: Mapping[str, Type] | None = None
+    """The fields of an object; None for any other type."""
 
     def __str__(self) -> str:
         return f"{self.name}({', '.join(map(str, self.parts))})" if self.parts else self.name
@@ -81,6 +83,7 @@ def duration(text: str, units: Mapping[str, float] = SECONDS) -> timedelta:
     >>> duration("-1.5h30s").total_seconds()
     -5430.0
     """
+    # One number with its unit, such as `1.5h`.
     part = rf"(\d+(?:\.\d*)?|\.\d+)({'|'.join(units)})"
     if not re.fullmatch(f"[-+]?(0|({part})+)", text):
         raise ValueError(text)
@@ -174,5 +177,6 @@ def to_cel_value(value: Any, schema: Schema) -> Any:
             _, parse = STRING_FORMATS[schema["format"]]
             return parse(value)
         return float(value) if type(value) is int and schema.get("type") == "number" else value
-    except (ValueError, OverflowError):  # raised only if an expression reads this field
+    except (ValueError, OverflowError):
+        # The error takes the value's place, and is raised only if an expression reads this field.
         return UnsupportedError(f'cannot read "{value}" as {type_of(schema)}')

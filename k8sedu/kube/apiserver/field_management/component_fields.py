@@ -4,6 +4,8 @@ Controllers create Pods and write statuses, and a kubelet writes the status of i
 server records this with every write. No client writes these fields, so here the entries in
 `metadata.managedFields` are derived when a client reads the object.
 
+`Fields` is a set of paths in the notation of these entries, such as `("f:status", "f:phase")`.
+
 Source: kubernetes 1.35, entries of recorded objects.
 Left out: the entries for labels and annotations that components add to users' objects.
 """
@@ -48,6 +50,7 @@ WRITERS = {"Pod": "kubelet"} | dict.fromkeys(
 CREATED = frozenset(("ControllerRevision", "EndpointSlice", "Endpoints"))
 """Kinds without a status whose objects controllers create."""
 MANAGED_BY = "endpoints.kubernetes.io/managed-by"
+"""The label that marks the Endpoints of a controller, which have no owner reference."""
 OPTIONAL_COUNTS = frozenset(
     ("collisionCount", "ready", "terminating", "terminatingReplicas", "uncountedTerminatedPods")
 )
@@ -113,6 +116,7 @@ def component_entries(found: ApiObject) -> tuple[Document, ...]:
 
 
 def _derive_entries(document: Document) -> Iterator[Document]:
+    """Yield up to two entries: for the object's creation by a controller, and for its status."""
     metadata = document["metadata"]
     kind = document["kind"]
     created_at = metadata.get("creationTimestamp") or ""
@@ -127,15 +131,15 @@ def _derive_entries(document: Document) -> Iterator[Document]:
         return
     fields = _list_status_fields(document)
     if kind == "Deployment" and REVISION in (metadata.get("annotations") or {}):
+        # The controller writes the revision annotation together with the status.
         owned_prefixes = {
-            path[:2]
+            path[: len(ANNOTATIONS_PATH)]
             for entry in client_entries
             for path in parse_field_tree(entry.get("fieldsV1") or {})
         }
         fields |= {(*ANNOTATIONS_PATH, f"f:{REVISION}")}
-        if (
-            ANNOTATIONS_PATH not in owned_prefixes
-        ):  # the controller's annotation has created the mapping itself
+        if ANNOTATIONS_PATH not in owned_prefixes:
+            # No client has set an annotation, so the controller has created the mapping, too.
             fields |= {ANNOTATIONS_PATH}
     if fields:
         # The latest time in the status approximates the time of its last write.

@@ -8,6 +8,10 @@ of its own. Other writes are decoded into a Go object, whose errors are worded d
 >>> list(type_errors(bad))
 ['.spec.containers[name="a"].imge: field not declared in schema']
 
+A field's *declaration* is a part of a custom resource's schema, or a string from the table of
+built-in types: `PodSpec` is a struct, `[T]` a list, `{T}` a map; `KINDS` has the rest. Both
+become a `Shape`. A `Layout` says which keys identify the items of a list.
+
 Source: sigs.k8s.io/structured-merge-diff, typed/validate.go; kubernetes,
 staging/src/k8s.io/apimachinery/pkg/util/managedfields/internal/structuredmerge.go.
 """
@@ -28,6 +32,7 @@ OPEN = "x-kubernetes-preserve-unknown-fields"
 RESOURCE = {"apiVersion": "", "kind": "", "metadata": "ObjectMeta"}
 """The fields that every object has, including an object that is embedded in a custom resource."""
 KINDS = {"": "string", "#": "number", "?": "boolean", "[": "list", "{": "map"}
+"""The first character of a built-in declaration → the kind of its shape."""
 SCHEMA_KINDS = {
     "array": "list",
     "boolean": "boolean",
@@ -43,9 +48,9 @@ class Shape(NamedTuple):
     kind: str = ""
     """string, number, boolean, list, map, struct, or "" for anything."""
     item: Any = None
-    """The type of the items of a list or map."""
+    """The declaration of the items of a list or map."""
     fields: Mapping[str, Any] = {}
-    """The types of the fields of a struct."""
+    """The declarations of the fields of a struct."""
     is_open: bool = False
     """Whether a struct can have undeclared fields."""
 
@@ -107,8 +112,11 @@ def _resolve_shape(declaration: Any, path: str, *, is_open: bool = False) -> Sha
     if declaration[:1].isupper():
         field_types = {field: entry.holds for field, entry in fields(declaration).items()}
         return Shape("struct", fields=field_types) if field_types else Shape()
-    kind = "" if declaration == "" and is_amount(path) else KINDS.get(declaration[:1], "")
-    return Shape(kind, declaration[1:-1])
+    # A quantity is declared as a string, but may be a number, so its type is not checked.
+    is_quantity = declaration == "" and is_amount(path)
+    kind = "" if is_quantity else KINDS.get(declaration[:1], "")
+    inside_brackets = declaration[1:-1]
+    return Shape(kind, item=inside_brackets)
 
 
 def _read_schema_shape(schema: Schema, *, is_open: bool) -> Shape:
@@ -156,6 +164,9 @@ def _check_value(value: Any, shape: Shape, path: str, layout: Layout) -> Iterato
 
 
 def _check_list(items: list[Any], shape: Shape, path: str, layout: Layout) -> Iterator[str]:
+    """Yield the errors in a list. A path names an item by its keys (`[name="a"]`), by its value in
+    a set (`[="a"]`), or else by its index.
+    """
     seen = set()
     for index, item in enumerate(items):
         subscript = f"[{index}]"
@@ -163,7 +174,8 @@ def _check_list(items: list[Any], shape: Shape, path: str, layout: Layout) -> It
             yield f"{path}: element {index}: associative list with keys may not have non-map elements"
             return
         if layout.keys:
-            if isinstance(shape.item, Mapping) and not any(key in item for key in layout.keys):
+            is_custom = isinstance(shape.item, Mapping)
+            if is_custom and not any(key in item for key in layout.keys):
                 keys = json.dumps(layout.keys, separators=(" ", ":"))
                 yield (
                     f"{path}: element {index}: associative list with keys has an element that"

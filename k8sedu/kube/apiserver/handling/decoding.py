@@ -86,6 +86,7 @@ def check_size(found: ApiObject, document: Document) -> None:
         ApiError: the object is valid, but too large.
     """
     is_large = len(json.dumps(document, ensure_ascii=False, default=str)) > MAX_STORED_BYTES
+    # Validation comes before storage, so an invalid object gets its own error later.
     if is_large and not problems_of(with_defaults(found)):
         raise ApiError(RequestTooLargeError.message)
 
@@ -124,6 +125,7 @@ def _build_strict_error(unknown_warnings: list[str], request: ApiRequest) -> Bad
     """Return the error for the duplicate and the unknown fields of a document."""
     duplicates = request.duplicates
     if duplicates and request.is_yaml:
+        # Go's YAML parser reports all duplicate keys in one error.
         yaml_error = "\n  ".join(["yaml: unmarshal errors:", *duplicates])
         if request.patch_type == "apply":
             prefix = "error strict decoding YAML: error converting YAML to JSON"
@@ -192,7 +194,9 @@ def _find_unknown_fields(document: Document, resource: Resource) -> list[str]:
         if isinstance(field, Unknown):
             unknown.append(field.path)
         elif field.met is not None:
+            # `met` is the wrong value. A missing value is left to validation.
             raise _build_type_error(field, resource)
+    # Go's decoder also rejects a number that overflows its field, and invalid Base64.
     for path, number in _find_large_numbers(document):
         wrong_type = find_wrong_type(resource.kind, resource.version, path, number)
         if wrong_type.go_type == "int32":
@@ -238,6 +242,7 @@ def remove_paths(document: Document, paths: Iterable[str]) -> Document:
     paths = list(paths)
     document = copy.deepcopy(document) if paths else document
     for path in paths:
+        # `containers[0].imge` has the steps `containers`, `0` and `imge`.
         *parents, last = re.findall(r"[^.\[\]]+", path)
         container: Any = document
         for step in parents:
@@ -278,15 +283,18 @@ def _collect_problems(
     other_problems = None
     while other_problems is None:
         choice_problems.append(describe_choice_error(error))
+        # `remove_paths` cannot remove an item such as `accessModes[0]`, so remove its whole list.
         document = remove_paths(document, [re.sub(r"\[\d+\]$", "", error.path)])
         try:
             other_problems = problems_of(with_defaults(cls.of(document)))
         except ChoiceError as next_error:
             if next_error.path == error.path:
+                # The field could not be removed, so another round would never end.
                 return choice_problems
             error = next_error
         except FieldError:
             return choice_problems
+    # Do not report the removed fields a second time, as missing.
     fields = {problem.field for problem in choice_problems}
     other_problems = [problem for problem in other_problems if problem.field not in fields]
     return sort_problems([*other_problems, *choice_problems], cls.BUILT_IN)

@@ -49,7 +49,11 @@ def find_wrong_type(kind: str, version: str, path: str, value: Any) -> WrongType
 
 
 def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
-    """Return the name of a field in Go's error messages, and the type that the decoder expects."""
+    """Return the name of a field in Go's error messages, and the type that the decoder expects.
+
+    The name is the innermost struct, followed by the whole path without indexes and map keys. So
+    `spec.containers[0].image` of a Pod is `Container.spec.containers.image`.
+    """
     struct = type_of(version, kind)
     field_type = ""
     steps = []
@@ -58,11 +62,13 @@ def find_go_field(kind: str, version: str, path: str) -> tuple[str, str]:
             # the message names the type of the mapping's values, but not the key
             field_type = field_type.partition("]")[2] or field_type
             break
+        # Descend into the previous field; at the first step there is none.
         struct = field_type.removeprefix("[]") or struct
         steps.append(step)
         field = index_struct_fields(struct).get(step)
         field_type = field.type.lstrip("*") if field else ""
     if path.endswith("]"):
+        # The wrong value is an item, and not the list itself.
         field_type = field_type.removeprefix("[]")
     struct_name = struct.rpartition(".")[2]
     return f"{struct_name}.{'.'.join(steps)}", READ_AS.get(field_type, field_type)
@@ -157,6 +163,7 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
     offset = error.pos
     if error.msg.startswith("Illegal trailing comma"):
         offset += 1  # Python points at the comma, and Go at the next character
+    # Skip ahead to the character that Go would report.
     while text[offset : offset + 1].isspace() or (
         text[offset : offset + 1] == "," and "property name" in error.msg
     ):
@@ -195,10 +202,13 @@ def invalid_base64(text: str) -> str:
     assert letters is not None
     end = letters.end()
     padding = unwrapped[end:]
+    # Letters and padding must fill whole groups of four.
     if (
         (not padding and end % 4 == 0)
         or (padding == "==" and end % 4 == 2)
         or (padding == "=" and end % 4 == 3)
     ):
         return ""
-    return f"illegal base64 data at input byte {end if padding else end - end % 4}"
+    # Go reports the first other character, or else the start of the incomplete group.
+    error_offset = end if padding else end - end % 4
+    return f"illegal base64 data at input byte {error_offset}"

@@ -3,6 +3,9 @@
 `scale` is the most useful one. `kubectl scale` and an autoscaler change the number of replicas
 through it, whatever the kind of the object.
 
+In each handler, `changes` is the `Write` in progress. Its `place` is what the URL names, `old()`
+returns the stored object, and `is_trial` marks a dry run.
+
 Source: kubernetes, pkg/registry/apps/deployment/storage/storage.go (ScaleREST),
 pkg/registry/core/pod/storage/eviction.go.
 """
@@ -46,6 +49,7 @@ def scale(changes: Write) -> ApiObject:
         problem = invalid("spec.replicas", replicas, "must be greater than or equal to 0")
         raise InvalidError.of_kind("Scale", "autoscaling", old.name, [problem])
     document = changes.to_request_version(old)
+    # A Scale with a resourceVersion makes the write conditional; without one, it cannot conflict.
     version = (
         new_scale.get("metadata", {}).get("resourceVersion")
         or document["metadata"]["resourceVersion"]

@@ -1,6 +1,8 @@
 """The steps of a write: create, update, patch, apply or delete, with field management and dry runs.
 
 Every write results in a call to `ApiServer`, so the same rules apply to clients and controllers.
+A request's `place` is what its URL names: resource, namespace, name and subresource. Its `program`
+is the client, such as kubectl. A *document* is an object as plain data, in the request's version.
 
 Source: kubernetes,
 staging/src/k8s.io/apiserver/pkg/endpoints/handlers/{create,update,patch,delete}.go.
@@ -168,6 +170,7 @@ class Write:
         """Create an object."""
         document = self._add_namespace(self._validate_document(self.request.body))
         if self.request.program:
+            # The creator owns every field: all that differs from an empty object.
             document = self.record_ownership({"metadata": {}}, self._add_defaults(document))
         return self._store_new(document)
 
@@ -225,6 +228,7 @@ class Write:
                 new, namespace=self.place.namespace, now_ms=self.now_ms
             )
         if self.is_trial and isinstance(created, Service):
+            # Addresses and ports are allocated outside the storage, which cannot undo that.
             self.server.addresses.take_back(created)
         return created
 
@@ -277,7 +281,7 @@ class Write:
         )
 
     def update(self) -> ApiObject:
-        """Replace the stored object. Some kinds are created if they do not exist."""
+        """Replace the stored object."""
         document = self._validate_document(self.request.body)
         name = document.get("metadata", {}).get("name", "")
         if name != self.place.name:
@@ -336,6 +340,7 @@ class Write:
             self._collect_warnings(updated)
         check_size(updated, new)
         with self._honor_dry_run():
+            # A built-in kind without a class of its own is updated as a whole.
             has_status = has_model(self.place.resource) or self.place.resource.cls.IS_CUSTOM
             if self.place.subresource == "status" and has_status:
                 return self.server.update_status(self._store_metadata(updated, stored))
@@ -356,6 +361,7 @@ class Write:
         changed = stored.evolve(metadata=stored.metadata.evolve(**metadata_changes))
         if changed == stored:
             return updated
+        # The status update that follows needs the resourceVersion of this write.
         return updated.evolve(metadata=self.server.update(changed, subresource="status").metadata)
 
     def patch(self) -> tuple[ApiObject, bool]:
@@ -365,6 +371,7 @@ class Write:
         if patch_type == "apply":
             return self._run_apply()
         if patch_type == "strategic" and self.place.resource.cls.IS_CUSTOM:
+            # Strategic merging needs the merge keys of built-in types.
             accepted = (name for name in (*PATCH_TYPES, APPLY) if "strategic" not in name)
             raise UnsupportedMediaTypeError(*accepted)
         old = self.to_request_version(self.old())
@@ -377,6 +384,7 @@ class Write:
                 f"the patch does not match the object: {_to_compact_json(patch)[:200]}"
             ) from None
         except InvalidError:
+            # The real server does not say which operation of a JSON patch has failed.
             error = InvalidError(REJECTED)
             error.always_has_details = True
             raise error from None
@@ -441,7 +449,7 @@ class Write:
         resource = self.place.resource
         namespace = self.place.namespace
         if not isinstance(document, Mapping):
-            return self._validate_document(document)
+            return self._validate_document(document)  # raises the usual error
         with_kind = {"apiVersion": resource.version, "kind": resource.kind, **document}
         refuse_wrong_types(with_kind, namespace, resource.schema)
         if (document.get("metadata") or {}).get("managedFields") is not None:
@@ -484,6 +492,7 @@ class Write:
         version = document["metadata"].get("resourceVersion")
         if version and version != old["metadata"]["resourceVersion"]:
             raise ConflictError.of(self.place.resource.cls, self.place.name)
+        # Only kubectl may take over the fields that its client-side apply has set.
         new = apply_server_side(
             old,
             document,

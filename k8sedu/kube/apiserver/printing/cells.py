@@ -1,5 +1,7 @@
 """Computes the cells of `kubectl get` that do not just show the value of a field.
 
+A cell's function takes the object and the current time in milliseconds, which most ignore (`_`).
+
 Source: kubernetes 1.35, pkg/printers/internalversion/printers.go.
 """
 
@@ -134,6 +136,7 @@ def endpoints(found: Endpoints, _: int) -> str:
     """Return the addresses behind a Service, each with its port."""
     entries: list[str] = []
     for subset in found.subsets:
+        # A subset without ports still lists its addresses once.
         for port in subset.get("ports") or (None,):
             for address in subset.get("addresses") or ():
                 suffix = f":{port['port']}" if port else ""
@@ -152,6 +155,7 @@ def completions(job: Job, _: int) -> str:
     """Return how many Pods of a Job have succeeded, and how many must succeed."""
     parallel = job.spec.parallelism or 0
     if job.spec.completions is None and parallel > 1:
+        # In such a work queue, one success completes the Job, however many Pods run.
         return f"{job.status.succeeded}/1 of {parallel}"
     return f"{job.status.succeeded}/{1 if job.spec.completions is None else job.spec.completions}"
 
@@ -236,9 +240,8 @@ def format_metric_targets(autoscaler: HorizontalPodAutoscaler, _: int) -> str:
     """Return the current and target values of an autoscaler's metrics."""
     texts = []
     for index, metric in enumerate(autoscaler.spec.metrics):
-        current, target = format_metric(
-            metric, autoscaler.status.current_metrics[index : index + 1]
-        )
+        measured = autoscaler.status.current_metrics[index : index + 1]
+        current, target = format_metric(metric, measured)
         name = f"{metric.source.name}: " if metric.source.name else ""
         is_average = (
             metric.type in {"Object", "External"} and metric.source.target.average_value is not None
@@ -251,7 +254,8 @@ def format_metric_targets(autoscaler: HorizontalPodAutoscaler, _: int) -> str:
 def format_metric(
     metric: Metric, measured: Sequence[Metric], *, with_value: bool = False
 ) -> tuple[str, str]:
-    """Return a metric and its target in readable form: a percentage or a value.
+    """Return a metric and its target in readable form: a percentage or a value. `measured` holds
+    the metric's latest measurement, or is empty if there is none yet.
 
     >>> target = {"type": "Utilization", "averageUtilization": 80}
     >>> format_metric(

@@ -55,6 +55,7 @@ TEMPLATE = (
         lambda workload, _: ",".join(container.image for container in spec_of(workload).containers),
     ),
 )
+"""The columns for the Pod template of a workload."""
 SELECTOR = wide("SELECTOR", cells.selector)
 REPLICAS = (
     NAME,

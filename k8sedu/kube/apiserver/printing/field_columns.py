@@ -77,6 +77,7 @@ def _build_health_cell(field: str) -> Callable[[Fields], str]:
 
 def _format_health(component: Fields) -> str:
     read_status = _build_health_cell("status")
+    # The status is empty if the component has no condition Healthy.
     return {"True": HEALTHY, "": "Unknown"}.get(read_status(component), "Unhealthy")
 
 

@@ -18,19 +18,28 @@ from k8sedu.kube.api.errors import CommandError
 
 STEP = re.compile(
     r"""
-    \.\.(?P<deep>[\w-]+)                                                 # ..name: at any depth
-    | \.?\[\?\(\s*@(?P<inner>[^=!<>)]*?)\s*                               # [?(@.type=="Ready")]
-      ((?P<sign>==|!=|<=|>=|<|>)\s*(?P<value>"[^"]*"|'[^']*'|[^)&|]*?)\s*)?\)\]
-    | \.?\[(?P<items>('[^']*'|[^\]'])*)\]                                # [0], [-1], [1:3], [0,2], [*], ['a', 'b.c']
-    | \.(?P<all>\*)                                                      # all of them
-    | \.?(?P<name>(\\.|[^.\[\]{}\s\\])+)                                 # .name, with a dot as \.
+    # A name at any depth: ..name
+    \.\.(?P<descendant>[\w-]+)
+    # A filter, with or without a comparison: [?(@.type=="Ready")]
+    | \.?\[\?\(\s*@(?P<filter_path>[^=!<>)]*?)\s*
+      ((?P<operator>==|!=|<=|>=|<|>)\s*(?P<value>"[^"]*"|'[^']*'|[^)&|]*?)\s*)?\)\]
+    # Subscripts: [0], [-1], [1:3], [0,2], [*], ['a', 'b.c']
+    | \.?\[(?P<subscripts>('[^']*'|[^\]'])*)\]
+    # All children: .*
+    | \.(?P<all>\*)
+    # A field, in which a backslash escapes a dot: .name
+    | \.?(?P<name>(\\.|[^.\[\]{}\s\\])+)
     """,
     re.VERBOSE,
 )
 INDEX_OR_SLICE = re.compile(r"(-?\d*)(?::(-?\d*))?(?::(-?\d*))?")
+"""Matches `-1`, `1:3` or `::2`."""
 QUOTED = r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"""
+"""Matches a string in double or single quotes."""
 ACTION = re.compile(rf"\{{((?:{QUOTED}|[^{{}}\"'])*)\}}")
+"""Matches an *action*: a pair of braces with its content, such as `{range .items[*]}`."""
 WORD = re.compile(rf"(?:\[\?\(.*?\)\]|\[[^\]]*\]|{QUOTED}|[^\s\"'\[])+")
+"""Matches one word of an action. A space inside brackets or quotes does not end it."""
 GO_TYPES = {
     dict: "map[string]interface {}",
     str: "string",
@@ -77,6 +86,7 @@ def find(path: str, value: Any) -> list[Any]:
         UnfitError: the path has an index beyond the end of a list.
     """
     values = [value]
+    # A leading `$` or `@` stands for the value itself.
     offset = 1 if path.startswith(("$", "@")) else 0
     while offset < len(path):
         step = STEP.match(path, offset)
@@ -89,12 +99,12 @@ def find(path: str, value: Any) -> list[Any]:
                 else "expected a path such as {.metadata.name}"
             )
             raise PathError(path, reason)
-        if step["items"] is None:
+        if step["subscripts"] is None:
             values = [child for parent in values for child in _apply_step(parent, step)]
         else:
             values = [
                 child
-                for part in step["items"].split(",")
+                for part in step["subscripts"].split(",")
                 for parent in values
                 for child in _apply_subscript(parent, part.strip(), path)
             ]
@@ -107,8 +117,8 @@ def _apply_step(value: Any, step: re.Match[str]) -> Iterable[Any]:
     if step["name"]:
         name = re.sub(r"\\(.)", r"\1", step["name"])
         return [value[name]] if isinstance(value, Mapping) and name in value else []
-    if step["deep"]:
-        return _find_recursively(value, step["deep"])
+    if step["descendant"]:
+        return _find_recursively(value, step["descendant"])
     items = _list_children(value)
     return items if step["all"] else [item for item in items if _matches_filter(item, step)]
 
@@ -155,13 +165,14 @@ def _find_recursively(value: Any, name: str) -> Iterator[Any]:
 
 def _matches_filter(value: Any, step: re.Match[str]) -> bool:
     """Return whether a condition such as `@.type=="Ready"` is true for a value."""
-    values = find(step["inner"], value)
-    if not step["sign"]:
+    values = find(step["filter_path"], value)
+    if not step["operator"]:
+        # Without a comparison, the path only has to exist.
         return bool(values)
     operand = _parse_literal(step["value"])
     if values and isinstance(values[0], str) != isinstance(operand, str):
         raise UnfitError("incompatible types for comparison")
-    return bool(values) and bool(COMPARED[step["sign"]](values[0], operand))
+    return bool(values) and bool(COMPARED[step["operator"]](values[0], operand))
 
 
 def _parse_literal(text: str) -> str | bool | float:
@@ -203,6 +214,7 @@ def values(template: str, value: Any) -> list[Any]:
 
 
 def _evaluate_template(template: str, value: Any) -> list[str | list[Any]]:
+    """Return a string for each literal text, and a list of the selected values for each path."""
     parts = list(_parse_template(template))
     try:
         results, end = _evaluate_parts(parts, 0, value)
@@ -219,7 +231,7 @@ def _evaluate_template(template: str, value: Any) -> list[str | list[Any]]:
 
 
 def _parse_template(template: str) -> Iterator[tuple[str, str]]:
-    """Yield the parts of a template: strings, paths, and where ranges begin and end."""
+    """Yield the kind and the content of each part. The kinds are text, path, range and end."""
     offset = 0
     for action in ACTION.finditer(template):
         yield "text", _reject_unclosed_action(template[offset : action.start()], template)
@@ -247,6 +259,7 @@ def _parse_template(template: str) -> Iterator[tuple[str, str]]:
 
 
 def _reject_unclosed_action(text: str, template: str) -> str:
+    """Return the text between two actions, after checking that it opens no further action."""
     if "{" in text:
         reason = (
             "unterminated quoted string"
@@ -285,6 +298,7 @@ def _evaluate_parts(
                 body_results, _ = _evaluate_parts(parts, body_start, item)
                 results += body_results
         elif kind == "path" and content[:1].isalpha():
+            # A word without a leading dot is a keyword, and only `range` and `end` exist.
             raise UnfitError(f"unrecognized identifier {content}")
         else:
             results.append(content if kind == "text" else find(content, value))

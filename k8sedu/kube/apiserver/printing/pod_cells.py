@@ -52,6 +52,7 @@ def _summarize_pod(pod: Pod) -> tuple[str, str, tuple[ContainerStatus, ...]]:
     """
     status = pod.status
     init_progress = _describe_init_progress(pod)
+    # A sidecar that restarts later looks unfinished, but the condition remains true.
     is_initialized = not init_progress or is_true(status.conditions, "Initialized")
     sidecars = [
         container_status
@@ -61,9 +62,10 @@ def _summarize_pod(pod: Pod) -> tuple[str, str, tuple[ContainerStatus, ...]]:
     long_running = (*sidecars, *status.container_statuses) if is_initialized else tuple(sidecars)
     ready = sum(container.ready and _is_running(container) for container in long_running)
     status_text = _describe_status(pod, init_progress, is_initialized=is_initialized)
-    total = len(pod.spec.containers) + sum(
+    sidecar_count = sum(
         container.restart_policy == "Always" for container in pod.spec.init_containers
     )
+    total = len(pod.spec.containers) + sidecar_count
     restart_sources = long_running if is_initialized else tuple(status.init_container_statuses)
     return f"{ready}/{total}", status_text, restart_sources
 
@@ -125,6 +127,7 @@ def _describe_containers(pod: Pod, reason: str) -> str:
     """
     has_running = False
     failure = ""
+    # Go backward, so that the first container's reason overwrites the others.
     for container_status in reversed(pod.status.container_statuses):
         terminated = container_status.state.terminated
         waiting = container_status.state.waiting
@@ -137,6 +140,7 @@ def _describe_containers(pod: Pod, reason: str) -> str:
             has_running = True
     if reason != "Completed":
         return reason
+    # One container has completed, but that would mislead if another still runs or has failed.
     if has_running and is_true(pod.status.conditions, "Ready"):
         return "Running"
     return failure or ("NotReady" if has_running else reason)

@@ -29,6 +29,7 @@ from k8sedu.kube.apiserver.services.bands import (
 
 Document = dict[str, Any]
 HEADLESS = "None"
+"""The `clusterIP` of a headless Service, which gets no address."""
 NODE_PORT_TYPES = {"NodePort", "LoadBalancer"}
 IP_FIELDS = ("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy")
 
@@ -66,7 +67,7 @@ class ServiceAddresses:
     # -- create, update, delete --------------------------------------------------------------------
 
     def give(self, document: Document, *, rng: Random) -> None:
-        """Complete the document of a new Service.
+        """Allocate the addresses and ports of a new Service, and write them into its document.
 
         Raises:
             InvalidError: a requested value is not available.
@@ -142,8 +143,8 @@ class ServiceAddresses:
 
 
 class _Allocation:
-    """The allocation of all values for one Service. If one part fails, everything is released
-    again.
+    """The allocation of all values for one Service, which are written into its `spec`. If one part
+    fails, the new addresses and ports are released again; the `existing` ones stay.
     """
 
     def __init__(
@@ -241,6 +242,7 @@ def _assign_families(allocation: _Allocation) -> None:
         for ip in spec.get("clusterIPs") or [spec.get("clusterIP", "")]
         if ip not in {"", HEADLESS}
     ]
+    # A headless Service without a selector may have endpoints of any family.
     policy = spec.get("ipFamilyPolicy") or (
         "RequireDualStack"
         if _is_bare_headless(spec) and len(cluster_families) > 1
@@ -308,6 +310,7 @@ def _assign_node_ports(allocation: _Allocation) -> None:
     if spec.get("type") not in NODE_PORT_TYPES:
         return
     ports = spec.get("ports") or []
+    # Port number of the Service → its shared node port.
     node_ports = {}
     needs_node_ports = spec["type"] == "NodePort" or spec.get("allocateLoadBalancerNodePorts", True)
     for index, port in enumerate(ports):
@@ -315,6 +318,7 @@ def _assign_node_ports(allocation: _Allocation) -> None:
             continue
         number = port.get("port", 0)
         if number not in node_ports:
+            # Share a node port that this or a later entry requests, before choosing a random one.
             same_number = (other for other in ports[index:] if other.get("port", 0) == number)
             requested = next(
                 (other["nodePort"] for other in same_number if other.get("nodePort")), 0
@@ -323,6 +327,7 @@ def _assign_node_ports(allocation: _Allocation) -> None:
                 allocation.allocate_port(index, requested)
             node_ports[number] = requested or allocation.allocate_any_port()
         if port.get("nodePort") and port["nodePort"] != node_ports[number]:
+            # This entry requests a node port of its own.
             allocation.allocate_port(index, port["nodePort"])
         port["nodePort"] = port.get("nodePort") or node_ports[number]
     _assign_health_check_port(allocation)
@@ -355,8 +360,10 @@ def preserve_allocations(new: Service, old: Service) -> Service:
 
 
 def keep(spec: Document, before: Mapping[str, Any]) -> None:
-    """Keep allocated values that an update omits, and remove those that the new type does not
-    use.
+    """Copy the allocated values that an update omits from the old spec, `before`, into `spec`, and
+    remove those that the new type does not use.
+
+    Only unchanged values are removed. If the client has set a new one, validation must see it.
     """
     _keep_ips(spec, before)
     _keep_node_ports(spec, before)

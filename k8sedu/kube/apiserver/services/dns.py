@@ -83,6 +83,7 @@ class Dns:
         specification requires that only for headless Services.
         """
         self._services: dict[str, tuple[Service, list[EndpointSlice]]] = {}
+        """The full name of a Service → the Service and its slices."""
         api_objects = list(objects)
         slices: dict[tuple[str, str], list[EndpointSlice]] = {}
         for api_object in api_objects:
@@ -105,6 +106,7 @@ class Dns:
         self._services[name] = service, slices
         if service.spec.type == "ExternalName" or service.spec.cluster_ip == "None":
             return
+        # Of the records that a headless Service would have, keep each endpoint's own address.
         for record in _list_headless_records(service, name, slices):
             if record.type != "SRV" and record.name != name:
                 self._endpoints.setdefault(record.name, []).append(record)
@@ -150,6 +152,7 @@ class Dns:
                 if record.value == ip and record.type in {"A", "AAAA"}
             ]
             if names:
+                # An endpoint's own name is longer than that of its headless Service.
                 return max(names, key=len)
         return ""
 
@@ -199,6 +202,7 @@ def _list_headless_records(
     seen: dict[Record, None] = {}
     for endpoint_slice in slices:
         for endpoint in endpoint_slice.endpoints:
+            # An endpoint whose readiness is unknown (None) counts as ready.
             if endpoint.conditions.ready is not False or service.spec.publish_not_ready_addresses:
                 seen |= dict.fromkeys(_list_endpoint_records(endpoint, endpoint_slice, name))
     yield from seen
@@ -225,6 +229,7 @@ def _list_endpoint_records(
     endpoint: Endpoint, endpoint_slice: EndpointSlice, name: str
 ) -> Iterator[Record]:
     for ip in endpoint.addresses:
+        # For example, `db-0.db.shop.svc…`, or `10-244-1-5.db.shop.svc…` without a hostname.
         endpoint_name = f"{endpoint.hostname or ip.replace('.', '-').replace(':', '-')}.{name}"
         yield _build_address_record(name, ip)
         yield _build_address_record(endpoint_name, ip)

@@ -50,6 +50,7 @@ class PodDns(NamedTuple):
         split_options = (option.partition(":") for option in self.options)
         options = {key: value for key, _, value in split_options}
         ndots = options.get("ndots", "")
+        # The slice keeps `int` from failing on an absurdly long number.
         min_dots = int(ndots[:9]) if ndots.isdecimal() else 1
         with_domains = tuple(f"{name}.{domain.rstrip('.')}." for domain in self.searches)
         return (
@@ -86,10 +87,12 @@ def pod_dns(spec: PodSpec, namespace: str) -> PodDns:
     if policy == "None":
         defaults = PodDns()
     elif policy == "Default" or (spec.host_network and policy != "ClusterFirstWithHostNet"):
+        # Despite its name, `Default` is not the default: it means the node's settings.
         defaults = PodDns((NODE_DNS,))
     else:
         defaults = _cluster_dns(namespace)
     config = spec.extra.get("dnsConfig") or {}
+    # Options such as `ndots:5` are indexed by name, so that the Pod's own replace the defaults.
     options = {option.partition(":")[0]: option for option in defaults.options}
     for option in config.get("options") or ():
         value = option.get("value")

@@ -83,6 +83,7 @@ def records_of(dns: Dns, full_name: str, kind: str = "") -> tuple[Record, ...]:
 
 def assumed_server(pod_network: str) -> Party:
     """Return the DNS server of a cluster that shows none, at the last address for Pods."""
+    # The very last address of a network is its broadcast address.
     return Party(str(ip_network(pod_network, strict=False)[-2]), DNS_POD)
 
 
@@ -119,13 +120,14 @@ def resolver_of(
 
 
 def is_forwarded(name: str, namespaces: Collection[str]) -> bool:
-    """Return whether the cluster's DNS forwards a name. A name with two parts could also be a
-    Service and its namespace.
+    """Return whether the cluster's DNS forwards a name to a server outside. A name with two parts
+    could also be a Service and its namespace, so it needs a known top-level domain.
     """
     *subdomains, top_level = name.split(".")
     if not subdomains or top_level in {"svc", "pod", *namespaces} or name.endswith(f".{ZONE}"):
         return False
-    return not name.replace(".", "").isdigit() and (top_level in ENDINGS or len(subdomains) > 1)
+    is_ip_address = name.replace(".", "").isdigit()
+    return not is_ip_address and (top_level in ENDINGS or len(subdomains) > 1)
 
 
 def is_on_internet(name: str, namespaces: Collection[str]) -> bool:

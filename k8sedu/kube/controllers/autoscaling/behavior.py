@@ -58,7 +58,9 @@ class Memory(NamedTuple):
 
     recommended: tuple[ReplicaRecord, ...] = ()
     added: tuple[ReplicaRecord, ...] = ()
+    """The recent scale-ups; each record has the number of Pods added, not the new total."""
     removed: tuple[ReplicaRecord, ...] = ()
+    """The same for scale-downs."""
 
 
 class DesiredReplicas(NamedTuple):
@@ -166,7 +168,9 @@ def _stabilize_by_behavior(
         ReplicaRecord(now_ms, desired_replicas.wanted),
         lambda record: record.at_ms < oldest_ms,
     )
-    return min(max(desired_replicas.now, lowest), highest), memory._replace(recommended=records)
+    # Rise at most to the lowest recent recommendation, and fall at most to the highest.
+    stabilized = min(max(desired_replicas.now, lowest), highest)
+    return stabilized, memory._replace(recommended=records)
 
 
 def _add_record(
@@ -220,6 +224,7 @@ def _apply_policies(
 ) -> tuple[int, str]:
     """Keep the count between the minimum and the maximum, and within the configured policies."""
     if stabilized > desired_replicas.now and behavior.scale_up is not None:
+        # A policy can only slow a change down, so its limit never lies behind the current count.
         rate_limit = max(
             desired_replicas.now,
             compute_scale_up_limit(desired_replicas.now, behavior.scale_up, memory, now_ms=now_ms),
@@ -284,6 +289,7 @@ def compute_scale_down_limit(
         limits.append(
             start - policy.value if policy.type == "Pods" else int(start * (1 - policy.value / 100))
         )
+    # `Min` selects the smallest change, which here is the highest count.
     return max(limits) if rules.select_policy == "Min" else min(limits)
 
 

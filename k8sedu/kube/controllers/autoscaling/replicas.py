@@ -79,16 +79,22 @@ class Groups(NamedTuple):
     """The Pods, grouped by whether their samples count."""
 
     ready: int
+    """The number of Pods whose samples count."""
     unready: tuple[str, ...]
+    """The names of Pods that are still starting."""
     missing: tuple[str, ...]
+    """The names of Pods that have no sample."""
     ignored: tuple[str, ...]
+    """The names of Pods that have failed or are being deleted."""
 
 
 class ReplicaCalculator(Protocol):
     """Compares the Pods' usage with the target."""
 
     def read(self, used: Mapping[str, int]) -> tuple[float, Proposal]:
-        """Return the ratio of usage to target, and the measured values."""
+        """Return the ratio of usage to target, and a proposal with the measured values. The caller
+        fills in its `replicas`. `used` maps the name of each Pod to its usage.
+        """
         ...
 
     def busy(self, pod: str) -> int:
@@ -184,6 +190,7 @@ def propose_by_total(workload: Workload, value: int, target: int) -> Proposal:
     """
     ratio = value / target
     if not workload.replicas:
+        # There is no Pod to multiply the ratio by, so assume that one Pod handles the target.
         return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio)), value)
     if workload.tolerance.covers(ratio):
         return Proposal(workload.replicas, value)
@@ -283,6 +290,7 @@ def _propose_replicas(
     """Return the recommended count. Pods without a sample can only make the change smaller."""
     current = workload.replicas
     ratio, proposal = calculator.read(usage)
+    # A ratio above 1 asks for more Pods. Unready ones will soon take a part of that load.
     counts_unready = bool(groups.unready) and ratio > 1.0
     if not counts_unready and not groups.missing:
         is_within_tolerance = workload.tolerance.covers(ratio)
@@ -291,6 +299,7 @@ def _propose_replicas(
             if is_within_tolerance
             else min(MAX_REPLICA_COUNT, ceil(ratio * groups.ready))
         )
+    # Compute again, with the most cautious guess for each Pod that was left out.
     if ratio != 1.0:
         usage = usage | {pod: calculator.busy(pod) if ratio < 1.0 else 0 for pod in groups.missing}
     if counts_unready:
@@ -298,6 +307,7 @@ def _propose_replicas(
     adjusted_ratio, _ = calculator.read(usage)
     count = min(MAX_REPLICA_COUNT, ceil(adjusted_ratio * len(usage)))
     is_reversed = ratio < 1.0 < adjusted_ratio or adjusted_ratio < 1.0 < ratio
+    # This can happen if the number of Pods differs from the desired one, as during a rollout.
     contradicts_ratio = (adjusted_ratio < 1.0 and count > current) or (
         adjusted_ratio > 1.0 and count < current
     )

@@ -6,6 +6,10 @@ its daemon, a node with changed labels may lose it, and a cordoned node keeps it
 The module `plan` decides and `pods` builds the Pods. This module reads the actual state and
 carries out the decisions.
 
+A node's `Fit` says whether a new daemon `runs` there, and whether an existing one `stays`.
+*Expectations* are the creations and deletions that the controller has requested but not yet seen.
+Until they are met, its cache is out of date, so it changes no Pods.
+
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.
 """
 
@@ -122,6 +126,7 @@ class DaemonSetController:
         self.pods.handlers.append(self._on_pod)
         self.revisions.handlers.append(self._on_revision)
         self._fits: dict[str, tuple[PodTemplateSpec, Mapping[str, Fit]]] = {}
+        """The key of a DaemonSet → a template, and the fit of each node for that template."""
         self._backoff = Backoff(first_ms=FIRST_MS, most_ms=LONGEST_MS)
 
     def run(self, *, now_ms: int) -> list[str]:
@@ -141,6 +146,7 @@ class DaemonSetController:
             and old is not None
             and (old.labels, old.spec.taints) == (new.labels, new.spec.taints)
         ):
+            # Only labels and taints affect the fit.
             return
         self._fits = {}
         if new is None:
@@ -149,6 +155,7 @@ class DaemonSetController:
             node_fit = fit(build_unassigned_daemon(daemon_set), new)
             has_daemon = bool(self.pods.cache.by("node", f"{new.name} {daemon_set.key}"))
             if has_daemon:
+                # The daemon must go, or it was misscheduled and may now be in the right place.
                 needs_sync = not node_fit.stays or daemon_set.status.number_misscheduled > 0
             else:
                 needs_sync = node_fit.runs
@@ -172,6 +179,7 @@ class DaemonSetController:
                 old is not None and new is not None and is_ready(new) and not is_ready(old)
             )
             if becomes_ready and daemon_set is not None and daemon_set.spec.min_ready_seconds:
+                # No event announces that the Pod has become available, so look again by then.
                 self.loop.queue.add_after(
                     key, 1000 * (daemon_set.spec.min_ready_seconds + 1), now_ms=self.loop.now_ms
                 )
@@ -258,6 +266,7 @@ class DaemonSetController:
         refusal = None
         try:
             yield from self._apply_plan(placement, self._plan_with_backoff(placement))
+            # Continue the update only if that plan was empty: otherwise `placement` is out of date.
             if self.control.expectations.are_met(daemon_set.key, now_ms=placement.now_ms):
                 yield from self._apply_plan(placement, plan_daemon_update(placement))
         except ApiError as error:
@@ -289,6 +298,7 @@ class DaemonSetController:
         """
         daemon_set = placement.daemon_set
         now_ms = placement.now_ms
+        # With the generation in the key, a changed spec starts without a backoff.
         backoff_prefix = f"{daemon_set.metadata.uid}/{daemon_set.status.observed_generation}"
         failed = {
             node: [pod for pod in pods if _has_failed(pod)] for node, pods in placement.pods.items()
@@ -299,6 +309,7 @@ class DaemonSetController:
             if pods and self._backoff.is_waiting(f"{backoff_prefix}/{node}", now_ms=now_ms)
         ]
         changes = plan_daemons(placement, held=backing_off)
+        # Each failed Pod that is deleted now doubles the wait on its node.
         for pod in changes.delete:
             node = node_of(pod)
             if pod.status.phase in FINISHED and placement.fits[node].stays:
@@ -307,6 +318,7 @@ class DaemonSetController:
                     self._backoff.raise_(
                         f"{backoff_prefix}/{node}", failed_ms=now_ms, now_ms=now_ms
                     )
+        # Come back later for the failed Pods that have to wait.
         for node, failed_pods in failed.items():
             if any(pod not in changes.delete for pod in failed_pods):
                 wait_ms = self._backoff.wait_ms(f"{backoff_prefix}/{node}")

@@ -8,6 +8,8 @@ new Pod is created first, and the node has two daemons for a while.
 
 So a node does not always have exactly one daemon: during an update it may have none or two.
 
+A node's `Fit` says whether a new daemon `runs` there, and whether an existing one `stays`.
+
 Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go (podsShouldBeOnNode,
 updateDaemonSetStatus), update.go (rollingUpdate).
 """
@@ -134,6 +136,7 @@ def plan_daemons(placement: Placement, *, held: Iterable[str] = ()) -> Plan:
     create = []
     delete = list(_find_pods_of_deleted_nodes(placement))
     backing_off = set(held)
+    # Percentages are rounded up, so one node is enough to tell whether there is any surge.
     may_have_two = bounds_for(placement.daemon_set, 1).surge > 0
     for node, fit in placement.fits.items():
         pods = placement.pods.get(node, ())
@@ -254,9 +257,12 @@ def _plan_with_surge(placement: Placement, max_surge: int) -> Plan:
     when the new one is available.
     """
     delete: list[Pod] = []
+    # Available old daemons on nodes that no longer match.
     misscheduled: list[Pod] = []
     create: list[str] = []
+    # Nodes that get their new daemon only as far as `max_surge` allows.
     candidates: list[str] = []
+    # The numbers of nodes with an extra daemon, and of nodes with an available one.
     surging = served = 0
     for node, pair in _pair_daemons(placement):
         if pair is None:
@@ -276,6 +282,7 @@ def _plan_with_surge(placement: Placement, max_surge: int) -> Plan:
             if placement.is_available(pair.old):
                 candidates.append(node)
             else:
+                # The old daemon is not available anyway, so the limit does not apply.
                 create.append(node)
         elif placement.is_available(pair.old):
             misscheduled.append(pair.old)

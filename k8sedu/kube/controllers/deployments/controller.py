@@ -102,11 +102,13 @@ def plan(
         if renewed != replica_sets.new:
             return Plan(renew=renewed)
     if deployment.spec.paused:
+        # Pausing stops the rollout, but not scaling.
         return Plan(
             resize=tuple(rescale_replica_sets(deployment, replica_sets)),
             delete=obsolete(deployment, replica_sets),
         )
     if is_scaled(deployment, replica_sets):
+        # `replicas` has changed: spread the difference over the ReplicaSets before rolling on.
         return Plan(resize=tuple(rescale_replica_sets(deployment, replica_sets)))
     if deployment.spec.strategy.type == "Recreate":
         scale_downs = tuple(
@@ -188,6 +190,7 @@ def _is_observed(replica_set: ReplicaSet) -> bool:
 def _refresh_replica_set(
     deployment: Deployment, replica_sets: ReplicaSetHistory, new: ReplicaSet
 ) -> ReplicaSet:
+    """Copy the Deployment's annotations and `minReadySeconds` into its new ReplicaSet."""
     annotations = new_annotations(deployment, replica_sets)
     if (
         annotations == new.metadata.annotations
@@ -338,6 +341,7 @@ class DeploymentController:
             replica_sets = replica_sets._replace(new=created)
         if step.renew is not None:
             self.server.update(step.renew)
+            # This update triggers another sync, which takes the next step.
             return
         yield from self._scale_replica_sets(deployment, step.resize, now_ms)
         for replica_set in step.delete:
@@ -389,6 +393,7 @@ class DeploymentController:
                 and is_same_template(existing.spec.template, deployment.spec.template)
             ):
                 return existing
+            # The collision count is a part of the hash, so the retry uses another name.
             collisions = (deployment.status.collision_count or 0) + 1
             self._write_status(
                 deployment, deployment, deployment.status.evolve(collision_count=collisions)
@@ -424,6 +429,7 @@ class DeploymentController:
     def _scale_replica_sets(
         self, deployment: Deployment, resizes: tuple[Resize, ...], now_ms: int
     ) -> Iterator[str]:
+        # If a ReplicaSet is resized twice, the second write needs the version from the first.
         latest: dict[str, ReplicaSet] = {}
         for replica_set, before, after in resizes:
             current = latest.get(replica_set.name, replica_set)
@@ -454,7 +460,7 @@ class DeploymentController:
     def _write_status(
         self, stored: Deployment, deployment: Deployment, status: DeploymentStatus
     ) -> None:
-        """Write the status and the revision if they have changed."""
+        """Write `deployment` with `status`, if that or its metadata differs from `stored`."""
         if status != stored.status or deployment.metadata != stored.metadata:
             self.server.update_status(deployment.evolve(status=status))
 

@@ -27,6 +27,8 @@ NEVER = 2**31 - 1
 """The value of `progressDeadlineSeconds` that disables the deadline."""
 AVAILABLE = "Available"
 PROGRESSING = "Progressing"
+
+# The reasons of the condition Progressing.
 COMPLETE = "NewReplicaSetAvailable"
 TIMED_OUT = "ProgressDeadlineExceeded"
 MOVED = "ReplicaSetUpdated"
@@ -100,11 +102,8 @@ def update_paused_condition(deployment: Deployment, *, now_ms: int) -> Deploymen
     """
     condition = condition_of(deployment.status, PROGRESSING)
     reason = condition.reason if condition is not None else ""
-    if (
-        not has_deadline(deployment)
-        or reason == TIMED_OUT
-        or deployment.spec.paused == (reason == PAUSED)
-    ):
+    is_up_to_date = deployment.spec.paused == (reason == PAUSED)
+    if not has_deadline(deployment) or reason == TIMED_OUT or is_up_to_date:
         return deployment
     reason_and_message = (
         (PAUSED, "Deployment is paused")
@@ -200,6 +199,7 @@ def _update_progress_condition(
         and condition.reason == COMPLETE
         and status.replicas == status.updated_replicas
     ):
+        # The rollout is over and no new one has begun, so a Pod that fails now cannot time it out.
         return status
     subject = (
         f'ReplicaSet "{replica_sets.new.name}"'
@@ -216,6 +216,7 @@ def _update_progress_condition(
             now_ms=now_ms,
         )
     if has_rollout_progressed(deployment.status, status):
+        # Renewing the condition's time restarts the deadline.
         return set_deployment_condition(
             status,
             PROGRESSING,
@@ -278,4 +279,5 @@ def next_deadline_check_ms(deployment: Deployment, *, now_ms: int) -> int | None
         or is_complete(deployment, deployment.status)
     ):
         return None
+    # One more second ensures that the deadline has really passed by then.
     return max(0, deadline_ms(deployment, condition) - now_ms) + 1000

@@ -18,6 +18,7 @@ from k8sedu.kube.api.objects.pod import Pod
 INDEX = "batch.kubernetes.io/job-completion-index"
 """The annotation and label of a Pod that hold its completion index."""
 IndexRanges: TypeAlias = tuple[range, ...]
+"""Sorted ranges that neither overlap nor touch. Each is a *run* of consecutive indexes."""
 
 
 def index_of(pod: Pod, completions: int) -> int | None:

@@ -8,6 +8,10 @@ The module `plan` decides and `tracking` counts. This module reads the actual st
 the decisions. It syncs a Job one second after its Pods have changed, so that many finished Pods
 need only one write.
 
+A Pod is *tracked* while it has the finalizer that keeps it until it is counted, and *released* once
+that is removed. *Expectations* are the creations and deletions that the controller has requested
+but not yet seen; until they are met, its cache is out of date.
+
 If its cache has an old version of the Job, the controller counts finished Pods as missing and
 creates too many. The real one does the same up to Kubernetes 1.35; since 1.36 it waits until its
 cache contains its own writes.
@@ -83,6 +87,7 @@ class SyncOutcome(NamedTuple):
     ready: int
     terminating: int
     refusal: ApiError | None = None
+    """The error that interrupted the changes. It is raised only after the status is written."""
 
 
 class JobController:
@@ -148,6 +153,7 @@ class JobController:
             and old is not None
             and old.metadata.generation == job.metadata.generation
         ):
+            # The spec is unchanged, so this is probably the controller's own status update.
             self._queue_batched(job.key)
         else:
             self.loop.queue.add(job.key)
@@ -186,6 +192,7 @@ class JobController:
             and job.metadata.uid == pod.controller.uid
             and not is_finished(job)
         )
+        # Pods that belong to another kind of controller are left alone.
         return (
             _has_tracking_finalizer(pod)
             and not is_counted
@@ -247,6 +254,8 @@ class JobController:
         if status.start_time is None and not job.spec.suspend:
             status = status.evolve(start_time=to_text(now_ms))
         finish_reason = find_finish_reason(job.evolve(status=status), count, pods, now_ms=now_ms)
+
+        # A Job that is finishing deletes its active Pods; any other adjusts their number.
         if finish_reason is not None:
             outcome = self._delete_pods(job, count, count.active, now_ms)
             if not are_expectations_met or outcome.refusal is not None:
@@ -262,12 +271,14 @@ class JobController:
             if may_act and finish_reason is None:
                 status = self._update_suspension(job, status, now_ms)
         yield from outcome.lines
+
         status = _update_pod_counts(job, status, count, outcome)
         if finish_reason is None and not job.metadata.deletion_timestamp:
             # These Pods keep their finalizer until a replacement has copied their failure count.
             awaiting_replacement = {pod.metadata.uid for pod in count.replaced.values()}
             tracked = [pod for pod in tracked if pod.metadata.uid not in awaiting_replacement]
         yield from self._track_finished_pods(job, status, tracked, finish_reason, now_ms)
+        # Remember the failures only once they are written, or a retry would count them twice.
         self._failures[job.key] = failures
         if outcome.refusal is not None:
             raise outcome.refusal
@@ -312,6 +323,7 @@ class JobController:
             self._remove_finalizers([pod for pod in surplus if _has_tracking_finalizer(pod)])
             return self._delete_pods(job, count, surplus, now_ms)
         is_indexed = job.spec.completion_mode == "Indexed"
+        # One entry for each new Pod: its index, or None if the Job has no indexes.
         indexes: Sequence[int | None] = (
             next_indexes(job, count, pods, missing) if is_indexed else [None] * missing
         )
@@ -376,6 +388,7 @@ class JobController:
         all are counted.
         """
         tracked_uids = {pod.metadata.uid for pod in tracked}
+        # Step 1: list the finished Pods, after counting those that an earlier sync has released.
         listing = list_finished_pods(
             job.evolve(status=count_released_pods(status, tracked_uids)), tracked, finish_reason
         )
@@ -385,6 +398,7 @@ class JobController:
             else listing.status
         )
         job = self._write_status(job, status)
+        # Steps 2 and 3: release the listed Pods, and move them from the list into the counters.
         self._remove_finalizers(listing.released)
         status = count_released_pods(
             status, tracked_uids - {pod.metadata.uid for pod in listing.released}

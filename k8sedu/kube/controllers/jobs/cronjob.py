@@ -93,9 +93,11 @@ def find_last_due_run(schedule: Schedule | LocalSchedule, since_ms: int, now_ms:
     second_ms = schedule.after(first_ms)
     if second_ms is None or second_ms > now_ms:
         return NextRun(first_ms, 1)
-    missed = (now_ms - first_ms) // (second_ms - first_ms) + 1
-    # counting every minute of several years would take too long
-    search_start_ms = first_ms + (missed - 2) * (second_ms - first_ms)
+    # Visiting every due time of several years would take too long. So assume that they are evenly
+    # spaced, and search only from the one before the last.
+    interval_ms = second_ms - first_ms
+    missed = (now_ms - first_ms) // interval_ms + 1
+    search_start_ms = first_ms + (missed - 2) * interval_ms
     last_ms = first_ms
     next_ms = schedule.after(max(since_ms, search_start_ms))
     while next_ms is not None and next_ms <= now_ms:
@@ -220,6 +222,7 @@ class CronJobController:
             for reference in cron_job.status.active
             if reference.uid not in deleted_uids
         }
+        # These timestamps sort as text, and "" (no success yet) comes before all of them.
         success_times = [cron_job.status.last_successful_time or ""]
         for job in jobs:
             if not is_finished(job):

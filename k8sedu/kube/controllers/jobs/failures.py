@@ -22,6 +22,7 @@ from k8sedu.kube.api.times import to_ms
 
 FIRST_MS = 10_000
 LONGEST_MS = 600_000
+"""The first and the longest wait before a failed Pod is replaced."""
 
 
 class Failures(NamedTuple):
@@ -37,6 +38,7 @@ def update_failure_streak(
     """Return the failures updated with newly finished Pods."""
     failure_times = sorted(map(ended_ms, failed))
     if succeeded:
+        # Only the failures after the last success count.
         success_ms = max(map(ended_ms, succeeded))
         before = Failures()
         failure_times = [failed_ms for failed_ms in failure_times if failed_ms > success_ms]
@@ -82,6 +84,7 @@ def ended_ms(pod: Pod) -> int:
     if ready is not None and ready.status == "False" and ready.last_transition_time:
         return to_ms(ready.last_transition_time)
     if meta.deletion_timestamp:
+        # This timestamp marks the end of the grace period, not the request to delete.
         return to_ms(meta.deletion_timestamp) - 1000 * (meta.deletion_grace_period_seconds or 0)
     return to_ms(meta.creation_timestamp) if meta.creation_timestamp else 0
 
@@ -98,6 +101,7 @@ def has_restarted_too_often(job: Job, pods: Iterable[Pod]) -> bool:
         for status in running
         for container_status in (*status.init_container_statuses, *status.container_statuses)
     )
+    # Even with a limit of 0, the Job fails only once there has been a restart.
     return restarts >= max(1, backoff_limit(job))
 
 
@@ -166,6 +170,7 @@ def _match_exit_codes(pod: Pod, requirement: OnExitCodes) -> Iterator[tuple[str,
     )
     for status in statuses:
         code = status.state.terminated.exit_code if status.state.terminated is not None else 0
+        # Exit code 0 never matches. The operator is In or NotIn.
         if (
             code
             and requirement.container_name in {None, status.name}

@@ -5,6 +5,7 @@ With `backoffLimitPerIndex` each index has its own retries, so one that never su
 those of the others. The number of failures is stored in annotations on the Pods, so it survives a
 crash of the controller. The last failed Pod keeps its finalizer until a replacement with the new
 number exists.
+Here that Pod is called `replaced`.
 
 With `successPolicy` a Job can succeed when only some of its indexes have succeeded; its remaining
 Pods are then terminated.
@@ -71,6 +72,7 @@ def last_failed(job: Job, failed: Iterable[Pod], busy: Iterable[int]) -> dict[in
     """Return the last failed Pod of each index, except for the indexes in `busy`."""
     pods: dict[int, Pod] = {}
     excluded = set(busy)
+    # Later attempts overwrite earlier ones.
     for pod in sorted(failed, key=lambda pod: (_count_attempts(pod), ended_ms(pod))):
         index = index_of(pod, job.spec.completions or 0)
         if index is not None and index not in excluded:
@@ -94,7 +96,9 @@ def find_retryable_indexes(
 def _wait_ms(replaced: Pod | None, now_ms: int) -> int:
     if replaced is None:
         return 0
-    return wait_ms(Failures(_count_attempts(replaced) + 1, ended_ms(replaced)), now_ms=now_ms)
+    # The annotations do not include the Pod's own failure.
+    failure_count = _count_attempts(replaced) + 1
+    return wait_ms(Failures(failure_count, ended_ms(replaced)), now_ms=now_ms)
 
 
 def _count_attempts(pod: Pod) -> int:

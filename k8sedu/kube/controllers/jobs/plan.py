@@ -158,6 +158,7 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
     failures = sum(
         apply_pod_failure_policy(job.spec.pod_failure_policy, pod).counts for pod in failed
     )
+    # A finished Pod is either counted in the status, listed there to be counted, or new.
     total_succeeded = job.status.succeeded + len(awaiting_count.succeeded) + len(succeeded)
     total_failed = job.status.failed + len(awaiting_count.failed) + failures
     count = Count(
@@ -173,6 +174,7 @@ def count_pods(job: Job, pods: Sequence[Pod], tracked: Sequence[Pod]) -> Count:
         parse_index_ranges(job.status.completed_indexes, completions),
         _collect_indexes(succeeded, completions),
     )
+    # An index counts once, even if several of its Pods have succeeded.
     count = count._replace(completed=completed, succeeded=sum(map(len, completed)))
     return _add_index_failures(job, count, failed) if has_per_index_limit(job) else count
 
@@ -197,8 +199,8 @@ def desired_active_pods(job: Job, count: Count) -> int:
     [3, 2, 0]
     """
     parallelism = job.spec.parallelism
-    # after the first success, no new Pods are created, but running ones may finish
     if job.spec.completions is None:
+        # A work queue: after the first success, running Pods may finish, but none are created.
         return len(count.active) if count.succeeded else parallelism
     return max(0, min(parallelism, job.spec.completions - count.succeeded))
 
@@ -281,6 +283,7 @@ def find_finish_reason(
         for pod in pods
         if job.spec.pod_failure_policy and has_failed(pod, job)
     )
+    # Only a rule with the action FailJob produces a message.
     if message := next((verdict.message for verdict in verdicts if verdict.message), ""):
         return JobFinishReason("PodFailurePolicy", message)
     if count.failed > backoff_limit(job) or has_restarted_too_often(job, pods):

@@ -149,15 +149,18 @@ class NodeLifecycleController:
         self._nodes_to_retry: dict[str, None] = {}
         """Lost nodes with Pods that could not yet be marked as not ready."""
         self._late_ms = 0
-        """How late the checks are. Each check begins five seconds after the end of the previous
-        one, and takes longer if it writes. So a node is lost after the tenth check since its last
-        heartbeat if one of them has written, and after the eleventh if not.
+        """How far the checks have drifted: 1 ms for each one that has written something.
+
+        A real check begins five seconds after the end of the previous one, and writes take time.
+        This matters because the grace period is exactly ten checks: with any drift, the tenth check
+        after a heartbeat finds the node lost, and without it, only the eleventh.
         """
         self._actions: list[str] = []
+        """What the current `sync` has done; the methods that it calls append to this list."""
         self.loop = Loop(self.sync, self.nodes, self.leases, self.pods)
         self.nodes.handlers.append(self._on_node)
         self.pods.handlers.append(self._on_pod)
-        # run the first check immediately, but after the first events
+        # The first check is due at time 0. As a delayed item, it runs after the first events.
         self.loop.queue.add_after(MONITOR, 1, now_ms=-1)
 
     def run(self, *, now_ms: int) -> list[str]:
@@ -197,6 +200,7 @@ class NodeLifecycleController:
         elif key == TAINT:
             self._taint_next(now_ms)
         elif "/" in key:
+            # The key of a Pod is `namespace/name`; a node has no namespace.
             self._sync_pod(key, now_ms)
         else:
             self._sync_node(key, now_ms)
@@ -261,10 +265,11 @@ class NodeLifecycleController:
             self._late_ms += 1
         change = self.zones.adapt(self._count_nodes_by_zone(checks), now_ms=now_ms)
         if change == "stopped":
+            # All zones are lost, so the fault is probably not in the nodes.
             for node in nodes:
                 self._cancel_evictions(node, now_ms)
-        # the control plane itself may have been down, so every node gets a new grace period
         elif change == "resumed":
+            # The control plane itself may have been down, so every node gets a new grace period.
             heard_ms = now_ms + self._late_ms
             for node in nodes:
                 if node.name in self.health:
@@ -324,6 +329,7 @@ class NodeLifecycleController:
         lost_node = mark_conditions_unknown(node, now_ms=now_ms)
         ready = condition_of(lost_node.status.conditions, READY)
         if ready == old_ready:
+            # An earlier check has already marked the node.
             return NodeCheck(node, status, old_ready)
         self.server.update_status(lost_node)
         self._actions.append(f"lose {node.name}")
@@ -383,6 +389,7 @@ class NodeLifecycleController:
             return
         queue = self._taint_queue_of(node)
         if not has_taint(node, taint):
+            # The queue ignores a node that it has seen before, so make it forget this one.
             queue.remove(node.name)
         queue.add(node.name)
 
@@ -394,6 +401,7 @@ class NodeLifecycleController:
             self._taint_queue_of(node).remove(node.name)
 
     def _plan_taints(self, now_ms: int) -> None:
+        """Schedule `_taint_next` for when a zone may taint its next node."""
         due_ms = self.zones.next_ms
         if due_ms is not None:
             self.loop.queue.add_after(TAINT, max(TAINT_MS, due_ms - now_ms), now_ms=now_ms)

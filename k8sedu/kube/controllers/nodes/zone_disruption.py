@@ -84,10 +84,12 @@ class TaintQueue:
 
     def __init__(self, every_ms: int | None) -> None:
         self.every_ms = every_ms
+        """The time between two taints; None while no node may be tainted."""
         self._next_allowed_ms = 0
         self._added: dict[str, None] = {}
         """Nodes that were added and not removed yet, so that none is queued twice."""
         self._waiting: dict[str, None] = {}
+        """Those of the added nodes that have not been taken yet, in order."""
 
     def add(self, name: str) -> None:
         """Add a lost node."""
@@ -147,8 +149,10 @@ class Zones:
     def adapt(
         self, nodes: Mapping[str, tuple[int, int]], *, now_ms: int
     ) -> Literal["", "stopped", "resumed"]:
-        """Set the rate of each zone from its ready and lost nodes. Return whether all evictions
-        stop or resume.
+        """Set the rate of each zone. `nodes` maps each zone to its numbers of ready and lost nodes.
+
+        Return "stopped" if the last zone has just been lost, which stops all evictions, "resumed"
+        if one has just come back after that, and "" otherwise.
         """
         old_states = {zone: self.states.get(zone, "Initial") for zone in nodes}
         self.states = {

@@ -23,6 +23,7 @@ from k8sedu.kube.validation.defaults import with_defaults
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Key = tuple[str, str, str]
+"""The kind, namespace and name of an object."""
 HASH_LABEL = "pod-template-hash"
 FINISHED = ("Succeeded", "Failed")
 
@@ -42,6 +43,7 @@ class Dependents:
 
     def __init__(self, objects: Iterable[ApiObject] = ()) -> None:
         self._managed: dict[Key, list[ApiObject]] = {}
+        """Controller → the objects that it manages."""
         self._existing: set[Key] = set()
         self._pods_of_missing_sets: dict[Key, dict[str, list[Pod]]] = {}
         """Deployment → name of a ReplicaSet that is not among the objects → its Pods."""
@@ -148,8 +150,8 @@ def orphan_index(api_object: ApiObject) -> Iterator[str]:
 
 
 def _deployment_key(pod: Pod, owner: OwnerReference) -> Key | None:
-    """Return the Deployment that owns the Pod's ReplicaSet. If the ReplicaSet is missing, derive
-    the Deployment from its name.
+    """Return the key of a Pod's Deployment, from the name of its ReplicaSet: `web-5d9c7b` belongs
+    to `web`. Return None if the owner has no such name.
     """
     digest = pod.labels.get(HASH_LABEL)
     if owner.kind != "ReplicaSet" or not digest or not owner.name.endswith(f"-{digest}"):

@@ -83,6 +83,7 @@ class EndpointsController:
     def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINT_ADDRESSES) -> None:
         self.server = server
         self.most = most
+        """The maximum number of addresses in one Endpoints object."""
         self.selected = SelectedPods(server)
         self.times = TriggerTimeTracker()
         self.endpoints = Informer(server, Endpoints)
@@ -151,7 +152,9 @@ class EndpointsController:
         now_ms: int,
     ) -> Iterator[str]:
         labels = _build_labels(service)
-        counts = f"({_count_addresses(subsets, 'addresses')} ready, {_count_addresses(subsets, 'notReadyAddresses')} not)"
+        ready_count = _count_addresses(subsets, "addresses")
+        unready_count = _count_addresses(subsets, "notReadyAddresses")
+        counts = f"({ready_count} ready, {unready_count} not)"
         if old is None:
             meta = {
                 "name": service.name,
@@ -174,10 +177,9 @@ class EndpointsController:
         new = old.evolve(
             metadata=old.metadata.evolve(labels=labels, annotations=merged), subsets=tuple(subsets)
         )
-        # a new timestamp alone does not count as a change
-        has_same_annotations = set_trigger_time(old.metadata.annotations, "") == set_trigger_time(
-            merged, ""
-        )
+        # A new timestamp alone does not count as a change.
+        old_without_time = set_trigger_time(old.metadata.annotations, "")
+        has_same_annotations = old_without_time == set_trigger_time(merged, "")
         if (
             plain(new.subsets) != plain(old.subsets)
             or dict(old.labels) != labels
@@ -203,6 +205,7 @@ def _list_addresses(pod: Pod, service: Service) -> Iterator[AddressWithPorts]:
         address["hostname"] = pod.spec.hostname
     ready = spec.publish_not_ready_addresses or is_ready(pod)
     if not spec.ports and spec.cluster_ip == "None":
+        # A headless Service needs no ports, but DNS still needs its addresses.
         yield AddressWithPorts(address, (), ready)
     for port in spec.ports:
         number = find_port(pod, port)
@@ -216,11 +219,13 @@ def _list_addresses(pod: Pod, service: Service) -> Iterator[AddressWithPorts]:
 
 def repack_subsets(entries: Iterable[AddressWithPorts]) -> list[Document]:
     """Group addresses with the same ports into the subsets of an Endpoints object."""
+    # First collect all ports of each Pod. Pods in the host network can share an IP, hence the UID.
     by_address: dict[tuple[str, str], tuple[AddressWithPorts, set[Port]]] = {}
     for entry in entries:
         key = (entry.address["ip"], entry.address.get("targetRef", {}).get("uid", ""))
         _, address_ports = by_address.setdefault(key, (entry, set()))
         address_ports.update(entry.ports)
+    # Then list the ready and the unready addresses for each set of ports.
     groups: dict[tuple[Port, ...], tuple[list[Document], list[Document]]] = {}
     for entry, address_ports in by_address.values():
         ready, unready = groups.setdefault(tuple(sorted(address_ports)), ([], []))

@@ -31,6 +31,7 @@ class Allocation(NamedTuple):
     """The minimum number. With fewer endpoints, each would be overloaded by more than a fifth.
     """
     desired: float
+    """The zone's proportional share of the endpoints, but at least the minimum."""
 
 
 def asks_for_hints(service: Service) -> bool:
@@ -125,7 +126,9 @@ def _add_locality_hints(endpoint: Endpoint, distribution: str) -> Endpoint:
 
 
 def _rebalance_zones(zones: dict[int, str], targets: Mapping[str, Allocation]) -> None:
-    """Move endpoints from the zones with the largest surplus to zones with too few."""
+    """Move endpoints from the zones with the largest surplus to zones with too few, by changing
+    `zone_by_endpoint` in place. Its keys are the indexes of the endpoints.
+    """
     counts = {zone: list(zones.values()).count(zone) for zone in targets}
     while True:
         recipient = next(

@@ -60,6 +60,7 @@ def has_other_controller(claim: PersistentVolumeClaim, stateful_set: StatefulSet
     apply to it.
     """
     if not any(policy_of(stateful_set)):
+        # The policy keeps all claims, so it needs no owner that could conflict.
         return False
     for owner in claim.metadata.owner_references:
         set_or_pod = next(
@@ -67,9 +68,8 @@ def has_other_controller(claim: PersistentVolumeClaim, stateful_set: StatefulSet
         )
         if set_or_pod is None and owner.controller:
             return True
-        if (
-            set_or_pod is not None and owner.uid != set_or_pod.metadata.uid
-        ):  # an earlier object of that name
+        if set_or_pod is not None and owner.uid != set_or_pod.metadata.uid:
+            # The owner is an earlier object with the same name.
             return True
     return False
 
@@ -86,6 +86,7 @@ def has_right_owner(claim: PersistentVolumeClaim, stateful_set: StatefulSet, pod
         # it belongs to an earlier StatefulSet or Pod with that name, and is deleted with it
         return True
     if has_other_controller(claim, stateful_set, pod):
+        # Neither the StatefulSet nor the Pod may own a claim that another controller manages.
         return not references
     required_owner = owner_of(stateful_set, pod)
     required_uids = [required_owner.metadata.uid] if required_owner else []

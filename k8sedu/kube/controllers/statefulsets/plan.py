@@ -162,10 +162,12 @@ def steps(members: Members) -> Iterator[Step]:
     >>> [(step.act, step.pod.name) for step in steps(members_of(db, (first, first), [], {}))]
     [('create', 'db-0')]
     """
+    # Phase 1: create or repair the desired Pods.
     for pod in members.replicas:
         may_continue = yield from _plan_replica(members, pod)
         if members.is_ordered and not may_continue:
             return
+    # Phase 2: delete the surplus Pods. Their claims get the right owners first.
     yield from (
         Step("own", pod) for pod in members.condemned if not _has_right_claims(members, pod)
     )
@@ -179,6 +181,7 @@ def steps(members: Members) -> Iterator[Step]:
             return
         if not is_terminating:
             yield Step("delete", pod)
+    # Phase 3: update the remaining Pods.
     if members.found.spec.update_strategy.type != "OnDelete":
         yield from (Step("replace", pod) for pod in choose_pods_to_replace(members))
 
@@ -188,6 +191,7 @@ def _plan_replica(members: Members, pod: Pod) -> Generator[Step, None, bool]:
     is_terminating = bool(pod.metadata.deletion_timestamp)
     phase = pod.status.phase
     if phase in FINISHED:
+        # A finished Pod never restarts, and its replacement needs the same name.
         if not is_terminating:
             yield Step("delete", pod)
         return False

@@ -155,6 +155,7 @@ class AttachDetachController:
         """Attach a volume to the nodes whose Pods need it, and detach it from all others."""
         volume = self.volumes.cache.get(key)
         if volume is None or not is_attached(volume):
+            # Folders and file servers are never attached.
             return
         consumers = list(self._list_consumers(volume))
         desired_nodes = dict.fromkeys(pod.spec.node_name for pod in consumers)
@@ -162,6 +163,7 @@ class AttachDetachController:
             attachment.spec.node_name: attachment
             for attachment in self.attachments.cache.by("volume", key)
         }
+        # Forget the warnings for nodes that no longer need this volume, so that they can recur.
         self._refused = {
             (name, node) for name, node in self._refused if name != key or node in desired_nodes
         }
@@ -203,7 +205,8 @@ class AttachDetachController:
         self, volume: PersistentVolume, attachment: VolumeAttachment, now_ms: int
     ) -> bool:
         """Return whether the volume may be detached: the node has unmounted it, is out of service,
-        or has been unready for too long.
+        or is not ready and has kept it for too long. The first call starts that wait; until it is
+        over, another sync is scheduled for its end.
         """
         node = self.nodes.cache.get(attachment.spec.node_name)
         since_ms = self._unneeded_ms.setdefault(attachment.name, now_ms)

@@ -202,6 +202,7 @@ class PersistentVolumeController:
             yield from self._write_binding(claim, outcome, outcome.volume, now_ms)
         elif outcome.event is not None:
             self._record_event(claim, outcome.event, now_ms)
+            # `asks` is the StorageClass whose provisioner should create the volume.
             if outcome.asks is not None:
                 self._request_provisioning(outcome.claim, outcome.asks.provisioner)
 
@@ -219,6 +220,7 @@ class PersistentVolumeController:
     def _write_binding(
         self, claim: PersistentVolumeClaim, outcome: Synced, volume: PersistentVolume, now_ms: int
     ) -> Iterator[str]:
+        """Write the volume, creating it if it was just provisioned, and then the claim."""
         if self.volumes.cache.get(volume.name) is None:
             stored_volume = self.server.create(
                 volume.evolve(metadata=volume.metadata.without("resource_version", "uid")),
@@ -255,9 +257,11 @@ class PersistentVolumeController:
         """
         reference = volume.spec.claim_ref
         if reference is None or not reference.uid:
+            # A reference without a UID is only a reservation by name.
             return "Available"
         claim = self.claims.cache.get(f"{reference.namespace}/{reference.name}")
         if not _is_reserved(volume, claim) and volume.status.phase not in {"Released", "Failed"}:
+            # Releasing can delete data, so make sure that the claim is really gone.
             claim = self._fetch_object(PersistentVolumeClaim, reference.name, reference.namespace)
         if claim is None or not _is_reserved(volume, claim):
             return volume.status.phase if volume.status.phase == "Failed" else "Released"

@@ -73,7 +73,8 @@ class Synced(NamedTuple):
 def sync_claim(
     known: Lookup, claim: PersistentVolumeClaim, volumes: Sequence[PersistentVolume]
 ) -> Synced:
-    """Return what the controller does for one claim, given the volumes that may be free.
+    """Return what the controller does for one claim, given the `known` objects of the cluster and
+    the volumes that may be free.
 
     >>> claim = PersistentVolumeClaim.of(
     ...     {"metadata": {"name": "data"}, "spec": {"storageClassName": ""}}
@@ -255,8 +256,13 @@ class VolumeController:
         self.known = known
         self.nodes = nodes
         self._free: dict[str, dict[str, PersistentVolume]] = {}
+        """The name of a StorageClass ("" for none) → its unclaimed volumes by name."""
         self._reserved: dict[str, PersistentVolume] = {}
+        """The key of a claim → the volume that refers to it."""
         self._reach: dict[str, str | None] = {}
+        """Provisioner → the node label, such as the zone, that limits where its volumes work.
+        It is "" if there is no limit, and None if the provisioner does not seem to run.
+        """
         for volume in known.all(PersistentVolume):
             reference = volume.spec.claim_ref
             if reference is None:
@@ -274,6 +280,7 @@ class VolumeController:
         """
         storage_class = class_name(set_default_storage_class(self.known, claim))
         reserved = self._reserved.get(f"{claim.namespace or 'default'}/{claim.name}")
+        # A claim without a class tries the volumes without one before it gets the default class.
         candidates = list(self._free.get("", {}).values())
         if storage_class:
             candidates.extend(self._free.get(storage_class, {}).values())

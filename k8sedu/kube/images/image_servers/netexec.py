@@ -36,6 +36,7 @@ def _handle_dial(inside: Inside, request: HttpRequest) -> HttpResponse:
     for _ in range(min(int(tries), MOST_TRIES)):
         if inside.fetch is None:
             break
+        # `fetch` runs a client in this container; its second argument is the standard input.
         if parameters.get("protocol", "http") == "udp":
             output = inside.fetch(["nc", "-u", "-w", str(DIAL_TIMEOUT_S), host, port], command)
         else:

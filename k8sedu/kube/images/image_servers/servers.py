@@ -33,7 +33,9 @@ from k8sedu.kube.kubelet.registry import is_rebuilt, software
 
 Words: TypeAlias = tuple[str, ...]
 Ports: TypeAlias = Callable[[Inside, Words], tuple[int, ...]]
+"""Returns a server's ports, given its container and its command line."""
 Respond: TypeAlias = Callable[[Inside, Words, HttpRequest, int], HttpResponse]
+"""Returns a server's response, given its container, its command line, a request and its port."""
 
 
 def _binds_loopback(_: Inside, argv: Words, port: int) -> bool:
@@ -61,18 +63,24 @@ class Server(NamedTuple):
 def _read_port_option(argv: Words, name: str, default: int) -> int:
     """Return the number after an option, as in `--port 80` or `--port=:80`."""
     inline_values = {word.partition("=")[0]: word.partition("=")[2] for word in argv if "=" in word}
+    # `pairwise` maps each word to the next one, and so each option to its value.
     values = inline_values | dict(pairwise(argv))
     text = next((values[form] for form in (f"--{name}", f"-{name}") if form in values), "")
     port = text.rpartition(":")[2]
     return int(port) if port.isdecimal() and len(port) < 6 else default
 
 
-def _listen_on(port: int, *options: str) -> Ports:
+def _listen_on(default_port: int, *options: str) -> Ports:
     """Return a function that finds the port in the server's options or in the variable PORT."""
 
     def ports(inside: Inside, argv: Words) -> tuple[int, ...]:
         variable = inside.environment.get("PORT", "")
-        effective_port = int(variable) if variable.isdecimal() and port == TUTORIAL_PORT else port
+        # Only the small servers of tutorials read this variable.
+        effective_port = (
+            int(variable)
+            if variable.isdecimal() and default_port == TUTORIAL_PORT
+            else default_port
+        )
         for name in options:
             effective_port = _read_port_option(argv, name, effective_port)
         return (effective_port,)
@@ -102,6 +110,7 @@ TUTORIAL_PORT = 8080
 def _agnhost_ports(inside: Inside, argv: Words) -> tuple[int, ...]:
     subcommand = argv[1] if len(argv) > 1 else ""
     if subcommand == "porter":
+        # `porter` listens on a port for each variable such as SERVE_PORT_80, and returns its value.
         names = (name.rpartition("_")[2] for name in inside.environment if "SERVE_" in name)
         return tuple(int(name) for name in names if name.isdecimal())
     if subcommand not in PORTS and subcommand != "liveness":
@@ -122,6 +131,7 @@ def _serve_agnhost(inside: Inside, argv: Words, request: HttpRequest, port: int)
             return HttpResponse(json.dumps(answer, separators=(",", ":")), kind=JSON)
         return HttpResponse(text, kind=HTML if text.startswith("<") else TEXT)
     if subcommand == "guestbook":
+        # Collect the options without their dashes: first `--name=value`, then `--name value`.
         options = {word[2:].partition("=")[0]: word.partition("=")[2] for word in argv[2:]}
         options |= {name[2:]: value for name, value in pairwise(argv) if "=" not in name}
         return guestbook.answer(inside, options, request)
@@ -170,6 +180,7 @@ def _serve_httpd(inside: Inside, argv: Words, request: HttpRequest, _: int) -> H
 
 
 def _serve_hello_app(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    # The major version in the tag: `hello-app:2.0` gives 2.
     version = inside.site.container.image.rpartition(":")[2].partition(".")[0]
     return HttpResponse(
         f"Hello, world!\nVersion: {version}.0.0\nHostname: {netexec.hostname(inside)}\n"
@@ -272,13 +283,16 @@ def server_in(container: Container) -> tuple[Server, Words] | None:
     image = software(container.image)
     program = argv[0].rpartition("/")[2] if argv else IMAGES.get(image, image)
     if program in SHELLS and image in SERVERS and not container.command:
+        # The manifest keeps the image's entrypoint, so assume that its server runs.
         program = image
-    elif program in SHELLS and image in ENTRYPOINTS:  # a script that starts the image's own program
+    elif program in SHELLS and image in ENTRYPOINTS:
+        # A script that mentions the image's own program is assumed to start it in the usual way.
         default_argv = ENTRYPOINTS[image].arguments or ENTRYPOINTS[image].program
         is_started = any(default_argv[0].lstrip("/") in word for word in argv[1:])
         argv = default_argv if is_started else argv
         program = argv[0].rpartition("/")[2]
     if program == "nginx" and is_rebuilt(container.image):
+        # Such an image, like Bitnami's, has a configuration of its own that is not known here.
         return None
     server = SERVERS.get(program)
     return None if server is None else (server, argv)

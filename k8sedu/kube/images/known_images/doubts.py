@@ -1,5 +1,6 @@
 """The parts of a manifest that can make a real container fail, but that the simulation cannot
-judge. The container starts, and each doubt is reported as a guess.
+judge. The container starts anyway, and the user reads what was assumed. Such a *doubt*, or guess,
+is a sentence whose subject, the simulation, the caller adds.
 
 `failed_starts` has the mistakes whose effect is known.
 """
@@ -32,6 +33,7 @@ PROTOCOLS: Mapping[str, set[str]] = {
 }
 """Server → the protocols of probes that it answers, apart from TCP."""
 PROGRAM_FOLDERS = {"/bin", "/lib", "/usr", "/usr/bin"}
+"""The folders without which the programs of an image cannot start."""
 PUBLIC = (
     "docker.io",
     "ecr.aws",
@@ -56,8 +58,11 @@ RUNTIME_BYTES = 6 * 2**20
 STARTS_NGINX = re.compile(
     r"(?:^|[;&|]|-\w*c |exec |\.sh )\s*(?:/usr/sbin/)?nginx(?= -[cegp]| *$| *[;&|])", re.MULTILINE
 )
-"""Matches a command or a script up to the options with which it starts the server nginx."""
+"""Matches `nginx` as a command, as in `sh -c nginx`, `exec nginx -g …` or `cp a b; nginx`. It does
+not match `nginx -v` or `nginx -s reload`, which start no server.
+"""
 FOREGROUND = re.compile(r""" -g (['"]?)daemon off;\1(?! -)""")
+"""Matches ` -g 'daemon off;'`, with or without quotes, if no other option follows."""
 
 
 def doubts(pod: Pod, container: Container) -> Iterator[str]:
@@ -79,6 +84,7 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
     has_default_command = (
         not container.command or command_line(container) == ENTRYPOINTS["nginx"].arguments
     )
+    # The remaining checks know only the usual program and configuration of a well-known server.
     is_server = software(container.image) in SERVERS - {"pause"} and has_default_command
     is_server = is_server and not is_rebuilt(container.image)
     yield from _check_memory(container, is_server=is_server)
@@ -96,8 +102,10 @@ def _check_image(pod: Pod, container: Container) -> Iterator[str]:
     security = security_of(pod, container)
     if security.get("runAsNonRoot") and security.get("runAsUser") is None:
         yield f'does not know the user of "{image}", and assumes that it passes runAsNonRoot'
+    # The keys of `NEWEST` are official images. A name such as `nginx-custom` only looks like one.
     if "/" not in image and name not in NEWEST and name.startswith(tuple(NEWEST)):
         yield f'assumes that you have built "{image}"; a real node would look for it on Docker Hub'
+    # This is a registry if it has a dot, and otherwise an account on Docker Hub.
     host = image.partition("/")[0] if "/" in image else ""
     if container.image_pull_policy == "Never":
         yield f'assumes that the node has "{image}"; otherwise, it would report ErrImageNeverPull'
@@ -144,6 +152,7 @@ def _check_mounts(pod: Pod, container: Container) -> Iterator[str]:
 
 
 def _check_input(container: Container) -> Iterator[str]:
+    """Yield a guess if a command seems to wait for input, with `read` or a bare `cat`."""
     script = " ".join((*container.command, *container.args))
     if container.document().get("stdin") and re.search(r"\bread\b|\bcat$", script):
         yield "passes no input to the command of a container, unless it is an interactive shell"
@@ -169,6 +178,7 @@ def _check_usage(pod: Pod, container: Container) -> Iterator[str]:
 def _check_script_ports(container: Container) -> Iterator[str]:
     """Yield a guess if a probe connects to a port that a BusyBox server is not given."""
     script = " ".join((*container.command, *container.args))
+    # For example, `httpd -f -p 8080` or `nc -lp 8080`.
     script_ports = re.findall(r"\b(?:httpd|nc) [^;&|]*?-[a-z]*p ?(\d+)\b", script)
     for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
         port = probe.tcp_socket.port if probe and probe.tcp_socket else None
@@ -200,6 +210,7 @@ def _check_probe_protocols(container: Container) -> Iterator[str]:
         probe.http_get.scheme or "HTTP" for probe in probes if probe and probe.http_get
     }
     protocols |= {"gRPC" for probe in probes if probe and probe.grpc}
+    # A server that `PROTOCOLS` does not list is assumed to answer all of them.
     for protocol in sorted(protocols - PROTOCOLS.get(name, protocols)):
         yield f"lets {name} answer {protocol} probes, which the real image does not by default"
 
@@ -216,12 +227,14 @@ def _check_host_paths(pod: Pod, container: Container) -> Iterator[str]:
 
 
 def _check_restrictions(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess if the security context restricts a server in a way that may stop it."""
     if short_name(container.image) == "nginx" and is_official(container.image):
         return  # the effects on nginx are known
     security = security_of(pod, container)
     if short_name(container.image) == "nginx-unprivileged":
         if any(mount.mount_path.rstrip("/") == "/tmp" for mount in container.volume_mounts):
             return  # it writes only there
+        # This image needs neither root nor capabilities, so only one restriction matters.
         security = {"readOnlyRootFilesystem": security.get("readOnlyRootFilesystem")}
     is_root = not security.get("runAsUser")
     drops_capabilities = bool((security.get("capabilities") or {}).get("drop"))

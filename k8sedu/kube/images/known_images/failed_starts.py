@@ -26,6 +26,7 @@ from k8sedu.kube.kubelet.registry import short_name
 MIN_MEMORY_LIMIT_BYTES = 2**20
 """A smaller memory limit is a mistake in the unit, such as `256m`, and too small for runc."""
 NGINX = "%Y/%m/%d %T [emerg] 1#1:"
+"""The start of a fatal error in the log of nginx."""
 FORBIDDEN = "failed (1: Operation not permitted)"
 MYSQL = ("MYSQL_ROOT_PASSWORD", "MYSQL_ALLOW_EMPTY_PASSWORD", "MYSQL_RANDOM_ROOT_PASSWORD")
 MARIADB = (
@@ -68,6 +69,7 @@ IN_USE: Mapping[str, tuple[int, tuple[str, ...]]] = {
 }
 """Image → its port, and its log if that port is taken."""
 CONFIGURATIONS = ("/etc/nginx", "/usr/local/apache2/conf")
+"""The folders in which a volume changes the configuration of nginx or httpd."""
 PID_FILE = "/run/nginx.pid"
 
 
@@ -99,11 +101,14 @@ def find_mistake(pod: Pod, container: Container) -> Mistake | None:
 
 
 def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
-    """Yield the checks of a server in their order. One that passes has no log."""
+    """Yield a possible mistake for each check, in the order in which the server would notice them.
+    If a check passes, its log is empty, and the caller skips it.
+    """
     argv = command_line(container)
     user_field = "securityContext.runAsUser"
     read_only = Mistake("securityContext.readOnlyRootFilesystem", _read_only_cache_log(container))
     if argv == ("nginx", "-g", "daemon off"):
+        # The semicolon after `daemon off` is missing.
         failure = 'unexpected end of parameter, expecting ";" in command line'
         yield Mistake(find_program_field(container), (f"{NGINX} {failure}",))
     if needs_root(pod, container):
@@ -114,6 +119,7 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
         else:
             yield Mistake(user_field, NO_ROOT)
     if _is_root_nginx(pod, container) and not has_capability(container, "CHOWN"):
+        # nginx first creates its cache folder, and then hands it to its workers' user, 101.
         failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
         yield read_only
         yield Mistake(
@@ -123,6 +129,7 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
     name = short_name(container.image)
     if not is_official(container.image):
         return
+    # With `envFrom`, the password may come from a Secret that is not visible here.
     if lacks_password(container) and not container.env_from:
         lines = NO_POSTGRES_PASSWORD if name == "postgres" else NO_PASSWORD
         log = tuple(line.format(", ".join(PASSWORDS[name])) for line in lines)
@@ -137,6 +144,9 @@ def _check_start(pod: Pod, container: Container) -> Iterator[Mistake]:
 
 
 def _find_variable_field(container: Container, required_name: str) -> str:
+    """Return the field to blame for a missing variable: its empty value, a misspelled name, or the
+    whole list.
+    """
     names = [variable.name for variable in container.env]
     if required_name in names:
         return f"env[{names.index(required_name)}].value"
@@ -236,6 +246,7 @@ def lacks_password(container: Container) -> bool:
     names = PASSWORDS.get(short_name(container.image))
     if names is None or container.command or not is_official(container.image):
         return False
+    # The images also accept a file with the value, as in MYSQL_ROOT_PASSWORD_FILE.
     defined_names = {
         variable.name.removesuffix("_FILE")
         for variable in container.env
