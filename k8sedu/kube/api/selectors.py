@@ -212,7 +212,7 @@ def _convert_expression(expression: LabelSelectorRequirement) -> Requirement:
 _TOKEN = re.compile(r"\s*(?:(?P<symbol>==|!=|[=!<>(),])|(?P<word>[^\s=!<>(),]+))")
 """Matches a symbol such as `!=` or `(`, or a word such as `app` or `notin`."""
 UNREADABLE = "unable to parse requirement:"
-_SET_WORDS = {"in": "In", "notin": "NotIn"}
+_SET_OPERATORS = {"in": "In", "notin": "NotIn"}
 
 
 @lru_cache(maxsize=1024)
@@ -285,23 +285,23 @@ def _parse_requirement(tokens: _Tokens) -> Requirement:
     key = tokens.take_word("a label")
     if tokens.next in {"", ","}:
         return requirement(key, "Exists")
-    sign = tokens.advance()
-    if sign in EQUALITY:
+    operator = tokens.advance()
+    if operator in EQUALITY:
         # A label's value may be empty, as in `app=`.
-        return requirement(key, sign, (tokens.advance() if tokens.is_word else "",))
-    if sign in {">", "<"}:
+        return requirement(key, operator, (tokens.advance() if tokens.is_word else "",))
+    if operator in {">", "<"}:
         return requirement(
-            key, "Gt" if sign == ">" else "Lt", (tokens.take_word("a whole number"),)
+            key, "Gt" if operator == ">" else "Lt", (tokens.take_word("a whole number"),)
         )
-    if sign in _SET_WORDS:
-        return requirement(key, _SET_WORDS[sign], _parse_values(tokens))
+    if operator in _SET_OPERATORS:
+        return requirement(key, _SET_OPERATORS[operator], _parse_values(tokens))
     message = (
-        f"the selector {tokens.text!r} has {sign!r} after {key!r}, expected one of =, ==, !=, >, <,"
+        f"the selector {tokens.text!r} has {operator!r} after {key!r}, expected one of =, ==, !=, >, <,"
         " in, notin"
     )
     raise SelectorError(
         message,
-        f"unable to parse requirement: found '{sign}', expected: in, notin, =, ==, !=, gt, lt",
+        f"unable to parse requirement: found '{operator}', expected: in, notin, =, ==, !=, gt, lt",
     )
 
 

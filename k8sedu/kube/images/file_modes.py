@@ -68,7 +68,7 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
     """
     location = locate_container_path(site, path.rstrip("/") or "/")
     has_fs_group = files.shared_group(site, location) is not None
-    if _is_from_objects(site, location) and not is_folder:
+    if _is_from_api_objects(site, location) and not is_folder:
         # A service account token is private if the kubelet knows which user or group needs it.
         is_private = _is_token(location) and (has_fs_group or _common_user(site) is not None)
         base_mode = 0o600 if is_private else _requested_mode(location)
@@ -78,30 +78,32 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
         mode = _folder_mode(files, site, location, path) if is_folder else FILE
         if is_folder and has_fs_group:
             mode |= GROUP
-    if has_fs_group and _is_inherited(files, site, location):
+    if has_fs_group and _predates_pod(files, site, location):
         group_access = (GROUP | 0o770) if is_folder else 0o660
         return mode | group_access
     return mode
 
 
-def _is_inherited(files: Files, site: Site, spot: FileLocation) -> bool:
+def _predates_pod(files: Files, site: Site, location: FileLocation) -> bool:
     """Return whether a file was on a claim before this Pod, so that `fsGroup` was applied to it."""
-    since = site.pod.metadata.creation_timestamp
-    if spot.place.scope != "claim" or not since:
+    pod_created_at = site.pod.metadata.creation_timestamp
+    if location.place.scope != "claim" or not pod_created_at:
         return False
     # The path of a folder is stored with a trailing slash.
-    times = (files.times.get((spot.place, path)) for path in (spot.path, f"{spot.path}/"))
+    times = (
+        files.times.get((location.place, path)) for path in (location.path, f"{location.path}/")
+    )
     # A timestamp has whole seconds.
-    return any(time_ms is not None and time_ms < to_ms(since) + 1000 for time_ms in times)
+    return any(time_ms is not None and time_ms < to_ms(pod_created_at) + 1000 for time_ms in times)
 
 
-def _folder_mode(files: Files, site: Site, spot: FileLocation, path: str) -> int:
-    on_node = files.node_folder(spot.place)
-    if spot.volume is None or on_node:
-        return SPECIAL_FOLDERS.get(on_node.rstrip("/") + spot.path, FOLDER)
+def _folder_mode(files: Files, site: Site, location: FileLocation, path: str) -> int:
+    host_path = files.node_folder(location.place)
+    if location.volume is None or host_path:
+        return SPECIAL_FOLDERS.get(host_path.rstrip("/") + location.path, FOLDER)
     if not _is_mount(site, path):
         return FOLDER
-    return OPEN | STICKY if files.is_detailed and is_in_memory(site, spot) else OPEN
+    return OPEN | STICKY if files.is_detailed and is_in_memory(site, location) else OPEN
 
 
 def _is_mount(site: Site, path: str) -> bool:
@@ -109,9 +111,9 @@ def _is_mount(site: Site, path: str) -> bool:
     return any(mount.mount_path.rstrip("/") == path.rstrip("/") for mount in mounts)
 
 
-def _is_from_objects(site: Site, spot: FileLocation) -> bool:
+def _is_from_api_objects(site: Site, location: FileLocation) -> bool:
     """Return whether a file is in a volume that is filled from an object, such as a Secret."""
-    return spot.volume is not None and place_of(spot.volume, site.pod).scope == "object"
+    return location.volume is not None and place_of(location.volume, site.pod).scope == "object"
 
 
 def is_in_memory(site: Site, spot: FileLocation) -> bool:
@@ -119,14 +121,14 @@ def is_in_memory(site: Site, spot: FileLocation) -> bool:
     those of other objects in memory.
     """
     is_config_map = spot.volume is not None and "configMap" in spot.volume.document()
-    return spot.place.in_memory or (_is_from_objects(site, spot) and not is_config_map)
+    return spot.place.in_memory or (_is_from_api_objects(site, spot) and not is_config_map)
 
 
-def _is_token(spot: FileLocation) -> bool:
-    source = spot.volume.document() if spot.volume is not None else {}
+def _is_token(location: FileLocation) -> bool:
+    source = location.volume.document() if location.volume is not None else {}
     parts = (source.get("projected") or {}).get("sources") or ()
     tokens = filter(None, (part.get("serviceAccountToken") for part in parts))
-    return any(token.get("path") == spot.path.strip("/") for token in tokens)
+    return any(token.get("path") == location.path.strip("/") for token in tokens)
 
 
 def _common_user(site: Site) -> int | None:
@@ -160,14 +162,14 @@ def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool
 
 def is_known(files: Files, site: Site, path: str) -> bool:
     """Return whether the container's user and the owner of a file are more than guesses."""
-    spot = locate_container_path(site, path.rstrip("/"))
+    location = locate_container_path(site, path.rstrip("/"))
     if not files.is_detailed or not knows_user(site):
         return False
-    if (spot.place, spot.path) in files.owners or _is_from_objects(site, spot):
+    if (location.place, location.path) in files.owners or _is_from_api_objects(site, location):
         return True
-    if spot.volume is None:
+    if location.volume is None:
         return is_plain(site.container.image)
-    return _is_mount(site, path) and not files.node_folder(spot.place)
+    return _is_mount(site, path) and not files.node_folder(location.place)
 
 
 def may_run(files: Files, site: Site, path: str) -> bool:
@@ -175,7 +177,7 @@ def may_run(files: Files, site: Site, path: str) -> bool:
     if is_known(files, site, path):
         return permits(files, site, path, RUN, is_folder=False)
     # With a guessed user or owner, refuse only a mounted file that no user at all may run.
-    is_object = _is_from_objects(site, locate_container_path(site, path))
+    is_object = _is_from_api_objects(site, locate_container_path(site, path))
     return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
 
 
@@ -207,14 +209,14 @@ def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, in
     fs_group = files.shared_group(site, location)
     if owner := files.owners.get((location.place, location.path)):
         recorded_user, _ = owner
-        has_new_group = fs_group is not None and _is_inherited(files, site, location)
+        has_new_group = fs_group is not None and _predates_pod(files, site, location)
         return (recorded_user, fs_group or 0) if has_new_group else owner
     if _is_token(location):
         return _common_user(site) or 0, fs_group or 0
     is_in_image = location.volume is None and (
         is_plain(site.container.image) or path in {*image_files(site.container), *FROM_KUBELET}
     )
-    if is_in_image or _is_mount(site, path) or _is_from_objects(site, location):
+    if is_in_image or _is_mount(site, path) or _is_from_api_objects(site, location):
         return 0, fs_group or 0
     account = account_of(site.pod, site.container)
     return account.user, account.group if fs_group is None else fs_group

@@ -191,13 +191,13 @@ class Inside(NamedTuple):
     def may_have(self, word: str) -> bool:
         """Return whether a real container may have a file that is missing here."""
         path = self.path(word)
-        spot = locate_container_path(self.site, path)
+        location = locate_container_path(self.site, path)
         image = self.site.container.image
-        if spot.volume is None:
+        if location.volume is None:
             return not is_plain(image) or f"{path}/".startswith(PARTLY_KNOWN)
         # Any other program may have created files in a volume.
         containers = (*self.site.pod.spec.init_containers, *self.site.pod.spec.containers)
-        return spot.place.scope == "node" or not all(
+        return location.place.scope == "node" or not all(
             is_plain(container.image) for container in containers
         )
 

@@ -62,11 +62,13 @@ def mounts(site: Site) -> Iterator[Mount]:
     yield Mount("overlay", "/", DISK_KIB, bool(security.get("readOnlyRootFilesystem")))
     yield Mount("tmpfs", "/dev", 64 * 2**10)
     for mount in site.container.volume_mounts:
-        spot = locate_container_path(site, mount.mount_path.rstrip("/"))
-        if is_in_memory(site, spot):
-            yield Mount("tmpfs", mount.mount_path, _memory_kib(spot.volume), not spot.is_writable)
+        location = locate_container_path(site, mount.mount_path.rstrip("/"))
+        if is_in_memory(site, location):
+            yield Mount(
+                "tmpfs", mount.mount_path, _memory_kib(location.volume), not location.is_writable
+            )
         else:
-            yield Mount("/dev/sda1", mount.mount_path, DISK_KIB, not spot.is_writable)
+            yield Mount("/dev/sda1", mount.mount_path, DISK_KIB, not location.is_writable)
     yield Mount("/dev/sda1", "/etc/hosts", DISK_KIB)
     if all(mount.mount_path != "/dev/shm" for mount in site.container.volume_mounts):
         yield Mount("shm", "/dev/shm", 64 * 2**10)

@@ -245,7 +245,7 @@ def _assign_families(allocation: _Allocation) -> None:
     # A headless Service without a selector may have endpoints of any family.
     policy = spec.get("ipFamilyPolicy") or (
         "RequireDualStack"
-        if _is_bare_headless(spec) and len(cluster_families) > 1
+        if _is_headless_without_selector(spec) and len(cluster_families) > 1
         else "SingleStack"
     )
     requested_families = list(spec.get("ipFamilies") or map(_detect_family, requested_ips))
@@ -273,7 +273,7 @@ def _assign_families(allocation: _Allocation) -> None:
     spec |= {"ipFamilyPolicy": policy, "ipFamilies": families}
 
 
-def _is_bare_headless(spec: Mapping[str, Any]) -> bool:
+def _is_headless_without_selector(spec: Mapping[str, Any]) -> bool:
     return spec.get("clusterIP") == HEADLESS and not spec.get("selector")
 
 

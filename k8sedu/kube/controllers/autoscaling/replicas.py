@@ -265,10 +265,12 @@ def _is_initializing(status: PodStatus, sample: Sample, workload: Workload) -> b
     readiness = _read_readiness(status)
     if readiness is None:
         return True
-    is_unready, since_ms, started_ms = readiness
+    is_unready, readiness_changed_ms, started_ms = readiness
     if workload.now_ms < started_ms + workload.cpu_initialization.initialization_ms:
-        return is_unready or sample.at_ms < since_ms + sample.window_ms
-    return is_unready and since_ms < started_ms + workload.cpu_initialization.readiness_ms
+        return is_unready or sample.at_ms < readiness_changed_ms + sample.window_ms
+    return (
+        is_unready and readiness_changed_ms < started_ms + workload.cpu_initialization.readiness_ms
+    )
 
 
 @memoized
@@ -343,11 +345,11 @@ def _sum_requests(spec: PodSpec, resource: str, container: str) -> int | str:
         )
     running: Iterable[Container] = (*spec.containers, *filter(is_sidecar, spec.init_containers))
     total = 0
-    for template in running:
-        if container in {"", template.name}:
-            if resource not in template.resources.requests:
-                return f"missing request for {resource} in container {template.name} of Pod"
-            total += template.resources.requests[resource].milli_value
+    for candidate in running:
+        if container in {"", candidate.name}:
+            if resource not in candidate.resources.requests:
+                return f"missing request for {resource} in container {candidate.name} of Pod"
+            total += candidate.resources.requests[resource].milli_value
             if container:
                 return total
     return total if not container else f"container {container} not found in Pod"

@@ -241,8 +241,8 @@ class DaemonSetController:
         """
         template, fits = self._fits.get(daemon_set.key, (None, {}))
         if template != daemon_set.spec.template:
-            pattern = build_unassigned_daemon(daemon_set)
-            fits = {node.name: fit(pattern, node) for node in self.nodes.cache}
+            sample_pod = build_unassigned_daemon(daemon_set)
+            fits = {node.name: fit(sample_pod, node) for node in self.nodes.cache}
             self._fits[daemon_set.key] = daemon_set.spec.template, fits
         return fits
 

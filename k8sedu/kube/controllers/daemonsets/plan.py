@@ -234,22 +234,24 @@ def _plan_without_surge(placement: Placement, max_unavailable: int) -> Plan:
     """Plan an update without a surge: delete unavailable old daemons at once, others within
     `maxUnavailable`.
     """
-    broken = []
-    available = []
-    unserved = 0
+    unavailable_old = []
+    available_old = []
+    unavailable_nodes = 0
     for _, pair in _pair_daemons(placement):
         if pair is None or (pair.new is None) == (pair.old is None):
             # The node has no daemon, or more than one.
-            unserved += 1
+            unavailable_nodes += 1
         elif pair.old is None:
             if pair.new is not None and not placement.is_available(pair.new):
-                unserved += 1
+                unavailable_nodes += 1
         elif placement.is_available(pair.old):
-            available.append(pair.old)
+            available_old.append(pair.old)
         else:
-            broken.append(pair.old)
-            unserved += 1
-    return Plan(delete=(*broken, *available[: max(0, max_unavailable - unserved)]))
+            unavailable_old.append(pair.old)
+            unavailable_nodes += 1
+    return Plan(
+        delete=(*unavailable_old, *available_old[: max(0, max_unavailable - unavailable_nodes)])
+    )
 
 
 def _plan_with_surge(placement: Placement, max_surge: int) -> Plan:

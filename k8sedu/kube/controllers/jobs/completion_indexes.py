@@ -56,11 +56,11 @@ def format_index_ranges(runs: IndexRanges) -> str:
     return ",".join(map(_format_range, runs))
 
 
-def _format_range(run: range) -> str:
-    if len(run) <= 1:
-        return str(run.start)
-    separator = "-" if len(run) > 2 else ","
-    return f"{run.start}{separator}{run.stop - 1}"
+def _format_range(indexes: range) -> str:
+    if len(indexes) <= 1:
+        return str(indexes.start)
+    separator = "-" if len(indexes) > 2 else ","
+    return f"{indexes.start}{separator}{indexes.stop - 1}"
 
 
 def parse_index_ranges(text: str, completions: int) -> IndexRanges:

@@ -87,18 +87,18 @@ def find_last_due_run(schedule: Schedule | LocalSchedule, since_ms: int, now_ms:
     ... )
     (NextRun(at_ms=600000, missed=2), NextRun(at_ms=None, missed=0))
     """
-    first_ms = schedule.after(since_ms)
-    if first_ms is None or first_ms > now_ms:
+    first_due_ms = schedule.after(since_ms)
+    if first_due_ms is None or first_due_ms > now_ms:
         return NextRun()
-    second_ms = schedule.after(first_ms)
-    if second_ms is None or second_ms > now_ms:
-        return NextRun(first_ms, 1)
+    second_due_ms = schedule.after(first_due_ms)
+    if second_due_ms is None or second_due_ms > now_ms:
+        return NextRun(first_due_ms, 1)
     # Visiting every due time of several years would take too long. So assume that they are evenly
     # spaced, and search only from the one before the last.
-    interval_ms = second_ms - first_ms
-    missed = (now_ms - first_ms) // interval_ms + 1
-    search_start_ms = first_ms + (missed - 2) * interval_ms
-    last_ms = first_ms
+    interval_ms = second_due_ms - first_due_ms
+    missed = (now_ms - first_due_ms) // interval_ms + 1
+    search_start_ms = first_due_ms + (missed - 2) * interval_ms
+    last_ms = first_due_ms
     next_ms = schedule.after(max(since_ms, search_start_ms))
     while next_ms is not None and next_ms <= now_ms:
         last_ms = next_ms

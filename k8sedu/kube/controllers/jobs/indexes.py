@@ -73,7 +73,7 @@ def last_failed(job: Job, failed: Iterable[Pod], busy: Iterable[int]) -> dict[in
     pods: dict[int, Pod] = {}
     excluded = set(busy)
     # Later attempts overwrite earlier ones.
-    for pod in sorted(failed, key=lambda pod: (_count_attempts(pod), ended_ms(pod))):
+    for pod in sorted(failed, key=lambda pod: (_count_earlier_attempts(pod), ended_ms(pod))):
         index = index_of(pod, job.spec.completions or 0)
         if index is not None and index not in excluded:
             pods[index] = pod
@@ -97,11 +97,11 @@ def _wait_ms(replaced: Pod | None, now_ms: int) -> int:
     if replaced is None:
         return 0
     # The annotations do not include the Pod's own failure.
-    failure_count = _count_attempts(replaced) + 1
+    failure_count = _count_earlier_attempts(replaced) + 1
     return wait_ms(Failures(failure_count, ended_ms(replaced)), now_ms=now_ms)
 
 
-def _count_attempts(pod: Pod) -> int:
+def _count_earlier_attempts(pod: Pod) -> int:
     return _read_count_annotation(pod, FAILURES) + _read_count_annotation(pod, IGNORED)
 
 
@@ -124,11 +124,15 @@ def is_met(rule: SuccessPolicyRule, completed: IndexRanges, completions: int) ->
     """
     if rule.succeeded_indexes is None:
         return rule.succeeded_count is not None and sum(map(len, completed)) >= rule.succeeded_count
-    runs = parse_index_ranges(rule.succeeded_indexes, completions)
-    required = sum(map(len, runs))
+    required_ranges = parse_index_ranges(rule.succeeded_indexes, completions)
+    required = sum(map(len, required_ranges))
     if not required:
         return False
-    succeeded = sum(_overlap_length(run, other) for run in runs for other in completed)
+    succeeded = sum(
+        _overlap_length(required_range, completed_range)
+        for required_range in required_ranges
+        for completed_range in completed
+    )
     return succeeded == required or (
         rule.succeeded_count is not None and succeeded >= rule.succeeded_count
     )

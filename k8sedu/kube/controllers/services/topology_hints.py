@@ -91,12 +91,12 @@ def add_zone_hints(endpoints: list[Endpoint], shares: Mapping[str, float]) -> li
     targets = allocations(len(ready_indexes), shares)
     if targets is None or any(endpoints[index].zone not in targets for index in ready_indexes):
         return endpoints
-    zones = {index: str(endpoints[index].zone) for index in ready_indexes}
-    _rebalance_zones(zones, targets)
+    zone_by_endpoint = {index: str(endpoints[index].zone) for index in ready_indexes}
+    _rebalance_zones(zone_by_endpoint, targets)
     return [
         (
-            endpoint.evolve(hints={"forZones": [{"name": zones[index]}]})
-            if index in zones
+            endpoint.evolve(hints={"forZones": [{"name": zone_by_endpoint[index]}]})
+            if index in zone_by_endpoint
             else endpoint
         )
         for index, endpoint in enumerate(endpoints)
@@ -125,11 +125,11 @@ def _add_locality_hints(endpoint: Endpoint, distribution: str) -> Endpoint:
     return endpoint.evolve(hints=hints) if hints else endpoint
 
 
-def _rebalance_zones(zones: dict[int, str], targets: Mapping[str, Allocation]) -> None:
+def _rebalance_zones(zone_by_endpoint: dict[int, str], targets: Mapping[str, Allocation]) -> None:
     """Move endpoints from the zones with the largest surplus to zones with too few, by changing
     `zone_by_endpoint` in place. Its keys are the indexes of the endpoints.
     """
-    counts = {zone: list(zones.values()).count(zone) for zone in targets}
+    counts = {zone: list(zone_by_endpoint.values()).count(zone) for zone in targets}
     while True:
         recipient = next(
             (zone for zone in sorted(targets) if counts[zone] < targets[zone].least), None
@@ -137,7 +137,7 @@ def _rebalance_zones(zones: dict[int, str], targets: Mapping[str, Allocation]) -
         donor = max(sorted(targets), key=lambda zone: counts[zone] - targets[zone].desired)
         if recipient is None or counts[donor] <= targets[donor].least:
             return
-        index = max(index for index, zone in zones.items() if zone == donor)
-        zones[index] = recipient
+        index = max(index for index, zone in zone_by_endpoint.items() if zone == donor)
+        zone_by_endpoint[index] = recipient
         counts[donor] -= 1
         counts[recipient] += 1
