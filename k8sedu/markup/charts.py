@@ -21,7 +21,9 @@ from k8sedu.markup.notices import missing
 MIME = "application/vnd.plotly.v1+json"
 CHART = 'class="k8sedu-plotly"'
 MAP = re.compile(r"choropleth|geo$|(?<!heat)(?<!tree)map(?:box)?$")
+"""The types of geographic traces, such as "scattergeo" or "densitymapbox", but not "heatmap"."""
 CALL = re.compile(r"""Plotly\.(?:newPlot\(\s*"[^"]+"|addFrames\(\s*'[^']+'),\s*(?=\[)""")
+"""`Plotly.newPlot("id", ` or `Plotly.addFrames('id', `, up to the JSON list that follows."""
 LOADER = "window.PlotlyConfig"
 """Part of the output with which Plotly loads its script into a notebook."""
 
@@ -36,9 +38,11 @@ def figure_in(html: str) -> dict[str, Any] | None:
             if "addFrames" in call[0]:
                 figure["frames"] = value
             elif "data" in figure:
-                return None
+                return None  # a second figure
             else:
-                figure |= {"data": value, "layout": read(html, html.index("{", end))[0]}
+                # The arguments are `newPlot(id, data, layout, …)`.
+                layout, _ = read(html, html.index("{", end))
+                figure |= {"data": value, "layout": layout}
     except ValueError:
         return None
     return figure if "data" in figure else None

@@ -21,20 +21,30 @@ from k8sedu.markup.notebook import NotebookError, join_text_field
 from k8sedu.markup.notices import missing, remark, source
 
 INSIDE_TAG = r"""(?:"[^"]*"|'[^']*'|[^'">])*"""
+"""The attributes of a tag. A quoted value may contain `>`."""
 ELEMENT = re.compile(
     rf"<!--.*?-->|<(?P<pair>script|style|iframe|video|audio|object)\b{INSIDE_TAG}>.*?</(?P=pair)\s*>"
     rf"|<(?P<single>[a-z][\w-]*)\s{INSIDE_TAG}>",
     re.DOTALL | re.IGNORECASE,
 )
+"""A comment, a whole element such as `<video>…</video>` (`pair`), or any other opening tag with
+attributes, such as `<img src="a.png">` (`single`).
+"""
 ATTRIBUTE = re.compile(r"""(?<=\s)([\w:-]+)\s*=\s*("[^"]*"|'[^']*'|[^\s>]+)""")
+"""`name="value"`, as the name and the value with its quotes, if it has any."""
 IN_STYLE = re.compile(
     r"""@import\s*(?:url\()?["']?([^"')\s;]+)["']?\)?[^;]*;|\burl\(\s*["']?([^"')]+)["']?\s*\)"""
 )
+"""The address in `@import "a.css";` (group 1) or in `url(a.png)` (group 2)."""
 LOADS_SCRIPT = re.compile(
     r"""<script\b[^>]*\ssrc\s*=\s*["']?(?P<tag>(?:https?:)?//[^"'\s>]+)"""
     r"""|["'`](?P<code>https?://(?:cdn[.j]|unpkg\.|esm\.)[^"'`\s]+|https?://[^"'`\s]+\.m?js)["'`]"""
 )
+"""The address in `<script src="https://…">` (`tag`), or a string in the script that names a CDN or
+a remote JavaScript file (`code`).
+"""
 KINDS = {"img": "picture", "image": "picture", "iframe": "frame", "link": "style sheet"}
+"""Element → what a message calls it."""
 NOT_FOR_BROWSERS = ("data:application/pdf", "data:application/postscript", "data:image/tiff")
 TYPES = {".webp": "image/webp", ".svg": "image/svg+xml", ".js": "text/javascript"}
 """Media types that Python does not know, or takes from the Windows registry."""
@@ -89,7 +99,7 @@ class Files:
     def _embed_in_element(self, match: re.Match[str]) -> str:
         name = (match["pair"] or match["single"] or "").lower()
         if not name:
-            return match[0]
+            return match[0]  # a comment
         if name == "style":
             return self._embed_in_style_sheet(match[0])
         # The code of a script has no attributes, but a video has those of its sources.
@@ -153,6 +163,7 @@ class Files:
             raise OutOfReachError(address, problem)
         if address.startswith("attachment:"):
             return self._load_attachment(address)
+        # Try the address as a URL, without query and fragment, and then as a literal file name.
         file_name = unquote(re.split(r"[?#]", address)[0])
         file = next(
             (path for path in (self.folder / file_name, self.folder / address) if _is_file(path)),

@@ -23,22 +23,34 @@ from k8sedu.markup.notebook import NotebookError
 from k8sedu.markup.notices import missing, source
 
 FORMULA = r"""
+    # $$x$$
     \$\$(?P<dollars>(?:\\.|(?!\$\$|`)[^\\])+)\$\$
+    # \begin{align} x \end{align}
   | (?P<environment>\\begin\{(?P<name>[A-Za-z]+\*?)\}.*?\\end\{(?P=name)\})
+    # \\[x\\] and \\(x\\)
   | \\\\\[(?P<brackets>.+?)\\\\\]
   | \\\\\((?P<parentheses>.+?)\\\\\)
+    # $x$ within one paragraph. Braces may enclose more dollar signs, as in $\text{if $x$}$.
   | \$(?P<dollar>(?:\\.|\{[^{}$\n]*\$[^{}$\n]+\$[^{}$\n]*\}|(?!\n[ \t]*\n)[^\\$`])+)
     (?:(?<!\s)\$(?!\d)|\$(?!\w|\\[A-Za-z]))  # "$5 and $10" or "$HOME and $PATH" is text
 """
 VERBATIM = r"""
+    # a fenced code block
     (?P<fence>```+|~~~+)[^\n`]*\n.*?(?:^[ \t>]*(?P=fence)|\Z)
+    # inline code within one paragraph
   | (?P<ticks>`+)(?:(?!\n[ \t]*\n).)+?(?P=ticks)
+    # an HTML element with code, or a comment
   | <(?P<tag>code|pre|script|style)\b.*?</(?P=tag)> | <!--.*?-->
+    # a tag with attributes, or the address of a Markdown link
   | <[a-z]+\s+[\w-]+=[^<>]*> | \]\([^()\s]*\)
 """
+"""Text in which a dollar sign never begins a formula. It is matched only to be skipped."""
 AS_IN_LATEX = r"""
+    # \ref{name} or \eqref{name}
     (?<!\\)(?P<reference>\\(?:eq)?ref\{[^{}\n]+\})
+    # \(x\)
   | (?<!\\)\\\((?P<in_line>[^$`\n]+?)\\\)
+    # \[x\] on lines of its own
   | ^[ ]{0,3}\\\[(?P<own_lines>(?:(?!\\\]|\n[ \t]*\n)[^$`])+)\\\](?=[ \t]*$)
 """
 """What authors paste from a paper. In Markdown, the last two can also be escaped brackets."""
@@ -47,7 +59,9 @@ IN_MARKDOWN = re.compile(
     rf"{VERBATIM}|{FORMULA}|{AS_IN_LATEX}|\\[$`]", re.VERBOSE | re.DOTALL | re.MULTILINE
 )
 IN_HTML = re.compile(
+    # Code and tags are matched only to be skipped.
     r"<(?P<tag>code|pre|script|style|svg|textarea)\b.*?</(?P=tag)>|<[^>]*>"
+    # `$…$` or `$$…$$` around a command, `_`, `^` or a single character; not `$(…)` or `${…}`.
     r"|(?P<signs>\$\$?)(?![({])(?P<tex>[^$<]*(?:\\[A-Za-z]|[_^])[^$<]*|\w)(?P=signs)(?!\w)"
     r"|\\\((?P<inline>[^<]+?)\\\)",
     re.DOTALL,
@@ -55,6 +69,7 @@ IN_HTML = re.compile(
 """In an output, a dollar sign is usually a price or a shell variable, so more is required."""
 
 MARKED = re.compile(r"<k8sedu-tex( display)?>(.*?)</k8sedu-tex>", re.DOTALL)
+"""The element that `mark_formula` writes, as its display flag and its escaped LaTeX."""
 DEFINES = re.compile(r"\\(?:(?:re)?new(?:command|environment)|def|let|Declare|definecolor|require)")
 
 
@@ -88,8 +103,10 @@ def replace_formulas(markdown: str, by: Callable[..., str]) -> str:
 
 def _keep_if_math(text: str | None) -> str | None:
     """Return the text between escaped brackets, or None if it looks like prose or a citation."""
+    # A LaTeX command, `=` or `^` means math.
     if text is None or re.search(r"\\[A-Za-z]|[=^]", text):
         return text
+    # A word of three letters, a Chinese character or a bare number means text.
     return None if re.search(r"[A-Za-z]{3}|[\u4e00-\u9fff]|^\d+$", text) else text
 
 
@@ -106,6 +123,7 @@ def mark_output_formulas(html: str) -> str:
 def latex_to_html(latex: str) -> str:
     """Return a LaTeX output as HTML. It is one formula, or text with formulas in it."""
     text = latex.strip()
+    # The whole output is `$x$`, `$$x$$` or `\[x\]`.
     if single_formula := re.fullmatch(r"\$+([^$]*)\$+|\\\[(.*)\\\]", text, re.DOTALL):
         return mark_formula(single_formula[1] or single_formula[2] or "", is_displayed=True)
     parts = []
@@ -119,6 +137,7 @@ def latex_to_html(latex: str) -> str:
         ]
         end = match.end()
     if not parts and "\\" in text:
+        # LaTeX without any delimiters.
         return mark_formula(text, is_displayed=True)
     return "".join([*parts, escape(text[end:])])
 

@@ -3,7 +3,7 @@ lines on which they depend.
 
 The search goes backwards. A line that defines a required name is needed, and the names in this line
 are then required, too. This is called a backward slice. So a cell that uses one run does not wait
-for all the others.
+for all the others. A "line" is a top-level statement here, however long it is.
 
 Source: M. Weiser, Program Slicing, 1981.
 Left out: values that a function modifies when it is called.
@@ -57,10 +57,8 @@ def lines_for(wanted: set[str], lesson: Iterable[str]) -> tuple[list[ast.stmt], 
 
 def _find_reads_in_functions(lines: Iterable[ast.stmt]) -> set[str]:
     definitions = (line for line in lines if isinstance(line, ast.FunctionDef | ast.ClassDef))
-    return {name for line in definitions for name in _find_reads(line)} - {
-        "lessons",
-        *dir(builtins),
-    }
+    names = {name for line in definitions for name in _find_reads(line)}
+    return names - {"lessons", *dir(builtins)}
 
 
 def _shows_card(line: ast.stmt) -> bool:
@@ -169,15 +167,18 @@ def _find_reads(node: ast.AST) -> set[str]:
     children = list(ast.iter_child_nodes(node))
     names = {name for child in children for name in _find_reads(child)}
     if isinstance(node, ast.AugAssign):
+        # `x += 1` reads x, although the syntax tree marks it only as stored.
         return names | _find_possible_bindings(node.target)
     if isinstance(node, COMPREHENSIONS):
         local = {name for loop in node.generators for name in _find_possible_bindings(loop.target)}
+        # The first iterable is evaluated outside the comprehension, as in `[x for x in x]`.
         return (names - local) | _find_reads(node.generators[0].iter)
+    # With a `global` statement, an assigned name need not be local, so all reads count.
     if isinstance(node, FUNCTIONS) and not any(isinstance(child, ast.Global) for child in children):
         local = {part.arg for part in ast.walk(node.args) if isinstance(part, ast.arg)}
-        return names.difference(local, *map(_find_possible_bindings, children)) | _find_reads(
-            node.args
-        )
+        free = names.difference(local, *map(_find_possible_bindings, children))
+        # Default values are evaluated outside the function, as in `lambda n=n: n`.
+        return free | _find_reads(node.args)
     return names
 
 
@@ -185,6 +186,7 @@ def _find_mutations(line: ast.stmt) -> set[str]:
     """Return the names whose values this line may modify in place: `nodes.append(…)`,
     `nodes[0] = …`, `pod.name = …`.
     """
+    # A call in an assignment is taken to compute a value, not to modify its object.
     callees = (
         [node.func for node in ast.walk(line) if isinstance(node, ast.Call)]
         if isinstance(line, ast.Expr | ast.For | ast.With)

@@ -44,23 +44,26 @@ SPACED_PICTURE = re.compile(
     r"(?=(?: +\"[^\"\n]*\")?\))",
     re.DOTALL,
 )
-"""Matches code, or a picture whose name may have spaces, as Jupyter inserts it for a screenshot."""
+"""Matches code, which is skipped, or a picture such as `![](Screen Shot (2).png)`. Jupyter allows
+spaces in its name, but mistune needs angle brackets around such a name.
+"""
 
 TABLE = re.compile(
     r"^ *(`{3,}|~{3,})(?s:.*?)\1"
     r"|^(?P<table> {0,3}\|.*\n *\|[ :]*-[-|: ]*$(?:\n *\|.*)*)",
     re.MULTILINE,
 )
-"""Matches a code block, or a table whose rows start with a pipe."""
+"""Matches a code block, which is skipped, or a table whose rows start with a pipe."""
 
 PIPE = re.compile(r"(?<!\\)\|")
 
 BOLD = re.compile(r"\*\*([^*\s](?:[^*\n]*[^*\s])?)\*\*")
+"""Matches `**text**` within one line."""
 CHINESE_MARKS = "，。、：；！？（）《》「」【】“”‘’…\ue000\ue001"
-"""Punctuation, and the two ends of a formula's place."""
+"""Punctuation, and the two ends of a formula's placeholder."""
 
 LETTER = "\U00010000"
-"""A letter of Linear B, which is inserted while Markdown is read and is then removed."""
+"""A letter of Linear B, which no notebook uses. `pad_chinese_bold` inserts it temporarily."""
 
 LEFT_OPEN = re.compile(
     r"(?i)[biusp]|(?:[bh]r|wbr|img|input|col|li|d[dt]|t[rdht]|thead|tbody|table|[ou]l|h[1-6]|div"
@@ -115,6 +118,7 @@ class Prose(mistune.HTMLRenderer):
         if language == "mermaid":
             return diagrams.mark_diagram(code)
         if language in {"text", "console"}:  # pasted output
+            # Add the attributes to the opening `<pre>` tag.
             return highlight_code(code, language).replace(
                 ">", f"{terminal.column_attributes(code)}>", 1
             )
@@ -142,13 +146,16 @@ class Prose(mistune.HTMLRenderer):
         )
 
     def _restore_source(self, text: str) -> str:
+        """Replace each placeholder with its formula as the author wrote it."""
         return re.sub(
             FORMULA_PLACEHOLDER, lambda placeholder: self._formulas[int(placeholder[1])][0], text
         )
 
 
 def pad_chinese_bold(match: re.Match[str]) -> str:
-    """Markdown wants a space outside of `**注意：**`, but Chinese has none."""
+    """Make `**注意：**` bold. With punctuation just inside `**`, Markdown wants a space outside,
+    but Chinese has none. A letter between the two lifts that rule.
+    """
     if match[1][0] in CHINESE_MARKS or match[1][-1] in CHINESE_MARKS:
         return f"**{LETTER}{match[1]}{LETTER}**"
     return match[0]
@@ -164,6 +171,7 @@ def _complete_rows(match: re.Match[str]) -> str:
     if not match["table"]:
         return match[0]
     rows = match[0].split("\n")
+    # The second row, such as `|---|---|`, has one run of dashes for each column.
     pipes = len(re.findall("-+", rows[1])) + 1
     return "\n".join(row + " |" * (pipes - len(PIPE.findall(row))) for row in rows)
 
@@ -182,6 +190,7 @@ def _escape_unknown_tags(html: str) -> str:
         is_html = match["name"].lower() in closed_tags and not is_comparison
         return match[0] if is_html else escape(match[0])
 
+    # Left alone: scripts, styles, SVG, comments, and tags with attributes.
     verbatim = r"<(?P<raw>script|style|svg)\b.*?</(?P=raw)>|<!--.*?-->|<[^<>]*=[^<>]*>"
     return re.sub(
         rf"(?is){verbatim}|<(?P<inside>(?P<name>[a-z][\w:-]*)[^<>/]*)>", escape_if_unknown, html
@@ -287,6 +296,7 @@ def require_offline(html: str) -> str:
     Raises:
         NotebookError: a part is on the network; the message names its address.
     """
+    # Any tag but `<a>` with a remote address, such as `<img src="https://…">`.
     match = re.search(
         r"<(?!a\b)\w+\b[^>]*\s(?:src|href|data)\s*=\s*[\"']?((?:https?:)?//[^\"'\s>]+)", html
     )
@@ -304,5 +314,6 @@ def plain(html: str) -> str:
     >>> plain("<p>A <em>term</em> &amp; more</p>")
     'A term & more'
     """
-    drawn_twice = r"<svg\b[^>]*aria-hidden.*?(?=<mjx-assistive-mml)"  # the MathML has its letters
+    # A formula appears twice, as SVG and as MathML. Keep only the text of the MathML.
+    drawn_twice = r"<svg\b[^>]*aria-hidden.*?(?=<mjx-assistive-mml)"
     return unescape(re.sub(r"<[^>]+>", "", re.sub(drawn_twice, "", html))).strip()

@@ -14,7 +14,10 @@ from html import escape
 from itertools import groupby, islice
 
 CONTROL = re.compile(
-    r"(\x1b\[[0-?]*[ -/]*[@-~]|\x1b\][^\a\x1b\n]*(?:\a|\x1b\\)|\x1b\(.|[\0-\x08\n-\x1f])"
+    r"(\x1b\[[0-?]*[ -/]*[@-~]"  # a style or a cursor movement, such as ESC[32m
+    r"|\x1b\][^\a\x1b\n]*(?:\a|\x1b\\)"  # a window title or a hyperlink
+    r"|\x1b\(."  # the choice of a character set
+    r"|[\0-\x08\n-\x1f])"
 )
 """Matches an escape sequence, or a control character other than a tab."""
 
@@ -25,6 +28,7 @@ COLORS = ("", "red", "green", "yellow", "blue", "magenta", "cyan", "")
 EMPHASIS = {1: "bold", 3: "italic", 4: "underline"}
 END_OF_EMPHASIS = {22: "bold", 23: "italic", 24: "underline"}
 COLUMN_GAP = re.compile(r"\S(?: {2,}|\t+| ?[|│┃] )\S")
+"""Matches the border between two cells: several spaces, tabs, or a vertical bar."""
 WIDEST_TABLE = 300
 """Number of characters beyond which wrapped lines are easier to read than tiny ones."""
 
@@ -65,10 +69,12 @@ def _emulate_screen(text: str) -> list[Line]:
         line = lines[row]
         if not CONTROL.match(piece):
             if is_at_start:
+                # Unlike on a real terminal, new text replaces the whole line.
                 line.clear()
             line.append((piece, styles))
             is_at_start = False
         elif piece in {"\n", "\r", "\x1b[G", "\x1b[1G"}:
+            # Go to the first column.
             row += 1 if piece == "\n" else 0
             is_at_start = True
             if row == len(lines):
@@ -76,6 +82,7 @@ def _emulate_screen(text: str) -> list[Line]:
         elif piece == "\b" and line:
             _erase_last_character(line)
         elif piece == "\x1b[2K" or (is_at_start and piece in {"\x1b[K", "\x1b[0K"}):
+            # Erase the line, or everything after the cursor.
             line.clear()
         elif cursor_up := re.fullmatch(r"\x1b\[(\d{0,4})[AF]", piece):
             row = max(0, row - int(cursor_up[1] or 1))
@@ -91,6 +98,7 @@ def _erase_last_character(line: Line) -> None:
 
 
 def _apply_style_codes(sequence: str, styles: frozenset[str]) -> frozenset[str]:
+    """Return the styles after a sequence such as `ESC[1;32m` (bold and green)."""
     codes = (int(code or 0) for code in sequence[2:-1].split(";"))
     for code in codes:
         if code == 0:
@@ -104,7 +112,8 @@ def _apply_style_codes(sequence: str, styles: frozenset[str]) -> frozenset[str]:
             color = _find_nearest_color(list(islice(codes, value_count)))
             if code == 38:
                 styles = styles.difference(HUES) | {color}
-        elif code // 10 in {3, 9}:  # 39 restores the default, which is treated like white
+        elif code // 10 in {3, 9}:
+            # 30-37 are the basic colors and 90-97 their bright forms. 39, the default, is white.
             styles = styles.difference(HUES) | {COLORS[min(code % 10, 7)]}
     return styles - {""}
 

@@ -10,7 +10,7 @@
 
 To know its own files, k8sedu keeps a checksum of each output in the user's data folder, so nothing
 is added to the user's own folders. A file without a checksum may come from an older release or
-another machine; it is recognized by its form (`output_kinds.py`). The command and its arguments
+another machine; it is recognized by its form (`kinds.py`). The command and its arguments
 are kept with the checksum, so that the user learns when the output of other work is replaced.
 
 Left out: edits to a file without a checksum, if they keep its form. Functions such as `trace.save`
@@ -46,11 +46,15 @@ class OutputError(K8sEduError):
 
 
 class _Claim(NamedTuple):
+    """A file that the command may write, in its state before the command."""
+
     path: Path
     kind: Kind
     version: tuple[int, int, int] | None
+    """The result of `_read_version`; None if the file did not exist."""
     checksum: str
     origin: tuple[str, ...]
+    """The command that had written the file. Like the checksum, it is empty if unknown."""
 
 
 class Outputs:
@@ -70,10 +74,12 @@ class Outputs:
         self._protected: dict[tuple[int, int] | str, str] = {}
         """The identity or SHA-256 of each file that must not be replaced → its description."""
         self._updated: set[str] = set()
+        """The paths that were passed to `updates`."""
         self._displaced: dict[tuple[str, ...], list[str]] = {}
         """Another command → its outputs that this command has replaced."""
         self._inputs: dict[tuple[int, int], Path] = {}
         self._replaced: dict[tuple[int, int], Path] = {}
+        """The existing files to replace. Like the inputs, they are keyed by device and inode."""
         self._claims: dict[str, _Claim] = {}
         self.reads(*inputs)
 
@@ -87,6 +93,7 @@ class Outputs:
             # Without a home folder to write to, files are recognized by their form.
             with suppress(OSError, RuntimeError):
                 if _read_version(path) == version:
+                    # The file was not written, so restore the record that `claim` has deleted.
                     _store_record(path, checksum, origin)
                     continue
                 new_checksum = _compute_checksum(kind, path.read_bytes())
@@ -182,6 +189,7 @@ class Outputs:
         return path.resolve() if path.is_symlink() else path
 
     def _expect_replaceable(self, path: Path, identity: tuple[int, int], kind: Kind) -> None:
+        """Raise an error for a file that not even `--force` may replace."""
         if not path.stat().st_size:
             return
         description = "a course's secret" if _is_secret(path) else ""
@@ -280,6 +288,7 @@ def _hash_path(path: Path) -> str:
 
 
 def _compute_checksum(kind: Kind, content: bytes) -> str:
+    """Return "KIND SHA256". The prefix shows as which kind of output the file was written."""
     return f"{kind.name} {hashlib.sha256(content).hexdigest()}"
 
 
@@ -298,6 +307,7 @@ def _load_record(path: Path) -> tuple[str, tuple[str, ...]]:
 
 
 def _store_record(path: Path, checksum: str, origin: Sequence[str] = ()) -> None:
+    """Store the checksum and the origin of an output. An empty checksum deletes the record."""
     record_file = user_folder() / CHECKSUMS / _hash_path(path)
     if checksum:
         record_file.parent.mkdir(parents=True, exist_ok=True)

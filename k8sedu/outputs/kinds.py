@@ -42,6 +42,7 @@ def make_gzip_kind(kind: Kind) -> Kind:
 
     def has_form(data: bytes) -> bool:
         try:
+            # The first 4 MB are enough to recognize it.
             return kind.has_form(gzip.GzipFile(fileobj=io.BytesIO(data)).read(1 << 22))
         except (OSError, EOFError, zlib.error):
             return False
@@ -66,7 +67,9 @@ def member(data: bytes, name: str) -> bytes:
 
 
 def _is_deck(data: bytes) -> bool:
-    """PowerPoint raises the revision when it saves, and other programs rewrite the properties.
+    """Return whether this is a presentation that k8sedu wrote and that has not been edited.
+
+    PowerPoint raises the revision when it saves, and other programs rewrite the properties.
     A script keeps them, so the fingerprint must match, too; older releases wrote none.
     """
     from k8sedu.stage.export.presentation import fingerprint
@@ -79,9 +82,12 @@ def _is_deck(data: bytes) -> bool:
 
 
 def _is_export(data: bytes) -> bool:
+    """Return whether a file is an exported animation, mostly by its metadata."""
     has_signature = form(
-        rb"(?s)\x89PNG.{,99}Software\0k8sedu|GIF89a.{,999}!\xfe\x06k8sedu"
-        rb"|.{4}ftyp.*\xa9cmt.{16}k8sedu|%PDF.*/Creator \(k8sedu\)"
+        rb"(?s)\x89PNG.{,99}Software\0k8sedu"  # a text chunk of a PNG
+        rb"|GIF89a.{,999}!\xfe\x06k8sedu"  # the comment of a GIF
+        rb"|.{4}ftyp.*\xa9cmt.{16}k8sedu"  # the comment of an MP4
+        rb"|%PDF.*/Creator \(k8sedu\)"
     )
     return has_signature(data) or CHART.has_form(data) or _is_deck(data)
 
@@ -91,6 +97,7 @@ def _has_one_cluster(data: bytes) -> bool:
 
 
 def _is_kubeconfig(data: bytes) -> bool:
+    # The `name:` lines of all clusters, users and contexts.
     names = set(re.findall(rb"(?m)^[- ] name: (\S+)", data))
     return _has_one_cluster(data) and names == {b"k8sedu"}
 
@@ -106,6 +113,7 @@ PAGE = Kind(
 )
 LESSON = Kind("a lesson", form(rb'\{\s*"cells"', rb'lessons\.begin\(\\"[^\n]*source=\\"'))
 PYTHON = Kind("a script", form(rb".{0,40}window\.k8sedu"))
+"""The JavaScript file that brings Python to the labs of a site."""
 SITEMAP = Kind(
     "a sitemap", form(rb"<\?xml .*\n<urlset .*\n(?:<url><loc>.*\n)+</urlset>", rb"/glossary\.html<")
 )
@@ -114,6 +122,7 @@ PDF = Kind(
     suffixes=(".pdf",),
     has_form=form(rb"%PDF", rb"/Producer \(Skia/PDF", rb"/MediaBox \[0 0 960 540\]"),
 )
+"""Slides of 960 × 540 points, as Chromium prints them."""
 POWERPOINT = Kind("a presentation", _is_deck, suffixes=(".pptx",))
 CHART = Kind(
     "a picture",
@@ -124,6 +133,7 @@ CHART = Kind(
     ),
     suffixes=(".svg", ".png", ".pdf"),
 )
+"""An SVG with the title k8sedu, or with the list of fonts that our own renderer writes."""
 FIGURE = CHART._replace(guards_edits=False)
 """Figures are kept under version control, which replaces them with those of other machines."""
 ANIMATION = Kind("an animation", _is_export)
@@ -136,6 +146,7 @@ RESULT = Kind(
     ),
     suffixes=(".json",),
 )
+"""A command's result as JSON, which is recognized by its first keys."""
 ANNOTATIONS = Kind(
     "a list of Pods",
     form(rb"(?:---\n)?apiVersion: v1\n", rb"kube-scheduler-simulator\.sigs"),

@@ -37,12 +37,12 @@ class Mixture(NamedTuple):
 
 
 _MIXTURE_CHOICES = (
-    (0, 0, 0.02, 0.08),
-    (0, 0.05, 0.15, 0.3),
-    (0, 0, 0.1),
-    (0, 0.03, 0.15),
-    (0, 0.3, 1),
-    (0.04, 0.1, 0.2),
+    (0, 0, 0.02, 0.08),  # crash
+    (0, 0.05, 0.15, 0.3),  # late
+    (0, 0, 0.1),  # duplicate
+    (0, 0.03, 0.15),  # hasty
+    (0, 0.3, 1),  # reorder
+    (0.04, 0.1, 0.2),  # new_round
 )
 """The values from which each field of a mixture is drawn."""
 _BURSTS = (2, 60, 60, 60)
@@ -84,6 +84,7 @@ class Adversary:
         run = self.run
         end = self.moves + count
         self._choose_group()
+        # Sort the inherited messages again, now for the new group.
         self._queue_messages(self._take_waiting())
         while self.moves < end:
             has_moved = self._play_move()
@@ -105,6 +106,7 @@ class Adversary:
         self.moves += 1
         if isinstance(event, Timeout):
             self._fire_burst(event)
+        # `news` are the messages that the last event has sent.
         self._queue_messages(self.run.news)
         return True
 
@@ -113,6 +115,7 @@ class Adversary:
         run = self.run
         ahead = run.ahead_of(message)
         if ahead and (run.system.reliable or self._random.random() >= _FIFO_LOSS_PROBABILITY):
+            # Put the chosen message back, and deliver the oldest one instead.
             self._queue_messages([message])
             message = ahead[0]
         run.play(Deliver(message))
@@ -124,7 +127,8 @@ class Adversary:
         run = self.run
 
         def is_tick() -> bool:
-            # This must not read variables: a transcript's stand-ins have to get the same events.
+            # Do not read the node's variables: nodes that only replay a transcript lack them, and
+            # must get the same events.
             return not run.news and run.timers[timeout.node].keys() == {timeout.timer}
 
         ticks_left = self._random.choice(_BURSTS) if is_tick() else 0
@@ -170,6 +174,7 @@ class Adversary:
         # The kind is chosen first, or the heartbeats would drown the one vote that matters.
         kind = self._random.choice(list(dict.fromkeys(message.kind for message in self._held)))
         message = self._random.choice([message for message in self._held if message.kind == kind])
+        # With duplicates, the message stays held, so it can arrive again.
         if not self._mixture.duplicate:
             self._held.remove(message)
         return message
@@ -179,6 +184,7 @@ class Adversary:
         is_reordered = random.random() < self._mixture.reorder
         message = self._waiting.pop(random.randrange(len(self._waiting)) if is_reordered else 0)
         if random.random() < 3 * self._mixture.duplicate:
+            # Keep a duplicate, which arrives either in this round or much later.
             queue = self._waiting if random.random() < 0.3 else self._held
             queue.append(message)
         return message
@@ -189,6 +195,7 @@ class Adversary:
         running = [(name, timer) for name in self._group for timer in timers[name]]
         if not running:
             return None
-        weights = [1 / (1 + timers[name][timer][0]) for name, timer in running]
+        shortest_times = [timers[name][timer][0] for name, timer in running]
+        weights = [1 / (1 + time) for time in shortest_times]
         node, chosen_timer = self._random.choices(running, weights)[0]
         return Timeout(node, chosen_timer, label)

@@ -23,6 +23,7 @@ MAX_TEXT_LENGTH = 160
 MAX_DEPTH = 8
 """Values that are nested more deeply are left out, so a list may contain itself."""
 _BARE = re.compile(r"(?!None$|True$|False$|[-.]?\d)[^\s,:()\[\]{}'\"]+")
+"""A string that needs no quotes: one word that does not look like a constant or a number."""
 _SEQUENCES = (list, tuple, deque)
 
 
@@ -79,6 +80,7 @@ def plain(value: Any, depth: int = 0) -> Any:
         return value if is_storable else text_of(value)
     if isinstance(value, set | frozenset):
         value = sorted(value, key=text_of)
+    # A named tuple becomes a mapping instead, so that it keeps the names of its fields.
     if isinstance(value, _SEQUENCES) and not hasattr(value, "_fields"):
         return tuple(plain(element, depth + 1) for element in value)
     is_mapping = isinstance(value, Mapping)
@@ -120,6 +122,7 @@ def _is_role(name: str, value: object) -> bool:
     is_user_class = kind.__module__ not in ("builtins", "types") and not isinstance(
         value, str | int
     )
+    # A class such as `NodeState` is only a container of variables, not a role.
     return name in ("state", "role") and is_user_class and name not in kind.__name__.lower()
 
 
@@ -141,6 +144,7 @@ def list_message_fields(kind: str, value: object) -> tuple[tuple[str, str], ...]
         return tuple(pair for pair in pairs if pair not in (("type", kind), ("kind", kind)))
     attributes = {} if isinstance(value, Enum) else _read_fields(value)
     name = type(value).__name__
+    # Compare by words: the class `VoteReply` repeats the kind "vote_reply", but not "vote".
     class_words = {word.lower() for word in re.findall(r"[A-Z]?[a-z0-9]+|[A-Z]+", name)}
     kind_words = set(kind.lower().split("_"))
     is_repeated = class_words <= kind_words or (kind_words <= class_words and len(kind_words) > 1)

@@ -3,9 +3,10 @@
 The budget is a number of steps, never of seconds, and all choices come from the seed. So the same
 code gets the same verdict on every machine.
 
-If the system has a `sketch`, most runs continue an earlier run that ended in a rare situation. Some
-runs end with a calm phase, which tests the progress conditions. If the system has clients, a few
-runs pause a server instead (`pauses`).
+If the system has a `sketch`, a function that summarizes its state, most runs continue an earlier
+run that ended in a rare situation. Some runs end with a calm phase, a time without faults in which
+the progress conditions must come true. If the system has clients, a few runs pause a server instead
+(`pauses`). The guard counts the steps of all runs together.
 
 Source: Ecoffet et al. 2021 (Go-Explore: return to a rare state, then explore).
 """
@@ -44,6 +45,7 @@ PAUSES_FROM = 5_000
 runs.
 """
 KEPT_MOVES_MAX = 250
+"""A run with more moves than this is never continued."""
 REPEATED_RUNS = 3
 """The number of runs that are played twice, to see whether the code is deterministic."""
 SMALLEST_SHARE = 0.1
@@ -93,6 +95,7 @@ def find_violation(
         CodeError: the code cannot be searched.
     """
     for system in systems or (None,):
+        # Without any system, checking None raises the error for a missing one.
         check_system(system)
     check_count("steps", steps, least=1)
     check_count("seed", seed)
@@ -118,7 +121,7 @@ class _Archive:
         self.situations: list[_Situation] = []
 
     def visit_rare(self, random: Random) -> Adversary:
-        """Return the adversary of a situation with few visits."""
+        """Visit the least visited of four random situations, and return its adversary."""
         situation = min(
             random.choices(self.situations, k=4), key=lambda candidate: candidate.visits
         )
@@ -164,7 +167,7 @@ class _Search:
             self._has_clients |= bool(run.history)
             runs += 1
             steps_used = self._guard.steps
-            # A storm is slow, and shrinking plays it again anyway.
+            # A storm (endless messages) is slow, and shrinking plays it again anyway.
             if runs <= REPEATED_RUNS or (run.violation and run.violation.kind != "storm"):
                 self._check_repeatable(run)
             if run.violation is not None:

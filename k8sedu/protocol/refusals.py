@@ -172,7 +172,9 @@ def _find_objection(instruction: dis.Instruction, value: Any) -> Words | None:
     if instruction.opname != "LOAD_GLOBAL":
         return None
     if value is None:
+        # The name is not a global of the file, so it may be a built-in.
         return _OUTSIDE if instruction.argval in ("input", "open") else None
+    # Find the module behind a name, also after `from random import randint`.
     origin = getattr(value, "__self__", None) or value  # `randint` is a method of a generator
     if isinstance(origin, ModuleType):
         return _MODULES.get(origin.__name__)

@@ -1,6 +1,10 @@
 """A run plays events on live nodes, and checks the invariants after each one.
 
 A run decides nothing. An adversary, a simulation or a person chooses each event.
+
+An event's label is the number after which its messages are named. A calm phase is a final time
+without faults, in which the progress conditions must come true. Values are stored "packed" as
+bytes, which makes them cheap to compare and safe to share.
 """
 
 from __future__ import annotations
@@ -62,6 +66,7 @@ class Run(World):
         self._is_recording = record
         self._guard = guard or (Guard(count_from=0) if record else Guard())
         self._packed: dict[str, bytes] = {}
+        """Each node's variables after its last step, to detect changes."""
         self._has_changed = True
         """Whether a variable or the history has changed since the invariants were checked."""
         self._phase: CalmPhase | None = None
@@ -154,6 +159,7 @@ class Run(World):
         self.news = []
         self.actor = event.message.to if isinstance(event, Deliver) else event.node
         if isinstance(event, Deliver):
+            # On a FIFO link, the messages that this one overtakes can no longer arrive.
             message = event.message
             for lost in self.ahead_of(message):
                 del self.in_flight[lost]
@@ -171,6 +177,7 @@ class Run(World):
     def _take_step(
         self, kind: Any, name: str, method: str, label: int, message: Message | None = None
     ) -> None:
+        """Run the handler `method` of the node `name`. `kind` only goes into a recorded step."""
         if self._is_recording:
             self._take_recorded_step(kind, name, method, label, message)
         elif self._phase is not None:
@@ -223,6 +230,7 @@ class Run(World):
     def _apply_effects(self, name: str, effects: Effects, label: int) -> None:
         for to, kind, values in effects.messages:
             message = Message(name, to, kind, label)
+            # One event may send several messages of one kind to the same node.
             while message in self.sent:
                 message = Message(sender=name, to=to, kind=kind, cause=label, nth=message.nth + 1)
             self.sent[message] = values
@@ -234,6 +242,7 @@ class Run(World):
             self.history = extend_history(self.history, name, action, value)
 
     def _set_timers(self, name: str, changes: list[tuple[str, Range | None]]) -> None:
+        """Restart timers with new ranges. A range of None cancels its timer."""
         timers = self.timers[name]
         for timer, times in changes:
             timers.pop(timer, None)
@@ -283,6 +292,7 @@ class Run(World):
     # -- recording ---------------------------------------------------------------------------------
 
     def _record_step(self, step: Step, effects: Effects, printed: str) -> None:
+        # At the start of a run, `news` also has the messages of the nodes that started earlier.
         sent = self.news[len(self.news) - len(effects.messages) :]
         variables = unpack(pack(vars(self.nodes[step.node]), step.node))
         sent_with_values = tuple((message, self.values(message)) for message in sent)

@@ -3,6 +3,9 @@
 A random search finds a run of perhaps a hundred events, of which eight matter. A shorter run counts
 only if it violates the same rule, so that shrinking does not slip from one bug to another.
 
+A run's last event may be a calm phase, a time without faults. If its messages never end, that is a
+storm.
+
 Left out: reordering events. The result is minimal, but another run may be shorter.
 """
 
@@ -19,12 +22,16 @@ from k8sedu.sim.shrinking import shrink_by_chunks, shrink_by_pairs
 
 STEPS = 300_000
 UNROLLED_MAX = 1_000
+"""A calm phase with more events than this is not replaced by them."""
 FAIR_SEEDS = (0, 2, 4, 6, 8, 10)
+"""Seeds for a calm phase. They are even, because an odd one always favors the same node."""
 STORM_STEPS = 20_000
 STORM_EVENTS = 2_000
 """While a storm is shrunk, a calm phase with this many events counts as one."""
 SCRIPT_WORK = 250_000
-"""The steps for shrinking a scripted run, times its events: each step of a long run is slow."""
+"""The budget for shrinking a scripted run is this number divided by the run's length, because each
+step of a long run is slow.
+"""
 
 
 def shrink(found: Counterexample, *, steps: int = STEPS) -> Counterexample:
@@ -50,6 +57,8 @@ def _shrink_with_guard(counterexample: Counterexample, guard: Guard, steps: int)
 
 
 class _Shrinker:
+    """Tries variants of a run. `_try_events` stores each one that still fails in `_best`."""
+
     def __init__(
         self, counterexample: Counterexample, guard: Guard, steps: int, calm_max: int | None
     ) -> None:
@@ -59,6 +68,7 @@ class _Shrinker:
         self._calm_max = calm_max
 
     def shrink(self) -> Counterexample:
+        # A lack of progress and a storm are detected only by a calm phase, so they must keep it.
         if self._best.calm and self._best.violation.kind not in ("progress", "storm"):
             self._unroll_calm()
         self._soften_calm()
@@ -95,7 +105,8 @@ class _Shrinker:
         original = self._best.violation
         if violation is None or violation.name != original.name or violation.rule != original.rule:
             return None
-        # A message that replaces a missing one may have arrived already.
+        # `replay` may replace a missing message with one that has arrived already, but a reliable
+        # network delivers nothing twice.
         if run.system.reliable and _count_duplicates(run.events) > _count_duplicates(
             self._best.events
         ):

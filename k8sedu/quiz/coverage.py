@@ -28,5 +28,6 @@ def count_variants(path: Path) -> int | None:
         return int(stated[1])
     # The PDF files of 0.4.0 state no number, but their sheets have one page for each variant.
     if path.name.endswith(KEY_ENDING):
+        # For an answer key, count the pages of its question sheets.
         return count_variants(path.with_name(path.name.replace(KEY_ENDING, ".pdf"))) or None
     return len(re.findall(rb"/Type /Page\b", content))

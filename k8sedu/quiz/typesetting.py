@@ -30,9 +30,12 @@ Face: TypeAlias = Literal["plain", "bold", "code"]
 
 MONOSPACE = "DejaVu Sans Mono"
 MONOSPACE_EM = 0.6021
+"""The width of a character of code, relative to the font size."""
 LEADING = 1.42
+"""The height of a line, relative to the font size."""
 CHINESE = "\u2e80-\u9fff\uff00-\uffef"
 CLOSING = "，。：；、！？）》”’"
+"""Punctuation that must not begin a line."""
 UNBROKEN = rf"`[^`]{{1,40}}`|\d (?:m?s\b|毫?秒)|[^\s{CHINESE}]"
 WORD = re.compile(rf"[（《“]*(?:(?:{UNBROKEN})+|\S)[{CLOSING}]*|\s+")
 """What a line must not break: a word, short code, a time with its unit or a Chinese character,
@@ -51,7 +54,7 @@ class Span(NamedTuple):
 
 
 class Drawing(NamedTuple):
-    """Marks with their origin on the page; `zoom` is their scale in points per px."""
+    """Graphics (`Mark`s) with their origin on the page; `zoom` is their scale in points per px."""
 
     x: float
     y: float
@@ -123,6 +126,7 @@ def paragraph(text: str, room: float, size: float, face: Face = "plain") -> Bloc
     for word in _split_words(text, face):
         word_width = size * sum(_width_in_ems(*piece) for piece in word)
         first_piece, _ = word[0]
+        # A space may hang over the margin, so that no line begins with one.
         if line_width and line_width + word_width > room and not first_piece.isspace():
             lines.append([])
             line_width = 0
@@ -178,6 +182,7 @@ def _typeset_line(pieces: Sequence[tuple[str, Face]], size: float) -> Block:
 def _width_in_ems(text: str, face: Face) -> float:
     if face != "code":
         return width_of((_make_text_run(text, face),), 1)
+    # Wide and fullwidth characters, such as Chinese ones, are square.
     return sum(1 if unicodedata.east_asian_width(char) in "WF" else MONOSPACE_EM for char in text)
 
 

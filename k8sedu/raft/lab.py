@@ -86,6 +86,7 @@ class Laboratory(Explorer):
         """
         RERUNS.parameters_of(trace)
         self.history = History(_make_lab_run(trace, title), _build_film)
+        """The undo history: `done` is the current `LabRun`, and `run` is its film."""
         super().__init__(self.history.run.document, self._handle_event, is_story=title is not None)
 
     @property
@@ -119,7 +120,7 @@ class Laboratory(Explorer):
         return self._fork_with_action(event)
 
     def _open_scenario(self, name: str) -> Document:
-        """Play a predefined scenario, or the reader's own run, from the beginning."""
+        """Play a predefined scenario from the beginning, or with "free" the reader's own run."""
         old = self.history.done
         dropped_count = 0
         if name == "free":
@@ -157,6 +158,7 @@ class Laboratory(Explorer):
         action = event.action or event.control or ""
         if action not in FAULTS:
             raise ActionError(f"unknown action {action!r}, expected one of {', '.join(FAULTS)}.")
+        # The ID of the clicked shape, such as "node/n1", ends with the server or the message.
         target = (event.shape or "").rpartition("/")[2]
         new_faults = FAULTS[action](old, target, event.time_us / 1000, event.value)
         now_us = new_faults[0].at_us if new_faults else event.time_us
@@ -164,6 +166,7 @@ class Laboratory(Explorer):
         duration_ms = max(old.parameters.duration_us / 1000, now_us / 1000 + FUTURE_MS)
         trace = fork(old, fork_step, new_faults, duration_ms=duration_ms)
         self._replace_future(trace, min(now_us, event.time_us))
+        # A fork discards the faults that were planned for later.
         dropped_count = len(old.parameters.faults) + len(new_faults) - len(trace.parameters.faults)
         return replace(
             self.history.run.playing(consequence(trace, now_us)),
@@ -316,11 +319,9 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
     if current_leaders := leaders(frame_of(trace.at_ms(now_ms))):
         now_us = round(now_ms * 1000)
         is_new = any(step.kind == "become_leader" for step in trace.between(now_us, now_us + 1))
-        return [
-            make.crash(
-                current_leaders[-1], at_ms=round(now_ms) + MIN_LEADERSHIP_MS if is_new else now_ms
-            )
-        ]
+        newest_leader = current_leaders[-1]
+        at_ms = round(now_ms) + MIN_LEADERSHIP_MS if is_new else now_ms
+        return [make.crash(newest_leader, at_ms=at_ms)]
     next_win = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
     if next_win is None:
         raise ActionError(
@@ -329,6 +330,7 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
                 "没有可停止的领导者，请先重启服务器或恢复网络。",
             ).in_()
         )
+    # One and a half heartbeat intervals after the win, at the next whole millisecond.
     at_us = min(next_win.time_us + heartbeat_us(trace) * 3 // 2, trace.duration_us)
     return [make.crash(next_win.actor, at_ms=at_us // 1000 + 1)]
 
@@ -351,6 +353,7 @@ def _reconnect_server(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     remaining_sides = ([name for name in side if name in still_isolated] for side in sides)
     groups = [side for side in remaining_sides if side]
     new_partition = [make.partition(groups, at_ms=now_ms)] if groups and len(sides) > 1 else []
+    # Healing restores all links, so the servers that stay cut off need a new partition.
     return [make.heal(at_ms=now_ms), *new_partition]
 
 
@@ -399,6 +402,8 @@ def rerun_with_settings(trace: Trace, **changes: Any) -> Trace:
     sizes = {name: value for name, value in changes.items() if name in ("size", "spares")}
     names = frozenset(old._replace(**sizes).names)
     logs = tuple((name, terms) for name, terms in old.logs if name in names)
+    # Keep a fault if it names only remaining servers, or roles such as "leader". Faults for single
+    # messages must go, because the new run numbers its messages differently.
     faults = tuple(
         fault
         for fault in old.faults

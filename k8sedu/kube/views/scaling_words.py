@@ -1,5 +1,8 @@
 """The captions of an autoscaler's film: they show the numbers that it compares, and its
 decisions.
+
+The detail of a decision's step has `utilization` and `target` in percent, `least` and `most` for
+minReplicas and maxReplicas, and `reasons` such as "TooManyReplicas".
 """
 
 from __future__ import annotations
@@ -38,7 +41,8 @@ class Beat(NamedTuple):
 
 def beats(run: ScalingRun) -> tuple[Beat, ...]:
     """Return the captions of the run. There is one for its beginning, each change of the replica
-    count, the first time that a limit applies, each line, each series of losses, and the end.
+    count, the first time that a limit applies, each command or fault, each series of lost requests,
+    and the end.
     """
     events = sorted(
         [*_describe_lines(run), *_describe_decisions(run), *_describe_losses(run)],
@@ -63,6 +67,7 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
             None,
         )
         detail = latest_decision.step.detail if latest_decision is not None else {}
+        # Beats at the same time are moved a microsecond apart.
         instant_us = max(time_us, beat_list[-1].time_us + 1 if beat_list else 0)
         replicas = latest_decision.wanted if latest_decision is not None else moment.wanted
         beat_list.append(
@@ -87,13 +92,17 @@ TimedCaption = tuple[int, str, Words]
 def _describe_lines(run: ScalingRun) -> Iterator[TimedCaption]:
     for step in run.lines:
         if step.kind == "fault":
-            yield step.time_us, "fault", say("**{t}.**", "**{t}。**", t=fault_mark(step)[1])
+            _, label = fault_mark(step)
+            yield step.time_us, "fault", say("**{t}.**", "**{t}。**", t=label)
         else:
             line = fit(format_as_typed(step.detail.text), 400)
             yield step.time_us, "command", say("**{t}**", "**{t}**", t=line)
 
 
 def _describe_decisions(run: ScalingRun) -> Iterator[TimedCaption]:
+    """Yield a caption for each change of the replica count, and for the first time that the
+    stabilization window ("held") or the maximum ("most") prevents one.
+    """
     explained = set[str]()
     for decision in run.decisions:
         detail = decision.step.detail

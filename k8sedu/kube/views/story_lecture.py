@@ -1,6 +1,9 @@
 """A story about the API server in large pictures for a lecture hall: clients with their copies of
 an object, and the object on the server.
 
+Most kinds of steps are named after a request. Three concern a watch: the client gets an event
+("told"), goes offline ("away"), or asks for changes that were compacted ("expired").
+
 Left out: the strip of revisions, and all but the newest copy of each client.
 """
 
@@ -20,6 +23,7 @@ from k8sedu.trace import Frozen, Step, Trace
 
 CLIENTS = 3
 OBJECTS = 3
+"""The maximum numbers of clients and of the server's objects that are drawn."""
 LEFT = 40.0
 CLIENT_W = 540.0
 CLIENT_H = 172.0
@@ -72,6 +76,7 @@ def _draw_client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> It
         shape_id, LEFT, top, CLIENT_W, CLIENT_H, r=16, fill="card", stroke="muted", width=2.5
     )
     yield Icon(f"{shape_id}/person", LEFT + 50, top + 62, "person", size=64)
+    # Labels are measured at 13 px, so scale the width for a font of 30 px.
     label = label_objects(tuple(frame.clients), 88 * 13 / 30)[name]
     yield Label(f"{shape_id}/name", LEFT + 50, top + 126, label, size=30, weight=700)
     copies = sorted(client.copies.items(), key=lambda entry: int(entry[1].version))

@@ -32,6 +32,7 @@ NODE_LANE = 0.52
 POD_LANE = 0.3
 """The heights of the lanes in inches."""
 CHECK = Path([(-1.0, 0.0), (-0.3, -0.8), (1.0, 0.9)])
+"""A check mark, as a marker for Matplotlib."""
 
 
 # -- DaemonSets ------------------------------------------------------------------------------------
@@ -86,6 +87,7 @@ def node_timeline(
             for span, row in _assign_rows(node_spans):
                 look = pod_bar(span.state, colour(roles[images[span.key]], theme), theme)
                 look["height"] = min(look["height"], 0.3)
+                # A lane is 1 high. It has two rows of bars around its middle, then the red line.
                 ax.barh(
                     lane - 0.16 + 0.32 * row,
                     span.end_us - span.start_us,
@@ -205,7 +207,7 @@ def job_timeline(
     A triangle marks the scheduled time of a CronJob's Job. For arguments and errors, see
     `node_timeline`; by default, all Jobs of the run are drawn.
     """
-    object_key(trace, "jobs", "Job", job)
+    object_key(trace, "jobs", "Job", job)  # raises if the run has no such Job
     window = choose_time_range(trace, start_s, end_s)
     attempts = [
         attempt
@@ -240,6 +242,7 @@ def job_timeline(
 
 
 def _list_attempts(trace: Trace, job: str) -> list[JobAttempt]:
+    """Return the attempts of a Job, or of all Jobs if `job` is empty."""
     job_key = job if "/" in job or not job else f"default/{job}"
     by_pod: dict[str, list[Span]] = {}
     for span in spans(trace):
@@ -282,6 +285,7 @@ def _draw_back_off(
         if attempt.job == retry.job and attempt.end in FAILED and attempt.end_us < start_us
     ]
     start_times = {attempt.spans[0].start_us for attempt in earlier if attempt.job == retry.job}
+    # Only the first attempt after a failure gets the line.
     if failure_times and not any(
         max(failure_times) < other_us <= start_us for other_us in start_times
     ):

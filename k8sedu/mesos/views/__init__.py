@@ -1,4 +1,7 @@
-"""Pictures of Mesos: offers to frameworks, and DRF as a ledger.
+"""Pictures of Mesos: offers to frameworks, and dominant resource fairness (DRF) as a ledger.
+
+A user's dominant share is the largest fraction that they hold of any one resource. The ledger is a
+table of these shares after each task. `user_roles` maps each user to the name of a color.
 
 - `play`: a film of a run, with the open offers of each machine, and the dominant shares of the
   frameworks below the queue
@@ -32,7 +35,7 @@ from k8sedu.stage.signatures import DOCUMENT_FIELDS, chart_in_microseconds, whol
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
-from k8sedu.workload.views.captions import caption as common
+from k8sedu.workload.views.captions import caption as workload_caption
 from k8sedu.workload.views.film import schedule_film
 from k8sedu.workload.views.overlay import add_overlay, expect_run_of
 from k8sedu.workload.views.palette import ROLES, choose_job_colors
@@ -48,8 +51,10 @@ COLUMN = 140
 """The width of a user's column in the ledger."""
 NAMES = 74
 """The width of the names to the left of the bars."""
+_LEDGER_WIDTH = 904
 HEIGHT = 330.0
 ROWS = 8
+"""The ledger shows only this many of the latest tasks."""
 MAX_BARS = 8
 """The maximum number of users and resources on a slide."""
 LARGE = 34.0
@@ -129,7 +134,7 @@ def caption(step: Step) -> Words:
         return Words(english.format(**values), chinese.format(**values))
     if step.kind in MASTER:
         return MASTER[step.kind]
-    return common(step)
+    return workload_caption(step)
 
 
 OFFERS = {
@@ -183,6 +188,7 @@ def share_timeline(
         y=Words("dominant share (%)", "主导份额（%）").in_(language),
         theme=theme,
     )
+    # Each sample is a time, with framework name → state.
     samples = [(step.time_us, step.frame.more.frameworks) for step in trace if step.frame]
     with charts.style(theme):
         names = list(samples[0][1] if samples else ())
@@ -190,6 +196,7 @@ def share_timeline(
             (framework.share for _, row in samples for framework in row.values()), default=0
         )
         final_percents = [100 * samples[-1][1][name].share for name in names]
+        # Keep the names at the ends of the lines 8 % of the highest share apart.
         label_ys = charts.apart(final_percents, gap=8 * max_share or 1)
         for number, name in enumerate(names):
             shade = colour(ROLES[number % len(ROLES)], theme)
@@ -282,7 +289,7 @@ def ledger_scene(
     return Scene(
         shapes=tuple(shapes),
         caption=_explain_allocation(capacity, demands, steps, is_last=is_last),
-        width=904,
+        width=_LEDGER_WIDTH,
         height=HEIGHT,
         card_width=0,
     )
@@ -418,7 +425,8 @@ def _label_users(demands: Mapping[str, Vector]) -> Labels:
 
 
 def _measure_bar(left: float) -> float:
-    return 904 - left - NAMES - 56
+    """Return the width that remains for a bar between its name and its value."""
+    return _LEDGER_WIDTH - left - NAMES - 56
 
 
 def _format_fraction(value: Fraction) -> str:
@@ -459,7 +467,7 @@ def _explain_allocation(
 def _draw_slides(
     capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation]
 ) -> Iterator[Frame]:
-    """Yield the tasks, with only the bars."""
+    """Yield a slide, with only the bars, for each of the tasks that `choose_steps` selects."""
     points = []
     for number in range(len(steps) + 1):
         steps_so_far = steps[:number]
@@ -507,13 +515,15 @@ def _draw_large_bars(
     """Yield a bar for each user's dominant share, and one for each resource."""
     user_roles = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
     tasks = {user: sum(step.user == user for step in steps) for user in demands}
+    # One row for each user, each resource and each of the two headings.
     pitch = 540 / (len(demands) + len(capacity) + 2)
     row_ys = count(10 + pitch / 2, pitch)
     heading_style: dict[str, Any] = {"size": LARGE, "weight": 600, "anchor": "start"}
     yield Label(
         "shares", BAR_X, next(row_ys), Words("dominant shares", "主导份额"), **heading_style
     )
-    for (user, share), y in zip(dominant_shares(capacity, demands, tasks).items(), row_ys):  # noqa: B905 (rows has no end)
+    shares = dominant_shares(capacity, demands, tasks)
+    for (user, share), y in zip(shares.items(), row_ys, strict=False):
         if steps and user == steps[-1].user:
             yield halo_box("halo", (BAR_X, y - 20, BAR_W, 40), user_roles[user])
         yield from _draw_large_bar(
@@ -526,7 +536,7 @@ def _draw_large_bars(
     yield Label(
         "used", BAR_X, next(row_ys), Words("cluster resources in use", "集群已用"), **heading_style
     )
-    for (name, total), y in zip(capacity.items(), row_ys):  # noqa: B905 (rows has no end)
+    for (name, total), y in zip(capacity.items(), row_ys, strict=False):
         held = {
             user_roles[user]: Fraction(demands[user].get(name, 0)) * tasks[user] for user in demands
         }

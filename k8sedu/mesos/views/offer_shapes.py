@@ -1,4 +1,7 @@
-"""What Mesos adds to the picture of a schedule: the open offers, and the dominant shares."""
+"""What Mesos adds to the picture of a schedule: the open offers, and the dominant shares.
+
+`frame.more` has the state that only Mesos records. A role is the name of a color.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +16,8 @@ from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen
 from k8sedu.workload.views.overlay import FOOTER_Y
 from k8sedu.workload.views.scene import FONT_SIZE, MAX_MACHINES, QUEUE_WIDTH, machine_boxes
+
+_MAX_SHARE_ROWS = 4
 
 
 def draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) -> Iterator[Shape]:
@@ -40,6 +45,7 @@ def draw_offers(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) ->
 
 
 def _draw_offer(id_: str, framework: str, box: Box, role: str, depth: int) -> Iterator[Shape]:
+    """Draw one offer. `depth` is the number of offers that the machine's box already shows."""
     inset = 4.0 + 4 * depth
     y = box.y + box.h - 22 - 20 * depth
     bounds = box.x + inset, box.y + inset, box.w - 2 * inset, box.h - 2 * inset
@@ -59,12 +65,13 @@ def draw_shares(frame: Frozen, user_roles: Mapping[str, str], labels: Labels) ->
     yield bold_text(
         "shares/title", 8, FOOTER_Y - 14, Words("dominant shares", "主导份额"), size=FONT_SIZE
     )
-    if not frame.more.leads:
+    has_master = frame.more.leads
+    if not has_master:
         yield Icon(
             "shares/down", QUEUE_WIDTH - 4, FOOTER_Y - 14, "cross", size=14, fill="vermillion"
         )
     lowest = min((framework.share for framework in frame.more.frameworks.values()), default=0)
-    for row, (name, framework) in enumerate(list(frame.more.frameworks.items())[:4]):
+    for row, (name, framework) in enumerate(list(frame.more.frameworks.items())[:_MAX_SHARE_ROWS]):
         y = FOOTER_Y + 30 * row
         role = user_roles.get(name, "grey")
         yield body_text(

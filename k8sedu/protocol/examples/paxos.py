@@ -38,7 +38,10 @@ Ballot: TypeAlias = tuple[int, str]
 Proposal: TypeAlias = tuple[str, str]
 """A client and its value."""
 Accepted: TypeAlias = tuple[Any, ...]
-"""A ballot and its proposal, or the empty tuple, which sorts before all others."""
+"""A ballot and its proposal, or the empty tuple, which sorts before all others.
+
+For example, in `((1, "n1"), ("c1", "A"))`, `[1]` is the proposal and `[1][1]` its value.
+"""
 
 
 def _ignores_report(step: Frozen) -> bool:
@@ -48,6 +51,7 @@ def _ignores_report(step: Frozen) -> bool:
 
 
 def _completes_majority(step: Frozen) -> bool:
+    """Return whether this step's server is the one whose acceptance makes a majority."""
     count = sum(node.get("accepted") == step.new.accepted for node in step.nodes)
     return bool(count == step.new.majority)
 

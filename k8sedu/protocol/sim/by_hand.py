@@ -36,6 +36,7 @@ _MESSAGE = re.compile(
     r"(?: (?P<message>\d{1,9})| (?!from |to )(?P<message_kind>\S+))?"
     r"(?: from (?P<sender>\S+))?(?: to (?P<to>\S+))?"
 )
+"""Matches " 7" or " prepare from p1 to a1". The groups are named after an envelope's fields."""
 
 
 class MoveError(K8sEduError, ValueError):
@@ -60,8 +61,9 @@ class ManualRun:
         self.recording = Recording(system, title=title, is_lab=True)
         self.moves: list[Move] = []
         self._in_flight: dict[int, Frozen] = {}
+        """A message's number → its envelope: `message` (that number), kind, sender and receiver."""
         self.recording.extras = lambda: {"in_flight": tuple(self._in_flight.values())}
-        self.recording.play_event(None, self._put_in_flight)
+        self.recording.play_event(None, self._put_in_flight)  # None starts the nodes
         for move in moves:
             self._make_move(move)
 
@@ -89,6 +91,7 @@ class ManualRun:
             self._make_move(self._parse_node_move(line, verb, arguments))
 
     def _deliver_all(self) -> None:
+        # The first delivery is unconditional, so that having no message is reported as an error.
         self.do("deliver")
         for _ in range(MAX_DELIVERIES_PER_MOVE - 1):
             if self.recording.violation is None and any(self._iter_undelayed_messages()):
@@ -169,6 +172,7 @@ def moves_of(counterexample: Counterexample) -> list[str]:
     last_deliveries = {step.detail.message: step for step in steps if step.kind == "deliver"}
     moves = []
     for step in steps[1:]:
+        # A message that arrives again later must stay in flight, as it does with "duplicate".
         if step.kind == "deliver":
             verb = "deliver" if last_deliveries[step.detail.message] is step else "duplicate"
             moves.append(f"{verb} {step.detail.message}")

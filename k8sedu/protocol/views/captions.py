@@ -1,6 +1,10 @@
 """One step of a run in words: what happened to a node, what it changed, and what it sent.
 
 A default caption never says why a node acts. Only the protocol's own wording can do that.
+
+A `Row` is a step as the diagram shows it. `row.wording` is the protocol's own sentence, if it has
+one. A row with `skipped` stands for that many omitted steps. A violation's detail has the `rule`
+and, again under the name `detail`, its explanation; both are pairs of English and Chinese.
 """
 
 from __future__ import annotations
@@ -89,6 +93,7 @@ FAILURES = {
     "endless": Words("A handler does not return", "处理函数没有返回"),
     "storm": Words("The messages never end", "消息永不停止"),
 }
+"""Headlines for the kinds of violations in which the code fails, rather than a rule."""
 TIMES = {
     "delay_message": Words("It arrives {by_us} ms later.", "它将晚到 {by_us} 毫秒。"),
     "set_timer": Words("It fires in {in_us} ms.", "它将在 {in_us} 毫秒后到期。"),
@@ -96,6 +101,7 @@ TIMES = {
         "It is now {min_us} to {max_us} ms.", "现在是 {min_us} 到 {max_us} 毫秒。"
     ),
 }
+"""Kind of step → a sentence on its times. The `_us` fields are converted to ms when filled in."""
 STATUS = {
     "up": Words("running", "运行中"),
     "down": Words("down", "已宕机"),
@@ -253,6 +259,7 @@ def rule_of(violation: Step) -> Words:
 def bold(words: Words) -> Words:
     """Return a headline as the bold first sentence of a caption."""
     sentence = say("**{words}.**", "**{words}。**", words=_escape_markup(words))
+    # An ellipsis needs no period after it.
     return Words(*(re.sub(r"…[.。]\*\*$", "…**", text) for text in sentence))
 
 
@@ -283,6 +290,7 @@ def message_label(message: Frozen, room: float) -> str:
     values = [_abbreviate_value(text) for _, text in message.arguments]
     booleans = [text for text in values if text in ("True", "False")]
     text = message_text(message)
+    # Replace values with ellipses, from the last one, until the text fits.
     for index in reversed(range(len(values))):
         if text_width(text) > room and values[index] not in booleans:
             values[index] = "…"
@@ -292,6 +300,7 @@ def message_label(message: Frozen, room: float) -> str:
         return text
     if not booleans:
         return fit(kind, room)
+    # As a last resort, shorten the kind to make room for the first boolean.
     tail = f"({booleans[0]}, …)" if len(values) > 1 else f"({booleans[0]})"
     short = fit(kind, room - text_width(tail))
     return short + tail if short != "…" else fit(kind, room)
@@ -322,6 +331,7 @@ def _abbreviate_value(text: str) -> str:
         return cut(text, MAX_LABEL_VALUE_LENGTH)
     if text[0] != "[":
         return f"{text[0]}…{BRACKETS[text[0]]}"
+    # Count the list's own commas, not those in strings or nested values.
     depth = 0
     count = 1
     for character in _QUOTED.sub("", text):
@@ -335,7 +345,9 @@ def _abbreviate_value(text: str) -> str:
 
 
 def _escape_markup(words: Words) -> Words:
-    """Keep the asterisks in a user's text from being read as bold markup."""
+    """Keep the asterisks in a user's text from being read as bold markup, by putting invisible
+    characters around them. Empty braces get a space, or they would look like a box.
+    """
     return Words(*(text.replace("*", "\u2060*\u2060").replace("{}", "{ }") for text in words))
 
 
@@ -428,6 +440,7 @@ def _describe_change(row: Row, variable: str) -> Iterator[Words]:
     new = after.variables.get(variable)
     old_text = before.texts.get(variable, "–")
     new_text = after.texts.get(variable, "–")
+    # A trace stores lists, tuples and sets alike, so only the text reveals a list.
     if old_text[0] == new_text[0] == "[" and old != new:
         yield _describe_list_change(variable, old, new)
     elif isinstance(old, Frozen) and isinstance(new, Frozen) and len(old) == len(new) > 1:

@@ -2,6 +2,9 @@
 
 A variable that the step has changed is highlighted in orange, and one that a violation mentions in
 red. A log is a row of entries, each with the number and the color of its term.
+
+A slot is the place of one variable on the card; its name takes the first `indent` px. `CALLS` and
+`TIMERS` are drawn like variables, and show a client's requests and the running timers.
 """
 
 from __future__ import annotations
@@ -38,7 +41,7 @@ MAX_LISTED_ENTRIES = 12
 class Accents(NamedTuple):
     """The color of a card's frame, the variables that have changed, and those to blame.
 
-    Of a client's requests, only the one at the index `call` is to blame.
+    Of a client's requests, only the one at the index `call` is to blame; -1 is the latest.
     """
 
     outline: str | None
@@ -130,6 +133,7 @@ def _draw_highlight(slot_id: str, node: Frozen, slot: Slot, accents: Accents) ->
 
 def _draw_variable(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> Iterator[Shape]:
     yield from _draw_highlight(slot_id, node, slot, accents)
+    # A smaller indent has no room for a legible name.
     if slot.indent > 20 and text_in(node, slot.variable):
         name = fit(NAMES.get(slot.variable, slot.variable), slot.indent - 2)
         fill = "ink" if slot.variable in accents.blamed else "muted"
@@ -138,6 +142,7 @@ def _draw_variable(slot_id: str, node: Frozen, slot: Slot, accents: Accents) -> 
     if entries:
         yield from _draw_log(slot_id, node.variables[slot.variable], entries, slot)
         return
+    # `entries` is [] for an empty log, and None for any other variable.
     text = "[ ]" if entries is not None else text_in(node, slot.variable)
     for index, line in enumerate(lines_of(text, slot)):
         if line.strip("…"):
@@ -161,6 +166,7 @@ def _draw_log(
     left = slot.x + slot.indent
     first_cell = 0
     if len(entries) > columns * slot.lines:
+        # The first two cells make room for the number of omitted entries.
         first_cell = min(2, columns)
         visible_count = columns * slot.lines - first_cell
         overflow = fit(f"{len(entries) - visible_count}+", first_cell * cell_width)

@@ -4,6 +4,10 @@ An arrow leads from the row in which a message was sent to the row in which it a
 one step, whose label is in a column beside the lifelines, so it never meets an arrow or another
 label. A message in flight is a dashed arrow. If it never arrives, it gets a line of its own below
 the row that sent it. When the lines fill the picture, they scroll.
+
+Rows are counted by `number`: `now` is the current row, and `first` the topmost visible one. An
+`index` counts the steps of the trace, some of which have no row. `message.message` is the message's
+own number, and an accent is a highlight color, or "" for none.
 """
 
 from __future__ import annotations
@@ -87,16 +91,20 @@ class Diagram:
         self.top = layout.bottom
         self.bottom = bottom
         self.pitch = (bottom - self.top - 4) / (count + 0.3)
+        """The distance between two lines. The rest of the height is margin."""
         self._step_indexes = [row.step.index for row in rows]
         self._ends, self._losses = find_flight_ends(trace)
+        """Message → the step that ends its flight, or else at which a calm phase loses it."""
         self._undelivered = list_undelivered(trace, rows, layout, count)
         self._first_lines = [0, *accumulate(1 + len(lines) for lines in self._undelivered)]
         """The line on which each row begins."""
 
     def shapes(self, now: int) -> Iterator[Shape]:
         """Yield the diagram as it is at a row."""
+        # Scroll just far enough to show all lines of the current row.
         first = bisect_left(self._first_lines, self._first_lines[now + 1] - self.count)
         yield from self._draw_lifelines(first, now)
+        # Red for the row that broke a rule overrides the protocol's mark, which overrides orange.
         accents = {now: "orange", culprit(self.rows, now): "bad"}
         for number in range(first, now + 1):
             accent = MARK_COLORS.get(self.rows[number].mark, "")
@@ -227,6 +235,7 @@ class Diagram:
         if left - x > 20:
             yield Line(f"{row_id}/guide", x + 10, y, left - 4, y, width=1, dashed=True, layer=-2)
         if row.mark and widest(headline(row)) <= width - 4:
+            # The protocol's own sentence on an outcome or a mistake replaces the usual label.
             bounds = left - 3, y - 9, width + 3, 18
             yield Rect(f"{row_id}/ground", *bounds, r=4, fill=f"tint:{accent}")
             yield Label(f"{row_id}/text", left, y, headline(row), anchor="start")
@@ -251,11 +260,12 @@ class Diagram:
             lines |= {message.message: line for message in group}
             yield self._label_flight(group, y + line * self.pitch, index)
         for message in _list_sent_messages(row):
-            has_ended = self._ends.get(message.message, index + 1) <= index
+            has_ended = message.message in self._ends and self._ends[message.message] <= index
             if has_ended or not {message.sender, message.to} <= lanes.keys():
                 continue
             arrow_id = f"sent/{message.message}"
             start_x = lanes[message.sender]
+            # The arrow stops short of the receiver: on its own line, or else just below its row.
             x = lanes[message.to] + (12 if lanes[message.to] <= start_x else -12)
             end_x = min(x, self.layout.column - 8)
             end_y = y + lines.get(message.message, 0.6) * self.pitch
@@ -277,9 +287,10 @@ class Diagram:
             )
 
     def _is_lost(self, message: Frozen, index: int) -> bool:
-        return self._losses.get(message.message, index + 1) <= index
+        return message.message in self._losses and self._losses[message.message] <= index
 
     def _label_flight(self, group: list[Frozen], y: float, index: int) -> Label:
+        """Return one label for the undelivered messages of a broadcast."""
         message = group[0]
         if any(member.arguments != message.arguments for member in group):
             message = message.evolve(arguments=())

@@ -1,4 +1,8 @@
-"""The animation of a run of any protocol, for a page, a phone and a slide."""
+"""The animation of a run of any protocol, for a page, a phone and a slide.
+
+Each node has a card with its variables, above a sequence diagram with one row for each step. A lab
+also has a tray below the diagram, with the messages in flight. A family is the nodes of one class.
+"""
 
 from __future__ import annotations
 
@@ -141,6 +145,7 @@ class FilmBuilder:
         self.captions = [caption(trace, row) for row in rows]
         points = () if trace.parameters.is_lab else find_points(trace, rows, families[0].labels)
         self.story = {point.place: point.full_caption for point in choose_steps([*points])}
+        """The number of each row that gets a slide → its caption there."""
         # Without a clock, the number of a row is its place on the scrubber.
         is_timed = trace.parameters.is_timed
         self.times = [row.step.time_us if is_timed else index for index, row in enumerate(rows)]
@@ -197,6 +202,7 @@ class FilmBuilder:
             row_count = min(row_count, max(len(self.rows) + extra_lines, MIN_ROWS))
         bottom = layout.bottom + 4 + (row_count + 0.3) * MIN_ROW_HEIGHT
         if not tray_px:
+            # Use spare height: fill a slide, and elsewhere make the rows up to 1.5 times as high.
             stretched_bottom = layout.bottom + 4 + (row_count + 0.3) * 1.5 * MIN_ROW_HEIGHT
             bottom = max(
                 bottom, SLIDE.height if form is SLIDE else min(stretched_bottom, PAGE.height)
@@ -225,10 +231,12 @@ class FilmBuilder:
     def _choose_accents(self, number: int, name: str) -> Accents:
         """Return what to highlight on a node's card: its changes, and its part in a violation."""
         step = self.rows[number].step
+        # At a violation, highlight the row that caused it. Without such a row, this is -1.
         cause = culprit(self.rows, number)
         row = self.rows[number if cause < 0 else cause]
         is_acting = name == row.step.actor and not row.skipped
         changed_variables = tuple(list_changed_variables(row, name)) if is_acting else ()
+        # Nodes and variables are also blamed if the violation's English explanation names them.
         words = re.findall(r"[\w-]+", step.detail.detail[0]) if step.kind == "violation" else []
         is_culprit = is_acting and cause >= 0
         if name not in words and not is_culprit:
@@ -236,6 +244,7 @@ class FilmBuilder:
         # A plain word, such as "term", may just be a part of the sentence.
         blamed = tuple(word for word in words if "_" in word or word in changed_variables)
         calls = step.expect_frame().nodes[name].calls
+        # Negative indexes, as `Accents.call` needs them.
         answered = [index - len(calls) for index, call in enumerate(calls) if "answer" in call]
         if is_culprit and answer_in(row):
             return Accents("bad", changed_variables, (*blamed, CALLS), answered[-1])

@@ -9,6 +9,9 @@ first.
 The labels of the diagram have a column of their own, where no arrow goes. Each lifeline hangs from
 the name on its card, so the last card can stand above that column. Where the cards are rows, the
 lifelines have names of their own.
+
+A family is the nodes of one class, and a lane is the x of a lifeline. `CALLS` is placed like a
+variable, and has a line for each request of a client. All lengths are in px.
 """
 
 from __future__ import annotations
@@ -65,6 +68,7 @@ LANES = {"page": (400.0, 90.0), "slide": (340.0, 80.0), "phone": (140.0, 70.0)}
 MIN_TABLE_NODES = 7
 """From this number of nodes on, crowded cards become the rows of a table."""
 _NUMBERED = re.compile(r"([^\W\d]+)(\d+)(: [-\w]+)?")
+"""Matches an item such as "n3" or "n3: 7", as its prefix, its number and the rest."""
 
 
 class Slot(NamedTuple):
@@ -158,6 +162,7 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
         name for name in trace.parameters.names if any(name in family.names for family in families)
     ]
     if form.name == "phone":
+        # Give each card as many lines as the height of the stack allows.
         min_count = 3 if len(names) < 8 else 2
         # A lab needs the room for its tray.
         max_count = min_count if trace.parameters.is_lab else 6
@@ -173,6 +178,7 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
     ]
     preferred_width = sum(_measure_cards(families, None).values()) + GAP * (len(names) + 1)
     largest = max(families, key=lambda family: len(family.names))
+    # A table has a row for each node of the largest family. All other nodes share one more row.
     suits_table = len(names) >= MIN_TABLE_NODES and len(names) - len(largest.names) <= 3
     if (
         suits_table
@@ -207,6 +213,7 @@ def lines_of(text: str, slot: Slot) -> tuple[str, ...]:
         return tuple(fit(line, slot.w) for line in text.splitlines()[-slot.lines :])
     first_width = slot.w - slot.indent
     if text_width(text) > first_width and text.startswith("{") and text.endswith("}"):
+        # Drop the braces of a dict or a set, and try to fit it on one line before using all lines.
         line = _compact_items(text[1:-1], first_width)
         total_width = slot.w * slot.lines - slot.indent
         text = line if text_width(line) <= first_width else _compact_items(text[1:-1], total_width)
@@ -216,6 +223,7 @@ def lines_of(text: str, slot: Slot) -> tuple[str, ...]:
         return (fit(text[:80], first_width),)
     first = wrap(text, first_width)[0]
     if slot.indent and (text_width(first) > first_width or text_width(text) <= slot.w):
+        # Start below the name if no word fits beside it, or if the value then needs no wrapping.
         first = ""
     wrapped = wrap(text[len(first) :].strip(), slot.w)
 
@@ -233,6 +241,7 @@ def _compact_items(items: str, width: float) -> str:
     ('n1–n3: 0, n4: 7', 'c: 7, a: 0, b: 0')
     """
     ranges = _merge_into_ranges(items)
+    # "n1: 0, n2: 3" becomes "n1:0 n2:3".
     dense = re.sub(r",(?=[\w–]+:)", " ", ranges.replace(": ", ":").replace(", ", ","))
     fitting = [text for text in (items, ranges, dense) if text_width(text) <= width]
     if fitting:
@@ -267,7 +276,9 @@ def _merge_into_ranges(items: str) -> str:
 
 
 def entries_of(node: Frozen, variable: str) -> list[tuple[int, int]] | None:
-    """Return the position and the term of each entry of a log, without a placeholder."""
+    """Return the position and the term of each entry of a log, or None for any other variable.
+    A first entry of term 0 is a placeholder for counting from 1, and is left out.
+    """
     terms = terms_of(variable, node.variables.get(variable))
     if terms is None:
         return None
@@ -347,6 +358,7 @@ def _add_named_lifelines(
 def _place_side_by_side(
     names: list[str], families: list[Family], form: Form, left: float
 ) -> dict[str, Card]:
+    """Return one row of cards of equal height. The last card stands above the diagram's labels."""
     max_lines = MAX_CARD_LINES[form.name]
     available = form.width - LABELS_WIDTH - 3 * LIFELINE_INSET - GAP * len(names)
     largest = max(families, key=lambda family: len(family.names))
@@ -391,9 +403,11 @@ def _divide_width(
     last_width = preferred.pop(names[-1])
     min_width = max(MIN_CARD_WIDTH, *map(_header_width, families))
     min_total = sum(min(width, min_width) for width in preferred.values())
+    # If the cards would be too narrow, take the missing room from the labels.
     borrowed = min(max(min_total - available, 0), LABELS_WIDTH - MIN_LABELS_WIDTH)
     available = min(available + borrowed, MAX_CARD_WIDTH * len(preferred))
     widths = _share_fairly(preferred, available) if preferred else {}
+    # The last card is as wide as the others of its family, if there are any.
     peer = next(family.names[0] for family in families if names[-1] in family.names)
     return widths | {names[-1]: widths.get(peer, min(last_width, LABELS_WIDTH - borrowed))}
 
@@ -440,7 +454,9 @@ def _are_adjacent(subset: list[str], names: list[str]) -> bool:
 
 
 def _measure_cards(families: list[Family], crowded: Family | None) -> dict[str, float]:
-    """Return the preferred width of each card."""
+    """Return the preferred width of each card. Those of the `crowded` family need no room for the
+    names of their variables.
+    """
     preferred: dict[str, float] = {}
     for family in families:
         line_widths = (
@@ -468,6 +484,7 @@ def _place_slots_in_column(
     family: Family, width: float, max_lines: int, *, is_named: bool
 ) -> tuple[Slot, ...]:
     """Return one slot below the other. Lines that are left over go to the long values."""
+    # Even a full card gets a fifth more lines for its long values.
     spare_lines = max(max_lines - len(family.ranked), max_lines // 5)
     slots = {}
     for variable in family.ranked:
@@ -525,6 +542,7 @@ def _flow_slots(family: Family, left: float, right: float, max_lines: int) -> tu
             indent=indent,
         )
         if variable == CALLS and not slots:
+            # A client's requests may take several lines, as long as these are all still empty.
             slot = slot._replace(lines=max(min(family.lines_needed(slot), max_lines), 1))
         slots.append(slot)
         line_ends[line : line + slot.lines] = [slot.x + width + 2 * GAP] * slot.lines

@@ -1,4 +1,8 @@
-"""Give each row of a run a role, by which `stage.animation.story` chooses slides and pauses."""
+"""Give each row of a run a role, by which `stage.animation.story` chooses slides and pauses.
+
+A `Point` is a candidate for a slide, and points with the same topic are events of the same sort.
+The role "line" is for a line of the user's script, or any other step that is not routine.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ def find_points(trace: Trace, rows: Sequence[Row], labels: Labels) -> Iterator[P
 
 
 def _find_role(rows: Sequence[Row], index: int) -> Role | None:
+    """Return the role of a row, or None if it is never worth a slide."""
     row = rows[index]
     if row.skipped:
         return None
@@ -66,6 +71,7 @@ def _find_role(rows: Sequence[Row], index: int) -> Role | None:
 
 
 def _describe_row(trace: Trace, row: Row, role: Role) -> Words:
+    """Return a row's headline, with the first explanation that adds something to it."""
     head = headline(row)
     reasons = []
     if row.step.kind in ("calm", "violation"):

@@ -25,6 +25,7 @@ ROUTINE = ("deliver", "timer", "message_lost")
 MESSAGES = ("deliver", "message_lost", "message_dropped")
 """The kinds of steps in which a message's flight ends."""
 RECORDED_AS = {"timeout": "timer", "align_timers": "set_timer", "spread_timers": "set_timer"}
+"""Kind of fault → the kind of step that it leaves in the trace, where the two differ."""
 SHORT_RUN = 60
 """A run of at most this many steps is shown whole."""
 REPEATS = 3
@@ -66,6 +67,7 @@ class Row(NamedTuple):
 
 def apply_formats(trace: Trace) -> Trace:
     """Return a trace whose messages have their values in the protocol's own formats."""
+    # The number of a message → its formatted values.
     texts = dict(pair for step in trace for pair in step.expect_frame().get("arguments", ()))
 
     def rewrite(part: Frozen) -> Frozen:
@@ -85,14 +87,16 @@ def apply_formats(trace: Trace) -> Trace:
 
 def find_flight_ends(trace: Trace) -> tuple[dict[int, int], dict[int, int]]:
     """Return the step at which each message first arrives or is recorded as lost, and the step at
-    which a calm phase loses each of the others. Both are indexes by the number of the message.
+    which a calm phase loses each of the others. Both map a message's number to a step's index.
     """
+    # Reversed, so that the first arrival of a duplicated message wins.
     ends = {
         step.detail.message: step.index for step in reversed(trace.steps) if step.kind in MESSAGES
     }
     losses = {}
     for calm in (step for step in trace if step.kind == "calm"):
         for message in (sent for step in trace for sent in step.detail.get("sent", ())):
+            # When the faults end, an unreliable network loses all messages in flight.
             is_erased = message.sent_in < calm.index and not calm.detail.keeps_messages
             if message.message not in ends and (is_erased or message.to in calm.detail.down):
                 losses[message.message] = max(calm.index, message.sent_in)
@@ -136,6 +140,7 @@ def _mark_script_line(rows: list[Row], fault: Fault) -> None:
         if is_same and not row.is_line and fault.arguments.get("node") in (None, step.actor):
             rows[index] = row._replace(is_line=True)
             return
+    # No step matches, so insert a made-up one at the fault's time, but before the last row.
     index = bisect_right(rows, fault.at_us, hi=len(rows) - 1, key=lambda row: row.step.time_us)
     before = rows[index].before
     kind = "drop_next" if fault.kind == "drop_next" else "no_effect"
@@ -181,6 +186,7 @@ def _is_routine(trace: Trace, row: Row) -> bool:
 
 
 def _shorten_stretch(stretch: list[Row], must_keep: Callable[[Row], bool]) -> list[Row]:
+    """Keep the first rows, the last ones and those that must stay, with one row for each gap."""
     rows = list(_drop_repeats(stretch))
     if len(rows) <= HEAD + 2 * TAIL:
         return rows

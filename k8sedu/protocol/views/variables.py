@@ -3,6 +3,9 @@
 A protocol does not declare which variables matter, so the cards show those that change in the run,
 those that are durable, and those that the violated rule reads. Settings such as a list of peers
 appear only in the details.
+
+In a frame, a node has each variable twice: its value in `variables`, and as a string in `texts`.
+Only clients have `calls`, which are their requests.
 """
 
 from __future__ import annotations
@@ -133,6 +136,7 @@ def rank_variables(trace: Trace, rows: Sequence[Row], names: Sequence[str]) -> l
     relevant = {*read_by_rule, *durable, *last_changes, *_iter_always_shown(trace, nodes, names)}
 
     def rank(variable: str) -> tuple[bool, bool, bool, int]:
+        """Sort by: essential, then read by the rule, then durable, then changed most recently."""
         node = rows[-1].step.expect_frame().nodes[names[0]]
         is_log = terms_of(variable, node.variables.get(variable)) is not None
         is_essential = is_log or variable == CALLS or _is_state(nodes[names[0]], variable, nodes)
@@ -160,7 +164,7 @@ def list_card_variables(rows: Sequence[Row], names: Sequence[str]) -> list[str]:
 
 def _iter_changes(rows: Sequence[Row], names: Sequence[str]) -> Iterator[tuple[str, int]]:
     """Yield each change as the variable and the index of its step."""
-    yield CALLS, 0
+    yield CALLS, 0  # a client's requests always count as changed
     for row in rows:
         if row.step.actor in names:
             node = row.step.expect_frame().nodes[row.step.actor]
@@ -179,6 +183,7 @@ def _iter_always_shown(trace: Trace, nodes: Frozen, names: Sequence[str]) -> Ite
 
 
 def _is_state(node: Frozen, variable: str, nodes: Frozen) -> bool:
+    """Guess whether a variable holds a state such as "leader": a string that names no node."""
     value = node.variables.get(variable)
     # The requests of a client say more than its state.
     return isinstance(value, str) and value != "" and value not in nodes and not node.calls

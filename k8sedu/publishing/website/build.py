@@ -6,7 +6,9 @@ hand it out. Pages share their scripts and charts (`k8sedu.publishing.website.sh
 single page that works without the folder, use `k8sedu page` or `k8sedu slides`.
 
 A lesson runs twice: for its page, and with its tasks solved for its slides. The next build
-runs only notebooks that have changed (`k8sedu.publishing.website.build_cache`).
+runs only notebooks that have changed (`k8sedu.publishing.website.build_cache`). The `Record` is
+that cache: `record.remarks(name, key)` is None if a page has to be built, and otherwise returns the
+warnings of its last build. A page without a notebook passes an empty `Path()` to `key_of`.
 
 The start pages are written last, so they never list a lesson that an interrupted build has not
 written.
@@ -103,6 +105,7 @@ class Task(NamedTuple):
         """Return the page's cache key. If it has not changed, the existing page is kept."""
         source_path = self.entry.own_source
         digests = map(digest, source.read(source_path).files().values() if source_path else ())
+        # Without the two paths, the key stays the same when a folder is moved.
         return key_of(self.notebook, self._replace(notebook=Path(), site=Path()), *digests)
 
 
@@ -163,6 +166,7 @@ def build(
     start_pages = _write_start_pages(folder, course, record, host, is_live=bool(python))
     shared = [python] if python in record.pages else []
     redirect_paths = _write_redirects(folder, course, record)
+    # Delete the files of earlier builds that are not part of this one.
     paths = record.tidy([*keys, *start_pages, *shared, REDIRECTS_RECORD])
     if address:
         sitemap_paths = [path for path in paths if path not in redirect_paths]
@@ -276,6 +280,7 @@ def publish_notebook(task: Task) -> Written:
     )
     lecture = notebook
     if entry.own_source or source_of(read(task.notebook)):
+        # A lesson that has a source runs again, with its tasks solved.
         lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
     deck, html = render_notebook_deck(lecture, order)
     paths = write_page(html, slides)
@@ -341,6 +346,7 @@ def surroundings(
     other language, the previous and the next lesson. A site with the whole core path follows it.
     """
     core = select_entries(["0", "core"])
+    # The core path counts as whole even without its first entry, lesson 0.
     if entry in core and all(lesson in lessons for lesson in core[1:]):
         lessons = [lesson for lesson in lessons if lesson in core or lesson.own_source]
     index = lessons.index(entry)
@@ -468,6 +474,7 @@ def _render_paths(course: Sequence[Entry], language: str) -> str:
     Lessons that are not on any path come first.
     """
     entries_by_number = {entry.number: entry for entry in course if not entry.is_lecture}
+    # Each of `PATHS` is an order of the whole course, so the first one has all lessons.
     on_a_path = {str(number) for stage in PATHS[0].stages for number in stage.lessons}
     parts = [
         f"<p>{_render_lesson_link(entry, language)}</p>"

@@ -84,6 +84,7 @@ def _read_own_lesson(path: Path, course: Sequence[Entry]) -> Entry:
     if name.lower() in {Path(page).stem.lower() for page in pages_of(course)}:
         raise source.SourceError(f"the site already has a page called {name}; rename {path}")
     titles = [lesson.sections[0].heading(language) or name for language in lesson.languages]
+    # A lesson in only one language has the same title in both.
     return Entry(
         path.name, name, Words(titles[0], titles[-1]), f"{lesson.name}.ipynb", own_source=path
     )
@@ -101,6 +102,7 @@ def _resolve_selector(word: str, course: Sequence[Entry]) -> list[str]:
     if names := names_by_selector.get(PurePath(word).stem):
         return names
     highest = LESSONS[-1].number
+    # A number or a range, such as "7" or "1-3".
     if numbers := re.fullmatch(r"([0-9]{1,3})(?:[-–]([0-9]{1,3}))?", word):
         first = int(numbers[1])
         last = int(numbers[2] or numbers[1])

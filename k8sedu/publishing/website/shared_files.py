@@ -36,6 +36,7 @@ PLAYER = re.compile(
     r"<script>(?P<saving>.*?)</script>",
     re.DOTALL,
 )
+"""Matches the player's module, and the plain script (`saving`) that follows it."""
 MODULE = re.compile(r'<script type="module">\n(.*?)</script>', re.DOTALL)
 PARTS = (
     (re.compile(r"<script>(.*?)</script>", re.DOTALL), "js", '<script src="{}"></script>'),
@@ -47,11 +48,13 @@ to this file.
 """
 
 LINES = re.compile(rb' d="[^"]*"')
+"""Matches the coordinates of an SVG path."""
 DIGITS = re.compile(rb"(\.\d\d)\d+")
 """Digits after the second decimal. They move a line by less than 0.01 pt, but take up to a quarter
 of a chart's size.
 """
 COMMAND = re.compile(rb"\s*([MLQCz])\s*")
+"""Matches a drawing command in them, with the spaces around it."""
 INDENT = re.compile(rb"\n +(?=</?(?:g|defs|path|use)\b)")
 
 START = """{{

@@ -3,6 +3,10 @@
 Every variant has five logs from the same kind of history, and the same two traps: one of the
 longest logs cannot win, and an entry that is on a majority may be overwritten (Figure 8).
 
+A log is the tuple of its entries' terms. `draw` draws a variant at random; with `is_legacy`, it
+repeats the variants of release 0.4.0. Each wrong choice follows from a misconception and comes with
+a reply to it. The trap is the most tempting one, and is always offered.
+
 Source: raft.pdf §5.3, §5.4.
 """
 
@@ -78,6 +82,8 @@ def _generate_logs(random: Random, *, is_legacy: bool) -> list[Terms]:
     initial_term, first_term, second_term, third_term = accumulate(
         random.choice((1, 1, 2)) for _ in range(4)
     )
+    # The first leader sends `sent_count` entries and keeps `unsent_count`. The next two leaders
+    # write `second_count` and `third_count`, of which the follower gets `follower_count`.
     common = (1, *[initial_term] * random.randint(1, 3 if is_legacy else 4))
     sent_count = random.randint(1, 2 if is_legacy else 4)
     replicated = common + (first_term,) * sent_count
@@ -132,7 +138,8 @@ def _add_server_distractors(draft: Question, wrong: list[Choice], names: Iterabl
 
 
 def _ask_votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
-    # For any other candidate, comparing only the last terms would give the right answer.
+    # Take the second most up-to-date log, the follower's. For any other candidate, comparing only
+    # the last terms would give the right answer.
     candidate = (
         random.choice(_sort_by_recency(exam)[2:4]) if is_legacy else _sort_by_recency(exam)[3]
     )
@@ -185,6 +192,8 @@ def _list_wrong_voting_rules(
 def _ask_electable(exam: Situation, random: Random) -> Question:
     ranked = _sort_by_recency(exam)
     majority_log = find_majority_log(exam.servers)
+    # Three of five votes win, so the last three in the ranking are electable. The trap is to take
+    # the three longest logs instead.
     longest = sorted(ranked, key=lambda server: len(server.log))[2:]
     weakest = exam.ballots[ranked[2].name]
     majority_suffices = say(
@@ -233,6 +242,7 @@ def _ask_electable(exam: Situation, random: Random) -> Question:
 def _ask_survival(exam: Situation, random: Random) -> Question:
     last_safe = max(fate.index for fate in exam.fates if fate.status in ("committed", "safe"))
     majority_log = find_majority_log(exam.servers)
+    # The next entry is on a majority, yet not safe. Raft counts from 1, and the tuple from 0.
     trap = exam.fate(index=last_safe + 1, term=majority_log[last_safe])
     why = sentences(
         say(
@@ -272,6 +282,7 @@ def _ask_survival(exam: Situation, random: Random) -> Question:
 
 
 def _ask_deleted_entries(exam: Situation, random: Random) -> Question:
+    # The second least up-to-date log is the first leader's, with the entries that it never sent.
     _, follower, *_, leader = _sort_by_recency(exam)
     surplus = max(len(follower.log) - len(leader.log), 0)
     group = Group(NAMES, logs={server.name: server.log for server in exam.servers})

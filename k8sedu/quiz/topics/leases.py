@@ -2,6 +2,10 @@
 
 In every variant, lease 1 expires under the old leader while its client is cut off, and lease 2
 outlives its deadline because the new leader restarts the countdown.
+
+`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Each
+wrong choice follows from a misconception and comes with a reply. The trap is the most tempting
+one, and is always offered.
 """
 
 from __future__ import annotations
@@ -25,10 +29,13 @@ OTHER_TTL_S = 5
 END_S = 60
 """A time by which both leases have expired, under every misconception that lets them expire."""
 AXIS_S = 30
+"""The length of the figure's time axis."""
 LEFT = 110
 PX_PER_S = 15
 LANES = (34, 92, 150)
+"""The y of c1, of c2 and of the leader."""
 AXIS = 182
+"""The y of the time axis."""
 
 
 class Holder(NamedTuple):
@@ -69,6 +76,7 @@ def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
     timeline = _generate_timeline(random, is_legacy=is_legacy)
     if not is_legacy:
+        # Five more leases, some without keys, make the number of new revisions vary.
         leases_with_keys = random.sample(range(5), random.randint(1, 4))
         keys = tuple(random.randint(1, 3) if lease in leases_with_keys else 0 for lease in range(5))
         timeline = timeline._replace(other_keys=keys)
@@ -110,6 +118,7 @@ def _generate_timeline(random: Random, *, is_legacy: bool) -> Timeline:
 
 
 def _generate_holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
+    """Return a client that renews after each of these gaps, and falls silent 2 or 3 s later."""
     return Holder(ttl_s, keys, tuple(accumulate(gaps_s)), sum(gaps_s) + random.randint(2, 3))
 
 
@@ -118,7 +127,7 @@ def _simulate_leases(timeline: Timeline) -> tuple[dict[int, int], int]:
     server = Server()
     holders = {1: timeline.isolated, 2: timeline.crashed}
     for lease, keys in enumerate(timeline.other_keys, 3):
-        holders[lease] = Holder(OTHER_TTL_S, keys, (), 0)
+        holders[lease] = Holder(OTHER_TTL_S, keys, renewals_s=(), silent_s=0)
     for lease, holder in holders.items():
         server.lessor.grant(lease, holder.ttl_s, now_ms=0)
         for key in range(holder.keys):

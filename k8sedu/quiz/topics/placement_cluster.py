@@ -7,6 +7,9 @@
 | busy | busier, but has the largest share left | two victims, or a single one that loses |
 | large | has the most cores left | the other of these two |
 
+`web` fits without evictions, whereas `urgent` must preempt Pods of lower priority, its victims.
+`is_legacy` selects generator 1, which repeats the variants of release 0.4.0.
+
 Left out: memory, which would double the arithmetic and add no idea.
 """
 
@@ -39,13 +42,13 @@ LEGACY_VICTIM_REQUESTS = (
 the 6 cores that `urgent` lacks there, but the two lowest do not.
 """
 PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
+"""The same requests in generator 2, if the first Pod is evicted with the second or the third."""
 SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
-"""The `LEGACY_VICTIM_REQUESTS` of generator 2: the first Pod is evicted with the second, the third,
-or alone.
-"""
+"""The same requests in generator 2, if evicting the first Pod is enough."""
 LEFT = 186
 CARD = 101
 ROW = 62
+"""In the figure: the x of the first Pod, the width for each Pod, and the height of a node's row."""
 
 
 class RunningPod(NamedTuple):
@@ -92,8 +95,11 @@ def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> Pl
     """Return a cluster with random names, requests and priorities."""
     web_cpu = random.randint(1, 3)
     top_priority = random.randrange(200, 700, 100)
+    # `urgent` and most filler Pods have the top priority, so it cannot evict these.
+    # `_sample_victims` explains which Pod gets which index of `priorities`.
     priorities, requests = _sample_victims(random, is_legacy=is_legacy)
-    # None, one or both of these priorities are below all those on the node that wins.
+    # Two decoys: the Pod that stays beside a single victim, and the tainted node's victim. None,
+    # one or both of their priorities are below all those on the node that wins.
     middle = priorities[2] - 5
     low_pairs = ((5, 0), (5, middle), (middle, middle))
     spared_priority, tainted_priority = (
@@ -122,6 +128,8 @@ def generate_placement_problem(random: Random, *, is_legacy: bool = False) -> Pl
             return [(lacking - 1, priorities[1]), (1, priorities[3])]
         return [(lacking, priorities[4]), (1, spared_priority)]
 
+    # `urgent` requests `web_cpu + 5`. The idle node has `web_cpu - 1` cores free, the busy one
+    # `web_cpu + 2` and the large one `web_cpu + 3`, so they lack 6, 3 and 2 cores.
     busy_has_two = random.choice((True, False))
     busy_pods = make_victims(3, are_two=busy_has_two)
     large_pods = make_victims(2, are_two=not busy_has_two)

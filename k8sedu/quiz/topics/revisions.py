@@ -2,6 +2,9 @@
 
 Every variant has its own mix of requests, but the same traps: a read, a delete that
 finds nothing, a put of the same value, a key that is deleted and created again, and an election.
+
+`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Wrong
+choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
 from __future__ import annotations
@@ -71,7 +74,7 @@ class Run(NamedTuple):
         return [revision for revision, request in self.writes.items() if request.key == key]
 
     def record(self, key: str, revision: int = 0) -> KeyValue:
-        """Read a key, now or at a revision.
+        """Read a key at a revision. As in etcd, 0 stands for the current one.
 
         Raises:
             UnsuitableError: the key did not exist then.
@@ -108,7 +111,8 @@ def _generate_history(random: Random, *, is_legacy: bool) -> History:
     # Short histories are drawn more often, because fewer of them suit the other questions.
     put_count = 5 if is_legacy else random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
     *values, same_value, last_value = random.sample(VALUES, put_count + 2)
-    # In alphabetical order, `balance` also evens out the right value's position in time.
+    # `quiz.balance` varies the right choice's rank by value. If the values are written in
+    # alphabetical order, that varies its position in time, too.
     on_recreated = [
         Request("put", recreated, value) for value in (values if is_legacy else sorted(values))
     ]
@@ -137,6 +141,7 @@ def _interleave_requests(
     random: Random, first: list[Request], second: list[Request]
 ) -> list[Request]:
     """Merge two lists at random, keeping the order within each."""
+    # Each list has a single iterator, which gets as many turns as the list has items.
     turns = [iter(first)] * len(first) + [iter(second)] * len(second)
     return [next(source) for source in random.sample(turns, len(turns))]
 
@@ -148,6 +153,7 @@ def _apply_requests(history: History) -> Run:
         server.store.put("/other")
     for index, request in enumerate(history.requests):
         if index == history.election:
+            # A new leader appends an empty entry in its new term.
             server.apply(server.consistent_index + 1, server.term + 1, None, now_ms=0)
         before = server.store.revision
         after = server.do(parse(str(request)), now_ms=0).header.revision
@@ -292,7 +298,7 @@ def _ask_recreated_key(history: History, run: Run) -> Question:
     changes = run.revisions(key)
     created = record.create_revision
     version = record.version
-    puts = len(changes) - 1
+    puts = len(changes) - 1  # one change is the delete
     creation_reason = Words(
         f"`{key}` was deleted, and the put at revision {created} created it again.",
         f"`{key}` 曾被删除，修订版本 {created} 的 put 重新创建了它。",
@@ -333,7 +339,7 @@ def _ask_compaction(random: Random, history: History, run: Run) -> Question:
     discarded = Words("Compaction discards superseded records.", "压缩会丢弃已被取代的记录。")
     mistakes = [
         (sum(revision >= cutoff for revision in puts), older),
-        (2, newer),
+        (2, newer),  # only the latest value of each of the two keys
         (len(puts), discarded),
     ]
     text = Words(

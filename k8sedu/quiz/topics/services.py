@@ -2,6 +2,11 @@
 
 `services_cluster` builds the Pods. The answers come from the iptables rules that the model of
 kube-proxy writes for them, and from packets that are sent through these rules.
+A `Walk` is a packet's way through the rules, and `kernel` is the iptables of the client's node.
+
+The `plain` Pods match the selector exactly, `extra` has one more label, and `partial` lacks one.
+`draw` draws a variant at random; with `is_legacy`, it repeats the variants of release 0.4.0. Wrong
+choices are misconceptions, each with a reply, or slips such as an off-by-one error.
 """
 
 from __future__ import annotations
@@ -88,8 +93,10 @@ def _list_endpoint_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fracti
     chain = next(name for name in walk.chains if name.startswith("KUBE-SVC-"))
     for rule in tables.rules("nat", chain) or ():
         if rule.target.startswith("KUBE-SEP-"):
+            # An endpoint's chain ends with its DNAT rule.
             translation = (tables.rules("nat", rule.target) or ())[-1]
             address = _read_option(translation.text, "--to-destination").partition(":")[0]
+            # The last rule has no probability. The others have decimals, such as 0.33333 for 1/3.
             probability = Fraction(_read_option(rule.text, "--probability") or 1)
             endpoint_rules.append((address, probability.limit_denominator(100)))
     return endpoint_rules
@@ -104,6 +111,7 @@ def _compute_shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
     """Return each address's share of the new connections that take the same way as this walk."""
     shares: dict[str, Fraction] = {}
     for address, probability in _list_endpoint_rules(kernel, walk):
+        # A rule sees only the connections that the earlier rules have not taken.
         shares[address] = (1 - sum(shares.values())) * probability
     return shares
 
@@ -156,6 +164,7 @@ def _ask_addresses(
         f"DNAT 把目的地址换成 Pod 的地址和 `targetPort`，即 {target}。",
     )
     both_reasons = sentences(translated, source_kept)
+    # The wrong choices have a wrong source, a wrong destination, or both.
     source = random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
     address = random.choice((service.ip, backend.ip)) if is_legacy else backend.ip
     untranslated = f"{address}:{service.port}"
@@ -258,6 +267,7 @@ def _ask_probability(random: Random, network: Network) -> Question:
     count = random.randint(6, 12)
     number = random.randint(3, count - 2)
     template = network.plain[0]
+    # The Pods of node nK have addresses in 10.244.K.0/24.
     pods = [
         template._replace(name=f"p{n}", ip=f"10.244.{template.node[1]}.{100 + n}")
         for n in range(count)

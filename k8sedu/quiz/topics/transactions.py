@@ -3,6 +3,9 @@
 Every variant has two sellers who compare the current revision, three who compare an older one, a
 lock on a key that does not exist, and an update with two conditions. At least one `else` branch
 writes, and at least one only reads. The store runs the very text that the student reads.
+
+`draw` draws a variant at random. With `is_legacy` (generator 1), it repeats the variants of release
+0.4.0, which have only four transactions. Each wrong choice comes with a reply to its misconception.
 """
 
 from __future__ import annotations
@@ -117,12 +120,14 @@ def _read_key(store: Store, key: str) -> KeyValue:
 def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     tickets = _read_key(store, "/tickets")
     status = _read_key(store, "/status")
+    # The positions of four transactions in the order T1, T2, and so on.
     seller_a, seller_b, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
     first_sold, second_sold = random.sample(range(1, 10), 2)
     old_state = status.value.decode()
     then, otherwise = random.sample([state for state in STATES if state != old_state], 2)
     else_writers = 0 if is_legacy else random.randint(0, 3)
-    # Some `else` branch must write, so the update may succeed only if a seller's does.
+    # `else_writers` sellers write in their `else` branch. If there are none, the update must fail,
+    # so that its own `else` writes. It fails by expecting the older `create_revision`.
     expected_revision = (
         status.mod_revision if else_writers and random.randrange(3) else status.create_revision
     )
@@ -151,6 +156,8 @@ def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
 def _expand_to_five_sellers(random: Random, sale: Sale, else_writers: int) -> Sale:
     """Replace the sellers. Any but the last may win, and some of the losers write in `else`."""
     numbers = [n for n in range(1, 8) if f"T{n}" not in (sale.lock.name, sale.update.name)]
+    # `first` wins. `second` compares the same revision, but comes too late. The three numbers that
+    # remain are the sellers who compare an older revision.
     first = numbers.pop(random.randrange(4))
     second = random.choice([number for number in numbers if number > first])
     writers = random.sample(numbers, else_writers)
@@ -333,7 +340,7 @@ def _ask_final_revision(
     all_in_one = sale.start + 1
     per_success = last - len(else_writers)
     per_transaction = last + len(readers)
-    per_put = last + 2
+    per_put = last + 2  # the winning seller and the lock each put a second key
     per_operation = per_put + len(readers)
     mistakes = {
         all_in_one: write_rule,
@@ -361,6 +368,7 @@ def _ask_shared_revision(sale: Sale, store: Store, responses: dict[str, TxnRespo
         f"{first} writes both keys atomically, so both get the revision of {first}, {tickets}.",
         f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets}。",
     )
+    # The revision that the second seller would have written if it had succeeded.
     overwritten = responses[second].header.revision + 1
     conflict = sentences(_explain_conflict(sale), atomic)
     text = Words(

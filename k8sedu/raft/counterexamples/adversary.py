@@ -6,6 +6,11 @@ servers can reach each other. One of them times out, receives commands and sends
 these arrive late, twice or never, and servers crash. Between the rounds the adversary delivers,
 drops and duplicates individual messages in any order, because some bugs show up only there.
 
+The servers that reach each other are the round's *side*. Two servers, the *rivals*, lead most sides
+and are then kept apart, so that their logs diverge. A *flavour* gives weights to the moves. Among
+these, "speak" delivers messages, "beat" sends heartbeats, "echo" duplicates entries, and "meddle"
+picks on single messages.
+
 Everything the adversary does is an action from `schedule`, chosen with one random stream, so the
 seed and the number of a schedule are enough to repeat it. The adversary refers to messages by
 number, which is fast; `search` replaces the numbers with names before it leaves out actions.
@@ -61,7 +66,7 @@ FLAVOURS = (
     Flavour(
         "coups",
         {"elect": 10, "speak": 4, "submit": 2, "restart": 2, "crash": 1},
-        (2, 3, 4, 4, 5, 6),
+        exchange=(2, 3, 4, 4, 5, 6),
         moves_max=2,
         hush=0.9,
     ),
@@ -69,7 +74,7 @@ FLAVOURS = (
     Flavour(
         "membership",
         {"elect": 8, "change": 8, "submit": 5, "speak": 4, "beat": 2, "transfer": 1},
-        (3, 4, 4, 5, 6, 8, 40, 40),
+        exchange=(3, 4, 4, 5, 6, 8, 40, 40),
         moves_max=3,
         hush=0.6,
         uses_spares=True,
@@ -89,14 +94,14 @@ LATE_MESSAGE_FLAVORS = (
     Flavour(
         "late votes",
         {"elect": 10, "submit": 5, "speak": 4, "beat": 2, "meddle": 4, "crash": 1, "restart": 1},
-        (1, 2, 2, 3, 4, 6, 40),
+        exchange=(1, 2, 2, 3, 4, 6, 40),
         moves_max=3,
         clears=0.1,
     ),
     Flavour(
         "late entries",
         {"elect": 10, "echo": 8, "meddle": 2},
-        (2, 3, 4, 5, 6, 40),
+        exchange=(2, 3, 4, 5, 6, 40),
         moves_max=3,
         clears=0.1,
     ),
@@ -142,7 +147,8 @@ class Adversary:
         self._last_written_value = 0
         voters = group.nodes[self._names[0]].membership.voters
         self._rivals = random.sample(voters, min(2, len(voters)))
-        self._rival = self._names[0]
+        self._favorite = self._names[0]
+        """The server that most likely starts this round's elections."""
 
     def play(self, *, steps: int) -> None:
         """Act until an invariant is violated or `steps` actions have been carried out."""
@@ -152,7 +158,7 @@ class Adversary:
     def _play_round(self) -> None:
         """Play one round, in which only some servers reach each other."""
         random = self.random
-        self._rival, side = self._choose_side()
+        self._favorite, side = self._choose_side()
         count = 1 + self._draw_below(self._flavor.moves_max)
         for move in [self._choose_one(self._moves) for _ in range(count)]:
             move(self, side)
@@ -180,7 +186,7 @@ class Adversary:
         """Start an election; often, the side stops delivering messages once the votes are
         counted.
         """
-        name = self._rival if self.random.random() < 0.7 else self._choose_one(side)
+        name = self._favorite if self.random.random() < 0.7 else self._choose_one(side)
         if name in self.group.nodes:
             self._expire_election_timer(name, side)
             stops_after_votes = self.random.random() < self._flavor.hush
@@ -223,7 +229,7 @@ class Adversary:
         self._exchange_messages(side)
 
     def _play_echo(self, side: list[str]) -> None:
-        """Submit two commands at once, and deliver the message with the first command twice."""
+        """Submit two commands at once, and duplicate one of the messages that they cause."""
         leaders = self._find_leaders(side)
         if not leaders:
             return
@@ -251,11 +257,13 @@ class Adversary:
             self._do_action("restart", name)
 
     def _play_restart(self, _side: list[str]) -> None:
+        # `group.nodes` has only the servers that are up.
         for name in self._names:
             if name not in self.group.nodes and self.random.random() < 0.7:
                 self._do_action("restart", name)
 
     def _play_wait(self, side: list[str]) -> None:
+        """Advance each election timer until just before it expires."""
         for name in side:
             self._do_action("wait", name)
 
@@ -331,6 +339,8 @@ class Adversary:
     # -- random choices ----------------------------------------------------------------------------
 
     def _do_action(self, kind: str, node: str = "", text: str = "") -> bool:
+        """Carry out an action, and return whether it was possible."""
+        # `new` builds the named tuple faster than `Action(...)` does.
         return self.group.do(new(Action, (kind, node, text)))
 
     def _choose_one(self, options: Sequence[Any]) -> Any:

@@ -5,6 +5,9 @@ some rules are switched off. The first violation is shortened and returned as a 
 rules on, the search finds nothing, however long it runs. That is not a proof, but the search tries
 more faults than a data center sees in a year.
 
+A schedule is a list of actions, such as timeouts and deliveries. A flavour is the adversary's mix
+of faults for one schedule.
+
 If rules are off, the search checks by default only Raft's guarantees (Figure 3, and linearizable
 answers) and not the lemmas. If votes are not on disk, "a vote was forgotten" is trivially true and
 teaches nothing, while two leaders in one term teach a lot.
@@ -39,11 +42,13 @@ from k8sedu.raft.safety.invariants import INVARIANTS, PROMISES, known_names
 from k8sedu.trace import Frozen, Trace
 
 BATCH = 25
+"""The number of schedules in one task of an executor, and between two reports of progress."""
 MIN_FURTHER_SCHEDULES = 80
 """Minimum number of further schedules to try after the first violation, to find a shorter run. If
 the first violation took more schedules than this, that number is used.
 """
 FINDINGS_MAX = 6
+"""The maximum number of violations that are shortened and compared."""
 
 FLAVORS_BY_RULE = {
     "vote_persistence": ("elections", "coups"),
@@ -249,6 +254,7 @@ def _generate_findings(search: Search, numbers: Iterable[int]) -> Iterator[Findi
         plan, group = search.play(number)
         if group.violation is not None:
             name = group.violation.name
+            # Check only this invariant, so that shrinking cannot slip to another violation.
             plan = plan._replace(invariants=(name,))
             schedule = shrink(
                 _name_messages(plan, group.actions), partial(_play_until_violation, plan)
@@ -291,9 +297,8 @@ def _find_first_violation(
     batches = [range(start, min(start + BATCH, schedules)) for start in range(0, schedules, BATCH)]
     futures = [executor.submit(search.first_in, batch) for batch in batches] if executor else []
     try:
-        show_progress = (
-            None if report is _ignore_progress else False
-        )  # the caller has its own report
+        # False hides the usual progress display if the caller reports it; None is the default.
+        show_progress = None if report is _ignore_progress else False
         with counting(SEARCHING, schedules, SCHEDULES, wanted=show_progress) as advance:
             for position, batch in enumerate(batches):
                 number = futures[position].result() if futures else search.first_in(batch)
@@ -308,7 +313,7 @@ def _find_first_violation(
 
 
 def _choose_reporter(
-    progress: bool | Callable[[int, int], None],  # noqa: FBT001  # handed on as it came
+    progress: bool | Callable[[int, int], None],  # noqa: FBT001  # the caller's own argument
 ) -> Callable[[int, int], None]:
     if callable(progress):
         return progress

@@ -57,6 +57,7 @@ def _simplify_schedule(best: Schedule, attempt: Attempt) -> Schedule:
                 best = candidate
                 break
     best = _merge_retries(best, attempt)
+    # Numbering from 1 can turn a spare server into a member, so fall back on the numbers in use.
     for is_dense in (True, False):
         renumbered_schedule = attempt(_renumber_actors(best, dense=is_dense))
         if renumbered_schedule is not None and len(renumbered_schedule) <= len(best):
@@ -69,6 +70,7 @@ def _merge_retries(best: Schedule, attempt: Attempt) -> Schedule:
     for first, second in combinations(range(len(best)), 2):
         request = best[first]
         retry = best[second]
+        # The text of a request is "CLIENT COMMAND", and that of a retry is only the client.
         if (
             request.kind in ("request", "read")
             and retry.kind == "retry"
@@ -88,8 +90,10 @@ def _suggest_simpler_actions(action: Action) -> Iterator[Action]:
     kind, node, text = action
     client, _, command = text.partition(" ")
     if " #" in text:
+        # "append_entries n1->n2 #2" is the second such message; try the first.
         yield Action(kind, node, text.partition(" #")[0])
     if kind == "request":
+        # A proposal needs no client.
         yield Action("propose", node, "x=1")
         if "+=" not in command:
             yield Action(kind, node, f"{client} x=1")
@@ -107,7 +111,7 @@ def _renumber_actors(schedule: Schedule, *, dense: bool) -> Schedule:
     otherwise with the numbers that are already in use.
     """
     text = "\n".join(str(action) for action in schedule)
-    for letter in "nc":
+    for letter in "nc":  # servers are n1, n2, …, and clients are c1, c2, …
         by_appearance = list(dict.fromkeys(re.findall(rf"\b{letter}\d+\b", text)))
         by_number = sorted(by_appearance, key=lambda name: int(name[1:]))
         new_names = {

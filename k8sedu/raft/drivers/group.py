@@ -49,6 +49,7 @@ from k8sedu.raft.safety.invariants import Violation, known_names
 
 CONFIG = Config(election_ticks_min=10, election_ticks_max=20, heartbeat_ticks=1)
 ROUNDS_MAX = 10_000
+"""The maximum number of messages that `deliver_all` delivers."""
 LOST = "lost by the network"
 NO_DETAIL: Mapping[str, Any] = {}
 
@@ -127,6 +128,7 @@ class Group:
         self.blocked: dict[tuple[str, str], bool] = {}
         """The links (from, to) that are cut."""
         self.clientele = ClientSessions()
+        """The clients and their requests. Their clock is the number of actions so far."""
         self.actions: list[Action] = []
         """The actions that were carried out, without those that were ignored."""
         self.violation: Violation | None = None
@@ -136,6 +138,7 @@ class Group:
         # Given logs do not say which clients wrote their entries, so answers cannot be checked.
         self._checks_linearizability = "linearizability" in known_names(invariants) and not logs
         self.next_number = 1
+        """The number that the next message gets."""
 
     # -- one action --------------------------------------------------------------------------------
 
@@ -152,6 +155,7 @@ class Group:
                 f"unknown server {action.node!r} in {str(action)!r}, expected one of"
                 f" {', '.join(self.names)}."
             )
+        # Append first, so that the handler sees its own action counted.
         self.actions.append(action)
         handler = HANDLERS.get(action.kind)
         if handler is None:
@@ -170,6 +174,7 @@ class Group:
         return self._carry_out(node.id, node.tick(node.due_ticks()))
 
     def _do_wait(self, action: Action) -> bool:
+        """Advance a server's clock to one tick before its election timer expires."""
         node = self.nodes.get(action.node)
         if node is None or node.role == "leader" or not node.is_voter or node.due_ticks() <= 1:
             return False
@@ -301,6 +306,7 @@ class Group:
             return False
         del self.messages[number]
         if self.listener is _ignore_event:
+            # No trace is recorded, so save the work of building the detail.
             return self._carry_out(node.id, node.step(message))
         detail: dict[str, Any] = {"message": number, "sender": message.sender, "term": message.term}
         if message.reject:
@@ -365,6 +371,7 @@ class Group:
         return self._block_links([(sender, receiver)], {"sender": sender, "receiver": receiver})
 
     def _do_partition(self, action: Action) -> bool:
+        """Cut the links between sides such as "n1 n2 | n3". Unlisted servers form another side."""
         sides = [tuple(side.split()) for side in action.text.split("|")]
         unlisted = tuple(name for name in self.names if not any(name in side for side in sides))
         sides.append(unlisted)
@@ -461,6 +468,9 @@ class Group:
     def _carry_out(
         self, name: str, ready: Ready, kind: str = "", detail: Mapping[str, Any] = NO_DETAIL
     ) -> bool:
+        """Carry out a server's output, check the invariants, and answer clients. Unless `kind` is
+        empty, report it as an event. Always return True, which handlers pass on as their result.
+        """
         host = self.hosts[name]
         answers = host.carry_out(ready)
         for message in ready.messages:

@@ -4,6 +4,8 @@ sentence describes the creation of four Pods.
 Steps form one beat if the same component does the same thing to the same kind of object within 10
 ms, and none of them is caused by a later beat. Status updates that only change numbers are not
 beats, because the picture shows the numbers.
+
+A step's detail names its cause in `because`: the index of an earlier step, or -1 if there is none.
 """
 
 from __future__ import annotations
@@ -46,6 +48,7 @@ class Beat(NamedTuple):
     """Steps that share one caption, and the last step that the picture includes."""
 
     kind: str
+    """What happens, such as "bind Pod", "scale default/web-7d69" or "fault"; see `kind_of`."""
     steps: tuple[Step, ...]
     last: int
 
@@ -69,12 +72,10 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
     """
     groups: list[list[Step]] = []
     kinds: list[str] = []
+    # Step → the beat that contains it. A hidden step takes the beat of its cause, or -1.
     beat_of_step: dict[int, int] = {}
-    """Step → the beat that contains the step, or the beat of the step's cause if the step is not
-    shown.
-    """
+    # A component retries after an error. Show each error only once per change from outside.
     problems = _problems_before(trace, start)
-    """Problems that were already shown after the last change from outside."""
     for step in trace[start:]:
         cause_beat = beat_of_step.get(step.detail.get("because", -1), -1)
         kind = kind_of(trace, step)
@@ -118,6 +119,7 @@ def _is_continuation(step: Step, previous: Step) -> bool:
     """Return whether a write continues the previous action of the same component. A command or a
     fault is always a separate beat.
     """
+    # "kubelet/node-1" and "kubelet/node-2" count as the same component.
     is_same_component = step.actor.partition("/")[0] == previous.actor.partition("/")[0]
     return (
         is_same_component
@@ -149,7 +151,7 @@ def kind_of(trace: Trace, step: Step) -> str:
 
 
 def _classify_write(trace: Trace, step: Step) -> str:
-    """Return the kind of beat for a write to a Kubernetes object."""
+    """Return the kind of beat for a write to a Kubernetes object, or "" to hide the write."""
     kind, key = object_of(step)
     if is_silent(kind, step.kind) or step.actor in HIDDEN_CONTROLLERS or kind == "APIService":
         return ""
@@ -161,6 +163,7 @@ def _classify_write(trace: Trace, step: Step) -> str:
             return "rollout complete"
         return "node state" if kind == "Node" and before != after else ""
     if kind == "ReplicaSet" and step.kind == "update":
+        # With the key in the kind, the old and the new ReplicaSet get separate beats.
         return f"scale {key}" if before and before.replicas != after.replicas else ""
     if kind == "Node" and before == after:
         return ""
@@ -170,6 +173,7 @@ def _classify_write(trace: Trace, step: Step) -> str:
         return ""  # the Job's status shows that the Pod was counted
     if kind == "Pod" and step.kind == "status":
         return _classify_pod_status(step, before, after)
+    # "delete" may only begin a deletion; "end" means that the object is removed.
     verb = "end" if step.detail.get("gone") else step.kind
     return f"{verb} {kind}"
 
@@ -288,4 +292,6 @@ PLURAL_CAPTIONS = {
         "收到 {} 个通知，而之前的一次调用就需要它们。",
     ),
 }
-"""Kind of beat → its caption for several objects."""
+"""Kind of beat, perhaps with its actor → its caption for several objects. `{}` is their number, and
+`{s}` is the verb's ending for a single actor.
+"""

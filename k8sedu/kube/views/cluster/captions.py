@@ -3,6 +3,9 @@ They say which component does what, and what changes as a result.
 
 Captions are derived from a step and the frames before and after it. In a run without frames,
 captions only say which component does what.
+
+`object_of(step)` is the kind and the key of the written object. Its states `before` and `after` are
+empty if it does not exist then, or if the run has no frames.
 """
 
 from __future__ import annotations
@@ -11,8 +14,7 @@ from collections.abc import Callable
 from typing import SupportsIndex, TypeAlias
 
 from k8sedu.kube.sim.frame_groups import PLACEHOLDERS
-from k8sedu.kube.views.cluster import custom_controllers as cluster_own
-from k8sedu.kube.views.cluster import pod_reports, storage
+from k8sedu.kube.views.cluster import custom_controllers, pod_reports, storage
 from k8sedu.kube.views.cluster.failures import fault, violation
 from k8sedu.kube.views.cluster.names import (
     actor_name,
@@ -64,8 +66,8 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     describe = WRITES.get((object_kind, shown_step.kind)) or NON_WRITE_CAPTIONS.get(shown_step.kind)
     if describe is None:
         describe = (
-            cluster_own.describe_custom_write
-            if cluster_own.is_custom_resource_write(trace, shown_step)
+            custom_controllers.describe_custom_write
+            if custom_controllers.is_custom_resource_write(trace, shown_step)
             else describe_any_write
         )
     return describe(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
@@ -236,6 +238,7 @@ def _describe_replica_set_status(trace: Trace, step: Step) -> Words:
 
 def _describe_endpoints(trace: Trace, step: Step) -> Words:
     """Describe a change of an EndpointSlice, which lists the Pods behind a Service."""
+    # An EndpointSlice has the name of its Service, with a suffix.
     service = object_of(step)[1].rpartition("-")[0]
     old = find_in_frame(frame_before(trace, step), "Service", service).get("endpoints", ())
     new = find_in_frame(step.frame, "Service", service).get("endpoints", ())
@@ -323,7 +326,7 @@ def _describe_taints(trace: Trace, step: Step, before: Frozen, after: Frozen) ->
     )
     if added:
         most_severe = max(added, key=lambda taint: taint.endswith("NoExecute"))
-        taint = most_severe.rpartition("/")[2]
+        taint = most_severe.rpartition("/")[2]  # without a prefix such as "node.kubernetes.io/"
         effect = (
             Words("Pods that do not tolerate it are evicted", "不容忍它的 Pod 被驱逐")
             if taint.endswith("NoExecute")
@@ -408,6 +411,7 @@ def _describe_command(_: Trace, step: Step) -> Words:
 def _describe_output(_: Trace, step: Step) -> Words:
     lines = step.detail.get("lines", ())
     problem = problem_of(step)
+    # Without any regular output, show the notices, such as "No resources found".
     lines = lines or tuple(step.detail.get("problem", "").splitlines())
     if problem:
         return Words(
@@ -466,6 +470,7 @@ def _describe_rule_sync(_: Trace, step: Step) -> Words:
 
 
 def _describe_answered_request(trace: Trace, step: Step) -> Words:
+    """Describe a Service's first answer, or its first one after a series of lost requests."""
     service = step.detail.service
     name = label_object(service)
     node = step.actor.partition("/")[2]
@@ -537,9 +542,9 @@ NON_WRITE_CAPTIONS: dict[str, CaptionFunction] = {
     "end": _describe_end,
     "violation": violation,
     "traffic": traffic,
-    "call": cluster_own.describe_controller_call,
-    "read": cluster_own.describe_controller_call,
-    "failed": cluster_own.describe_controller_error,
-    "notified": cluster_own.describe_late_notification,
+    "call": custom_controllers.describe_controller_call,
+    "read": custom_controllers.describe_controller_call,
+    "failed": custom_controllers.describe_controller_error,
+    "notified": custom_controllers.describe_late_notification,
 }
 """Kind of step → the function that returns its caption."""

@@ -1,5 +1,7 @@
 """The card next to the picture of a cluster, which shows the desired and ready Pods of each
 version, and the answered and lost requests.
+
+An owner is written as "Kind/namespace/name". For Pods without an owner, it is the empty string.
 """
 
 from __future__ import annotations
@@ -91,6 +93,7 @@ def _count_pods_by_owner(frame: Frozen) -> dict[str, tuple[int, int]]:
         owner: (sum(map(_is_ready, pods)), _count_desired_pods(frame, owner, pods))
         for owner, pods in pods_by_owner.items()
     }
+    # A row with "0 of 0" is left out, except for a custom resource.
     custom = {owner: counts.get(owner, (0, 0)) for owner in frame.get("custom", ())}
     counts = {owner: pair for owner, pair in (counts | jobs).items() if any(pair)}
     return counts | custom

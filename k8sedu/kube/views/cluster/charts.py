@@ -39,6 +39,8 @@ from k8sedu.trace.view_options import takes
 
 LANE = 0.27
 """The height of a Pod's lane in inches."""
+_LOSS_ROW_Y = -0.6
+"""The y value at which lost requests are marked, below the line for zero Pods."""
 
 
 @cluster_chart
@@ -136,6 +138,7 @@ def _draw_layers(
         for owner in layout.colours
         if any(count.ready[owner] or count.others[owner] for count in pod_counts)
     ]
+    # The last count lasts until the end of the chart, so its value is repeated there.
     times = [*(count.time_us for count in pod_counts), time_range.end_us]
     below = [0] * len(times)
     for name, alpha in (("ready", 1.0), ("others", 0.28)):
@@ -238,7 +241,7 @@ def _draw_losses(
         if lost_now > lost_before and time_range.has(time_us):
             lost += lost_now - lost_before
             ax.barh(
-                -0.6,
+                _LOSS_ROW_Y,
                 time_us - before_us,
                 left=before_us,
                 height=0.5,
@@ -254,7 +257,7 @@ def _draw_losses(
     ax.axhline(0, color=colour("muted", theme), linewidth=0.8)
     ax.text(
         1.015,
-        -0.6,
+        _LOSS_ROW_Y,
         label.in_(language),
         transform=ax.get_yaxis_transform(),
         va="center",

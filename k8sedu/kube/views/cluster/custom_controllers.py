@@ -4,6 +4,11 @@ function saw, and which changes were still missing in its cache.
 A wrong action is often correct from the controller's point of view. For example, it created a third
 Pod because its cache contained only one. So the caption of a call describes both: what the function
 saw, and what had already happened.
+
+A "call" step, and each later "read" step of that call, has two lists in its detail:
+- `saw`: each read of the cache, as the kind, the name ("" for a list) and the number of results.
+- `newer`: each outdated object, with the index of the write that the cache lacks.
+`because` is the index of the step's cause. An unknown index is -1.
 """
 
 from __future__ import annotations
@@ -40,6 +45,7 @@ CHANGES = {
 LOOP_THRESHOLD = 5
 """The number of consecutive writes without a visible change that count as an endless loop."""
 NO_EFFECT = ("status", "refused", "conflict")
+"""The kinds of steps that do not make the call that caused them worth showing."""
 
 
 def list_custom_controllers(frame: Frozen) -> tuple[str, ...]:
@@ -110,6 +116,7 @@ def classify_custom_step(trace: Trace, step: Step) -> str:
         before, after = before_and_after(trace, step)
         verb = "end" if step.detail.get("gone") else step.kind
         if before == after and step.kind != "delete":
+            # A loop gets a single beat, at the write that reaches the threshold.
             return "loop" if _count_self_triggered_writes(trace, step) == LOOP_THRESHOLD else ""
         return f"{verb} {object_of(step)[0]}"
     if step.kind == "failed":
@@ -117,6 +124,7 @@ def classify_custom_step(trace: Trace, step: Step) -> str:
         previous = next(
             (earlier_step for earlier_step in earlier if earlier_step.actor == step.actor), None
         )
+        # The default cannot be "", which is part of every string.
         is_reported = (
             previous is not None and previous.detail.get("message", "\n") in step.detail.error
         )
@@ -163,6 +171,7 @@ def describe_write_loop(trace: Trace, step: Step) -> Words:
 def is_custom_resource_write(trace: Trace, step: Step) -> bool:
     """Return whether a step writes a custom resource."""
     before, after = before_and_after(trace, step)
+    # In a frame, only custom resources have `fields`.
     return (before or after).get("fields") is not None
 
 
@@ -213,6 +222,7 @@ def describe_controller_call(trace: Trace, step: Step) -> Words:
     name = label_object(key)
     reads = _describe_reads(step)
     staleness = _describe_stale_cache(trace, step)
+    # A read is introduced as "again" only if the film has shown the step before it in this call.
     if step.kind == "read" and classify_custom_step(trace, trace[step.detail.because]):
         opening = caption_with_actor(step.actor, "reads its cache again.", "再次读取缓存。")
     else:
@@ -295,6 +305,7 @@ def _list_missed_changes(trace: Trace, step: Step) -> list[Words]:
     for name, index in step.detail.newer:
         write = trace[max(index, 0)]
         kind = write.kind if write.kind in CHANGES else "update"
+        # Creations and deletions always count; an update only if it is of the reconciled object.
         if index >= 0 and (kind != "update" or name == step.detail.object):
             changes.setdefault(kind, []).append(write)
     return [_describe_missed_changes(trace, step, kind, steps) for kind, steps in changes.items()]

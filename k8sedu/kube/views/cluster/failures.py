@@ -90,7 +90,7 @@ def _describe_stop(target: str, before: Frozen, after: Frozen) -> Words:
 
 
 def _describe_node_crash(name: str, node: Frozen) -> Words:
-    count = sum(map(bool, node.slots))
+    count = sum(map(bool, node.slots))  # a slot has the key of a Pod, or "" if it is free
     if not count:
         return Words(
             f"**{name} crashes.** This has not been detected yet.",
@@ -156,7 +156,7 @@ def _describe_etcd_or_api_loss(target: str, before: Frozen, after: Frozen) -> Wo
     """
     members = after.get("etcd", Frozen()).get("members", Frozen())
     if target in members:
-        running = sum(members.values())
+        running = sum(members.values())  # member → whether it works
         size = len(members)
         has_majority = 2 * running > size
         if has_majority and before.get("etcd", Frozen()).get("leader") == target:

@@ -1,8 +1,9 @@
 """The film of a cluster: it shows a run of `kube.simulate` from the first command to an answered
 request, with all faults.
 
-There is one picture per beat, and the stage decides how long each one is shown. Commands, faults,
-first answers and completed rollouts begin chapters.
+There is one picture per beat, which is a group of steps with one caption. A storyboard lists the
+beats in `told`. The stage decides how long each picture is shown. Commands, faults, first answers
+and completed rollouts begin chapters.
 
 Left out: status updates that only change numbers, and lease renewals. `scheduler.views` and
 `proxy.views` show single components in detail.
@@ -50,6 +51,7 @@ NEW_ROLLOUT = ("command", "update Deployment")
 Shows: TypeAlias = Literal["all", "pods"]
 """What a film shows: all components, or only nodes and Pods."""
 NONE = Frozen()
+"""An empty baseline of Services, with which requests are counted from the start of the run."""
 
 
 class FilmError(K8sEduError, ValueError):
@@ -183,6 +185,7 @@ def _draw_frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -
             if number + 1 < len(film_beats)
             else ()
         )
+        # The kind of a scaling beat is "scale KEY", with the key of its ReplicaSet.
         kind = "scale" if beat.kind.startswith("scale ") else beat.kind
         kind = "again" if number in repeats else kind
         yield Frame(
@@ -201,6 +204,7 @@ def _find_repeats(film_beats: tuple[Beat, ...], first: int) -> frozenset[int]:
     repeats = set[int]()
     scaled = set[str]()
     is_ready = False
+    # Go back to the beginning of the rollout that is under way.
     while first and film_beats[first].kind not in NEW_ROLLOUT:
         first -= 1
     for number, beat in enumerate(film_beats[first:], start=first):

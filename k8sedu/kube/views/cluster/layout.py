@@ -4,6 +4,9 @@ nodes are below, with a slot for each Pod.
 Places are fixed for the whole run, so only objects that change move. The picture shows up to six
 nodes. If there are more, nodes with faults or changes take precedence, and the rest are only
 counted.
+
+A "part" is a component's box, and "own" stands for the user's custom controllers. A node's `place`
+is its index from the left. A closed control plane is a single box without its components.
 """
 
 from __future__ import annotations
@@ -23,16 +26,18 @@ from k8sedu.trace import Frozen, Trace
 
 WIDTH = 590.0
 FONT_SIZE = 13.0
-"""The font size."""
 GAP = 8.0
 MAX_NODES = 6
 WAITING_WIDTH = 86.0
+"""The room for one Pod that has no node."""
 PARTS_TOP = 131.0
+"""The upper edge of each node's kubelet and kube-proxy."""
 NODE_TOP = 142.0
 PLANE_HEIGHT = 36.0
 """The height of the control plane while it is closed."""
 SLOT_WIDTH = 84.0
 SLOT_HEIGHTS = (22.0, 44.0)
+"""The minimum and maximum height of a row of Pods."""
 MIN_POD_ROWS = 2
 MAX_POD_ROWS = 9
 """The minimum and maximum number of rows of Pods on a node. Two rows of full height always fit.
@@ -207,10 +212,11 @@ def _place_slot(node_box: Box, top: float, rows: int, columns: int, number: int)
 
 
 def layout_of(trace: Trace) -> Layout:
-    """Return the layout of a run; O(steps). `cluster_storyboard` lists the facts that it reads."""
+    """Return the layout of a run; O(steps). `storyboard.py` lists the facts that it reads."""
     frames = [step.frame for step in trace if step.frame is not None]
     all_nodes = list(dict.fromkeys(name for frame in frames for name in frame.nodes))
     nodes, hidden = _choose_nodes(trace, all_nodes)
+    # A node's width depends only on the number of nodes, so a draft can measure it.
     empty = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
     columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
     needed_rows = math.ceil(_count_needed_slots(frames, nodes) / columns)
@@ -221,6 +227,7 @@ def layout_of(trace: Trace) -> Layout:
     owner_rows = max(map(len, owners_per_frame), default=1) or 1
     versions = _color_pods(frames)
     colors = {owner: 0 for frame_owners in owners_per_frame for owner in frame_owners}
+    # In reverse, so that each owner ends up with the color of its first version.
     for (owner, _), color in reversed(versions.items()):
         colors[owner] = VERSION_COLORS.index(color)
     services = max(len(frame.services) for frame in frames)
@@ -263,6 +270,7 @@ def _color_pods(frames: list[Frozen]) -> dict[tuple[str, str], str]:
     for (owner, image), pod in pod_by_version.items():
         history = histories.setdefault(workload(pod), [])
         # A new ReplicaSet is a new version even with the same image, as after `rollout restart`.
+        # Apostrophes make the name unique without changing the number that chooses its color.
         history.append(image + "'" * len(history))
         colors[owner, image] = color_versions(history)[history[-1]]
     return colors
@@ -278,7 +286,7 @@ def _select_pod_changes(frames: list[Frozen]) -> Iterator[Frozen]:
 
 
 def last_used(slots: tuple[str, ...]) -> int:
-    """Return the number of the last slot that has a Pod, or 0."""
+    """Return the number of the last slot that has a Pod, counted from 1, or 0 if all are free."""
     return max((number for number, key in enumerate(slots, start=1) if key), default=0)
 
 
@@ -288,6 +296,7 @@ def _choose_nodes(trace: Trace, names: list[str]) -> tuple[tuple[str, ...], int]
     """
     if len(names) <= MAX_NODES:
         return tuple(names), 0
+    # The actor of a fault is a node, or a component such as "kubelet/node-2".
     affected_nodes = [step.actor.rpartition("/")[2] for step in trace.where("fault")]
     affected_nodes += [
         object_of(step)[1]

@@ -4,6 +4,7 @@ reach them.
 Requests are dots that come from the clients, pass the Service, and travel to a Pod. If the Pod no
 longer responds, the request ends at a cross. The film has about ten steps. If the run consists only
 of a first command, the film shows the programs that execute it; see `program_lecture`.
+A `News` is one step with its caption, and `layout.own` names the user's custom controllers.
 
 Left out: single requests. A dot represents all requests to its Pod, and the Service shows the
 number of lost requests.
@@ -79,9 +80,7 @@ CLIENTS = (210.0, 540.0, 870.0)
 NOWHERE = ""
 """The key that is used instead of a node's name for Pods without a node."""
 MAX_PODS_PER_NODE = 5
-"""If a node has more Pods than this, each workload is drawn as a single box with the number of its
-Pods.
-"""
+"""If a node has more Pods, each workload is drawn as a single box with the number of its Pods."""
 MAX_WORKLOADS = 4
 
 
@@ -129,8 +128,8 @@ class LectureLayout(NamedTuple):
         return self.place(pod.node, slot, 2 * len(self.owners))
 
     def place(self, name: str, seat: int, room: int) -> Box:
-        """Return the box of a place on a node. All places are in one row if the boxes are wide
-        enough, otherwise in two rows.
+        """Return the box of place number `seat` among the `room` places of a node. They are
+        centered in one row if the boxes are wide enough, otherwise in two rows.
         """
         node = self.node(name)
         gap = 6.0 if self.owners else 12.0
@@ -138,6 +137,7 @@ class LectureLayout(NamedTuple):
         columns = math.ceil(room / rows)
         w = min(180.0, (node.w - gap) / columns - gap)
         above = 62.0 if rows == 1 and self.services else 40
+        # The node's name takes the lowest 48 px, and rows are 8 px apart.
         h = min(200.0, (node.h - above - 48 - 8 * (rows - 1)) / rows)
         if not self.services:
             above = max(above, (node.h - 48 - rows * (h + 8)) / 2)
@@ -149,9 +149,7 @@ class LectureLayout(NamedTuple):
 def cluster_lecture(
     trace: Trace, title: str | Words, *, start_s: float = 0, is_closed: bool = False
 ) -> Document:
-    """Return a run for a slide. Its first picture shows the cluster immediately before
-    `start_s`.
-    """
+    """Return a run for a slide. Its first picture shows the cluster just before `start_s`."""
     trace = add_traffic_counts(trace)
     start_us = round(start_s * 1e6)
     if not is_closed and not start_us and is_first_command(trace):
@@ -186,6 +184,7 @@ def cluster_lecture(
         )
         scene = picture(shapes, slide.layout.labels.rewrite(news_item.caption))
         step = news_item.moment.steps[0]
+        # Each step has two frames: its requests start at their origins, then move into place.
         transition = draw_arrival_scene(
             frames[-1].scene, scene, _find_request_origins(slide, frame, number)
         )
@@ -259,6 +258,7 @@ def _find_largest_owners(frames: Sequence[Frozen]) -> tuple[str, ...]:
 def _draw_cluster(
     slide: LectureLayout, frame: Frozen, news: News | None, number: int
 ) -> Iterator[Shape]:
+    """Draw one step. Its `number` is part of the IDs of requests, so each step has new dots."""
     subject = news.subject if news is not None else ()
     if any(key in frame.get("services", ()) for key in slide.services):
         yield from _draw_clients(number)
@@ -362,6 +362,7 @@ def _draw_custom_controllers(
         status = summarize_first_read(call) if works else STOPPED
         if call is not None:
             yield halo_box(f"{box_id}/halo", box, "orange")
+        # Labels are measured at 13 px, so scale the width for a font of 28 px.
         title = label_controllers(tuple(names), (box.w - 40) * 13 / 28)[name]
         status = Words(*(fit(text, box.w - 16, SMALLEST) for text in status))
         yield from _draw_component(box_id, box, title, status, works=works)
@@ -382,7 +383,7 @@ def _draw_node(
 ) -> Iterator[Shape]:
     box = slide.node(name)
     node = frame.get("nodes", Frozen()).get(name)
-    if node is None and name:
+    if node is None and name != NOWHERE:
         return
     state = node_state(node) if node is not None else "Ready"
     is_off = node is None or not (node.has_power and node.is_reachable)
@@ -410,7 +411,7 @@ def _draw_node(
     text = (
         Words(f"{label}: {status.en}", f"{label}：{status.zh}") if status else Words(label, label)
     )
-    if not name:
+    if name == NOWHERE:
         text = Words("no node", "没有节点")
     yield Label(
         f"node/{name}/name", box.middle, box.y + box.h - 26, fit(text, box.w - 12, 26), size=26
@@ -464,6 +465,7 @@ def _draw_pod(slide: LectureLayout, frame: Frozen, key: str, box: Box, *, count:
         f"{shape_id}/box", *centered, r=12, fill=fill, stroke=role, width=4, dashed=not is_ready
     )
     y = -line_offset if status else 0.0
+    # Labels are measured at 13 px, so scale the width for this font size.
     text = label_objects((name, *slide.names.labels), (box.w - 8) * 13 / size)[name]
     parts: list[Shape] = [
         rect,
@@ -492,9 +494,7 @@ def _choose_remark(pod: Frozen, box: Box) -> str | Words:
 
 
 STATES = {"Terminating": Words("stopping", "停止中")}
-"""State of a Pod → a shorter word that fits into its box. `looks` has the words for all other
-states.
-"""
+"""State of a Pod → a shorter word than that of `looks`, so that it fits into the Pod's box."""
 
 
 # -- requests --------------------------------------------------------------------------------------

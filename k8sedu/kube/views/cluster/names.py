@@ -48,6 +48,7 @@ def sender_of(trace: Trace, step: Step) -> str:
     """
     if step.actor != "kubectl":
         return step.actor
+    # Only a command records its program, so a write looks at the command that caused it.
     cause = step.detail.get("because", -1)
     command = trace[cause] if step.kind != "command" and 0 <= cause < len(trace) else step
     return label_name(command.detail.get("program", step.actor))
@@ -56,6 +57,7 @@ def sender_of(trace: Trace, step: Step) -> str:
 def caption_with_actor(actor: str, en: str, zh: str) -> Words:
     """Return a sentence that begins with its actor."""
     subject = actor_name(actor)
+    # Chinese text needs a space only after a Latin name.
     zh_space = " " if subject.zh[-1].isascii() else ""
     return Words(f"**{subject.en}** {en}", f"**{subject.zh}**{zh_space}{zh}")
 
@@ -122,6 +124,7 @@ def label_pods(trace: Trace, width: float = POD_ROOM) -> Labels:
 
 def label_long_names(text: str) -> str:
     """Return a text with a label for each name that is too long for a line of the card."""
+    # Names of 37 or more characters are shortened to 205 px.
     return re.sub(r"[a-z0-9-]{37,}", lambda name: label_name(name[0], 205), text)
 
 
@@ -209,6 +212,7 @@ VERBS = {
 def describe_any_write(_: Trace, step: Step) -> Words:
     """Return a general caption for any write, with its actor, verb and object."""
     kind, key = object_of(step)
+    # An update can remove an object, too, by dropping its last finalizer.
     is_gone = step.detail.get("gone") and step.kind != "delete"
     verb = VERBS.get("remove" if is_gone else step.kind, Words(f"{step.kind}s", step.kind))
     name = label_object(key)

@@ -1,7 +1,9 @@
 """The picture of a cluster on a phone. All components stay in their rows, so each one keeps its
 straight line to the API server. Boxes are narrower, and a node has fewer columns of Pods.
 
-Each `Panel` moves the shapes in a box of the wide picture into a box of the narrow one.
+Each `Panel` moves the shapes in a box of the wide picture into a box of the narrow one. Its third
+argument limits it to shapes whose IDs have one of these prefixes. A shape belongs to the first
+panel that contains it, so small panels come before the ones around them.
 """
 
 from __future__ import annotations
@@ -25,9 +27,11 @@ from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.panels import LETTERS_ACROSS, Panel, left_out
 
 NARROW = FONT_SIZE * LETTERS_ACROSS
+"""The width of the picture on a phone."""
 EDGES = ((0, 0), (86, 68), (104, 80), (233, 162), (381, 264), (WIDTH, NARROW))
 """The edges between the columns of the control plane: in the wide picture, and on a phone."""
 EDGES_WITH_OWN = ((0, 0), (86, 62), (104, 72), (196, 136), (308, 218), (432, 306), (WIDTH, NARROW))
+"""The same edges if there is a column for custom controllers."""
 GAP = 4.0
 API = PARTS["api"]
 
@@ -44,6 +48,7 @@ def _fit_pending_pods(layout: Layout) -> Iterator[Panel]:
     """Yield the row of the Pods without a node."""
     first = layout.waiting(0)
     left = 12 if layout.is_open else 110
+    # The row has up to five Pods, and half a slot for the number of the others.
     source = Box(first.x, first.y, 5.5 * WAITING_WIDTH, first.h)
     yield Panel(source, Box(left, first.y, NARROW - left - 8, first.h), ("pod/", "waiting/"))
 
@@ -65,16 +70,19 @@ def _fit_node(layout: Layout, place: int, count: int) -> Iterator[Panel]:
     x = (width + GAP) * place
     top = layout.slots_top
     columns = max(1, min(layout.columns, int((width - 12) // SLOT_WIDTH)))
-    row_height = layout.slot(place, layout.columns).y - top
+    second_row_y = layout.slot(place, layout.columns).y
+    row_height = second_row_y - top
     row_count = math.ceil(layout.room / columns)
     narrow_box = Box(x, wide_box.y, width, top - wide_box.y + row_count * row_height + 4)
     narrow_box = narrow_box._replace(h=max(narrow_box.h, wide_box.h))
     if place == len(layout.nodes):
+        # This box only counts the hidden nodes.
         yield Panel(wide_box, narrow_box)
         return
     if layout.is_open:
         yield from _fit_node_components(layout, place, narrow_box)
     id_prefix = f"node/{layout.nodes[place]}/"
+    # The row above the Pods has the name at its left end and the state at its right end.
     name_row = Box(wide_box.x, top - 24, wide_box.w, 23)
     if width < 130:
         yield left_out(f"{id_prefix}state")  # the icon shows the state, too
@@ -103,6 +111,7 @@ def _fit_node_components(layout: Layout, place: int, node_box: Box) -> Iterator[
     kubelet = layout.kubelet(place)
     proxy = layout.proxy(place)
     total_width = min(node_box.w - 8, kubelet.w + proxy.w)
+    # The two keep their proportions, but the kubelet gets 50 px if that leaves 14 for kube-proxy.
     kubelet_width = min(max(total_width * kubelet.w / (kubelet.w + proxy.w), 50), total_width - 14)
     top = API.y + API.h - 13  # messages begin inside the API server
     for box, x, width in (

@@ -1,5 +1,8 @@
 """The captions of a Pod's life: its creation, its node, the reports of its kubelet, and its
 deletion.
+
+`object_of(step)` is the kind and the key of the written Pod. In a frame, a Pod's `phase` is the
+STATUS column of `kubectl get pods`. Its states `before` and `after` are empty if no frame has it.
 """
 
 from __future__ import annotations
@@ -38,6 +41,7 @@ def _describe_update(trace: Trace, step: Step) -> Words:
     name = label_object(object_of(step)[1])
     (before, after) = before_and_after(trace, step)
     if step.actor == "job-controller":
+        # The Job controller removes its finalizer once the Job's status includes the Pod.
         return caption_with_actor(
             step.actor,
             f"has counted {name}, which can now be deleted.",

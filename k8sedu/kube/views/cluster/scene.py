@@ -6,6 +6,9 @@ beats, messages move along the connections: first the event from the API server 
 component, then the component's write to the API server. Components do not communicate with each
 other directly.
 
+A beat is a group of steps with one caption. A "part" is a component's box, such as "scheduler" or
+"kubelet/node-1"; "own" stands for custom controllers. A box's center is (`middle`, `level`).
+
 Source: Kubernetes documentation, "Kubernetes Components".
 Left out: the request from the API server to etcd, which is part of every write.
 """
@@ -61,6 +64,9 @@ PLANE = (
 )
 """The outline of the control plane, which does not include kubectl."""
 LONG_WAIT_US = 5_000_000
+"""A pause between two beats that is this long shows clients' requests."""
+_KINDS_WITHOUT_API_MESSAGE = frozenset({"command", "answered", "lost", "elected"})
+"""The kinds of steps in which nothing travels between the actor and the API server."""
 
 
 class View(NamedTuple):
@@ -93,6 +99,7 @@ def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     containing = (
         beat for beat in beats(trace) if any(beat_step.index == last for beat_step in beat.steps)
     )
+    # A step that the film leaves out gets a beat of its own.
     beat = next(containing, Beat("", (trace[last],), last))
     layout = layout_of(trace)
     pods = PodBoxes(trace, layout, unknown=beat.last)
@@ -179,7 +186,7 @@ def _draw_connections(view: View) -> Iterator[Shape]:
         assert box is not None, "all these components are always shown"
         component_y, api_y = ends_of(box)
         kind = acting.get(name)
-        if kind in {None, "command", "answered", "lost", "elected"}:
+        if kind is None or kind in _KINDS_WITHOUT_API_MESSAGE:
             yield Line(f"road/{name}", box.middle, component_y, box.middle, api_y, layer=1)
         else:
             start, end = (api_y, component_y) if kind in INWARD else (component_y, api_y)
@@ -215,16 +222,20 @@ def _draw_messages(view: View, following: Beat, start_us: int, end_us: int) -> I
             and step.kind in {"answered", "lost"}
             and (pod_box := pod_place(view, step.detail.endpoint))
         ):
+            # A client's request goes from kube-proxy to the Pod's lower right corner.
             x = Ramp(start_us, end_us, box.middle, pod_box.x + pod_box.w - 4)
             y = Ramp(start_us, end_us, box.y + 12, pod_box.y + pod_box.h - 4)
             fading = Ramp(start_us, end_us, 0.0, 1.0)
             yield message(f"asked/{step.index}", x, y, "request", opacity=fading, layer=8)
-        if box is None or step.kind in {"command", "answered", "lost", "elected"}:
+        if box is None or step.kind in _KINDS_WITHOUT_API_MESSAGE:
             continue
         component_y, api_y = ends_of(box)
+        # Extend both ends into their boxes, which hide the message at its start and end.
         inset = 12 if api_y > component_y else -12
         component_y = component_y - inset
         api_y = api_y + inset
+        # The event takes the first half of the time, and the write the second half. kubectl gets
+        # no event, and an INWARD step writes nothing, so their only message takes the whole time.
         if name != "kubectl":
             arrival_us = end_us if step.kind in INWARD else middle_us
             event_y = Ramp(start_us, arrival_us, api_y, component_y)
@@ -253,7 +264,8 @@ def _draw_idle_traffic(view: View, following: Beat, start_us: int, end_us: int) 
             proxy = view.layout.proxy(view.layout.nodes.index(pod.node))
             x = Ramp(start_us, end_us, proxy.middle, slot.x + slot.w - 4)
             y = Ramp(start_us, end_us, proxy.y + 12, slot.y + slot.h - 4)
-            fading = Ramp(start_us, (3 * start_us + end_us) // 4, 0.0, 1.0)
+            first_quarter_us = (3 * start_us + end_us) // 4
+            fading = Ramp(start_us, first_quarter_us, 0.0, 1.0)
             yield message(f"asked/{start_us}/{key}", x, y, "request", opacity=fading, layer=8)
 
 
@@ -305,6 +317,7 @@ def _draw_component(
         details=DETAILS.get("own" if name in BOXES else name.partition("/")[0], ()),
     )
     if max(text_width(text, FONT_SIZE) for text in title) >= box.w - 6:
+        # The name does not fit, so an icon stands for it.
         yield rect
         yield Icon(
             f"{shape_id}/icon", box.middle, box.level, "swap", size=12, fill="muted", layer=5
@@ -312,6 +325,7 @@ def _draw_component(
     elif box.h < 30:
         yield from named_box(rect, TextRow("name", title, fill=ink), size=FONT_SIZE)
     else:
+        # A tall box has its name at the top, above the line of `_draw_note`.
         row = TextRow("name", title, 15, left=10, weight=600, fill=ink)
         yield from named_box(rect, row, size=FONT_SIZE)
     if not works and not is_off:
@@ -496,7 +510,7 @@ def _draw_pods(view: View) -> Iterator[Shape]:
 
 
 def pod_place(view: View, endpoint: str) -> Box | None:
-    """Return the place of the Pod with this address, if it is shown."""
+    """Return the box of the Pod at an endpoint, "IP:port", if it is shown. The port is ignored."""
     ip = endpoint.rpartition(":")[0]
     for place, name in enumerate(view.layout.nodes):
         slots = view.frame.nodes[name].slots if name in view.frame.nodes else ()

@@ -14,7 +14,8 @@ from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
 SILENT = {("ControllerRevision", ""), ("PersistentVolume", ""), ("PersistentVolumeClaim", "update")}
-"""Kinds of objects and of steps without a caption, because the picture shows their results.
+"""Kinds of objects and of steps without a caption, because the picture shows their results. An
+empty kind of step stands for all writes.
 """
 
 
@@ -125,9 +126,10 @@ def describe_disk_wait(step: Step) -> Words | None:
     frame = step.frame or Frozen()
     pod = frame.get("pods", Frozen()).get(object_of(step)[1], Frozen())
     for name in pod.get("mounts", ()):
-        disk = frame.get("disks", Frozen()).get(name.partition("/")[2])
+        _, _, claim_key = name.partition("/")
+        disk = frame.get("disks", Frozen()).get(claim_key)
         if disk is not None and disk.node not in {"", pod.node}:
-            claim = label_object(name.partition("/")[2])
+            claim = label_object(claim_key)
             pod_name = label_object(object_of(step)[1])
             return caption_with_actor(
                 step.actor,

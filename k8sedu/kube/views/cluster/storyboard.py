@@ -1,7 +1,8 @@
 """The storyboard of a lab's film: its beats, their times, and what the layout has to fit.
 
-A storyboard is continued after a fork. Only the steps from the fork on are read again, so the cost
-does not grow with the length of the run.
+A beat is a group of steps with one caption. When the user acts in a lab, the run forks: the new run
+begins like the old one. Only the steps from the fork on are read again, so the cost does not grow
+with the length of the run.
 
 Left out: custom controllers, whose beats depend on later steps. A lab has none.
 """
@@ -98,7 +99,8 @@ def compute_beat_times(
     trace: Trace, film_beats: Sequence[Beat], *, after_us: int = -1
 ) -> Iterator[int]:
     """Yield the simulated time at which each beat is shown. If two beats happen at the same time,
-    the second one is shown a microsecond later, so that its message is visible.
+    the second one is shown a microsecond later, so that its message is visible. `after_us` is the
+    time of the previous beat, or -1 if there is none.
     """
     time_us = after_us
     for beat in film_beats:
@@ -125,19 +127,20 @@ def _count_shared_steps(old: Trace, new: Trace) -> int:
 
 def _find_step_awaiting_report(trace: Trace, end: int) -> int:
     """Return the first step before `end` whose frame takes its numbers from a later report about
-    traffic, or `end`.
+    traffic, or `end`. Such a step cannot be reused, because the fork may change that report.
     """
     reports = trace.where("traffic")
     reports = reports[: bisect_left(reports, end, key=attrgetter("index"))]
     latest = {step.detail.service: step.index for step in reports}
     answers = trace.where("answered") if latest else ()
+    # An "answered" step uses the next report about its Service; see `add_traffic_counts`.
     waiting = (step.index for step in answers if step.index > latest.get(step.detail.service, end))
     return next(waiting, end)
 
 
 def _list_layout_facts(step: Step, previous_frame: Frozen) -> Iterator[Hashable]:
-    """Yield what `cluster_layout.layout_of` and `ordinals.plan_of` read in a step, unless the frame
-    before has it too.
+    """Yield what `layout.layout_of` and `ordinals.plan_of` read in a step, unless the frame before
+    has it too. Facts are only compared with each other, to find the steps that add something new.
     """
     frame = step.expect_frame()
     if step.kind == "fault":
@@ -147,12 +150,12 @@ def _list_layout_facts(step: Step, previous_frame: Frozen) -> Iterator[Hashable]
     if step.kind == "traffic":
         yield "traffic"
     yield "services", len(frame.services)
+    # Frames share their unchanged parts, so identity is a cheap test for a change.
     if frame.nodes is not previous_frame.get("nodes"):
         for name, node in frame.nodes.items():
             yield "slots", name, last_used(node.slots)
-    if frame.pods is not previous_frame.get("pods") or frame.get(
-        "custom"
-    ) is not previous_frame.get("custom"):
+    pods_changed = frame.pods is not previous_frame.get("pods")
+    if pods_changed or frame.get("custom") is not previous_frame.get("custom"):
         owners = dict.fromkeys(pod.owner for pod in frame.pods.values())
         yield "owners", len(owners), tuple(frame.get("custom", ()))
         for pod in frame.pods.values():

@@ -24,6 +24,7 @@ def add_traffic_counts(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
     if not trace.where("traffic"):
         return trace
     steps = list(kept)
+    # A stack, with the next report on top.
     future_reports = list(reversed(trace.where("traffic")))
     latest_reports: dict[str, Frozen] = {}
     for step in trace[len(kept) :]:
@@ -110,6 +111,7 @@ def _find_previous_report(trace: Trace, step: Step) -> Step | None:
 
 
 def _is_losing(trace: Trace, step: Step) -> bool:
+    """Return whether the running total of lost requests has grown since the previous report."""
     previous = _find_previous_report(trace, step)
     return bool(step.detail.lost > (previous.detail.lost if previous is not None else 0))
 

@@ -1,4 +1,9 @@
-"""What a run assumes because no manifest says it, and what a verdict leaves unchecked."""
+"""What a run assumes because no manifest says it, and what a verdict leaves unchecked.
+
+Each assumption has a short key, such as "nodes". An obstacle lists the keys that it depends on in
+`rests_on`. A station is a component on the Pod's way, and a dump is a file exported from a real
+cluster. `forms` are the English and Chinese templates of a sentence.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +30,7 @@ SIMPLE = Words(
     "simplified images (try detailed_nodes=True)", "镜像经过简化（可改用 detailed_nodes=True）"
 )
 PROBE_TARGETS = (".port", ".path", ".command[0]")
+"""The endings of the field paths that say what a probe checks."""
 CODE = Words("what your application does", "应用自身的行为")
 UNCHECKED = {
     "Ingress": Words("Ingress rules", "Ingress 规则"),
@@ -75,8 +81,9 @@ def _assume_cluster(facts: Facts) -> Iterator[tuple[str, Words]]:
         for api_object in objects
         if is_exported(api_object) and manifests.is_prepared
     }
+    # `kubectl get all` omits some kinds that Pods need, so their absence in a dump proves nothing.
     missing_kinds = NEEDED - {document.object.kind for document in manifests.found}
-    if missing_kinds and facts.lineage and key_of(facts.lineage[0].latest) in dumped:
+    if missing_kinds and facts.lineage and key_of(facts.root) in dumped:
         forms = "each {x} that it needs exists", "它需要的 {x} 都存在"
         yield "dump", say(*forms, x=join_with_and(sorted(missing_kinds)))
     elif objects:
@@ -84,6 +91,7 @@ def _assume_cluster(facts: Facts) -> Iterator[tuple[str, Words]]:
 
 
 def _assume_memory(facts: Facts) -> Iterator[tuple[str, Words]]:
+    """Assume that the memory limits suffice, unless a container was killed for exceeding one."""
     statuses = facts.pod.status.container_statuses
     terminations = [status.last_state.terminated or status.state.terminated for status in statuses]
     if not any(terminations) and not any(status.state.running for status in statuses):
@@ -131,6 +139,7 @@ def _assume_network(facts: Facts) -> Iterator[tuple[str, Words]]:
 
 
 def _assume_storage(facts: Facts) -> Iterator[tuple[str, Words]]:
+    """Yield an assumption for each claim that is bound to a volume that the files do not define."""
     claims = facts.histories.by_kind.get("PersistentVolumeClaim", {})
     for source in filter(
         None, (volume.persistent_volume_claim for volume in facts.pod.spec.volumes)
@@ -163,6 +172,7 @@ def list_notes(facts: Facts) -> Iterator[Words]:
     """Yield what the run has left out of the user's files."""
     for rejection in list_rejections(facts):
         document = rejection.document
+        # Skip what is not a fault of the files, and the rejection that the verdict itself reports.
         if (
             document is None
             or is_outage(rejection)

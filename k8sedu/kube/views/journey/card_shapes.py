@@ -1,4 +1,9 @@
-"""Draw a card of a journey. A marked line and a log are wrapped, and other rows are cut."""
+"""Draw a card of a journey. A marked line and a log are wrapped, and other rows are cut.
+
+A row has three columns: the `lead` (a field's name or a line number), the `text`, and a `note` at
+the right edge. A card's key, such as "reasons/1", begins with the part of the picture that it
+belongs to: "fields" (an object), "reasons" (why a step happens) or "verdict" (the evidence).
+"""
 
 from __future__ import annotations
 
@@ -48,6 +53,7 @@ def wrap_rows(card: Card, width: float) -> list[Row]:
 
 
 def _wrap_row(row: Row, width: float) -> list[Row]:
+    """Break a row into lines. The note goes on the last one, or below it if it does not fit."""
     text = as_bilingual(row.text).en
     texts = [text] if widest(text) <= width else list(_break_text(text, width - HANGING_INDENT))
     continued = row._replace(lead="", text="", note="", indent=row.indent + HANGING_INDENT)
@@ -68,6 +74,7 @@ def _break_text(text: str, width: float) -> Iterator[str]:
     ['example.com/disk-', 'class: nvme']
     """
     pieces = [text]
+    # Split after a space, after punctuation, and finally after every character.
     for boundary in (r"(?<= )", r"(?<=[-/.,=_:])", r"(?<=.)"):
         smaller: list[str] = []
         for piece in pieces:
@@ -107,6 +114,7 @@ def draw_card(key: str, card: Card, box: Box, *, most_rows: int, names: frozense
     )
     shapes: list[Shape] = [outline, heading]
     color = "bad" if key.startswith("verdict") else "orange"
+    # Consecutive marked rows share one colored band. Row 0 is the title.
     number = 1
     for is_marked, neighbors in groupby(rows, key=lambda row: row.is_marked):
         count = len(list(neighbors))
@@ -135,6 +143,7 @@ def shorten(text: str | Words, names: frozenset[str], width: float) -> str | Wor
 def _draw_row(
     key: str, row: Row, box: Box, lead_width: float, color: str, *, names: frozenset[str]
 ) -> Iterator[Shape]:
+    """Draw a row. If text and note do not both fit, only a "reasons" card keeps the note."""
     x = box.x + lead_width + row.indent
     right = box.x + box.w
     text_width = right - x
@@ -170,6 +179,7 @@ def _choose_rows(rows: Sequence[Row], max_rows: int, *, keeps_end: bool) -> list
     by_distance = sorted(range(len(rows)), key=lambda n: min(abs(n - anchor) for anchor in anchors))
     indexes = sorted(by_distance[:max_rows])
     chosen = [rows[number] for number in indexes]
+    # An ellipsis shows that wrapped text was cut off below.
     if indexes and any(row.wraps and row.text for row in rows[indexes[-1] + 1 :]):
         chosen[-1] = chosen[-1]._replace(text=f"{chosen[-1].text}…")
     return chosen

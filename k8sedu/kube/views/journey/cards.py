@@ -1,4 +1,7 @@
-"""The two cards below the stations: the object that has changed, and the reason for the step."""
+"""The two cards below the stations: the object that has changed, and the reason for the step.
+
+A station is a component on the Pod's way. A `Version` is an object after one write to etcd.
+"""
 
 from __future__ import annotations
 
@@ -86,6 +89,7 @@ def _list_fields(api_object: Any) -> Iterator[tuple[str, str]]:
     yield from (
         (key, str(spec[key])) for key in ("replicas", "completions", "schedule") if key in spec
     )
+    # A CronJob has its Pod template one level deeper, inside its Job template.
     template = spec.get("jobTemplate", {}).get("spec", spec).get("template")
     if template:
         yield "labels", write_labels(template.get("metadata", {}).get("labels", {})) or "–"
@@ -106,6 +110,7 @@ def explain_step(facts: Facts, station: Station) -> Card:
         return _explain_routing(facts, station)
     if station.seen and station.write:
         return _explain_controller(facts, station.seen, station.write, station.trigger)
+    # What remains is kubectl. Its card lists all objects that it has sent at the same time.
     histories_by_kind = facts.histories.by_kind.values()
     writes = [
         version
@@ -129,6 +134,7 @@ def explain_step(facts: Facts, station: Station) -> Card:
 def _explain_controller(
     facts: Facts, owner_version: Version, write: Version, trigger: Version | None
 ) -> Card:
+    """Compare what the owner asks for with the number of children that it had before the write."""
     owner = owner_version.object
     kind = write.object.kind
     count = 0
@@ -207,6 +213,7 @@ def describe_nodes(facts: Facts) -> Card:
 
 
 def _explain_routing(facts: Facts, station: Station) -> Card:
+    """Return the card of the EndpointSlice controller, of kube-proxy, or else of the client."""
     service = facts.service
     ip = facts.pod.status.pod_ip
     if station.name == CONTROLLER:
@@ -218,6 +225,7 @@ def _explain_routing(facts: Facts, station: Station) -> Card:
     port = service.spec.ports[0]
     address = f"{service.spec.cluster_ip}:{port.port}"
     if station.name == "kube-proxy":
+        # The first state in which the rules include this Pod.
         state = next(
             snapshot.state
             for snapshot in facts.snapshots

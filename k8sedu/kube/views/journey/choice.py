@@ -1,4 +1,8 @@
-"""Judge every workload, choose the worst, and count the others."""
+"""Judge every workload, choose the worst, and count the others.
+
+The worst is the one with the most severe obstacle, which the user most needs to see. Pods, Services
+and workloads are `History` lists here: `[0]` is an object's first write, and `[-1]` its last.
+"""
 
 from __future__ import annotations
 
@@ -56,11 +60,13 @@ def choose_subject(facts: Facts, only: str | Iterable[str] | None, kind: str = "
 
 
 def _judge_worst_pod(facts: Facts, named: History, pods: Sequence[History]) -> Judgment:
+    """Judge the worst Pod of an object, and then the worst Service that is meant for that Pod."""
+
     def judge(pod: History | None, service: History | None) -> Judgment:
         subject = Subject(named, pod, service)
         return Judgment(subject, find_obstacle(replace(facts, subject=subject, rejection=None)))
 
-    # Replicas that wait for a node differ only in their names.
+    # Replicas that wait for a node differ only in their names, so one per owner is enough.
     pending = {
         _name_owner(pod): pod
         for pod in pods
@@ -107,10 +113,12 @@ def _rank_judgment(judgment: Judgment) -> tuple[Any, ...]:
 
 
 def _rank_service(judgment: Judgment) -> tuple[Any, ...]:
+    """Prefer a Service that still exists, then a worse obstacle, then one that clients can use."""
     service = judgment.subject.service
     assert service is not None
     pod = judgment.subject.pod
     is_selected = pod is not None and selects(service.latest, pod.latest)
+    # A headless Service has the string "None" as its cluster IP.
     is_called = service.latest.spec.cluster_ip != "None" and service.latest.namespace != SYSTEM
     return not service[-1].is_gone, rank_obstacle(judgment.obstacle), is_selected, is_called
 
@@ -120,11 +128,13 @@ def choose_rejection(
 ) -> Rejection | None:
     """Return the refused write to show instead of an obstacle: its cause, or else a worse fault."""
     if obstacle and obstacle.outcome != "unfinished":
-        # Compare only the kind and the name, not the namespace.
+        # Keep the rejections of the object that the Pod lacks. `missing` begins with kind and
+        # name, whereas a rejection's key is (kind, namespace, name).
         missing = obstacle.missing[:2] if obstacle.missing else None
         rejections = [
             rejection for rejection in rejections if (rejection.key[0], rejection.key[2]) == missing
         ]
+    # An invalid object comes before a write that failed in an outage.
     return min(rejections, key=is_outage, default=None)
 
 

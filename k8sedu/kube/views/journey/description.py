@@ -1,4 +1,8 @@
-"""One step of a journey in words: its stations, the records in etcd, and the two cards."""
+"""One step of a journey in words: its stations, the records in etcd, and the two cards.
+
+Step n shows station n at work. The step after the last passed station shows the verdict. A string
+such as "stations" or "writes" names the part of the picture that a row or a fact describes.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +69,7 @@ def _describe_work(route: Route, number: int, *, is_now: bool) -> list[Fact]:
 
 
 def _describe_watch(route: Route, number: int) -> Iterator[Fact]:
+    # Station 0 is kubectl, which watches nothing. The others usually see the previous one's write.
     if number and (write := route.stations[number].trigger or route.stations[number - 1].write):
         forms = "learned of revision {n} from a watch", "通过监视得知了修订版本 {n}"
         yield Fact(say(*forms, n=write.revision), "watches")

@@ -1,4 +1,9 @@
-"""What observers have seen of one Pod, its owners and its Service."""
+"""What observers have seen of one Pod, its owners and its Service.
+
+A journey follows the Pod through stations, which are the components from kubectl to the client. An
+obstacle stops it at one of them. The field to blame is a `Culprit`, and the lines of the user's
+manifest that show this field are the evidence. A `History` lists the writes of one object.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +46,7 @@ class Obstacle(NamedTuple):
     cause: Words
     evidence: tuple[Excerpt, ...] = ()
     rests_on: tuple[str, ...] = ()
-    """The keys of the assumptions without which this might not happen."""
+    """The keys of the assumptions without which this might not happen; see `assumptions.py`."""
     outcome: Outcome = "fails"
     refuser: str = ""
     """Where kubectl's write ends, if it fails: at the "API server" or at "etcd"."""
@@ -52,11 +57,13 @@ class Obstacle(NamedTuple):
     awaits_others: bool = False
     """Whether it may be only a consequence of another Pod's failure."""
     missing: Missing | None = None
+    """The object or key that the Pod needs but that does not exist."""
     trouble: Trouble | None = None
+    """The kubelet's own record of the problem."""
 
 
 class Witness(Protocol):
-    """What only the running cluster knows."""
+    """Queries to the running cluster, for what its API objects do not record."""
 
     def find_attempt(self, pod: Pod) -> ObservedAttempt:
         """Return the scheduler's last attempt for a Pod that has no node."""
@@ -138,6 +145,11 @@ class Facts:
         return [*(owner for owner in reversed(owners) if owner.latest.kind != "Node"), leaf]
 
     @property
+    def root(self) -> Any:
+        """The object that the user has written, such as a Deployment, at the end of the run."""
+        return self.lineage[0].latest
+
+    @property
     def pod(self) -> Any:
         """The Pod at the end of the run, or None."""
         return self.subject.pod.latest if self.subject and self.subject.pod else None
@@ -156,7 +168,7 @@ class Facts:
             return name or self.rejection.title
         if self.pod:
             return str(self.pod.name)
-        return str(self.lineage[0].latest.name)
+        return str(self.root.name)
 
     @cached_property
     def long_names(self) -> frozenset[str]:
@@ -184,7 +196,7 @@ class Facts:
     @property
     def template(self) -> Pod:
         """The Pod that the workload asks for."""
-        return read_template(self.lineage[0].latest)
+        return read_template(self.root)
 
     def quote(
         self, note: Words, *culprits: Culprit, missing: Missing | None = None
@@ -198,17 +210,19 @@ class Facts:
     def _trace_back(self, culprit: Culprit) -> Culprit:
         """Return the field of the workload from which a controller has copied a field."""
         api_object: Any = culprit.object
-        root = self.lineage[0].latest if self.lineage else api_object
+        root = self.root if self.lineage else api_object
         paths = culprit.field, culprit.otherwise
         if api_object.KIND == "PersistentVolumeClaim" and root.kind == "StatefulSet":
             for index, claim in enumerate(root.spec.volume_claim_templates):
+                # A StatefulSet names its claims TEMPLATE-SET-ORDINAL, such as "data-db-0".
                 if api_object.name.rpartition("-")[0] == f"{claim.name}-{root.name}":
                     return Culprit(
                         root, *(f"spec.volumeClaimTemplates[{index}].{path}" for path in paths)
                     )
         if api_object.KIND != "Pod" or root.kind not in WORKLOADS - {"Pod"}:
             return culprit
-        # A StatefulSet puts the volumes of its claims first.
+        # A StatefulSet puts the volumes of its claims first, so a volume's index in the Pod may
+        # differ from that in the template. An index past the end matches no line of the template.
         names = [volume.name for volume in self.template.spec.volumes]
         field = culprit.field
         for index, volume in enumerate(api_object.spec.volumes):
@@ -224,6 +238,7 @@ class Facts:
             texts("Secret", secret.document()) for secret in self.histories.list_objects("Secret")
         )
         values = {value.strip() for data in secrets for value in data.values()} - {""}
+        # Longest first, because one value may contain another.
         for value in sorted(values, key=lambda value: (-len(value), value)):
             output = output.replace(value, "•••")
         return output
@@ -260,9 +275,10 @@ class Facts:
 
     def doubt_absence(self, obstacle: Obstacle, kind: str, names: Collection[str]) -> Obstacle:
         """Mark an obstacle about a missing object as uncertain if some program may create it."""
-        namespace = self.lineage[0].latest.namespace
+        namespace = self.root.namespace
         unknown = self.manifests.find_custom(names) or self.witness.find_writer(kind, namespace)
-        if namespace == SYSTEM or "kube-root-ca.crt" in names:  # every real cluster has more
+        # A real cluster has system objects that the simulation lacks.
+        if namespace == SYSTEM or "kube-root-ca.crt" in names:
             unknown = unknown or SYSTEM
         return self.doubt(obstacle, unknown) if unknown else obstacle
 
@@ -272,6 +288,7 @@ def read_template(workload: Any) -> Pod:
     if isinstance(workload, Pod):
         return workload
     spec = workload.document()["spec"]
+    # A CronJob has its Pod template one level deeper, inside its Job template.
     pod = Pod.of(spec.get("jobTemplate", {}).get("spec", spec).get("template", {}))
     return pod.evolve(metadata=pod.metadata.evolve(namespace=workload.namespace))
 

@@ -1,4 +1,9 @@
-"""The animation of a journey: a step for each station that the Pod passes, and then the verdict."""
+"""The animation of a journey: a step for each station that the Pod passes, and then the verdict.
+
+A station is a component on the Pod's way. The small print is the verdict's assumptions and notes,
+and the script is the run's faults and commands. Each card comes with the name of the part of the
+picture that it belongs to: "fields", "reasons" or "verdict".
+"""
 
 from __future__ import annotations
 
@@ -65,7 +70,8 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
         (verdict.headline, verdict.cause),
     ]
     kinds = [*(station.name.partition(" ")[0] for station in passed), "verdict"]
-    has_service = facts.service and facts.service is not facts.lineage[0].latest
+    # The Service's creation gets a record of its own, unless the journey begins with that write.
+    has_service = facts.service and facts.service is not facts.root
     service = None
     if facts.subject and facts.subject.service and has_service:
         service = facts.subject.service[0]
@@ -103,6 +109,7 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
                 ),
             )
             if form is SLIDE:
+                # A slide has a single text: the headline, and for the verdict also the cause.
                 body = caption if number == len(passed) else ""
                 merged = say("**{title}.** {rest}", "**{title}。** {rest}", title=title, rest=body)
                 scene = replace(scene, title="", caption=_fit_caption(merged, facts, form))
@@ -111,6 +118,7 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     list_frames = cache(lambda form, **options: tuple(draw(form, **options)))
 
     def redraw(staging: Staging, number: int) -> Frame:
+        """Return a step in another form, always with the headline that it has on the page."""
         if staging.form.name == "slide":
             frame: Frame = list_frames(SLIDE, has_verdict="verdict" in staging.parts)[number]
         else:
@@ -170,6 +178,9 @@ def _fit_caption(caption: Words, facts: Facts, form: Form) -> Words:
 
 
 def _list_cards(facts: Facts, route: Route) -> Iterator[tuple[tuple[str, Card], ...]]:
+    """Yield the two cards of each passed station. From the EndpointSlice on, the first card keeps
+    showing the Pod.
+    """
     current = None
     for station in route.stations[: route.passed]:
         before = current
@@ -198,6 +209,7 @@ def _choose_last_cards(
         cards += [("reasons", card) for card in explain_rejection(facts, facts.rejection)]
     else:
         last = list_versions(facts.lineage[-1])[-1]
+        # Compared with itself, the object has no field that is marked as new.
         cards.append(("fields", describe_object(facts, last, last)))
     if route.obstacle is None and facts.pod:
         cards.append(("reasons", explain_step(facts, route.stations[-1])))

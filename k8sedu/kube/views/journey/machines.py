@@ -1,4 +1,7 @@
-"""The nodes of a journey: where the Pod lands, where it starts, and the request that reaches it."""
+"""The nodes of a journey: where the Pod lands, where it starts, and the request that reaches it.
+
+The Pod is drawn as a small rounded box, the chip, in the upper right corner of its node.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +57,7 @@ def find_machines(facts: Facts, route: Route, number: int) -> Machines:
         api_object.kind == "Pod" and api_object.spec.node_name in visible_nodes
         for api_object in written_objects
     )
+    # The Pod appears with its binding. The verdict's step omits it if its last write removed it.
     if not is_bound or (number == route.passed and facts.lineage[-1][-1].is_gone):
         host = ""
     address = ""

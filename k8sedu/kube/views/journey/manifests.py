@@ -1,4 +1,9 @@
-"""The user's files in a run: which objects they define, and on which lines."""
+"""The user's files in a run: which objects they define, and on which lines.
+
+A `Found` is one YAML document: `document` is its data as written, `object` the parsed API object,
+`source` its file, and `part.line(path)` a field's line number. A dump is an export from a real
+cluster, which includes objects that controllers have created.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,7 @@ MAX_PARENT_KEYS = 3
 """How many enclosing keys an excerpt shows above its line."""
 LONGEST_LINE = 160
 BLOCK_START = re.compile(r"\s*- +[|>]")
-"""The line that opens a script. The key above it says more."""
+"""The line that opens a script, such as `- |`. The key above it says more."""
 PUBLIC_FIELDS = {"apiVersion", "kind", "type", "metadata.name", "metadata.namespace"}
 """The fields of a Secret whose values an excerpt shows."""
 TYPO_SIMILARITY = 0.8
@@ -46,6 +51,7 @@ class Manifests:
     def __init__(self, files: Mapping[str, str], lines: Sequence[str]) -> None:
         """`files` (name → text) and the scenario's `lines` are parameters of the run."""
         self.is_prepared = any(name.startswith(GENERATED) for name in files)
+        """Whether `kubectl.preparation` has set up the run. It then uses all of the files."""
         self._texts = {
             name: text
             for name, text in files.items()
@@ -117,6 +123,7 @@ class Manifests:
         for document, path in product(documents, (culprit.field, culprit.otherwise)):
             if read_below(document.document, path):
                 values = read_below(document.object.document(), path)
+                # The line is evidence only if the cluster still has the values of the file.
                 if all(current.get(field, value) == value for field, value in values.items()):
                     return self.quote(document, path, note)
         return None
@@ -157,6 +164,7 @@ class Manifests:
         path = path or "kind"
         if found.object.kind == "Secret":
             return _quote_secret(found, path, note)
+        # "spec.ports[0].port" has the parents "spec", "spec.ports" and "spec.ports[0]".
         parents = [path[: separator.start()] for separator in re.finditer(r"[.\[]", path)]
         all_numbers = sorted({found.part.line(field) for field in (*parents, path)})
         numbers = all_numbers[-(MAX_PARENT_KEYS + 1) :]

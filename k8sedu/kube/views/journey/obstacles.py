@@ -1,4 +1,9 @@
-"""Find the first obstacle of a journey. This module has those before a Pod exists."""
+"""Find the first obstacle of a journey. This module has those before a Pod exists.
+
+`facts.lineage` has the histories of the user's workload and its descendants, down to the Pod. An
+obstacle's `rests_on` names assumptions: the cluster has only the user's objects ("complete"), or
+the nodes that we have invented ("nodes"). The picture has room for two excerpts of evidence.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +52,7 @@ def rank_obstacle(obstacle: Obstacle | None) -> tuple[int, bool]:
     if obstacle is None:
         return 0, True
     if obstacle.is_idle:
+        # A workload that wants no Pod is even less worth showing than one that works.
         return 0, False
     return SEVERITY[obstacle.outcome], obstacle.is_final and not obstacle.awaits_others
 
@@ -83,11 +89,13 @@ def _find_refusal(facts: Facts) -> ApiError | None:
     histories = facts.histories
     if not histories.refusals or facts.lineage[0][-1].is_gone:
         return None
-    root = facts.lineage[0].latest
+    root = facts.root
     # In a rollout, the followed Pod may be an old one.
     newest = histories.list_lineage(histories.find_last_child(facts.lineage[0]))
     keys = [history.latest.metadata.uid for history in (*newest, *facts.lineage)]
     if root.kind == "StatefulSet":
+        # Refusals are stored under the owner's UID. The claims of the next Pod have no owner, so
+        # they are looked up by their own keys.
         pod = f"{root.name}-{root.status.replicas or 0}"
         keys += [
             f"{root.namespace}/{claim.name}-{pod}" for claim in root.spec.volume_claim_templates
@@ -96,6 +104,7 @@ def _find_refusal(facts: Facts) -> ApiError | None:
 
 
 def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
+    """Explain a workload that is switched off, fits no node, or has not had its turn yet."""
     headline = say("{x} has no Pod", "{x} 没有 Pod", x=name_object(root))
     spec = root.document()["spec"]
     for field, value in (("replicas", 0), ("paused", True), ("suspend", True)):
@@ -108,6 +117,7 @@ def _explain_no_pod(facts: Facts, root: Any, station: str) -> Obstacle:
                 for service in services
                 if not any(selects(service, pod) for pod in facts.state.pods)
             )
+            # Having no Pod is a failure only if it leaves a Service without endpoints.
             is_needed = any(selects(service, facts.template) for service in empty_services)
             return Obstacle(
                 station,

@@ -1,4 +1,14 @@
-"""What stops a Pod at the scheduler or at the kubelet."""
+"""What stops a Pod at the scheduler or at the kubelet.
+
+`facts.lineage` has the histories of the user's workload and its descendants, down to the Pod.
+`facts.witness` queries the running cluster, `facts.quote` finds the lines of the user's manifest,
+and `facts.doubt` marks an obstacle as uncertain.
+
+An obstacle's `rests_on` has keys from `assumptions.py`:
+- "complete": the cluster has only the user's objects; "nodes": it has the nodes that we invented.
+- "imitation": an image behaves like our imitation of it; "simple": images are simplified.
+- "registry": an image is the well-known one of its name; "empty": no node has pulled it yet.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +54,7 @@ CAUSES = {
     ),
     "forecast": ("The image {image} is likely wrong.", "镜像 {image} 可能有误。"),
 }
+"""Kind of `Trouble` → the templates of its sentence, in English and Chinese."""
 FIRST_ATTEMPT_TIMEOUT_US = 500_000
 """A working scheduler has tried a new Pod within this time."""
 
@@ -67,8 +78,10 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         return None
     headline = facts.say("{pod} stays Pending", "{pod} 保持 Pending")
     attempt = facts.witness.find_attempt(pod)
-    age_us = facts.run.duration_us - facts.lineage[-1][0].time_us
-    if not attempt.repeats and age_us > FIRST_ATTEMPT_TIMEOUT_US:
+    pod_history = facts.lineage[-1]
+    age_us = facts.run.duration_us - pod_history[0].time_us
+    was_tried = attempt.repeats > 0
+    if not was_tried and age_us > FIRST_ATTEMPT_TIMEOUT_US:
         reason, consequence = explain_no_attempt(pod)
         cause = sentences(say("Cause: {x}.", "原因：{x}。", x=reason), consequence)
         evidence = facts.quote(
@@ -86,7 +99,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     verdicts = attempt.explanation.verdicts
     causes = {name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success}
     is_on_its_way = attempt.explanation.node or attempt.explanation.nominated_node
-    if is_on_its_way or not (attempt.repeats and causes):
+    if is_on_its_way or not (was_tried and causes):
         return describe_unfinished(facts, "scheduler", headline)
     counts = Counter(causes.values()).most_common()
     phrases = (
@@ -94,6 +107,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
         for reason, n in counts
     )
     cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=join_with_commas(phrases))
+    # Take the evidence from one node for each cause, the most common cause first.
     sample_nodes = [next(name for name in causes if causes[name] == reason) for reason, _ in counts]
     # Most control planes have a taint, and it is seldom the line to change.
     sample_nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
@@ -116,6 +130,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     node_culprits = [culprit for culprit in culprits if culprit.object.KIND == "Node"]
     evidence = facts.quote(UNMET, *pod_culprits)
     evidence += facts.quote(Words("on this node", "该节点的设置"), *node_culprits)
+    # The picture has room for two excerpts.
     return obstacle._replace(evidence=(evidence + quote_replicas(facts))[:2])
 
 
@@ -144,7 +159,7 @@ def quote_replicas(facts: Facts) -> tuple[Excerpt, ...]:
     ):
         return ()
     return facts.quote(
-        Words("only some fit", "只放得下一部分"), Culprit(facts.lineage[0].latest, "spec.replicas")
+        Words("only some fit", "只放得下一部分"), Culprit(facts.root, "spec.replicas")
     )
 
 
@@ -153,6 +168,7 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
     pod = facts.pod
     if pod is None or pod.status.phase == "Succeeded":
         return None
+    # A Job's result counts more than the state of one of its Pods.
     job = facts.lineage[-2].latest if len(facts.lineage) > 1 else pod
     conditions = job.status.conditions if job.kind == "Job" else ()
     job_conditions = {
@@ -185,9 +201,7 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
 def _describe_deadline(facts: Facts, message: str) -> Obstacle:
     headline = facts.say("{pod} does not finish in time", "{pod} 没有按时完成")
     field = "spec.activeDeadlineSeconds"
-    evidence = facts.quote(
-        FAILS, Culprit(facts.lineage[0].latest, field, f"spec.jobTemplate.{field}")
-    )
+    evidence = facts.quote(FAILS, Culprit(facts.root, field, f"spec.jobTemplate.{field}"))
     obstacle = Obstacle(
         station="kubelet",
         mark=FAILS,
@@ -234,6 +248,9 @@ def _diagnose_containers(facts: Facts) -> Obstacle | None:
 
 
 def _describe_trouble(facts: Facts, trouble: Trouble, headline: Words) -> Obstacle:
+    """Turn the kubelet's record into an obstacle, whose certainty depends on `trouble.basis`: a
+    guess leaves the outcome open, an imitated image likely fails, and anything else fails.
+    """
     images = {container.name: container.image for _, container in list_containers(facts.pod)}
     image = images.get(trouble.container, "")
     missing = trouble.missing
@@ -262,6 +279,7 @@ def _describe_trouble(facts: Facts, trouble: Trouble, headline: Words) -> Obstac
         obstacle = obstacle._replace(rests_on=("empty",))
     if missing is None:
         return obstacle
+    # A missing object may exist elsewhere, but a missing key is a fault of the user's own object.
     obstacle = obstacle._replace(rests_on=() if missing.key else ("complete",))
     return facts.doubt_absence(obstacle, missing.kind, [missing.name])
 
@@ -286,12 +304,13 @@ def _write_cause(facts: Facts, trouble: Trouble, image: str) -> Words:
 
 def is_deleted(facts: Facts) -> bool:
     """Return whether the Pod is terminating or gone."""
-    return bool(facts.pod.metadata.deletion_timestamp) or facts.lineage[-1][-1].is_gone
+    pod_history = facts.lineage[-1]
+    return bool(facts.pod.metadata.deletion_timestamp) or pod_history[-1].is_gone
 
 
 def recall_dump(facts: Facts) -> Obstacle | None:
-    """Return the failure that the user's dump records, if this run does not repeat it."""
-    root = facts.lineage[0].latest
+    """Return the failure that a dump of the user's real cluster records, if there is one."""
+    root = facts.root
     pod_document = facts.manifests.failing.get((root.namespace, root.name))
     if pod_document is None or facts.pod is None:
         return None
@@ -299,7 +318,7 @@ def recall_dump(facts: Facts) -> Obstacle | None:
     status = pod_cells(pod, 0).status
     fields = [path for path, _ in list_fields(pod_document.document) if path.startswith("status.")]
     path = next((path for path in fields if path.endswith(".reason")), "status.phase")
-    mark = POD_LOOKS["Running"].words
+    mark = POD_LOOKS["Running"].words  # the words for a Pod that is not ready
     return Obstacle(
         station="kubelet" if pod.spec.node_name else "scheduler",
         mark=mark,

@@ -1,4 +1,8 @@
-"""The writes of kubectl that never reach etcd's log."""
+"""The writes of kubectl that never reach etcd's log.
+
+Either the object is invalid, or the control plane is down. A `Found` is a document in the user's
+files, and a `FailedChange` is a request that kubectl has sent in vain.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def list_rejections(facts: Facts) -> Iterator[Rejection]:
         document = documents.get(key)
         problem = _find_misspelling(document) if document else None
         yield Rejection(key, document, problem or find_problem(change.error), change)
+    # kubectl may also have given up before sending an object, but then it has printed an error.
     if not any(step.detail.problem for step in facts.run.where("answer")):
         return
     histories_by_kind = facts.histories.by_kind.values()
@@ -50,6 +55,7 @@ def find_problem(error: ApiError) -> Problem:
 
 
 def _find_misspelling(document: Found) -> Problem | None:
+    """Return a kind that is not served, or else the first wrong or unknown field."""
     wrong_fields, unknown_fields = (
         ([], []) if document.is_exported else document.faults(is_strict=False)
     )
@@ -63,6 +69,7 @@ def _explain_unsent(document: Found) -> Iterator[Rejection]:
     if problem := _find_misspelling(document):
         yield Rejection(key_of(api_object), document, problem)
     elif not api_object.KIND:
+        # The model does not know this kind, but a real cluster may.
         problem = Problem("", f"{api_object.kind} {document.document['apiVersion']}")
         yield Rejection(key_of(api_object), document, problem, is_real=False)
     elif problems := problems_of(with_defaults(api_object)):
@@ -104,11 +111,12 @@ def _find_invalid_paths(document: Found, problem: Problem) -> list[str]:
     paths = [path for path, value in entries.items() if value == problem.value]
     is_labels = problem.field == "spec.template.metadata.labels"
     if is_labels and not paths and isinstance(api_object.spec.selector, LabelSelector):
+        # Show both sides of the first requirement that the template's labels do not meet.
         for field, key in find_unmet(
             api_object.spec.selector, read_template(api_object).labels
         ).items():
             return [f"spec.selector.{field}", f"{problem.field}.{key}"]
-    # Validation writes the key of a mapping in brackets, like an index.
+    # Validation writes the key of a mapping like an index: "limits[cpu]" becomes "limits.cpu".
     return paths[:1] or [re.sub(r"\[(\D[^]]*)]", r".\1", problem.field)]
 
 

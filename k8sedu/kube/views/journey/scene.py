@@ -1,6 +1,11 @@
 """Draw one step of a journey: the nodes, the stations, the API server and etcd, and two cards.
 
-On a phone, the chain runs from top to bottom, with the API server and etcd to its right.
+A station is a component on the Pod's way. The stations form a row above two bands, the API server
+and etcd. A station's write is an arrow down to its record in etcd, from which a dashed watch arrow
+leads up to the next station. On a phone, the chain runs downward, with the bands to its right.
+
+Step n shows station n at work, and step `route.passed` shows the verdict with its small print (the
+assumptions). A box's center is (`middle`, `level`).
 """
 
 from __future__ import annotations
@@ -50,9 +55,11 @@ NODE_HEIGHT = 26
 LANE = {"page": 20, "slide": 14, "phone": 20}
 """The room between the nodes and the stations, in which a request travels."""
 REQUEST_LABEL = 216
+"""The room for the request's address, to the right of the nodes."""
 PHONE_BOX = 112
 PHONE_API = 164
 PHONE_ETCD = 208
+"""On a phone: the width of a station, and the left edges of the two bands."""
 MAX_SMALL_PRINT_LINES = {"page": 8, "slide": 2, "phone": 14}
 MAX_ROWS = {"page": 5, "slide": 3, "phone": 4}
 MAX_WRAPPED_ROWS = 7
@@ -145,6 +152,7 @@ class Painter:
             self.height = form.height
 
     def _arrange_across(self) -> None:
+        """Place the nodes, the stations (`boxes`), the bands and the records, from the top down."""
         stations = self.route.stations
         is_slide = self.form is SLIDE
         min_widths = [self._measure_station(station) for station in stations]
@@ -158,6 +166,7 @@ class Painter:
         label_width = 0 if stations[-1].name == "client" else BAND_LABEL
         total_width = self.form.width - 2 * MARGIN - label_width
         total_width -= GAP * (len(stations) - 1)
+        # Shrink all stations alike if they do not fit, and share any spare room equally.
         min_widths = [min_width * min(total_width / sum(min_widths), 1) for min_width in min_widths]
         spare = (total_width - sum(min_widths)) / len(stations)
         self.boxes = []
@@ -173,6 +182,7 @@ class Painter:
         self.records = [Box(box.x, top + GAP, box.w, record_height) for box in self.boxes]
         service_height = ROW + 2 if self.service else 0
         self.etcd = Box(0, top, width, record_height + 2 * GAP + service_height)
+        # The width of 0 is replaced in `_draw_service_record`.
         self.service_box = Box(MARGIN, top + record_height + GAP + 3, 0, ROW)
         self.cards_top = self.etcd.y + self.etcd.h + PAD
 
@@ -189,6 +199,7 @@ class Painter:
         return max(widths) + GAP
 
     def _arrange_downward(self) -> None:
+        """Set the same attributes as `_arrange_across`, for a phone."""
         width = self.form.width
         tops = [ROW + GAP + (BOX_HEIGHT + GAP) * n for n in range(len(self.route.stations))]
         self.boxes = [Box(MARGIN, top, PHONE_BOX, BOX_HEIGHT) for top in tops]
@@ -348,6 +359,7 @@ class Painter:
                     **text_style,
                 )
             )
+        # A click opens a picture of etcd: the Pod's key in its trees, or its terms and revisions.
         view = "trees" if write.object.kind == "Pod" else "terms"
         name = say("Revision {n}", "修订版本 {n}", n=write.revision)
         return Group(key, 0, 0, tuple(shapes), **self._link_to_view(view, name, write.time_us))
@@ -367,6 +379,7 @@ class Painter:
         return record.x + record.w - PAD, record.y, box.x + 3 * PAD, box.y + box.h + 1
 
     def _draw_arrows(self, number: int, moment: Moment) -> Iterator[Shape]:
+        """Draw a station's watch, write and record. Only the first arrow of a kind is labeled."""
         station = self.route.stations[number]
         key = _make_station_key(station)
         # A station that stops the Pod has still received its watch event.
@@ -440,6 +453,7 @@ class Painter:
                 x1, y1, x2, y2 = place_arrow(number)
                 x = Ramp(start_us, end_us, x1, x2)
                 y = Ramp(start_us, end_us, y1, y2)
+                # The dot is invisible until its leg begins.
                 opacity = Ramp(start_us, start_us + 1, 0, 1)
                 yield Circle(
                     f"{part}/{_make_station_key(station)}/dot",
@@ -513,6 +527,7 @@ def _wrap_all(sentences: Sequence[Words], width: float, max_lines: int) -> list[
     for texts in zip(*sentences, strict=True):
         lines = [fit(line, width) for text in texts for line in wrap(text, width)]
         if len(lines) > max_lines:
+            # First save room by not starting a new line for each sentence.
             lines = [fit(line, width) for line in wrap(" ".join(texts), width)]
         if len(lines) > max_lines:
             lines[max_lines - 1 :] = [fit(" ".join(lines[max_lines - 1 :]), width)]

@@ -1,4 +1,9 @@
-"""What keeps a client from a Pod that runs."""
+"""What keeps a client from a Pod that runs.
+
+`facts.witness` queries the running cluster, and `facts.doubt` marks an obstacle as uncertain.
+`facts.quote` finds the lines of the user's manifest, of which the picture can show two. The strings
+in `rests_on` are keys from `assumptions.py`.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +42,7 @@ def diagnose_service(facts: Facts) -> Obstacle | None:
     if not (pod and selects(service, pod)) and _awaits_workload(facts):
         return None
     if pod is None:
-        return _describe_empty(facts) if facts.lineage[0].latest is service else None
+        return _describe_empty(facts) if facts.root is service else None
     if pod.status.phase in ENDED or is_deleted(facts):
         return None
     if not selects(service, pod):
@@ -90,7 +95,8 @@ def _describe_selector(facts: Facts, cause: Cause) -> Obstacle:
         )
         evidence += facts.quote(NO_MATCH, Culprit(service, f"spec.selector.{key}"))
     else:
-        sides = facts.lineage[0].latest, service
+        # All labels match, so the two must be in different namespaces.
+        sides = facts.root, service
         evidence = facts.quote(ELSEWHERE, *(Culprit(side, "metadata.namespace") for side in sides))
     # A selector that matches other Pods can be what its author wants.
     is_certain = not any(selects(service, pod) for pod in facts.state.pods)
@@ -108,6 +114,7 @@ def _describe_selector(facts: Facts, cause: Cause) -> Obstacle:
 
 
 def _diagnose_ports(facts: Facts) -> Obstacle | None:
+    """Return an obstacle for the first port of the Service that leads to no port of the Pod."""
     pod = facts.pod
     spec = facts.service.spec
     imitated_ports = facts.witness.list_ports(pod) if is_ready(pod) else ()
@@ -116,6 +123,8 @@ def _diagnose_ports(facts: Facts) -> Obstacle | None:
     is_reached = any(target in imitated_ports for target in targets)
     for port_index, target in enumerate(targets):
         # A headless Service forwards nothing, and our imitations open only a server's main port.
+        # So if one target reaches that port, accept the others, unless the Pod's declared ports
+        # rule them out. `is_listening` returns None if a container declares none.
         if target and (
             spec.cluster_ip == "None" or (is_reached and is_listening(pod, target) is not False)
         ):
@@ -155,6 +164,7 @@ def _describe_port(facts: Facts, port_index: int, cause: Cause) -> Obstacle:
         obstacle = obstacle._replace(mark=Words("refused", "被拒绝"))
     if station == CONTROLLER or cause.title not in {UNDECLARED, OTHER_PROTOCOL}:
         return obstacle
+    # A container can listen on a port that it does not declare, so this is not certain.
     obstacle = obstacle._replace(rests_on=("declared", "simple"), outcome="likely fails")
     is_unknown = facts.is_detailed and not facts.witness.list_ports(facts.pod)
     return _doubt_ports(facts, obstacle) if is_unknown else obstacle
@@ -209,8 +219,11 @@ def _diagnose_connections(facts: Facts) -> Obstacle | None:
     since_us = facts.run.duration_us - RECENT_US
     last_by_node = {request.node: request for request in facts.list_requests(since_us=since_us)}
     failed = next((request for request in last_by_node.values() if request.failure), None)
+    if failed is None or not is_ready(facts.pod):
+        return None
+    pod_history = facts.lineage[-1]
     # Until the Pod has been ready for a while, its Service is still starting.
-    if failed is None or not is_ready(facts.pod) or facts.lineage[-1][-1].time_us > since_us:
+    if pod_history[-1].time_us > since_us:
         return None
     mark = Words("fails", "失败")
     name = facts.service.name

@@ -1,4 +1,8 @@
-"""The stations of a journey. Each component learns of the Pod by a watch, and writes its result."""
+"""The stations of a journey. Each component learns of the Pod by a watch, and writes its result.
+
+`facts.lineage` has the histories of the user's workload and its descendants, down to the Pod. A
+history is a list of `Version`s, each of which is the object after one write.
+"""
 
 from __future__ import annotations
 
@@ -67,12 +71,13 @@ def plan_route(facts: Facts, obstacle: Obstacle | None) -> Route:
         name = stations[passed].name
         headline = facts.say("{pod} has not passed the {x} yet", "{pod} 还没有通过 {x}", x=name)
         return Route(tuple(stations), passed, describe_unfinished(facts, name, headline))
+    # Either the Pod has passed all stations, or it was deleted and will pass no more.
     return Route(tuple(stations[:passed]), passed, None)
 
 
 def _list_unreached(facts: Facts, rejection: Rejection) -> Iterator[str]:
     """Yield the stations that a write would have passed."""
-    kind = rejection.key[0]
+    kind, _, name = rejection.key
     yield "kubectl"
     if kind in WORKLOADS - {"Pod"}:
         yield f"{kind} controller"
@@ -80,32 +85,25 @@ def _list_unreached(facts: Facts, rejection: Rejection) -> Iterator[str]:
         yield f"{CHILDREN[kind]} controller"
     if kind != "Service":
         yield from ("scheduler", "kubelet")
-    has_service = facts.manifests.defines("Service", rejection.key[2]) or facts.service
+    has_service = facts.manifests.defines("Service", name) or facts.service
     if kind == "Service" or has_service:
         yield from (CONTROLLER, "kube-proxy", "client")
 
 
 def list_versions(history: History) -> list[Version]:
-    """Return the versions of the last object under a key."""
+    """Return the versions of the last object under a key, which a StatefulSet's Pods reuse."""
     return [
         version for version in history if version.object.metadata.uid == history.latest.metadata.uid
     ]
 
 
 def _list_creation_stations(facts: Facts) -> Iterator[Station]:
+    """Yield kubectl, and a controller for each owner."""
     # From the Pod upward: the last change of each owner's spec before its controller wrote.
-    writes = [list_versions(facts.lineage[-1])[0]]
+    creation = list_versions(facts.lineage[-1])[0]
+    writes = [creation]
     for history in reversed(facts.lineage[:-1]):
-        earlier = [
-            version for version in history if version.revision < writes[0].revision
-        ] or history[:1]
-        generation = earlier[-1].object.metadata.generation
-        writes.insert(
-            0,
-            next(
-                version for version in earlier if version.object.metadata.generation == generation
-            ),
-        )
+        writes.insert(0, _find_spec_change(history, before_revision=writes[0].revision))
     first = writes[0]
     headline = facts.say(
         "{who} sends {x} to the API server",
@@ -125,7 +123,16 @@ def _list_creation_stations(facts: Facts) -> Iterator[Station]:
         yield _describe_controller(facts, owner_version, write)
     last = facts.lineage[-1].latest
     if last.kind in WORKLOADS - {"Pod"}:
+        # The lineage ends before a Pod, so this controller has yet to do its part.
         yield Station(f"{last.kind} controller")
+
+
+def _find_spec_change(history: History, *, before_revision: int) -> Version:
+    """Return the last write before a revision that changed the spec, or else the first write."""
+    earlier = [version for version in history if version.revision < before_revision] or history[:1]
+    # A change of the spec increments the generation, and a status update does not.
+    generation = earlier[-1].object.metadata.generation
+    return next(version for version in earlier if version.object.metadata.generation == generation)
 
 
 def _describe_controller(facts: Facts, owner_version: Version, write: Version) -> Station:
@@ -186,7 +193,7 @@ def describe_change(trigger: Version) -> Words:
 
 def _list_placement_stations(facts: Facts) -> Iterator[Station]:
     if facts.pod is None:
-        if facts.lineage[0].latest.kind in WORKLOADS:
+        if facts.root.kind in WORKLOADS:
             yield from (Station("scheduler"), Station("kubelet"))
         return
     versions = list_versions(facts.lineage[-1])
@@ -252,6 +259,7 @@ def _list_routing_stations(facts: Facts) -> Iterator[Station]:
         sentence=sentence,
     )
     if service.spec.cluster_ip in {"", "None"} or not service.spec.ports:
+        # kube-proxy writes no rules for such a Service.
         return
     ip = facts.pod.status.pod_ip if listing else ""
     sync_times_us = (

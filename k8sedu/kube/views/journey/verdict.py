@@ -117,7 +117,9 @@ class Verdict:
 
 
 def write_verdict(facts: Facts, obstacle: Obstacle | None, passed: Sequence[str]) -> Verdict:
-    """Return the verdict on a journey that has passed these stations."""
+    """Return the verdict on a journey that has passed these stations (components). `obstacle` is
+    what stops the Pod, or None if it works.
+    """
     assumed = list_assumptions(facts, obstacle, passed)
     headline, cause = (
         (obstacle.headline, obstacle.cause) if obstacle else _describe_end(facts, passed)
@@ -194,11 +196,12 @@ def _name_stop(obstacle: Obstacle | None) -> str:
 
 
 def _describe_end(facts: Facts, passed: Sequence[str]) -> tuple[Words, Words]:
+    """Return the headline and the explanation for a journey without an obstacle."""
     headline = Words("Nothing fails under these assumptions", "在这些假设下没有故障")
     pod = facts.pod
     service = facts.service
     if pod is None:
-        name = name_object(facts.lineage[0].latest)
+        name = name_object(facts.root)
         forms = "{x} is stored in etcd, and has no Pod.", "{x} 已存入 etcd，它没有 Pod。"
         return headline, say(*forms, x=name)
     if pod.status.phase == "Succeeded":

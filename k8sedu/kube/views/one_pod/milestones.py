@@ -26,6 +26,7 @@ CHANGES = {
 }
 """Kind of change → its label, and what a title says about the object."""
 DETAILS = ("status", "update")
+"""The minor kinds of changes, which are the first to be left out."""
 MAX_LISTED = 5
 
 
@@ -57,7 +58,7 @@ class Milestone(NamedTuple):
 
     @property
     def point(self) -> Point:
-        """What `choose_steps` needs to know, except for the place."""
+        """The milestone as a candidate for a film's steps. `film_of` fills in its position."""
         return Point(0, "detail" if self.kind in DETAILS else "outcome", self.title, self.kind)
 
 
@@ -92,6 +93,7 @@ def summarize(milestones: Sequence[Milestone]) -> tuple[Words, Words]:
         return title, as_bilingual(failure)
     labels = [milestone.label for milestone in milestones]
     if len(labels) > MAX_LISTED:
+        # Keep the first two and the last two.
         labels[2:-2] = [say("{n} more", "另外 {n} 个", n=len(labels[2:-2]))]
     return title, say(
         "Its resourceVersion is its latest revision: {labels}.",

@@ -24,12 +24,13 @@ AFFINITIES = {
     ),
     reasons.ANTI_AFFINITY: ("pod_anti_affinity", "anti-affinity to {x}", "与 {x} 反亲和"),
 }
+"""The scheduler's reason → the field of `spec.affinity`, and the English and Chinese templates."""
 
 
 def find_cause(attempt: ObservedAttempt, name: str) -> Words:
     """Return what keeps the Pod off one node that has rejected it."""
     status = attempt.explanation.verdicts[name]
-    pod = attempt.explanation.pod.pod
+    pod = attempt.explanation.pod.pod  # the API object inside the scheduler's record
     node = attempt.objects["Node"].get(name)
     reason = status.reasons[0] if status.reasons else ""
     cause = None
@@ -89,7 +90,9 @@ def explain_no_attempt(pod: Any) -> tuple[Words, Words]:
 
 
 def _requests_its_limit(pod: Any, resource: str) -> bool:
-    """A missing request defaults to the limit, but the stored Pod does not record that."""
+    """Return whether the request may have come from the limit. A missing request defaults to the
+    limit, but the stored Pod does not record that.
+    """
     specs = [container.resources for container in (*pod.spec.containers, *pod.spec.init_containers)]
     specs = [spec for spec in specs if resource in spec.requests]
     return bool(specs) and all(

@@ -1,5 +1,8 @@
 """The scheduler's attempts for one Pod of a cluster: the last one in full, after the results of
 the earlier ones. It ends with the revision of the binding, or with why the Pod is Pending.
+
+A `Moment` is one step of the animation, and its board has the queue and a row for each node. An
+attempt's `repeats` counts consecutive tries with the same result; it is 0 for a Pod never tried.
 """
 
 from __future__ import annotations
@@ -24,6 +27,7 @@ from k8sedu.workload.views.decision.board import Moment, Section, Task
 from k8sedu.workload.views.decision.film import MAX_CAPTION_LENGTH
 
 NARROWEST_NAME = 130
+"""The smallest width, in px, to which a headline shortens the Pod's name."""
 LOST = Words(
     "The Pod is bound, but the node’s kubelet is down or cut off, so nothing starts the Pod.",
     "Pod 已经绑定，但节点的 kubelet 已停止或失联，所以 Pod 无法启动。",
@@ -47,6 +51,7 @@ def scheduling_film(
 
 
 def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> list[Moment]:
+    """Return the steps of one attempt, which ends in a nomination, a failure or a binding."""
     cycle = cycle_moments(CycleBoards(attempt.explanation, attempt.preemption))
     if not attempt.repeats:
         return [_explain_untried_pod(cycle[0], pod.latest)._replace(time_us=pod[-1].time_us)]
@@ -61,6 +66,7 @@ def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> 
         version for version in pod if version.verb == "bind" and version.time_us >= attempt.time_us
     ]
     if not is_last or not bindings:
+        # The binding has failed or is still under way, so stop at the step before it.
         caption = Words("But this binding has not reached etcd.", "但这次绑定没有写入 etcd。")
         return [*moments[:-1], moments[-1]._replace(caption=caption)]
     binding = bindings[0]
@@ -81,7 +87,7 @@ def _add_cluster_context(
     rows = []
     for row in moment.board.rows:
         verdict = row.verdict
-        # A shortage and a skew already have their numbers.
+        # A "cross" rejects the node. A shortage (`asks`) and a skew already have their numbers.
         is_uneven = UNEVEN in attempt.explanation.verdicts[row.name].reasons
         if verdict and verdict.sign == "cross" and not verdict.asks and not is_uneven:
             verdict = verdict._replace(reasons=(causes[row.name],))
@@ -97,8 +103,9 @@ def _add_cluster_context(
 
 
 def _add_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]) -> Moment:
+    """Put the reasons why the Pod is Pending into the title and the caption of a step."""
     counts = Counter(causes.values()).most_common()
-    cause = counts[0][0]
+    cause, _ = counts[0]
     caption = say(
         "In {attempts}, no node has passed the filter, and preemption has not helped.",
         "尝试 {count} 次，没有节点通过过滤，抢占也无济于事。",

@@ -4,6 +4,9 @@ A Pod is created and bound within milliseconds, but an election takes a second. 
 shows both, so each burst of the object's writes gets a close-up. Faults, elections and the last
 step show the whole period.
 
+The picture draws the revision over time as a staircase. Its `course` is etcd's history, a reign is
+the time of one leader (or a gap without any), and a milestone is one revision of the object.
+
 Left out: writes that wait for a leader, because the model's API server gives up at once.
 """
 
@@ -42,8 +45,10 @@ from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Circle
 
 BURST_US = 50_000
+"""Writes that are closer together than this share a close-up."""
 MARGIN_US = 4_000
 COLUMN = 80.0
+"""Dots that are fewer pixels apart than this have their labels in one column."""
 OWN_REVISION_LEGEND = Legend(
     Words("a revision of this object", "这个对象的修订版本"), role="orange"
 )
@@ -82,23 +87,15 @@ def terms_film(
     ]
     steps = list(_list_candidates(_read_course(log, (start_us, end_us)), milestones, start_us))
     title = say("{name} among all revisions", "{name} 在所有修订版本中的位置", name=history.title)
-    return film_of(
-        title,
-        steps,
-        (
-            OWN_REVISION_LEGEND,
-            *(
-                legend_entry
-                for legend_entry in LEGEND
-                if legend_entry.role != OWN_REVISION_LEGEND.role
-            ),
-        ),
-        PARTS,
-    )
+    # This picture gives orange its own meaning.
+    other_entries = (entry for entry in LEGEND if entry.role != OWN_REVISION_LEGEND.role)
+    return film_of(title, steps, (OWN_REVISION_LEGEND, *other_entries), PARTS)
 
 
 def _read_course(log: EtcdLog, period: tuple[int, int]) -> TermHistory:
+    """Return etcd's history in a period, with writes abbreviated as in "put pods …"."""
     trace = log.excerpt(start_us=period[0], end_us=period[1])
+    # The initial state, before any step.
     moments = [Moment(time_us=-1, members=tuple(map(MemberProgress, log.applied)))]
     for moment in moments_after(moments[0], trace):
         write = None
@@ -114,10 +111,14 @@ def _read_course(log: EtcdLog, period: tuple[int, int]) -> TermHistory:
 def _list_candidates(
     course: TermHistory, milestones: Sequence[Milestone], start_us: int
 ) -> Iterator[Candidate]:
+    """Yield the steps from which `film_of` chooses: etcd's faults and elections, a close-up for
+    each write of the object, and a summary. `film_of` also replaces the position 0 of each point.
+    """
     end_us = course.leaders.end_us
     whole_period = start_us, end_us
     by_revision = {milestone.version.revision: milestone for milestone in milestones}
     leaders = [reign.leader for reign, _ in course.leaders.spans(*whole_period)]
+    # A slide has room for only a few members, so it prefers those that have led.
     leaders_first = sorted(course.names, key=lambda name: name not in leaders)
     on_slide = sorted(leaders_first[:SLIDE_LANES])
 
@@ -182,9 +183,11 @@ def _mark_revisions(by_revision: dict[int, Milestone], stairs: Staircase) -> Non
     entries = [
         entry for entry in stairs.entries if entry.is_change and entry.revision in by_revision
     ]
+    # For each label so far: its revision, the x of its dot, and its own y.
     placed: list[tuple[int, float, float]] = []
     entries.reverse()  # labels stack downward, because one above a step would seem to number it
     if len(entries) > MAX_LISTED:
+        # Not all labels may fit, so place the important ones first.
         entries.sort(key=lambda entry: by_revision[entry.revision].kind in DETAILS)
     for entry in entries:
         milestone = by_revision[entry.revision]
@@ -193,7 +196,7 @@ def _mark_revisions(by_revision: dict[int, Milestone], stairs: Staircase) -> Non
         opacity = since(entry.time_us)
         dot = Circle(name, x, y, 5.5, fill="orange", opacity=opacity, label=milestone.title)
         sheet.over.append(dot)
-        # Labels in one column keep the order of their dots.
+        # Labels in one column keep the order of their dots: a later revision is higher up.
         neighbors = [
             (revision, level) for revision, label_x, level in placed if abs(label_x - x) < COLUMN
         ]
