@@ -315,5 +315,5 @@ def plain(html: str) -> str:
     'A term & more'
     """
     # A formula appears twice, as SVG and as MathML. Keep only the text of the MathML.
-    drawn_twice = r"<svg\b[^>]*aria-hidden.*?(?=<mjx-assistive-mml)"
-    return unescape(re.sub(r"<[^>]+>", "", re.sub(drawn_twice, "", html))).strip()
+    formula_svg = r"<svg\b[^>]*aria-hidden.*?(?=<mjx-assistive-mml)"
+    return unescape(re.sub(r"<[^>]+>", "", re.sub(formula_svg, "", html))).strip()

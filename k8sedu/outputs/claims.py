@@ -97,10 +97,10 @@ class Outputs:
                     _store_record(path, checksum, origin)
                     continue
                 new_checksum = _compute_checksum(kind, path.read_bytes())
-                is_lost = (
+                is_overwritten = (
                     version is not None and new_checksum != checksum and name not in self._updated
                 )
-                if is_lost and origin not in ((), self._origin):
+                if is_overwritten and origin not in ((), self._origin):
                     self._displaced.setdefault(origin, []).append(str(path))
                 _store_record(path, new_checksum, self._origin)
 

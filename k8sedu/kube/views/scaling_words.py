@@ -45,7 +45,7 @@ def beats(run: ScalingRun) -> tuple[Beat, ...]:
     and the end.
     """
     events = sorted(
-        [*_describe_lines(run), *_describe_decisions(run), *_describe_losses(run)],
+        [*_describe_commands_and_faults(run), *_describe_decisions(run), *_describe_losses(run)],
         key=lambda event: event[0],
     )
     beat_list: list[Beat] = []
@@ -89,7 +89,7 @@ TimedCaption = tuple[int, str, Words]
 """The time, the kind and the caption of a beat."""
 
 
-def _describe_lines(run: ScalingRun) -> Iterator[TimedCaption]:
+def _describe_commands_and_faults(run: ScalingRun) -> Iterator[TimedCaption]:
     for step in run.lines:
         if step.kind == "fault":
             _, label = fault_mark(step)

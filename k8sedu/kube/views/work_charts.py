@@ -136,12 +136,14 @@ def _assign_rows(node_spans: list[Span]) -> Iterator[tuple[Span, int]]:
     below each other: each Pod gets the first row that is free when it starts.
     """
     rows = dict[str, int]()
-    free_us = [0, 0]
-    last_us = {span.key: span.end_us for span in sorted(node_spans, key=lambda span: span.end_us)}
+    row_free_from_us = [0, 0]
+    pod_end_us = {
+        span.key: span.end_us for span in sorted(node_spans, key=lambda span: span.end_us)
+    }
     for span in sorted(node_spans, key=lambda span: span.start_us):
         if span.key not in rows:
-            rows[span.key] = 0 if free_us[0] <= span.start_us else 1
-            free_us[rows[span.key]] = last_us[span.key]
+            rows[span.key] = 0 if row_free_from_us[0] <= span.start_us else 1
+            row_free_from_us[rows[span.key]] = pod_end_us[span.key]
         yield span, rows[span.key]
 
 

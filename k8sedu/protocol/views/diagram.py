@@ -255,9 +255,9 @@ class Diagram:
         """Yield the messages of a row that have not arrived by the step with this index."""
         row = self.rows[number]
         lanes = self.layout.lanes
-        lines: dict[int, int] = {}
+        line_of_message: dict[int, int] = {}
         for line, group in enumerate(self._undelivered[number], 1):
-            lines |= {message.message: line for message in group}
+            line_of_message |= {message.message: line for message in group}
             yield self._label_flight(group, y + line * self.pitch, index)
         for message in _list_sent_messages(row):
             has_ended = message.message in self._ends and self._ends[message.message] <= index
@@ -268,7 +268,7 @@ class Diagram:
             # The arrow stops short of the receiver: on its own line, or else just below its row.
             x = lanes[message.to] + (12 if lanes[message.to] <= start_x else -12)
             end_x = min(x, self.layout.column - 8)
-            end_y = y + lines.get(message.message, 0.6) * self.pitch
+            end_y = y + line_of_message.get(message.message, 0.6) * self.pitch
             is_lost = self._is_lost(message, index)
             if is_lost:
                 yield Icon(f"{arrow_id}/lost", end_x, end_y, "cross", size=13, fill="bad")

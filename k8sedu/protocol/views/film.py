@@ -232,17 +232,17 @@ class FilmBuilder:
         """Return what to highlight on a node's card: its changes, and its part in a violation."""
         step = self.rows[number].step
         # At a violation, highlight the row that caused it. Without such a row, this is -1.
-        cause = culprit(self.rows, number)
-        row = self.rows[number if cause < 0 else cause]
+        culprit_row = culprit(self.rows, number)
+        row = self.rows[number if culprit_row < 0 else culprit_row]
         is_acting = name == row.step.actor and not row.skipped
         changed_variables = tuple(list_changed_variables(row, name)) if is_acting else ()
         # Nodes and variables are also blamed if the violation's English explanation names them.
-        words = re.findall(r"[\w-]+", step.detail.detail[0]) if step.kind == "violation" else []
-        is_culprit = is_acting and cause >= 0
-        if name not in words and not is_culprit:
+        mentioned = re.findall(r"[\w-]+", step.detail.detail[0]) if step.kind == "violation" else []
+        is_culprit = is_acting and culprit_row >= 0
+        if name not in mentioned and not is_culprit:
             return Accents("orange" if is_acting else None, changed_variables)
         # A plain word, such as "term", may just be a part of the sentence.
-        blamed = tuple(word for word in words if "_" in word or word in changed_variables)
+        blamed = tuple(word for word in mentioned if "_" in word or word in changed_variables)
         calls = step.expect_frame().nodes[name].calls
         # Negative indexes, as `Accents.call` needs them.
         answered = [index - len(calls) for index, call in enumerate(calls) if "answer" in call]

@@ -163,10 +163,10 @@ def _place_cards(trace: Trace, rows: Sequence[Row], families: list[Family], form
     ]
     if form.name == "phone":
         # Give each card as many lines as the height of the stack allows.
-        min_count = 3 if len(names) < 8 else 2
+        fewest_lines = 3 if len(names) < 8 else 2
         # A lab needs the room for its tray.
-        max_count = min_count if trace.parameters.is_lab else 6
-        line_counts = range(max_count, min_count - 1, -1)
+        most_lines = fewest_lines if trace.parameters.is_lab else 6
+        line_counts = range(most_lines, fewest_lines - 1, -1)
         layouts = [_stack_cards(names, families, form, max_lines) for max_lines in line_counts]
         return next(
             (layout for layout in layouts if layout.bottom <= MAX_STACK_HEIGHT), layouts[-1]

@@ -271,19 +271,19 @@ def publish_notebook(task: Task) -> Written:
         return publish(page, task.site, path, about=description, host=task.host)
 
     deck_targets = {file: f"../{target}" for file, target in task.targets.items()}
-    slides = f"{prefix}slides/{entry.name}.html"
-    order = DeckOptions(
-        html=task.site / slides,
+    slides_path = f"{prefix}slides/{entry.name}.html"
+    deck_options = DeckOptions(
+        html=task.site / slides_path,
         language=task.language,
         measured=task.measured,
         targets=deck_targets,
     )
-    lecture = notebook
+    deck_notebook = notebook
     if entry.own_source or source_of(read(task.notebook)):
         # A lesson that has a source runs again, with its tasks solved.
-        lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
-    deck, html = render_notebook_deck(lecture, order)
-    paths = write_page(html, slides)
+        deck_notebook = run_for_deck(entry.own_source or task.notebook, language=task.language)
+    deck, html = render_notebook_deck(deck_notebook, deck_options)
+    paths = write_page(html, slides_path)
     remarks = list(deck.remarks)
     if not entry.is_lecture:
         page, remarks = page_of(notebook, around=task.around)

@@ -194,13 +194,13 @@ def _ask_electable(exam: Situation, random: Random) -> Question:
     majority_log = find_majority_log(exam.servers)
     # Three of five votes win, so the last three in the ranking are electable. The trap is to take
     # the three longest logs instead.
-    longest = sorted(ranked, key=lambda server: len(server.log))[2:]
-    weakest = exam.ballots[ranked[2].name]
+    three_longest = sorted(ranked, key=lambda server: len(server.log))[2:]
+    narrowest_win = exam.ballots[ranked[2].name]
     majority_suffices = say(
         "A candidate needs only a majority: {n} wins with the votes of {v}.",
         "候选人只需要多数派的选票：{n} 凭 {v} 的选票就能当选。",
-        n=weakest.candidate,
-        v=join_with_and(weakest.granted),
+        n=narrowest_win.candidate,
+        v=join_with_and(narrowest_win.granted),
     )
     too_old = say(
         "Any server can become a candidate, but {a} and {b} get fewer than three votes, because"
@@ -227,7 +227,7 @@ def _ask_electable(exam: Situation, random: Random) -> Question:
     )
     right = _servers_choice(exam.electable, sentences(RULE, majority_suffices))
     wrong = [
-        _servers_choice([server.name for server in longest], by_length),
+        _servers_choice([server.name for server in three_longest], by_length),
         _servers_choice(
             _select_by_log(ranked, lambda log: log_contains(log, majority_log)),
             sentences(not_needed, majority_suffices),
@@ -264,19 +264,19 @@ def _ask_survival(exam: Situation, random: Random) -> Question:
         "即使不知道提交索引，条目也可能是安全的。",
     )
     too_high = Words("Being in a log does not make an entry safe.", "写入了日志的条目未必安全。")
-    ends = sorted(
+    longer_lengths = sorted(
         {len(server.log) for server in exam.servers if len(server.log) > len(majority_log)}
     )
     lower = [Choice(str(index), sentences(too_low, why), index) for index in range(last_safe)]
-    higher = [Choice(str(index), sentences(too_high, why), index) for index in ends]
-    below = random.sample(lower, random.randint(0, 2))
+    higher = [Choice(str(index), sentences(too_high, why), index) for index in longer_lengths]
+    preferred_lower = random.sample(lower, random.randint(0, 2))
     text = Words(
         "Servers may crash and restart at any time. What is the highest index whose entry is"
         " certain to be in the log of every future leader?",
         "服务器随时可能崩溃和重启。必定会出现在今后每个领导者日志中的条目，索引最大是多少？",
     )
     majority = Choice(str(len(majority_log)), sentences(old_term, why), len(majority_log))
-    wrong = [majority, *below, *higher, *lower]
+    wrong = [majority, *preferred_lower, *higher, *lower]
     draft = question("survival", text, right=Choice(str(last_safe), why, last_safe), wrong=wrong)
     return add_distractors(draft, wrong)
 

@@ -208,11 +208,11 @@ def figure(site: PlacementProblem) -> Scene:
     return figure_of(_draw_figure(site), 26 + 4 * ROW)
 
 
-def _draw_figure(site: PlacementProblem) -> Iterator[Shape]:
+def _draw_figure(problem: PlacementProblem) -> Iterator[Shape]:
     yield body_text("nodes", 4, 12, Words("node", "节点"))
     title = Words("running Pods, with their CPU requests", "运行中的 Pod 及其 CPU 请求")
     yield body_text("pods", LEFT, 12, title)
-    for row, host in enumerate(site.hosts):
+    for row, host in enumerate(problem.hosts):
         y = 24 + ROW * row
         yield Line(f"rule/{row}", 4, y, 586, y, stroke="grey", width=1)
         capacity = Words(

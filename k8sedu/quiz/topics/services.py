@@ -165,13 +165,15 @@ def _ask_addresses(
     )
     both_reasons = sentences(translated, source_kept)
     # The wrong choices have a wrong source, a wrong destination, or both.
-    source = random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
+    wrong_source = (
+        random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
+    )
     address = random.choice((service.ip, backend.ip)) if is_legacy else backend.ip
-    untranslated = f"{address}:{service.port}"
+    wrong_destination = f"{address}:{service.port}"
     wrong = [
-        _packet_choice(source, target, source_kept),
-        _packet_choice(arrived.source, untranslated, translated),
-        _packet_choice(source, untranslated, both_reasons),
+        _packet_choice(wrong_source, target, source_kept),
+        _packet_choice(arrived.source, wrong_destination, translated),
+        _packet_choice(wrong_source, wrong_destination, both_reasons),
     ]
     service_address = f"{service.ip}:{service.port}"
     text = Words(

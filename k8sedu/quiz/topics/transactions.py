@@ -361,12 +361,14 @@ def _ask_final_revision(
 
 
 def _ask_shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
-    tickets, buyer = (_read_key(store, key).mod_revision for key in ("/tickets", "/buyer"))
+    tickets_revision, buyer_revision = (
+        _read_key(store, key).mod_revision for key in ("/tickets", "/buyer")
+    )
     first = sale.first.name
     second = sale.second.name
     atomic = Words(
-        f"{first} writes both keys atomically, so both get the revision of {first}, {tickets}.",
-        f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets}。",
+        f"{first} writes both keys atomically, so both get the revision of {first}, {tickets_revision}.",
+        f"{first} 原子地写入这两个键，所以它们都得到 {first} 的修订版本 {tickets_revision}。",
     )
     # The revision that the second seller would have written if it had succeeded.
     overwritten = responses[second].header.revision + 1
@@ -377,14 +379,17 @@ def _ask_shared_revision(sale: Sale, store: Store, responses: dict[str, TxnRespo
         f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
     )
     wrong = [
-        pair_choice(tickets, tickets + 1, atomic),
+        pair_choice(tickets_revision, tickets_revision + 1, atomic),
         pair_choice(overwritten, overwritten, conflict),
         pair_choice(overwritten, overwritten + 1, conflict),
     ]
     draft = question(
-        "shared-revision", text, right=pair_choice(tickets, buyer, atomic), wrong=wrong
+        "shared-revision",
+        text,
+        right=pair_choice(tickets_revision, buyer_revision, atomic),
+        wrong=wrong,
     )
-    nearby = product(range(tickets - 2, tickets + 3), (0, 1))
+    nearby = product(range(tickets_revision - 2, tickets_revision + 3), (0, 1))
     return add_distractors(
         draft, wrong, (pair_choice(revision, revision + gap, conflict) for revision, gap in nearby)
     )

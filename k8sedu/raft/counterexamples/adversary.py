@@ -278,11 +278,11 @@ class Adversary:
     def _play_change(self, side: list[str]) -> None:
         for leader in self._find_leaders(side):
             members = self.group.nodes[leader].membership.members
-            new = [name for name in self._names if name not in members] or self._names
-            old = [name for name in members if name != leader] or self._names
+            outsiders = [name for name in self._names if name not in members] or self._names
+            other_members = [name for name in members if name != leader] or self._names
             for _ in range(1 + self._draw_below(2)):
                 change = self._choose_one(CHANGES).format(
-                    new=self._choose_one(new), old=self._choose_one(old)
+                    new=self._choose_one(outsiders), old=self._choose_one(other_members)
                 )
                 self._do_action("change", leader, change)
         self._exchange_messages(side)

@@ -75,15 +75,15 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
     # Step → the beat that contains it. A hidden step takes the beat of its cause, or -1.
     beat_of_step: dict[int, int] = {}
     # A component retries after an error. Show each error only once per change from outside.
-    problems = _problems_before(trace, start)
+    shown_problems = _problems_before(trace, start)
     for step in trace[start:]:
         cause_beat = beat_of_step.get(step.detail.get("because", -1), -1)
         kind = kind_of(trace, step)
         message = step.detail.get("message", "")
         problem = (step.kind, message)
         if step.kind in EXTERNAL_CHANGE_KINDS:
-            problems.clear()
-        if not kind or problem in problems:
+            shown_problems.clear()
+        if not kind or problem in shown_problems:
             beat_of_step[step.index] = cause_beat
             continue
         # A step can join only a beat that comes after the beat of its cause.
@@ -100,7 +100,7 @@ def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
         groups[beat_index].append(step)
         beat_of_step[step.index] = beat_index
         if message:
-            problems.add(problem)
+            shown_problems.add(problem)
     return tuple(_build_beats(kinds, groups))
 
 

@@ -169,7 +169,7 @@ def _draw_frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -
     times = board.times
     layout = pods.layout
     repeats = _find_repeats(film_beats, first)
-    services = (trace.at(start_us).frame or Frozen()).services
+    baseline = (trace.at(start_us).frame or Frozen()).services
     for number, beat in enumerate(film_beats[first:], start=first):
         pods.follow(beat.last)
         view = View(
@@ -178,7 +178,7 @@ def _draw_frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -
             beat,
             pods,
             is_again=number in repeats,
-            counted=services if times[number] >= start_us > 0 else NONE,
+            counted=baseline if times[number] >= start_us > 0 else NONE,
         )
         next_messages = (
             messages(view, film_beats[number + 1], times[number], times[number + 1])
@@ -202,20 +202,20 @@ def _find_repeats(film_beats: tuple[Beat, ...], first: int) -> frozenset[int]:
     again after the first new Pod has become ready. Those before `first` may be missing.
     """
     repeats = set[int]()
-    scaled = set[str]()
-    is_ready = False
+    seen_kinds = set[str]()
+    has_ready_pod = False
     # Go back to the beginning of the rollout that is under way.
     while first and film_beats[first].kind not in NEW_ROLLOUT:
         first -= 1
     for number, beat in enumerate(film_beats[first:], start=first):
         if beat.kind in NEW_ROLLOUT:
-            scaled = set()
-            is_ready = False
-        is_ready |= beat.kind.startswith("Pod ready")
-        if is_ready and beat.kind.startswith("scale ") and beat.kind in scaled:
+            seen_kinds = set()
+            has_ready_pod = False
+        has_ready_pod |= beat.kind.startswith("Pod ready")
+        if has_ready_pod and beat.kind.startswith("scale ") and beat.kind in seen_kinds:
             repeats.add(number)
-            scaled = set()
-        scaled.add(beat.kind)
+            seen_kinds = set()
+        seen_kinds.add(beat.kind)
     return frozenset(repeats)
 
 

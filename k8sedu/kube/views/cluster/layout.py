@@ -217,8 +217,8 @@ def layout_of(trace: Trace) -> Layout:
     all_nodes = list(dict.fromkeys(name for frame in frames for name in frame.nodes))
     nodes, hidden = _choose_nodes(trace, all_nodes)
     # A node's width depends only on the number of nodes, so a draft can measure it.
-    empty = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
-    columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
+    draft = Layout(nodes, hidden, rows=1, columns=1, colours=Frozen(), owners=1, services=0)
+    columns = max(1, int((draft.node(0).w - 12) // SLOT_WIDTH))
     needed_rows = math.ceil(_count_needed_slots(frames, nodes) / columns)
     owners_per_frame = [
         dict.fromkeys([pod["owner"] for pod in frame.pods.values()] + [*frame.get("custom", ())])

@@ -131,10 +131,14 @@ def _find_step_awaiting_report(trace: Trace, end: int) -> int:
     """
     reports = trace.where("traffic")
     reports = reports[: bisect_left(reports, end, key=attrgetter("index"))]
-    latest = {step.detail.service: step.index for step in reports}
-    answers = trace.where("answered") if latest else ()
+    last_report_index = {step.detail.service: step.index for step in reports}
+    answers = trace.where("answered") if last_report_index else ()
     # An "answered" step uses the next report about its Service; see `add_traffic_counts`.
-    waiting = (step.index for step in answers if step.index > latest.get(step.detail.service, end))
+    waiting = (
+        step.index
+        for step in answers
+        if step.index > last_report_index.get(step.detail.service, end)
+    )
     return next(waiting, end)
 
 

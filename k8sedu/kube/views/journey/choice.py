@@ -119,8 +119,8 @@ def _rank_service(judgment: Judgment) -> tuple[Any, ...]:
     pod = judgment.subject.pod
     is_selected = pod is not None and selects(service.latest, pod.latest)
     # A headless Service has the string "None" as its cluster IP.
-    is_called = service.latest.spec.cluster_ip != "None" and service.latest.namespace != SYSTEM
-    return not service[-1].is_gone, rank_obstacle(judgment.obstacle), is_selected, is_called
+    has_clients = service.latest.spec.cluster_ip != "None" and service.latest.namespace != SYSTEM
+    return not service[-1].is_gone, rank_obstacle(judgment.obstacle), is_selected, has_clients
 
 
 def choose_rejection(

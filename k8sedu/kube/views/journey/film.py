@@ -72,9 +72,9 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     kinds = [*(station.name.partition(" ")[0] for station in passed), "verdict"]
     # The Service's creation gets a record of its own, unless the journey begins with that write.
     has_service = facts.service and facts.service is not facts.root
-    service = None
+    service_write = None
     if facts.subject and facts.subject.service and has_service:
-        service = facts.subject.service[0]
+        service_write = facts.subject.service[0]
 
     events = sorted(_list_script(facts), key=lambda event: event.time_us)
     script = describe_script(events, "reasons")
@@ -82,7 +82,7 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
     create_painter = partial(
         Painter,
         route=route,
-        service=service,
+        service=service_write,
         ending=Ending(cards[-1], *_fold_small_print(verdict)),
         close_ups=close_ups,
         names=facts.long_names | siblings,
@@ -104,7 +104,7 @@ def journey_film(facts: Facts, close_ups: Sequence[str]) -> Document:
                 title=fit_headline(title, facts.long_names),
                 caption=_fit_caption(caption, facts, form),
                 description=(
-                    *describe_moment(route, moment, service, verdict.small_print),
+                    *describe_moment(route, moment, service_write, verdict.small_print),
                     *script,
                 ),
             )

@@ -96,9 +96,10 @@ def _find_refusal(facts: Facts) -> ApiError | None:
     if root.kind == "StatefulSet":
         # Refusals are stored under the owner's UID. The claims of the next Pod have no owner, so
         # they are looked up by their own keys.
-        pod = f"{root.name}-{root.status.replicas or 0}"
+        next_pod = f"{root.name}-{root.status.replicas or 0}"
         keys += [
-            f"{root.namespace}/{claim.name}-{pod}" for claim in root.spec.volume_claim_templates
+            f"{root.namespace}/{claim.name}-{next_pod}"
+            for claim in root.spec.volume_claim_templates
         ]
     return next(filter(None, map(histories.refusals.get, keys)), None)
 

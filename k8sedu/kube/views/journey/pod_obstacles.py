@@ -97,18 +97,23 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
             rests_on=rests_on,
         )
     verdicts = attempt.explanation.verdicts
-    causes = {name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success}
+    cause_by_node = {
+        name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success
+    }
     is_on_its_way = attempt.explanation.node or attempt.explanation.nominated_node
-    if is_on_its_way or not (was_tried and causes):
+    if is_on_its_way or not (was_tried and cause_by_node):
         return describe_unfinished(facts, "scheduler", headline)
-    counts = Counter(causes.values()).most_common()
+    node_counts = Counter(cause_by_node.values()).most_common()
     phrases = (
         say("{why} ({nodes})", "{why}（{n} 个节点）", why=reason, nodes=plural(n, "node"), n=n)
-        for reason, n in counts
+        for reason, n in node_counts
     )
     cause = say("No node fits: {x}.", "没有合适的节点：{x}。", x=join_with_commas(phrases))
     # Take the evidence from one node for each cause, the most common cause first.
-    sample_nodes = [next(name for name in causes if causes[name] == reason) for reason, _ in counts]
+    sample_nodes = [
+        next(name for name in cause_by_node if cause_by_node[name] == reason)
+        for reason, _ in node_counts
+    ]
     # Most control planes have a taint, and it is seldom the line to change.
     sample_nodes.sort(key=lambda name: verdicts[name].plugin == "TaintToleration")
     main_verdict = verdicts[sample_nodes[0]]
@@ -118,7 +123,7 @@ def diagnose_scheduling(facts: Facts) -> Obstacle | None:
     )
     if main_verdict.plugin.startswith("Volume") and (claim := find_unbound_claim(attempt)):
         return _describe_claim(facts, obstacle, claim)
-    if main_verdict.plugin == "NodeAffinity" and len(counts) == 1:
+    if main_verdict.plugin == "NodeAffinity" and len(node_counts) == 1:
         obstacle = facts.ask_for(obstacle, "Node")
     node_objects = filter(None, map(attempt.objects["Node"].get, sample_nodes))
     culprits = [
@@ -169,8 +174,8 @@ def diagnose_kubelet(facts: Facts) -> Obstacle | None:
     if pod is None or pod.status.phase == "Succeeded":
         return None
     # A Job's result counts more than the state of one of its Pods.
-    job = facts.lineage[-2].latest if len(facts.lineage) > 1 else pod
-    conditions = job.status.conditions if job.kind == "Job" else ()
+    owner = facts.lineage[-2].latest if len(facts.lineage) > 1 else pod
+    conditions = owner.status.conditions if owner.kind == "Job" else ()
     job_conditions = {
         condition.type: condition for condition in conditions if condition.status == "True"
     }

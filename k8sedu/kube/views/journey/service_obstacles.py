@@ -120,13 +120,14 @@ def _diagnose_ports(facts: Facts) -> Obstacle | None:
     imitated_ports = facts.witness.list_ports(pod) if is_ready(pod) else ()
     listening = facts.state.ports.get(pod.metadata.uid) or imitated_ports
     targets = [find_port(pod, port) for port in spec.ports]
-    is_reached = any(target in imitated_ports for target in targets)
+    targets_imitated_port = any(target in imitated_ports for target in targets)
     for port_index, target in enumerate(targets):
         # A headless Service forwards nothing, and our imitations open only a server's main port.
         # So if one target reaches that port, accept the others, unless the Pod's declared ports
         # rule them out. `is_listening` returns None if a container declares none.
         if target and (
-            spec.cluster_ip == "None" or (is_reached and is_listening(pod, target) is not False)
+            spec.cluster_ip == "None"
+            or (targets_imitated_port and is_listening(pod, target) is not False)
         ):
             continue
         if cause := diagnose_port(pod, spec.ports[port_index], listening):

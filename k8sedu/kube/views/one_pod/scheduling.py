@@ -56,12 +56,14 @@ def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> 
     if not attempt.repeats:
         return [_explain_untried_pod(cycle[0], pod.latest)._replace(time_us=pod[-1].time_us)]
     verdicts = attempt.explanation.verdicts
-    causes = {name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success}
-    *moments, last = (_add_cluster_context(moment, attempt, causes) for moment in cycle)
+    cause_by_node = {
+        name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success
+    }
+    *moments, last = (_add_cluster_context(moment, attempt, cause_by_node) for moment in cycle)
     if last.kind == "nominate":
         return [*moments, last]
     if last.kind != "bind":
-        return [*moments, _add_causes(last, attempt, causes) if causes else last]
+        return [*moments, _add_causes(last, attempt, cause_by_node) if cause_by_node else last]
     bindings = [
         version for version in pod if version.verb == "bind" and version.time_us >= attempt.time_us
     ]
@@ -81,7 +83,7 @@ def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> 
 
 
 def _add_cluster_context(
-    moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]
+    moment: Moment, attempt: ObservedAttempt, cause_by_node: dict[str, Words]
 ) -> Moment:
     """Give a moment its time, the rest of the queue, and the manifest's words for rejections."""
     rows = []
@@ -90,7 +92,7 @@ def _add_cluster_context(
         # A "cross" rejects the node. A shortage (`asks`) and a skew already have their numbers.
         is_uneven = UNEVEN in attempt.explanation.verdicts[row.name].reasons
         if verdict and verdict.sign == "cross" and not verdict.asks and not is_uneven:
-            verdict = verdict._replace(reasons=(causes[row.name],))
+            verdict = verdict._replace(reasons=(cause_by_node[row.name],))
         rows.append(row._replace(verdict=verdict))
     tasks_by_title = {part.title: part.tasks for part in moment.board.queue}
     tasks = {name: list(tasks_by_title.get(title, ())) for name, (title, _) in QUEUES.items()}
@@ -102,9 +104,11 @@ def _add_cluster_context(
     return moment._replace(time_us=attempt.time_us, board=board)
 
 
-def _add_causes(moment: Moment, attempt: ObservedAttempt, causes: dict[str, Words]) -> Moment:
+def _add_causes(
+    moment: Moment, attempt: ObservedAttempt, cause_by_node: dict[str, Words]
+) -> Moment:
     """Put the reasons why the Pod is Pending into the title and the caption of a step."""
-    counts = Counter(causes.values()).most_common()
+    counts = Counter(cause_by_node.values()).most_common()
     cause, _ = counts[0]
     caption = say(
         "In {attempts}, no node has passed the filter, and preemption has not helped.",
