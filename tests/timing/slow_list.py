@@ -15,8 +15,8 @@ HEADER = """\
 # The files and functions that `make test` leaves to `make slow`; `.ci/run` runs both.
 # `make test slow slow-list` generates this list from measured times.
 """
-BUDGET_S = 260
-"""Of four minutes on two cores, mypy and the collection of the tests leave this much CPU time."""
+BUDGET_S = 320
+"""Of four minutes on two cores, the collection of the tests leaves this much CPU time."""
 WAITING_SHARE = 0.25
 """A sleeping test blocks its worker. It counts only in part, as a busy machine makes all wait."""
 CENTER = {
@@ -34,15 +34,15 @@ CENTER = {
     ),
     "etcd's two trees": ("tests/etcd/store/", "tests/etcd/views/trees/"),
     "lease expiry": ("tests/etcd/store/test_lease.py", "tests/etcd/views/lease/"),
-    "scheduling": ("tests/borg/", "tests/kube/scheduler/"),
+    "scheduling": ("tests/borg/", "tests/kube/scheduler/", "tests/workload/views/"),
     "Service routing": ("tests/kube/proxy/",),
     "notebooks": ("tests/course/steps/", "tests/documentation/test_notebooks.py"),
-    "animations": ("tests/stage/", "tests/trace/"),
+    "animations": ("tests/pictures/", "tests/stage/", "tests/trace/"),
     "slides": ("tests/slides/",),
     "homework": ("tests/homework/assignment/", "tests/homework/marking/", "tests/homework/record/"),
 }
 """The tests of the six subjects and the four uses."""
-CENTER_WEIGHT = 3
+CENTER_WEIGHT = 5
 """These may cost this many times as much as other tests."""
 
 
