@@ -158,7 +158,7 @@ def _evaluate_rule(rule: Rule, value: Any, old: Any, schema: Schema, path: str) 
     variables = {"self": to_cel_value(value, schema)}
     try:
         if compiled(expression).reads("oldSelf"):
-            # `Maybe` is CEL's optional value: a list with one item or none.
+            # `Maybe` is CEL's optional value: a tuple with one item or none.
             stored = Maybe([] if old is None else [to_cel_value(old, schema)])
             if not stored and not rule.get("optionalOldSelf"):
                 return None

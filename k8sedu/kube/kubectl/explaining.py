@@ -3,8 +3,8 @@
 You can look up the name of a field without a browser: `explain pod.spec.containers`.
 
 The schema gives each field's type in `holds`, in a short notation: "" is a string, "#" an integer,
-"?" a boolean, "*" any value, "[Container]" a list, and "{Quantity}" a map. `strip("[]{}")` leaves
-the type of the items.
+"?" a boolean, "*" any value, "[Container]" a list, and "{}" a map of strings. `strip("[]{}")`
+leaves the type of the items.
 
 Source: kubernetes, staging/src/k8s.io/kubectl/pkg/explain/v2/templates/plaintext.tmpl.
 Left out: the text of the real documentation; see `rest.explained`.

@@ -420,7 +420,7 @@ def _replace_write(now: Moment, before: Write, after: Write) -> Moment:
 
 
 def _read_end_of_wait(now: Moment, step: Step) -> Iterator[Moment]:
-    """Fail a client's write if it is still waiting. One that was applied is not."""
+    """Fail a client's write if it is still waiting. An applied write no longer waits."""
     write = _find_write_by_client(now, step.actor)
     yield from _fail_writes(now, [write] if write else [])
 

@@ -122,8 +122,8 @@ class Backend:
         self.areas = areas
         newest = moment.frame["revision"]
         self.columns = [column for column in columns if column.slot.first.main <= newest]
-        """The columns that are reserved for records which the request has yet to write."""
         self.pending = [column for column in columns if column.slot.first.main > newest]
+        """The columns that are reserved for records which the request has yet to write."""
         self.sheet = Sheet(areas, areas.backend)
         self.shapes = self.sheet.shapes
         self.leaves: dict[str, Box] = {}

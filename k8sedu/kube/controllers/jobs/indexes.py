@@ -4,8 +4,7 @@ them have succeeded.
 With `backoffLimitPerIndex` each index has its own retries, so one that never succeeds cannot use up
 those of the others. The number of failures is stored in annotations on the Pods, so it survives a
 crash of the controller. The last failed Pod keeps its finalizer until a replacement with the new
-number exists.
-Here that Pod is called `replaced`.
+number exists. Here that Pod is called `replaced`.
 
 With `successPolicy` a Job can succeed when only some of its indexes have succeeded; its remaining
 Pods are then terminated.
