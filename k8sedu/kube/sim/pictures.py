@@ -324,8 +324,8 @@ class Pictures:
         self.scaled: dict[str, str] = {}
         """Autoscaler → the object that it scales."""
         self._frozen_groups: dict[str, Frozen] = {}
-        # `Shared` reuses the previous result of its function while the arguments are unchanged.
         """Immutable copies of `groups`, which frames share. A change drops its group's copy."""
+        # `Shared` reuses the previous result of its function while the arguments are unchanged.
         self._nodes = Shared(_add_machine_state)
         self._services = Shared(_add_traffic)
         self._all_nodes = Shared(self._build_nodes)

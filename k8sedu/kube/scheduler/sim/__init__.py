@@ -184,7 +184,7 @@ def simulate(
     """
     seed = cast("int", seed)
     nodes = cast("int | None", nodes)
-    # This must be the first statement, while `locals()` holds only the arguments.
+    # Keep this above any new variable, so that `locals()` holds only the arguments.
     settings = {name: value for name, value in locals().items() if name in SETTINGS}
     cell, lines = split_arguments(workload, script)
     plan = read_script(lines)
