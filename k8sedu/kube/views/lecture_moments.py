@@ -290,7 +290,7 @@ def _describe_fault(_: Trace, moment: Moment, __: Names) -> CaptionWithSubjects 
     faults = [step for step in moment.steps if step.kind == "fault"]
     is_node = any(step.actor in moment.after.nodes for step in faults)
     if is_whole_plane(moment):
-        _, lost_count = count_request_outcomes(moment.after)
+        _answered_count, lost_count = count_request_outcomes(moment.after)
         if faults[0].detail.text.startswith("stop"):
             return Words(
                 "**The control plane stops,** with all controllers.",

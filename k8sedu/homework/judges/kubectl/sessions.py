@@ -57,8 +57,9 @@ def kubectl(served: ServedCluster, command: str) -> None:
         start = served.steps
         result = served.do(command)
         # The output of a command that changes something is a step of the run.
+        recent_run = served.recent()  # this catches up with the clock, so count afterward
         new_count = served.steps - start
-        steps = served.recent().steps[-new_count:] if new_count > 0 else ()
+        steps = recent_run.steps[-new_count:] if new_count > 0 else ()
     results = [step.detail for step in steps if (step.kind, step.actor) == ("answer", "kubectl")]
     for output in results if result is None else [result]:
         print("\n".join([*output.lines, output.problem]).rstrip())  # noqa: T201  # as in `hand_in`

@@ -297,7 +297,7 @@ def _copy_tree(inside: Inside, route: tuple[str, str], letters: str) -> None:
 def _preserve_attributes(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
     """Give a copy the mode and the owner of its original, as far as the user may."""
     entry = entry_of(inside, target)
-    if is_new or not inside.is_served or entry is None or _acts_as_owner(inside, entry):
+    if is_new or inside.tell is None or entry is None or _acts_as_owner(inside, entry):
         owner = (original.user, original.group) if is_allowed(inside.site, "CHOWN") else None
         _set_attributes(inside, target, original.mode, owner)
     else:
