@@ -280,8 +280,8 @@ def _parse_enum(names: tuple[str, ...], item: Any) -> str:
     """Parse the value of an enumeration, given by name or by number."""
     if isinstance(item, str) and item in names:
         return item
-    # Only the first digits are compared, because `int` fails for thousands of them.
-    if not str(item).isdecimal() or int(str(item)[:9]) >= len(names):
+    # The length is limited, because `int` fails for thousands of digits.
+    if not re.fullmatch(r"\d{1,20}", str(item)) or int(item) >= len(names):
         raise BadRequestError(f"got {str(item)[:40]!r}, expected one of {', '.join(names)}")
     return names[int(item)]
 

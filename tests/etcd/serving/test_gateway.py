@@ -296,6 +296,13 @@ def test_wrong_types_are_refused(data: Any) -> None:
         read_request("/v3/kv/put", data)
 
 
+@pytest.mark.parametrize("zeros", [0, 9, 5000])
+def test_an_unknown_enum_number_is_refused(zeros: int) -> None:
+    """Leading zeros do not hide that a number is out of range."""
+    with pytest.raises(BadRequestError, match="expected one of NONE, ASCEND, DESCEND"):
+        read_request("/v3/kv/range", {"key": "YQ==", "sort_order": "0" * zeros + "9"})
+
+
 def lines_of(
     url: str, path: str, raw: bytes, *, headers: dict[str, str] | None = None
 ) -> tuple[int, list[Any]]:
