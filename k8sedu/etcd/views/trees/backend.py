@@ -1,5 +1,8 @@
-"""The lower tree, the backend: branch pages, leaf pages with their records, and the answer. This is
-the third step of the thread, the orange line that traces a request.
+"""The lower tree, the backend: branch pages, leaf pages with their records, and the answer.
+
+The thread is the orange line that traces a request in three steps. It finds the key in the index,
+and then a revision, `moment.anchor`, in the strip: the row of the key's revisions between the two
+trees. The third step, `RECORD`, is drawn here. It leads to that revision's record, the target.
 
 A hole is a gap in the revisions, not an empty place on the disk. Leaves have no links between
 them, as in bbolt.
@@ -127,9 +130,10 @@ class Backend:
         self.sheet = Sheet(areas, areas.backend)
         self.shapes = self.sheet.shapes
         self.leaves: dict[str, Box] = {}
-        self.branches: list[Branch] = []
+        self.path_branches: list[Branch] = []
+        """The branch pages on the path from the root to the target, from the top down."""
         self.drawn_branches: list[Branch] = []
-        """The `branches`, which are on the path, and their siblings."""
+        """The `path_branches` and their siblings."""
         # On a phone, the branch pages are below the title, not beside it.
         self._left = MARGIN if areas.form.name == "phone" else areas.gutter
 
@@ -229,23 +233,22 @@ class Backend:
             # Keep the top levels and the leaf's parent.
             depths = [*depths[: max_levels - 1], depths[-1]]
         rows = self.areas.branch_rows[len(depths) - 1]
-        x = target.middle
-        # Pages are placed from the bottom up, so that the links on the path line up.
+        next_page = dict(pairwise(path))
+        link_x = target.middle
+        # Pages are placed from the bottom up, so that each link is above the previous one.
         for depth, row in reversed(list(zip(depths, rows, strict=True))):
-            branch = self._place_branch(path[depth], path[depth + 1], x, row)
-            self.branches.insert(0, branch)
-            x = branch.port(path[depth + 1]) or x
-        branches = list(self.branches)
+            page = path[depth]
+            branch = self._place_branch(page, next_page[page], link_x, row)
+            self.path_branches.insert(0, branch)
+            link_x = branch.port(next_page[page]) or link_x
+        self.drawn_branches = list(self.path_branches)
         if len(depths) == len(path) - 1:  # no level is skipped
-            branches += self._place_siblings()
-        self.drawn_branches = branches
-        for branch in branches:
-            lit_child = (
-                path[path.index(branch.name) + 1] if is_walked and branch.name in path else ""
-            )
+            self.drawn_branches += self._place_siblings()
+        for branch in self.drawn_branches:
+            lit_child = next_page.get(branch.name, "") if is_walked else ""
             self.shapes.append(_draw_branch_page(branch, lit_child))
             self.sheet.notes.keep_clear(branch.box)
-        self._draw_links(branches, path if is_walked else [])
+        self._draw_links(path if is_walked else [])
 
     def _place_branch(self, name: str, child: str, x: float, row: tuple[float, float]) -> Branch:
         """Place a branch page so that its link to a child is at x, if there is room."""
@@ -265,10 +268,9 @@ class Backend:
         links = tuple((page["children"][index], first_revisions[index]) for index in visible)
         folded_counts = visible.start, count - visible.stop
         width = cell_width * len(visible) + sum(map(_count_width, folded_counts))
-        # Go from the middle of the child's cell to the left edge of the page.
-        x -= _count_width(visible.start) + cell_width * (center - visible.start + 0.5)
+        link_offset = _count_width(visible.start) + cell_width * (center - visible.start + 0.5)
         top, height = row
-        box = Box(max(min(x, right - width), left), top, width, height)
+        box = Box(max(min(x - link_offset, right - width), left), top, width, height)
         return Branch(name, links, folded_counts, cell_width, box)
 
     def _name_revision(self, text: str) -> str:
@@ -276,7 +278,7 @@ class Backend:
 
     def _place_siblings(self) -> Iterator[Branch]:
         """Yield the parents of the other leaves, as far as they fit beside the one on the path."""
-        on_path = self.branches[-1]
+        on_path = self.path_branches[-1]
         placed = [on_path]
         for leaf, box in self.leaves.items():
             parent = self.records.parents[leaf]
@@ -297,9 +299,9 @@ class Backend:
                     placed.append(branch._replace(box=branch.box._replace(x=x)))
                     yield placed[-1]
 
-    def _draw_links(self, branches: Sequence[Branch], walked_pages: Sequence[str]) -> None:
-        parents = {branch.name: branch for branch in branches}
-        children = {**self.leaves, **{branch.name: branch.box for branch in branches}}
+    def _draw_links(self, walked_pages: Sequence[str]) -> None:
+        parents = {branch.name: branch for branch in self.drawn_branches}
+        children = {**self.leaves, **{branch.name: branch.box for branch in self.drawn_branches}}
         for name, box in children.items():
             # The root has no link, and `_draw_thread` draws those on the walked path.
             if name not in self.records.parents or (name in walked_pages and name in self.leaves):
@@ -308,8 +310,8 @@ class Backend:
             x = parent.port(name) if parent else None
             if parent is None or x is None:
                 # The parent, or its link to this page, is folded.
-                path = f"M0,0v-{STUB}"
-                stub = Path(f"page-link/{name}", path, x=box.middle, y=box.y, stroke="grey")
+                line = f"M0,0v-{STUB}"
+                stub = Path(f"page-link/{name}", line, x=box.middle, y=box.y, stroke="grey")
                 self.shapes.append(stub)
                 self.sheet.keep_clear_of([(box.middle, box.y - STUB), (box.middle, box.y)])
             elif name not in walked_pages:
@@ -319,39 +321,38 @@ class Backend:
     def _draw_thread(self, start: Point, target: Column) -> None:
         """Lead the thread through the branch pages to the record, around the backend's title."""
         areas = self.areas
-        sheet = self.sheet
         path = self.records.path(target.slot.page)
         next_page = dict(pairwise(path))
-        ports = [branch.port(next_page[branch.name]) or 0 for branch in self.branches]
-        x = ports[0] if ports else max(target.middle, areas.gutter + GUTTER_GAP)
-        turn_y = areas.backend.y - TURN_ABOVE_BACKEND
-        top = areas.leaves.y
+        ports = [branch.port(next_page[branch.name]) or 0 for branch in self.path_branches]
+        entry_x = ports[0] if ports else max(target.middle, areas.gutter + GUTTER_GAP)
+        exit_x = ports[-1] if ports else entry_x
+        upper_turn_y = areas.backend.y - TURN_ABOVE_BACKEND
+        lower_turn_y = areas.leaves.y - TURN_ABOVE_LEAVES[areas.form.name]
         start_x, _ = start
-        points = [start, (start_x, turn_y), (x, turn_y)]
-        if self.branches:
-            sheet.thread("thread/revision", [*points, (x, self.branches[0].box.y - 1)])
-            upper = self.branches[0]
-            lower = self.branches[-1]
-            if upper is not lower:
-                ends = (x, upper.box.y + upper.box.h), (ports[-1], lower.box.y)
-                # A path with more than these two pages and the leaf has skipped levels.
-                sheet.link("thread/branch", *ends, "orange", dashed=len(path) > 3)
-            x = ports[-1]
-            points = [(x, lower.box.y + lower.box.h + 2)]
-        turn_y = top - TURN_ABOVE_LEAVES[areas.form.name]
-        points += [(x, turn_y), (target.middle, turn_y), (target.middle, top + SLOT_INSET)]
-        sheet.thread("thread/record", points)
-        if self.branches:
-            # The thread covers this link, which must remain when the path is hidden.
-            link_points = [*points[:-1], (target.middle, top)]
-            name = f"page-link/{target.slot.page}"
-            self.shapes.append(
-                thread(name, link_points, role="grey", width=1.3, is_arrow=False, layer=LINKS)
-            )
+        from_strip = [start, (start_x, upper_turn_y), (entry_x, upper_turn_y)]
+        above_leaves = [(exit_x, lower_turn_y), (target.middle, lower_turn_y)]
+        record_top = (target.middle, areas.leaves.y + SLOT_INSET)
+        if not self.path_branches:
+            self.sheet.thread("thread/record", [*from_strip, *above_leaves, record_top])
+            return
+        upper = self.path_branches[0].box
+        lower = self.path_branches[-1].box
+        self.sheet.thread("thread/revision", [*from_strip, (entry_x, upper.y - 1)])
+        if len(self.path_branches) > 1:
+            ends = (entry_x, upper.y + upper.h), (exit_x, lower.y)
+            # A path with more than these two pages and the leaf has skipped levels.
+            self.sheet.link("thread/branch", *ends, "orange", dashed=len(path) > 3)
+        from_branch = [(exit_x, lower.y + lower.h + 2), *above_leaves]
+        self.sheet.thread("thread/record", [*from_branch, record_top])
+        # The thread covers this link, which must remain when the path is hidden.
+        link = [*from_branch, (target.middle, areas.leaves.y)]
+        name = f"page-link/{target.slot.page}"
+        self.shapes.append(thread(name, link, role="grey", width=1.3, is_arrow=False, layer=LINKS))
 
     # -- notes -------------------------------------------------------------------------------------
 
     def _draw_notes(self, target: Column | None, visible_count: int) -> None:
+        """Write the labels. A `Spot` is a possible place, and a label takes its first free one."""
         areas = self.areas
         sheet = self.sheet
         top = areas.backend.y
@@ -364,23 +365,22 @@ class Backend:
             size=15,
             weight=600,
         )
-        branch = self.branches[0].box if self.branches else None
+        branch = self.path_branches[0].box if self.path_branches else None
         if target is not None:
             # Without a branch page, the sign goes beside the thread, where that page would be.
             box = branch or Box(max(target.middle, areas.gutter + GUTTER_GAP), top + 8, 0, 28)
-            spots = [
+            sign_spots = [
                 Spot(box.x + box.w + SIGN_GAP, box.level),
                 Spot(box.x - SIGN_GAP, box.level, "end"),
+                top_right,
+                Spot(areas.gutter + SIGN_INDENT, top + TITLE_Y),
             ]
-            spots += [top_right, Spot(areas.gutter + SIGN_INDENT, top + TITLE_Y)]
-            sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
+            sheet.sign("step/3", step_names(self.moment)[RECORD], sign_spots, number=RECORD)
         count = len(self.records.revisions)
         subtitles = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
         count_note = Words(
             f"{visible_count} of {count} records", f"{count} 条记录中的 {visible_count} 条"
         )
-        above_leaves_y = areas.leaves.y - NAME_GAP
-        spots = [Spot(TEXT_INSET, above_leaves_y), Spot(right, above_leaves_y, "end"), top_right]
         if areas.form.name == "page":
             subtitles.append(Words("revision → key, value", "修订版本 → 键、值"))
             for number, text in enumerate(subtitles):
@@ -390,7 +390,9 @@ class Backend:
             line = [Spot(TEXT_INSET, top + COMPACT_ABOUT_Y), Spot(areas.gutter + 4, top + TITLE_Y)]
             sheet.write("backend/about/0", subtitles, line, fill="muted")
         if visible_count < count:
-            sheet.write("backend/folded", [count_note], spots, fill="muted")
+            count_y = areas.leaves.y - NAME_GAP
+            count_spots = [Spot(TEXT_INSET, count_y), Spot(right, count_y, "end"), top_right]
+            sheet.write("backend/folded", [count_note], count_spots, fill="muted")
         if areas.form.name == "page":
             self._draw_page_names()
 
@@ -399,8 +401,8 @@ class Backend:
         spots = [Spot(box.x + box.w, box.y - NAME_GAP, "end") for box in last_leaf]
         leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
         self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
-        if self.branches:
-            box = self.branches[0].box
+        if self.path_branches:
+            box = self.path_branches[0].box
             beside = [
                 Spot(box.x - NAME_GAP, box.level, "end"),
                 Spot(box.x + box.w + NAME_GAP, box.level),
@@ -414,10 +416,10 @@ def draw_footer(moment: Moment, records: Records, areas: Areas, note: Words | No
     """Write the answer at the end of a request, and the note or else the state of the store."""
     sheet = Sheet(areas, areas.backend)
     y = areas.leaves.y + areas.leaves.h + FOOTER_BELOW_LEAVES[areas.form.name]
-    spots = [Spot(areas.backend.w - TEXT_INSET, y, "end")]
+    answer_spots = [Spot(areas.backend.w - TEXT_INSET, y, "end")]
     wordings = [note] if note else state_texts(moment, records)
     if moment.kind == "refused":
-        sheet.sign("answer", answer_texts(moment), spots, icon="cross")
+        sheet.sign("answer", answer_texts(moment), answer_spots, icon="cross")
     elif moment.kind == "answer":
         texts = answer_texts(moment)
         if moment.is_read and areas.form.name != "phone":
@@ -427,9 +429,9 @@ def draw_footer(moment: Moment, records: Records, areas: Areas, note: Words | No
             texts = fitting or texts
         if moment.verb in SIZE_VERBS and moment.size.after_kib:
             texts.insert(0, moment.size.label)
-        sheet.write("answer", texts, spots, size=areas.size, weight=600, fill="text:orange")
-    spots = [Spot(TEXT_INSET, y), Spot(TEXT_INSET, y + FOOTER_PITCH)]
-    sheet.write("backend/state", wordings, spots, fill="muted")
+        sheet.write("answer", texts, answer_spots, size=areas.size, weight=600, fill="text:orange")
+    state_spots = [Spot(TEXT_INSET, y), Spot(TEXT_INSET, y + FOOTER_PITCH)]
+    sheet.write("backend/state", wordings, state_spots, fill="muted")
     return sheet.shapes
 
 
