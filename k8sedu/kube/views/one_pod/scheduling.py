@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
-from k8sedu.kube.apiserver.object_history import History
+from k8sedu.kube.apiserver.object_history import History, Version
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
 from k8sedu.kube.scheduler.reasons import UNEVEN
 from k8sedu.kube.scheduler.views.cycle import cycle_moments
@@ -28,6 +28,7 @@ from k8sedu.workload.views.decision.film import MAX_CAPTION_LENGTH
 
 NARROWEST_NAME = 130
 """The smallest width, in px, to which a headline shortens the Pod's name."""
+NOT_STORED = Words("But this binding has not reached etcd.", "但这次绑定没有写入 etcd。")
 LOST = Words(
     "The Pod is bound, but the node’s kubelet is down or cut off, so nothing starts the Pod.",
     "Pod 已经绑定，但节点的 kubelet 已停止或失联，所以 Pod 无法启动。",
@@ -35,43 +36,58 @@ LOST = Words(
 
 
 def scheduling_film(
-    attempts: Sequence[ObservedAttempt], pod: History, *, is_node_lost: bool = False
+    attempts: Sequence[ObservedAttempt], history: History, *, is_node_lost: bool = False
 ) -> Document:
-    """Return the animation of a Pod's attempts. `is_node_lost` says that the kubelet of its node
-    is down or cut off.
+    """Return the animation of a Pod's attempts. `history` has every stored version of the Pod.
+    `is_node_lost` says that the kubelet of its node is down or cut off.
     """
-    moments = [_build_moments(attempt, pod, is_last=False)[-1] for attempt in attempts[:-1]]
-    moments += _build_moments(attempts[-1], pod, is_last=True)
-    if is_node_lost and not pod.latest.status.start_time:
-        cause = say("{x} does not respond", "{x} 没有响应", x=pod.latest.spec.node_name)
+    moments = [_build_moments(attempt, history, is_last=False)[-1] for attempt in attempts[:-1]]
+    moments += _build_moments(attempts[-1], history, is_last=True)
+    pod = history.latest
+    if is_node_lost and not pod.status.start_time:
+        cause = say("{x} does not respond", "{x} 没有响应", x=pod.spec.node_name)
         moments.append(
-            moments[-1]._replace(title=_write_pending_title(pod.latest.name, cause), caption=LOST)
+            moments[-1]._replace(title=_write_pending_title(pod.name, cause), caption=LOST)
         )
-    return draw_film(moments, title=say("Scheduling {pod}", "调度 {pod}", pod=pod.title))
+    return draw_film(moments, title=say("Scheduling {pod}", "调度 {pod}", pod=history.title))
 
 
-def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> list[Moment]:
+def _build_moments(attempt: ObservedAttempt, history: History, *, is_last: bool) -> list[Moment]:
     """Return the steps of one attempt, which ends in a nomination, a failure or a binding."""
     cycle = cycle_moments(CycleBoards(attempt.explanation, attempt.preemption))
     if not attempt.repeats:
-        return [_explain_untried_pod(cycle[0], pod.latest)._replace(time_us=pod[-1].time_us)]
-    verdicts = attempt.explanation.verdicts
+        untried = _explain_untried_pod(cycle[0], history.latest)
+        return [untried._replace(time_us=history[-1].time_us)]
     cause_by_node = {
-        name: find_cause(attempt, name) for name in verdicts if not verdicts[name].is_success
+        name: find_cause(attempt, name)
+        for name, filter_status in attempt.explanation.verdicts.items()
+        if not filter_status.is_success
     }
-    *moments, last = (_add_cluster_context(moment, attempt, cause_by_node) for moment in cycle)
-    if last.kind == "nominate":
-        return [*moments, last]
-    if last.kind != "bind":
-        return [*moments, _add_causes(last, attempt, cause_by_node) if cause_by_node else last]
-    bindings = [
-        version for version in pod if version.verb == "bind" and version.time_us >= attempt.time_us
-    ]
-    if not is_last or not bindings:
-        # The binding has failed or is still under way, so stop at the step before it.
-        caption = Words("But this binding has not reached etcd.", "但这次绑定没有写入 etcd。")
-        return [*moments[:-1], moments[-1]._replace(caption=caption)]
-    binding = bindings[0]
+    moments = [_add_cluster_context(moment, attempt, cause_by_node) for moment in cycle]
+    outcome = moments[-1]
+    if outcome.kind == "bind":
+        binding = _find_binding(history, attempt.time_us) if is_last else None
+        if binding is None:
+            # The binding has failed or is still under way, so stop at the step before it.
+            moments.pop()
+            moments[-1] = moments[-1]._replace(caption=NOT_STORED)
+        else:
+            moments[-1] = _add_binding(outcome, binding)
+    elif outcome.kind != "nominate" and cause_by_node:
+        moments[-1] = _add_causes(outcome, attempt, cause_by_node)
+    return moments
+
+
+def _find_binding(history: History, since_us: int) -> Version | None:
+    """Return the first version of the Pod that a binding wrote at or after a time."""
+    for version in history:
+        if version.verb == "bind" and version.time_us >= since_us:
+            return version
+    return None
+
+
+def _add_binding(moment: Moment, binding: Version) -> Moment:
+    """Give a step the time and the revision at which etcd stored the binding."""
     title = say(
         "{pod} is bound to {node} at revision {n}",
         "{pod} 绑定到 {node}，修订版本为 {n}",
@@ -79,7 +95,7 @@ def _build_moments(attempt: ObservedAttempt, pod: History, *, is_last: bool) -> 
         node=binding.object.spec.node_name,
         n=binding.revision,
     )
-    return [*moments, last._replace(time_us=binding.time_us, title=title)]
+    return moment._replace(time_us=binding.time_us, title=title)
 
 
 def _add_cluster_context(
@@ -88,20 +104,33 @@ def _add_cluster_context(
     """Give a moment its time, the rest of the queue, and the manifest's words for rejections."""
     rows = []
     for row in moment.board.rows:
-        verdict = row.verdict
+        filter_status = attempt.explanation.verdicts[row.name]  # what the scheduler decided
+        mark = row.verdict  # what the node's row shows at this step
         # A "cross" rejects the node. A shortage (`asks`) and a skew already have their numbers.
-        is_uneven = UNEVEN in attempt.explanation.verdicts[row.name].reasons
-        if verdict and verdict.sign == "cross" and not verdict.asks and not is_uneven:
-            verdict = verdict._replace(reasons=(cause_by_node[row.name],))
-        rows.append(row._replace(verdict=verdict))
-    tasks_by_title = {part.title: part.tasks for part in moment.board.queue}
-    tasks = {name: list(tasks_by_title.get(title, ())) for name, (title, _) in QUEUES.items()}
-    for name, key, priority in attempt.waiting:
-        tag = "" if priority == attempt.explanation.pod.priority else str(priority)
-        tasks[name].append(Task(key.removeprefix("default/"), role="grey", tag=tag))
-    queue = tuple(section(name, tasks[name]) for name in tasks if tasks[name])
+        if mark and mark.sign == "cross" and not mark.asks and UNEVEN not in filter_status.reasons:
+            mark = mark._replace(reasons=(cause_by_node[row.name],))
+        rows.append(row._replace(verdict=mark))
+    queue = _add_waiting_pods(moment.board.queue, attempt)
     board = moment.board._replace(rows=tuple(rows), queue=queue)
     return moment._replace(time_us=attempt.time_us, board=board)
+
+
+def _add_waiting_pods(queue: Sequence[Section], attempt: ObservedAttempt) -> tuple[Section, ...]:
+    """Add the cluster's other waiting Pods to the queue of a cycle, which knows only its own Pod.
+
+    The result has a section for each of the scheduler's queues that is not empty.
+    """
+    tasks_by_title = {shown.title: shown.tasks for shown in queue}
+    sections = []
+    for queue_name, (title, _) in QUEUES.items():
+        tasks = list(tasks_by_title.get(title, ()))
+        for waits_in, key, priority in attempt.waiting:
+            if waits_in == queue_name:
+                tag = "" if priority == attempt.explanation.pod.priority else str(priority)
+                tasks.append(Task(key.removeprefix("default/"), role="grey", tag=tag))
+        if tasks:
+            sections.append(section(queue_name, tasks))
+    return tuple(sections)
 
 
 def _add_causes(
