@@ -6,6 +6,8 @@ writes, and at least one only reads. The store runs the very text that the stude
 
 `draw` draws a variant at random. With `is_legacy` (generator 1), it repeats the variants of release
 0.4.0, which have only four transactions. Each wrong choice comes with a reply to its misconception.
+
+A released seed must keep its variant, so the order of the random draws must not change.
 """
 
 from __future__ import annotations
@@ -47,7 +49,10 @@ class Sale(NamedTuple):
         start: the revision before the first transaction.
         sold: the number of tickets that the first and the second seller sell.
         states: what the `then` and the `else` branch of `update` write to `/status`.
+        first: the seller who wins.
+        second: the seller who compares the same revision as `first`, but comes too late.
         outdated: the sellers who compare an older revision. Generator 1 has none.
+        outdated_sold: the number of tickets that each of those sellers tries to sell.
     """
 
     start: int
@@ -60,16 +65,29 @@ class Sale(NamedTuple):
     lock: Transaction
     update: Transaction
     outdated: tuple[Transaction, ...] = ()
+    outdated_sold: tuple[int, ...] = ()
+
+    @property
+    def is_legacy(self) -> bool:
+        """Whether generator 1 made this sale."""
+        return not self.outdated
 
     @property
     def total(self) -> Words:
         """The number of transactions, as a word."""
-        return Words("seven", "七") if self.outdated else Words("four", "四")
+        return Words("four", "四") if self.is_legacy else Words("seven", "七")
 
     @property
     def transactions(self) -> list[Transaction]:
         """The transactions in the order in which etcd applies them."""
         return sorted((self.first, self.second, self.lock, self.update, *self.outdated))
+
+
+class _Seller(NamedTuple):
+    """A seller's transaction, and the number of tickets that it tries to sell."""
+
+    txn: Transaction
+    sold: int
 
 
 def draw(random: Random, *, is_legacy: bool = False) -> Variant:
@@ -120,8 +138,10 @@ def _read_key(store: Store, key: str) -> KeyValue:
 def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     tickets = _read_key(store, "/tickets")
     status = _read_key(store, "/status")
-    # The positions of four transactions in the order T1, T2, and so on.
-    seller_a, seller_b, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
+    positions = range(1, 5 if is_legacy else 8)  # T1 has position 1
+    # The first two draws are unused, but released seeds depend on them.
+    _, _, lock_position, update_position = random.sample(positions, 4)
+    seller_positions = sorted(set(positions) - {lock_position, update_position})
     first_sold, second_sold = random.sample(range(1, 10), 2)
     old_state = status.value.decode()
     then, otherwise = random.sample([state for state in STATES if state != old_state], 2)
@@ -133,53 +153,81 @@ def _generate_sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     )
     conditions = [f"value /status = {old_state}", f"mod /status = {expected_revision}"]
     random.shuffle(conditions)
-    branches = (f"put /status {then}", f"put /status {otherwise}")
-    first_seller = _make_seller_txn(min(seller_a, seller_b), tickets, first_sold)
-    second_seller = _make_seller_txn(max(seller_a, seller_b), tickets, second_sold)
-    take_lock = f"put /lock c{lock} and put /job c{lock}"
-    lock_txn = Transaction(f"T{lock}", "mod /lock = 0", take_lock, "get /lock")
-    update_txn = Transaction(f"T{update}", " and ".join(conditions), *branches)
-    sale = Sale(
+    update = Transaction(
+        f"T{update_position}",
+        " and ".join(conditions),
+        f"put /status {then}",
+        f"put /status {otherwise}",
+    )
+    take_lock = f"put /lock c{lock_position} and put /job c{lock_position}"
+    sold = (first_sold, second_sold)
+    if is_legacy:
+        sellers = _make_legacy_sellers(seller_positions, tickets, sold)
+    else:
+        sellers = _generate_sellers(random, seller_positions, tickets, sold, else_writers)
+    first, second, *outdated = sellers
+    return Sale(
         store.revision,
         tickets,
         status,
-        sold=(first_sold, second_sold),
+        sold=sold,
         states=(then, otherwise),
-        first=first_seller,
-        second=second_seller,
-        lock=lock_txn,
-        update=update_txn,
+        first=first.txn,
+        second=second.txn,
+        lock=Transaction(f"T{lock_position}", "mod /lock = 0", take_lock, "get /lock"),
+        update=update,
+        outdated=tuple(seller.txn for seller in outdated),
+        outdated_sold=tuple(seller.sold for seller in outdated),
     )
-    return sale if is_legacy else _expand_to_five_sellers(random, sale, else_writers)
 
 
-def _expand_to_five_sellers(random: Random, sale: Sale, else_writers: int) -> Sale:
-    """Replace the sellers. Any but the last may win, and some of the losers write in `else`."""
-    numbers = [n for n in range(1, 8) if f"T{n}" not in (sale.lock.name, sale.update.name)]
-    # `first` wins. `second` compares the same revision, but comes too late. The three numbers that
-    # remain are the sellers who compare an older revision.
-    first = numbers.pop(random.randrange(4))
-    second = random.choice([number for number in numbers if number > first])
-    writers = random.sample(numbers, else_writers)
-    numbers.remove(second)
-    sold = [*sale.sold, *random.sample([n for n in range(1, 10) if n not in sale.sold], 3)]
-    older = sale.tickets._replace(mod_revision=sale.tickets.create_revision)
+def _generate_sellers(
+    random: Random,
+    positions: list[int],
+    tickets: KeyValue,
+    sold: tuple[int, int],
+    else_writers: int,
+) -> list[_Seller]:
+    """Return the winner, the seller who comes too late, and the three outdated sellers.
+
+    Any seller but the last may win, and `else_writers` of the losers write in their `else` branch.
+    """
+    winner = random.choice(positions[:-1])
+    losers = [position for position in positions if position != winner]
+    latecomer = random.choice([position for position in losers if position > winner])
+    writers = random.sample(losers, else_writers)
+    outdated = [position for position in losers if position != latecomer]
+    unused_counts = [count for count in range(1, 10) if count not in sold]
+    counts = [*sold, *random.sample(unused_counts, len(outdated))]
     sellers = []
-    for number, count in zip((first, second, *numbers), sold, strict=True):
-        tickets = older if number in numbers else sale.tickets
-        name, condition, then, read = _make_seller_txn(number, tickets, count)
-        otherwise = f"put /wait c{number}" if number in writers else read
-        sellers.append(Transaction(name, f"mod /status > 0 and {condition}", then, otherwise))
-    return sale._replace(first=sellers[0], second=sellers[1], outdated=tuple(sellers[2:]))
+    for position, count in zip((winner, latecomer, *outdated), counts, strict=True):
+        revision = tickets.create_revision if position in outdated else tickets.mod_revision
+        conditions = f"mod /status > 0 and mod /tickets = {revision}"
+        otherwise = f"put /wait c{position}" if position in writers else "get /tickets"
+        sellers.append(_make_seller(position, tickets, count, conditions, otherwise))
+    return sellers
 
 
-def _make_seller_txn(number: int, tickets: KeyValue, sold: int) -> Transaction:
-    then = f"put /tickets {int(tickets.value) - sold} and put /buyer c{number}"
-    return Transaction(f"T{number}", f"mod /tickets = {tickets.mod_revision}", then, "get /tickets")
+def _make_legacy_sellers(
+    positions: list[int], tickets: KeyValue, sold: tuple[int, int]
+) -> list[_Seller]:
+    """Return the two sellers of generator 1, who both compare the current revision."""
+    condition = f"mod /tickets = {tickets.mod_revision}"
+    return [
+        _make_seller(position, tickets, count, condition, "get /tickets")
+        for position, count in zip(positions, sold, strict=True)
+    ]
+
+
+def _make_seller(
+    position: int, tickets: KeyValue, sold: int, conditions: str, otherwise: str
+) -> _Seller:
+    then = f"put /tickets {int(tickets.value) - sold} and put /buyer c{position}"
+    return _Seller(Transaction(f"T{position}", conditions, then, otherwise), sold)
 
 
 def _describe_situation(sale: Sale) -> Words:
-    if not sale.outdated:
+    if sale.is_legacy:
         return _describe_legacy_situation(sale)
     return Words(
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; the other keys"
@@ -243,7 +291,7 @@ def _explain_conflict(sale: Sale) -> Words:
         f"{first} 成功并修改了 `/tickets`，轮到 {second} 时它的 `mod_revision` 已不再是 {seen}，"
         f"所以 {second} 失败。",
     )
-    if not sale.outdated:
+    if sale.is_legacy:
         return overtaken
     names = join_names(txn.name for txn in sale.outdated)
     older = say("{n} expect an older revision and fail.", "{n} 比较旧修订版本，都会失败。", n=names)
@@ -274,32 +322,42 @@ def _ask_successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
     return add_distractors(question("successes", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _ask_final_values(random: Random, sale: Sale, store: Store) -> Question:
-    tickets_left = int(_read_key(store, "/tickets").value)
-    state = _read_key(store, "/status").value.decode()
-    second = sale.second.name
+def _explain_update(sale: Sale, state: str) -> Words:
+    """Say which branch of the update has written `state` to `/status`."""
     update = sale.update.name
-    no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
-    wrong_counts = {
-        int(sale.tickets.value) - sale.sold[1]: _explain_conflict(sale),
-        tickets_left - sale.sold[1]: sentences(_explain_conflict(sale), no_retry),
-    }
-    branch_reason = Words(
+    then_state, _ = sale.states
+    if state == then_state:
+        return Words(
+            f"Both conditions of {update} hold, so its `then` branch writes `{state}`.",
+            f"{update} 的两个条件都成立，所以执行 `then` 分支，写入 `{state}`。",
+        )
+    return Words(
         f"All conditions of {update} must hold, but the `mod_revision` of `/status` is"
         f" {sale.status.mod_revision}, so its `else` branch runs and writes `{state}`.",
         f"{update} 的条件必须全部成立，但 `/status` 的 `mod_revision` 是"
         f" {sale.status.mod_revision}，所以执行的是 `else` 分支，写入 `{state}`。",
     )
-    if state == sale.states[0]:
-        branch_reason = Words(
-            f"Both conditions of {update} hold, so its `then` branch writes `{state}`.",
-            f"{update} 的两个条件都成立，所以执行 `then` 分支，写入 `{state}`。",
-        )
-    wrong_states = [sale.states[0], sale.status.value.decode()]
-    if sale.outdated:
+
+
+def _ask_final_values(random: Random, sale: Sale, store: Store) -> Question:
+    tickets_left = int(_read_key(store, "/tickets").value)
+    state = _read_key(store, "/status").value.decode()
+    tickets_before = int(sale.tickets.value)
+    conflict = _explain_conflict(sale)
+    branch_reason = _explain_update(sale, state)
+    if sale.is_legacy:
+        second = sale.second.name
+        _, second_sold = sale.sold
+        then_state, _ = sale.states
+        no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
+        wrong_counts = {
+            tickets_before - second_sold: conflict,
+            tickets_left - second_sold: sentences(conflict, no_retry),
+        }
+        wrong_states = [then_state, sale.status.value.decode()]
+    else:
         # Both wrong values come from a branch that does not run, before or after the one that does.
-        # A seller's branch begins with the command "put /tickets COUNT".
-        wrong_counts = {int(txn.then.split()[2]): _explain_conflict(sale) for txn in sale.outdated}
+        wrong_counts = {tickets_before - sold: conflict for sold in sale.outdated_sold}
         wrong_states = [candidate for candidate in sale.states if candidate != state]
     wrong_count = random.choice(list(wrong_counts))
     wrong_state = random.choice(wrong_states)
@@ -312,7 +370,7 @@ def _ask_final_values(random: Random, sale: Sale, store: Store) -> Question:
         pair_choice(tickets_left, wrong_state, branch_reason),
         pair_choice(wrong_count, wrong_state, sentences(wrong_counts[wrong_count], branch_reason)),
     ]
-    right = pair_choice(tickets_left, state, sentences(_explain_conflict(sale), branch_reason))
+    right = pair_choice(tickets_left, state, sentences(conflict, branch_reason))
     return question("values", text, right=right, wrong=wrong)
 
 
