@@ -108,7 +108,8 @@ class PlaceholderSecrets:
             placeholder = Secret.of({"metadata": metadata, "data": data})
             secret = self.server.create(placeholder, namespace=pod.namespace, now_ms=now_ms)
             yield f"create {secret.key}"
-        # The guess holds once for each start, so a Secret that is deleted later stays missing.
+        # We assume that a program creates its Secret once each time it runs. Forget the guess now,
+        # so that a deleted Secret stays missing until the program runs again.
         guesses.pop(name, None)
         if secret is None or ANNOTATION not in secret.metadata.annotations:
             return

@@ -44,12 +44,15 @@ def selected_problems(
     """Check that the selector matches the labels of the template."""
     labels = dict(template.metadata.labels) if template.metadata.gives("labels") else None
     selector_errors = list(selector_problems(selector, "spec.selector"))
+    # The real ValidateDaemonSetSpec has no check for a missing selector. Such a selector matches
+    # nothing, so the DaemonSet still fails the last check below.
     if selector is None and kind != "daemonset":
         yield required("spec.selector")
     elif selector is not None and not selector.match_labels and not selector.match_expressions:
         yield invalid("spec.selector", {}, f"empty selector is invalid for {kind}")
         return
     yield from selector_errors
+    # The real server also reports a malformed selector as a whole, except for a DaemonSet.
     if selector_errors and selector is not None and kind != "daemonset":
         yield invalid(
             "spec.selector",

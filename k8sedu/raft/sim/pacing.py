@@ -1,4 +1,4 @@
-"""When the lines without a time run. etcd uses this, too.
+"""Choose a time for each line of a Raft or etcd script that has none, such as `crash leader`.
 
 Such a line follows the previous one after a short gap. If it needs a leader, it also waits for one.
 A rehearsal without frames finds these times, and the run stores them, so that it can be saved and

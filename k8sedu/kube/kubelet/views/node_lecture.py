@@ -149,12 +149,15 @@ def _write_caption(trace: Trace, beat: Beat) -> Words:
         line = fit(f"exec {beat.step.detail.container}: {beat.step.detail.command}", 360)
         return Words(f"**{line}**", f"**{line}**")
     caption = describe_beat(trace, beat)
-    if beat.kind in FAULTS.kinds:
-        # The bold words of "**A user kills** the process of app." are only part of a sentence.
-        bold_part = caption.en.split("**")[1]
-        if not bold_part.endswith((".", ":")):
-            return caption
+    if beat.kind in FAULTS.kinds and not _is_bold_part_a_sentence(caption):
+        return caption
     return shorten_to_bold_part(caption)
+
+
+def _is_bold_part_a_sentence(caption: Words) -> bool:
+    """Return whether the bold words can stand alone, unlike in "**A user kills** the process"."""
+    _before, bold_part, *_after = caption.en.split("**")
+    return bold_part.endswith((".", ":"))
 
 
 # -- the picture -----------------------------------------------------------------------------------
