@@ -91,6 +91,20 @@ def test_wrong_code_keeps_only_the_point(shell, code, reply):
     assert reply in text
 
 
+@pytest.mark.parametrize(
+    ("first", "last", "verdict"),
+    [("size = (", "size = 6", "right"), ("size = 6", "size = (", "open")],
+    ids=["corrected", "broken"],
+)
+def test_a_new_task_judges_the_latest_attempt(shell, first, last, verdict):
+    """The reader runs their code twice before the task's own cell."""
+    for cell in lesson_cells.cells(source.read(Path("sizes.md")), "en")[1:]:
+        codes = [first, last] if cell["id"] == "mine" else [cell["source"]]
+        for code in codes:
+            shell.run_cell(code, cell_id=cell["id"])
+    assert verdict_of(shell.user_ns["task"])[0] == verdict
+
+
 def test_unsaved_code_leaves_the_point_without_a_verdict(shell):
     """The notebook opens with its original code."""
     run_all(shell, {"mine": "size = 6"})
