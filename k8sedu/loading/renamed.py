@@ -6,7 +6,8 @@ keep working.
 `isinstance` works with both paths. If a name has moved out of a module, the module gets a
 `__getattr__` that finds it in its new place. If arguments or members have been renamed,
 `k8sedu/loading/renamed_calls.py` adds the older ones from the tables in
-`k8sedu/loading/older_calls.py`.
+`k8sedu/loading/older_calls.py`. If a function was renamed together with its parameters, its older
+name accepts the older keywords in `k8sedu/loading/older_parameters.py`.
 
 The `DeprecationWarning` names the line that uses the older path, but is attributed to this module.
 So Python's default filters hide it in a notebook, while `python -X dev` and pytest show it.

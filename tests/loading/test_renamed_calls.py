@@ -14,6 +14,7 @@ import pytest
 from compat.breaks import has_member
 
 from k8sedu import kube
+from k8sedu.borg.cluster_state.quota import Grant, Quota
 from k8sedu.etcd.sim import PACING, Clients, Parameters
 from k8sedu.etcd.sim.clients import Client
 from k8sedu.kube.api.objects import Pod, ReplicaSet
@@ -143,3 +144,20 @@ def test_an_older_member_can_be_set_and_called() -> None:
     workers.allocatable = {"cpu": 1}
     assert workers.allocation.allocatable == {"cpu": 1}
     assert list(workers.usage(0)) == []
+
+
+def test_a_renamed_function_takes_its_older_keyword() -> None:
+    """Only the function's older name accepts the keyword."""
+    output = pkgutil.resolve_name("k8sedu.cli.output")
+    with pytest.deprecated_call(match="argument found"):
+        assert output.as_json(found=7) == "7\n"
+    with pytest.raises(TypeError, match="found"):
+        output.format_as_json(found=7)
+
+
+def test_a_renamed_method_is_called_by_its_older_name() -> None:
+    """Positional arguments and keywords reach today's method."""
+    amount = (8_000, 0, 0, 0, 0)
+    quota: Any = Quota([Grant("ann", 200, amount, from_s=0, until_s=100)])
+    with pytest.deprecated_call(match="total_granted"):
+        assert quota.granted("ann", 200, now_s=5) == amount
