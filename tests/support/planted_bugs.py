@@ -35,7 +35,7 @@ BUGS = {
     ),
     "an arrow crosses a label": Bug(
         "k8sedu/raft/views/election/traffic.py",
-        "return visible_runs[0][0], visible_runs[0][-1]",
+        "return only_run[0], only_run[-1]",
         "return path",
         "tests/raft/views/election/test_scene.py::test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server",
     ),

@@ -338,5 +338,5 @@ def test_a_shared_simulation_gives_the_same_verdict(
     ]
     shared = [not one.fault(answer) for one, answer in asked]
     for module in (clusters, repairs, strategies):
-        monkeypatch.setattr(module, "renamed", lambda *_: None)
+        monkeypatch.setattr(module, "normalize_names", lambda *_: None)
     assert shared == [not one.fault(answer) for one, answer in asked]
