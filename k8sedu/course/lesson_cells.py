@@ -31,7 +31,7 @@ or `task` with a triple-quoted text, or a line that marks the right choice with 
 def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
     """Return the cells of a lesson's notebook in a language, without outputs.
 
-    >>> [cell["id"] for cell in cells(source.of("raft_election"), "en")][:2]
+    >>> [cell["id"] for cell in cells(source.read_lesson_source("raft_election"), "en")][:2]
     ['title', 'begin']
     """
     prose = [section for section in lesson.sections if section.kind == "text"]

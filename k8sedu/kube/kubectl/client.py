@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from contextlib import nullcontext
 from typing import Any
 
-from k8sedu.kube.api.errors import ApiError, BadRequestError, WrongType
+from k8sedu.kube.api.errors import ApiError, BadRequestError
 from k8sedu.kube.api.fields import EMPTY, plain
 from k8sedu.kube.api.kinds import Kinds
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -159,7 +159,8 @@ class Client:
             try:
                 return self._send_request(request)
             except BadRequestError as error:
-                has_wrong_type = isinstance(error.decoding_cause, WrongType)
+                # Over HTTP, a client gets only the message of Go's decoder.
+                has_wrong_type = "cannot unmarshal" in error.message
                 if verb not in {"create", "update"} or not has_wrong_type:
                     raise
             # The server names the first value of a wrong type, and the real kubectl sorts the keys.

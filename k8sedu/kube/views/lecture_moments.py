@@ -21,7 +21,7 @@ from k8sedu.kube.views.cluster.beats import Beat
 from k8sedu.kube.views.cluster.custom_controllers import CHANGES, describe_cache_read
 from k8sedu.kube.views.cluster.failures import fault_mark
 from k8sedu.kube.views.cluster.names import format_as_typed, label_long_names, object_of
-from k8sedu.kube.views.looks import FAILED, pod_state
+from k8sedu.kube.views.looks import FAILED, POD_LOOKS, pod_state
 from k8sedu.language import Words, inflect, plural
 from k8sedu.stage.animation.story import Role
 from k8sedu.stage.scenes.text_metrics import fit, strong_parts
@@ -479,7 +479,7 @@ def _describe_rollout_step(
         key for key in list_serving_pods(frame) if names.pod(frame.pods[key]) == version
     ] or ready
     new_pods = names.describe_pods(frame, new_keys)
-    state = Words("serving", "应答") if frame.get("services") else Words("ready", "就绪")
+    state = Words("serving", "应答") if frame.get("services") else POD_LOOKS["Ready"].words
     verb = inflect(len(new_keys), "is", "are")
     old_lowercase = old_pods.en[0].lower() + old_pods.en[1:]
     en = f"**{new_pods.en} {verb} {state.en},** so {old_lowercase} can stop."

@@ -107,7 +107,7 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
             archive.writestr("submission_metadata.yml", METADATA)
     groups = None if name.startswith("submission") else {"Team 3": ("ada", "bob")}
     found = collect(tmp_path / "download.zip", tmp_path / "in", students=CLASS, groups=groups)
-    assert list(found.told()) == ["2 students have submitted etcd", "1 is missing: eve"]
+    assert list(found.summarize()) == ["2 students have submitted etcd", "1 is missing: eve"]
     noted, store = notes.read(tmp_path / "in"), Store(tmp_path / "results")
     submissions = match_submissions(
         entries(tmp_path / "in"), assignment="etcd", students=CLASS, groups=noted.groups
@@ -160,7 +160,9 @@ def test_a_group_that_nobody_has_named_is_told(etcd_class: Any, tmp_path: Path) 
     made = etcd_class.hand_in({}, student="everyone")
     with zipfile.ZipFile(tmp_path / "download.zip", "w") as archive:
         archive.writestr("team3_11_99_etcd.ipynb", made.content)
-    told = "\n".join(collect(tmp_path / "download.zip", tmp_path / "in", students=CLASS).told())
+    told = "\n".join(
+        collect(tmp_path / "download.zip", tmp_path / "in", students=CLASS).summarize()
+    )
     assert (
         "look at ada: Canvas calls the file 'team3', which is not 'Ada Lovelace'; if it is a"
         " group's, name its students" in told
@@ -169,4 +171,4 @@ def test_a_group_that_nobody_has_named_is_told(etcd_class: Any, tmp_path: Path) 
     found = collect(
         tmp_path / "download.zip", tmp_path / "again", students=CLASS, listed_groups=listed
     )
-    assert list(found.told()) == ["2 students have submitted etcd", "1 is missing: eve"]
+    assert list(found.summarize()) == ["2 students have submitted etcd", "1 is missing: eve"]

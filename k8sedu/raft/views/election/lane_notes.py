@@ -139,7 +139,8 @@ class Annotator:
         self.steps = [step for step in course.steps if step.time_us >= course.window.start_us]
         self.shapes: list[Shape] = []
         axis_us = course.window.end_us - course.window.start_us
-        self._short_votes = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
+        self.short = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
+        """The rounds of voting that are too short to draw on this axis."""
 
     def draw_notes(self, *, is_crowded: bool = False) -> Group:
         """Return the marks and labels. On crowded lanes, the faults get their room first."""
@@ -500,7 +501,7 @@ class Annotator:
         for step in self.steps:
             if step.kind != kind or step.actor not in self.grid.names or step.index < first:
                 continue
-            if not any(vote.covers(step.time_us) for vote in self._short_votes):
+            if not any(vote.covers(step.time_us) for vote in self.short):
                 yield step
 
     def _label_votes(self) -> None:
