@@ -23,7 +23,7 @@ OTHER_REASONS = re.compile(
 )
 """A skip may depend on the operating system, the user, Python, or a Python package."""
 OTHER_SKIPS = {
-    "conftest.py": ("{CONFORMANCE} has no",),
+    "conftest.py": ("{CONFORMANCE} has no", "runs again at the end"),
     "test_cheats.py": ("has no target", "has no threads"),
     "test_kube_run.py": ("only the API server of a model",),
     "test_pip_command.py": ("packaged without pip",),

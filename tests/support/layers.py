@@ -145,7 +145,8 @@ def _contents(module: Module, found: Import) -> bool:
     targets. The verbs of a trace may name the types that they return.
     """
     is_trace = module.name == "k8sedu.trace.run"
-    return found.typing_only and (module.package or is_trace or "faults" in module.parts[1:])
+    applies_faults = "faults" in module.parts[1:] or module.name == "k8sedu.kube.sim.start_stop"
+    return found.typing_only and (module.package or is_trace or applies_faults)
 
 
 def _objection(module: Module, target: str, modules: Mapping[str, Module]) -> str | None:

@@ -345,12 +345,6 @@ class _ScopeAnalyzer:
         # Optimizing removes the assertions, which would fail without a student's values.
         drafts = (_compile_node(tree, name, optimize=1) for tree in (visible_part, whole))
 
-        # A variable that the hidden part mentions is not lent to later cells, unless they need it.
-        hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
-        read_by_code = _merge_sets(line.reads for line in self._code_lines)
-        variables = _merge_sets(
-            line.binds for line in visible_lines if not (line.is_definition or line.is_import)
-        )
         uses_files = USES_FILES.search(source) or "to_" in source  # as in `to_csv`
         files = frozenset(_find_file_paths(lines) if uses_files else ())
         imported = {
@@ -366,7 +360,7 @@ class _ScopeAnalyzer:
             owned=owned,
             shared=shared,
             hiding=BUILTIN & owned,
-            lent=variables - shared - (hidden_words - read_by_code),
+            lent=self._find_lent_variables(source, visible_lines) - shared,
             definitions=tuple(_list_definitions(visible_lines, owned)),
             patched=patched,
             modules=self._sandbox_modules,
@@ -385,6 +379,18 @@ class _ScopeAnalyzer:
         )
         self._leave_test(cell, lines, binds - shared, has_hidden_part=has_hidden_part)
         return live
+
+    def _find_lent_variables(
+        self, source: str, visible_lines: Sequence[Statement]
+    ) -> frozenset[str]:
+        """Return the variables of a test cell that later cells may read."""
+        # A variable that the hidden part mentions is not lent to later cells, unless they need it.
+        hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
+        read_by_code = _merge_sets(line.reads for line in self._code_lines)
+        variables = _merge_sets(
+            line.binds for line in visible_lines if not (line.is_definition or line.is_import)
+        )
+        return variables - (hidden_words - read_by_code)
 
     def _leave_test(
         self,
