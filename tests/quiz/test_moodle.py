@@ -42,7 +42,9 @@ def test_each_question_has_a_category_with_all_its_variants(edition: Edition) ->
             asked = variant.questions[index]
             assert (element.get("type"), element.findtext("single")) == ("multichoice", "true")
             texts = (variant.situation, variant.listing, asked.text)
-            assert seen(element.findtext("questiontext/text")) == "".join(map(edition.says, texts))
+            assert seen(element.findtext("questiontext/text")) == "".join(
+                map(edition.translate, texts)
+            )
             for choice, answer in zip(asked.choices, element.findall("answer"), strict=True):
                 assert seen(answer.findtext("text")) == edition.translate(choice.text)
                 assert answer.get("fraction") == ("100" if choice is asked.right else "0")

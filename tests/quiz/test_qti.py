@@ -53,7 +53,7 @@ def test_each_group_picks_one_variant_and_scores_it(edition: Edition) -> None:
         for variant, item in zip(edition.variants, group.findall("{*}item"), strict=True):
             asked = variant.questions[index]
             texts = (variant.situation, variant.listing, asked.text)
-            assert seen(item) == "".join(map(edition.says, texts))
+            assert seen(item) == "".join(map(edition.translate, texts))
             labels = item.findall(".//{*}response_label")
             for choice, label in zip(asked.choices, labels, strict=True):
                 assert seen(label) == edition.translate(choice.text)

@@ -30,7 +30,7 @@ def pages_of(content: bytes, edition: Edition) -> list[str]:
 
 def printed(edition: Edition, *texts: Text) -> str:
     """Return texts as `pages_of` returns them."""
-    return re.sub(r"[\s`]", "", "".join(map(edition.says, texts)))
+    return re.sub(r"[\s`]", "", "".join(map(edition.translate, texts)))
 
 
 def laid_out(edition: Edition, monkeypatch: pytest.MonkeyPatch) -> list[Block]:
