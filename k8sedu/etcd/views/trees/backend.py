@@ -130,7 +130,7 @@ class Backend:
         self.sheet = Sheet(areas, areas.backend)
         self.shapes = self.sheet.shapes
         self.leaves: dict[str, Box] = {}
-        self.path_branches: list[Branch] = []
+        self.branches: list[Branch] = []
         """The branch pages on the path from the root to the target, from the top down."""
         self.drawn_branches: list[Branch] = []
         """The `path_branches` and their siblings."""
@@ -239,9 +239,9 @@ class Backend:
         for depth, row in reversed(list(zip(depths, rows, strict=True))):
             page = path[depth]
             branch = self._place_branch(page, next_page[page], link_x, row)
-            self.path_branches.insert(0, branch)
+            self.branches.insert(0, branch)
             link_x = branch.port(next_page[page]) or link_x
-        self.drawn_branches = list(self.path_branches)
+        self.drawn_branches = list(self.branches)
         if len(depths) == len(path) - 1:  # no level is skipped
             self.drawn_branches += self._place_siblings()
         for branch in self.drawn_branches:
@@ -278,7 +278,7 @@ class Backend:
 
     def _place_siblings(self) -> Iterator[Branch]:
         """Yield the parents of the other leaves, as far as they fit beside the one on the path."""
-        on_path = self.path_branches[-1]
+        on_path = self.branches[-1]
         placed = [on_path]
         for leaf, box in self.leaves.items():
             parent = self.records.parents[leaf]
@@ -323,7 +323,7 @@ class Backend:
         areas = self.areas
         path = self.records.path(target.slot.page)
         next_page = dict(pairwise(path))
-        ports = [branch.port(next_page[branch.name]) or 0 for branch in self.path_branches]
+        ports = [branch.port(next_page[branch.name]) or 0 for branch in self.branches]
         entry_x = ports[0] if ports else max(target.middle, areas.gutter + GUTTER_GAP)
         exit_x = ports[-1] if ports else entry_x
         upper_turn_y = areas.backend.y - TURN_ABOVE_BACKEND
@@ -332,13 +332,13 @@ class Backend:
         from_strip = [start, (start_x, upper_turn_y), (entry_x, upper_turn_y)]
         above_leaves = [(exit_x, lower_turn_y), (target.middle, lower_turn_y)]
         record_top = (target.middle, areas.leaves.y + SLOT_INSET)
-        if not self.path_branches:
+        if not self.branches:
             self.sheet.thread("thread/record", [*from_strip, *above_leaves, record_top])
             return
-        upper = self.path_branches[0].box
-        lower = self.path_branches[-1].box
+        upper = self.branches[0].box
+        lower = self.branches[-1].box
         self.sheet.thread("thread/revision", [*from_strip, (entry_x, upper.y - 1)])
-        if len(self.path_branches) > 1:
+        if len(self.branches) > 1:
             ends = (entry_x, upper.y + upper.h), (exit_x, lower.y)
             # A path with more than these two pages and the leaf has skipped levels.
             self.sheet.link("thread/branch", *ends, "orange", dashed=len(path) > 3)
@@ -365,7 +365,7 @@ class Backend:
             size=15,
             weight=600,
         )
-        branch = self.path_branches[0].box if self.path_branches else None
+        branch = self.branches[0].box if self.branches else None
         if target is not None:
             # Without a branch page, the sign goes beside the thread, where that page would be.
             box = branch or Box(max(target.middle, areas.gutter + GUTTER_GAP), top + 8, 0, 28)
@@ -401,8 +401,8 @@ class Backend:
         spots = [Spot(box.x + box.w, box.y - NAME_GAP, "end") for box in last_leaf]
         leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
         self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
-        if self.path_branches:
-            box = self.path_branches[0].box
+        if self.branches:
+            box = self.branches[0].box
             beside = [
                 Spot(box.x - NAME_GAP, box.level, "end"),
                 Spot(box.x + box.w + NAME_GAP, box.level),
