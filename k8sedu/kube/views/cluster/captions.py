@@ -403,7 +403,7 @@ def _describe_command(_: Trace, step: Step) -> Words:
             f"**A client sends:** {step.detail.text}", f"**客户端发送：** {step.detail.text}"
         )
     return Words(
-        f"**Somebody types:** {format_as_typed(step.detail.text)}",
+        f"**The user runs:** {format_as_typed(step.detail.text)}",
         f"**用户输入：** {format_as_typed(step.detail.text)}",
     )
 

@@ -158,7 +158,7 @@ def test_a_pod_says_why_it_is_there(rollout: Trace) -> None:
         .find(f"pod/{bound.detail.object.removeprefix('Pod/')}")
         .details
     )
-    assert details[1][1].en.startswith("Somebody types: kubectl apply")  # type: ignore[union-attr]
+    assert details[1][1].en.startswith("The user runs: kubectl apply")  # type: ignore[union-attr]
     lines = explain(rollout, bound).splitlines()
     assert len(lines) == len(kube.why(rollout, bound))
     assert "kubectl apply" in lines[0]
