@@ -181,10 +181,6 @@ class LeaseLaboratory(Explorer):
             self.history.change(rerun(self.trace, duration_us=round((goal_ms + FUTURE_MS) * 1000)))
         self._show_time(next_stop(self.trace, goal_ms * 1000))
 
-    def stand_at(self, time_us: float) -> None:
-        """Go to the last request, fault or whole second up to a time."""
-        self._show_time(last_stop(self.trace, time_us))
-
     def back(self, seconds: float) -> None:
         """Go back to an earlier time; actions at that time replace everything after it."""
         self.stand_at(self.now_us - seconds * 1_000_000)
@@ -197,6 +193,10 @@ class LeaseLaboratory(Explorer):
             self.stand_at(now_us)
 
     # -- implementation ----------------------------------------------------------------------------
+
+    def _pause_at(self, time_us: float) -> None:
+        """Go to the last request, fault or whole second up to a time."""
+        self._show_time(last_stop(self.trace, time_us))
 
     def _find_leader(self) -> str:
         return leader_at(self.trace, self.now_ms)

@@ -44,6 +44,7 @@ from k8sedu.stage.widgets.on_screen import OnScreen, shown_part
 from k8sedu.stage.widgets.player import Player
 from k8sedu.stage.widgets.sessions import Session, cell_id
 from k8sedu.trace import Trace
+from k8sedu.trace.moments import read_time_us
 
 
 class Event(NamedTuple):
@@ -174,10 +175,15 @@ class Explorer(Player):
         parts, visible = self._chosen_parts
         return mask_film(film, visible, before=self.film) if parts is film.parts else film
 
-    def stand_at(self, time_us: float) -> None:
-        """Go to a time in the film. If the notebook is converted to a page, the film on the page
-        begins at this time, too.
+    def stand_at(self, time_us: float | str) -> None:
+        """Go to a time in the film: a text such as "400ms", or a number of microseconds. If the
+        notebook is converted to a page, the film on the page begins at this time, too.
         """
+        if isinstance(time_us, str):
+            time_us = read_time_us("the time", time_us, unit_us=1)
+        self._pause_at(time_us)
+
+    def _pause_at(self, time_us: float) -> None:
         self.show(replace(self.film, start=self.film.step_at(time_us), plays=False, until=None))
 
     @property

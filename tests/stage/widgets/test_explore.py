@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from support.sample_film import specimen
 
-from k8sedu import K8sEduError, docker
+from k8sedu import K8sEduError, docker, etcd, raft
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets.explore import Event
 
@@ -50,6 +50,19 @@ def test_a_page_begins_where_the_laboratory_stands() -> None:
     last = len(explorer.film.frames) - 1
     explorer.stand_at(explorer.film.frames[last].time_us)
     assert (explorer.step, explorer.document["start"]) == (last, last)
+
+
+@pytest.mark.parametrize("open_lab", [raft.lab, etcd.lease_lab])
+def test_a_lab_goes_to_a_time_with_a_unit(open_lab) -> None:
+    """A text means the same time as its number of microseconds, and any other text is refused."""
+    by_text = open_lab()
+    by_number = open_lab()
+    by_text.stand_at(0)
+    by_text.stand_at("2s")
+    by_number.stand_at(2_000_000)
+    assert 0 < by_text.now_us == by_number.now_us <= 2_000_000
+    with pytest.raises(K8sEduError, match="the time is 'soon', expected"):
+        by_text.stand_at("soon")
 
 
 def test_listeners_are_called_once_after_each_action() -> None:
