@@ -84,6 +84,7 @@ def run(
         show: see `Show`.
         lesson: the cells of the lesson before this one.
         known: other names that the cell can use, with functions that return their values.
+            They hide the lesson's variables of the same names.
 
     >>> run("size = 3\nraft.simulate(size=size, seed=7, duration_ms=50).seed", print)
     text 7
@@ -135,7 +136,10 @@ def _evaluate_cell(
 ) -> object:
     """Return the value of the last line, or None."""
     body = ast.parse(source, CELL).body
-    namespace = build_namespace(free_names(body), lesson, providers)
+    required_names = free_names(body)
+    provided_names = required_names & providers.keys()
+    namespace = build_namespace(required_names - provided_names, lesson, providers)
+    namespace |= {name: providers[name]() for name in sorted(provided_names)}
     shows_value = body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
     last = body.pop() if shows_value else None
     exec(compile(ast.Module(body, []), CELL, "exec"), namespace)

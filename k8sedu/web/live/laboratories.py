@@ -254,7 +254,10 @@ class PageLabs:
         lab_key, recipe, step, *lab_tasks = beside
         if any(lab_tasks):
             self._task_setups[lab_key] = lab_tasks[0]
-        providers = {"laboratory": lambda: self._sync_lab(lab_key, recipe, step)}
+        # Links to readers' code may use the older name, `laboratory`.
+        providers = dict.fromkeys(
+            ("lab", "laboratory"), lambda: self._sync_lab(lab_key, recipe, step)
+        )
         run(code, show, lesson=lesson, known=providers)
         if lab_key in self.opened:
             self._send_to_page(lab_key, "recipe", self.opened[lab_key].recipe)

@@ -38,14 +38,16 @@ def test_an_address_that_nobody_could_have_made_changes_nothing() -> None:
     ] * len(wrong)
 
 
-def test_a_cell_may_use_the_laboratory_above_it() -> None:
-    """The cell uses the user's current state of the laboratory, and its actions become part of the
-    recipe.
+@pytest.mark.parametrize("name", ["lab", "laboratory"])
+@pytest.mark.parametrize("lesson", [[], ["lab = laboratory = 'an earlier lab'"]])
+def test_a_cell_may_use_the_laboratory_above_it(name, lesson) -> None:
+    """The cell uses the user's current state of the laboratory, even if the lesson has a variable
+    of the same name. Its actions become part of the recipe.
     """
     question = {
-        "code": "laboratory.set('A/cpu', 3)\nlaboratory.amounts['A/cpu']",
+        "code": f"{name}.set('A/cpu', 3)\n{name}.amounts['A/cpu']",
         "spoken": "en",
-        "lesson": [],
+        "lesson": lesson,
         "beside": ["0", RECIPE, 0],
     }
     said = heard(["cell-0", "", 0, question])
