@@ -223,7 +223,7 @@ def course_table(language: str = "en", *, folder: str = "notebooks") -> str:
 
     >>> print("\n".join(course_table().splitlines()[3:5]))
     | | **Raft** | | | | |
-    | 1 | [Raft: leader election](notebooks/01_raft_election.ipynb) | 40 | `raft.lab` | `raft` | |
+    | 1 | [Raft: leader election](...) | 40 | `raft.lab` | `raft` | `core` |
     """
     head = Words(
         "| | lesson | minutes | lab | slides | homework |",
@@ -257,13 +257,26 @@ def path_table(language: str = "en", *, folder: str = "notebooks") -> str:
     return "\n".join(lines)
 
 
+def list_assignments(lesson: Lesson) -> list[str]:
+    """Return the homework that follows a lesson. `core` has a question on each core lesson.
+
+    >>> list_assignments(named("break_raft")), list_assignments(named("lease"))
+    (['raft'], ['core'])
+    """
+    assignments = ["core"] if lesson in CORE_LESSONS else []
+    if lesson.name in HOMEWORK:
+        assignments.append(HOMEWORK[lesson.name])
+    return assignments
+
+
 def _format_row(lesson: Lesson, language: str, folder: str) -> str:
     title = lesson.title.in_(language)
     deck = Words("deck", "有").in_(language)
     if lesson.name in LECTURES:
         deck = f"`{LECTURES[lesson.name]}`"
     lab = f"`{lesson.laboratory}` " if lesson.laboratory else ""
-    homework = f"`{HOMEWORK[lesson.name]}` " if lesson.name in HOMEWORK else ""
+    assignments = ", ".join(f"`{name}`" for name in list_assignments(lesson))
+    homework = f"{assignments} " if assignments else ""
     return (
         f"| {lesson.number} | [{title}]({folder}/{lesson.file}) | {lesson.minutes} | {lab}|"
         f" {deck} | {homework}|"
