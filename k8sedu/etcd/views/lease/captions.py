@@ -537,6 +537,8 @@ def _explain_fault_effect(moment: Moment) -> tuple[str, str]:
         return "it must renew its leases or ask for new ones", "它必须续约，或者申请新的租约"
     if not moment.leader:
         return "there is no leader, so no lease counts down", "没有领导者，租约不倒计时"
+    if not moment.leases:
+        return "there is no lease to count down", "没有需要倒计时的租约"
     if not moment.former:
         # The gap has ended without an election, so a paused leader has resumed.
         return "it still has its old deadlines", "它仍然记得原来的到期时间"

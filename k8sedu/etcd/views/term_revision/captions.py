@@ -101,10 +101,13 @@ def _describe_quorum(moment: Moment) -> Words:
     """Say how many members take part, and what follows from that."""
     running = sum(member.status == "up" for member in moment.members)
     size = len(moment.members)
+    if moment.has_quorum is None:
+        # Some of these servers may be spares or removed, and so not members.
+        return Words(
+            f"Servers running: {running} of {size}.", f"{size} 台服务器中有 {running} 台在运行。"
+        )
     en = f"Members running: {running} of {size}"
     zh = f"{size} 个成员中有 {running} 个在运行"
-    if moment.has_quorum is None:
-        return Words(f"{en}.", f"{zh}。")
     if moment.has_quorum:
         return Words(f"{en}, enough for a quorum.", f"{zh}，够法定人数。")
     if 2 * running > size:

@@ -25,6 +25,7 @@ from k8sedu.raft.views.moment import (
     ROW_TERM,
     Moment,
     Past,
+    configuration,
     entry_at,
     last_entry,
     leader_of,
@@ -357,13 +358,20 @@ def _describe_crash(moment: Moment) -> Words:
         return say(
             "**{n} stops.** There is no leader.", "**{n} 停止了。**没有领导者了。", n=moment.actor
         )
-    running_count = len(running(moment.after))
+    # Spares, learners and removed servers are drawn, but do not count toward a quorum.
+    servers = moment.after["nodes"]
+    voters = configuration(moment.after)["voters"] or servers
+    noun = Words("servers", "服务器")
+    if len(voters) < len(servers):
+        noun = Words("voters", "有投票权的服务器")
+    running_count = len(running(moment.after).intersection(voters))
     return say(
-        "**{n} stops:** {k} of {s} servers {verb} left.",
-        "**{n} 停止了：**{s} 台服务器还剩 {k} 台。",
+        "**{n} stops:** {k} of {s} {noun} {verb} left.",
+        "**{n} 停止了：**{s} 台{noun}还剩 {k} 台。",
         n=moment.actor,
         k=running_count,
-        s=len(moment.after["nodes"]),
+        s=len(voters),
+        noun=noun,
         verb=inflect(running_count, "is", "are"),
     )
 

@@ -156,7 +156,7 @@ def test_headlines_and_sentences_are_true(seed: int) -> None:
         if found := re.search(r"(n\d) catches up, from revision \d+ to (\d+)", text):
             assert nodes[found[1]]["revision"] == int(found[2]), text
             assert nodes[found[1]]["consistent_index"] == max(entries), text
-        if found := re.search(r"Members running: (\d) of (\d)", text):
+        if found := re.search(r"(?:Members|Servers) running: (\d) of (\d)", text):
             up = [node for node in nodes.values() if node["status"] == "up"]
             assert (len(up), len(nodes)) == (int(found[1]), int(found[2])), text
 
