@@ -34,6 +34,7 @@ from k8sedu.protocol.views.variables import (
     is_hidden,
     list_changed_variables,
     new_state,
+    text_in,
 )
 from k8sedu.sim.grammar import format_ms
 from k8sedu.stage.scenes.text_metrics import fit, text_width
@@ -148,10 +149,9 @@ def headline(row: Row) -> Words:
     event = _describe_event(row)
     if row.skipped or row.step.kind not in ("deliver", "timer"):
         return event
-    changes = [*_list_changes(row)]
     # Prefer the clause that names the node's new state, such as "sets role to leader".
-    state_changes = [clause for clause in changes if clause.en.endswith(f" {new_state(row)}")]
-    results = [*_list_calls(row.step)] if answer_in(row) else [*state_changes, *changes]
+    changes = [*_list_state_changes(row), *_list_changes(row)]
+    results = [*_list_calls(row.step)] if answer_in(row) else changes
     return _join_clauses(row, event, results[:1])
 
 
@@ -413,11 +413,23 @@ def _describe_durable_variables(trace: Trace, name: str) -> Words:
     )
 
 
-def _list_changes(row: Row) -> Iterator[Words]:
+def _list_changed_visible_variables(row: Row) -> list[str]:
+    """Return the variables that the acting node has changed, without the hidden ones."""
     node = row.step.expect_frame().nodes[row.step.actor]
-    visible = [
-        name for name in list_changed_variables(row, row.step.actor) if not is_hidden(node, name)
-    ]
+    variables = list_changed_variables(row, row.step.actor)
+    return [name for name in variables if not is_hidden(node, name)]
+
+
+def _list_state_changes(row: Row) -> Iterator[Words]:
+    node = row.step.expect_frame().nodes[row.step.actor]
+    state = new_state(row)
+    for variable in _list_changed_visible_variables(row)[:MAX_LISTED_CHANGES]:
+        if state and text_in(node, variable) == state:
+            yield from _describe_change(row, variable)
+
+
+def _list_changes(row: Row) -> Iterator[Words]:
+    visible = _list_changed_visible_variables(row)
     for variable in visible[:MAX_LISTED_CHANGES]:
         yield from _describe_change(row, variable)
     if unlisted := visible[MAX_LISTED_CHANGES:]:

@@ -137,12 +137,14 @@ def _shorten_iptables_rule(rule: str) -> Words:
     comment = _find_value(options, "--comment")
     phrases = (_describe_condition(option, options) for option in options)
     conditions = [phrase for phrase in phrases if phrase is not None]
-    target = _describe_target(_find_value(options, "-j", "-g"), comment, options)
+    target_name = _find_value(options, "-j", "-g")
+    target = _describe_target(target_name, comment, options)
     match_text = join_with_commas(conditions)
     if not conditions and "-> " in comment:
         # The rule of a Service's last endpoint takes all remaining packets.
         match_text = Words("otherwise", "否则")
-    if conditions and SERVICE_COMMENT.match(comment) and target.en.startswith(CHAINS):
+    enters_service = target_name.startswith(CHAINS) and "-> " not in comment
+    if conditions and enters_service and SERVICE_COMMENT.match(comment):
         # The Service's name from the comment says more than the hashed name of its chain.
         service = comment.partition(" ")[0]
         addresses = (text.removeprefix("to ").removeprefix("去往 ") for text in match_text)

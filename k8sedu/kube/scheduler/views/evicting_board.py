@@ -44,6 +44,8 @@ NAMES = {
     "latest_start": Words("start time", "启动时间"),
 }
 """Criterion → its name beside a value."""
+COUNTED_NOUNS = {"pdb_violations": "PDB violation", "victims": "victim"}
+"""Criterion → what it counts, for those whose value is a count."""
 
 
 class PreemptionProgress(NamedTuple):
@@ -239,8 +241,8 @@ class PreemptionBoards:
 def _explain_loss(criterion: str, value: str, rival: str, rival_value: str) -> Words:
     """Return why a candidate is ruled out, compared with a node that is still in the race."""
     name = NAMES[criterion]
-    is_count = criterion in {"victims", "pdb_violations"}
-    cost = plural(int(value), name.en.removesuffix("s")) if is_count else f"{name.en} {value}"
+    noun = COUNTED_NOUNS.get(criterion)
+    cost = plural(int(value), noun) if noun else f"{name.en} {value}"
     return Words(
         f"{cost}; {rival} has {rival_value}", f"{name.zh}为 {value}，而 {rival} 为 {rival_value}"
     )

@@ -23,7 +23,7 @@ from k8sedu.kube.views.cluster.names import (
     label_objects,
     object_of,
 )
-from k8sedu.language import Words, duration, join_with_commas
+from k8sedu.language import Words, duration, inflect, join_with_commas
 from k8sedu.stage.layout.labels import Labels
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -42,6 +42,7 @@ CHANGES = {
     "delete": Words("was deleted", "删除"),
     "update": Words("had changed", "修改"),
 }
+PLURAL_CHANGES = {"create": "were created", "delete": "were deleted", "update": "had changed"}
 LOOP_THRESHOLD = 5
 """The number of consecutive writes without a visible change that count as an endless loop."""
 NO_EFFECT = ("status", "refused", "conflict")
@@ -324,7 +325,7 @@ def _describe_missed_changes(trace: Trace, step: Step, kind: str, writes: list[S
         zh = "、".join(names)
     age = _format_duration(step.time_us - writes[0].time_us)
     verb = CHANGES[kind]
-    verb_en = verb.en if len(names) == 1 else verb.en.replace("was", "were")
+    verb_en = inflect(len(names), verb.en, PLURAL_CHANGES[kind])
     description = Words(f"{en} {verb_en} {age.en} earlier", f"{zh} 在 {age.zh}前已{verb.zh}")
     arrival = next(iter(trace.where("notified", because=writes[0].index)), None)
     if arrival is None or arrival.time_us < step.time_us:
