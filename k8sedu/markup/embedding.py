@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html import escape, unescape
 from pathlib import Path
-from urllib.parse import unquote
+from urllib.parse import quote, unquote, unquote_to_bytes
 
 from k8sedu.markup.notebook import NotebookError, join_text_field
 from k8sedu.markup.notices import missing, remark, source
@@ -48,6 +48,13 @@ KINDS = {"img": "picture", "image": "picture", "iframe": "frame", "link": "style
 NOT_FOR_BROWSERS = ("data:application/pdf", "data:application/postscript", "data:image/tiff")
 TYPES = {".webp": "image/webp", ".svg": "image/svg+xml", ".js": "text/javascript"}
 """Media types that Python does not know, or takes from the Windows registry."""
+BASE64_DRAWING = re.compile(
+    r'(?<=<img src=")data:image/svg\+xml;base64,'
+    r'(?:[A-Za-z0-9+/]{4})*+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?(?=")'
+)
+"""Matches the address of an SVG picture, if its base64 is valid."""
+SAFE_IN_ADDRESS = " =:/;,()"
+"""Characters that need no escape in a `data:` address between double quotes."""
 
 
 class OutOfReachError(NotebookError):
@@ -65,6 +72,29 @@ def data_uri(content: bytes, kind: str) -> str:
     'data:text/plain;base64,YQ=='
     """
     return f"data:{kind};base64,{base64.b64encode(content).decode()}"
+
+
+def read_data_uri(address: str) -> bytes:
+    """Return the content of a `data:` address.
+
+    >>> read_data_uri("data:text/plain;base64,YQ=="), read_data_uri("data:text/plain,a%23")
+    (b'a', b'a#')
+    """
+    header, _, content = address.partition(",")
+    return base64.b64decode(content) if header.endswith(";base64") else unquote_to_bytes(content)
+
+
+def write_drawings_as_text(html: str) -> str:
+    """Return HTML whose SVG pictures are text instead of base64, which compresses badly.
+
+    >>> write_drawings_as_text('<img src="data:image/svg+xml;base64,PHN2Zy8+" alt="">')
+    '<img src="data:image/svg+xml,%3Csvg/%3E" alt="">'
+    """
+
+    def rewrite_address(match: re.Match[str]) -> str:
+        return f"data:image/svg+xml,{quote(read_data_uri(match[0]), safe=SAFE_IN_ADDRESS)}"
+
+    return BASE64_DRAWING.sub(rewrite_address, html)
 
 
 def file_to_data_uri(file: Path) -> str:

@@ -3,7 +3,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
+from k8sedu.markup.embedding import data_uri, read_data_uri, write_drawings_as_text
 from k8sedu.markup.notices import collect_notices
 from k8sedu.markup.prose import Prose, require_offline
 
@@ -64,3 +67,19 @@ def test_code_about_pictures_stays_code(tmp_path: Path) -> None:
     html, reasons = converted('`![x](a b.png)` `<img src="c">` <!-- <img src="d"> -->', tmp_path)
     assert reasons == []
     assert "<code>![x](a b.png)</code>" in html
+
+
+@given(st.binary())
+def test_a_drawing_keeps_its_bytes_as_text(content) -> None:
+    """Nothing in the rewritten address can end the attribute or begin a fragment."""
+    html = write_drawings_as_text(f'<img src="{data_uri(content, "image/svg+xml")}" alt="">')
+    address = html.removeprefix('<img src="').removesuffix('" alt="">')
+    assert address.startswith("data:image/svg+xml,")
+    assert not set(address) & set('"<>&#\n\t')
+    assert read_data_uri(address) == content
+
+
+def test_a_damaged_drawing_stays_as_it_is() -> None:
+    """The browser shows its alternative text, and the rest of the page is built."""
+    html = '<img src="data:image/svg+xml;base64,PHN2Z" alt="a chart">'
+    assert write_drawings_as_text(html) == html

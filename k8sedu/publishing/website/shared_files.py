@@ -14,7 +14,6 @@ browser has loaded the file.
 
 from __future__ import annotations
 
-import base64
 import json
 import re
 from functools import partial
@@ -22,6 +21,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from k8sedu.host.files import write_whole
+from k8sedu.markup.embedding import read_data_uri
 
 FOLDER = "shared"
 MIN_PART_LENGTH = 10_000
@@ -41,7 +41,7 @@ MODULE = re.compile(r'<script type="module">\n(.*?)</script>', re.DOTALL)
 PARTS = (
     (re.compile(r"<script>(.*?)</script>", re.DOTALL), "js", '<script src="{}"></script>'),
     (re.compile(r"<style>(.*?)</style>", re.DOTALL), "css", '<link rel="stylesheet" href="{}">'),
-    (re.compile(r'(?<=<img src=")data:image/svg\+xml;base64,([^"]*)'), "svg", "{}"),
+    (re.compile(r'(?<=<img src=")(data:image/svg\+xml[;,][^"]*)'), "svg", "{}"),
 )
 """The other parts: the pattern that finds a part in a page, the extension of its file, and the link
 to this file.
@@ -106,7 +106,7 @@ def extract_shared_files(page: str, site: Path, path: str) -> tuple[str, list[st
         is_chart = extension == "svg"
         if len(match[1]) < (MIN_PICTURE_LENGTH if is_chart else MIN_PART_LENGTH):
             return match[0]
-        content = _minify_chart(base64.b64decode(match[1])) if is_chart else match[1].encode()
+        content = _minify_chart(read_data_uri(match[1])) if is_chart else match[1].encode()
         return link.format(write_shared(content, extension))
 
     page = PLAYER.sub(link_player, page)

@@ -24,6 +24,7 @@ from k8sedu.course.steps.card import PAGE_SCRIPT, WORDS
 from k8sedu.language import Words
 from k8sedu.markup import charts
 from k8sedu.markup.branding import Branding, branding_of
+from k8sedu.markup.embedding import write_drawings_as_text
 from k8sedu.markup.notebook import HIDDEN_INPUT, LEFT_OUT, Notebook
 from k8sedu.markup.prose import highlight_code, plain, require_offline
 from k8sedu.stage.browser.repeats import deduplicate_films
@@ -136,9 +137,10 @@ def render_full_page(
         jupyter_theme = f' data-jp-theme-light="{"true" if theme == "light" else "false"}"'
     head = _render_head(title, style)
     licenses = notice(language) if python_paths else ""
+    compact_body = write_drawings_as_text(deduplicate_films(body))
     return (
         f'<!doctype html>\n<html lang="{language_tag}"{root_theme}>\n{head}\n'
-        f"<body{jupyter_theme}>\n{deduplicate_films(body)}\n{licenses}{scripts}</body></html>\n"
+        f"<body{jupyter_theme}>\n{compact_body}\n{licenses}{scripts}</body></html>\n"
     )
 
 
