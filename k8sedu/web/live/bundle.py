@@ -245,6 +245,6 @@ def _locate_package(package: str) -> Path:
 
 
 def _is_bundled(package: str, name: str) -> bool:
-    if "tests/" in name:
+    if "tests/" in name or (package == "traitlets" and name.startswith("config/")):
         return False
     return package != "k8sedu" or name in EXTRA_FILES or name.partition("/")[0] in LIBRARY
