@@ -40,7 +40,7 @@ from k8sedu.etcd.inspection.identity import Identity, Peer, identify
 from k8sedu.etcd.revision import Revision, RevisionError, is_tombstone
 from k8sedu.etcd.store.bptree import RevisionOrderError
 from k8sedu.etcd.wire.json_form import to_json
-from k8sedu.etcd.wire.protobuf import ProtobufError, decode
+from k8sedu.etcd.wire.protobuf import ProtobufError, decode, decode_key_value
 
 
 class MemberError(K8sEduError, ValueError):
@@ -344,7 +344,9 @@ def record_of(bolt: Bolt, element: Element) -> tuple[Revision, KeyValue]:
         revision = Revision.from_bytes(element.key)
     except RevisionError as error:
         raise MemberError(f"{bolt.name}, page {element.page}: {error}") from None
-    kv: KeyValue = _decode_on_page(KEY_VALUE, element.value, bolt, element.page)
+    kv = decode_key_value(element.value)
+    if kv is None:
+        kv = _decode_on_page(KEY_VALUE, element.value, bolt, element.page)
     if is_tombstone(element.key):
         return revision, KeyValue(kv.key, mod_revision=revision.main)
     return revision, kv

@@ -147,7 +147,11 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
     """
     offset = 0
     while offset < len(data):
-        tag, offset = read_varint(data, offset)
+        tag = data[offset]
+        if tag < 0x80:  # the fields 1 to 15
+            offset += 1
+        else:
+            tag, offset = read_varint(data, offset)
         number = tag >> 3
         wire_type = tag & 7
         if not number:
@@ -181,7 +185,7 @@ def read_varint(data: bytes, offset: int) -> tuple[int, int]:
         ProtobufError: the integer is truncated, or longer than 64 bits.
     """
     if offset < len(data) and data[offset] < 0x80:
-        return data[offset], offset + 1  # tags and most lengths have one byte
+        return data[offset], offset + 1  # most numbers and lengths have one byte
     number = 0
     for byte_index in range(10):  # 64 bits take ten groups of seven
         if offset >= len(data):
@@ -224,6 +228,9 @@ def _decode_field(field: Field, wire_type: int, item: Any, offset: int) -> Any:
 
 # -- a fast path for the most frequent message ----------------------------------------------------
 
+KEY_VALUE_WIRE_TYPES = {1: BYTES, 2: VARINT, 3: VARINT, 4: VARINT, 5: BYTES, 6: VARINT}
+"""The number of each field of a record → its wire type."""
+
 
 def encode_key_value(kv: KeyValue) -> bytes:
     """Encode a record of the backend (mvccpb.KeyValue)."""
@@ -236,3 +243,22 @@ def encode_key_value(kv: KeyValue) -> bytes:
         encoded += encode_bytes(5, value)
     # 0x30 is the tag of field 6, a varint.
     return encoded + (b"\x30" + varint(lease) if lease else b"")
+
+
+def decode_key_value(data: bytes) -> KeyValue | None:
+    """Decode a usual record of the backend. Return None for any other bytes, so that `decode`
+    can read them or say what is wrong.
+
+    >>> decode_key_value(encode_key_value(KeyValue(b"a", 2, 3, 2, b"x"))).mod_revision
+    3
+    """
+    values: list[Any] = [b"", 0, 0, 0, b"", 0]
+    try:
+        for number, wire_type, item, _ in fields(data):
+            is_negative = wire_type == VARINT and item >= UINT64 // 2
+            if is_negative or wire_type != KEY_VALUE_WIRE_TYPES.get(number):
+                return None
+            values[number - 1] = bytes(item) if wire_type == BYTES else item
+    except ProtobufError:
+        return None
+    return KeyValue._make(values) if values[0] else None

@@ -15,6 +15,7 @@ from k8sedu.etcd.wire.protobuf import (
     Message,
     ProtobufError,
     decode,
+    decode_key_value,
     encode,
     encode_key_value,
     fields,
@@ -105,6 +106,17 @@ def test_the_fast_way_writes_the_same(kv: KeyValue) -> None:
     """The fast writer for records gives the same bytes as the general one."""
     assert encode_key_value(kv) == encode(KEY_VALUE, kv)
     assert decode(KEY_VALUE, encode_key_value(kv)) == kv
+
+
+@given(RECORDS, st.binary(max_size=4))
+def test_the_fast_way_reads_the_same(kv: KeyValue, extra: bytes) -> None:
+    """The fast reader takes every usual record, and never disagrees with the general one."""
+    raw = encode_key_value(kv)
+    has_negative = min(kv.create_revision, kv.mod_revision, kv.version, kv.lease) < 0
+    assert decode_key_value(raw) == (None if has_negative else kv)
+    for damaged in (raw + extra, extra + raw, raw[: -len(extra)]):
+        if (record := decode_key_value(damaged)) is not None:
+            assert record == decode(KEY_VALUE, damaged)
 
 
 @given(OUTERS, st.data())
