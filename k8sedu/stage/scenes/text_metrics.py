@@ -26,9 +26,10 @@ def widest(text: str | Words, size: float = 13, *, weight: int = 400) -> float:
     >>> widest(Words("n1", "节点一"), 10)
     30.0
     """
-    texts = text if isinstance(text, Words) else (text,)
     weight_factor = BOLD if weight >= 600 else 1.0
-    return max(text_width(translation, size) for translation in texts) * weight_factor
+    if isinstance(text, Words):
+        return max(text_width(text.en, size), text_width(text.zh, size)) * weight_factor
+    return text_width(text, size) * weight_factor
 
 
 @lru_cache(maxsize=8192)

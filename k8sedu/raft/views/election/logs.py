@@ -292,7 +292,8 @@ def lay_out_columns(
     widths: list[tuple[int, float]] = []
     # Fill the room from the newest index backward.
     for index in range(max(last_log_index(node) for node in nodes), 0, -1):
-        rows = [row for node in nodes if (row := entry_at(node, index))]
+        # Most servers have the same entry, which is measured only once.
+        rows = {row for node in nodes if (row := entry_at(node, index))}
         # A term is written with a "t" in front, so the index has room for one more digit.
         digits = len(str(max([index // 10, *(row[ROW_TERM] for row in rows)])))
         value_widths = [
@@ -429,13 +430,21 @@ def find_newest_value(
     nodes: Sequence[NodeFrame], all_nodes: Sequence[NodeFrame]
 ) -> NewestValue | None:
     """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
-    # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
-    recent_rows = [row for node in nodes for row in node["log"][-MAX_LINES:] if row[ROW_DATA]]
-    if not recent_rows:
+    last_values = [row for node in nodes if (row := _find_last_value(node))]
+    if not last_values:
         return None
-    row = max(recent_rows, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
+    row = max(last_values, key=lambda row: (row[ROW_TERM], row[ROW_INDEX]))
     holders = sum(_has_entry(node, row) for node in nodes)
     return NewestValue(tuple(row), holders, is_committed(row, all_nodes))
+
+
+def _find_last_value(node: NodeFrame) -> Any:
+    """Return the last row of a log that is not empty, or None."""
+    # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
+    for row in reversed(node["log"][-MAX_LINES:]):
+        if row[ROW_DATA]:
+            return row
+    return None
 
 
 def _has_entry(node: NodeFrame, row: Any) -> bool:
