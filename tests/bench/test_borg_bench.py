@@ -35,9 +35,9 @@ LARGE = Assumptions(machines=10_000, jobs=1_000, tasks=100_000, cpu_fill=0.95, m
 """A cell whose capacity is nearly all requested, so that bad packing leaves some tasks pending."""
 
 
-ENOUGH = 1_024
-"""Number of sufficient feasible machines, a tenth of the cell: with 128, scheduling is faster, but
-packing is 3.5 % worse.
+ENOUGH = 1_536
+"""Number of sufficient feasible machines, about a seventh of the cell. With 128, scheduling is
+faster, but 2.8 % less memory is used than without the optimizations. With 1,024, it is 2.2 % less.
 """
 
 
