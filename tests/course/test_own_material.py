@@ -126,7 +126,7 @@ def test_a_lesson_joins_the_site(tmp_path: Path) -> None:
         page = (tmp_path / name).read_text("utf-8")
         assert "<mfrac>" in page
         assert 'alt="Ring"' in page
-        assert "ring.svg" not in page
+        assert 'ring.svg"' not in page  # as an address; the drawing's own title has this name
     key = task.key
     (tmp_path / "ring.svg").write_text("<svg/>")
     assert task.key != key

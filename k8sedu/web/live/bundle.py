@@ -73,7 +73,7 @@ def write_python(
     Args:
         folder: the target folder.
         pyodide_folder: a folder with Pyodide and NumPy.
-        compiling: include bytecode. This takes ten seconds once and saves them on every page.
+        compiling: include bytecode. This slows down the build, but every page starts faster.
         page: write only the scripts that this page loads, and replace existing ones, because both
             files must be from the same release.
 
