@@ -238,3 +238,14 @@ def test_an_entry_from_a_disk_is_read_as_its_request() -> None:
     text = write_entry("9", PutRequest(b"\xe9", b"1"))
     assert "é" in text
     assert request_of(Entry(1, 1, data=text)).request.key == b"\xe9"
+
+
+def test_the_status_counts_only_committed_entries() -> None:
+    """As in etcd, `raftIndex` is the commit index, although the log may be longer."""
+    replica = replica_of("n2")
+    for commit_index in (0, 1):
+        append = Message(
+            "append_entries", "n1", "n2", 1, entries=(Entry(1, 1),), commit=commit_index
+        )
+        replica.absorb(replica.receive(append), now_ms=0)
+        assert replica.take(StatusRequest(), now_ms=0).response.raftIndex == commit_index

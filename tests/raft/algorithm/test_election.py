@@ -317,3 +317,13 @@ def test_a_candidate_that_is_its_own_quorum_asks_nobody() -> None:
     """With the broken quorum, one of three servers wins at once."""
     node = Node("n1", _VOTERS, rules=Rules.without("majority_size"))
     assert {sent.kind for sent in node.campaign().messages} == {"append_entries"}
+
+
+def test_a_vote_request_describes_the_end_of_the_log(table) -> None:
+    """Voters compare the last entry's term, not the candidate's, which every timeout raises."""
+    group = table(3)
+    group.elect("n1")
+    group.campaign("n2")
+    group.campaign("n2")
+    requests = [message for message in group.network if message.term == 3]
+    assert [(message.log_term, message.index) for message in requests] == [(1, 1), (1, 1)]

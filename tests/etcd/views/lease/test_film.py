@@ -343,3 +343,13 @@ def test_no_countdown_continues_after_the_last_lease_has_ended() -> None:
     ]
     assert "**n2 crashes:** n1 keeps counting down." in captions
     assert "**n3 crashes:** there is no lease to count down." in captions
+
+
+def test_the_description_gives_the_last_interval_between_keep_alives() -> None:
+    """The interval is that between the last two KeepAlives, however many came before."""
+    script = """
+    at 0 timeout n1; at 100 grant 1 5; at 1s keep_alive 1; at 3s keep_alive 1; at 4s keep_alive 1
+    """
+    last_frame = lease_film(etcd.simulate(script, delay_ms=1, duration="5s")).frames[-1]
+    (renewals,) = [row.text.en for row in last_frame.scene.description if "before" in row.text.en]
+    assert renewals.endswith("3 in this period, the latest at 4 s, 1 s after the one before")

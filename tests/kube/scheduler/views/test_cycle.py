@@ -175,3 +175,19 @@ def test_a_film_can_be_saved(placed: Explanation, tmp_path: Path) -> None:
         .read_text(encoding="utf-8")
     )
     assert "web-1 的一次调度" in text
+
+
+@pytest.mark.parametrize(("cpu", "is_hopeless"), [("2", False), ("5", True)])
+def test_eviction_is_ruled_out_only_if_it_helps_on_no_node(cpu, is_hopeless) -> None:
+    """The small node never fits the Pod. The large one would fit 2 CPUs without its Pod."""
+    cluster = scheduler.Cluster(
+        [
+            builders.node("small", cpu="1"),
+            builders.node("large", cpu="4"),
+            builders.pod("old", cpu="3", node="large"),
+        ]
+    )
+    film = cycle_film(scheduler.explain(builders.pod("web", cpu=cpu), cluster))
+    captions = [frame.scene.caption.en for frame in film.frames]
+    (rejection,) = [caption for caption in captions if "NodeResourcesFit rejects" in caption]
+    assert ("No eviction would change that" in rejection) == is_hopeless

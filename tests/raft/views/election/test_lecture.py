@@ -131,3 +131,12 @@ def test_only_voters_count_as_survivors(spares, survivors) -> None:
     run = raft.simulate("at 0 timeout n1; at 200 crash n3", size=3, spares=spares, duration=400)
     captions = [frame.scene.caption.en for frame in film(run).lecture.frames]
     assert f"**n3 stops:** {survivors}." in captions
+
+
+def test_half_of_the_servers_are_no_majority() -> None:
+    """A value on exactly half of the servers is not said to be on a majority."""
+    script = "at 0 timeout n1; at 100 partition n1 n2 | n3 n4; at 110 request x=1"
+    frames = film(raft.simulate(script, size=4, duration=200)).lecture.frames
+    texts = {text for frame in frames for text in said(frame).values()}
+    assert "x=1: 2 of 4, no majority" in texts
+    assert not any(text.endswith(", a majority") for text in texts)
