@@ -41,12 +41,13 @@ def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
 
 
 def in_turn() -> list[Any]:
-    """Both languages have the same code, so the electives run in alternating languages;
+    """CI runs the core path in both languages, and every third elective in alternating languages.
     `make nightly` runs the others.
     """
 
     def is_chosen(name: str, language: str) -> bool:
-        return name in CORE_PATH or (language == "zh") == bool(named(name).number % 2)
+        number = named(name).number
+        return name in CORE_PATH or (number % 3 == 0 and (language == "zh") == bool(number % 2))
 
     return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
 

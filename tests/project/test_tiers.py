@@ -12,7 +12,7 @@ import pytest
 import yaml
 from timing.durations import Duration, read_durations
 from timing.slow_list import CENTER, list_slow
-from timing.tiers import FAST, NIGHTLY, SLOW, add_to_list
+from timing.tiers import FAST, NIGHTLY, SAMPLED, SLOW, add_to_list
 
 ROOT = Path(__file__).parents[2]
 SUITE = """
@@ -28,6 +28,15 @@ def shared():
 def test_first(shared, case): pass
 
 def test_second(): pass
+"""
+FIVE_CASES = """
+import pytest
+
+@pytest.mark.parametrize("case", range(5))
+def test_slow(case): pass
+
+@pytest.mark.parametrize("case", range(5))
+def test_fast(case): pass
 """
 
 
@@ -72,21 +81,38 @@ def test_a_list_stays_sorted_below_its_comments(tmp_path: Path) -> None:
     assert path.read_text(encoding="utf-8") == "# why\n# how\na.py::two\nb.py::one\n"
 
 
+def collect_with_lists(folder: Path, suite: str, markers: str, **lists: str) -> list[str]:
+    """Return the tests of a suite that a marker expression selects, given the lists of tiers."""
+    tests = folder / "tests"
+    shutil.copytree(ROOT / "tests/timing", tests / "timing", dirs_exist_ok=True)
+    (tests / "test_suite.py").write_text(suite, encoding="utf-8")
+    for name in ("slow", "fast", "nightly", "sampled"):
+        (tests / f"{name}.txt").write_text(lists.get(name, ""), encoding="utf-8")
+    flags = ["-p", "tests.timing.tiers", "-m", markers, "--collect-only", "-q"]
+    output = subprocess.check_output(
+        [sys.executable, "-m", "pytest", *flags],
+        cwd=folder,
+        env=os.environ | {"PYTHONPATH": str(ROOT / "tests")},
+        text=True,
+    )
+    return [line.partition("::")[2] for line in output.partition("\n\n")[0].splitlines()]
+
+
 def test_the_fast_list_overrides_the_slow_list(tmp_path: Path) -> None:
     """A listed function is fast, even if its file is slow as a whole."""
-    tests = tmp_path / "tests"
-    shutil.copytree(ROOT / "tests/timing", tests / "timing")
-    files = {
-        "test_suite.py": SUITE,
-        "slow.txt": "tests/test_suite.py",
-        "fast.txt": "tests/test_suite.py::test_second",
-        "nightly.txt": "",
+    lists = {"slow": "tests/test_suite.py", "fast": "tests/test_suite.py::test_second"}
+    assert collect_with_lists(tmp_path, SUITE, "not slow", **lists) == ["test_second"]
+
+
+def test_a_sample_has_every_third_slow_case(tmp_path: Path) -> None:
+    """Fast cases all stay, and a case that is nightly anyway does not count."""
+    lists = {
+        "slow": "tests/test_suite.py::test_slow",
+        "nightly": "tests/test_suite.py::test_slow[0]",
+        "sampled": "tests/",
     }
-    for name, text in files.items():
-        (tests / name).write_text(text, encoding="utf-8")
-    flags = ["-p", "tests.timing.tiers", "-m", "not slow", "--collect-only", "-q"]
-    output = subprocess.check_output([sys.executable, "-m", "pytest", *flags], cwd=tmp_path)
-    assert output.splitlines()[:2] == [b"tests/test_suite.py::test_second", b""]
+    selected = collect_with_lists(tmp_path, FIVE_CASES, "not nightly", **lists)
+    assert selected == ["test_slow[1]", "test_slow[4]", *(f"test_fast[{n}]" for n in range(5))]
 
 
 def test_the_rules_and_the_center_come_first() -> None:
@@ -109,7 +135,9 @@ def test_make_test_covers_each_subject_and_use(name: str) -> None:
 
 def test_every_listed_test_exists() -> None:
     """A renamed test must not change its tier unnoticed; give its line the new name, too."""
-    for line in (*SLOW, *NIGHTLY, *FAST):
+    folders = {line for line in SAMPLED if line.endswith("/")}
+    assert all((ROOT / folder).is_dir() for folder in folders)
+    for line in {*SLOW, *NIGHTLY, *FAST, *SAMPLED} - folders:
         file, *names = line.partition("[")[0].split("::")
         text = (ROOT / file).read_text(encoding="utf-8")
         if names and file.startswith("tests/"):

@@ -1,15 +1,17 @@
-"""A pytest plugin that marks the tests that slow.txt and nightly.txt list. fast.txt overrides
-slow.txt.
+"""A pytest plugin that marks the tests that slow.txt, nightly.txt and sampled.txt list. fast.txt
+overrides slow.txt.
 
 The hooks of tests/conftest.py would not see the doctests of the package.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container, Generator, Iterable
 from pathlib import Path
+from typing import Any
 
 import pytest
+from support.needs import needs_of
 
 TESTS = Path(__file__).parents[1]
 
@@ -26,6 +28,8 @@ SLOW_FILES = frozenset(
     TESTS.parent / line for line in SLOW - FILES_WITH_FAST_TESTS if "::" not in line
 )
 NIGHTLY = tuple(_read_ids("nightly.txt"))
+SAMPLED = tuple(_read_ids("sampled.txt"))
+SAMPLE_STRIDE = 3
 
 
 def is_listed(function: str, lines: Container[str]) -> bool:
@@ -53,10 +57,33 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return None
 
 
+def _is_slow(item: pytest.Item) -> bool:
+    function = item.nodeid.partition("[")[0]
+    return is_listed(function, SLOW) and not is_listed(function, FAST)
+
+
+def _belongs_to_make_slow(item: pytest.Item) -> bool:
+    if item.get_closest_marker("nightly") or item.nodeid.startswith(NIGHTLY):
+        return False
+    return _is_slow(item) or bool(needs_of(item))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem() -> Generator[None, Any, Any]:
+    """Leave most cases of a sampled function to `make nightly`. This hook gets all cases of one
+    function, even if only one of them was asked for.
+    """
+    cases = yield
+    if isinstance(cases, list) and cases and cases[0].nodeid.startswith(SAMPLED):
+        for index, case in enumerate(filter(_belongs_to_make_slow, cases)):
+            if index % SAMPLE_STRIDE:
+                case.add_marker(pytest.mark.nightly)
+    return cases
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark a test that a list names."""
-    function = item.nodeid.partition("[")[0]
-    if is_listed(function, SLOW) and not is_listed(function, FAST):
+    if _is_slow(item):
         item.add_marker(pytest.mark.slow)
     if item.nodeid.startswith(NIGHTLY):
         item.add_marker(pytest.mark.nightly)
