@@ -12,7 +12,10 @@ from pathlib import Path
 import k8sedu
 
 WITHOUT = """
-import builtins, io, os, re, signal, socket, subprocess, sys
+import builtins, io, os, re, shutil, signal, socket, subprocess, sys
+# As on Windows. In newer Pythons, the other implementation needs O_NONBLOCK.
+shutil._rmtree_impl = shutil._rmtree_unsafe
+shutil._use_fd_functions = False
 for name in ("resource", "fcntl", "pwd", "grp", "termios"):
     sys.modules[name] = None
 for module, names in (
@@ -49,7 +52,6 @@ def popen(*words, preexec_fn=None, pass_fds=(), start_new_session=False, **other
     assert not (preexec_fn or pass_fds or start_new_session), "not supported on Windows platforms"
     return real(*words, **others)
 subprocess.Popen = popen
-import shutil
 shutil.which = lambda *_, **__: None
 from k8sedu.homework.sandbox import plain
 plain.START = {without!r} + plain.START
