@@ -156,7 +156,9 @@ def _compare_answers(review: Review) -> Iterator[str]:
         yield title
         lines = escape_controls(answer).splitlines()
         yield from (f"  | {line}" for line in lines[:MAX_QUOTED_LINES])
-        if len(lines) > MAX_QUOTED_LINES:
+        if not lines:
+            yield "  (empty)"
+        elif len(lines) > MAX_QUOTED_LINES:
             yield "  …"
 
 

@@ -78,6 +78,19 @@ def test_a_changed_answer_is_shown_beside_the_graded_one():
     ]
 
 
+def test_an_empty_answer_is_called_empty():
+    facts = make_class()
+    add_graded(facts, answer="")
+    decide(facts, "ada", "q2", 3)
+    add_graded(facts, "b", answer="new")
+    assert explain(facts)[-4:] == [
+        "the answer behind #4:",
+        "(empty)",
+        "the answer to q2 now:",
+        "| new",
+    ]
+
+
 def test_a_grade_without_a_submission():
     """The class's bonus does not apply, and a deduction stops at zero."""
     facts = make_class(late_rule=LATE_RULE)
