@@ -43,6 +43,7 @@ MARKS = {
     "0.6.0/scenarios/scheduler.scenario": pytest.mark.filterwarnings(
         "ignore:the objects include no Node"
     ),
+    "0.7.0/programs/03_classes.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
 

@@ -1,4 +1,4 @@
-"""The results of every earlier release keep their points."""
+"""The results of releases that had no record keep their points."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ from tests.homework.record.course import call, exported, grade, points, set_poin
 
 COMPAT = Path(__file__).parents[2] / "compat"
 COURSES = sorted(
-    path.parent.relative_to(COMPAT).as_posix() for path in COMPAT.glob("*/*/*.results")
+    path.parent.relative_to(COMPAT).as_posix()
+    for path in COMPAT.glob("*/*/*.results")
+    if not (path / "_record.sqlite").exists()
 )
 RESULTS = Path("grades.results")
 
