@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import warnings
 from dataclasses import replace
+from itertools import groupby
 
 import matplotlib.pyplot as plt
 import pytest
@@ -60,12 +61,12 @@ def check_roles(run, film) -> None:
     """Crowns, crosses and the claim of a lost quorum agree with a state at the frame's time."""
     for frame in run_laws.key_frames(film):
         steps = [run.at(max(frame.time_us - 1, 0)), *run.between(frame.time_us, frame.time_us + 1)]
-        shapes = shown(frame)
+        # A small disc has no room for an icon, which then stands only beside the log.
+        icons = {re.sub("^(node|logs)/", "", shape_id) for shape_id in shown(frame)}
         assert any(
             all(
-                (f"node/{name}/cross" in shapes) == (node.status == "stopped")
-                and (f"node/{name}/crown" in shapes)
-                == ((node.status, node.role) == ("up", "leader"))
+                (f"{name}/cross" in icons) == (node.status == "stopped")
+                and (f"{name}/crown" in icons) == ((node.status, node.role) == ("up", "leader"))
                 for name, node in step.frame.nodes.items()
             )
             for step in steps
@@ -108,6 +109,11 @@ def check_faults_are_named(run, film) -> None:
         assert marked <= named
 
 
+def find_log_panel(frame):
+    """Return the box around the logs, if there is one. It tells the layouts apart."""
+    return shown(frame).get("logs/box")
+
+
 def check_run(run) -> None:
     """Apply all laws to one run."""
     film = raft.views.film(run)
@@ -138,7 +144,9 @@ def check_run(run) -> None:
     check_rows(run, film)
     check_faults_are_named(run, film)
     check_cuts_are_needed(film)
-    check_descriptions(Document(title="", frames=sample_frames(film), parts=film.parts))
+    # A part that gets less room in another layout shows the same facts in a shorter form.
+    for _, frames in groupby(sample_frames(film), key=find_log_panel):
+        check_descriptions(Document(title="", frames=tuple(frames), parts=film.parts))
     assert broken(film, most=3, lines=2) == []
     marks = [
         *(("fault", fault.at_us) for fault in faults),

@@ -145,7 +145,7 @@ def check_facts(run, film):
         for verb in re.findall(
             r"\d (crash|partition|pause|loss|block) ", str(run.parameters.faults)
         ):
-            assert verb in texts
+            assert re.search("partition|cut off" if verb == "partition" else verb, texts)
         for frame in frames:
             if frame.kind in ("client_reply", "client_gives_up", "watch_event"):
                 assert frame.actor in {thing.name for thing in film.parts.find_things(frame.scene)}

@@ -42,6 +42,11 @@ UNRELIABLE = {
     "duplication": Words("{p:g}% arrive twice", "{p:g}% 的消息重复"),
     "reordering": Words("the order may change", "可能乱序"),
 }
+WITHOUT_VOTE = {
+    "learner": Words("Learners", "学习者"),
+    "outside": Words("Servers that are not members", "不是成员的服务器"),
+}
+MAX_ELECTIONS = 2
 MAX_ENTRIES = 20
 """No picture has room for more entries of one log, even if they have no values."""
 REPLIES = {
@@ -163,6 +168,8 @@ class Describer:
     ) -> Iterator[StateRow]:
         if len(frame["nodes"]) > MAX_DETAILED_SERVERS:
             yield from _describe_other_servers(frame, account, lanes)
+        if layout.lanes is not None:
+            yield from _describe_lanes_without_vote(frame, account, lanes)
         yield from _describe_delivery(account)
         if frame["clients"]:
             yield _describe_clients(tuple(frame["clients"]))
@@ -171,7 +178,7 @@ class Describer:
             sizes = tuple((self._past.quorum(len(voters)), len(voters)) for voters in voter_sets)
             yield from _describe_votes(account.races, sizes, is_settled=account.is_settled)
         if account.shows_votes and account.races:
-            yield _describe_ballots(account.races[-1].candidate)
+            yield _describe_ballots(account.races)
 
     def _describe_traffic(
         self, beat: Beat, layout: Arrangement, lanes: tuple[str, ...]
@@ -238,6 +245,16 @@ def _describe_other_servers(
         yield StateRow(subject, (Fact(ROLE_WORDS[role]),), "servers")
 
 
+def _describe_lanes_without_vote(
+    frame: GroupFrame, account: Account, lanes: tuple[str, ...]
+) -> Iterator[StateRow]:
+    """A lane names its server's role. The timeline's events explain every role except these."""
+    for role, subject in WITHOUT_VOTE.items():
+        names = [name for name in lanes if role_of(frame["nodes"][name], account.group) == role]
+        if names:
+            yield StateRow(subject, (Fact(join_with_and(names)),), "timeline")
+
+
 @lru_cache(maxsize=8)
 def _describe_clients(names: tuple[str, ...]) -> StateRow:
     return StateRow(Words("Clients", "客户端"), (Fact(join_with_and(names)),), "servers")
@@ -257,7 +274,7 @@ def _describe_votes(
         templates = "{a} of new members and {b} of old members", "新成员 {a}和旧成员 {b}"
         quorum = say(*templates, a=needs[0], b=needs[1])
     rows = [StateRow(Words("Quorum", "法定人数"), (Fact(quorum),), "votes")]
-    elections = group_by_term(races)[-2:]
+    elections = group_by_term(races)[-MAX_ELECTIONS:]
     for election in elections:
         is_earlier = election is not elections[-1]
         outcome = Words("voting is under way", "正在投票")
@@ -280,10 +297,7 @@ def _describe_race(race: Race, outcome: Words, parts: str) -> StateRow:
         templates = "{k} counted (from {names})", "已计入 {k} 票（来自 {names}）"
         tally = say(*templates, k=len(race.granted), names=join_with_and(race.granted))
     facts = [Fact(say("term {t}", "任期 {t}", t=race.term), "terms"), Fact(tally)]
-    if refusers := [name for name, _ in race.refused if name not in race.granted]:
-        facts.append(
-            Fact(say("refused by {names}", "被 {names} 拒绝", names=join_with_and(refusers)))
-        )
+    facts += _describe_refusals(race)
     if race.is_won:
         facts.append(Fact(Words("elected", "已当选")))
     elif not race.is_pre:
@@ -291,10 +305,19 @@ def _describe_race(race: Race, outcome: Words, parts: str) -> StateRow:
     return StateRow(say(*subject, n=race.candidate), tuple(facts), parts)
 
 
-def _describe_ballots(candidate: str) -> StateRow:
+def _describe_refusals(race: Race) -> Iterator[Fact]:
+    if refusers := [name for name, _ in race.refused if name not in race.granted]:
+        yield Fact(say("refused by {names}", "被 {names} 拒绝", names=join_with_and(refusers)))
+
+
+def _describe_ballots(races: Races) -> StateRow:
     """The ring shows an election until its winner's first heartbeats."""
-    started = say("last called by {n}", "最近一次由 {n} 发起", n=candidate)
-    return StateRow(Words("Current election", "当前的选举"), (Fact(started),), "votes")
+    race = races[-1]
+    facts = [Fact(say("last called by {n}", "最近一次由 {n} 发起", n=race.candidate))]
+    # A candidate with an outdated term has no row of its own, but the ring shows who refuses it.
+    if not any(race in election for election in group_by_term(races)[-MAX_ELECTIONS:]):
+        facts += _describe_refusals(race)
+    return StateRow(Words("Current election", "当前的选举"), tuple(facts), "votes")
 
 
 # -- logs ------------------------------------------------------------------------------------------

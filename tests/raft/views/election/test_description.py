@@ -101,3 +101,14 @@ def test_faults_are_named_in_words():
         texts = {text.get_text() for text in figure.findobj(Text)}
         plt.close(figure)
         assert {"丢包 20%", "n2 的时钟漂移（+10%）", "已停止"} <= texts
+
+
+def test_the_refusals_of_an_outdated_candidate_are_described():
+    """The ring puts crosses on them, although the tally has only the two highest terms."""
+    script = """
+        at 0 block n1 to n3; at 0 block n2 to n1
+        at 0 timeout n1; at 20 timeout n1; at 40 timeout n1; at 50 timeout n3
+    """
+    frames = raft.views.film(raft.simulate(script, size=3, duration="70ms")).frames
+    elections = [read_rows(frame.scene).get("Current election") for frame in frames]
+    assert ["last called by n3", "refused by n1 and n2"] in elections

@@ -315,6 +315,9 @@ def test_learners_outsiders_and_a_joint_configuration_are_named() -> None:
     document = film(raft.simulate(size=3, spares=2, seed=4, duration_ms=800, faults=faults))
     texts = said(document.frame_at(590_000))
     assert (texts["switch/n4/role"], texts["switch/n5/role"]) == ("learner", "no member")
+    rows = document.frame_at(590_000).scene.description
+    on_timeline = {row.text.en for row in rows if row.parts == "timeline"}
+    assert {"Learners: n4", "Servers that are not members: n5"} <= on_timeline
     later = [frame for frame in document.frames if frame.time_us > 600_000]
     assert "quorum: 2 of 3, 2 of 3" in {said(frame)["votes/quorum"] for frame in later}
 
