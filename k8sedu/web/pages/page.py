@@ -81,7 +81,8 @@ def page_of(
     if around.python:
         parts = add_code_cells(cells, connect_tasks(cells, parts, language), language)
         remarks += _report_labs_not_live(contents, parts)
-    body = rewrite_notebook_links("\n".join(filter(None, parts)), around.targets)
+    body = _rewrite_cell_links("\n".join(filter(None, parts)), notebook.path.name)
+    body = rewrite_notebook_links(body, around.targets)
     file_name = f"<code>{escape(notebook.path.name)}</code>"
     about = f'<p class="about">{NOTEBOOK.in_(language).format(file_name)}</p>'
     code = (
@@ -205,6 +206,12 @@ def _render_results(content: Content, *, is_live: bool) -> Sequence[str]:
             html = combine_page_and_phone(html, result.phone)
         results.append(f'<div class="{result.kind}">{html}</div>')
     return results
+
+
+def _rewrite_cell_links(html: str, file_name: str) -> str:
+    """Make Jupyter's links to the notebook's own cells point to their sections of the page."""
+    own_file = rf"(?:\./)?{re.escape(file_name)}"
+    return re.sub(rf'<a href="(?:{own_file})?#cell-id=', '<a href="#', html)
 
 
 def rewrite_notebook_links(html: str, targets: Mapping[str, str]) -> str:

@@ -128,3 +128,12 @@ def test_a_page_has_a_sketch_in_both_forms_and_both_themes() -> None:
         re.findall('<img src="([^"]+)" alt="Title. [^"]*12', part) for part in page.split(ON_PHONE)
     )
     assert (len(wide), len(phone), len({*wide, *phone})) == (2, 2, 4)
+
+
+def test_a_link_to_a_cell_leads_to_its_section() -> None:
+    """A link to a cell of another notebook keeps its anchor."""
+    links = "[a](#cell-id=end) [b](lesson.ipynb#cell-id=end) [c](more.ipynb#cell-id=end)"
+    cells = Cell("start", "markdown", links), Cell("end", "markdown", "The end")
+    page, _ = page_of(notebook(*cells), around=Surroundings(targets={"more.ipynb": "more.html"}))
+    assert re.findall(r'<a href="([^"]+)">\w<', page) == ["#end", "#end", "more.html#cell-id=end"]
+    assert '<section class="prose" id="end">' in page
