@@ -63,10 +63,11 @@ def feasible(pod, nodes):
 """
 REPLACEMENT = """
 ready = given["startup"] + 0.5
+opening = {opening}
 replacement = "; ".join(
     f"at {{start}}s start {{new}}; at {{start + {unready}}}s unready {{old}};"
     f" at {{start + {stop}}}s {verb} {{old}}"
-    for start, old, new in [(0, "web-2", "web-7"), ({second}, "web-1", "{name}")]
+    for start, old, new in [(opening, "web-2", "web-7"), (opening + {second}, "web-1", "{name}")]
 )
 """
 TEMPLATES = {
@@ -115,6 +116,7 @@ TEMPLATES = {
     "q6": (
         REPLACEMENT,
         {
+            "opening": "given['window']",
             "unready": "ready",
             "stop": "ready + 1.5",
             "verb": "kill",

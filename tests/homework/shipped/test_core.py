@@ -81,7 +81,12 @@ def test_every_right_script_passes(seed: int) -> None:
         ("q2", "history = 'at 1s crash n1; at 1s crash n2'", "elects no leader"),
         ("q6", "replacement = []", "leaves 2 of the old Pods"),
         ("q6", "replacement = 'at 0 rollout'", "shuts a Pod down gracefully"),
-        ("q6", "replacement = 'at 1s start web-1; at 1s start web-2'", "stops web-1 at 1.0 s"),
+        ("q6", "replacement = 'at 1s start web-3'", "changes web-3 at 1 s, before the maintenance"),
+        (
+            "q6",
+            """replacement = [f"at {given['window']}s start web-{n}" for n in (1, 2)]""",
+            "stops web-1 at ",
+        ),
         ("q4b", KEEPER.format("pass"), "lets the lease expire"),
         (
             "q4b",
@@ -107,6 +112,14 @@ def test_the_time_of_each_lease_command_matters(gaps: dict[str, str], rule: str)
     """A grant or a put can come late, and a KeepAlive directly after a revocation."""
     answer = wrong_answers(find("core"))["answer"]("q4a", **gaps)
     assert rule in faults_of(CORE, "q4a", answer["q4a"])
+
+
+def test_a_classmates_script_earns_nothing() -> None:
+    """It skips enough terms, but its revisions are those of another student."""
+    script = ["at 1s isolate n2 until 12s", "at 24s isolate n2", "at 25s put web 3"]
+    faults = faults_of(CORE, "q2", f"history = {script}")
+    assert len(faults) == 3
+    assert "while it is at revision 1, expected" in faults["terms without a leader"]
 
 
 def test_any_side_can_win_under_the_basic_rule() -> None:
