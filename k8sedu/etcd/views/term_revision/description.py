@@ -156,8 +156,9 @@ def _describe_lost_terms(
 ) -> Iterator[TimedRow]:
     for time_us, term in lost_terms:
         if time_us >= start_us:
-            fact = state_fact("term {n} begins, with no winner", "任期 {n} 开始，无人当选", n=term)
-            yield describe_event(time_us, [fact], "terms")
+            # A member that is cut off also campaigns in terms that another member has won.
+            templates = "a member campaigns in vain in term {n}", "有成员在任期 {n} 竞选，未能当选"
+            yield describe_event(time_us, [state_fact(*templates, n=term)], "terms")
 
 
 def _describe_catching_up(moments: Sequence[Moment]) -> Iterator[TimedRow]:

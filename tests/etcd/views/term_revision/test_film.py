@@ -262,3 +262,12 @@ def test_a_run_in_which_nothing_happens() -> None:
     assert words_of(etcd.views.play(run, "terms").film.frames[-1]).startswith("No leader")
     with pytest.raises(PeriodError, match="expected a part of the run, which lasts 500 ms"):
         etcd.views.play(run, "terms", start_ms=600)
+
+
+def test_a_lost_campaign_does_not_deny_that_its_term_has_a_winner() -> None:
+    """The isolated n1 campaigns in term 2 after another member has won that term."""
+    run = etcd.simulate("at 0 timeout n1; at 4s isolate n1", pre_vote=False, duration="9s")
+    rows = run.play("terms").film.frames[-1].scene.description
+    description = " ".join(row.text.en for row in rows)
+    assert "becomes the leader in term 2" in description
+    assert "a member campaigns in vain in term 2" in description
