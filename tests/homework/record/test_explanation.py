@@ -79,6 +79,7 @@ def test_a_changed_answer_is_shown_beside_the_graded_one():
 
 
 def test_an_empty_answer_is_called_empty():
+    """A heading without any lines below it would look like a bug."""
     facts = make_class()
     add_graded(facts, answer="")
     decide(facts, "ada", "q2", 3)
