@@ -114,8 +114,8 @@ def test_the_time_of_each_lease_command_matters(gaps: dict[str, str], rule: str)
     assert rule in faults_of(CORE, "q4a", answer["q4a"])
 
 
-def test_a_classmates_script_earns_nothing() -> None:
-    """It skips enough terms, but its revisions are those of another student."""
+def test_skipping_terms_alone_earns_nothing() -> None:
+    """Otherwise, every script that is copied from a classmate would pass the first check."""
     script = ["at 1s isolate n2 until 12s", "at 24s isolate n2", "at 25s put web 3"]
     faults = faults_of(CORE, "q2", f"history = {script}")
     assert len(faults) == 3
