@@ -127,6 +127,8 @@ def pages_of(records: list[tuple[bytes, bytes]]) -> Iterator[bytes]:
     yield branch
 
 
+# A full garbage collection would double the time of whichever side it happens to hit.
+@pytest.mark.usefixtures("collector_asleep")
 def test_loading_a_database(expect: Expect, tmp_path: Path) -> None:
     """Loading 20,000 records takes little longer than their puts."""
     kvs = [
