@@ -110,7 +110,7 @@ def check_faults_are_named(run, film) -> None:
 
 
 def find_log_panel(frame):
-    """Return the box around the logs, if there is one. It tells the layouts apart."""
+    """Return the box around the logs, if there is one. Each layout has a different one."""
     return shown(frame).get("logs/box")
 
 
