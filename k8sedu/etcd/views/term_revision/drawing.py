@@ -103,8 +103,8 @@ class Drawing:
             is_live: whether the members' names have a menu, as in a lab.
             has_margins: false for a chart, which labels its rows itself.
             annotate: adds notes to the staircase before all others.
-            lost_terms: the start and number of each term without a leader; by default, of those
-                without a quorum.
+            lost_terms: the time and the term of each failed campaign to mark. By default, these are
+                the campaigns of members that cannot reach a quorum.
         """
         self.form = form
         self.is_live = is_live
@@ -221,7 +221,7 @@ class Drawing:
         self._draw_lost_terms()
 
     def _draw_lost_terms(self) -> None:
-        """Draw a tick below the band for each term without a leader. The highest is named first."""
+        """Draw a tick below the band for each failed campaign. The highest term is named first."""
         sheet = self.sheet
         y = sheet.axis.top + sheet.rows.band
         # Writes that wait may have taken the room right below the band.
