@@ -293,9 +293,11 @@ def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
         ratio(undo)
         return stopping
 
+    # The ratio depends on the build of CPython, which is the baseline. The bound allows for an
+    # optimized build, such as that of conda-forge.
     expect(
         measure,
-        {"the response to a click in a live page / with a kernel": Target(goal=3, bound=1.9)},
+        {"the response to a click in a live page / with a kernel": Target(goal=3, bound=2.3)},
         turns=7,
     )
     page.close()
