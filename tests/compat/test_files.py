@@ -44,6 +44,7 @@ MARKS = {
         "ignore:the objects include no Node"
     ),
     "0.7.0/programs/03_classes.py": pytest.mark.needs("sandbox"),
+    "0.7.0/programs/07_four_classes.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
 
