@@ -22,6 +22,12 @@ def name_of(path: Path) -> str:
     return path.relative_to(HERE).as_posix()
 
 
+def read_digests(release: str) -> dict[str, str]:
+    """Return the SHA-256 of each assignment and file of variants that a release shipped."""
+    text = (HERE / release / "editions.txt").read_text(encoding="utf-8")
+    return {file: digest for digest, file in map(str.split, text.splitlines())}
+
+
 class Answers(NamedTuple):
     """Compares current results with those of the release; with `--accept`, the current result is
     stored instead.

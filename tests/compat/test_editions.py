@@ -10,18 +10,13 @@ from pathlib import Path
 
 import pytest
 
+from compat.stored import read_digests
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.owners import Owner
 
 ROOT = Path(__file__).parents[2]
 RELEASES = sorted(folder.name for folder in Path(__file__).parent.glob("[0-9]*"))
-
-
-def read_digests(release: str) -> dict[str, str]:
-    """Return the SHA-256 of each assignment and file of variants that a release shipped."""
-    text = (Path(__file__).parent / release / "editions.txt").read_text(encoding="utf-8")
-    return {file: digest for digest, file in map(str.split, text.splitlines())}
 
 
 @pytest.fixture(scope="module")
