@@ -65,7 +65,7 @@ if TYPE_CHECKING:
 
     service = _proxy
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 
 install()
 attach(__name__, "__version__")
