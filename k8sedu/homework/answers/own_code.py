@@ -20,6 +20,7 @@ from typing import NamedTuple
 
 from k8sedu.homework.answers.as_python import extract_fenced_code, runnable, written_module
 from k8sedu.homework.answers.given_cells import Copy, copy_of, own_part_of
+from k8sedu.homework.answers.missing_tests import locate_missing_tests
 from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.answers.outputs import ran_without_error
 from k8sedu.homework.answers.places import Places, find_manually_graded_code, places
@@ -155,8 +156,10 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
         for piece in _restore_locked_cells(released_cells, submitted)
         if piece.role not in present_cells
     )
+    missing_tests = locate_missing_tests(assignment, submitted)
     execution_count = 0
     for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):
+        yield from map(_make_test_piece, missing_tests.get(number - 1, ()))
         if cell.kind == "code" and cell.source.strip():
             execution_count += 1
         role = None if place is None else released_cells.cells[place]
@@ -195,6 +198,11 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
                 )
                 # The code in a `%%writefile` cell is the student's, too. Empty pieces are dropped.
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
+    yield from map(_make_test_piece, missing_tests.get(len(submitted.cells), ()))
+
+
+def _make_test_piece(test: Cell) -> Piece:
+    return Piece(test.grade_id, "", role=test, checks=test.grade_id)
 
 
 def _remove_picture_call(source: str) -> str:

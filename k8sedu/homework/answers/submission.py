@@ -216,15 +216,12 @@ def _locate_tests(
     assignment: Assignment, code: Sequence[Piece]
 ) -> Iterable[tuple[tuple[str, str], int]]:
     """Yield the piece after which each test runs. Tests share names, so they keep the
-    instructor's order. A test that the notebook lacks runs just before the next one.
+    instructor's order.
     """
     position_by_test = {piece.checks: index for index, piece in enumerate(code)}
-    last = len(code) - 1
-    names = list(assignment.splits)
     place = 0
-    for number, name in enumerate(names):
-        positions = (position_by_test[test] for test in names[number:] if test in position_by_test)
-        place = max(place, next(positions, last))
+    for name in assignment.splits:
+        place = max(place, position_by_test[name])
         yield (name, name), place
 
 
