@@ -156,11 +156,13 @@ def test_a_draft_has_a_note_until_it_is_submitted() -> None:
         "manual in grades.csv manual.csv",
     ],
 )
-def test_a_change_happens_whole_or_not_at_all(line: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_table_that_cannot_be_written_is_written_later(
+    line: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Here the table is opened just before it is replaced."""
     grade_class([(SUBMITTED, day(1), day(1))] * 2)
     Path("manual.csv").write_text("student,question,points,comment\ns0@example.org,q1,2,why\n")
-    before = {path: path.read_bytes() for path in Path("grades.results").iterdir()}
+    before = Path("grades.csv").read_bytes()
     replace = operating_system.replace_file
 
     def refuse(source: Path, target: Path) -> None:
@@ -168,9 +170,14 @@ def test_a_change_happens_whole_or_not_at_all(line: str, monkeypatch: pytest.Mon
             raise PermissionError(13, "Access is denied")
         replace(source, target)
 
-    monkeypatch.setattr(operating_system, "replace_file", refuse)
-    assert "Access is denied" in call(line, code=1)
-    assert before == {path: path.read_bytes() for path in Path("grades.results").iterdir()}
+    with monkeypatch.context() as patch:
+        patch.setattr(operating_system, "replace_file", refuse)
+        output = call(line, code=1)
+    assert "Access is denied" in output
+    assert "the changes are recorded" in output
+    assert Path("grades.csv").read_bytes() == before
+    assert "old file" not in call("grade")
+    assert Path("grades.csv").read_bytes() != before
 
 
 def test_the_class_has_a_format_number() -> None:

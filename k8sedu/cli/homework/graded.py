@@ -89,30 +89,51 @@ def open_results(
 
 @contextmanager
 def changing_grades(grades: Path, *inputs: Path, class_list: Path | None = None) -> Iterator[Store]:
-    """Run a command's one transaction. The table is written inside it, so that nothing is recorded
-    if that fails, and so that two graders do not overwrite each other's table.
-    """
+    """Run a command's one transaction, and write the table once that is committed."""
     store = open_results(grades)
     with store.without_other_writers():
         expect_unedited_grades(grades, store)
         outputs().updates(grades)
         outputs().reads(*inputs)
         path = claim_table(grades, store)
+    class_members = students_of(class_list, store)
     with store.transaction():
-        # The changed points are logged when the inner transaction ends, and the table needs them.
-        with store.transaction():
-            yield store
-        write_grades(path, store, students_of(class_list, store))
+        yield store
+    write_grades(path, store, class_members)
 
 
 def write_grades(path: Path, store: Store, listed: Sequence[Student]) -> None:
-    """Write the table of grades."""
-    from k8sedu.homework.record.table import format_table
-    from k8sedu.homework.tables.written_tables import write_table
+    """Write the table from the committed facts. If that fails, say that they are recorded."""
+    from k8sedu.homework.marking.results import ResultError
 
-    with store.transaction():
-        write_table(path, format_table(store.latest(), listed))
-        store.remember_table(path)
+    advice = (
+        f"the changes are recorded, but {path} does not show them yet; to write it, run"
+        f" `k8sedu homework grade -o {quote_word(path)}`"
+    )
+    try:
+        _replace_table(path, store, listed)
+    except (OSError, ResultError, KeyboardInterrupt):
+        note(advice)
+        raise
+
+
+def _replace_table(path: Path, store: Store, class_members: Sequence[Student]) -> None:
+    """Commit the table's digest first, so that no crash leaves a table that its record does not
+    know. Start again if another grader has added a fact meanwhile.
+    """
+    from k8sedu.homework.record.table import format_table
+    from k8sedu.homework.tables.written_tables import encode_table
+    from k8sedu.host.files import write_whole
+
+    while True:
+        with store.transaction() as facts:
+            content = encode_table(path, format_table(store.latest(), class_members))
+            store.remember_table(content)
+            fact_count = len(facts.entries)
+        with store.transaction() as facts:
+            if len(facts.entries) == fact_count:
+                write_whole(path, content)
+                return
 
 
 def find_student(grades: Path, store: Store, name: str, *, allows_everyone: bool = False) -> str:
@@ -192,26 +213,68 @@ def students_of(class_list: Path | None, store: Store) -> tuple[Student, ...]:
 
 
 def expect_unedited_grades(grades: Path, store: Store) -> None:
-    """Raise an error if a mark in the table was changed by hand. After an interrupted run, the
-    table differs from the results although nobody has touched it.
+    """Raise an error if the table has marks that the record lacks: they were changed by hand, or
+    the record was replaced by an older copy.
     """
     from k8sedu.homework.reports.edited import expect_unedited
     from k8sedu.homework.reports.own_files import GRADES
     from k8sedu.outputs.claims import is_unchanged
 
-    if not (store.has_written(grades) or is_unchanged(grades, GRADES)):
+    if store.has_written(grades):
+        return
+    if not is_unchanged(grades, GRADES):
         expect_unedited(grades, store.latest(), store.history)
+    elif _is_unknown_table(grades, store):
+        raise click.ClickException(
+            f"{_describe_newer_table(grades, store)}, so nothing was changed; restore the latest"
+            f" record, or run `k8sedu homework grade -o {quote_word(grades)}` to continue with this"
+            " one and keep the table under another name"
+        )
+
+
+def _is_unknown_table(grades: Path, store: Store) -> bool:
+    """Return True if the table was not written from this record."""
+    # Up to 0.6.0, a results folder did not remember its tables.
+    is_older_folder = bool(store.assignment) and not store.list_tables()
+    return grades.is_file() and not (is_older_folder or store.has_written(grades))
+
+
+def _describe_newer_table(grades: Path, store: Store) -> str:
+    from k8sedu.homework.reports.edited import describe_table_edits
+
+    difference = next(describe_table_edits(grades, store.readable()), "")
+    detail = f" ({difference})" if difference else ""
+    return f"{grades} is newer than the record in {store.folder}{detail}"
+
+
+def _explain_foreign_table(grades: Path, store: Store) -> str:
+    """Return why the table must be kept, or an empty string if it can be replaced."""
+    from k8sedu.homework.reports.edited import describe_table_edits
+    from k8sedu.homework.reports.own_files import GRADES
+    from k8sedu.outputs.claims import is_edited, is_unchanged
+
+    if store.has_written(grades) or not grades.is_file():
+        return ""
+    if not store.assignment:
+        return f"{grades} has no record in {store.folder}"
+    is_unknown = _is_unknown_table(grades, store)
+    if is_unchanged(grades, GRADES):
+        return _describe_newer_table(grades, store) if is_unknown else ""
+    first_edit = next(describe_table_edits(grades, store.readable(), store.history), "")
+    if not (first_edit or is_unknown or is_edited(grades, GRADES)):
+        return ""
+    # Only the machine that wrote a table can distinguish these two causes.
+    detail = f": {first_edit}" if first_edit else ""
+    return f"{grades} was changed by hand or is newer than its record{detail}"
 
 
 def claim_table(grades: Path, store: Store) -> Path:
-    """Claim the table of grades, and return the path to write. A table that a person has changed is
-    kept under another name.
+    """Claim the table of grades, and return the path to write. A table that does not follow from
+    the record is kept under another name.
     """
     from k8sedu.homework.reports import own_files
-    from k8sedu.homework.reports.edited import describe_table_edits
     from k8sedu.homework.tables.written_tables import set_aside
     from k8sedu.host.files import is_stream
-    from k8sedu.outputs.claims import is_edited, is_unchanged
 
     if is_stream(grades):
         raise click.ClickException(
@@ -219,18 +282,11 @@ def claim_table(grades: Path, store: Store) -> Path:
             " such as grades.csv"
         )
     _expect_closed(grades)
-    is_intact = store.has_written(grades) or is_unchanged(grades, own_files.GRADES)
-    was_edited = not is_intact and is_edited(grades, own_files.GRADES)
+    reason = _explain_foreign_table(grades, store)
     path = claim(grades, own_files.GRADES)
     outputs().updates(grades)
-    first_edit = (
-        "" if is_intact else next(describe_table_edits(grades, store.readable(), store.history), "")
-    )
-    if (first_edit or was_edited) and (backup := set_aside(path, "")):
-        detail = f": {first_edit}" if first_edit else ""
-        click.echo(
-            f"note: {grades} was changed by hand{detail}. The old file is now {backup}", err=True
-        )
+    if reason and (backup := set_aside(path, "")):
+        note(f"{reason}. The old file is now {backup}")
     return path
 
 

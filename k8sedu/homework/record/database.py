@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import json
 import sqlite3
+import sys
+import time
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, contextmanager
@@ -27,6 +29,9 @@ from k8sedu.host.format_numbers import check_format
 FORMAT = 1
 LOCK_WAIT_S = 60
 """How long a command waits for another grader's transaction."""
+LOCK_NOTE_S = 1
+"""How long it waits before it says so."""
+LOCK_RETRY_S = 0.02
 SCHEMA = (
     "CREATE TABLE facts (number INTEGER PRIMARY KEY, kind TEXT, data TEXT, checksum INTEGER)",
     "CREATE TABLE files (digest TEXT PRIMARY KEY, compressed BLOB)",
@@ -41,7 +46,7 @@ class Database:
     def __init__(self, path: Path, connection: sqlite3.Connection) -> None:
         self.path = path
         self._connection = connection
-        (version,) = connection.execute("PRAGMA user_version").fetchone()
+        (version,) = _execute_when_unlocked(connection, "PRAGMA user_version", path).fetchone()
         check_format(path, version, FORMAT)
         self.is_new = version == 0
 
@@ -101,10 +106,9 @@ class Database:
         """Remember a table of grades that a command has written."""
         self._connection.execute("INSERT OR IGNORE INTO written_tables VALUES (?)", (digest,))
 
-    def has_table(self, digest: str) -> bool:
-        """Return True if any grader's command has written a table with this digest."""
-        query = "SELECT 1 FROM written_tables WHERE digest = ?"
-        return bool(self._connection.execute(query, (digest,)).fetchone())
+    def list_tables(self) -> set[str]:
+        """Return the digests of the tables that any grader's commands have written."""
+        return {digest for (digest,) in self._connection.execute("SELECT * FROM written_tables")}
 
 
 @contextmanager
@@ -117,14 +121,36 @@ def open_database(path: Path, *, for_writing: bool) -> Iterator[Database]:
     if for_writing and not path.exists():
         path.touch()  # SQLite's own files are never writable for the group, whatever the umask
     try:
-        with closing(
-            sqlite3.connect(path, timeout=LOCK_WAIT_S, isolation_level=None)
-        ) as connection:
-            connection.execute("BEGIN IMMEDIATE" if for_writing else "BEGIN")
+        with closing(sqlite3.connect(path, timeout=0, isolation_level=None)) as connection:
+            _execute_when_unlocked(connection, "BEGIN IMMEDIATE" if for_writing else "BEGIN", path)
             yield Database(path, connection)
-            connection.execute("COMMIT")
+            _execute_when_unlocked(connection, "COMMIT", path)
     except sqlite3.Error as error:
         raise _explain_error(path, error) from None
+
+
+def _execute_when_unlocked(
+    connection: sqlite3.Connection, statement: str, path: Path
+) -> sqlite3.Cursor:
+    """Execute a statement that needs a lock: the start of a transaction, its first read, or its
+    commit. SQLite could wait by itself, but it would ignore Ctrl-C meanwhile.
+    """
+    start_s = time.monotonic()
+    is_announced = False
+    while True:
+        try:
+            return connection.execute(statement)
+        except sqlite3.Error as error:
+            waited_s = time.monotonic() - start_s
+            if _read_error_code(error) != sqlite3.SQLITE_BUSY or waited_s >= LOCK_WAIT_S:
+                raise
+        if waited_s >= LOCK_NOTE_S and not is_announced:
+            sys.stderr.write(
+                f"note: another program has locked {path}; waiting for up to {LOCK_WAIT_S} seconds"
+                " (press Ctrl-C to stop)\n"
+            )
+            is_announced = True
+        time.sleep(LOCK_RETRY_S)
 
 
 def report_damage(path: Path, cause: str) -> ResultError:
@@ -132,9 +158,13 @@ def report_damage(path: Path, cause: str) -> ResultError:
     return ResultError(f"{path} is damaged ({cause}); restore it from a backup")
 
 
-def _explain_error(path: Path, error: sqlite3.Error) -> ResultError:
+def _read_error_code(error: sqlite3.Error) -> int:
     # The low byte is the primary code. Python's own errors, such as for invalid text, have none.
-    code = getattr(error, "sqlite_errorcode", sqlite3.SQLITE_CORRUPT) & 0xFF
+    return getattr(error, "sqlite_errorcode", sqlite3.SQLITE_CORRUPT) & 0xFF
+
+
+def _explain_error(path: Path, error: sqlite3.Error) -> ResultError:
+    code = _read_error_code(error)
     if code == sqlite3.SQLITE_BUSY:
         return ResultError(f"{path} is locked by another command; try again when that has finished")
     if code in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB, sqlite3.SQLITE_ERROR):

@@ -162,15 +162,16 @@ class ResultsFolder:
                 write_whole(path, database.read_file(self.list_copies()[name]) or b"")
         return new_names
 
-    def remember_table(self, path: Path) -> None:
-        """Note that a command wrote this table, so that no other grader takes it for edited."""
+    def remember_table(self, content: bytes) -> None:
+        """Note that a table with these bytes follows from this record."""
         with self._open_for_writing() as database:
-            database.add_table(digest_of(path.read_bytes()))
+            database.add_table(digest_of(content))
+
+    def list_tables(self) -> set[str]:
+        """Return the digests of all tables that were written from this record."""
+        with self._open_for_reading() as database:
+            return database.list_tables() if database else set()
 
     def has_written(self, table: Path) -> bool:
-        """Return True if the table is exactly as some command wrote it."""
-        if not table.is_file():
-            return False
-        digest = digest_of(table.read_bytes())
-        with self._open_for_reading() as database:
-            return database is not None and database.has_table(digest)
+        """Return True if the table is exactly as some command wrote it from this record."""
+        return table.is_file() and digest_of(table.read_bytes()) in self.list_tables()

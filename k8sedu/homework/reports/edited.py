@@ -42,7 +42,9 @@ def expect_unedited(grades: Path, results: Iterable[Result], older: Older = lamb
             "use `k8sedu homework manual set`, which keeps changes; `homework grade` rewrites the"
             " table"
         )
-        raise EditedError(f"{grades.name} was changed by hand: {change}; {advice}")
+        raise EditedError(
+            f"{grades.name} was changed by hand or is newer than its record: {change}; {advice}"
+        )
 
 
 def describe_table_edits(

@@ -41,10 +41,14 @@ def write_table(path: Path, text: str, *, is_for_people: bool = False) -> None:
     non-ASCII characters, because programs read them, too. If the path ends in .xlsx, the file is a
     workbook, which keeps leading zeros.
     """
+    write_whole(path, encode_table(path, text, is_for_people=is_for_people))
+
+
+def encode_table(path: Path, text: str, *, is_for_people: bool = False) -> bytes:
+    """Return the bytes that `write_table` writes."""
     if path.suffix.lower() == ".xlsx":
-        write_whole(path, _build_workbook(text))
-        return
-    write_whole(path, f"\ufeff{text}" if is_for_people or not text.isascii() else text)
+        return _build_workbook(text)
+    return text.encode("utf-8-sig" if is_for_people or not text.isascii() else "utf-8")
 
 
 def _build_workbook(text: str) -> bytes:

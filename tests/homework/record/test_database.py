@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import shutil
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -68,6 +70,62 @@ def test_a_locked_or_newer_record_is_left_alone(monkeypatch):
         other.execute("PRAGMA user_version = 9")
         other.execute("COMMIT")
     assert "from a newer k8sedu" in call(line, code=1)
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows cannot send Ctrl-C to one process")
+@pytest.mark.parametrize("begin", ["BEGIN", "BEGIN IMMEDIATE", "BEGIN EXCLUSIVE"])
+def test_waiting_for_a_lock_says_so_and_can_be_interrupted(begin):
+    """The command waits to commit, to write or to read. Nothing changes."""
+    script = """
+import signal
+from k8sedu.cli import main
+signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job inherits SIG_IGN
+main("homework manual set grades.csv s2 bonus 1 --why help".split())
+"""
+    with closing(sqlite3.connect(RECORD, isolation_level=None)) as other:
+        other.execute(begin)
+        other.execute("SELECT * FROM facts").fetchall()
+        with subprocess.Popen([sys.executable, "-c", script], stderr=subprocess.PIPE) as grader:
+            assert b"waiting for up to 60 seconds" in grader.stderr.readline()
+            grader.send_signal(signal.SIGINT)
+            assert grader.wait(timeout=30) == 130
+    assert points() == exported() == {"s1": 7, "s2": 12}
+
+
+def test_a_failed_commit_leaves_the_table_alone(monkeypatch):
+    """The disk may be full."""
+
+    def fill_disk(_, facts):
+        if facts:
+            error = sqlite3.OperationalError("database or disk is full")
+            error.sqlite_errorcode = sqlite3.SQLITE_FULL
+            raise error
+
+    monkeypatch.setattr(database.Database, "append_facts", fill_disk)
+    call("manual set grades.csv s2 bonus 1 --why help", code=1)
+    assert points() == exported() == {"s1": 7, "s2": 12}
+
+
+@pytest.mark.parametrize("home", ["home", "another machine"])
+def test_a_table_that_is_newer_than_its_record_is_kept(home, monkeypatch):
+    """A backup was restored. Only `grade` continues, and it renames the table."""
+    backup = RECORD.read_bytes()
+    set_points("s2 bonus 2")
+    RECORD.write_bytes(backup)
+    monkeypatch.setenv("K8SEDU_HOME", str(Path(home).resolve()))
+    for line in ("manual set grades.csv s1 bonus 1 --why help", "export canvas grades.csv"):
+        output = call(line, code=1)
+        assert "is newer than" in output
+        assert "gives s2 14" in output
+    assert "is now grades.1.csv" in grade()
+    assert (points("grades.1.csv")["s2"], exported()["s2"]) == (14, 12)
+
+
+def test_a_table_without_its_folder_is_kept():
+    """It is the only trace of the decisions."""
+    shutil.rmtree(RECORD.parent)
+    assert "has no record" in grade("first")
+    assert points("grades.1.csv")["s1"] == 7
 
 
 def test_two_graders_work_at_once():
