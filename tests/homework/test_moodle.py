@@ -111,7 +111,7 @@ def test_an_override_after_grading_is_not_half_applied() -> None:
     """The export refuses a penalty that the newer worksheet no longer supports."""
     grade_class([(SUBMITTED, day(1), day(3))])
     write_sheet([(SUBMITTED, day(4), day(3))], "newer.csv")
-    assert "now has the deadline" in call("export moodle grades.csv --students newer.csv", code=1)
+    assert "has the deadline" in call("export moodle grades.csv --students newer.csv", code=1)
     call("grade submissions --students newer.csv")
     assert exported("--students newer.csv")[0][0] == "10"
 

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
     from k8sedu.homework.marking.results import Result
     from k8sedu.homework.record.store import Store
+    from k8sedu.homework.reports.sheets import Sheet
     from k8sedu.homework.submissions.students import Student
 
 
@@ -91,6 +92,7 @@ def command(
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
     an assignment, such as raft, or a table of existing grades to include.
     """
+    from k8sedu.cli.homework.platform_table import read_platform_table, record_platform_rows
     from k8sedu.homework.assignment import assignment, companion_files
     from k8sedu.homework.record.store import results_folder
     from k8sedu.homework.reports import export
@@ -111,6 +113,8 @@ def command(
     store = open_results(grades, must_be_finished=not options["unfinished"])
     roster = students_of(students, store)
     expect_unedited_grades(grades, store)
+    sheet = read_platform_table(form, students or store.class_list, roster)
+    record_platform_rows(grades, store, roster if students else (), sheet, options["column"])
     settled_results, unsettled_names = _separate_unsettled(grades, store, roster)
     # The autograder would grade a notebook that is left out afresh, without any decision.
     if unsettled_names and (not settled_results or form == "gradescope-autograder"):
@@ -120,7 +124,6 @@ def command(
     results, unenrolled = export.match_to_class_list(settled_results, roster, store.students())
     export.expect_written_points(results, open_as_zero=options["open_as_zero"])
     _print_skipped(unenrolled, results, roster)
-    export.expect_current_penalties(results, roster, store.students())
     results = _drop_pending_students(results, roster if students else (), store)
     results = _scale_to_class_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
@@ -135,9 +138,7 @@ def command(
         _write_gradescope_results(output or Path("gradescope"), results)
     elif gradebook:
         _fill_gradebook(gradebook, results, roster, store)
-    elif not _fill_platform_table(
-        form, results, students or store.class_list, output, store, options
-    ):
+    elif not _fill_platform_table(form, results, sheet, output, store, options):
         _write_new_table(
             output or Path(f"{form}.csv"), form, results, roster, store, options["column"]
         )
@@ -322,7 +323,7 @@ def _write_gradescope_results(folder: Path, results: Sequence[Result]) -> None:
 def _fill_platform_table(
     form: str,
     results: Sequence[Result],
-    path: Path | None,
+    sheet: Sheet | None,
     output: Path | None,
     store: Store,
     options: dict[str, Any],
@@ -332,8 +333,7 @@ def _fill_platform_table(
     """
     from k8sedu.homework.reports import sheets
 
-    sheet = sheets.read_sheet(path) if path else None
-    if sheet is None or sheet.form != form:
+    if sheet is None:
         return False
     max_points = max((result.max for result in results), default=0)
     title = options["column"] or store.assignment
@@ -381,6 +381,8 @@ def _fill_platform_table(
     heading = sheet.header[column.place]
     click.echo(f"{target}: {plural(len(graded_ids), 'student')}, in the column {heading!r}")
     _warn_about_column_name(form, heading)
+    if warning := sheets.warn_of_skipped_rows(sheet):
+        click.echo(f"warning: {warning}", err=True)
     return True
 
 
@@ -431,3 +433,8 @@ def _write_new_table(
     write_table(_claim_table(target, rows, store), text)
     click.echo(f"{target}: {plural(len(results), 'student')}")
     _warn_about_column_name(form, column or store.assignment)
+    if form == "moodle":
+        note(
+            f"the class list is not a grading worksheet, so {target} is for Grades, Import; for"
+            " Upload grading worksheet, pass that worksheet as --students"
+        )

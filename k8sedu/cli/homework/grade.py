@@ -234,6 +234,7 @@ def _read_download(
     folder: Path | None, output: Path, store: Store, typed_options: Mapping[str, Any]
 ) -> _Download:
     """Read and check all inputs, without changing anything."""
+    from k8sedu.cli.homework.grade_groups import match_download
     from k8sedu.cli.homework.grade_options import (
         ASSIGNMENT_OPTIONS,
         choose_late_rule,
@@ -259,14 +260,14 @@ def _read_download(
     assignment, published = _load_assignment(options, entries, store)
     _refuse_other_assignment(store, assignment.name, output)
     former_ids = membership.find_former_ids(store.facts, class_list)
-    students = membership.add_former_ids(class_list, former_ids)
-    known_groups = membership.merge_groups(
-        membership.rename_members(store.groups, former_ids),
-        membership.rename_members(download_notes.groups, former_ids).values(),
-    )
-    groups = _read_groups(options["groups"], students, known_groups)
-    submissions = roster.match_submissions(
-        entries, assignment=assignment.name, students=students, groups=groups
+    matched = match_download(
+        store,
+        entries,
+        assignment.name,
+        class_list=class_list,
+        former_ids=former_ids,
+        collected_groups=download_notes.groups,
+        table=options["groups"],
     )
     inputs = input_files.list_run_inputs(
         entries, assignment, options["source"], store, options["notebook"]
@@ -285,18 +286,17 @@ def _read_download(
         "editions",
         "older_asserts",
     )
-    student_ids = tuple(submission.student for submission in submissions)
-    all_groups = membership.merge_groups(groups, (submission.group for submission in submissions))
     late_rule = choose_late_rule(store.facts, options, class_list)
     policy = Policy(
         assignment=assignment.name,
         edition=assignment.edition,
         published_editions=tuple(published.notebooks),
-        students=student_ids,
+        students=matched.list_students(),
         class_list=class_list,
         former_ids=former_ids,
-        groups=all_groups,
-        late_rule=late_rule,
+        groups=matched.groups,
+        download_groups=matched.download_groups,
+        late_rule=membership.keep_listed_dates(store.facts, late_rule, former_ids),
         options={name: options[name] for name in saved_names},
     )
     settings = _choose_settings(options, assignment, owners)
@@ -304,7 +304,7 @@ def _read_download(
         options,
         assignment=assignment,
         published=published,
-        submissions=submissions,
+        submissions=matched.submissions,
         policy=policy,
         settings=settings,
     )
@@ -345,16 +345,23 @@ def _record_download(
     store: Store, folder: Path | None, download: _Download
 ) -> tuple[list[Attempt], Plan]:
     """Add the download and the options to the record. Return its attempts, and the work to do."""
-    from k8sedu.cli.homework.grade_options import record_dates
+    from k8sedu.cli.homework.grade_options import note_changed_deadlines, record_dates
     from k8sedu.homework.marking.downloads import NO_FOLDER, store_submissions
     from k8sedu.homework.marking.grade import plan_grading
     from k8sedu.homework.marking.input_files import locate_from_results
     from k8sedu.homework.marking.unfinished import format_students
-    from k8sedu.homework.record import intake, membership
+    from k8sedu.homework.record import intake, membership, platform_rows
 
     options = download.options
     location = locate_from_results(store, folder) if folder else NO_FOLDER
     attempts = store_submissions(store, download.assignment, download.submissions, location)
+    # The saved class list may be older than one that `export` has seen since.
+    has_new_list = options["students"] != store.class_list
+    if has_new_list:
+        note_changed_deadlines(store.facts, download.policy)
+    new_list = download.policy.class_list if has_new_list else ()
+    rows = platform_rows.read_rows(new_list, download.policy.late_rule)
+    platform_rows.record_rows(store.facts, rows, store.now)
     intake.record_download(store.facts, download.policy, location, attempts, store.now)
     students = membership.list_people(store.students(), store.expected)
     record_dates(store, options, students, attempts)
@@ -395,17 +402,6 @@ def _run_checks(store: Store, plan: Plan, options: Mapping[str, Any]) -> None:
             err=True,
         )
         sys.exit(INTERRUPTED)
-
-
-def _read_groups(
-    table: Path | None, students: Sequence[Student], known_groups: Mapping[str, tuple[str, ...]]
-) -> Mapping[str, tuple[str, ...]]:
-    """Return the groups that submit together: from the given table, or else the known ones."""
-    if table is None:
-        return known_groups
-    from k8sedu.homework.marking.groups import read_groups
-
-    return read_groups(table, students, note=note)
 
 
 def _select_for_regrade(

@@ -7,6 +7,7 @@ instructor's decision is about: here, an extension or the time of a submission.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -17,10 +18,10 @@ from k8sedu.cli.output import note
 from k8sedu.homework.marking.results import NO_DEADLINE
 from k8sedu.homework.marking.unfinished import format_students
 from k8sedu.homework.record import decisions
-from k8sedu.homework.record.attempts import choose_attempt, late_policy_for
-from k8sedu.homework.record.facts import Attempt, Facts, LateRule, Matter
+from k8sedu.homework.record.attempts import choose_attempt, late_policy_for, list_personal_decisions
+from k8sedu.homework.record.facts import Attempt, Facts, LateRule, Matter, Policy
 from k8sedu.homework.record.late_rules import DATE_OPTIONS, read_late_rule, read_own_date
-from k8sedu.homework.record.moments import is_same_moment
+from k8sedu.homework.record.moments import is_same_in_zone, is_same_moment
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.students import Directory, Student, file_name
@@ -108,7 +109,11 @@ def record_dates(
             # For an extension, `NO_DEADLINE` is a real choice, so another word withdraws it.
             reset_word = CLASS if is_extension else NO_DEADLINE
             if text.strip().lower() in ("", reset_word):
-                decisions.withdraw(facts, facts.decisions(matter, student), signature)
+                decisions.withdraw(
+                    facts, list_personal_decisions(facts, student, matter), signature
+                )
+                if is_extension:
+                    _remove_listed_deadline(facts, student, store.now)
                 continue
             # An extension belongs to the student, but a submission time to one notebook.
             notebook = "" if is_extension else _find_timed_notebook(facts, student, download)
@@ -126,12 +131,49 @@ def record_dates(
     _note_early_deadlines(facts)
 
 
+def _remove_listed_deadline(facts: Facts, student: str, now: str) -> None:
+    """Remove a deadline that is left from an earlier class list."""
+    rule = facts.policy.late_rule
+    if student not in rule.listed_deadlines:
+        return
+    if student in facts.class_list and facts.class_list[student].due:
+        note(f"the class list has a deadline for {student}, which counts until you pass a date")
+        return
+    deadlines = {name: date for name, date in rule.listed_deadlines.items() if name != student}
+    facts.add(replace(facts.policy, late_rule=rule._replace(listed_deadlines=deadlines), at=now))
+
+
+def note_changed_deadlines(facts: Facts, policy: Policy) -> None:
+    """Print the students whose personal deadline a new class list lacks or moves forward."""
+    rule = policy.late_rule
+    old_deadlines = facts.policy.late_rule.listed_deadlines
+    undated = []
+    shortened = []
+    for student in policy.class_list:
+        deadline = rule.listed_deadlines.get(student.id, rule.due)
+        old_deadline = old_deadlines.get(student.id, deadline)
+        if not student.due:
+            if not is_same_in_zone(deadline, rule.due, rule.zone):
+                undated.append(student.id)
+        elif deadline and (
+            old_deadline is None or deadline.in_zone(rule.zone) < old_deadline.in_zone(rule.zone)
+        ):
+            shortened.append(student.id)
+    if undated and not rule.is_off:
+        note(
+            f"this class list has no deadline for {format_students(undated)}, so the one from an"
+            " earlier list still counts; to remove it, use --extension STUDENT class"
+        )
+    if shortened:
+        note(f"this class list gives {format_students(shortened)} less time than the last one")
+
+
 def _find_timed_notebook(facts: Facts, student: str, download: Sequence[Attempt]) -> str:
     """Return the digest of the student's notebook in this download, or else of the one that
     counts.
     """
-    attempts = [attempt for attempt in download if attempt.student in facts.team_of(student)]
-    attempt = attempts[0] if attempts else choose_attempt(facts, student)
+    attempts = [attempt for attempt in download if student in facts.recipients_of(attempt)]
+    attempt = attempts[0] if len(attempts) == 1 else choose_attempt(facts, student)
     return attempt.digest if attempt else ""
 
 

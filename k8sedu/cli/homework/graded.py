@@ -180,6 +180,10 @@ def suggest_settling(table: Path, store: Store, grades: Sequence[Grade]) -> Iter
             yield f"to run the checks: k8sedu homework grade -o {name}"
         else:
             yield f"to run the checks, pass a folder with the notebook: k8sedu homework grade DIR -o {name}"
+    conflicts = [conflict for grade in grades for conflict in grade.conflicts]
+    for remedy in dict.fromkeys(remedy for conflict in conflicts for remedy in conflict.remedies):
+        yield remedy.value.format(table=name)
+    if unchecked or conflicts:
         yield f"to accept the points as they are: {settle} --as-is"
     if any(grade.outdated for grade in grades):
         yield f"to keep the points that were given by hand: {settle} --keep"

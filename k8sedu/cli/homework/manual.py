@@ -262,7 +262,9 @@ def withdraw(grades: Path, numbers: Sequence[int], why: str, by: str) -> None:
 )
 @click.option("--withdraw", "must_withdraw", is_flag=True, help="Withdraw outdated decisions.")
 @click.option(
-    "--as-is", is_flag=True, help="Let unchecked questions count with the points that they have."
+    "--as-is",
+    is_flag=True,
+    help="Accept the points despite unchecked questions or a conflict with the platform.",
 )
 @click.option("--why", default="", metavar="TEXT", help="The reason for --withdraw or --as-is.")
 @grader_option
@@ -301,6 +303,7 @@ def settle(
                 decisions.withdraw_outdated(store.facts, student, signature)
             if as_is:
                 decisions.accept_unchecked(store.facts, student, signature)
+                decisions.accept_conflicts(store.facts, student, signature)
     for student, doubt in sorted(doubts - _list_doubts(store)):
         click.echo(one_line(f"settled: {student}: {doubt}"))
     _print_outcome(grades, store, points_before)

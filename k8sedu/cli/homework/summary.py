@@ -25,6 +25,10 @@ them.
 """
 ELSEWHERE = "no notebook is in this folder, so the grade of the earlier one is kept"
 SUPERSEDED = "the submission in this folder does not count; `homework explain` shows which one does"
+UNCHANGED = (
+    "the notebook is unchanged, but the worksheet gives it a later time; if the worksheet is newer"
+    " than the download, download the submissions again"
+)
 UNORDERED = (
     "the downloads have different notebooks, whose order is unknown, so this one counts;"
     " `homework explain` lists them"
@@ -121,31 +125,38 @@ def print_new_ids(facts: Facts, before: Collection[str]) -> set[str]:
 
 def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -> None:
     """Print the students for whom other downloads matter. `now` is the time of this call."""
-    from k8sedu.homework.record.attempts import choose_attempt, list_attempts
-
-    downloaded = {
-        member: attempt for attempt in download for member in facts.team_of(attempt.student)
-    }
-    students_by_remark: dict[str, list[str]] = {ELSEWHERE: [], SUPERSEDED: [], UNORDERED: []}
+    downloaded: dict[str, set[str]] = {}  # student → digests
+    for attempt in download:
+        for member in facts.recipients_of(attempt):
+            downloaded.setdefault(member, set()).add(attempt.digest)
+    students_by_remark: dict[str, list[str]] = {}
     for student in facts.policy.students:
-        counted = choose_attempt(facts, student)
-        if student not in downloaded:
-            if counted and not counted.fault:
-                students_by_remark[ELSEWHERE].append(student)
-        elif counted is None or counted.digest != downloaded[student].digest:
-            students_by_remark[SUPERSEDED].append(student)
-        elif counted.at == now and not counted.amends:
-            # This call has recorded the notebook. Without both submission times, it is unclear
-            # whether one from another download is newer.
-            rivals = [
-                other for other in list_attempts(facts, student) if other.folder != counted.folder
-            ]
-            if any(not other.fault and None in (other.time, counted.time) for other in rivals):
-                students_by_remark[UNORDERED].append(student)
+        if remark := _compare_downloads(facts, student, downloaded.get(student, ()), now):
+            students_by_remark.setdefault(remark, []).append(student)
     for remark, names in students_by_remark.items():
-        if names:
-            prefix = "note on" if remark is ELSEWHERE else "look at"
-            click.echo(one_line(f"{prefix} {_list_briefly(names)}: {remark}"))
+        prefix = "note on" if remark is ELSEWHERE else "look at"
+        click.echo(one_line(f"{prefix} {_list_briefly(names)}: {remark}"))
+
+
+def _compare_downloads(facts: Facts, student: str, digests: Collection[str], now: str) -> str:
+    """Return a remark on a student for whom this download has the notebooks with these digests."""
+    from k8sedu.homework.record.attempts import choose_attempt
+    from k8sedu.homework.submissions.platforms import sender
+
+    counted = choose_attempt(facts, student)
+    if not digests:
+        return ELSEWHERE if counted and not counted.fault else ""
+    if counted is None or counted.digest not in digests:
+        return SUPERSEDED
+    if counted.at != now or counted.amends:  # an earlier call has recorded the notebook
+        return ""
+    others = [other for other in facts.attempts_of(student) if other is not counted]
+    rivals = [other for other in others if other.folder != counted.folder and not other.fault]
+    if any(None in (other.time, counted.time) for other in rivals):
+        return UNORDERED
+    # Moodle's download has no times, so an old one takes those of a newer worksheet.
+    is_repeated = any(other.digest == counted.digest for other in others)
+    return UNCHANGED if is_repeated and sender(counted.platform_name).platform == "Moodle" else ""
 
 
 def check_times_and_failures(graded: Graded, policy: LatePolicy) -> None:

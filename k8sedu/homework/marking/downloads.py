@@ -14,13 +14,14 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.marking.editions import load_kept
 from k8sedu.homework.marking.input_files import resolve_from_results
 from k8sedu.homework.marking.marking import Settings, Task
-from k8sedu.homework.record.attempts import list_attempts
 from k8sedu.homework.record.facts import Attempt
-from k8sedu.homework.record.membership import add_former_ids
+from k8sedu.homework.record.intake import list_senders_attempts
+from k8sedu.homework.record.membership import list_possible_senders
 from k8sedu.homework.record.moments import moment_of
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.remarks import Kind, as_remark, kind_of
 from k8sedu.homework.submissions import roster
+from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.roster import Submission
 
 NO_FOLDER = "."
@@ -75,17 +76,18 @@ def _list_added_files(assignment: Assignment, submission: Submission) -> dict[st
 def store_submissions(
     store: Store, assignment: Assignment, submissions: Iterable[Submission], folder: str
 ) -> list[Attempt]:
-    """Store the bytes of the submissions, and return one attempt for each student who sent one."""
-    attempts: dict[str, Attempt] = {}
+    """Store the bytes of the submissions, and return one attempt for each sender."""
+    attempts: dict[Origin, Attempt] = {}
     for submission in submissions:
-        sender = submission.sender or submission.student
-        if kind_of(submission.fault) is Kind.NOT_SUBMITTED or sender in attempts:
+        origin = submission.sent_by
+        if kind_of(submission.fault) is Kind.NOT_SUBMITTED or origin in attempts:
             continue
         task = task_of(assignment, submission, Settings())
         digest = store.add_file(task.content or b"")
         submission_time = moment_of(task.submitted) if task.submitted else None
-        attempts[sender] = Attempt(
-            student=sender,
+        attempts[origin] = Attempt(
+            student=submission.sender or submission.student,
+            origin=origin,
             digest=digest,
             fault=as_remark(task.fault),
             damage=_describe_damage(task),
@@ -114,7 +116,7 @@ def find_ungraded_notebooks(store: Store) -> dict[str, Path]:
     that folder. `nbgrader collect --update` replaces notebooks in this way.
     """
     facts = store.facts
-    names = {attempt.folder for attempt in facts.select(Attempt, *facts.policy.students)}
+    names = {attempt.folder for attempt in facts.entries if isinstance(attempt, Attempt)}
     folders: dict[str, Path] = {}
     for name in sorted(names - {"", NO_FOLDER}):
         folder = resolve_from_results(store, name)
@@ -129,7 +131,7 @@ def _list_new_senders(store: Store, folder: Path) -> list[str]:
     submissions = roster.match_submissions(
         roster.entries(folder),
         assignment=policy.assignment,
-        students=add_former_ids(policy.class_list, policy.former_ids),
+        students=list_possible_senders(facts, policy.class_list, policy.former_ids),
         groups=policy.groups,
     )
     assignment, _ = load_kept(store, ())
@@ -138,8 +140,8 @@ def _list_new_senders(store: Store, folder: Path) -> list[str]:
         # By now, the folder may have the submissions for the next assignment.
         if submission.path and submission.owner.assignment == policy.assignment:
             digest = nb.digest_of(task_of(assignment, submission, Settings()).content or b"")
-            if all(
-                attempt.digest != digest for attempt in list_attempts(facts, submission.student)
-            ):
+            recorded = facts.attempts_of(submission.student)
+            recorded += list_senders_attempts(facts, submission.sent_by)
+            if all(attempt.digest != digest for attempt in recorded):
                 students.append(submission.student)
     return students

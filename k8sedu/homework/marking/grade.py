@@ -30,7 +30,7 @@ from k8sedu.homework.record.basis import outline_edition
 from k8sedu.homework.record.facts import EditionFlags, Facts, Queued, Verdict
 from k8sedu.homework.record.grades import derive_grade
 from k8sedu.homework.record.late_rules import convert_late_policy
-from k8sedu.homework.record.membership import merge_groups
+from k8sedu.homework.record.membership import merge_groups, update_groups
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.record.verdicts import combine_verdicts, list_verdicts
 from k8sedu.homework.remarks import Kind, as_remark, kind_of
@@ -100,13 +100,15 @@ def grade(
     published = published or Editions()
     with store.transaction() as facts:
         teams = [submission.group for submission in submissions]
+        origins = [submission.sent_by for submission in submissions]
+        named_groups = {origin.group: origin.students for origin in origins if origin.group}
         policy = replace(
             facts.policy,
             assignment=assignment.name,
             edition=assignment.edition,
             published_editions=tuple(published.notebooks),
             students=students,
-            groups=merge_groups(facts.policy.groups, teams),
+            groups=merge_groups(update_groups(facts.policy.groups, named_groups, ()), teams),
             late_rule=convert_late_policy(settings.policy),
             stored_penalties=(),
         )

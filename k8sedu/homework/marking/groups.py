@@ -5,8 +5,6 @@ Gradescope's download includes the groups. For the other platforms, provide a ta
 `--groups FILE`, with a student and a group in each row. Canvas and Blackboard export such a table,
 Moodle's list of participants works, too, or you can write it yourself. You must name it explicitly,
 because the groups in a class list may be for something else, such as a room.
-
-Left out: groups that change in the middle of an assignment.
 """
 
 from __future__ import annotations
@@ -17,34 +15,15 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from k8sedu.homework.marking.results import Result
-from k8sedu.homework.submissions.class_columns import COLUMNS
+from k8sedu.homework.submissions.class_columns import COLUMNS, GROUP, GROUP_HEADERS
 from k8sedu.homework.submissions.class_list import open_class_table
 from k8sedu.homework.submissions.students import Directory, RosterError, Student
+from k8sedu.homework.submissions.worksheet import read_worksheet
 from k8sedu.homework.tables.saved_tables import read_saved
-from k8sedu.text.csv_tables import CellError, Column, Table, TableError, is_sum
+from k8sedu.text.csv_tables import CellError, Table, TableError, is_sum
 from k8sedu.text.decoding import TextInputError
 from k8sedu.text.spelling import fold_word
 
-GROUP_HEADERS = (
-    "group name",
-    "groups",
-    "group code",
-    "team",
-    "gruppe",
-    "gruppen",
-    "gruppenname",
-    "groupe",
-    "groupes",
-    "équipe",
-    "grupo",
-    "grupos",
-    "equipo",
-    "小组",
-    "组",
-    "小組",
-    "組",
-)
-GROUP = Column("group", others=GROUP_HEADERS)
 _NON_IDENTIFYING_COLUMNS = ("due", "role", "identifier", "handed in", "status")
 STUDENT_COLUMNS = tuple(
     column._replace(is_needed=False)
@@ -71,6 +50,8 @@ def read_groups(
     """
     try:
         saved_table = read_saved(path, (GROUP, *STUDENT_COLUMNS))
+        if worksheet := read_worksheet(saved_table):
+            saved_table = saved_table._replace(text=worksheet.translate())
         table = Table(saved_table.lines, (GROUP, *STUDENT_COLUMNS), where=path.name, least=1)
     except (TableError, TextInputError) as error:
         raise RosterError(str(error)) from None

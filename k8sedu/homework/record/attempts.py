@@ -6,34 +6,39 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from k8sedu.homework.marking.late import LatePolicy
-from k8sedu.homework.record.facts import Attempt, Decision, Facts, Matter
+from k8sedu.homework.record.facts import Attempt, Decision, Facts, LateRule, Matter
 from k8sedu.homework.record.moments import is_same_moment
 
 
-def list_attempts(facts: Facts, student: str) -> list[Attempt]:
-    """Return all attempts of a student and the student's group, with their latest details, in the
-    order in which they were first recorded. This includes withdrawn ones.
-    """
-    attempts = facts.select(Attempt, *facts.team_of(student))
-    current = [attempt for attempt in attempts if facts.attempts[attempt.id] is attempt]
-    return sorted(current, key=lambda attempt: attempt.id)
+def list_personal_decisions(facts: Facts, student: str, matter: Matter) -> list[Decision]:
+    """Return a student's own decisions on a matter, and those on the group's notebooks."""
+    return [
+        decision
+        for decision in facts.decisions_for(student)
+        if decision.matter is matter and decision.number not in facts.withdrawals
+    ]
 
 
 def _list_standing_attempts(facts: Facts, student: str) -> list[Attempt]:
     return [
-        attempt for attempt in list_attempts(facts, student) if attempt.id not in facts.withdrawals
+        attempt for attempt in facts.attempts_of(student) if attempt.id not in facts.withdrawals
     ]
 
 
 def choose_attempt(facts: Facts, student: str) -> Attempt | None:
     """Return the latest notebook for this assignment, or else whatever the student has sent."""
+    return _find_latest(facts, list_candidates(facts, student))
+
+
+def list_candidates(facts: Facts, student: str) -> list[Attempt]:
+    """Return the attempts of which the latest counts."""
     attempts = _list_standing_attempts(facts, student)
     # A photo, or a download of another assignment, must not displace a student's work.
     attempts = [attempt for attempt in attempts if not attempt.problem] or attempts
     name = facts.policy.assignment
     if any(attempt.owner.assignment == name for attempt in attempts):
         attempts = [attempt for attempt in attempts if attempt.owner.assignment in ("", name)]
-    return _find_latest(facts, attempts)
+    return attempts
 
 
 def find_unusable_resubmission(facts: Facts, student: str) -> Attempt | None:
@@ -60,12 +65,12 @@ def find_time_decision(facts: Facts, student: str, attempt: Attempt) -> Decision
     """Return the `--handed-in` that applies to an attempt. It also covers another notebook with
     the same time and name on the platform, such as one that a grader has repaired.
     """
-    decisions = facts.decisions(Matter.SUBMISSION_TIME, *facts.team_of(student))
+    decisions = list_personal_decisions(facts, student, Matter.SUBMISSION_TIME)
     if not decisions:
         return None
     versions = {
         other.digest
-        for other in list_attempts(facts, student)
+        for other in facts.attempts_of(student)
         if other.platform_name == attempt.platform_name and is_same_moment(other.time, attempt.time)
     }
     if attempt.time is None:
@@ -82,16 +87,17 @@ def find_submission_time(facts: Facts, student: str, attempt: Attempt | None) ->
     if attempt is None:
         return None
     rule = facts.policy.late_rule
-    moment = attempt.time
+    moment = attempt.submitted
     if not attempt.fault:
         decision = find_time_decision(facts, student, attempt)
-        moment = decision.date if decision else moment or rule.listed_submission_times.get(student)
+        platform_time = attempt.time or rule.listed_submission_times.get(student)
+        moment = decision.date if decision else platform_time
     return moment.in_zone(rule.zone) if moment else None
 
 
-def late_policy_for(facts: Facts, student: str) -> LatePolicy:
-    """Return the class's late policy, with this student's own deadline."""
-    rule = facts.policy.late_rule
+def late_policy_for(facts: Facts, student: str, rule: LateRule | None = None) -> LatePolicy:
+    """Return the late policy of a rule, by default the class's, with this student's deadline."""
+    rule = rule or facts.policy.late_rule
     if rule.is_off:
         return LatePolicy()
     deadline = rule.listed_deadlines.get(student, rule.due)

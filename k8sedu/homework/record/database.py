@@ -14,7 +14,7 @@ import sqlite3
 import sys
 import time
 import zlib
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import cache
 from pathlib import Path
@@ -26,7 +26,8 @@ from k8sedu.homework.record.encoding import FACT_TYPES, decode, encode
 from k8sedu.homework.record.facts import Fact
 from k8sedu.host.format_numbers import check_format
 
-FORMAT = 1
+FORMAT = 2
+"""Format 1 lacks some fields and kinds of facts, and is read as it is."""
 LOCK_WAIT_S = 60
 """How long a command waits for another grader's transaction."""
 LOCK_NOTE_S = 1
@@ -49,6 +50,7 @@ class Database:
         (version,) = _execute_when_unlocked(connection, "PRAGMA user_version", path).fetchone()
         check_format(path, version, FORMAT)
         self.is_new = version == 0
+        self._version = version
 
     def create_tables(self) -> None:
         """Prepare a new file."""
@@ -68,8 +70,10 @@ class Database:
             _convert_pictures(data, read_picture)
             yield decode(data, FACT_TYPES[kind])
 
-    def append_facts(self, facts: Iterable[Fact]) -> None:
+    def append_facts(self, facts: Sequence[Fact]) -> None:
         """Add numbered facts."""
+        if facts and self._version < FORMAT:
+            self._connection.execute(f"PRAGMA user_version = {FORMAT}")
         for fact in facts:
             data = encode(fact, type(fact))
             _convert_pictures(data, lambda picture: self.add_file(picture.encode()))

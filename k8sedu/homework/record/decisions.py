@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from k8sedu.homework.marking.manual_points import MAX_BONUS, HandError, parse_points
 from k8sedu.homework.marking.results import BONUS, Result
+from k8sedu.homework.record.attempts import list_personal_decisions
 from k8sedu.homework.record.facts import (
     WHOLE_CLASS,
     Attempt,
@@ -24,7 +25,6 @@ from k8sedu.homework.record.facts import (
 from k8sedu.homework.record.grades import (
     derive_grade,
     find_basis,
-    list_personal_decisions,
     rescale_points,
 )
 from k8sedu.homework.record.moments import Moment, is_same_moment
@@ -118,8 +118,6 @@ def set_points(
     if student != WHOLE_CLASS and target.matter is not Matter.BONUS:
         grade = derive_grade(facts, student)
         basis = find_basis(facts, grade.checked, target.matter, target.id)
-        if is_for_group and grade.attempt:
-            student = grade.attempt.student  # the points stay with the notebook if groups change
     why = signature.why
     if not why and target.matter is not Matter.WRITTEN_ANSWER:
         if previous is None or previous.points != points:
@@ -139,7 +137,7 @@ def set_points(
         basis=basis,
         is_for_group=is_for_group,
     )
-    if decision == previous:
+    if previous and decision == replace(previous, student=student):
         return None
     facts.add(decision, at=signature.at)
     return previous
@@ -155,7 +153,11 @@ def set_date(
     notebook: str = "",
 ) -> None:
     """Record an extension, or the submission time of the notebook with this digest."""
-    earlier = [old for old in facts.decisions(matter, student) if old.basis.notebook == notebook]
+    earlier = [
+        old
+        for old in list_personal_decisions(facts, student, matter)
+        if old.basis.notebook == notebook
+    ]
     if (
         earlier
         and is_same_moment(earlier[-1].date, date)
@@ -210,6 +212,7 @@ def keep_outdated(facts: Facts, student: str, signature: Signature) -> None:
             continue
         confirmation = replace(
             review.decision,
+            student=student,
             points=rescale_points(review.decision, review.basis.max),
             basis=review.basis,
             by=signature.by,
@@ -235,6 +238,23 @@ def accept_unchecked(facts: Facts, student: str, signature: Signature) -> None:
     """
     if derive_grade(facts, student).unchecked:
         _accept_as_is(facts, student, "", signature)
+
+
+def accept_conflicts(facts: Facts, student: str, signature: Signature) -> None:
+    """Let a grade count despite its conflicts, until another notebook counts."""
+    grade = derive_grade(facts, student)
+    for conflict in grade.conflicts:
+        acceptance = Decision(
+            student=student,
+            matter=Matter.CONFLICT,
+            target=conflict.subject,
+            why=signature.why,
+            by=signature.by,
+            basis=Basis(
+                notebook=grade.attempt.digest if grade.attempt else "", answer=conflict.reason
+            ),
+        )
+        facts.add(acceptance, at=signature.at)
 
 
 def _accept_as_is(facts: Facts, student: str, target: str, signature: Signature) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from k8sedu.homework.marking.results import QuestionResult, Result
-from k8sedu.homework.record.attempts import find_time_decision, list_attempts
+from k8sedu.homework.record.attempts import find_time_decision
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Decision, Fact, Facts, Matter
 from k8sedu.homework.record.grades import Grade, Review, is_accepted
 from k8sedu.homework.record.moments import Moment
@@ -29,7 +29,7 @@ def explain_grade(facts: Facts, grade: Grade) -> Iterator[str]:
     width = max(len(name) for name, _, _ in rows)
     for name, points, source in rows:
         yield f"  {name:<{width}}  {points:>7}  {one_line(source)}".rstrip()
-    attempts = list_attempts(facts, result.student)
+    attempts = facts.attempts_of(result.student)
     yield "submissions:" if attempts else "submissions: none"
     for attempt in attempts:
         state = "counts" if attempt is grade.attempt else "does not count"
@@ -100,14 +100,8 @@ def _describe_delay(facts: Facts, result: Result) -> str:
 
 
 def _list_relevant_decisions(facts: Facts, student: str) -> list[Decision]:
-    own_numbers = {decision.number for decision in facts.select(Decision, student, WHOLE_CLASS)}
-    return [
-        decision
-        for decision in facts.select(Decision, WHOLE_CLASS, *facts.team_of(student))
-        if decision.number in own_numbers
-        or decision.is_for_group
-        or decision.matter is Matter.SUBMISSION_TIME
-    ]
+    decisions = [*facts.select(Decision, WHOLE_CLASS), *facts.decisions_for(student)]
+    return sorted(decisions, key=lambda decision: decision.number)
 
 
 def _describe_effect(facts: Facts, grade: Grade, decision: Decision) -> str:
@@ -120,6 +114,9 @@ def _describe_effect(facts: Facts, grade: Grade, decision: Decision) -> str:
         return (
             "counts" if is_accepted(facts, grade.checked, decision.target) else "no longer applies"
         )
+    if decision.matter is Matter.CONFLICT:
+        notebook = grade.attempt.digest if grade.attempt else ""
+        return "counts" if decision.basis.notebook == notebook else "no longer applies"
     if student in decision.excluded:
         return "an earlier release did not apply it to this student"
     last_extension = facts.decisions(Matter.EXTENSION, student)[-1:]
@@ -176,8 +173,12 @@ def describe_attempt(facts: Facts, attempt: Attempt) -> str:
     parts = [f"#{attempt.id} {'a submission' if attempt.fault else attempt.file}"]
     if attempt.folder.strip("."):
         parts.append(f"in {attempt.folder.removeprefix('../')}")
-    if attempt.student in facts.groups:
-        parts.append(f"for the group of {', '.join(facts.groups[attempt.student])}")
+    origin = facts.origin_of(attempt)
+    if origin.group:
+        parts.append(f"from the group {origin.group} ({', '.join(origin.students)})")
+    elif len(facts.recipients_of(attempt)) > 1:
+        conjunction = " and " if origin.is_certain else " or "
+        parts.append(f"from {conjunction.join(origin.students)}")
     if attempt.time:
         parts.append(f"at {_format_moment(attempt.time)}")
     if attempt.problem:
@@ -205,6 +206,8 @@ def _describe_content(decision: Decision) -> str:
             return f"extension until {date}" if date else "no deadline"
         case Matter.SUBMISSION_TIME:
             return f"submission time {date}"
+        case Matter.CONFLICT:
+            return one_line(f"accepted although {decision.basis.answer}")
         case Matter.AS_IS:
             return (
                 f"{decision.target} is gone"

@@ -13,7 +13,9 @@ from typing import Any, NamedTuple, TypeVar, cast
 
 from k8sedu.homework.marking.results import Change, Result
 from k8sedu.homework.record.moments import Moment
+from k8sedu.homework.record.senders import Senders
 from k8sedu.homework.remarks import Remark
+from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.students import Student
 
@@ -65,6 +67,8 @@ class Policy(Fact):
     former_ids: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     """Student → the ids under which earlier class lists or downloads knew this student."""
     groups: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    download_groups: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """The groups that came with the download, even if others count."""
     late_rule: LateRule = field(default_factory=LateRule)
     stored_penalties: tuple[str, ...] = ()
     """The students whose migrated penalty does not follow from the rule. They keep it until the
@@ -121,6 +125,8 @@ class Attempt(Fact):
     platform_name: str = ""
     owner: Owner = field(default_factory=Owner)
     remarks: tuple[Remark, ...] = ()
+    origin: Origin | None = None
+    """Who sent it, which 0.7.0 did not record. `student` is only whom it was filed under."""
     amends: int = field(default=0, compare=False)
     """The number under which this attempt was first recorded, if this fact corrects its details."""
 
@@ -138,6 +144,21 @@ class Attempt(Fact):
     def problem(self) -> str:
         """Return why the attempt cannot be graded, if that is so."""
         return self.fault or self.damage
+
+
+@dataclass(frozen=True, kw_only=True)
+class PlatformRow(Fact):
+    """What a platform's table says about a student. It can unsettle a grade, but changes no
+    points.
+    """
+
+    is_worksheet: bool = False
+    """True for Moodle's grading worksheet, in which a missing date means that there is none."""
+    has_work: bool = False
+    submitted: Moment | None = None
+    group: str = ""
+    has_own_deadline: bool = False
+    deadline: Moment | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -181,6 +202,8 @@ class Matter(StrEnum):
     """A grade counts as it stands, although a question was not checked or, with a target, is
     gone.
     """
+    CONFLICT = "conflict"
+    """A grade counts as it stands, despite the conflict that the target identifies."""
 
 
 class Basis(NamedTuple):
@@ -215,6 +238,11 @@ class Decision(Fact):
     """True if points for a written answer count for all who share the student's notebook."""
     excluded: tuple[str, ...] = ()
     """The students who did not have this class decision in the results of an earlier release."""
+
+    @property
+    def is_shared(self) -> bool:
+        """Return True if it is about a notebook, and applies to all for whom that counts."""
+        return self.is_for_group or self.matter is Matter.SUBMISSION_TIME
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -251,6 +279,11 @@ class Total(Fact):
     change: Change | None
 
 
+def map_new_ids(former_ids: Mapping[str, tuple[str, ...]]) -> dict[str, str]:
+    """Return each former id with the student's present one."""
+    return {name: student for student, names in former_ids.items() for name in names}
+
+
 FactT = TypeVar("FactT", bound=Fact)
 
 
@@ -270,6 +303,11 @@ class Facts:
         self.class_list: dict[str, Student] = {}
         self.groups: dict[str, tuple[str, ...]] = {}
         """Student → all members of the student's group."""
+        self.new_ids: dict[str, str] = {}
+        """A student's former id → the present one."""
+        self.senders = Senders()
+        self._decisions_by_attempt: dict[int, list[Decision]] = defaultdict(list)
+        self._attached_decisions: set[int] = set()
         self.revision = 0
         """The number of the last decision or withdrawal."""
         self._index: dict[tuple[type[Fact], str], list[Fact]] = defaultdict(list)
@@ -292,18 +330,76 @@ class Facts:
                 self.class_list = {student.id: student for student in fact.class_list}
                 groups = [members for members in fact.groups.values() if len(members) > 1]
                 self.groups = {student: members for members in groups for student in members}
+                self.new_ids = map_new_ids(fact.former_ids)
+                self.senders.change_class(fact.groups, self.new_ids)
             case Edition():
                 self.editions[fact.edition] = fact.questions
             case Attempt():
+                self.senders.add_attempt(fact.id, fact.origin or self._guess_origin(fact))
                 self.attempts[fact.id] = fact
             case Decision():
                 self.revision = fact.number
+                if fact.is_shared:
+                    self._attach_decision(fact)
             case Withdrawal():
                 self.revision = fact.number
                 self.withdrawals[fact.withdrawn] = fact
                 withdrawn = self.entries[fact.withdrawn - 1]
                 if isinstance(withdrawn, Withdrawal):
                     del self.withdrawals[withdrawn.withdrawn]
+
+    def _guess_origin(self, attempt: Attempt) -> Origin:
+        """Return who may have sent an attempt of 0.7.0, which filed a group's under any member."""
+        students = self.team_of(attempt.student)
+        if attempt.amends:
+            students = (*self.senders.origin_of(attempt.id).students, attempt.student)
+        return Origin(tuple(dict.fromkeys(students)), is_certain=len(set(students)) == 1)
+
+    def _attach_decision(self, decision: Decision) -> None:
+        """Tie a decision to the attempts that its author saw, so that it moves with them."""
+        for attempt_id in self.senders.list_attempt_ids(self.team_of(decision.student)):
+            if self.attempts[attempt_id].digest == decision.basis.notebook:
+                self._decisions_by_attempt[attempt_id].append(decision)
+                self._attached_decisions.add(decision.number)
+
+    def attempts_of(self, student: str) -> list[Attempt]:
+        """Return all attempts that a student, a teammate or their group has sent, with their latest
+        details, in the order in which they were first recorded. This includes withdrawn ones.
+        """
+        team = self.team_of(student)
+        attempts = []
+        for attempt_id in self.senders.list_attempt_ids(team):
+            attempt = self.attempts[attempt_id]
+            # If the sender is unknown, the attempt stays with the student it was filed under.
+            is_filed_here = self.new_ids.get(attempt.student, attempt.student) in team
+            if is_filed_here or self.senders.origin_of(attempt_id).is_certain:
+                attempts.append(attempt)
+        return attempts
+
+    def decisions_for(self, student: str) -> list[Decision]:
+        """Return a student's own decisions and the shared ones, oldest first, even withdrawn
+        ones.
+        """
+        decisions = [own for own in self.select(Decision, student) if not own.is_shared]
+        for attempt in self.attempts_of(student):
+            decisions += self._decisions_by_attempt.get(attempt.id, ())
+        # A decision that was made before its notebook arrived applies to the present group.
+        for decision in self.select(Decision, *self.team_of(student)):
+            if decision.is_shared and decision.number not in self._attached_decisions:
+                decisions.append(decision)
+        by_number = {decision.number: decision for decision in decisions}
+        return [by_number[number] for number in sorted(by_number)]
+
+    def recipients_of(self, attempt: Attempt) -> set[str]:
+        """Return the students for whom an attempt of a download can count."""
+        origin = self.origin_of(attempt)
+        return {member for student in origin.students for member in self.team_of(student)}
+
+    def origin_of(self, attempt: Attempt) -> Origin:
+        """Return who has sent an attempt, which need not be recorded yet."""
+        if attempt.id:
+            return self.senders.origin_of(attempt.id)
+        return self.senders.update_origin(attempt.origin or Origin((attempt.student,)))
 
     def select(self, kind: type[FactT], *students: str) -> list[FactT]:
         """Return the facts of one kind about these students, oldest first, even withdrawn ones."""

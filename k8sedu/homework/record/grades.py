@@ -7,9 +7,9 @@ The function is pure: it reads no file and no clock, and no earlier grade. A gra
 3. the late penalty on the sum of these;
 4. the class's bonus and the student's own.
 
-A grade is *unsettled* if a question was not checked, or if the answer or the test behind a personal
-decision has changed. A decision on another answer does not count, whereas one on the same answer
-counts for now, even if its test has changed.
+A grade is *unsettled* if other facts contradict the attempt that counts, if a question was not
+checked, or if the answer or the test behind a personal decision has changed. A decision on another
+answer does not count, whereas one on the same answer counts for now, even if its test has changed.
 
 A decision's `matter` is its kind, its `target` is a question or a written answer, and its `basis`
 is what the grader saw.
@@ -29,6 +29,7 @@ from k8sedu.homework.marking.results import (
     Result,
 )
 from k8sedu.homework.record import attempts, basis
+from k8sedu.homework.record.conflicts import Conflict, list_conflicts
 from k8sedu.homework.record.facts import (
     WHOLE_CLASS,
     Attempt,
@@ -68,6 +69,7 @@ class Grade(NamedTuple):
     """The decisions on points that count."""
     unchecked: tuple[str, ...]
     """The questions whose points neither a check nor a person has determined."""
+    conflicts: tuple[Conflict, ...] = ()
 
     @property
     def outdated(self) -> list[Review]:
@@ -96,26 +98,18 @@ def derive_grade(facts: Facts, student: str) -> Grade:
     result = _apply_decisions(checked.result, applied, reviews)
     result = _add_submission_details(facts, result, attempt)
     unchecked = _list_undecided_questions(facts, checked, applied)
-    doubts = [review.doubt for review in reviews if review.doubt]
+    conflicts = list_conflicts(facts, student, attempt)
+    doubts = [conflict.reason for conflict in conflicts]
+    doubts += [review.doubt for review in reviews if review.doubt]
     total = facts.latest(Total, student)
     result = result._replace(
         unsettled=(*_describe_unchecked(checked, unchecked), *doubts),
         change=total.change if total else None,
     )
-    return Grade(result, attempt, checked, reviews, applied, unchecked)
+    return Grade(result, attempt, checked, reviews, applied, unchecked, conflicts)
 
 
 # -- which decisions count -------------------------------------------------------------------------
-
-
-def list_personal_decisions(facts: Facts, student: str, matter: Matter) -> list[Decision]:
-    """Return a student's own decisions on a matter, and those for the student's whole group."""
-    own_numbers = {decision.number for decision in facts.decisions(matter, student)}
-    return [
-        decision
-        for decision in facts.decisions(matter, *facts.team_of(student))
-        if decision.is_for_group or decision.number in own_numbers
-    ]
 
 
 def find_basis(facts: Facts, checked: Checked, matter: Matter, target: str = "") -> Basis:
@@ -137,7 +131,7 @@ def _review_decisions(facts: Facts, checked: Checked) -> tuple[Review, ...]:
     reviews = []
     for matter in (Matter.OVERRIDE, Matter.WRITTEN_ANSWER):
         by_target: dict[str, list[Decision]] = {}
-        for decision in list_personal_decisions(facts, checked.result.student, matter):
+        for decision in attempts.list_personal_decisions(facts, checked.result.student, matter):
             by_target.setdefault(decision.target, []).append(decision)
         for target, decisions in sorted(by_target.items()):
             relevant = decisions
@@ -333,11 +327,13 @@ def _has_withdrawals(facts: Facts, student: str) -> bool:
     """Return True if an earlier export may have had points that no longer count. This excludes
     attempts that had already stopped counting in an earlier release.
     """
-    for attempt in attempts.list_attempts(facts, student):
+    for attempt in facts.attempts_of(student):
         withdrawal = facts.withdrawals.get(attempt.id)
         # Only an attempt that was migrated from an earlier release has no folder.
         if withdrawal and (attempt.folder or not withdrawal.is_automatic):
             return True
+    if any(total.has_submitted for total in facts.select(Total, student)):
+        return True  # the student has left the group that submitted
     decisions = facts.select(Decision, student)
     return any(decision.points and decision.number in facts.withdrawals for decision in decisions)
 

@@ -13,10 +13,18 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from k8sedu.homework.record.attempts import choose_attempt, list_attempts
-from k8sedu.homework.record.facts import Attempt, Facts, Policy, Withdrawal
-from k8sedu.homework.record.membership import add_earlier_students, list_team_ids
-from k8sedu.homework.record.moments import Moment, is_same_moment
+from k8sedu.homework.record.attempts import choose_attempt
+from k8sedu.homework.record.facts import (
+    Attempt,
+    Facts,
+    PlatformRow,
+    Policy,
+    Withdrawal,
+    map_new_ids,
+)
+from k8sedu.homework.record.membership import add_earlier_students
+from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
+from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.platforms import sender
 
 
@@ -34,7 +42,11 @@ def record_download(
     for attempt in attempts:
         _record_attempt(facts, attempt, now)
     attempt_by_member = {
-        member: attempt for attempt in attempts for member in facts.team_of(attempt.student)
+        member: attempt for attempt in attempts for member in facts.recipients_of(attempt)
+    }
+    # If several members have sent a notebook, the time in a member's row is that of their own.
+    attempt_by_member |= {
+        member: attempt for attempt in attempts for member in facts.origin_of(attempt).students
     }
     for student, time in policy.late_rule.listed_submission_times.items():
         is_new = not is_same_moment(time, earlier_times.get(student))
@@ -51,19 +63,24 @@ def _find_listed_attempt(
     """Return the attempt that should get a time from the class list. A worksheet may be older or
     newer than the download, so each time goes to one attempt only.
     """
-    if any(is_same_moment(recorded.time, time) for recorded in list_attempts(facts, student)):
+    zone = facts.policy.late_rule.zone
+    if any(is_same_in_zone(recorded.time, time, zone) for recorded in facts.attempts_of(student)):
         return None
     current_attempt = choose_attempt(facts, student)
     attempt = _find_same_attempt(facts, in_download) if in_download else current_attempt
-    if attempt is None or attempt.submitted or attempt.fault:
+    if attempt is None or attempt.submitted:
         return None
+    if any(row.is_worksheet for row in facts.select(PlatformRow, student)):
+        # In Moodle, a new time means a new upload, so it never corrects an attempt's time.
+        is_upload = in_download or sender(attempt.platform_name).platform == "Moodle"
+        return attempt if is_upload and attempt.listed_time is None else None
     is_correction = is_new and attempt is current_attempt
     return attempt if attempt.listed_time is None or is_correction else None
 
 
 def _record_attempt(facts: Facts, attempt: Attempt, now: str) -> None:
     """Record a new attempt, or amend a known one. Its own download may correct any detail, whereas
-    a copy in another download matters only if it adds the submission time.
+    a copy in another download matters only if it adds the submission time or the sender.
     """
     recorded = _find_same_attempt(facts, attempt)
     if recorded is None:
@@ -73,22 +90,50 @@ def _record_attempt(facts: Facts, attempt: Attempt, now: str) -> None:
         attempt = replace(attempt, submitted=recorded.submitted)
     if not recorded.folder:  # a copy without a time must not erase the time of a migrated attempt
         attempt = replace(attempt, submitted=attempt.submitted or recorded.submitted)
+    origin = facts.origin_of(attempt)
+    old_origin = facts.origin_of(recorded)
+    if not origin.is_certain:
+        attempt = replace(attempt, student=recorded.student, origin=recorded.origin)
+    adds_sender = origin.is_certain and not old_origin.is_certain
+    adds_group = origin.group and not old_origin.group
     adds_time = attempt.submitted and not recorded.submitted
     if attempt != recorded and (recorded.folder in ("", attempt.folder) or adds_time):
         facts.add(replace(attempt, amends=recorded.id, listed_time=recorded.listed_time), at=now)
+    elif adds_sender or adds_group:
+        facts.add(replace(recorded, origin=attempt.origin, amends=recorded.id, at=now))
+
+
+def list_senders_attempts(facts: Facts, origin: Origin) -> list[Attempt]:
+    """Return the recorded attempts that may have this sender, even withdrawn ones."""
+    present = facts.senders.update_origin(origin)
+    students = [*origin.students, *present.students]
+    attempts = (facts.attempts[number] for number in facts.senders.list_attempt_ids(students))
+    return [attempt for attempt in attempts if _has_sender(facts, attempt, origin)]
+
+
+def _has_sender(facts: Facts, attempt: Attempt, origin: Origin) -> bool:
+    """Compare with the members that a group had then, and with those that it has now."""
+    recorded = facts.origin_of(attempt)
+    return recorded.overlaps(origin) or recorded.overlaps(facts.senders.update_origin(origin))
 
 
 def _find_same_attempt(facts: Facts, attempt: Attempt) -> Attempt | None:
     """Return the recorded attempt of which this is a copy or a corrected description."""
     candidates = []
-    for recorded in list_attempts(facts, attempt.student):
+    for recorded in list_senders_attempts(facts, attempt.origin or facts.origin_of(attempt)):
         withdrawal = facts.withdrawals.get(recorded.id)
         if not (withdrawal and withdrawal.is_automatic):
             candidates.append(recorded)
     same_files = [
         recorded for recorded in candidates if _make_file_key(recorded) == _make_file_key(attempt)
     ]
-    in_folder = [recorded for recorded in candidates if recorded.folder == attempt.folder]
+    # A group's file and a member's own can be in one folder without replacing each other.
+    origins = set(map(facts.origin_of, same_files))
+    in_folder = [
+        recorded
+        for recorded in candidates
+        if recorded.folder == attempt.folder and facts.origin_of(recorded) in origins
+    ]
     last_in_folder = in_folder[-1] if in_folder else None
     for recorded in reversed(same_files):
         if _is_same_attempt(recorded, attempt, last_in_folder):
@@ -131,6 +176,7 @@ def _withdraw_moved_files(
     student, and a stray file that is gone.
     """
     listed_ids = {student.id for student in policy.class_list}
+    new_ids = map_new_ids(policy.former_ids)
     senders_by_file: dict[tuple[str, str], list[Attempt]] = {}
     for attempt in attempts:
         senders_by_file.setdefault(_make_file_key(attempt), []).append(attempt)
@@ -138,7 +184,8 @@ def _withdraw_moved_files(
         if recorded.folder not in ("", folder) or recorded.id in facts.withdrawals:
             continue
         copies = senders_by_file.get(_make_file_key(recorded), [])
-        if any(recorded.student in list_team_ids(policy, copy.student) for copy in copies):
+        origin = facts.origin_of(recorded).rename_students(new_ids)
+        if any(origin.overlaps(copy.origin or Origin((copy.student,))) for copy in copies):
             continue
         reason = ""
         # A migrated attempt may be from another download, so it stays if its student is listed.
@@ -156,7 +203,7 @@ def _withdraw_moved_files(
 
 def _is_moved(facts: Facts, recorded: Attempt, copy: Attempt) -> bool:
     """Distinguish a file that was moved from one that a second student has submitted, too."""
-    for attempt in facts.select(Attempt, copy.student):
+    for attempt in list_senders_attempts(facts, facts.origin_of(copy)):
         if attempt.digest == copy.digest and attempt.id not in facts.withdrawals:
             return False
     # If the notebook was made for one of the two students, that decides.

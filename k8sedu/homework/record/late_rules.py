@@ -11,7 +11,7 @@ from k8sedu.homework.marking.results import NO_DEADLINE
 from k8sedu.homework.record.facts import LateRule, Matter
 from k8sedu.homework.record.moments import Moment, moment_of, read_moment
 from k8sedu.homework.submissions.students import Student
-from k8sedu.homework.submissions.times import UNKNOWN_ZONE, read_written
+from k8sedu.homework.submissions.times import UNKNOWN_ZONE, USE_ENGLISH, read_written
 
 DATE_OPTIONS = {"extension": Matter.EXTENSION, "handed_in": Matter.SUBMISSION_TIME}
 """Options that apply to single students."""
@@ -29,7 +29,7 @@ def read_late_rule(options: Mapping[str, Any], class_list: Sequence[Student]) ->
     submission_times = {}
     for student in class_list:
         if student.due and not is_off:
-            deadlines[student.id] = read_own_date(student.id, student.due)
+            deadlines[student.id] = read_listed_deadline(student)
         if time := read_written(student.submitted, UNKNOWN_ZONE):
             submission_times[student.id] = moment_of(time)
     class_deadline = read_moment(due) if due and not is_off else None
@@ -43,6 +43,22 @@ def read_late_rule(options: Mapping[str, Any], class_list: Sequence[Student]) ->
         listed_deadlines=deadlines,
         listed_submission_times=submission_times,
     )
+
+
+def read_listed_deadline(student: Student) -> Moment | None:
+    """Return a student's deadline from a class list, or None for the word `none`.
+
+    Raises:
+        LateError: it is neither.
+    """
+    try:
+        return read_own_date(student.id, student.due)
+    except LateError:
+        if "Moodle" not in student.others:
+            raise
+        raise LateError(
+            f"the deadline of {student.id} cannot be read from {student.due!r}; {USE_ENGLISH}"
+        ) from None
 
 
 def read_own_date(student: str, text: str) -> Moment | None:

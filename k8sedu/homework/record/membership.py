@@ -6,8 +6,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from k8sedu.homework.record.attempts import choose_attempt
-from k8sedu.homework.record.facts import Decision, Facts, Policy
+from k8sedu.homework.record.facts import WHOLE_CLASS, Decision, Facts, LateRule, Policy, map_new_ids
+from k8sedu.homework.submissions.origins import name_team
 from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.text.spelling import fold_word
 
 Groups = Mapping[str, tuple[str, ...]]
 FormerIds = Mapping[str, tuple[str, ...]]
@@ -33,6 +35,38 @@ def add_earlier_students(facts: Facts, policy: Policy) -> Policy:
     )
 
 
+def keep_listed_dates(facts: Facts, rule: LateRule, former_ids: FormerIds) -> LateRule:
+    """Add the dates of earlier class lists, for the students who have none in the new one."""
+    new_ids = map_new_ids(former_ids)
+    earlier = facts.policy.late_rule
+    deadlines = {new_ids.get(name, name): date for name, date in earlier.listed_deadlines.items()}
+    times = {
+        new_ids.get(name, name): date for name, date in earlier.listed_submission_times.items()
+    }
+    return rule._replace(
+        listed_deadlines={**deadlines, **rule.listed_deadlines},
+        listed_submission_times={**times, **rule.listed_submission_times},
+    )
+
+
+def list_possible_senders(
+    facts: Facts, class_list: Sequence[Student], former_ids: FormerIds
+) -> list[Student]:
+    """Return the students whose files a download may have: the class list with its former ids, and
+    those who have left it after submitting.
+    """
+    if not class_list:
+        return []
+    present_ids = {*(student.id for student in class_list), *map_new_ids(former_ids)}
+    leavers = {
+        student.id: student
+        for policy in facts.select(Policy, WHOLE_CLASS)
+        for student in policy.class_list
+        if student.id not in present_ids and facts.attempts_of(student.id)
+    }
+    return _add_former_ids([*class_list, *leavers.values()], former_ids)
+
+
 def find_former_ids(facts: Facts, class_list: Sequence[Student]) -> FormerIds:
     """Return the ids under which the record knows the students of a new class list."""
     directory = Directory(class_list)
@@ -55,7 +89,7 @@ def _is_namesake(facts: Facts, old_id: str, student: Student) -> bool:
     return student.id in facts.class_list or len(emails) > 1
 
 
-def add_former_ids(class_list: Sequence[Student], former_ids: FormerIds) -> list[Student]:
+def _add_former_ids(class_list: Sequence[Student], former_ids: FormerIds) -> list[Student]:
     """Return the class list by which old downloads still find their students."""
     students = []
     for student in class_list:
@@ -66,17 +100,47 @@ def add_former_ids(class_list: Sequence[Student], former_ids: FormerIds) -> list
 
 def rename_members(groups: Groups, former_ids: FormerIds) -> Groups:
     """Return the groups with their members' present ids."""
-    new_ids = {name: student for student, names in former_ids.items() for name in names}
+    new_ids = map_new_ids(former_ids)
     return {
         group: tuple(new_ids.get(member, member) for member in members)
         for group, members in groups.items()
     }
 
 
-def list_team_ids(policy: Policy, student: str) -> set[str]:
-    """Return the present and former ids of a student and of the student's group."""
-    team = next((members for members in policy.groups.values() if student in members), (student,))
-    return {name for member in team for name in (member, *policy.former_ids.get(member, ()))}
+def list_earlier_groups(facts: Facts, former_ids: FormerIds) -> list[tuple[str, tuple[str, ...]]]:
+    """Return the name and the members of each group that the record has seen, oldest first."""
+    return [
+        group
+        for policy in facts.select(Policy, WHOLE_CLASS)
+        for groups in (policy.download_groups, policy.groups)
+        for group in rename_members(groups, former_ids).items()
+    ]
+
+
+def update_groups(
+    groups: Groups, download_groups: Groups, earlier_groups: Iterable[tuple[str, tuple[str, ...]]]
+) -> Groups:
+    """Add the groups of a download, except for those that the record has seen before. So an old
+    download does not undo a correction.
+    """
+    names_by_team: dict[frozenset[str], set[str]] = {}
+    for name, members in earlier_groups:
+        names_by_team.setdefault(frozenset(members), set()).add(fold_word(name))
+    for name, members in download_groups.items():
+        earlier_names = names_by_team.get(frozenset(members), set())
+        if name == name_team(members):
+            groups = groups if earlier_names else merge_groups(groups, [members])
+        elif fold_word(name) not in earlier_names:
+            groups = {**_remove_members(groups, members), name: members}
+    return groups
+
+
+def _remove_members(groups: Groups, leavers: Sequence[str]) -> Groups:
+    remaining = {
+        name: tuple(member for member in members if member not in leavers)
+        for name, members in groups.items()
+    }
+    return {name: members for name, members in remaining.items() if members}
 
 
 def merge_groups(earlier: Groups, teams: Iterable[tuple[str, ...]]) -> dict[str, tuple[str, ...]]:
@@ -86,7 +150,7 @@ def merge_groups(earlier: Groups, teams: Iterable[tuple[str, ...]]) -> dict[str,
     for team in dict.fromkeys(filter(None, teams)):
         if frozenset(team) not in known_teams:
             groups = {name: old for name, old in groups.items() if set(old).isdisjoint(team)}
-            groups[f"group of {team[0]}"] = team
+            groups[name_team(team)] = team
     return groups
 
 

@@ -24,7 +24,6 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.marking.results import BONUS, FORMAT, HandMark, Result, ResultError, from_json
 from k8sedu.homework.record import decisions, older_results
-from k8sedu.homework.record.attempts import list_attempts
 from k8sedu.homework.record.basis import outline_edition
 from k8sedu.homework.record.database import report_damage
 from k8sedu.homework.record.decisions import Signature
@@ -128,7 +127,7 @@ def read_older_folder(folder: Path) -> tuple[Facts, dict[str, bytes]]:
         older_results.record_result(facts, latest)
         if notebook := notebooks.get(latest.submission):
             files[notebook.digest] = notebook.content
-            attempt = list_attempts(facts, latest.student)[-1]
+            attempt = facts.attempts_of(latest.student)[-1]
             facts.add(
                 replace(attempt, owner=owner_of(notebook), file=notebook.name, amends=attempt.id)
             )

@@ -30,6 +30,11 @@ class Moment(NamedTuple):
         time = datetime.fromisoformat(self.iso)
         return time.replace(tzinfo=zone_of(zone)) if zone and self.is_wall_clock else time
 
+    def to_wall_clock(self, zone: str) -> datetime:
+        """Return the time as the clocks of that class show it."""
+        time = self.in_zone(zone)
+        return time.astimezone(zone_of(zone)) if zone else time
+
 
 def moment_of(time: datetime) -> Moment:
     """Convert a time, whose zone may be `UNKNOWN_ZONE`."""
@@ -52,3 +57,10 @@ def is_same_moment(first: Moment | None, second: Moment | None) -> bool:
     if first is None or second is None:
         return first is second
     return first.in_zone("UTC") == second.in_zone("UTC")
+
+
+def is_same_in_zone(first: Moment | None, second: Moment | None, zone: str) -> bool:
+    """Compare two times of a class, of which only one may have come with a time zone."""
+    if first and second and first.is_wall_clock != second.is_wall_clock:
+        return first.in_zone(zone) == second.in_zone(zone)
+    return is_same_moment(first, second)

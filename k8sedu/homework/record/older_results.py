@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from k8sedu.homework.marking.results import HandMark, Result
 from k8sedu.homework.record import decisions
-from k8sedu.homework.record.attempts import choose_attempt, list_attempts
+from k8sedu.homework.record.attempts import choose_attempt
 from k8sedu.homework.record.basis import describe_written_answer
 from k8sedu.homework.record.decisions import Signature, Target
 from k8sedu.homework.record.facts import (
@@ -199,7 +199,7 @@ def record_history(facts: Facts, latest: Result, history: Sequence[Result]) -> N
     answer_ids = {answer.id for question in latest.questions for answer in question.manual}
     earlier_points: dict[tuple[str, str], Decision] = {}
     for result in reversed(history):
-        known_digests = {attempt.digest for attempt in list_attempts(facts, student)}
+        known_digests = {attempt.digest for attempt in facts.attempts_of(student)}
         if result.status == "graded" and result.submission not in {
             *known_digests,
             latest.submission,

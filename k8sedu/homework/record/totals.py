@@ -5,7 +5,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from k8sedu.homework.marking.results import Change, Result
-from k8sedu.homework.record.facts import WHOLE_CLASS, Fact, Facts, Total, Verdict
+from k8sedu.homework.record.facts import (
+    WHOLE_CLASS,
+    Attempt,
+    Decision,
+    Fact,
+    Facts,
+    Total,
+    Verdict,
+    Withdrawal,
+)
 from k8sedu.homework.record.grades import derive_grade
 
 
@@ -25,7 +34,9 @@ def log_totals(facts: Facts, new_facts: Sequence[Fact], now: str) -> Iterator[To
     submission does not count as a change, and neither do the first points for a written answer.
     """
     students = {member for fact in new_facts for member in facts.team_of(fact.student)}
-    if WHOLE_CLASS in students:
+    # An attempt or a decision may be filed under a student who has changed groups since.
+    moves_work = any(isinstance(fact, Decision | Withdrawal | Attempt) for fact in new_facts)
+    if WHOLE_CLASS in students or (moves_work and facts.policy.groups):
         students = set(facts.policy.students or facts.graded_students())
     for student in sorted(students):
         result = derive_grade(facts, student).result

@@ -26,12 +26,13 @@ from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.submissions import notes
 from k8sedu.homework.submissions.archives import unpack, unpack_inner
+from k8sedu.homework.submissions.folder_entries import LATE_NOTE
 from k8sedu.homework.submissions.notes import Notes
+from k8sedu.homework.submissions.origins import name_team
 from k8sedu.homework.submissions.owners import read_owner
 from k8sedu.homework.submissions.platforms import sender
 from k8sedu.homework.submissions.roster import (
     LATE,
-    LATE_NOTE,
     Submission,
     add_platform_times,
     entries,
@@ -39,6 +40,7 @@ from k8sedu.homework.submissions.roster import (
     list_owners,
     match_submissions,
 )
+from k8sedu.homework.submissions.senders import list_by_sender
 from k8sedu.homework.submissions.students import (
     RosterError,
     Student,
@@ -139,14 +141,15 @@ def collect(
             class_list,
             zone or UNKNOWN_ZONE,
         )
+        all_work = list_by_sender(download_entries, name, class_list, groups) if groups else []
+        all_work = add_platform_times(all_work, class_list, zone or UNKNOWN_ZONE)
         with _create_folder_atomically(output) as staging_folder:
-            for submission in submissions:
-                _store_submission(
-                    submission,
-                    files_by_student[submission.student],
-                    staging_folder / place_name(submission.student) / name,
-                )
-            notes.write(staging_folder, _build_notes(submissions, zone))
+            for subfolder, contents in _arrange_folders(submissions, all_work):
+                folder = staging_folder / subfolder
+                for submission in contents:
+                    place = folder / place_name(submission.student) / name
+                    _store_submission(submission, files_by_student[submission.student], place)
+                notes.write(folder, _build_notes(contents, groups, zone))
     return Collected(name, tuple(submissions))
 
 
@@ -169,18 +172,34 @@ def _create_folder_atomically(output: Path) -> Iterator[Path]:
         staging_folder.rename(output)
 
 
-def _build_notes(submissions: Sequence[Submission], zone: tzinfo | None) -> Notes:
-    teams = dict.fromkeys(submission.group for submission in submissions if submission.group)
-    groups = {f"group {number}": members for number, members in enumerate(teams, 1)}
-    return Notes(
-        {
-            submission.student: _restore_platform_name(submission)
-            for submission in submissions
-            if submission.sent
-        },
-        groups,
-        str(zone or ""),
-    )
+def _arrange_folders(
+    submissions: Sequence[Submission], all_work: Sequence[Submission]
+) -> Iterator[tuple[Path, Sequence[Submission]]]:
+    """Yield the main folder with the submissions that count, and then a subfolder for each notebook
+    that another member of a group has sent.
+    """
+    yield Path(), submissions
+    counted = {submission.student: submission for submission in submissions if submission.path}
+    numbers = count(1)
+    for work in all_work:
+        if work.path and work.student in counted and work.origin != counted[work.student].sent_by:
+            yield Path(notes.SUPERSEDED, str(next(numbers))), [work]
+
+
+def _build_notes(
+    submissions: Sequence[Submission], groups: Mapping[str, tuple[str, ...]], zone: tzinfo | None
+) -> Notes:
+    platform_names = {}
+    origins = {}
+    all_groups = dict(groups)
+    for submission in submissions:
+        if submission.sent:
+            platform_names[submission.student] = _restore_platform_name(submission)
+        if submission.group or submission.origin:
+            origins[place_name(submission.student)] = submission.sent_by
+        if submission.group and submission.group not in groups.values():
+            all_groups[name_team(submission.group)] = submission.group
+    return Notes(platform_names, all_groups, str(zone or ""), origins)
 
 
 def _restore_platform_name(submission: Submission) -> str:

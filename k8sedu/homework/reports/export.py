@@ -113,25 +113,6 @@ def apply_later_deadlines(
     return updated
 
 
-def expect_current_penalties(
-    results: Iterable[Result], students: Iterable[Student], graded_with: Iterable[Student]
-) -> None:
-    """Raise an ExportError if a newer class list changes the deadline of a late submission."""
-    penalized_ids = {result.student for result in results if result.late.factor < 1}
-    old_directory = Directory(graded_with)
-    for student in students:
-        old_entry = (
-            old_directory.find(student.id)
-            or old_directory.find_same_student(student)
-            or Student(student.id)
-        )
-        if student.id in penalized_ids and student.due not in ("", old_entry.due):
-            raise ExportError(
-                f"{student.id!r} lost points for submitting late, but the class list now has"
-                f" the deadline {student.due!r}; first run `homework grade --students` with it"
-            )
-
-
 def select_not_yet_due(results: Iterable[Result], now: datetime) -> list[Result]:
     """Return the students who have not handed in but still can. They should not get a zero before
     the deadline.

@@ -30,9 +30,12 @@ from k8sedu.homework.marking.results import Result
 from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.reports.column_names import is_named_in, is_same_name
 from k8sedu.homework.reports.export import ExportError, as_csv, comment
-from k8sedu.homework.submissions.class_columns import CANVAS
+from k8sedu.homework.submissions.class_columns import CANVAS, COLUMNS
 from k8sedu.homework.submissions.class_list import open_class_table, read_class
 from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.homework.submissions.times import UNKNOWN_ZONE, has_written_time, read_written
+from k8sedu.homework.submissions.worksheet import Layout, Worksheet, read_worksheet
+from k8sedu.homework.tables.saved_tables import read_saved
 from k8sedu.homework.tables.written_tables import write_table
 from k8sedu.host.files import write_whole
 from k8sedu.language import inflect, plural
@@ -48,8 +51,6 @@ _COLUMN_ID = re.compile(r"(?:^|[(|])(\d+)\)?\s*$")
 _NEGATIVE = re.compile(r"-\d[\d.,]*%?")
 _BLACKBOARD_MAXIMUM = re.compile(r"\[[^\]]*?(\d+(?:[.,]\d+)?)[^\]]*\]\s*\|\d+")
 """Captures the 60 in `[Total Pts: 60 Score] |12345`."""
-_GRADES = frozenset({"grade", "bewertung", "成绩", "成績", "note", "calificación", "nota", "評点"})
-_COMMENTS = ("feedback", "retroalimentación", "反馈", "回饋")
 _CANVAS_ID_COLUMNS = (
     "lastname",
     "firstname",
@@ -69,7 +70,9 @@ _DECIMAL_COMMA_HEADERS = frozenset(
 _TOTAL = re.compile(r"(?i:final)|(?:Current|Override) (?:Score|Points|Grade|Status)")
 EXCUSED = frozenset({"EX", "N/A"})
 """Canvas's entries for a student who is excused. They are never replaced by a mark."""
-_UNGRADED = frozenset({"", "-", "needs grading", "needs marking", "in progress", "需要评分"})
+_NEEDS_GRADING = ("needs grading", "needs marking", "需要评分")
+"""Blackboard's entries for a student who has submitted something."""
+_UNGRADED = frozenset({"", "-", "in progress", *_NEEDS_GRADING})
 """The entries of a student who has no grade yet. Any other text is a grade, such as `B+`."""
 
 
@@ -84,6 +87,8 @@ class Sheet(NamedTuple):
     separator: str = ","
     point: str = "."
     """The decimal separator."""
+    layout: Layout | None = None
+    """The columns of Moodle's worksheet."""
 
 
 class Target(NamedTuple):
@@ -105,13 +110,11 @@ def read_sheet(path: Path) -> Sheet | None:
     """
     saved, table = open_class_table(path)
     students_by_line = read_class(path).lines
+    if worksheet := read_worksheet(read_saved(path, COLUMNS)):
+        return _convert_worksheet(worksheet, students_by_line) if worksheet.layout.grade else None
     rows = []
     line = table.header_line + 1
-    platform = (
-        "canvas"
-        if table.columns == CANVAS
-        else _detect_platform(table.header, students_by_line.values())
-    )
+    platform = "canvas" if table.columns == CANVAS else _detect_platform(table.header)
     if not platform:
         return None
     reader = csv.reader(
@@ -135,6 +138,15 @@ def read_sheet(path: Path) -> Sheet | None:
     )
 
 
+def _convert_worksheet(worksheet: Worksheet, students_by_line: Mapping[int, Student]) -> Sheet:
+    header = [name.strip() for name in worksheet.rows[worksheet.header_line]]
+    rows: list[tuple[Student | None, list[str]]] = []
+    for line, student in students_by_line.items():
+        cells = worksheet.rows[line]
+        rows.append((student, cells + [""] * (len(header) - len(cells))))
+    return Sheet("moodle", header, rows, layout=worksheet.layout)
+
+
 def _detect_decimal_separator(platform: str, header: Sequence[str], cells: Iterable[str]) -> str:
     """Return the platform's decimal separator. In languages with decimal commas, Blackboard reads
     18.5 as 185. The other platforms accept both.
@@ -147,12 +159,7 @@ def _detect_decimal_separator(platform: str, header: Sequence[str], cells: Itera
     )
 
 
-def _detect_platform(header: Sequence[str], students: Iterable[Student]) -> str:
-    if (
-        any(student.others.get("Moodle") for student in students)
-        and {fold_word(name) for name in header} & _GRADES
-    ):
-        return "moodle"
+def _detect_platform(header: Sequence[str]) -> str:
     return (
         "blackboard"
         if any(_ASSIGNMENT_HEADERS["blackboard"].fullmatch(name) for name in header)
@@ -165,10 +172,8 @@ def _detect_platform(header: Sequence[str], students: Iterable[Student]) -> str:
 
 def assignments(sheet: Sheet) -> dict[int, str]:
     """Map the index of each column for marks to its header."""
-    if sheet.form == "moodle":  # a worksheet belongs to one assignment
-        return {
-            index: name for index, name in enumerate(sheet.header) if fold_word(name) in _GRADES
-        }
+    if sheet.layout and sheet.layout.grade:  # a worksheet belongs to one assignment
+        return {sheet.layout.grade: sheet.header[sheet.layout.grade]}
     return {
         index: name
         for index, name in enumerate(sheet.header)
@@ -261,6 +266,18 @@ def _expect_no_grades(sheet: Sheet, column: int, assignment_name: str) -> None:
 
 def _is_grade(cell: str) -> bool:
     return cell.strip() not in EXCUSED and cell.strip().casefold() not in _UNGRADED
+
+
+def list_waiting_students(sheet: Sheet, assignment_name: str) -> list[Student]:
+    """Return the students whose submission needs a grade, according to Blackboard's table."""
+    if sheet.form != "blackboard":
+        return []
+    column = find_grade_column(sheet, assignment_name, max_points=0, is_chosen=True)
+    return [
+        student
+        for student, cells in sheet.rows
+        if student and column and cells[column.place].strip().casefold().startswith(_NEEDS_GRADING)
+    ]
 
 
 def ignored_by_canvas(column: str) -> str:
@@ -406,21 +423,41 @@ def _fill_row(
         return cells
     points = result.points * grade_column.factor
     new_cells = list(cells)
-    if sheet.form == "moodle":  # Moodle ignores a row with more than the maximum
+    if layout := sheet.layout:
+        # Moodle ignores a row with more than the maximum.
         points = min(points, grade_column.possible or points)
-        for index in _find_comment_column(sheet, grade_column.place):
-            new_cells[index] = comment(result)
+        if layout.comments:
+            new_cells[layout.comments] = comment(result)
+        if layout.graded:
+            new_cells[layout.graded] = _convert_grading_time(cells[layout.graded])
     new_cells[grade_column.place] = f"{round(points, 2):g}".replace(".", sheet.point)
     return new_cells
 
 
-def _find_comment_column(sheet: Sheet, column: int) -> list[int]:
-    """Return the last column for comments after the grade, as a list that is empty without one."""
-    return [
-        index
-        for index, name in enumerate(sheet.header)
-        if index > column and any(word in name.casefold() for word in _COMMENTS)
-    ][-1:]
+def _convert_grading_time(cell: str) -> str:
+    """Return the time in ISO form. Moodle writes it in the user's language, but reads it with PHP's
+    `strtotime`, which knows only English. It skips a row whose time it cannot read as outdated.
+    """
+    time = read_written(cell, UNKNOWN_ZONE)
+    return f"{time:%Y-%m-%d %H:%M}" if time else cell
+
+
+def warn_of_skipped_rows(sheet: Sheet) -> str:
+    """Return a warning if Moodle would not import a worksheet as it is, otherwise nothing."""
+    if sheet.layout is None:
+        return ""
+    if sheet.layout.graded is None:
+        return (
+            "Moodle rejects a worksheet without the column 'Last modified (grade)'; download it"
+            " again, and pass it as --students"
+        )
+    times = (cells[sheet.layout.graded] for _, cells in sheet.rows)
+    if any(has_written_time(time) and not read_written(time) for time in times):
+        return (
+            "Moodle cannot read its own dates in this language, and would skip rows; when you"
+            " upload the file, allow updating records that were modified more recently"
+        )
+    return ""
 
 
 def write(path: Path, sheet: Sheet, rows: list[list[str]]) -> None:

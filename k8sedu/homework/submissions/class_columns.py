@@ -128,6 +128,7 @@ IDENTIFIERS = (
     "identifiant",
     "identificador",
     "identificativo",
+    "identificatie",
     "标识符",
     "識別碼",
     "roster identifier",
@@ -151,7 +152,33 @@ HANDED_IN = (
     "最後修改的 (作業)",
 )
 
-STATUS = Column("status", is_needed=False, others=("statut", "estado", "estatus", "状态", "狀態"))
+STATUS = Column(
+    "status", is_needed=False, others=("statut", "estado", "estatus", "stato", "状态", "狀態")
+)
+GROUP_HEADERS = (
+    "group name",
+    "groups",
+    "group code",
+    "team",
+    "gruppe",
+    "gruppen",
+    "gruppenname",
+    "groupe",
+    "groupes",
+    "équipe",
+    "grupo",
+    "grupos",
+    "equipo",
+    "gruppo",
+    "gruppi",
+    "groep",
+    "groepen",
+    "小组",
+    "组",
+    "小組",
+    "組",
+)
+GROUP = Column("group", others=GROUP_HEADERS)
 
 COLUMNS = (
     Column(

@@ -31,11 +31,9 @@ from k8sedu.homework.submissions.class_columns import (
     COLUMNS,
     FULL_NAME_COLUMNS,
     SPLIT_NAME_COLUMNS,
-    STATUS,
 )
 from k8sedu.homework.submissions.class_rows import (
     EMPTY,
-    PARTICIPANT,
     convert_canvas_row,
     find_skip_reason,
     full_name,
@@ -43,7 +41,8 @@ from k8sedu.homework.submissions.class_rows import (
     parse_student,
 )
 from k8sedu.homework.submissions.students import RosterError, Student, file_name
-from k8sedu.homework.submissions.times import read_written
+from k8sedu.homework.submissions.times import USE_ENGLISH, has_written_time, read_written
+from k8sedu.homework.submissions.worksheet import Worksheet, read_worksheet
 from k8sedu.homework.tables.headers import add_header_aliases
 from k8sedu.homework.tables.saved_tables import Saved, read_saved
 from k8sedu.text.csv_tables import (
@@ -126,6 +125,7 @@ def read_class(path: Path) -> ClassList:
     _expect_unique_ids(path, students_by_line)
     notes += _warn_of_lost_zeros(path, students_by_line)
     notes += _warn_of_lost_letters(path, students_by_line)
+    notes += _warn_of_lost_dates(path, saved, students_by_line)
     return ClassList(tuple(students_by_line.values()), tuple(notes), students_by_line)
 
 
@@ -293,6 +293,22 @@ def _warn_of_lost_letters(path: Path, students_by_line: Mapping[int, Student]) -
             return
 
 
+def _warn_of_lost_dates(
+    path: Path, saved: Saved, students_by_line: Mapping[int, Student]
+) -> Iterator[str]:
+    """Warn if a worksheet of Moodle has dates that cannot be located or read."""
+    participants = [student for student in students_by_line.values() if "Moodle" in student.others]
+    if participants and has_written_time(saved.text) and read_worksheet(saved) is None:
+        yield (
+            f"the columns of {path.name} are not as Moodle arranges them, so personal deadlines may"
+            " be missed; download the grading worksheet again"
+        )
+    for student in participants:
+        if has_written_time(student.submitted) and not read_written(student.submitted):
+            yield f"{path.name}: the time {student.submitted!r} cannot be read; {USE_ENGLISH}"
+            return
+
+
 def _replace_row_numbers(students_by_line: dict[int, Student]) -> dict[int, Student]:
     """Replace ids that only number the rows, as in form results, with better ones."""
     better_ids = [
@@ -345,54 +361,32 @@ def _expect_unique_ids(path: Path, students_by_line: Mapping[int, Student]) -> N
 
 def open_class_table(path: Path) -> tuple[Saved, Table]:
     """Read a class list, and return its text and its table. The columns are `CANVAS` if Canvas
-    created the list.
+    created the list. Moodle's grading worksheet gets English headers.
 
     Raises:
         RosterError: no column identifies the students.
     """
     try:
         saved = read_saved(path, COLUMNS)
+        if worksheet := read_worksheet(saved):
+            return _open_worksheet(saved, worksheet, path.name)
         columns = CANVAS if _is_canvas(saved.text) else add_header_aliases(COLUMNS, saved.text)
         id_columns = columns[:1]
         if not count_matching_columns(saved.lines, id_columns):
             columns = _detect_name_columns(saved) or columns
-        table = Table(saved.lines, columns, where=path.name, least=1)
-        return saved, _add_override_column(saved, table)
+        return saved, Table(saved.lines, columns, where=path.name, least=1)
     except (TableError, TextInputError) as error:
         raise RosterError(str(error)) from None
 
 
-def _add_override_column(saved: Saved, table: Table) -> Table:
-    """Return the table with the column `override`, if it is a worksheet of Moodle that has each
-    student's deadline.
-
-    Three dates then follow the status: opening, deadline and cut-off (mod/assign/gradingtable.php).
-    Only their order is reliable, because in Chinese, one word can name the second or the third.
-    """
-    statuses = {fold_word(name) for name in (STATUS.name, *STATUS.others)}
-    index = next(
-        (index for index, name in enumerate(table.header) if fold_word(name) in statuses), None
-    )
-    date_headers = (
-        [] if index is None else [fold_word(name) for name in table.header[index + 1 : index + 4]]
-    )
-    if len(date_headers) < 3 or table.columns == CANVAS:
-        return table
-    # No other column may claim these headers. The middle one is the deadline.
-    columns = [
-        column._replace(
-            others=tuple(name for name in column.others if fold_word(name) not in date_headers)
-        )
-        for column in table.columns
-    ]
-    columns.append(Column("override", is_needed=False, others=(date_headers[1],)))
-    with suppress(TableError):
-        rows = (row for _, row in Table(saved.lines, columns, least=1) if isinstance(row, dict))
-        if any(
-            PARTICIPANT.match(row["identifier"]) and read_written(row["override"]) for row in rows
-        ):
-            return Table(saved.lines, columns, where=table.where, least=1)
-    return table
+def _open_worksheet(saved: Saved, worksheet: Worksheet, name: str) -> tuple[Saved, Table]:
+    saved = saved._replace(text=worksheet.translate())
+    columns = list(add_header_aliases(COLUMNS, saved.text))
+    if worksheet.layout.deadline:
+        columns.append(Column("override"))
+    if worksheet.layout.group:
+        columns.append(Column("group"))
+    return saved, Table(saved.lines, tuple(columns), where=name, least=1)
 
 
 def _detect_name_columns(saved: Saved) -> tuple[Column, ...] | None:

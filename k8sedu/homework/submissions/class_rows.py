@@ -22,7 +22,7 @@ from k8sedu.homework.submissions.students import (
     Student,
     check_student_id,
 )
-from k8sedu.homework.submissions.times import read_written
+from k8sedu.homework.submissions.times import has_written_time
 from k8sedu.text.csv_tables import Row, is_sum
 from k8sedu.text.spelling import fold_word
 
@@ -59,7 +59,10 @@ PARTICIPANT = re.compile(
     re.IGNORECASE,
 )
 """Matches Moodle's own number for a student."""
-DRAFT = re.compile("draft|entwurf|brouillon|borrador|bozza|rascunho|kladwerk|草稿", re.IGNORECASE)
+DRAFT = re.compile(
+    "draft|entwurf|brouillon|borrador|bozza|rascunho|trabalho em curso|kladwerk|concept|草稿",
+    re.IGNORECASE,
+)
 """Matches Moodle's status of a file that a student has uploaded, but not submitted."""
 MISSING = frozenset({"-", "–", "—", "N/A", "n/a", "#N/A", "#NV", "<NA>", "NaN"})
 """Placeholders for a missing id. Letters alone are not included, because they could be a login."""
@@ -170,8 +173,9 @@ def parse_student(row: Row, where: str) -> Student:
     other_ids["GitHub"] = row.get("github", "").removeprefix("@")
     present_ids = {name: value for name, value in other_ids.items() if value}
     # A date in Moodle's status is always that of an extension.
-    extension = row["status"] if participant and read_written(row["status"]) else ""
-    due = row.get("due", "") or extension or row.get("override", "")  # Moodle's own precedence
+    extension = row["status"] if participant and has_written_time(row["status"]) else ""
+    override = row["override"] if has_written_time(row.get("override", "")) else ""
+    due = row.get("due", "") or extension or override  # Moodle's own precedence
     return Student(
         id=student_id,
         name=full_name(row),
@@ -180,6 +184,7 @@ def parse_student(row: Row, where: str) -> Student:
         others=present_ids,
         submitted=row.get("handed in", ""),
         is_draft=bool(participant and DRAFT.match(row["status"])),
+        group=row.get("group", ""),
     )
 
 

@@ -14,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
 from k8sedu.homework.submissions.file_names import FileNames, Reading
+from k8sedu.homework.submissions.origins import Origin
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.homework.submissions.platforms import Sender
 from k8sedu.homework.submissions.students import EVERYONE, Directory, Student, file_name
@@ -46,6 +47,7 @@ class SenderMatcher:
         self.people = Directory(students or map(Student, self.senders))
         self.file_names = FileNames(students, free_form_names, assignment)
         self.groups = {fold_word(name): members for name, members in (groups or {}).items()}
+        self._group_names = {fold_word(name): name for name in groups or {}}
 
     def student(
         self, by: Sender, owner: Owner, mates: Iterable[Sender] = ()
@@ -56,8 +58,8 @@ class SenderMatcher:
         `mates` are the students who handed in the notebook together.
         """
         made_for = self.people.find(owner.student) if _is_named(owner) else None
-        group = self._find_group(by)
-        if group:
+        if origin := self.find_sending_group(by):
+            group = origin.students
             return file_name(made_for.id if made_for and made_for.id in group else group[0]), ()
         by = self._drop_group_id(by)
         reading = self._interpret_names(by)
@@ -110,9 +112,9 @@ class SenderMatcher:
         """Return the id of a sender in a class without a class list."""
         return file_name(" ".join(sender.names) if self._has_namesake(sender) else sender.called)
 
-    def _find_group(self, sender: Sender) -> tuple[str, ...]:
-        """Return the students of the group after which Canvas, Moodle or GitHub Classroom named a
-        file. The end of a name such as `Team_3` looks like an account number.
+    def find_sending_group(self, sender: Sender) -> Origin | None:
+        """Return the group after which Canvas, Moodle or GitHub Classroom named a file. The end of
+        a name such as `Team_3` looks like an account number.
         """
         name_with_number = (
             f"{sender.called}{sender.names[0].removeprefix('Canvas ')}"
@@ -121,8 +123,10 @@ class SenderMatcher:
         )
         is_repository = not sender.platform and self.people.find(sender.called) is None
         endings = self.file_names.endings(sender.called) if is_repository else ()
-        names = map(fold_word, (sender.called, name_with_number, *endings))
-        return next((self.groups[name] for name in names if name in self.groups), ())
+        for name in map(fold_word, (sender.called, name_with_number, *endings)):
+            if self.groups.get(name):
+                return Origin(self.groups[name], self._group_names[name])
+        return None
 
     def _note_possible_group(self, sender: Sender, submitter: Student) -> tuple[str, ...]:
         """Warn if the file may belong to a group. Canvas names such a file after the group, with

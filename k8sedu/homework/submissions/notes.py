@@ -1,5 +1,5 @@
-"""Store what `collect` knows in addition to the notebooks: the platform's name for each file, the
-groups, and the class's time zone.
+"""Store what `collect` knows in addition to the notebooks: the platform's name for each file, its
+sender, the groups, and the class's time zone.
 
 With these notes, feedback is returned under the platform's own names, and you do not have to repeat
 options when you grade.
@@ -10,13 +10,18 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+from k8sedu.homework.submissions.origins import Origin, name_team
 from k8sedu.host.files import read_record, write_whole
 
 FILE = "_collected.json"
 """The name of the file with the notes. It begins with an underscore, like all files that are not
 submissions.
+"""
+SUPERSEDED = "_superseded"
+"""The folder for notebooks that do not count because a teammate has sent a later one. They count
+again if the groups change. Each has a numbered subfolder with its own notes.
 """
 
 
@@ -28,19 +33,33 @@ class Notes(NamedTuple):
     groups: Mapping[str, tuple[str, ...]] = {}
     """Group → its students."""
     zone: str = ""
+    origins: Mapping[str, Origin] = {}
+    """Student → the sender of the group's notebook, of which the student's folder has a copy."""
 
 
 def read(folder: Path) -> Notes:
     """Return the notes in a folder of submissions; empty if `collect` did not create it."""
     try:
-        data = read_record(folder / FILE)
-        return Notes(
-            dict(data["sent"]),
-            {name: tuple(students) for name, students in data["groups"].items()},
-            str(data["zone"]),
-        )
+        return _parse_notes(read_record(folder / FILE))
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
         return Notes()
+
+
+def _parse_notes(data: Mapping[str, Any]) -> Notes:
+    groups = {name: tuple(students) for name, students in data["groups"].items()}
+    if "origins" in data:
+        origins = {
+            student: Origin(tuple(senders), group, is_certain)
+            for student, (senders, group, is_certain) in data["origins"].items()
+        }
+    else:  # up to 0.7.0, the groups were only numbered, and the senders were not noted
+        groups = {name_team(members): members for members in groups.values()}
+        origins = {
+            student: Origin(members, is_certain=False)
+            for members in groups.values()
+            for student in members
+        }
+    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins)
 
 
 def write(folder: Path, notes: Notes) -> None:

@@ -7,30 +7,31 @@ or the names used in downloads from Canvas, Moodle, Blackboard, Brightspace and 
 
 A notebook names its owner (`list_owners`). File names only show who *handed it in*, and only if the
 class has such a student.
-
-The submission time comes from the platform: from the file name, its metadata, or nbgrader's
-`ada/raft/timestamp.txt`. A `timestamp.txt` elsewhere may be the student's own, and a file's
-modification time is that of the download; neither counts.
-
-Left out: archives, which `collect` unpacks.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime, tzinfo
 from pathlib import Path
 from typing import Any, NamedTuple
-from unicodedata import normalize
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import NotebookError
 from k8sedu.homework.remarks import Kind, Remark, kind_of
-from k8sedu.homework.submissions import notes
+from k8sedu.homework.submissions.folder_entries import (
+    Entry,
+    FoundNotebook,
+    entries,
+    list_owners,
+    read_entry,
+    strip_extension,
+)
 from k8sedu.homework.submissions.matching import SenderMatcher
-from k8sedu.homework.submissions.owners import Owner, read_owner
-from k8sedu.homework.submissions.platforms import METADATA, Sender, gradescope, sender
+from k8sedu.homework.submissions.origins import Origin
+from k8sedu.homework.submissions.owners import Owner
+from k8sedu.homework.submissions.platforms import Sender
 from k8sedu.homework.submissions.students import (
     EVERYONE,
     RosterError,
@@ -40,14 +41,9 @@ from k8sedu.homework.submissions.students import (
     restore_leading_zeros,
 )
 from k8sedu.homework.submissions.submitted_files import (
-    find_exports,
-    is_export,
-    name_first_files,
     read_content,
-    read_nbgrader_time,
-    read_small_text,
 )
-from k8sedu.homework.submissions.times import attach_zone, read_written
+from k8sedu.homework.submissions.times import read_written
 
 __all__ = [
     "EVERYONE",
@@ -57,18 +53,11 @@ __all__ = [
     "Submission",
     "entries",
     "check_student_id",
+    "list_owners",
     "match_submissions",
     "submissions",
 ]
 
-NOTEBOOKS = (".ipynb", ".ipynb.txt", ".ipynb.json")
-"""The extensions of a notebook's file name. Browsers and mail programs may add a second
-extension.
-"""
-DEPTH = 3
-"""Number of folder levels below the student's own that are searched for a notebook, because
-archives add folders.
-"""
 NOTHING = Remark("nothing was submitted", Kind.NOT_SUBMITTED)
 UNLISTED = "is not in the class list"
 UNLISTED_MESSAGE = f"{{!r}} {UNLISTED}, expected the folder or file of a listed student"
@@ -80,8 +69,6 @@ NAMESAKES_MESSAGE = (
     " folder named after one student's id"
 )
 UNSETTLED = f"{{!r}}{DOUBT}{{}} or someone else; rename it to the id of its student"
-LATE_NOTE = "late.txt"
-"""The file that `collect` adds to a late notebook if the platform does not say how late it was."""
 LATE = Remark(
     "Canvas marks it as late, but not how late, so nothing is deducted; look up the time on its"
     " page, and pass it with `grade --handed-in`",
@@ -121,29 +108,13 @@ class Submission(NamedTuple):
     """All students in the group that shares the submission, if the student belongs to a group."""
     sender: str = ""
     """The member of the group who sent it."""
+    origin: Origin | None = None
+    """Who sent it, unless that is this student or this member alone."""
 
-
-class FoundNotebook(NamedTuple):
-    """A notebook found in a student's submission."""
-
-    path: Path | None
-    owner: Owner = Owner()
-    submitted: datetime | None = None
-
-
-class Entry(NamedTuple):
-    """One file or folder in the folder of a class, with its sender and its notebooks."""
-
-    name: str
-    sender: Sender
-    notebooks: tuple[FoundNotebook, ...] = ()
-    fault: str = ""
-    is_surely_sent: bool = True
-    """False if the file may have been put there for another reason. Everything in a platform's
-    download was submitted.
-    """
-    source: Path | None = None
-    sent: str = ""
+    @property
+    def sent_by(self) -> Origin:
+        """Return who sent it."""
+        return self.origin or Origin((self.sender or self.student,))
 
 
 def submissions(
@@ -168,7 +139,7 @@ def submissions(
 def find_submission_in(folder: Path, *, assignment: str, student: str) -> Submission:
     """Return the submission in a student's own folder."""
     entry = next(
-        _read_entry(folder, Sender((student,)), None),
+        read_entry(folder, Sender((student,)), None),
         Entry(folder.name, Sender((student,)), fault=NOTHING),
     )
     entry, notebook = _choose_notebook(entry, assignment)
@@ -180,136 +151,6 @@ def find_submission_in(folder: Path, *, assignment: str, student: str) -> Submis
         submitted=submitted,
         owner=owner,
     )
-
-
-# -- the files -------------------------------------------------------------------------------------
-
-
-def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
-    """Return the entries in a folder of submissions. A time without a time zone is in the time zone
-    `zone`, or by default in that of this machine.
-
-    Raises:
-        RosterError: the folder does not exist.
-    """
-    if not folder.is_dir():
-        raise RosterError(
-            f"{folder} is not a folder; pass a folder that has one notebook or subfolder per"
-            " student"
-        )
-    gradescope_senders = gradescope(read_small_text(folder / METADATA))
-    platform_names = notes.read(folder).sent
-    all_entries = []
-    for path in sorted(folder.iterdir()):
-        # Canvas removes everything from a name without Latin letters, so it may start with "_".
-        is_sent = not path.name.startswith("_") or bool(sender(_strip_extension(path)).platform)
-        if is_sent and not path.name.startswith("."):
-            senders = gradescope_senders.get(path.name) or (
-                sender(normalize("NFC", _strip_extension(path))),
-            )
-            platform_name = platform_names.get(path.name) or (
-                path.name if senders[0].platform else ""
-            )
-            all_entries += [
-                entry._replace(source=path, sent=platform_name)
-                for submitter in senders
-                for entry in _read_entry(path, submitter, zone)
-            ]
-    attempts_with_files = {
-        (entry.sender.names, entry.sender.submitted) for entry in all_entries if entry.sender.file
-    }
-    return [
-        entry
-        for entry in all_entries
-        if not _is_receipt(entry)
-        or (entry.sender.names, entry.sender.submitted) not in attempts_with_files
-    ]
-
-
-def _is_receipt(entry: Entry) -> bool:
-    """Return True if this is the text that Blackboard adds to the files of an attempt."""
-    return entry.sender.platform == "Blackboard" and not entry.sender.file
-
-
-def _strip_extension(path: Path) -> str:
-    """Return a file name without its extension. A folder has no extension, and a notebook may have
-    two.
-    """
-    if path.is_dir() and path.suffix != ".ipynb":
-        return path.name
-    extension = next(
-        (extension for extension in NOTEBOOKS if path.name.lower().endswith(extension)), path.suffix
-    )
-    return path.name[: len(path.name) - len(extension)]
-
-
-def _read_entry(path: Path, submitter: Sender, zone: tzinfo | None) -> Iterator[Entry]:
-    """Yield the one entry for a notebook, a folder, or a file that cannot be graded."""
-    name = normalize("NFC", _strip_extension(path))
-    submitted = attach_zone(submitter.submitted, zone) if submitter.submitted else None
-    if (_is_notebook(path) or is_export(path)) and (path.is_symlink() or not path.is_dir()):
-        yield Entry(name, submitter, (FoundNotebook(path, read_owner(path), submitted),))
-    elif path.is_symlink():
-        yield Entry(
-            name,
-            submitter,
-            fault=f"{path.name} is a symbolic link, expected the student's own folder or notebook",
-        )
-    elif path.is_dir():
-        paths = list(_find_notebooks(path, DEPTH)) or find_exports(path)
-        notebooks = tuple(
-            FoundNotebook(
-                notebook,
-                read_owner(notebook),
-                submitted or read_nbgrader_time(path, notebook, submitter, zone),
-            )
-            for notebook in paths
-        )
-        is_late = submitter.is_late or any(
-            (notebook.parent / LATE_NOTE).is_file() for notebook in paths
-        )
-        fault = ""
-        if not notebooks:
-            fault = f"{path.name} contains {name_first_files(path)}, expected a notebook (.ipynb)"
-        yield Entry(name, submitter._replace(is_late=is_late), notebooks, fault)
-    else:
-        from k8sedu.homework.submissions import archives  # rarely needed
-
-        is_archive = archives.is_archive(path)
-        advice = (
-            "`k8sedu homework collect` unpacks it"
-            if is_archive and archives.can_unpack(path)
-            else "ask the student for the notebook itself"
-        )
-        fault = f"{path.name} was submitted, expected a notebook (.ipynb); {advice}"
-        yield Entry(
-            name, submitter, fault=fault, is_surely_sent=is_archive or bool(submitter.platform)
-        )
-
-
-def list_owners(all_entries: Iterable[Entry]) -> list[Owner]:
-    """Return the owners named in the notebooks of a folder."""
-    return [notebook.owner for entry in all_entries for notebook in entry.notebooks]
-
-
-def _is_notebook(path: Path) -> bool:
-    return path.name.lower().endswith(NOTEBOOKS)
-
-
-def _find_notebooks(folder: Path, depth: int) -> Iterator[Path]:
-    """Return the notebooks in a student's folder, the top level first, without the copies that
-    Jupyter and macOS create.
-    """
-    children = [
-        path for path in sorted(folder.iterdir()) if not path.name.startswith((".", "__MACOSX"))
-    ]
-    yield from (path for path in children if _is_notebook(path) and not path.is_dir())
-    for path in children:
-        if depth and path.is_dir() and not path.is_symlink():
-            yield from _find_notebooks(path, depth - 1)
-
-
-# -- the students ----------------------------------------------------------------------------------
 
 
 def match_submissions(
@@ -326,7 +167,7 @@ def match_submissions(
         all_entries, assignment=assignment, students=students, groups=groups
     )
     return [
-        _choose_submission(student, attempts, assignment)
+        choose_submission(student, attempts, assignment)
         for student, attempts in sorted(by_student.items())
     ]
 
@@ -341,25 +182,34 @@ def group_by_student(
     """Return student → everything they sent, including students on the class list who did not send
     anything.
     """
+    by_student = match_entries(all_entries, assignment, students, groups or {})
+    teams = [submission.group for sent in by_student.values() for submission in sent]
+    return share_within_groups(by_student, [*(groups or {}).values(), *dict.fromkeys(teams)])
+
+
+def match_entries(
+    all_entries: Sequence[Entry],
+    assignment: str,
+    students: Sequence[Student],
+    groups: Mapping[str, tuple[str, ...]],
+) -> dict[str, list[Submission]]:
+    """Return student → the entries under their name, before a group shares them. An entry under a
+    group's name goes to one of its members.
+    """
     with_notebooks = [_choose_notebook(entry, assignment) for entry in all_entries]
     matcher = SenderMatcher(
         ((entry.sender, notebook.owner) for entry, notebook in with_notebooks if notebook),
         students,
-        groups or {},
+        groups,
         assignment,
     )
     by_student: dict[str, list[Submission]] = {student.id: [] for student in students}
-    students_by_source: dict[str, set[str]] = defaultdict(set)
     student_by_names: dict[tuple[str, ...], str] = {}
     ambiguity_faults: dict[str, str] = {}
     # Notebooks come first, because they identify the student of the text next to them.
     for entry, notebook in sorted(with_notebooks, key=lambda pair: pair[1] is None):
         path, owner, submitted = notebook or FoundNotebook(None)
-        mates = (
-            [other.sender for other in all_entries if other.source == entry.source]
-            if entry.sender.platform == "Gradescope"
-            else ()
-        )
+        mates = _list_joint_senders(entry, all_entries)
         student, remarks = matcher.student(entry.sender, owner, mates)
         if entry.sender.platform:
             student = student if notebook else student_by_names.get(entry.sender.names, student)
@@ -385,14 +235,47 @@ def group_by_student(
                 remarks=notes,
                 source=entry.source,
                 sent=entry.sent,
+                origin=_find_origin(entry, matcher),
             )
             by_student.setdefault(name, []).append(submission)
-            students_by_source[str(entry.source)].add(name)
     for name, fault in ambiguity_faults.items():  # one of these students may have sent something
         by_student[name] = by_student[name] or [Submission(name, None, fault)]
-    # Gradescope lists several senders for one folder, which makes them a group.
-    joint_senders = [tuple(sorted(names)) for names in students_by_source.values()]
-    return share_within_groups(by_student, [*(groups or {}).values(), *joint_senders])
+    return _group_joint_senders(by_student)
+
+
+def _list_joint_senders(entry: Entry, all_entries: Sequence[Entry]) -> list[Sender]:
+    """Return everyone who has submitted together with an entry's sender."""
+    if entry.origin:
+        return [other.sender for other in all_entries if other.origin == entry.origin]
+    if entry.sender.platform == "Gradescope":
+        return [other.sender for other in all_entries if other.source == entry.source]
+    return []
+
+
+def _find_origin(entry: Entry, matcher: SenderMatcher) -> Origin | None:
+    if entry.origin is None:
+        return matcher.find_sending_group(entry.sender)
+    # `collect` may have had a class list with other ids.
+    students = {name: matcher.people.find(name) for name in entry.origin.students}
+    return entry.origin.rename_students(
+        {name: student.id for name, student in students.items() if student}
+    )
+
+
+def _group_joint_senders(by_student: dict[str, list[Submission]]) -> dict[str, list[Submission]]:
+    """Gradescope lists several senders for one folder, which makes them a group."""
+    students_by_source: dict[Path | None, set[str]] = defaultdict(set)
+    for student, sent in by_student.items():
+        for submission in sent:
+            students_by_source[submission.source].add(student)
+
+    def add_group(submission: Submission) -> Submission:
+        team = tuple(sorted(students_by_source[submission.source]))
+        if submission.source is None or len(team) < 2:
+            return submission
+        return submission._replace(group=team, origin=Origin(team))
+
+    return {student: list(map(add_group, sent)) for student, sent in by_student.items()}
 
 
 def _explain_ambiguous_sender(name: str, students: Sequence[str], submitter: Sender) -> str:
@@ -443,7 +326,7 @@ def add_platform_times(
     students_by_id = {student.id: student for student in students}
     timed = []
     for submission in submissions:
-        student = students_by_id.get(submission.student)
+        student = students_by_id.get(submission.sender or submission.student)
         if student is None or submission.path is None:
             timed.append(submission)
             continue
@@ -476,7 +359,7 @@ def _choose_notebook(entry: Entry, assignment: str) -> tuple[Entry, FoundNoteboo
     """
     candidates = list(entry.notebooks)
     if len(candidates) > 1:
-        for criterion in (_belongs_to, _has_answers, _is_named_after):
+        for criterion in (_belongs_to, has_answers, _is_named_after):
             # A criterion that no notebook meets is ignored.
             candidates = [
                 notebook for notebook in candidates if criterion(notebook, assignment)
@@ -496,7 +379,7 @@ def _belongs_to(notebook: FoundNotebook, assignment: str) -> bool:
     return notebook.owner.assignment == assignment
 
 
-def _has_answers(notebook: FoundNotebook, _: str = "") -> bool:
+def has_answers(notebook: FoundNotebook, _: str = "") -> bool:
     """Return True if the student has written an answer in the notebook. Some students also hand in
     the empty notebook.
     """
@@ -528,7 +411,7 @@ def _note_ignored_notebooks(
         for notebook in entry.notebooks
         if _belongs_to(notebook, assignment)
         and nb.digest_of(read_content(notebook.path)) != chosen_digest
-        and _has_answers(notebook)
+        and has_answers(notebook)
     ]
     names = ", ".join(notebook.path.name for notebook in ignored if notebook.path)
     if not names or not chosen.path:
@@ -542,12 +425,12 @@ def _note_ignored_notebooks(
 
 def _is_named_after(notebook: FoundNotebook, assignment: str) -> bool:
     return notebook.path is not None and assignment in (
-        _strip_extension(notebook.path),
+        strip_extension(notebook.path),
         notebook.path.parent.name,
     )
 
 
-def _choose_submission(student: str, attempts: Sequence[Submission], assignment: str) -> Submission:
+def choose_submission(student: str, attempts: Sequence[Submission], assignment: str) -> Submission:
     """Choose the submission that counts from everything that one student sent: the assignment, not
     a picture or a draft, and the latest of several attempts.
     """
@@ -562,11 +445,11 @@ def _choose_submission(student: str, attempts: Sequence[Submission], assignment:
     times = [attempt.submitted for attempt in candidates if attempt.submitted]
     if len(times) == len(candidates) and len(set(times)) > 1:
         latest = [attempt for attempt in candidates if attempt.submitted == max(times)]
-        last = _choose_submission(student, latest, assignment)
+        last = choose_submission(student, latest, assignment)
         remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
     candidates = [
-        attempt for attempt in candidates if _has_answers(FoundNotebook(attempt.path))
+        attempt for attempt in candidates if has_answers(FoundNotebook(attempt.path))
     ] or candidates
     digests = {nb.digest_of(read_content(attempt.path)) for attempt in candidates}
     if len(digests) == 1:  # the same file twice, or only one file with answers

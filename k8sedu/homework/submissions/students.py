@@ -63,6 +63,8 @@ class Student(NamedTuple):
     """The submission time, if the platform's export contains it."""
     is_draft: bool = False
     """True if the platform says that the student has uploaded a file, but not submitted it."""
+    group: str = ""
+    """The group with which the student submits, according to Moodle's grading worksheet."""
 
 
 def check_student_id(name: str) -> str:

@@ -21,7 +21,7 @@ _STAMP = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?)\d
 _OFFSET = re.compile(r"([+-]\d\d):?(\d\d)")
 
 
-_CLOCK = r"(?P<year>\d{4})\D{1,6}(?P<hour>\d{1,2}):(?P<minute>\d\d) ?(?P<half>[AP]M)?"
+_CLOCK = r"(?P<year>\d{4})\D{1,6}(?P<hour>\d{1,2}):(?P<minute>\d\d)\s?(?P<half>[AP]\.?\s?M)?"
 _WRITTEN = (
     re.compile(
         rf"(?P<day>\d{{1,2}})\.? (?:de )?(?P<month>[^\W\d]{{3,}})\.? (?:de )?{_CLOCK}",
@@ -74,7 +74,9 @@ _MONTHS = (
 """The first letters of the months in English, German, French, Spanish, Italian, Portuguese and
 Dutch.
 """
-
+_MISLEADING_MONTHS = ("marras", "maai", "maaj", "maay", "mayr", "meith")
+"""The months in Unicode's CLDR that begin like a different one, such as the Finnish November."""
+USE_ENGLISH = "switch Moodle to English, and download the grading worksheet again"
 
 UNKNOWN_ZONE = timezone(timedelta(0), "unknown")
 """A placeholder for a time zone that is not known yet."""
@@ -219,10 +221,21 @@ def _parse_hour(match: re.Match[str]) -> int:
 
 def _parse_month(name: str) -> int:
     """Return the number of a month, or 0 if the name is not a month."""
+    if name.lower().startswith(_MISLEADING_MONTHS):
+        return 0
     for number, prefixes in enumerate(_MONTHS, 1):
         if name.lower().startswith(tuple(prefixes.split())):
             return number
     return 0
+
+
+def has_written_time(text: str) -> bool:
+    """Return True if a text has a year and a time of day, in whatever language.
+
+    >>> has_written_time("вторник, 1 декабря 2026, 18:05"), has_written_time("2 days 3 hours late")
+    (True, False)
+    """
+    return bool(re.search(r"(?<!\d)\d{4}(?!\d)", text) and re.search(r"\d[:.]\d\d(?!\d)", text))
 
 
 def read_written(text: str, zone: tzinfo | None = None) -> datetime | None:

@@ -95,15 +95,26 @@ def students_notebook(student, q1, why):
     return hand_in(assignment, answers, student=student, seed=0).content
 
 
-def submit(student, q1=RIGHT, why="", *, folder="first", at="2026-11-01 10:00 UTC", helper=""):
+def submit(
+    student, q1=RIGHT, why="", *, folder="first", at="2026-11-01 10:00 UTC", helper="", owner=""
+):
     """Put a notebook into a download. A right one earns 12 points without its written answer."""
     place = Path(folder, student, "quorum")
     place.mkdir(parents=True, exist_ok=True)
-    notebook = json.loads(students_notebook(student, q1, why))
+    notebook = json.loads(students_notebook(owner or student, q1, why))
     if helper:
         notebook["cells"].insert(0, {"cell_type": "code", "metadata": {}, "source": helper})
     (place / "quorum.ipynb").write_text(json.dumps(notebook))
     (place / "timestamp.txt").write_text(at)
+
+
+def write_groups(**groups):
+    """Write a table such as `red="s1 s2"`, and return the option that passes it."""
+    rows = [
+        f"{student},{name}\n" for name, members in groups.items() for student in members.split()
+    ]
+    Path("groups.csv").write_text("student,group\n" + "".join(rows))
+    return "--groups groups.csv"
 
 
 def read_rows(name):

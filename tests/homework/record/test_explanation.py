@@ -115,7 +115,7 @@ def test_a_member_sees_only_the_shared_decisions_of_the_others():
     decide(facts, "ada", "why", 3, is_for_group=True)
     set_date(facts, "ada", Matter.SUBMISSION_TIME, noon(2), AGREED, notebook="a")
     assert explain(facts, "bob")[5:] == [
-        "#2 notebook in inbox for the group of ada, bob at 2026-11-01 12:00 UTC: counts",
+        "#2 notebook in inbox from ada or bob at 2026-11-01 12:00 UTC: counts",
         "decisions:",
         "#6 why = 3 (tina: agreed): counts",
         "#7 submission time 2026-11-02 12:00 UTC (tina: agreed): counts",

@@ -9,7 +9,9 @@
 from __future__ import annotations
 
 import os
+import shutil
 import sys
+from itertools import product
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import NamedTuple
@@ -29,13 +31,21 @@ from hypothesis.stateful import (
 from k8sedu.homework.record.facts import Decision
 from k8sedu.homework.record.store import Store
 from tests.homework.record import course
-from tests.homework.record.course import ONLY_ODD, RIGHT, STUDENTS, call, grade, set_points
+from tests.homework.record.course import ONLY_ODD, RIGHT, call, grade, set_points
+
+STUDENTS = ("s1", "s2", "s3")
+SENDERS = (*STUDENTS, "red", "blue")
 
 
 class _Work(NamedTuple):
     day: int
     q1: str
     why: str
+    sender: str = ""
+
+    @property
+    def time(self):
+        return f"2026-11-0{self.day} 1{SENDERS.index(self.sender)}:00 UTC"
 
 
 class _Given(NamedTuple):
@@ -49,7 +59,14 @@ class _Given(NamedTuple):
 students = st.sampled_from(STUDENTS)
 anyone = st.sampled_from([*STUDENTS, "everyone"])
 works = st.builds(
-    _Work, st.integers(1, 6), st.sampled_from([ONLY_ODD, RIGHT]), st.sampled_from(["One.", "Two."])
+    _Work,
+    st.integers(1, 6),
+    st.sampled_from([ONLY_ODD, RIGHT]),
+    st.sampled_from(["One.", "Two."]),
+    st.just(""),
+)
+groupings = st.sampled_from(["red", "blue", ""]).flatmap(
+    lambda third: st.permutations(["red", "blue", third])
 )
 
 
@@ -60,22 +77,43 @@ class _Term(RuleBasedStateMachine):
         super().__init__()
         os.chdir(mkdtemp(dir=root))
         course.begin_course()
-        self.works = {student: {} for student in STUDENTS}
+        self.works = {sender: {} for sender in SENDERS}
+        self.groups = {}
+        self.class_list = STUDENTS
+        self.listed_deadlines = {}
+        self.dated = set()
         self.folders = ["first"]
         self.is_lenient = False
         self.per_day = 10
         self.deadlines = {}
         self.unchecked = set()
         self.given = {
-            (who, what): [] for who in (*STUDENTS, "everyone") for what in ("q1", "q2-why", "bonus")
+            (who, what): [] for who in (*STUDENTS, "everyone") for what in ("q1", "bonus")
         }
+        self.written = []  # the points for written answers, each with its work
         self.tables = []
         self.entries = []
 
     # -- the twin
 
+    def team_of(self, student):
+        group = self.groups[student]
+        return [other for other in STUDENTS if self.groups[other] == group] if group else [student]
+
+    def works_of(self, student):
+        senders = filter(None, [*self.team_of(student), self.groups[student]])
+        return [work for sender in senders for work in self.works[sender].values()]
+
     def work_of(self, student):
-        return max(self.works[student].values())
+        return max(self.works_of(student), key=lambda work: work.time)
+
+    def deadline_of(self, student):
+        return self.deadlines.get(student) or self.listed_deadlines.get(student, 2)
+
+    def decisions_on(self, who, what):
+        if what != "q2-why":
+            return self.given[who, what]
+        return [decision for work, decision in self.written if work in self.works_of(who)]
 
     def look_at(self, who, what, points):
         if who == "everyone" or what == "bonus":
@@ -87,17 +125,21 @@ class _Term(RuleBasedStateMachine):
 
     def decide(self, who, what, points):
         decision = self.look_at(who, what, points)
-        if self.given[who, what][-1:] != [decision]:
+        if what == "q2-why":
+            self.written.append((self.work_of(who), decision))
+        elif self.given[who, what][-1:] != [decision]:
             self.given[who, what].append(decision)
 
     def counting(self, who, what):
         answer = self.look_at(who, what, 0).answer
-        return next((old for old in reversed(self.given[who, what]) if old.answer == answer), None)
+        return next(
+            (old for old in reversed(self.decisions_on(who, what)) if old.answer == answer), None
+        )
 
     def is_outdated(self, student, what):
         decision = self.counting(student, what)
         if decision is None:
-            return bool(self.given[student, what])
+            return bool(self.decisions_on(student, what))
         return decision != self.look_at(student, what, decision.points)
 
     def is_settled(self, student):
@@ -112,7 +154,7 @@ class _Term(RuleBasedStateMachine):
         if override := self.counting(student, "q1") or self.counting("everyone", "q1"):
             q1 = override.points
         written = self.counting(student, "q2-why")
-        days_late = max(0, work.day - self.deadlines.get(student, 2))
+        days_late = max(0, work.day - self.deadline_of(student))
         earned = (q1 + 2 + (written.points if written else 0)) * (
             1 - days_late * self.per_day / 100
         )
@@ -121,27 +163,62 @@ class _Term(RuleBasedStateMachine):
 
     # -- the commands
 
-    def submit(self, student, work, folder):
-        self.works[student][work.day] = work
-        course.submit(
-            student, work.q1, work.why, folder=folder, at=f"2026-11-0{work.day} 10:00 UTC"
+    def submit(self, sender, work, folder):
+        work = self.works[sender].setdefault(work.day, work._replace(sender=sender))
+        details = {"at": work.time, "helper": f"# {work.time}", "owner": "everyone"}
+        course.submit(sender, work.q1, work.why, folder=folder, **details)
+
+    def write_groups(self):
+        return course.write_groups(
+            red=" ".join(student for student in STUDENTS if self.groups[student] == "red"),
+            blue=" ".join(student for student in STUDENTS if self.groups[student] == "blue"),
         )
 
     def grade(self, words=""):
         grade(words)
         self.unchecked.clear()
 
-    @initialize(first=works, second=works)
-    def grade_first_download(self, first, second):
-        self.submit("s1", first, "first")
-        self.submit("s2", second, "first")
+    @initialize(own_works=st.tuples(works, works, works), groups=groupings)
+    def grade_first_download(self, own_works, groups):
+        Path("class.csv").write_text("\n".join(["student", *STUDENTS]))
+        self.groups = dict(zip(STUDENTS, groups, strict=True))
+        for student, work in zip(STUDENTS, own_works, strict=True):
+            self.submit(student, work, "raw")
+        call(f"collect raw -o first --students class.csv {self.write_groups()}")
         self.grade(f"first --students class.csv {course.LATE_RULE}")
 
-    @rule(student=students, work=works)
-    def grade_another_download(self, student, work):
-        self.folders.append(f"download{len(self.folders)}")
-        self.submit(student, self.works[student].get(work.day, work), self.folders[-1])
-        self.grade(self.folders[-1])
+    @rule(
+        sender=st.sampled_from(SENDERS),
+        work=works,
+        is_collected=st.booleans(),
+        is_kept=st.booleans(),
+    )
+    def grade_another_download(self, sender, work, is_collected, is_kept):
+        folder = Path(mkdtemp(dir=".")).name
+        self.submit(sender, work, folder)
+        if is_collected:
+            Path(folder, "README.txt").touch()  # a single folder could be an archive's wrapper
+            call(f"collect {folder} -o {folder}-sorted --students class.csv {self.write_groups()}")
+            folder += "-sorted"
+        self.grade(folder)
+        if is_kept:
+            self.folders.append(folder)
+        else:
+            shutil.rmtree(folder)
+
+    @rule(groups=groupings, folder=st.sampled_from(["", "first"]))
+    def change_groups(self, groups, folder):
+        self.groups = dict(zip(STUDENTS, groups, strict=True))
+        self.grade(f"{folder} {self.write_groups()}")
+
+    @rule(days=st.dictionaries(students, st.sampled_from([None, 3, 5]), min_size=2))
+    def change_class_list(self, days):
+        self.class_list = tuple(days)
+        self.dated = {student for student, day in days.items() if day}
+        self.listed_deadlines |= {student: days[student] for student in self.dated}
+        rows = [f"{student},2026-11-0{day}" if day else student for student, day in days.items()]
+        Path("later.csv").write_text("\n".join(["student,due" if self.dated else "student", *rows]))
+        self.grade("--students later.csv")
 
     @rule(data=st.data(), option=st.sampled_from(["", "--regrade"]))
     def grade_a_download_again(self, data, option):
@@ -155,7 +232,9 @@ class _Term(RuleBasedStateMachine):
 
     @rule(student=students, day=st.sampled_from([2, 4, 9]), per_day=st.sampled_from([10, 20]))
     def change_deadlines(self, student, day, per_day):
-        self.deadlines[student] = day
+        self.deadlines[student] = None if day == 2 else day
+        if day == 2 and student not in self.dated:
+            self.listed_deadlines.pop(student, None)
         self.per_day = per_day
         date = "class" if day == 2 else f"2026-11-0{day}"
         self.grade(f"--extension {student} {date} --late-per-day {per_day}")
@@ -198,7 +277,7 @@ class _Term(RuleBasedStateMachine):
     def grade_written_answer(self, student, points):
         self.tables.append(f"manual{len(self.tables)}.csv")
         call(f"manual out grades.csv -o {self.tables[-1]}")
-        course.edit_row(self.tables[-1], student, "q2-why", points=points)
+        course.edit_row(self.tables[-1], self.team_of(student)[0], "q2-why", points=points)
         call(f"manual in grades.csv {self.tables[-1]}")
         if self.counting(student, "q2-why") != self.look_at(student, "q2-why", points):
             self.decide(student, "q2-why", points)
@@ -211,13 +290,16 @@ class _Term(RuleBasedStateMachine):
     @rule(option=st.sampled_from(["--keep", "--withdraw"]))
     def settle_all(self, option):
         call(f"manual settle grades.csv {option}")
-        for (who, what), decisions in self.given.items():
+        for who, what in product(STUDENTS, ("q1", "q2-why")):
             if not self.is_outdated(who, what):
                 continue
+            decisions = self.decisions_on(who, what)
             if option == "--keep":
                 self.decide(who, what, (self.counting(who, what) or decisions[-1]).points)
-            else:
+            elif what == "q1":
                 decisions.clear()
+            else:
+                self.written = [pair for pair in self.written if pair[0] not in self.works_of(who)]
 
     # -- the laws
 
@@ -231,17 +313,24 @@ class _Term(RuleBasedStateMachine):
         assert facts.entries[: len(self.entries)] == self.entries
         self.entries = facts.entries
         recorded = {
-            (fact.student or "everyone", fact.target or "bonus", fact.points)
+            (
+                "" if fact.is_shared else fact.student or "everyone",
+                fact.target or "bonus",
+                fact.points,
+            )
             for fact in facts.entries
             if isinstance(fact, Decision)
             and fact.points is not None
             and fact.number not in facts.withdrawals
         }
-        assert recorded == {(*key, old.points) for key in self.given for old in self.given[key]}
+        written = {("", "q2-why", decision.points) for _, decision in self.written}
+        assert recorded == written | {
+            (*key, old.points) for key in self.given for old in self.given[key]
+        }
 
     @invariant()
     def only_settled_grades_are_exported(self):
-        settled = filter(self.is_settled, STUDENTS)
+        settled = filter(self.is_settled, self.class_list)
         assert course.exported() == {student: self.calculate(student) for student in settled}
 
     def teardown(self):
@@ -249,14 +338,14 @@ class _Term(RuleBasedStateMachine):
         if sys.exception() or not self.entries:
             return
         self.grade()
-        extensions = []
-        for student in STUDENTS:
-            self.submit(student, self.work_of(student), "fresh")
-            extensions.append(f"--extension {student} 2026-11-0{self.deadlines.get(student, 2)}")
+        options = ["--students class.csv", self.write_groups()]
+        for sender in filter(self.works.get, SENDERS):
+            self.submit(sender, max(self.works[sender].values()), "fresh")
+        options += [f"--extension {name} 2026-11-0{self.deadline_of(name)}" for name in STUDENTS]
         grade(
-            f"fresh -o fresh.csv {course.LATE_RULE} --late-per-day {self.per_day} {' '.join(extensions)}"
+            f"fresh -o fresh.csv {course.LATE_RULE} --late-per-day {self.per_day} {' '.join(options)}"
         )
-        for who, what in self.given:
+        for who, what in [*self.given, *product(STUDENTS, ["q2-why"])]:
             if decision := self.counting(who, what):
                 call(f"manual set fresh.csv {who} {what} {decision.points} --why agreed")
         assert course.points() == course.points("fresh.csv")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.homework.record.attempts import choose_attempt, list_attempts
+from k8sedu.homework.record.attempts import choose_attempt
 from k8sedu.homework.record.facts import LateRule, Policy
 from k8sedu.homework.record.intake import record_download
 from k8sedu.homework.submissions.owners import Owner
@@ -18,7 +18,7 @@ def download(facts, *attempts, folder="inbox", listed_day=None):
 
 
 def list_times(facts):
-    return [attempt.time for attempt in list_attempts(facts, "ada")]
+    return [attempt.time for attempt in facts.attempts_of("ada")]
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,6 @@ from k8sedu.homework.record.facts import LateRule, Policy
 from k8sedu.homework.record.membership import (
     add_earlier_students,
     find_former_ids,
-    list_team_ids,
     merge_groups,
     rename_members,
 )
@@ -54,6 +53,7 @@ def test_a_new_group_dissolves_those_of_its_members():
 def test_a_group_knows_the_former_ids_of_its_members():
     """Old downloads still have them."""
     former_ids = {"s1": ("ada",)}
-    policy = Policy(groups=rename_members(TEAM, former_ids), former_ids=former_ids)
-    assert list_team_ids(policy, "bob") == {"s1", "ada", "bob"}
-    assert list_team_ids(policy, "cleo") == {"cleo"}
+    facts = make_class(groups=TEAM)
+    add_graded(facts)
+    change_policy(facts, groups=rename_members(TEAM, former_ids), former_ids=former_ids)
+    assert [len(facts.attempts_of(name)) for name in ("s1", "bob", "cleo")] == [1, 1, 0]

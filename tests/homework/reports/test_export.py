@@ -83,12 +83,3 @@ def test_nobody_gets_a_zero_before_the_deadline(due, listed, can_submit):
     results = export.apply_later_deadlines(results, [ADA._replace(due=listed)], UTC)
     waiting = export.select_not_yet_due(results, datetime.fromisoformat(noon(3).iso))
     assert waiting == (results[:1] if can_submit else [])
-
-
-def test_a_penalty_is_not_exported_after_its_deadline_has_moved():
-    """Work that was in time does not mind."""
-    extended = [ADA._replace(due="2026-11-09")]
-    export.expect_current_penalties([make_result()], extended, [ADA])
-    export.expect_current_penalties([LATE], extended, extended)
-    with pytest.raises(export.ExportError, match="lost points for submitting late"):
-        export.expect_current_penalties([LATE], extended, [ADA])

@@ -1,0 +1,199 @@
+"""If the platform's row and the counted attempt disagree, the grade is not exported."""
+
+from __future__ import annotations
+
+import csv
+from pathlib import Path
+
+import pytest
+
+from tests.homework.record.course import (
+    ONLY_ODD,
+    RIGHT,
+    call,
+    grade,
+    number_of,
+    points,
+    read_rows,
+    students_notebook,
+    submit,
+)
+
+RULE = "--due 2026-11-02 --zone Asia/Shanghai --late-per-day 10"
+TAIL = "Grade,Maximum grade,Can be changed,Last modified (submission),Last modified (grade)"
+
+
+def write_date(day):
+    return f"Monday, {day} November 2026, 10:00 AM" if day else "-"
+
+
+def write_sheet(day, extension=None, groups=()):
+    """Write a worksheet in which s1 has submitted on time, and s2 on this day."""
+    status = f"Submitted - Extension until: {write_date(extension)}" if extension else "Submitted"
+    rows = [
+        ["Identifier", "Full name", "Username", "Status", *TAIL.split(",")],
+        ["Participant 1", "Ada", "s1", "Submitted", "", "16.00", "Yes", write_date(1), "-"],
+        ["Participant 2", "Bob", "s2", status, "", "16.00", "Yes", write_date(day), "-"],
+    ]
+    for row, group in zip(rows, ["Group", *groups] if groups else [], strict=False):
+        row.insert(4, group)
+    with Path("sheet.csv").open("w", newline="") as file:
+        csv.writer(file).writerows(rows)
+
+
+def download(folder, answer, *, is_collected=True, names=("Ada_1", "Bob_2")):
+    """Grade a download in which s2 has this answer, with the present worksheet."""
+    for name, q1 in zip(names, (RIGHT, answer), strict=True):
+        if q1:
+            place = Path(folder, f"{name}_assignsubmission_file")
+            place.mkdir(parents=True)
+            (place / "quorum.ipynb").write_bytes(students_notebook("everyone", q1, ""))
+    if is_collected:
+        call(f"collect {folder} -o {folder}-sorted --students sheet.csv --zone Asia/Shanghai")
+        folder += "-sorted"
+    return grade(f"{folder} --students sheet.csv {RULE}")
+
+
+def upload(option="--students sheet.csv"):
+    """Return the grade of s2 in the exported worksheet."""
+    output = call(f"export moodle grades.csv --force {option}", None)
+    first, second = (row["Grade"] for row in read_rows("moodle.csv"))
+    assert first == "12"
+    assert ("unsettled: s2" in output) == ("incomplete" in output) == (second == "")
+    return second
+
+
+@pytest.mark.parametrize("is_collected", [True, False])
+@pytest.mark.parametrize(("day", "answer"), [(None, ""), (1, ONLY_ODD)])
+def test_work_after_the_download_waits_for_the_next_one(day, answer, is_collected):
+    """Neither the saved worksheet, nor the old download, nor a plain list settles the grade."""
+    write_sheet(day)
+    download("first", answer, is_collected=is_collected)
+    write_sheet(5)
+    assert upload() == upload("") == ""
+    assert "lists a submission at 2026-11-05 10:00" in read_rows("grades.csv")[1]["notes"]
+    for words in ("", "--students sheet.csv", "first", "--students class.csv"):
+        assert "unsettled: s2" in grade(words)
+    download("second", RIGHT, is_collected=is_collected)
+    assert upload() == "8.4"
+
+
+@pytest.mark.parametrize("is_collected", [True, False])
+@pytest.mark.parametrize(("day", "answer"), [(None, ""), (1, ONLY_ODD)])
+def test_late_work_does_not_pass_with_an_older_worksheet(day, answer, is_collected):
+    """It would have the time of the first notebook, or none."""
+    write_sheet(day)
+    download("first", answer, is_collected=is_collected)
+    assert "unsettled: s2" in download("second", RIGHT, is_collected=is_collected)
+    assert upload() == ""
+    write_sheet(5)
+    assert upload() == ""
+    download("third", RIGHT, is_collected=is_collected)
+    assert upload() == "8.4"
+
+
+def test_an_old_download_with_a_newer_worksheet_gets_a_note():
+    """It cannot be distinguished from a second upload of the same notebook."""
+    write_sheet(1)
+    download("first", ONLY_ODD)
+    write_sheet(5)
+    assert "s2: the notebook is unchanged" in download("second", ONLY_ODD)
+
+
+def test_accepting_a_conflict_does_not_accept_the_next():
+    """The acceptance can be withdrawn like any decision."""
+    write_sheet(3)
+    download("first", "")
+    call("manual settle grades.csv --as-is --why 'an empty draft'")
+    assert upload() == "0"
+    write_sheet(4)
+    assert upload() == ""
+    write_sheet(3)
+    assert upload() == "0"
+    call(f"manual withdraw grades.csv {number_of('s2', 'accepted although')}")
+    assert upload() == ""
+
+
+@pytest.mark.parametrize(("day", "answer"), [(None, ""), (1, ONLY_ODD)])
+def test_an_emailed_notebook_needs_its_time(day, answer):
+    """That time does not cover a later upload."""
+    write_sheet(day)
+    download("first", answer)
+    submit("s2", folder="emailed", at="")
+    grade("emailed")
+    assert upload() == ""
+    grade("--handed-in s2 '2026-11-03 09:00'")
+    assert upload() == "10.8"
+    write_sheet(5)
+    grade("--students sheet.csv")
+    assert upload() == ""
+
+
+def test_a_withdrawn_submission_is_no_conflict():
+    """The grader has decided that the earlier one counts."""
+    for folder, day, answer in (("first", 1, ONLY_ODD), ("second", 5, RIGHT)):
+        write_sheet(day)
+        download(folder, answer)
+    call(f"manual withdraw grades.csv {number_of('s2', 'second')}")
+    assert upload() == "2"
+
+
+@pytest.mark.parametrize(("day", "before", "after"), [(2, "12", "12"), (5, "", "8.4")])
+def test_a_first_worksheet_at_the_export_matters_only_for_late_work(day, before, after):
+    """The class was graded with a list that has no times."""
+    submit("s1", at="")
+    submit("s2", at="")
+    grade(f"first --students class.csv {RULE}")
+    write_sheet(day)
+    assert upload() == before
+    grade("--students sheet.csv")
+    assert upload() == after
+
+
+def test_an_extension_is_neither_missed_nor_dropped():
+    """A worksheet without it may only be older, so a grader has to remove it."""
+    write_sheet(5)
+    download("first", RIGHT)
+    write_sheet(5, extension=6)
+    assert upload() == ""
+    grade("--students sheet.csv")
+    assert upload() == "12"
+    write_sheet(5)
+    assert "no longer lists the deadline" in grade("--students sheet.csv")
+    assert (points()["s2"], upload()) == (12, "")
+    grade("--extension s2 class")
+    assert upload() == "8.4"
+
+
+def test_a_group_that_changes_in_moodle_changes_here():
+    """Both groups have submitted in the same minute. The work of the emptied one is left over."""
+    write_sheet(1, groups=("Red", "Blue"))
+    download("first", ONLY_ODD, names=("Red_7", "Blue_8"))
+    write_sheet(1, groups=("Red", "Red"))
+    assert upload() == ""
+    assert "the group 'Blue' has sent" in grade("--students sheet.csv")
+    call(f"manual withdraw grades.csv {number_of('s2', 'Blue')}")
+    grade()
+    assert upload() == "12"
+
+
+def test_blackboard_gets_no_zero_for_work_that_needs_grading():
+    """Its table has no times, so only a first submission shows."""
+    submit("s1")
+    grade(f"first --students class.csv {RULE}")
+    column = "quorum [Total Pts: 16 Score] |7"
+    Path("center.csv").write_text(f"Username,{column}\ns1,Needs Grading\ns2,Needs Grading\n")
+    assert "none was graded" in call("export blackboard grades.csv --students center.csv", code=1)
+    assert [row[column] for row in read_rows("blackboard.csv")] == ["12", "Needs Grading"]
+    submit("s2", folder="second")
+    grade("second")
+    call("export blackboard grades.csv --students center.csv")
+
+
+def test_moodle_never_gets_another_format_silently():
+    """A plain list gives the gradebook's format, and a worksheet without grades is refused."""
+    submit("s1")
+    grade("first --students class.csv")
+    assert "is for Grades, Import" in call("export moodle grades.csv")
+    Path("cut.csv").write_text("Identifier,Username\nParticipant 1,s1\n")
+    assert "no column of grades" in call("export moodle grades.csv --students cut.csv", code=1)
