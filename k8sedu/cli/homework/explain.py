@@ -6,8 +6,9 @@ from pathlib import Path
 
 import click
 
-from k8sedu.cli.homework.graded import find_student, suggest_settling
+from k8sedu.cli.homework.graded import explain_foreign_table, find_student, suggest_settling
 from k8sedu.cli.options import grades_argument
+from k8sedu.cli.output import note
 
 
 @click.command("explain")
@@ -22,6 +23,8 @@ def command(grades: Path, student: str) -> None:
     from k8sedu.homework.record.store import Store, results_folder
 
     store = Store(results_folder(grades))
+    if warning := explain_foreign_table(grades, store):
+        note(warning)
     student_id = find_student(grades, store, student)
     facts = store.facts
     grade = derive_grade(facts, student_id)

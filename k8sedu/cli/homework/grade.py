@@ -266,7 +266,7 @@ def _read_download(
         assignment.name,
         class_list=class_list,
         former_ids=former_ids,
-        collected_groups=download_notes.groups,
+        notes=download_notes,
         table=options["groups"],
     )
     inputs = input_files.list_run_inputs(

@@ -16,7 +16,8 @@ from k8sedu.homework.record import membership
 from k8sedu.homework.record.membership import FormerIds, Groups
 from k8sedu.homework.record.store import Store
 from k8sedu.homework.submissions.folder_entries import Entry
-from k8sedu.homework.submissions.origins import name_team
+from k8sedu.homework.submissions.notes import Notes
+from k8sedu.homework.submissions.platforms import GRADESCOPE_FOLDER
 from k8sedu.homework.submissions.roster import Submission
 from k8sedu.homework.submissions.senders import list_by_sender
 from k8sedu.homework.submissions.students import Student
@@ -44,47 +45,72 @@ def match_download(
     *,
     class_list: Sequence[Student],
     former_ids: FormerIds,
-    collected_groups: Groups,
+    notes: Notes,
     table: Path | None,
 ) -> Matched:
     """Return who has sent the entries, and the groups that count from now on."""
     students = membership.list_possible_senders(store.facts, class_list, former_ids)
     earlier_groups = membership.list_earlier_groups(store.facts, former_ids)
     groups = membership.rename_members(store.groups, former_ids)
+    collected_groups = membership.rename_members(notes.groups, former_ids)
     if table:
         from k8sedu.homework.marking.groups import read_groups  # it loads the table readers
 
         groups = read_groups(table, students, note=note)
+    elif membership.is_new_grouping(store.facts, collected_groups, notes.grouped_at):
+        groups = membership.update_groups(groups, collected_groups, earlier_groups=())
     fixed_students = {name for members in groups.values() for name in members} if table else set()
 
     def add_groups(present: Groups, offered: Groups) -> Groups:
         free = {name: team for name, team in offered.items() if fixed_students.isdisjoint(team)}
         return membership.update_groups(present, free, earlier_groups)
 
-    collected_groups = membership.rename_members(collected_groups, former_ids)
     names = [*groups, *collected_groups, *(entry.sender.called for entry in entries)]
-    listed_groups = _list_worksheet_groups(class_list, names)
+    listed_groups = _list_worksheet_groups(class_list, names, groups)
     groups = add_groups(add_groups(groups, collected_groups), listed_groups)
     submissions = list_by_sender(
         entries, assignment, students, groups, earlier_groups=dict(earlier_groups)
     )
-    teams = {name_team(work.group): work.group for work in submissions if work.group}
+    teams = _list_gradescope_groups(submissions, groups)
     groups = add_groups(groups, teams)
     if not table:
         _note_other_groups(groups, {**collected_groups, **teams})
     return Matched(submissions, groups, {**listed_groups, **collected_groups, **teams})
 
 
-def _list_worksheet_groups(class_list: Sequence[Student], names: Sequence[str]) -> Groups:
-    """Return the groups in Moodle's worksheet that have one of these names. The others may be no
-    real groups: Moodle puts all remaining students into a default group.
+def _list_worksheet_groups(
+    class_list: Sequence[Student], names: Sequence[str], known_groups: Groups
+) -> Groups:
+    """Return the groups in Moodle's worksheet that have one of these names, or the members of a
+    known group. Another one may be the default group, where Moodle puts all remaining students.
     """
-    folded_names = set(map(fold_word, names))
     groups: dict[str, tuple[str, ...]] = {}
     for student in class_list:
-        if student.group and fold_word(student.group) in folded_names:
+        if student.group:
             groups[student.group] = (*groups.get(student.group, ()), student.id)
-    return groups
+    folded_names = set(map(fold_word, names))
+    teams = set(map(frozenset, known_groups.values()))
+    return {
+        name: members
+        for name, members in groups.items()
+        if fold_word(name) in folded_names or frozenset(members) in teams
+    }
+
+
+def _list_gradescope_groups(submissions: Sequence[Submission], known_groups: Groups) -> Groups:
+    """Return the joint senders of each submission, and the students who have left such a group."""
+    grouped_students = {
+        student
+        for name, members in known_groups.items()
+        if GRADESCOPE_FOLDER.fullmatch(name)
+        for student in members
+    }
+    return {
+        work.sent: work.sent_by.students
+        for work in submissions
+        if work.group
+        or (work.student in grouped_students and GRADESCOPE_FOLDER.fullmatch(work.sent))
+    }
 
 
 def _note_other_groups(groups: Groups, download_groups: Mapping[str, tuple[str, ...]]) -> None:
@@ -92,6 +118,6 @@ def _note_other_groups(groups: Groups, download_groups: Mapping[str, tuple[str, 
     replaced = [team for team in download_groups.values() if frozenset(team) not in teams]
     if students := {name for team in replaced for name in team}:
         note(
-            f"the groups of {format_students(students)} were changed after this download was"
-            " collected, and the change still counts; use --groups to set others"
+            f"this download has earlier groups for {format_students(students)}, which do not count;"
+            " to go back to them, use --groups"
         )

@@ -82,6 +82,7 @@ def open_results(
     notes.append(input_files.describe_edited_notebook(store))
     if with_answers:
         notes += unfinished.describe_ungraded(results)
+        notes.append(explain_foreign_table(grades, store))
     for text in filter(None, notes):
         note(one_line(text))
     return store
@@ -251,8 +252,8 @@ def _describe_newer_table(grades: Path, store: Store) -> str:
     return f"{grades} is newer than the record in {store.folder}{detail}"
 
 
-def _explain_foreign_table(grades: Path, store: Store) -> str:
-    """Return why the table must be kept, or an empty string if it can be replaced."""
+def explain_foreign_table(grades: Path, store: Store) -> str:
+    """Return a sentence if the table does not follow from the record, or else an empty string."""
     from k8sedu.homework.reports.edited import describe_table_edits
     from k8sedu.homework.reports.own_files import GRADES
     from k8sedu.outputs.claims import is_edited, is_unchanged
@@ -286,7 +287,7 @@ def claim_table(grades: Path, store: Store) -> Path:
             " such as grades.csv"
         )
     _expect_closed(grades)
-    reason = _explain_foreign_table(grades, store)
+    reason = explain_foreign_table(grades, store)
     path = claim(grades, own_files.GRADES)
     outputs().updates(grades)
     if reason and (backup := set_aside(path, "")):

@@ -25,10 +25,6 @@ them.
 """
 ELSEWHERE = "no notebook is in this folder, so the grade of the earlier one is kept"
 SUPERSEDED = "the submission in this folder does not count; `homework explain` shows which one does"
-UNCHANGED = (
-    "the notebook is unchanged, but the worksheet gives it a later time; if the worksheet is newer"
-    " than the download, download the submissions again"
-)
 UNORDERED = (
     "the downloads have different notebooks, whose order is unknown, so this one counts;"
     " `homework explain` lists them"
@@ -141,7 +137,6 @@ def print_other_downloads(facts: Facts, download: Sequence[Attempt], now: str) -
 def _compare_downloads(facts: Facts, student: str, digests: Collection[str], now: str) -> str:
     """Return a remark on a student for whom this download has the notebooks with these digests."""
     from k8sedu.homework.record.attempts import choose_attempt
-    from k8sedu.homework.submissions.platforms import sender
 
     counted = choose_attempt(facts, student)
     if not digests:
@@ -150,13 +145,12 @@ def _compare_downloads(facts: Facts, student: str, digests: Collection[str], now
         return SUPERSEDED
     if counted.at != now or counted.amends:  # an earlier call has recorded the notebook
         return ""
-    others = [other for other in facts.attempts_of(student) if other is not counted]
-    rivals = [other for other in others if other.folder != counted.folder and not other.fault]
-    if any(None in (other.time, counted.time) for other in rivals):
-        return UNORDERED
-    # Moodle's download has no times, so an old one takes those of a newer worksheet.
-    is_repeated = any(other.digest == counted.digest for other in others)
-    return UNCHANGED if is_repeated and sender(counted.platform_name).platform == "Moodle" else ""
+    rivals = [
+        other
+        for other in facts.attempts_of(student)
+        if other.folder != counted.folder and not other.fault
+    ]
+    return UNORDERED if any(None in (other.time, counted.time) for other in rivals) else ""
 
 
 def check_times_and_failures(graded: Graded, policy: LatePolicy) -> None:

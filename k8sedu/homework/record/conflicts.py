@@ -19,7 +19,7 @@ from k8sedu.homework.record.attempts import (
     list_candidates,
 )
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Facts, Matter, PlatformRow, Policy
-from k8sedu.homework.record.moments import Moment, is_same_in_zone
+from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
 from k8sedu.homework.submissions.times import USE_ENGLISH
 from k8sedu.text.spelling import fold_word
 
@@ -46,6 +46,9 @@ class Remedy(Enum):
     WITHDRAWAL = "to leave out a submission: k8sedu homework manual withdraw {table} NUMBER"
 
 
+_OTHER_WORK_REMEDIES = (Remedy.DOWNLOAD, Remedy.TIME, Remedy.WITHDRAWAL)
+
+
 class Conflict(NamedTuple):
     """A reason to doubt the attempt that counts."""
 
@@ -57,11 +60,14 @@ class Conflict(NamedTuple):
 
 def list_conflicts(facts: Facts, student: str, attempt: Attempt | None) -> tuple[Conflict, ...]:
     """Return the conflicts that no grader has accepted for the attempt that counts."""
-    conflicts = [*_compare_work(facts, student, attempt), *_find_orphaned_attempts(facts, student)]
+    conflicts = list(_find_orphaned_attempts(facts, student))
+    for row in _choose_work_rows(facts, student):
+        conflicts += _compare_work(facts, student, attempt, row)
     if attempt:
         conflicts += _compare_deadlines(facts, student, attempt)
         conflicts += _compare_groups(facts, student, attempt)
         conflicts += _find_unordered_attempts(facts, student, attempt)
+        conflicts += _find_later_attempts(facts, student, attempt)
     accepted_subjects = {
         acceptance.target
         for acceptance in facts.decisions(Matter.CONFLICT, student)
@@ -77,12 +83,32 @@ def _list_work_rows(facts: Facts, student: str) -> list[PlatformRow]:
     return [row for row in facts.select(PlatformRow, student) if row.is_worksheet or row.has_work]
 
 
-def _compare_work(facts: Facts, student: str, attempt: Attempt | None) -> Iterator[Conflict]:
-    """Compare the attempt with the latest submission that the platform lists for the group."""
-    rows = [row for member in facts.team_of(student) for row in _list_work_rows(facts, member)[-1:]]
-    if not rows:
+def _choose_work_rows(facts: Facts, student: str) -> Iterator[PlatformRow]:
+    """Yield the row that lists the student's latest submission now. If an earlier table has listed
+    a later one, yield that row too: the tables may have come in the wrong order.
+    """
+    own_rows = _list_work_rows(facts, student)
+    if own_rows and own_rows[-1].group:
+        histories = [[row for row in own_rows if row.group == own_rows[-1].group]]
+    else:  # the platform knows nothing of the group, so any member's row may list its work
+        histories = [_list_work_rows(facts, member) for member in facts.team_of(student)]
+    if not any(histories):
         return
-    row = max(rows, key=lambda row: (row.has_work, _format_moment(row.submitted)))
+    current = max((rows[-1] for rows in histories if rows), key=_rank_row)
+    yield current
+    latest = max((row for rows in histories for row in rows), key=_rank_row)
+    if _rank_row(latest) > _rank_row(current):
+        yield latest
+
+
+def _rank_row(row: PlatformRow) -> tuple[bool, str]:
+    return row.has_work, _format_moment(row.submitted)
+
+
+def _compare_work(
+    facts: Facts, student: str, attempt: Attempt | None, row: PlatformRow
+) -> Iterator[Conflict]:
+    """Compare the attempt with the submission in a row."""
     zone = facts.policy.late_rule.zone
     listed_attempts = [
         other
@@ -97,13 +123,12 @@ def _compare_work(facts: Facts, student: str, attempt: Attempt | None) -> Iterat
         if row.has_work:
             yield Conflict(subject, f"{claim}, but none was graded", (Remedy.DOWNLOAD,))
     elif not row.has_work:
-        remedies = (Remedy.DOWNLOAD, Remedy.TIME, Remedy.WITHDRAWAL)
-        yield Conflict(subject, f"{claim}, but one was graded", remedies)
+        yield Conflict(subject, f"{claim}, but one was graded", _OTHER_WORK_REMEDIES)
     elif row.submitted is None:
-        if row.is_worksheet and attempt.time is None and facts.policy.late_rule.per_day:
+        if row.is_worksheet and (attempt.time or facts.policy.late_rule.per_day):
             yield Conflict(subject, f"{claim} whose time cannot be read", (Remedy.LANGUAGE,))
-    elif mismatch := _describe_mismatch(facts, attempt, row, listed_attempts):
-        yield Conflict(subject, f"{claim}, but {mismatch}", (Remedy.DOWNLOAD, Remedy.TIME))
+    elif mismatch := _describe_mismatch(facts, student, attempt, row):
+        yield Conflict(subject, f"{claim}, but {mismatch}", _OTHER_WORK_REMEDIES)
     elif _has_other_penalty(facts, student, attempt, row.submitted.in_zone(zone)):
         yield Conflict(subject, f"{claim}, which changes the late penalty", (Remedy.DATES,))
 
@@ -123,32 +148,51 @@ def _is_decided(
     listed_attempts: Sequence[Attempt],
 ) -> bool:
     """Return True if a grader has withdrawn the platform's submission, or has set the time of the
-    counted one. Such a time does not cover work that the record has never seen.
+    counted one. Such a time does not cover work that the grader had not seen.
     """
     if listed_attempts and all(other.id in facts.withdrawals for other in listed_attempts):
         return True
-    decision = find_time_decision(facts, student, attempt) if attempt else None
-    if decision is None:
+    if attempt is None:
+        return False
+    decision = find_time_decision(facts, student, attempt)
+    if decision is None or decision.basis.notebook not in ("", attempt.digest):
         return False
     has_same_time = is_same_in_zone(decision.date, row.submitted, facts.policy.late_rule.zone)
-    return has_same_time or bool(listed_attempts) or not row.has_work
+    was_seen = any(other.id < decision.number for other in listed_attempts)
+    return has_same_time or was_seen or not row.has_work
 
 
-def _describe_mismatch(
-    facts: Facts, attempt: Attempt, row: PlatformRow, listed_attempts: Sequence[Attempt]
-) -> str:
+def _describe_mismatch(facts: Facts, student: str, attempt: Attempt, row: PlatformRow) -> str:
     """Return why the attempt may not be the submission in this row, or an empty string."""
-    if attempt.time and attempt not in listed_attempts:
-        time = attempt.time.to_wall_clock(facts.policy.late_rule.zone)
+    zone = facts.policy.late_rule.zone
+    if attempt.time and not is_same_in_zone(attempt.time, row.submitted, zone):
+        time = attempt.time.to_wall_clock(zone)
         return f"the graded one, #{attempt.id}, is from {time:%Y-%m-%d %H:%M}"
-    for other in listed_attempts:
-        if other.digest != attempt.digest and not (other.problem or other.id in facts.withdrawals):
-            return f"another notebook, #{other.id}, had that time before #{attempt.id} was graded"
+    uploads = _list_uploads(facts, student)
+    listed = next((old for old in uploads if is_same_in_zone(old.time, row.submitted, zone)), None)
+    if listed and listed.digest != attempt.digest:
+        return f"that is the time of #{listed.id}, and another notebook, #{attempt.id}, was graded"
+    if attempt.time and not (listed or attempt.problem):
+        return f"#{attempt.id} is the same notebook as before, so its download may be older"
     if attempt.time is None and row.number > attempt.id:
         times = {_format_moment(old.submitted) for old in _list_work_rows(facts, row.student)}
         if len(times) > 1:
             return f"it did not when #{attempt.id} was graded"
     return ""
+
+
+def _list_uploads(facts: Facts, student: str) -> list[Attempt]:
+    """Return the attempts with both a new notebook and a new time. Moodle's download has no times,
+    so a download and a worksheet of different ages repeat one of the two.
+    """
+    zone = facts.policy.late_rule.zone
+    notebooks = [attempt for attempt in list_candidates(facts, student) if not attempt.problem]
+    timed = [(attempt.time.in_zone(zone), attempt) for attempt in notebooks if attempt.time]
+    uploads: dict[datetime, Attempt] = {}
+    for time, attempt in sorted(timed, key=lambda pair: pair[0]):
+        if all(upload.digest != attempt.digest for upload in uploads.values()):
+            uploads.setdefault(time, attempt)
+    return list(uploads.values())
 
 
 def _has_other_penalty(facts: Facts, student: str, attempt: Attempt, time: datetime) -> bool:
@@ -160,42 +204,53 @@ def _has_other_penalty(facts: Facts, student: str, attempt: Attempt, time: datet
 
 
 def _compare_deadlines(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
-    """Report a deadline in the platform's row if it would give another penalty."""
-    rows = [
-        row
-        for row in facts.select(PlatformRow, student)
-        if row.is_worksheet or row.has_own_deadline
-    ]
-    last_dated = next((row for row in reversed(rows) if row.has_own_deadline), None)
-    if last_dated is None:
+    """Report a deadline in the platform's rows if it would give another penalty."""
+    rows = facts.select(PlatformRow, student)
+    dated_rows = [row for row in rows if row.has_own_deadline]
+    if not dated_rows or facts.policy.late_rule.is_off:
         return
-    # Moodle can revoke only an extension that it has granted.
-    is_revoked = last_dated.is_worksheet and last_dated is not rows[-1]
-    if not is_revoked and _was_applied(facts, last_dated):
-        return  # if it no longer counts, a grader has removed it
-    deadlines = {} if is_revoked else {student: last_dated.deadline}
-    listed_rule = facts.policy.late_rule._replace(listed_deadlines=deadlines)
+    policy = late_policy_for(facts, student)
     time = find_submission_time(facts, student, attempt)
-    counted = late_policy_for(facts, student).of(time, student=student)
-    listed = late_policy_for(facts, student, listed_rule).of(time, student=student)
-    if counted.factor == listed.factor:
-        return
-    deadline = _format_moment(last_dated.deadline) or "none"
-    if is_revoked:
-        reason = f"the platform no longer lists the deadline {deadline}, which still counts"
-        yield Conflict(f"revoked {deadline}", reason, (Remedy.DEADLINE,))
-    else:
-        reason = f"the class list has the deadline {deadline}, which changes the late penalty"
-        yield Conflict(f"deadline {deadline}", reason, (Remedy.DATES,))
+    counted_factor = policy.of(time, student=student).factor
+    extensions = facts.decisions(Matter.EXTENSION, student)
+    for row in dated_rows:
+        due = row.deadline.in_zone(facts.policy.late_rule.zone) if row.deadline else None
+        factor = policy._replace(extensions={student: due}).of(time, student=student).factor
+        deadline = _format_moment(row.deadline) or "none"
+        is_latest = row is dated_rows[-1]
+        if extensions:
+            if factor > counted_factor and row.number > extensions[-1].number:
+                reason = (
+                    f"the platform has the deadline {deadline}, but an earlier --extension counts"
+                )
+                yield Conflict(f"deadline {deadline}", reason, (Remedy.DEADLINE,))
+        elif not _was_applied(facts, row):
+            # An older table must not hide an extension that a newer one has shown.
+            if factor > counted_factor or (factor < counted_factor and is_latest):
+                reason = (
+                    f"the class list has the deadline {deadline}, which changes the late penalty"
+                )
+                yield Conflict(f"deadline {deadline}", reason, (Remedy.DATES,))
+        elif is_latest and _is_revoked(row, rows) and policy.of(time).factor < counted_factor:
+            reason = f"the platform no longer lists the deadline {deadline}, which still counts"
+            yield Conflict(f"revoked {deadline}", reason, (Remedy.DEADLINE,))
+
+
+def _is_revoked(last_dated_row: PlatformRow, rows: Sequence[PlatformRow]) -> bool:
+    """Return True if Moodle has granted a deadline, and a later worksheet lacks it."""
+    worksheet_rows = [row for row in rows if row.is_worksheet]
+    return last_dated_row.is_worksheet and last_dated_row is not worksheet_rows[-1]
 
 
 def _was_applied(facts: Facts, row: PlatformRow) -> bool:
-    """Return True if `grade` has taken over a row's deadline since the row was recorded."""
-    return any(
-        (row.student, row.deadline) in policy.late_rule.listed_deadlines.items()
-        for policy in facts.select(Policy, WHOLE_CLASS)
-        if policy.number > row.number
-    )
+    """Return True if a row's deadline has counted at any time since the row was recorded."""
+    for policy in reversed(facts.select(Policy, WHOLE_CLASS)):
+        deadlines = policy.late_rule.listed_deadlines
+        if row.student in deadlines and is_same_moment(deadlines[row.student], row.deadline):
+            return True
+        if policy.number < row.number:
+            break
+    return False
 
 
 def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
@@ -210,19 +265,24 @@ def _format_moment(moment: Moment | None) -> str:
     return f"{moment.in_zone(''):%Y-%m-%d %H:%M}" if moment else ""
 
 
-# -- the groups ------------------------------------------------------------------------------------
+# -- other attempts --------------------------------------------------------------------------------
 
 
 def _find_orphaned_attempts(facts: Facts, student: str) -> Iterator[Conflict]:
-    """Report the attempts of a former group, unless its members have stayed among themselves."""
+    """Report the attempts of a former group that has been split, or merged with another one."""
     team = set(facts.team_of(student))
-    for attempt_id in facts.senders.list_attempt_ids(team):
-        origin = facts.senders.origin_of(attempt_id)
+    origins = {
+        attempt_id: facts.senders.origin_of(attempt_id)
+        for attempt_id in facts.senders.list_attempt_ids(team)
+        if attempt_id not in facts.withdrawals
+    }
+    sending_groups = {frozenset(origin.students) for origin in origins.values() if origin.group}
+    for attempt_id, origin in origins.items():
         members = set(origin.students)
-        if attempt_id in facts.withdrawals or members == team:
+        if members == team or (members < team and len(sending_groups) < 2):
             continue
         subject = f"sender {attempt_id} {' '.join(sorted(team))}"
-        if not (origin.is_certain or members <= team):
+        if not origin.is_certain:
             reason = (
                 "the groups have changed, and an earlier release did not record who sent"
                 f" #{attempt_id}"
@@ -248,4 +308,24 @@ def _find_unordered_attempts(facts: Facts, student: str, attempt: Attempt) -> It
             continue
         if identify_download(other) == identify_download(attempt):
             reason = f"the group has sent both #{other.id} and #{attempt.id}, in an unknown order"
+            yield Conflict(f"order {other.id}", reason, (Remedy.WITHDRAWAL,))
+
+
+def _find_later_attempts(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
+    """Report a notebook that is later according to `--handed-in`. That option does not choose the
+    attempt, because its time may be either the true one or an excuse.
+    """
+
+    def find_time(recorded: Attempt) -> datetime | None:
+        decision = None if recorded.time else find_time_decision(facts, student, recorded)
+        moment = decision.date if decision else recorded.time
+        return moment.in_zone(facts.policy.late_rule.zone) if moment else None
+
+    for other in list_candidates(facts, student):
+        if other.digest == attempt.digest:
+            continue
+        other_time = find_time(other)
+        counted_time = find_time(attempt)
+        if other_time and counted_time and other_time > counted_time:
+            reason = f"#{attempt.id} counts, but by --handed-in, #{other.id} was submitted later"
             yield Conflict(f"order {other.id}", reason, (Remedy.WITHDRAWAL,))

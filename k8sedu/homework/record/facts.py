@@ -307,7 +307,7 @@ class Facts:
         """A student's former id → the present one."""
         self.senders = Senders()
         self._decisions_by_attempt: dict[int, list[Decision]] = defaultdict(list)
-        self._attached_decisions: set[int] = set()
+        self._attempt_by_decision: dict[int, int] = {}
         self.revision = 0
         """The number of the last decision or withdrawal."""
         self._index: dict[tuple[type[Fact], str], list[Fact]] = defaultdict(list)
@@ -360,7 +360,15 @@ class Facts:
         for attempt_id in self.senders.list_attempt_ids(self.team_of(decision.student)):
             if self.attempts[attempt_id].digest == decision.basis.notebook:
                 self._decisions_by_attempt[attempt_id].append(decision)
-                self._attached_decisions.add(decision.number)
+                self._attempt_by_decision[decision.number] = attempt_id
+
+    def _is_attached(self, decision: Decision) -> bool:
+        """Return False if a shared decision applies to its student's present group instead."""
+        attempt_id = self._attempt_by_decision.get(decision.number)
+        if attempt_id is None:  # it was made before the notebook arrived
+            return False
+        # In 0.7.0, a time stayed with the student. Moving it would change stored points.
+        return decision.is_for_group or self.senders.origin_of(attempt_id).is_certain
 
     def attempts_of(self, student: str) -> list[Attempt]:
         """Return all attempts that a student, a teammate or their group has sent, with their latest
@@ -382,10 +390,9 @@ class Facts:
         """
         decisions = [own for own in self.select(Decision, student) if not own.is_shared]
         for attempt in self.attempts_of(student):
-            decisions += self._decisions_by_attempt.get(attempt.id, ())
-        # A decision that was made before its notebook arrived applies to the present group.
+            decisions += filter(self._is_attached, self._decisions_by_attempt.get(attempt.id, ()))
         for decision in self.select(Decision, *self.team_of(student)):
-            if decision.is_shared and decision.number not in self._attached_decisions:
+            if decision.is_shared and not self._is_attached(decision):
                 decisions.append(decision)
         by_number = {decision.number: decision for decision in decisions}
         return [by_number[number] for number in sorted(by_number)]

@@ -45,7 +45,7 @@ from k8sedu.homework.remarks import Kind, Remark, kind_of
 from k8sedu.homework.submissions.roster import DRAFT
 from k8sedu.language import inflect
 
-WITHDRAWN = Remark("earlier points or submissions were withdrawn", Kind.WITHDRAWN)
+WITHDRAWN = Remark("earlier points or submissions no longer count", Kind.WITHDRAWN)
 
 
 class Review(NamedTuple):

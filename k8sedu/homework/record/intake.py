@@ -185,7 +185,8 @@ def _withdraw_moved_files(
             continue
         copies = senders_by_file.get(_make_file_key(recorded), [])
         origin = facts.origin_of(recorded).rename_students(new_ids)
-        if any(origin.overlaps(copy.origin or Origin((copy.student,))) for copy in copies):
+        senders = [*map(facts.origin_of, copies), *(copy.origin for copy in copies if copy.origin)]
+        if any(map(origin.overlaps, senders)):
             continue
         reason = ""
         # A migrated attempt may be from another download, so it stays if its student is listed.

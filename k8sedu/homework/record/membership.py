@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from datetime import datetime
 
 from k8sedu.homework.record.attempts import choose_attempt
 from k8sedu.homework.record.facts import WHOLE_CLASS, Decision, Facts, LateRule, Policy, map_new_ids
@@ -126,13 +127,34 @@ def update_groups(
     names_by_team: dict[frozenset[str], set[str]] = {}
     for name, members in earlier_groups:
         names_by_team.setdefault(frozenset(members), set()).add(fold_word(name))
+    present_teams = set(map(frozenset, groups.values()))
     for name, members in download_groups.items():
         earlier_names = names_by_team.get(frozenset(members), set())
+        was_replaced = earlier_names and frozenset(members) not in present_teams
+        if was_replaced or fold_word(name) in earlier_names:
+            continue
         if name == name_team(members):
-            groups = groups if earlier_names else merge_groups(groups, [members])
-        elif fold_word(name) not in earlier_names:
+            groups = merge_groups(groups, [members])
+        else:
             groups = {**_remove_members(groups, members), name: members}
     return groups
+
+
+def is_new_grouping(facts: Facts, groups: Groups, grouped_at: str) -> bool:
+    """Return True if a person chose these groups after the last change of the recorded ones, and
+    `grade` has not seen them since.
+    """
+    if not grouped_at:
+        return False
+    previous_groups: Groups = {}
+    for policy in facts.select(Policy, WHOLE_CLASS):
+        is_later = policy.at and datetime.fromisoformat(policy.at) > datetime.fromisoformat(
+            grouped_at
+        )
+        if is_later and (policy.groups != previous_groups or policy.download_groups == groups):
+            return False
+        previous_groups = policy.groups
+    return True
 
 
 def _remove_members(groups: Groups, leavers: Sequence[str]) -> Groups:

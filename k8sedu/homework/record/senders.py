@@ -16,6 +16,9 @@ class Senders:
         self._origins: dict[int, Origin] = {}
         self._members: dict[str, tuple[str, ...]] = {}
         """The folded name of any group so far → its latest members."""
+        self._new_names: dict[str, str] = {}
+        """The folded name of a group that was renamed → its present name."""
+        self._groups: Mapping[str, tuple[str, ...]] = {}
         self._new_ids: Mapping[str, str] = {}
         self._index: dict[str, set[int]] | None = None
         """It is built on first use after the class has changed."""
@@ -24,9 +27,27 @@ class Senders:
         self, groups: Mapping[str, tuple[str, ...]], new_ids: Mapping[str, str]
     ) -> None:
         """Take note of the present groups and ids."""
+        self._follow_renamed_groups(groups)
+        self._groups = groups
         self._members |= {fold_word(name): members for name, members in groups.items()}
         self._new_ids = new_ids
         self._index = None
+
+    def _follow_renamed_groups(self, groups: Mapping[str, tuple[str, ...]]) -> None:
+        """A group was renamed if its name is gone, and a new name has exactly its members."""
+        new_groups = {
+            frozenset(members): name for name, members in groups.items() if name not in self._groups
+        }
+        renamed = {
+            fold_word(name): new_groups[frozenset(members)]
+            for name, members in self._groups.items()
+            if name not in groups and frozenset(members) in new_groups
+        }
+        for old_name, name in self._new_names.items():
+            self._new_names[old_name] = renamed.get(fold_word(name), name)
+        self._new_names |= renamed
+        for name in groups:
+            self._new_names.pop(fold_word(name), None)
 
     def add_attempt(self, attempt_id: int, origin: Origin) -> None:
         """Add an attempt, or correct its origin."""
@@ -42,10 +63,10 @@ class Senders:
         return self.update_origin(self._origins[attempt_id])
 
     def update_origin(self, origin: Origin) -> Origin:
-        """Return an origin with the present ids, and with the latest members of its group."""
+        """Return an origin with the present ids, and its group's latest name and members."""
         if origin.group:
-            members = self._members.get(fold_word(origin.group), origin.students)
-            origin = origin._replace(students=members)
+            name = self._new_names.get(fold_word(origin.group), origin.group)
+            origin = Origin(self._members.get(fold_word(name), origin.students), name)
         return origin.rename_students(self._new_ids)
 
     def list_attempt_ids(self, students: Iterable[str]) -> list[int]:

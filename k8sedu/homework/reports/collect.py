@@ -14,7 +14,7 @@ import shutil
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from datetime import tzinfo
+from datetime import UTC, datetime, tzinfo
 from itertools import count
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -112,6 +112,7 @@ def collect(
             f"{output} already contains files; choose an empty folder, such as -o"
             f" {_find_unused_path(output)}"
         )
+    grouped_at = datetime.now(UTC).isoformat() if groups else ""
     with TemporaryDirectory(prefix="k8sedu-") as scratch_folder:
         download_entries = entries(
             _unpack_download(download, Path(scratch_folder)), zone=zone or UNKNOWN_ZONE
@@ -149,7 +150,8 @@ def collect(
                 for submission in contents:
                     place = folder / place_name(submission.student) / name
                     _store_submission(submission, files_by_student[submission.student], place)
-                notes.write(folder, _build_notes(contents, groups, zone))
+                folder_notes = _build_notes(contents, groups, zone)
+                notes.write(folder, folder_notes._replace(grouped_at=grouped_at))
     return Collected(name, tuple(submissions))
 
 
@@ -198,7 +200,7 @@ def _build_notes(
         if submission.group or submission.origin:
             origins[place_name(submission.student)] = submission.sent_by
         if submission.group and submission.group not in groups.values():
-            all_groups[name_team(submission.group)] = submission.group
+            all_groups[submission.sent_by.group or name_team(submission.group)] = submission.group
     return Notes(platform_names, all_groups, str(zone or ""), origins)
 
 

@@ -35,6 +35,8 @@ class Notes(NamedTuple):
     zone: str = ""
     origins: Mapping[str, Origin] = {}
     """Student → the sender of the group's notebook, of which the student's folder has a copy."""
+    grouped_at: str = ""
+    """When `collect` ran, if a person passed the groups to it."""
 
 
 def read(folder: Path) -> Notes:
@@ -59,7 +61,7 @@ def _parse_notes(data: Mapping[str, Any]) -> Notes:
             for members in groups.values()
             for student in members
         }
-    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins)
+    return Notes(dict(data["sent"]), groups, str(data["zone"]), origins, data.get("grouped_at", ""))
 
 
 def write(folder: Path, notes: Notes) -> None:

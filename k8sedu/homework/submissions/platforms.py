@@ -31,6 +31,7 @@ from k8sedu.homework.submissions.times import read_written
 
 METADATA = "submission_metadata.yml"
 """The file that Gradescope adds to the folders of its export."""
+GRADESCOPE_FOLDER = re.compile(r"submission_\d+")
 
 # The module's docstring has an example for each of these patterns.
 _CANVAS = re.compile(

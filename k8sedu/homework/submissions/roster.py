@@ -263,7 +263,9 @@ def _find_origin(entry: Entry, matcher: SenderMatcher) -> Origin | None:
 
 
 def _group_joint_senders(by_student: dict[str, list[Submission]]) -> dict[str, list[Submission]]:
-    """Gradescope lists several senders for one folder, which makes them a group."""
+    """Gradescope lists several senders for one folder, which makes them a group with the
+    folder's name. Its members can be changed in Gradescope later.
+    """
     students_by_source: dict[Path | None, set[str]] = defaultdict(set)
     for student, sent in by_student.items():
         for submission in sent:
@@ -273,7 +275,7 @@ def _group_joint_senders(by_student: dict[str, list[Submission]]) -> dict[str, l
         team = tuple(sorted(students_by_source[submission.source]))
         if submission.source is None or len(team) < 2:
             return submission
-        return submission._replace(group=team, origin=Origin(team))
+        return submission._replace(group=team, origin=Origin(team, submission.source.name))
 
     return {student: list(map(add_group, sent)) for student, sent in by_student.items()}
 

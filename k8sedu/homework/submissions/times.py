@@ -76,7 +76,9 @@ Dutch.
 """
 _MISLEADING_MONTHS = ("marras", "maai", "maaj", "maay", "mayr", "meith")
 """The months in Unicode's CLDR that begin like a different one, such as the Finnish November."""
-USE_ENGLISH = "switch Moodle to English, and download the grading worksheet again"
+USE_ENGLISH = (
+    "download the grading worksheet again, in English, and do not save it in a spreadsheet"
+)
 
 UNKNOWN_ZONE = timezone(timedelta(0), "unknown")
 """A placeholder for a time zone that is not known yet."""

@@ -92,12 +92,62 @@ def test_late_work_does_not_pass_with_an_older_worksheet(day, answer, is_collect
     assert upload() == "8.4"
 
 
-def test_an_old_download_with_a_newer_worksheet_gets_a_note():
+def test_an_old_download_does_not_pass_with_a_newer_worksheet():
     """It cannot be distinguished from a second upload of the same notebook."""
     write_sheet(1)
     download("first", ONLY_ODD)
     write_sheet(5)
-    assert "s2: the notebook is unchanged" in download("second", ONLY_ODD)
+    assert "the same notebook as before" in download("second", ONLY_ODD)
+    assert upload() == ""
+    download("third", RIGHT)
+    assert upload() == "8.4"
+
+
+@pytest.mark.parametrize(("old", "new"), [((None,), (5,)), ((1,), (5,)), ((5,), (5, 6))])
+def test_an_older_worksheet_hides_nothing_that_a_newer_one_has_shown(old, new):
+    """This holds for a submission, a resubmission and an extension."""
+    write_sheet(*old)
+    download("first", old[0] and RIGHT)
+    for cells in (new, old):
+        write_sheet(*cells)
+        assert upload() == ""
+    assert "unsettled: s2" in grade("--students sheet.csv")
+
+
+def test_a_graders_dates_do_not_cover_later_facts():
+    """Moodle grants a longer extension, and then a new notebook comes with the old worksheet."""
+    write_sheet(5)
+    download("first", RIGHT)
+    grade("--extension s2 2026-11-03")
+    assert upload() == "9.6"
+    write_sheet(5, extension=6)
+    grade("--students sheet.csv")
+    assert upload() == ""
+    grade("--extension s2 class --handed-in s2 2026-11-01")
+    assert upload() == "12"
+    download("second", ONLY_ODD)
+    assert upload() == ""
+
+
+def test_an_earlier_email_does_not_silently_replace_an_upload():
+    """It was only graded later."""
+    write_sheet(2)
+    download("first", RIGHT)
+    submit("s2", ONLY_ODD, folder="emailed", at="")
+    assert "was submitted later" in grade("emailed --handed-in s2 2026-11-01")
+    assert upload() == ""
+    call(f"manual withdraw grades.csv {number_of('s2', 'emailed')}")
+    assert upload() == "12"
+
+
+def test_a_time_that_cannot_be_read_may_be_a_resubmission():
+    """A spreadsheet has rewritten it."""
+    write_sheet(1)
+    download("first", RIGHT)
+    write_sheet(5)
+    text = Path("sheet.csv").read_text()
+    Path("sheet.csv").write_text(text.replace(write_date(5), "11/5/2026 10:00"))
+    assert upload() == ""
 
 
 def test_accepting_a_conflict_does_not_accept_the_next():
@@ -106,11 +156,10 @@ def test_accepting_a_conflict_does_not_accept_the_next():
     download("first", "")
     call("manual settle grades.csv --as-is --why 'an empty draft'")
     assert upload() == "0"
-    write_sheet(4)
-    assert upload() == ""
-    write_sheet(3)
-    assert upload() == "0"
     call(f"manual withdraw grades.csv {number_of('s2', 'accepted although')}")
+    assert upload() == ""
+    call("manual settle grades.csv --as-is")
+    write_sheet(4)
     assert upload() == ""
 
 

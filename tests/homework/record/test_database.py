@@ -117,6 +117,8 @@ def test_a_table_that_is_newer_than_its_record_is_kept(home, monkeypatch):
         output = call(line, code=1)
         assert "is newer than" in output
         assert "gives s2 14" in output
+    for line in ("explain grades.csv s2", "feedback grades.csv"):
+        assert "is newer than" in call(line)
     assert "is now grades.1.csv" in grade()
     assert (points("grades.1.csv")["s2"], exported()["s2"]) == (14, 12)
 

@@ -71,10 +71,51 @@ def test_a_renamed_group_keeps_its_work_unless_it_is_also_split():
     grade("first --students class.csv")
     grade(f"raw {write_groups(one='s1 s2', two='s3 s4')}")
     assert list(exported().values()) == [12, 12, 2, 2]
-    assert "no longer exists" in grade(write_groups(one="s2 s3", two="s1 s4"))
+    assert "no longer exists" in grade(write_groups(left="s2 s3", right="s1 s4"))
     assert exported() == {}
-    grade(write_groups(**SWAPPED))
+    grade(f"raw {write_groups(one='s2 s3', two='s1 s4')}")
     assert list(exported().values()) == [2, 12, 12, 2]
+
+
+def test_collecting_again_can_restore_earlier_groups():
+    """The table that a person has passed last counts, whichever command received it."""
+    collect_two_notebooks()
+    grade("first --students class.csv")
+    grade(write_groups(**SWAPPED))
+    call(f"collect raw -o again --students class.csv {write_groups(**FIRST)}")
+    grade("again")
+    assert list(exported().values()) == [12, 12, 2, 2]
+
+
+@pytest.mark.parametrize("is_collected", [True, False])
+@pytest.mark.parametrize(
+    ("later", "expected"),
+    [
+        ({1: "s1 s4", 2: "s2 s3"}, [12, 2, 2, 12]),
+        ({1: "s1", 2: "s3 s4"}, [12, 0, 2, 2]),
+        ({1: "s1", 2: "s3 s4", 4: "s2"}, [12, 2, 2, 2]),
+        ({4: "s1 s2", 3: "s3 s4"}, [2, 2, 12, 12]),
+    ],
+)
+def test_gradescope_can_change_the_members_of_a_submission(later, expected, is_collected):
+    """Members are swapped, removed or split off, or submit again. Odd submissions are right."""
+    for folder, submissions in {"first": {1: "s1 s2", 2: "s3 s4"}, "second": later}.items():
+        raw = f"{folder}-raw" if is_collected else folder
+        metadata = {}
+        for number, members in submissions.items():
+            name = f"submission_{number}"
+            submit(name, RIGHT if number % 2 else ONLY_ODD, folder=raw, owner="everyone")
+            metadata[name] = {
+                ":submitters": [{":sid": student} for student in members.split()],
+                ":created_at": f"2026-11-0{number} 10:00:00 Z",
+            }
+        Path(raw, "submission_metadata.yml").write_text(json.dumps(metadata))
+        if is_collected:
+            call(f"collect {raw} -o {folder} --students class.csv")
+        grade(f"{folder} --students class.csv")
+    assert list(exported().values()) == expected
+    grade("first")
+    assert list(exported().values()) == expected
 
 
 def test_two_senders_in_one_group_need_a_decision():
@@ -83,7 +124,7 @@ def test_two_senders_in_one_group_need_a_decision():
     grade("first --students class.csv")
     output = grade(write_groups(red="s1 s3", blue="s2 s4"))
     assert "in an unknown order" in output
-    assert "s2, s4: earlier points or submissions were withdrawn" in output
+    assert "s2, s4: earlier points or submissions no longer count" in output
     assert exported() == {"s2": 0, "s4": 0}
     call(f"manual withdraw grades.csv {number_of('s1', 'from s3')}")
     grade()

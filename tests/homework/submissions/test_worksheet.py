@@ -105,7 +105,7 @@ def test_dates_in_another_language_are_never_dropped_silently(tmp_path, date):
     write_worksheet(path, date, {"names"})
     students, notes, _ = read_class(path)
     assert "cannot be read" in notes[0]
-    with pytest.raises(LateError, match="switch Moodle to English"):
+    with pytest.raises(LateError, match="again, in English"):
         read_late_rule({}, students)
     assert "modified more recently" in sheets.warn_of_skipped_rows(sheets.read_sheet(path))
 
