@@ -56,6 +56,17 @@ def restore_student_names(text: str, names: Mapping[str, str]) -> str:
     return _replace_names(text, tuple((new, old) for old, new in names.items())) if names else text
 
 
+def match_at_word_start(names: Iterable[str]) -> str:
+    r"""Return a pattern for any of these names after a word boundary. It looks back for the
+    boundary, because a leading `\b` is tried at every character of a film's data.
+
+    >>> re.findall(match_at_word_start(["wiki:3.", "wiki"]), "wiki:3.2 mywiki wikis")
+    ['wiki:3.', 'wiki']
+    """
+    alternatives = "|".join(rf"{name}(?<=\b{name})" for name in map(re.escape, names))
+    return f"(?:{alternatives})"
+
+
 def _replace_names(text: str, pairs: tuple[tuple[str, str], ...]) -> str:
     names = dict(pairs)
     return _compile_name_pattern(tuple(names)).sub(lambda match: names[match[0]], text)
@@ -64,4 +75,4 @@ def _replace_names(text: str, pairs: tuple[tuple[str, str], ...]) -> str:
 @lru_cache(maxsize=64)
 def _compile_name_pattern(names: tuple[str, ...]) -> re.Pattern[str]:
     longest_first = sorted(names, key=len, reverse=True)
-    return re.compile(rf"\b(?:{'|'.join(map(re.escape, longest_first))})\b")
+    return re.compile(rf"{match_at_word_start(longest_first)}\b")

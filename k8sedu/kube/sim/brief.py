@@ -7,13 +7,13 @@ takes the time of a request and uses up a UID, but the event is not stored. Endp
 up to date, because no component reads them, and the API server does not validate the status that
 components report.
 
-Left out: the invariants, because they need complete frames.
+Left out: the invariants, because they need complete frames. Only `FilmedRolloutRun` has those.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, cast
+from typing import Any, ClassVar, cast
 
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.store.mvcc import Store
@@ -212,7 +212,7 @@ class UnwrittenStorage(Storage):
 class BriefCluster(Cluster):
     """A cluster without events."""
 
-    RECORDING = BriefRecording
+    RECORDING: ClassVar[type[Recording]] = BriefRecording
 
     def __init__(self, *args: Any, **options: Any) -> None:
         self._objects: list[ApiObject] = []
@@ -269,3 +269,17 @@ class RolloutRun(BriefRun):
     """A run in which Deployments are created and updated, and nothing else happens."""
 
     CLUSTER = RolloutCluster
+
+
+class FilmedRolloutCluster(RolloutCluster):
+    """A rollout's cluster that records every step, and checks the invariants."""
+
+    RECORDING = Recording
+
+
+class FilmedRolloutRun(RolloutRun):
+    """A rollout for `kube.views.film`. If clients send requests, it differs from a complete run
+    only in its events and resource versions, which that film does not show.
+    """
+
+    CLUSTER = FilmedRolloutCluster

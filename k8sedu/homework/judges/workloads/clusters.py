@@ -18,7 +18,12 @@ from itertools import accumulate, chain
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.judges.usual_names import USUAL, normalize_names, restore_student_names
+from k8sedu.homework.judges.usual_names import (
+    USUAL,
+    match_at_word_start,
+    normalize_names,
+    restore_student_names,
+)
 from k8sedu.kube import views
 from k8sedu.kube.api.fields import Value, plain
 from k8sedu.kube.api.memoize import memoized
@@ -33,7 +38,7 @@ from k8sedu.kube.api.objects import (
 from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.kubelet.views import film as node_film
 from k8sedu.kube.sim import LiveCluster
-from k8sedu.kube.sim.brief import BriefRun, RolloutRun
+from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, RolloutRun
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.views.films import until
@@ -61,7 +66,7 @@ BEFORE_S = 3
 AFTER_S = 3
 """Length of the part of a film after a mistake, in seconds."""
 SECOND_US = 1_000_000
-TRUNCATED_NAME = re.compile(rf"\b(?:{'|'.join(accumulate(USUAL))})(?=…)")
+TRUNCATED_NAME = re.compile(f"{match_at_word_start(accumulate(USUAL))}(?=…)")
 """Matches the first letters of the usual name in a narrow label, such as the `xa` of `xa…`."""
 
 
@@ -100,14 +105,15 @@ class GivenCluster(NamedTuple):
         only_rolls_out: bool = False,
     ) -> LiveCluster:
         """Return the cluster at its start. Programs keep responding for three seconds after they
-        receive the signal to terminate. A run that is not drawn records less and takes less time,
-        especially if it only rolls out versions.
+        receive the signal to terminate. A run records less and takes less time if it is not drawn,
+        or if it only rolls out versions.
         """
         settings = Settings(
             nodes=self.nodes, etcd_members=0, stop_ms=3_000, requests_per_s=requests_per_s
         )
+        cluster_class: type[LiveCluster]
         if is_drawn:
-            cluster_class: type[LiveCluster] = LiveCluster
+            cluster_class = FilmedRolloutRun if only_rolls_out and requests_per_s else LiveCluster
         else:
             cluster_class = RolloutRun if only_rolls_out else BriefRun
         live = cluster_class(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
