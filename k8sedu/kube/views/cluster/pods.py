@@ -85,6 +85,10 @@ class PodBoxes:
         color = self.layout.colour(pod)
         return self._boxes.get(key, key, self._labels[key], state, color, place, card)
 
+    def list_reasons(self, step: int) -> tuple[Detail, ...]:
+        """Return the causal chain of any step. It shares most sentences with the Pods' cards."""
+        return reasons(self.trace, step, self._links)
+
     def _build_card(self, key: str, images: tuple[str, ...], last: int) -> tuple[Detail, ...]:
         return pod_details(self.trace, key, images, last, self._links)
 

@@ -16,6 +16,7 @@ Left out: the request from the API server to etcd, which is part of every write.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple, SupportsIndex
 
 from k8sedu.kube.controllers.registry import controller_display_name
@@ -35,7 +36,7 @@ from k8sedu.kube.views.cluster.custom_controllers import (
 from k8sedu.kube.views.cluster.layout import FONT_SIZE, WIDTH, Layout, layout_of
 from k8sedu.kube.views.cluster.names import object_of, sender_of
 from k8sedu.kube.views.cluster.panels import panels
-from k8sedu.kube.views.cluster.pods import PodBoxes, reasons
+from k8sedu.kube.views.cluster.pods import PodBoxes
 from k8sedu.kube.views.cluster.server_shapes import draw_api_servers, draw_etcd_members
 from k8sedu.kube.views.cluster.traffic import count_requests_since
 from k8sedu.kube.views.lecture_moments import Names
@@ -137,7 +138,7 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
         height=view.layout.height,
         panels=panels(view.layout),
         focus=_find_focus(view),
-        details=reasons(view.trace, last_step.index),
+        details=view.pods.list_reasons(last_step.index),
     )
 
 
@@ -299,6 +300,15 @@ def _draw_component(
     node = view.frame.nodes.get(name.partition("/")[2])
     is_off = node is not None and not node.has_power
     is_acting = works and any(part_of(step) == name for step in view.beat.steps)
+    yield from _draw_component_box(name, box, title, works=works, is_acting=is_acting)
+    if not works and not is_off:
+        yield from _draw_stopped_mark(f"part/{name}", box.x + box.w - 4, box.y + 3)
+
+
+@lru_cache(maxsize=256)  # most components look the same in most frames
+def _draw_component_box(
+    name: str, box: Box, title: Words, *, works: bool, is_acting: bool
+) -> tuple[Shape, ...]:
     idle_stroke = "muted" if works else "grey"
     stroke = "ink" if is_acting else idle_stroke
     width = 2.5 if is_acting else 1.5
@@ -318,18 +328,16 @@ def _draw_component(
     )
     if max(text_width(text, FONT_SIZE) for text in title) >= box.w - 6:
         # The name does not fit, so an icon stands for it.
-        yield rect
-        yield Icon(
+        icon = Icon(
             f"{shape_id}/icon", box.middle, box.level, "swap", size=12, fill="muted", layer=5
         )
-    elif box.h < 30:
-        yield from named_box(rect, TextRow("name", title, fill=ink), size=FONT_SIZE)
+        return rect, icon
+    if box.h < 30:
+        row = TextRow("name", title, fill=ink)
     else:
         # A tall box has its name at the top, above the line of `_draw_note`.
         row = TextRow("name", title, 15, left=10, weight=600, fill=ink)
-        yield from named_box(rect, row, size=FONT_SIZE)
-    if not works and not is_off:
-        yield from _draw_stopped_mark(shape_id, box.x + box.w - 4, box.y + 3)
+    return tuple(named_box(rect, row, size=FONT_SIZE))
 
 
 def _draw_stopped_mark(shape_id: str, x: float, y: float) -> Iterator[Shape]:
