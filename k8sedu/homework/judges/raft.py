@@ -128,10 +128,15 @@ def film(trace: Trace, at_us: int | None = None) -> str:
 
 
 def acts(
-    *, size: int, without: str | Sequence[str] = (), lines_max: int = LINES_MAX, crashes: str = ""
+    *,
+    size: int,
+    without: str | Sequence[str] = (),
+    lines_max: int = LINES_MAX,
+    crashes: str = "",
+    has_steps: bool = False,
 ) -> Judge:
     """Return a judge that checks whether every action can happen in its turn, and with `crashes`,
-    whether only this server crashes.
+    whether only this server crashes. With `has_steps`, it shares the run of judges that read steps.
     """
 
     def find_fault(played: ScheduleRun) -> str:
@@ -154,13 +159,15 @@ def acts(
         return impossible_action or (too_many if count > lines_max else "")
 
     return Schedule(
-        GroupSetup(size, _as_tuple(without)), find_fault, has_steps=False, crashes=crashes
+        GroupSetup(size, _as_tuple(without)), find_fault, has_steps=has_steps, crashes=crashes
     )
 
 
-def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Judge:
+def accepts(
+    command: str, *, size: int, without: str | Sequence[str] = (), has_steps: bool = False
+) -> Judge:
     """Return a judge that checks whether a leader accepts this command. The command differs for
-    each student, so a copied run fails.
+    each student, so a copied run fails. `has_steps` is as in `acts`.
     """
     table = GroupSetup(size, _as_tuple(without))
 
@@ -174,7 +181,7 @@ def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Ju
             played = unchecked
         return "" if command in played.commands else _describe_missing_command(command)
 
-    return Schedule(table, find_fault, has_steps=False)
+    return Schedule(table, find_fault, has_steps=has_steps)
 
 
 def _describe_missing_command(command: str) -> str:

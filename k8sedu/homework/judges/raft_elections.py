@@ -87,7 +87,7 @@ def first_run(
     return _simulate_group(timing, seed, planned_crash, tick_ms=tick_length(delay_ms), frames=True)
 
 
-@lru_cache(maxsize=64)
+@lru_cache(maxsize=1_024)  # room for all answers of a class
 def _measure_all_seeds(timing: Timing) -> tuple[Elections, ...]:
     return tuple(_measure_elections(timing, seed) for seed in RUN_SEEDS)
 

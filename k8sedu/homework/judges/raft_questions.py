@@ -408,8 +408,8 @@ def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a log diverges and is repaired."""
     size = given["q3b"]["size"]
     straggler = given["q3b"]["straggler"]
-    sends_command = raft.accepts(given["command"], size=size)
-    allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
+    sends_command = raft.accepts(given["command"], size=size, has_steps=True)
+    allowed = Criterion(ALLOWED, raft.acts(size=size, has_steps=True), weight=0)
     divergence = Criterion(
         ("its log diverges", "它的日志分叉"),
         all_of(sends_command, raft.diverges(straggler, size=size)),
@@ -460,9 +460,9 @@ def late_commit_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a deposed leader commits an entry."""
     size = given["q7"]["size"]
     leaders = given["q7"]["old"], given["q7"]["new"]
-    sends_command = raft.accepts(given["command"], size=size)
+    sends_command = raft.accepts(given["command"], size=size, has_steps=True)
     both_lead = all_of(sends_command, raft.deposes(*leaders, size=size))
-    allowed = Criterion(ALLOWED, raft.acts(size=size), weight=0)
+    allowed = Criterion(ALLOWED, raft.acts(size=size, has_steps=True), weight=0)
     two_leaders = Criterion(
         ("both lead at the same time", "两者同时当领导者"),
         both_lead,
