@@ -134,8 +134,13 @@ def paths_of(notebook: Notebook, path: Path) -> list[Path]:
 
 
 def _has_files(notebook: Notebook) -> bool:
+    return _mentions_files(notebook.content)
+
+
+@lru_cache(maxsize=2)  # grading asks many times about the assignment and the submission
+def _mentions_files(content: bytes) -> bool:
     """Test cheaply, without parsing. With no closing quote, this also finds `HIDDEN_KEY`."""
-    return f'"{KEY}'.encode() in notebook.content
+    return f'"{KEY}'.encode() in content
 
 
 @lru_cache(maxsize=8)  # the whole class shares one assignment

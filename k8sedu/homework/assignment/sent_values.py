@@ -13,11 +13,13 @@ True
 
 from __future__ import annotations
 
+import json
 import math
 import pickle
 from binascii import b2a_base64
 from collections.abc import Iterator, Sequence
 from copy import deepcopy
+from hashlib import sha256
 from typing import Any
 
 from k8sedu.homework.assignment.judging import plain
@@ -54,10 +56,24 @@ class Batch(Packed):
         super().__init__(None, self._data)
         self[BATCH] = True
         self.text = "…"
+        self.digest = sha256(self._data).hexdigest()
 
     def inputs(self) -> list[tuple[Any, ...]]:
         """Return a new copy of the arguments."""
         return list(pickle.loads(self._data))
+
+
+def identify_arguments(arguments: Sequence[Any] | None) -> str:
+    """Return a text that is equal for equal packed arguments. It is short even for a batch.
+
+    >>> first, same, other = (identify_arguments([Batch([(size,)])]) for size in (3, 3, 5))
+    >>> first == same, first == other, identify_arguments((3, "n1"))
+    (True, False, '[3, "n1"]')
+    """
+    match arguments:
+        case [Batch() as batch]:
+            return batch.digest
+    return json.dumps(arguments)
 
 
 def pack_for_sandbox(value: Any) -> Any:
