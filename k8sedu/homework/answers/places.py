@@ -214,7 +214,7 @@ def is_stub(line: str) -> bool:
     >>> is_stub("**Your answer here.**"), is_stub("Your answer")
     (True, False)
     """
-    return re.sub(r"[\W_]+", "", line).casefold() == "youranswerhere"
+    return "".join(filter(str.isalnum, line)).casefold() == "youranswerhere"
 
 
 def has_letters(text: str) -> bool:
