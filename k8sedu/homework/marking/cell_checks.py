@@ -18,6 +18,7 @@ from k8sedu.homework.assignment.constant_answers import (
     find_constant_functions,
 )
 from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, judge_failure, verdict
+from k8sedu.homework.assignment.sent_values import identify_arguments
 from k8sedu.homework.assignment.split import Checks
 from k8sedu.homework.marking.evidence import CallResult
 from k8sedu.homework.marking.examined import key_of
@@ -101,7 +102,7 @@ def _summarize_answer(
     answer = call_result.fault or as_text(call_result.value)
     return ObservedAnswer(
         function=name,
-        arguments=json.dumps(claim.call.arguments),
+        arguments=identify_arguments(claim.call.arguments),
         answer=answer,
         is_right=not fault,
         is_hidden=is_hidden,

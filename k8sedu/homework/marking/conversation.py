@@ -430,7 +430,7 @@ class _NotebookDriver:
 
 def _assign_budgets(assignment: Assignment, prepared: Prepared) -> dict[int | str, str]:
     """Return the name of the time budget that each step is charged to."""
-    added_cells = {name for name, _ in prepared.code if name not in assignment.answers}
+    added_cells = {name for name, _ in prepared.code} - assignment.answers
     budgets: dict[int | str, str] = {name: f"test {name}" for name in assignment.splits}
     for question in assignment.questions:
         for cell in question.tests:

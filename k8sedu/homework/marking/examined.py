@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextvars import Context
 from functools import partial
@@ -12,6 +11,7 @@ from k8sedu.homework.answers.submission import Prepared, prepare
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, sent_given
 from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.assignment.sent_values import identify_arguments
 from k8sedu.homework.assignment.split import Checks, checks
 from k8sedu.homework.marking.conversation import Conversation
 from k8sedu.homework.marking.evidence import CallResult, Evidence, collect
@@ -216,5 +216,5 @@ def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
 
 def key_of(call: Answer) -> str:
     """Return the key of a call's result, without the item that a check takes from it."""
-    arguments = json.dumps(call.arguments)
+    arguments = identify_arguments(call.arguments)
     return f"{call.test}: {call.name}{arguments}{' with labels' if call.is_labelled else ''}"

@@ -93,7 +93,8 @@ class Editions:
                     f"{GRADED_BY} {actual.edition}, whose questions the notebook contains, although"
                     f" its metadata names edition {declared.edition}"
                 )
-        if _list_grading_rules(actual) != _list_grading_rules(usual.notebook):
+        is_usual = actual is usual.notebook
+        if not is_usual and _list_grading_rules(actual) != _list_grading_rules(usual.notebook):
             notes.append(
                 f"{GRADED_BY} {actual.edition}, which has other checks than the class's edition"
                 f" {usual.edition}: make sure that you handed it out"

@@ -25,6 +25,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.judging import AnswerError, plain
+from k8sedu.homework.assignment.sent_values import Packed
 from k8sedu.homework.proxies.lending import Lender, is_of_simpy
 from k8sedu.homework.proxies.loose_views import LooseViews
 from k8sedu.homework.proxies.parsing import Reader, expect_few_items
@@ -97,6 +98,11 @@ def current_site(operation: str) -> Site:
         if frame.f_code.co_filename.startswith(TEST_FILE_PREFIX):
             lines.append((frame.f_code.co_filename, frame.f_lineno))
     return Site(tuple(dict.fromkeys(lines)), operation)
+
+
+def _copy_argument(argument: Any) -> Any:
+    """Return a direct call's argument in built-in types, so that none of its parts is shared."""
+    return dict(argument) if isinstance(argument, Packed) else json.loads(json.dumps(argument))
 
 
 class Stopped(BaseException):
@@ -208,8 +214,9 @@ class Link:
     def fetch(self, call: Answer) -> Value | Refusal:
         """Return the value of a direct call, as a judge reads it."""
         self._sync_notebook(call.arguments or ())
-        request = {"name": call.name, "arguments": call.arguments, "is_labelled": call.is_labelled}
-        report = self.reply("lead", ("call", json.loads(json.dumps(request))), by_value=True)
+        arguments = None if call.arguments is None else list(map(_copy_argument, call.arguments))
+        request = {"name": call.name, "arguments": arguments, "is_labelled": call.is_labelled}
+        report = self.reply("lead", ("call", request), by_value=True)
         with self._stop_if_unreadable():
             return parse_answer(report["report"])
 
@@ -412,8 +419,9 @@ class Link:
         if self._needs_reset:
             shared.drop()
         with self._mark_busy():
-            site = current_site(CHANGES)
-            if by_value or (is_watched and self.isolates(site)):
+            # Finding the site walks the whole stack, and most messages need none.
+            may_isolate = is_watched and self.rules.keeps_arguments
+            if by_value or (may_isolate and self.isolates(current_site(CHANGES))):
                 value = self.lender.serialize(value)  # a pickle of its own shares nothing
             changed = shared.find_changed()
             self.views.look_for_changes()
@@ -427,8 +435,8 @@ class Link:
             dropped = None if self._needs_reset else shared.drop_unused()
             data = self.lender.serialize((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
-            if is_watched:
-                self.watch(value, site)
+            if is_watched and containers:
+                self.watch(value, current_site(CHANGES))
         self._needs_reset = False
         return data
 

@@ -33,6 +33,7 @@ from k8sedu.homework.assignment.outline import (
 )
 from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL, RESULT
 from k8sedu.homework.assignment.scopes import LiveTest
+from k8sedu.homework.assignment.sent_values import identify_arguments
 from k8sedu.homework.proxies.link import (
     ERROR_LOCATION_ATTRIBUTE,
     LOOSE_VIEW,
@@ -237,7 +238,8 @@ class Tests:
         has_calls = any(text.startswith(f"{name}(") for text, name in live.calls.values())
         if has_calls and not (_is_course_judge(judge) or live.has_older_asserts):
             return self._link.fetch(call)
-        key = json.dumps((live.whole.co_filename, call.name, call.arguments, call.is_labelled))
+        arguments = identify_arguments(call.arguments)
+        key = json.dumps((live.whole.co_filename, call.name, arguments, call.is_labelled))
         answer = self.values.get(key) or self._link.fetch(call)
         if isinstance(answer, Value):
             self.values[key] = answer

@@ -13,7 +13,6 @@ expected values never enter the sandbox.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -128,15 +127,12 @@ def check_depth(value: Any, room: int = DEPTH_MAX) -> None:
     """Raise an error if a value is nested too deeply."""
     if room == 0:
         raise StrangeLineError
-    for item in _iterate_items(value):
-        check_depth(item, room - 1)
-
-
-def _iterate_items(value: Any) -> Iterator[Any]:
     if type(value) is list:
-        yield from value
+        for item in value:
+            check_depth(item, room - 1)
     elif type(value) is dict:
-        yield from value.values()
+        for item in value.values():
+            check_depth(item, room - 1)
 
 
 def _reject_constant(text: str) -> Any:
