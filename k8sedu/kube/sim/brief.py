@@ -7,7 +7,7 @@ takes the time of a request and uses up a UID, but the event is not stored. Endp
 up to date, because no component reads them, and the API server does not validate the status that
 components report.
 
-Left out: the invariants, because they need complete frames. Only `FilmedRolloutRun` has those.
+Left out: the invariants, because they need complete frames. Only the runs for films have those.
 """
 
 from __future__ import annotations
@@ -271,6 +271,20 @@ class RolloutRun(BriefRun):
     CLUSTER = RolloutCluster
 
 
+class FilmedCluster(BriefCluster):
+    """A cluster without events that records every step, and checks the invariants."""
+
+    RECORDING = Recording
+
+
+class FilmedRun(BriefRun):
+    """A run for `kube.views.film`. Its steps differ from those of a complete run only in events and
+    resource versions, which that film does not show.
+    """
+
+    CLUSTER = FilmedCluster
+
+
 class FilmedRolloutCluster(RolloutCluster):
     """A rollout's cluster that records every step, and checks the invariants."""
 
@@ -278,8 +292,6 @@ class FilmedRolloutCluster(RolloutCluster):
 
 
 class FilmedRolloutRun(RolloutRun):
-    """A rollout for `kube.views.film`. If clients send requests, it differs from a complete run
-    only in its events and resource versions, which that film does not show.
-    """
+    """Like `FilmedRun`, for a rollout during which clients send requests."""
 
     CLUSTER = FilmedRolloutCluster

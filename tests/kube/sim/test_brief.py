@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.kube import views
 from k8sedu.kube.sim import LiveCluster
-from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, RolloutRun
+from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, FilmedRun, RolloutRun
 from k8sedu.kube.sim.settings import Settings
 
 LINES = [
@@ -55,11 +55,11 @@ def test_a_brief_run_has_the_same_pods_and_loses_the_same_requests(
 def test_a_filmed_rollout_has_the_film_of_the_complete_run() -> None:
     """Feedback relies on this, so a film that begins to show events or revisions fails here."""
     films = []
-    for kind in (LiveCluster, FilmedRolloutRun):
+    for kind in (LiveCluster, FilmedRun, FilmedRolloutRun):
         run = kind(Settings(nodes=2, etcd_members=0), seed=3, files={})
         run.go_on(ROLLOUT, until_us=25_000_000)
         films.append(views.film(run.trace()))
-    assert films[0] == films[1]
+    assert films[0] == films[1] == films[2]
     assert "lost" in {frame.kind for frame in films[1].frames}
 
 

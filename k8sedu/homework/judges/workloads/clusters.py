@@ -38,7 +38,7 @@ from k8sedu.kube.api.objects import (
 from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.kubelet.views import film as node_film
 from k8sedu.kube.sim import LiveCluster
-from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, RolloutRun
+from k8sedu.kube.sim.brief import BriefRun, FilmedRolloutRun, FilmedRun, RolloutRun
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.views.films import until
@@ -103,19 +103,23 @@ class GivenCluster(NamedTuple):
         requests_per_s: int = 5,
         is_drawn: bool = True,
         only_rolls_out: bool = False,
+        is_complete: bool = True,
     ) -> LiveCluster:
         """Return the cluster at its start. Programs keep responding for three seconds after they
-        receive the signal to terminate. A run records less and takes less time if it is not drawn,
-        or if it only rolls out versions.
+        receive the signal to terminate. A run that is not drawn records less and takes less time,
+        especially if it only rolls out versions. Without `is_complete`, a drawn run has only what
+        its film shows.
         """
         settings = Settings(
             nodes=self.nodes, etcd_members=0, stop_ms=3_000, requests_per_s=requests_per_s
         )
         cluster_class: type[LiveCluster]
-        if is_drawn:
-            cluster_class = FilmedRolloutRun if only_rolls_out and requests_per_s else LiveCluster
-        else:
+        if not is_drawn:
             cluster_class = RolloutRun if only_rolls_out else BriefRun
+        elif is_complete:
+            cluster_class = LiveCluster
+        else:
+            cluster_class = FilmedRolloutRun if only_rolls_out and requests_per_s else FilmedRun
         live = cluster_class(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
         live.cluster.proxies.rewrite = drop_ungraded_fields
         return live

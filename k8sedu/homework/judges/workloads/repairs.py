@@ -46,7 +46,7 @@ END_S = 80
 """Time at which the cluster is checked. The slowest repair that works takes half a minute."""
 FILE = "mended.yaml"
 EVENTS = re.compile(r"\bev(ents?)?\b")
-"""Matches commands that read events. Only runs that can be drawn record events."""
+"""Matches commands that read events. Only complete runs record events."""
 PROGRAM = re.compile(r"^(\$\s*)?((kubectl|k)(\s+|$))?", re.IGNORECASE)
 """Matches the prompt and the program name at the beginning of a command, both of which are
 optional.
@@ -192,10 +192,14 @@ def _draw_repair(text: str, case: Case) -> str:
 
 @cache_simulation(str)
 def _render_film(text: str, case: Case) -> str:
-    changes: list[str] = []
-    run = _simulate_repair(text, case, is_drawn=True, changes=changes)
     repair = _measure_repair(text, case)
-    if isinstance(run, str) or isinstance(repair, str):
+    if isinstance(repair, str):
+        return ""
+    changes: list[str] = []
+    # A film shows kubectl's errors, which can quote any part of the cluster.
+    is_complete = bool(repair.refused or EVENTS.search(text))
+    run = _simulate_repair(text, case, is_drawn=True, is_complete=is_complete, changes=changes)
+    if isinstance(run, str):
         return ""
     trace, _, _ = run
     return film(trace, REPAIR_START_S, _find_mistake(trace, case, repair, changes))
@@ -268,13 +272,18 @@ def _measure_repair(text: str, case: Case) -> Repair | str:
 
 
 def _simulate_repair(
-    text: str, case: Case, *, is_drawn: bool, changes: list[str] | None = None
+    text: str,
+    case: Case,
+    *,
+    is_drawn: bool,
+    is_complete: bool = True,
+    changes: list[str] | None = None,
 ) -> tuple[Trace, str, int] | str:
     """Return the run, the first unintended change, and the number of requests that were lost before
     the answer; or a message if the answer cannot run. `changes` receives the first unintended
     change after each command.
     """
-    live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
+    live = case.given.begin(seed=case.seed, is_drawn=is_drawn, is_complete=is_complete)
     live.go_on(parse_scenario_lines(case.given.lines), until_us=REPAIR_START_S * 1_000_000)
     before = read_protected_fields(live, case.app)
     lost_before = _count_lost_requests(live.cluster.recording.frame(), case.app)

@@ -19,6 +19,7 @@ from k8sedu.homework.judges.manifests import Manifest, Simulated, remove_default
 from k8sedu.homework.judges.simulation_cache import cache_simulation
 from k8sedu.homework.judges.usual_names import USUAL, normalize_names, restore_student_names
 from k8sedu.homework.judges.workloads.clusters import (
+    AFTER_S,
     SECOND_US,
     GivenCluster,
     TooMuchError,
@@ -57,6 +58,7 @@ USUAL_PORT = "8000"
 
 Bound: TypeAlias = tuple[Literal["seconds", "lost", "fewest", "surplus", "old"], int]
 """A field of `Cost`, and its worst allowed value."""
+NO_LOSS: Bound = ("lost", 0)
 
 
 class Cost(NamedTuple):
@@ -225,10 +227,14 @@ def simulate_rollout(
     text: str, plan: Plan, *, is_drawn: bool = False, bound: Bound | None = None
 ) -> Trace | str:
     """Roll out a version as a manifest specifies, or return a message if the manifest is rejected
-    or the rollout needs too many Pods or steps. It stops early with fewer ready Pods than `bound`.
+    or the rollout needs too many Pods or steps. It stops early if it breaks `bound`.
     """
     live = plan.given.begin(
-        seed=plan.seed, requests_per_s=plan.requests_per_s, is_drawn=is_drawn, only_rolls_out=True
+        seed=plan.seed,
+        requests_per_s=plan.requests_per_s,
+        is_drawn=is_drawn,
+        only_rolls_out=True,
+        is_complete=False,
     )
     live.files["deployment.yaml"] = text
     try:
@@ -253,9 +259,17 @@ def simulate_rollout(
             frame = live.cluster.recording.frame()
             if _is_done(frame, plan) or (bound and _lacks_pods(frame, plan, bound)):
                 break
+            if bound == NO_LOSS and _is_past_loss(live.trace(is_ended=False)):
+                break
     except TooMuchError as error:
         return str(error)
     return live.trace()
+
+
+def _is_past_loss(trace: Trace) -> bool:
+    """Return True if a run is longer than the film of the rollout's first lost request."""
+    latest_us = trace.duration_us - AFTER_S * SECOND_US
+    return any(BEGIN_S * SECOND_US <= step.time_us < latest_us for step in trace.where("lost"))
 
 
 def _is_done(frame: Frozen, plan: Plan) -> bool:
@@ -398,7 +412,7 @@ def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
         )
         return _require_completion(cost, fault if cost.lost else "")
 
-    return _make_rollout_judge(scene, find_fault, ("lost", 0), seed=seed)
+    return _make_rollout_judge(scene, find_fault, NO_LOSS, seed=seed)
 
 
 def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
