@@ -14,6 +14,7 @@ from k8sedu.course.journey_strip import add_strip
 from k8sedu.course.lesson_list import named
 from k8sedu.course.source import BEGIN, SLIDES, Section, Source
 from k8sedu.course.steps.instructions import instruction_id, instruction_places
+from k8sedu.markup.data_addresses import write_data_as_html
 from k8sedu.markup.notebook import Cell, Notebook
 
 STEP = re.compile(r'lessons\.step\("([\w-]+)"\)')
@@ -40,7 +41,9 @@ def cells(lesson: Source, language: str) -> list[dict[str, Any]]:
         texts[0] = _add_title(lesson, texts[0], language)
         texts = glossary.add_glossary_links(texts, language, lesson=lesson.name)
         texts[0] = add_strip(texts[0], lesson.name, language)
-    contents = {section.id: text for section, text in zip(prose, texts, strict=True)}
+    contents = {
+        section.id: write_data_as_html(text) for section, text in zip(prose, texts, strict=True)
+    }
     places = instruction_places(lesson)
     ordered: list[dict[str, Any]] = []
     for section in lesson.sections:

@@ -14,9 +14,10 @@ from urllib.parse import quote, unquote
 from k8sedu.markup.embedding import file_to_data_uri
 
 PICTURE = re.compile(
-    r"(`+)(?s:.*?)\1"  # code stays as it is
+    r"(`+|~{3,})(?s:.*?)\1"  # code stays as it is
     # What precedes an address: `![alt](`, `<img src="` or `[label]: `. URLs are skipped.
-    r"""|(?P<start>!\[.*?\]\(<?|<img\s[^>]*?\bsrc=["']?|^ *\[[^]^]+\]: +<?)(?![a-z]{2,}:|//)"""
+    r"""|(?P<start>!\[(?:[^]\n]+\n)*.*?\]\(<?|<img\s[^>]*?\bsrc=["']?"""
+    r"""|^ *\[[^]^]+\]: +<?)(?![a-z]{2,}:|//)"""
     # A path with a picture's suffix. It may contain parentheses, as in `plot (1).png`.
     r"""(?P<address>(?:[^()<>"\n]|\([^()\n]*\))+?\.(?:png|jpe?g|gif|svg|webp))(?![\w./])""",
     re.IGNORECASE | re.MULTILINE,

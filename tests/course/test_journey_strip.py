@@ -18,7 +18,7 @@ def test_the_stations_follow_the_core_path(language: str, scheduler: str) -> Non
     stations = []
     for name in CORE_SUBJECTS:
         title = lesson_cells.cells(source.read_lesson_source(name), language)[0]["source"]
-        ((alternative, packed),) = re.findall(r"!\[([^][]*)\]\(data:[^,]*,(.*)\)", title)
+        ((packed, alternative),) = re.findall(r'<img src="data:[^,]*,(.*)" alt="(.*)">', title)
         picture = base64.b64decode(packed).decode()
         (station,) = re.findall(r'class="lit">.*?>(\w+)</text>', picture)
         assert alternative[:-1].endswith(station)
