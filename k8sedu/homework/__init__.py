@@ -15,6 +15,7 @@ Read in this order:
 7. `record` - the facts from which the grades are derived
 8. `reports`, `exchange` - testing an assignment before a class gets it, releases, grading by hand,
    feedback pages, exports to learning platforms, and a search for copied code
+9. `external_checks` - how a student's notebook loads checking code from a file
 
 >>> from k8sedu import homework
 >>> homework.check("a majority of five", lambda: 5 // 2 + 1, 3)
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.assignment.judging import one_of as one_of
     from k8sedu.homework.assignment.own_judges import judged_by as judged_by
     from k8sedu.homework.assignment.stills import picture as picture
+    from k8sedu.homework.external_checks import load_checks as load_checks
     from k8sedu.homework.judges.comparisons import Outcome as Outcome
     from k8sedu.homework.judges.comparisons import comparison as comparison
     from k8sedu.homework.judges.examiner import Exam as Exam

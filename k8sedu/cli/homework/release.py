@@ -88,8 +88,8 @@ def command(
     a zip".
     """
     from k8sedu.homework.assignment import assignment, parts, seeds
-    from k8sedu.homework.assignment.companion_files import files_of, paths_of
-    from k8sedu.homework.reports import own_files, release, sending, trial
+    from k8sedu.homework.assignment.companion_files import paths_of
+    from k8sedu.homework.reports import own_files, release, sending
     from k8sedu.homework.submissions import owners, roster
 
     _check_options(check=check, seed_count=seed_count, questions=questions)
@@ -115,9 +115,8 @@ def command(
     _claim_notebooks(homework, student_ids, output)
     content = homework.notebook.content
     part = claim(Path(homework.notebook.name), own_files.PART, content) if questions else None
-    if (part or not is_built_in) and homework.splits:
-        for sentence in trial.notes_on_solutions(homework, with_faults=True):
-            note(sentence)
+    if part or not is_built_in:
+        _print_notes_for_author(homework)
     if not secret.exists():
         click.echo(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
@@ -130,7 +129,7 @@ def command(
         write_whole(part, content)
         note(f"created {part}, which has the solutions. Keep it: you need it to grade this part")
     if archive:
-        count = sending.hand_out(archive, paths, class_list, files_of(homework.notebook))
+        count = sending.hand_out(archive, paths, class_list, release.list_released_files(homework))
         click.echo(f"{archive}: {plural(count, 'notebook')} for Moodle to distribute")
 
 
@@ -139,6 +138,16 @@ def _check_options(*, check: bool, seed_count: int | None, questions: tuple[str,
         raise click.UsageError("--seeds needs --check")
     if check and questions:
         raise click.UsageError("--check tests all questions; leave out --question")
+
+
+def _print_notes_for_author(homework: Assignment) -> None:
+    from k8sedu.homework.reports import release, trial
+
+    if homework.splits:
+        for sentence in trial.notes_on_solutions(homework, with_faults=True):
+            note(sentence)
+    if advice := release.describe_long_opening(homework):
+        note(advice)
 
 
 def _find_notebook(notebook: str, language: str) -> Path:
@@ -220,10 +229,10 @@ def _claim_notebooks(homework: Assignment, students: list[str], folder: Path) ->
 
 def _describe_edition(homework: Assignment) -> str:
     """Return the points, the edition, and the files that students get with the notebook."""
-    from k8sedu.homework.assignment.companion_files import files_of
+    from k8sedu.homework.reports.release import list_released_files
 
     points = f"{homework.points:g} {inflect(homework.points, 'point')}"
-    names = ", ".join(files_of(homework.notebook))
+    names = ", ".join(list_released_files(homework))
     files = f", each with {names}" if names else ""
     return f"{points}, edition {homework.edition}{files}"
 
@@ -254,7 +263,7 @@ def _run_trial_grading(
     """
     from k8sedu.homework.assignment.assignment import AssignmentError, rehearse
     from k8sedu.homework.assignment.split import SplitError
-    from k8sedu.homework.reports import mistakes, trial
+    from k8sedu.homework.reports import mistakes, release, trial
 
     question_count = plural(len(homework.questions), "question")
     click.echo(f"{homework.name}: {question_count}, {_describe_edition(homework)}")
@@ -263,6 +272,8 @@ def _run_trial_grading(
         question.id for question in homework.questions if not (question.tests or question.manual)
     ]:
         click.echo(f"note: no test and no person awards points for {', '.join(ungraded)}")
+    if advice := release.describe_long_opening(homework):
+        click.echo(f"note: {advice}")
     wrong_answers = trial.wrong_answers(path)
     answers = trial.misconceptions(wrong_answers, path.stem)
     # One seed is enough unless the students get different parameters.

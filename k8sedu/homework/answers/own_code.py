@@ -19,13 +19,14 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.homework.answers.as_python import extract_fenced_code, runnable, written_module
-from k8sedu.homework.answers.given_cells import Copy, copy_of, own_part_of
+from k8sedu.homework.answers.given_cells import Copy, copy_of, extract_added_code, own_part_of
 from k8sedu.homework.answers.missing_tests import locate_missing_tests
 from k8sedu.homework.answers.names import find_required_names, names_of
 from k8sedu.homework.answers.outputs import ran_without_error
 from k8sedu.homework.answers.places import Places, find_manually_graded_code, places
 from k8sedu.homework.assignment.assignment import Assignment, is_trusted
-from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, Cell, Notebook
+from k8sedu.homework.assignment.external_cells import LOADER, find_loaded_file
+from k8sedu.homework.assignment.notebook import PICTURE_IMPORT, Cell, Notebook, visible
 from k8sedu.homework.assignment.split import tree_of
 
 
@@ -137,15 +138,10 @@ def _restore_locked_cells(released_cells: Places, submitted: Notebook) -> Iterat
             yield from _split_given_cell(cell, copy_of(source, source, cell))
 
 
-def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
-    """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
-    released_cells = places(assignment)
-    # These tests only call the student's functions with data; see `direct_calls`.
-    direct_tests = {
-        name for name, test in assignment.splits.items() if test.live and test.live.direct
-    }
-    positions = released_cells.locate_cells(submitted)
-    manual_answers = find_manually_graded_code(released_cells, submitted)
+def _restore_deleted_cells(
+    released_cells: Places, submitted: Notebook, positions: Sequence[int | None]
+) -> Iterator[Piece]:
+    """Yield the locked cells that the student has deleted."""
     present_cells = [
         released_cells.cells[place]
         for cell, place in zip(submitted.cells, positions, strict=True)
@@ -156,6 +152,18 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
         for piece in _restore_locked_cells(released_cells, submitted)
         if piece.role not in present_cells
     )
+
+
+def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
+    """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
+    released_cells = places(assignment)
+    # These tests only call the student's functions with data; see `direct_calls`.
+    direct_tests = {
+        name for name, test in assignment.splits.items() if test.live and test.live.direct
+    }
+    positions = released_cells.locate_cells(submitted)
+    manual_answers = find_manually_graded_code(released_cells, submitted)
+    yield from _restore_deleted_cells(released_cells, submitted, positions)
     missing_tests = locate_missing_tests(assignment, submitted)
     execution_count = 0
     for number, (cell, place) in enumerate(zip(submitted.cells, positions, strict=True), 1):
@@ -172,11 +180,11 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
         name = role.grade_id if role and role.solution else f"#{number}"
         if cell.kind != "code":
             text = "" if is_untouched else extract_fenced_code(cell.source)
-            is_answer = role is not None and role.is_answer
-            text = runnable(text) if is_answer else text
-            yield Piece(name, text, text, role if is_answer else None, is_text=True)
+            yield _make_text_piece(name, text, role)
         elif role and role.is_test and role.grade_id not in direct_tests:
             yield from _split_given_cell(role, own_part_of(cell.source, role), name)
+        elif role and is_trusted(role) and (role.is_external or find_loaded_file(cell.source)):
+            yield from _replace_loader(role, cell.source)
         elif role and (is_trusted(role) or role.is_test):
             yield from _split_given_cell(role, copy_of(cell.source, released, role), name)
         else:
@@ -201,8 +209,24 @@ def _split_into_pieces(assignment: Assignment, submitted: Notebook) -> Iterator[
     yield from map(_make_test_piece, missing_tests.get(len(submitted.cells), ()))
 
 
+def _make_text_piece(name: str, code: str, role: Cell | None) -> Piece:
+    is_answer = role is not None and role.is_answer
+    source = runnable(code) if is_answer else code
+    return Piece(name, source, source, role if is_answer else None, is_text=True)
+
+
 def _make_test_piece(test: Cell) -> Piece:
     return Piece(test.grade_id, "", role=test, checks=test.grade_id)
+
+
+def _replace_loader(role: Cell, source: str) -> Iterator[Piece]:
+    """Yield the instructor's code of an external cell, and then what the student has added."""
+    original = visible(role)
+    yield from _split_given_cell(role, copy_of(original, original, role))
+    # After a correction, the student's loader still names the earlier file.
+    loaders = (text.format(find_loaded_file(source)) for text in (LOADER.en, LOADER.zh))
+    added = extract_added_code(source, "\n".join([original, *loaders]))
+    yield Piece(role.grade_id, added, added, role)
 
 
 def _remove_picture_call(source: str) -> str:

@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.external_cells import list_loaders
 from k8sedu.homework.assignment.notebook import (
     REGIONS,
     SOLUTION,
@@ -27,6 +28,7 @@ from k8sedu.homework.assignment.notebook import (
     Notebook,
     remove_region,
 )
+from k8sedu.markup.data_addresses import write_data_as_html
 
 MIN_DISTINCTIVE_LETTERS = 3
 """Minimum number of letters in a line that identifies a cell. Shorter lines may occur in any
@@ -41,7 +43,7 @@ class Places(NamedTuple):
 
     cells: tuple[Cell, ...]
     texts: tuple[str, ...]
-    """The text of each cell as released to students."""
+    """The text of each cell as released to students; for an external cell, that of its file."""
     names: Mapping[str, int]
     """The position of each cell, by its grade_id and by its purpose."""
     ids: Mapping[str, int]
@@ -73,9 +75,10 @@ class Places(NamedTuple):
         """Return True if the cell still has the released text. The line with the seed is ignored,
         because it differs for each student.
         """
-        return cell.source.strip() == self.texts[place] or (
-            self.cells[place].purpose == "seed" and "\n" not in cell.source.strip()
-        )
+        text = cell.source.strip()
+        if self.cells[place].purpose == "seed" and "\n" not in text:
+            return True
+        return text in _list_forms(self.cells[place], self.texts[place])
 
     def is_piece(self, text: str) -> bool:
         """Return True if the text is part of a released cell. Splitting a cell creates such
@@ -170,14 +173,16 @@ def _index_released_cells(content: bytes) -> Places:
         name: number for number, cell in numbered for name in (cell.purpose, cell.grade_id) if name
     }
     by_text = {
-        text: number
+        form: number
         for number, text in enumerate(texts)
         if text and not is_stub(text) and texts.count(text) == 1
+        for form in _list_forms(cells[number], text)
     }
     prose = (
-        text
+        form
         for text, cell in zip(texts, cells, strict=True)
         if cell.kind == "markdown" and not cell.solution
+        for form in _list_forms(cell, text)
     )
     lines = frozenset(
         line.strip()
@@ -193,6 +198,14 @@ def _index_released_cells(content: bytes) -> Places:
         by_text=by_text,
         lines=lines,
     )
+
+
+@lru_cache(maxsize=512)  # every submission needs the assignment's own cells
+def _list_forms(cell: Cell, text: str) -> tuple[str, ...]:
+    """Return a cell's text as nbgrader releases it, and as `release` rewrites it."""
+    if cell.kind == "markdown":
+        return text, write_data_as_html(text).strip()
+    return text, *list_loaders(cell)
 
 
 def _build_released_text(cell: Cell) -> str:

@@ -25,7 +25,7 @@ from types import CodeType
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import companion_files, from_nbgrader, markers
+from k8sedu.homework.assignment import companion_files, external_cells, from_nbgrader, markers
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import IndirectCall
 from k8sedu.homework.assignment.direct_calls import direct_names
@@ -493,6 +493,8 @@ def _find_cell_faults(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
         yield "contains BEGIN HIDDEN TESTS, expected it only in test cells"
     if nbgrader:
         yield from _find_metadata_faults(cell, nbgrader)
+    if cell.is_external:
+        yield from external_cells.find_faults(cell)
 
 
 def _find_metadata_faults(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:

@@ -36,6 +36,7 @@ from unicodedata import normalize
 from urllib.parse import unquote
 
 from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.external_cells import FILE_STEM
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.host.files import write_whole
 from k8sedu.language import plural
@@ -48,9 +49,11 @@ HIDDEN_KEY = "beside_hidden"
 IGNORED_FILES = re.compile(
     r"\._.*|\.DS_Store|\.git.*|\.ipynb_checkpoints|\.venv|__pycache__|__MACOSX"
     r"|.*\.(?:ipynb(?:\..*)?|secret|pyc)|.*_misconceptions\.py|(?:timestamp|late)\.txt"
+    rf"|{FILE_STEM}.*"
 )
 """Files that never belong to a notebook: those that tools leave behind, notebooks (unless it runs
-them with `%run`), keys, an assignment's misconceptions, and notes on the submission time.
+them with `%run`), keys, an assignment's misconceptions, notes on the submission time, and the files
+of external cells.
 """
 DOCUMENTS = re.compile(
     r".*\.(?:pdf|html?|docx?|odt|pptx?|png|jpe?g|heic|gif|mp4|zip)", re.IGNORECASE
@@ -74,11 +77,15 @@ class FilesError(NotebookError):
 
 
 def read(
-    path: Path, *, is_instructors: bool = False, others: Mapping[str, Path] | None = None
+    path: Path,
+    *,
+    is_instructors: bool = False,
+    others: Mapping[str, Path] | None = None,
+    external_code: Sequence[str] = (),
 ) -> bytes:
     """Return a notebook's bytes, with the files that belong to the notebook stored in its metadata.
     These files are chosen from `others`, which a student handed in with it, or by default from the
-    files in the same folder.
+    files in the same folder. The `external_code` that the notebook loads can name them, too.
 
     Raises:
         NotebookError: the notebook cannot be read.
@@ -99,7 +106,8 @@ def read(
         return content  # the caller reports the error
     if _has_files(notebook) and _decode_all_files(content):
         return content  # a copy that already contains its files
-    files = _read_mentioned_files(others, "\n".join(cell.source for cell in notebook.cells))
+    sources = [*(cell.source for cell in notebook.cells), *external_code]
+    files = _read_mentioned_files(others, "\n".join(sources))
     if is_handed_in:
         with suppress(FilesError):  # the named files are enough
             files = _read_contents(_select_data_files(others), already_read=files)

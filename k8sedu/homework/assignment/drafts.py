@@ -17,8 +17,9 @@ In a Markdown text, the first line of a code block contains this information:
 Names that end in `-tests` are checks. Any other cell with points is marked by a person; a cell
 without points is an answer that the checks judge. `setup` generates the parameters, and `locked`
 after a name means that students cannot change the cell; `folded` also hides its code until they
-click it. A block called `picture` is drawn for each student. A code block without a name is part of
-the text. If the text does not import `check`, the notebook does.
+click it, and `external` moves it to a file. A block called `picture` is drawn for each student. A
+code block without a name is part of the text. If the text does not import `check`, the notebook
+does.
 
 >>> data = notebook("# One\n```text q1-why 2 points\nBecause\n```")
 >>> [cell["source"] for cell in data["cells"]]
@@ -41,7 +42,9 @@ from k8sedu.homework.assignment.statements import name_of
 
 BLOCK = re.compile(r"^```(\w+) +(\S[^\n]*)\n(.*?)^```[^\S\n]*$", re.MULTILINE | re.DOTALL)
 """Matches a named code block, and captures its language, the rest of that line, and its code."""
-HEAD = re.compile(r"([A-Za-z0-9][\w-]*)(?:,? +(\d+(?:\.\d+)?)(?: points?)?| +(locked|folded))?")
+HEAD = re.compile(
+    r"([A-Za-z0-9][\w-]*)(?:,? +(\d+(?:\.\d+)?)(?: points?)?| +(locked|folded|external))?"
+)
 """Matches `q1`, `q1-tests 4 points` or `data locked`: the name, the points, and the last word."""
 LIMIT = re.compile(r" +(\w+)=(\d+)")
 """Matches a limit after `setup`, written as `name=10`."""
@@ -244,7 +247,9 @@ def _parse_named_block(language: str, head: str, source: str, *, line: int) -> d
     metadata: dict[str, Any] = {"nbgrader": nbgrader}
     if name == "setup":
         metadata["k8sedu"] = {"homework": "setup"} | ({"limits": limits} if limits else {})
-    return cell | {"metadata": metadata | (FOLDED if locked == "folded" else {})}
+    if locked == "external":
+        metadata.setdefault("k8sedu", {})["external"] = True
+    return cell | {"metadata": metadata | (FOLDED if locked in ("folded", "external") else {})}
 
 
 def _suggest_block_name(name: str, source: str) -> str:

@@ -102,6 +102,8 @@ class Cell(NamedTuple):
     """The cell's question, if its grade_id does not name it."""
     is_picture: bool = False
     """True if the cell only draws the situation of a question."""
+    is_external: bool = False
+    """True if students get the cell's code in a file (see `external_cells`)."""
 
     @property
     def is_trusted(self) -> bool:
@@ -289,6 +291,7 @@ def _parse_cell(cell: object, cell_name: str) -> Cell:
         purpose=str(section.get("homework", "")),
         group=str(section.get("question", ""))[:100],
         is_picture=bool(section.get("picture")),
+        is_external=bool(section.get("external")),
     )
 
 

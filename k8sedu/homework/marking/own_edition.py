@@ -13,12 +13,13 @@ Left out: an instructor's own notebook. A change to it is a correction, which co
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
+from k8sedu.homework.assignment.external_cells import list_loaders
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.homework.marking.marking import Task
 from k8sedu.homework.marking.parameters import without_module_paths
@@ -40,7 +41,7 @@ class Editions:
     def __init__(self, notebooks: Iterable[Notebook] = ()) -> None:
         self.notebooks = {notebook.edition: notebook for notebook in notebooks}
         self._lines = {
-            edition: _lines_of(visible(cell) for cell in notebook.cells if not cell.solution)
+            edition: _lines_of(_list_released_texts(notebook))
             for edition, notebook in self.notebooks.items()
         }
 
@@ -115,6 +116,13 @@ def scale_to(result: Result, total: float) -> Result:
     if result.bonus:
         reason = f"{result.bonus.why}; {reason}"
     return result._replace(max=total, bonus=HandMark(round(result.extra + difference, 2), reason))
+
+
+def _list_released_texts(notebook: Notebook) -> Iterator[str]:
+    for cell in notebook.cells:
+        if not cell.solution:
+            yield visible(cell)
+            yield from list_loaders(cell)
 
 
 def _lines_of(sources: Iterable[str]) -> set[str]:

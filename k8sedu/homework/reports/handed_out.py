@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.unfinished import format_students
 from k8sedu.homework.reports.own_files import is_untouched
+from k8sedu.homework.reports.release import list_released_files
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.outputs.claims import OutputError
 from k8sedu.outputs.kinds import Kind
@@ -56,7 +56,7 @@ def _plan_for_student(assignment: Assignment, student: str, folder: Path) -> Stu
         "a file of this assignment", lambda _: edition not in (None, assignment.edition)
     )
     files: list[tuple[Path, Kind, bytes | None]] = [(path, NOTEBOOK, None)]
-    for name, content in companion_files.files_of(assignment.notebook).items():
+    for name, content in list_released_files(assignment).items():
         files.append((folder / name, file_kind, content))
     return StudentRelease(student, files, edition)
 

@@ -3,7 +3,8 @@ see.
 
 Each cell is cleared separately, and then the whole file is checked: no line of a solution or a
 hidden test may be left in its text, outputs or metadata. nbgrader creates the same file
-(`generate_assignment`), except for checksums and the two values in the cell `seed`.
+(`generate_assignment`), except for checksums, the two values in the cell `seed`, external cells,
+and the form of embedded pictures.
 
 Left out: uploading. Every learning platform accepts a folder with one notebook per student.
 """
@@ -17,11 +18,12 @@ import re
 from collections.abc import Iterable
 from contextlib import suppress
 from html import unescape
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-from k8sedu.homework.assignment import companion_files
+from k8sedu.homework.assignment import companion_files, external_cells
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, rehearse
 from k8sedu.homework.assignment.notebook import (
@@ -40,11 +42,14 @@ from k8sedu.homework.assignment.stills import Still, picture
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.language import using_language
+from k8sedu.markup.data_addresses import write_data_as_html
 
 MIN_LEAK_LENGTH = 12
 """Minimum length of the hidden lines for which the released file is searched. Shorter ones, such as
 `)`, appear everywhere.
 """
+MAX_OPENING_LINES = 100
+"""The lines of code that a student should have to pass, at most, to reach the first answer."""
 
 
 def make_student_notebook(assignment: Assignment, *, student: str, seed: int) -> dict[str, Any]:
@@ -55,8 +60,9 @@ def make_student_notebook(assignment: Assignment, *, student: str, seed: int) ->
     """
     data = copy.deepcopy(dict(assignment.notebook.data))
     line = assignment.seed_line(student=student, seed=seed)
+    language = assignment.language
     data["cells"] = [
-        _clear_cell(raw, cell, seed_line=line)
+        _clear_cell(raw, cell, seed_line=line, language=language)
         for raw, cell in zip(data["cells"], assignment.notebook.cells, strict=True)
     ]
     metadata = data.setdefault("metadata", {})
@@ -71,15 +77,21 @@ def make_student_notebook(assignment: Assignment, *, student: str, seed: int) ->
     return data
 
 
-def _clear_cell(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, Any]:
+def _clear_cell(
+    raw: dict[str, Any], cell: Cell, *, seed_line: str, language: str
+) -> dict[str, Any]:
     """Return one cell of the student's version."""
     source = cell.source
     if cell.purpose == "seed":
         source = seed_line
+    elif cell.is_external:
+        source = external_cells.write_loader(cell, language)
     elif cell.solution:
         stub = nb.CODE_STUB if cell.kind == "code" else nb.TEXT_STUB
         source = remove_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
     source = remove_region(remove_region(source, HIDDEN), SCHEME)
+    if cell.kind == "markdown":
+        source = write_data_as_html(source)
     cleared = {**raw, "source": source.splitlines(keepends=True)}
     if cell.kind == "code":
         cleared |= {"outputs": [], "execution_count": None}
@@ -169,6 +181,31 @@ def _draw_cell(source: str, names: dict[str, Any]) -> Still:
         ) from error
 
 
+def list_released_files(assignment: Assignment) -> dict[str, bytes]:
+    """Return the files that each student gets with the notebook."""
+    notebook = assignment.notebook
+    return {**companion_files.files_of(notebook), **external_cells.build_files(notebook)}
+
+
+def describe_long_opening(assignment: Assignment) -> str:
+    """Return advice if too much code comes before the first answer, otherwise an empty string."""
+    opening = takewhile(lambda cell: not cell.solution, assignment.notebook.cells)
+    sources = (
+        external_cells.write_loader(cell, assignment.language)
+        if cell.is_external
+        else visible(cell)
+        for cell in opening
+        if cell.kind == "code"
+    )
+    count = sum(len(source.splitlines()) for source in sources)
+    if count <= MAX_OPENING_LINES:
+        return ""
+    return (
+        f"students see {count} lines of code before the first answer, and VS Code folds none of"
+        " them; move checking code to a block such as ```python exams external"
+    )
+
+
 def release(
     assignment: Assignment, students: Iterable[str], folder: Path, *, secret: bytes
 ) -> list[Path]:
@@ -182,6 +219,7 @@ def release(
     if problems:
         suffix = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{assignment.notebook.name}: {problems[0]}{suffix}")
+    files = list_released_files(assignment)
     paths = []
     for student in students:
         own_seed = seed(secret, assignment.name, student)
@@ -189,7 +227,7 @@ def release(
         draw_pictures(assignment, data, student=student, seed=own_seed)
         path = folder / place_name(student) / f"{assignment.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)
-        companion_files.write(companion_files.files_of(assignment.notebook), path.parent)
+        companion_files.write(files, path.parent)
         write_whole(path, nb.to_text(data))
         paths.append(path)
     return paths

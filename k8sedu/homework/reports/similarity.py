@@ -312,9 +312,11 @@ def _collect_code(
     editions: Iterable[Assignment], results: Iterable[Result]
 ) -> tuple[dict[str, list[str]], list[str]]:
     """Return the code that each student wrote, and the code that all students were given."""
-    templates = (make_student_notebook(edition, student="everyone", seed=0) for edition in editions)
-    cells = [cell for notebook in templates for cell in notebook["cells"]]
-    given_code = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+    given_code = []
+    for edition in editions:
+        cells = make_student_notebook(edition, student="everyone", seed=0)["cells"]
+        given_code += ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
+        given_code += [nb.visible(cell) for cell in edition.notebook.cells if cell.is_external]
     untouched = {source.strip() for source in given_code}
     code_by_student = {
         result.student: [

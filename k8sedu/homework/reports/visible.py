@@ -9,7 +9,8 @@ assignment, so that a file from someone else cannot run its own tests.
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
+import json
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from textwrap import indent
 
@@ -17,13 +18,14 @@ from k8sedu.homework.assignment import companion_files
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import (
     REFERENCE,
-    Assignment,
     AssignmentError,
     assemble,
     load,
 )
 from k8sedu.homework.assignment.checking import UNANSWERED, append_hint, describe_pass_count
+from k8sedu.homework.assignment.external_cells import find_loaded_file
 from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.external_checks import Checks, find_checks
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import QuestionResult, Result
@@ -43,30 +45,57 @@ def check_file(path: Path) -> Result:
     Raises:
         NotebookError, AssignmentError, SplitError: the file is not a homework notebook, or its
             tests were changed and are no longer valid.
+        ChecksFileError: a file with checks is missing, or has been changed.
     """
-    try:
-        submitted = nb.parse(companion_files.read(path), name=path.name)
-        note = ""
-    except companion_files.FilesError as error:
-        submitted = nb.read(path)
-        note = str(error)
+    submitted = nb.read(path)
     student, seed = owner(submitted)
+    built_in = _release_built_in_edition(submitted, student, seed)
+    external = _find_external_checks(built_in or submitted, path.parent)
+    notes = [checks.note for checks in external.values() if checks.note]
+    try:
+        code = [checks.code for checks in external.values()]
+        submitted = nb.parse(companion_files.read(path, external_code=code), name=path.name)
+    except companion_files.FilesError as error:
+        notes.append(str(error))
     result = mark(
-        _load_visible_tests(submitted, student, seed),
+        assemble(_insert_checks(built_in or submitted, external)),
         submitted,
         student=student,
         seed=seed,
         unsandboxed=not has_sandbox(),
     )
-    return result._replace(notes=(*filter(None, [note]), *result.notes))
+    return result._replace(notes=(*notes, *result.notes))
 
 
-def _load_visible_tests(submitted: Notebook, student: str, seed: int) -> Assignment:
+def _release_built_in_edition(submitted: Notebook, student: str, seed: int) -> Notebook | None:
+    """Return the notebook as it was released, if it is one of the course's own assignments."""
     homework = submitted.homework
-    if source := find_edition(str(homework.get("name")), str(homework.get("edition"))):
-        text = nb.to_text(make_student_notebook(load(source), student=student, seed=seed)).encode()
-        return assemble(nb.parse(text, name=submitted.name))
-    return assemble(submitted)
+    source = find_edition(str(homework.get("name")), str(homework.get("edition")))
+    if source is None:
+        return None
+    text = nb.to_text(make_student_notebook(load(source), student=student, seed=seed))
+    return nb.parse(text.encode(), name=submitted.name)
+
+
+def _find_external_checks(notebook: Notebook, folder: Path) -> dict[int, Checks]:
+    """Return the position of each loader in a student's notebook, and the code that it runs."""
+    external = {}
+    for index, cell in enumerate(notebook.cells):
+        if cell.is_trusted and (file := find_loaded_file(cell.source)):
+            language = "zh" if 'language="zh"' in cell.source else "en"
+            external[index] = find_checks(file, [folder], language=language)
+    return external
+
+
+def _insert_checks(notebook: Notebook, external: Mapping[int, Checks]) -> Notebook:
+    """Return the notebook with the code of its external cells in place of their loaders."""
+    if not external:
+        return notebook
+    cells = list(notebook.data["cells"])
+    for index, checks in external.items():
+        cells[index] = {**cells[index], "source": checks.code}
+    text = json.dumps({**notebook.data, "cells": cells})
+    return nb.parse(text.encode(), name=notebook.name)
 
 
 def owner(submitted: Notebook) -> tuple[str, int]:
