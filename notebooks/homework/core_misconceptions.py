@@ -16,7 +16,7 @@ faults = {}
 HISTORY = """
 stale, behind, revision = given["stale"], given["behind"], given["revision"]
 history = "; ".join(
-    ["at 2s put db 1"] * (behind - 1) + [f"{election}", f"{ending}"] + ["at 25s put db 1"] * {puts}
+    ["at 2s put db 1"] * {first_puts} + [f"{election}", f"{ending}"] + ["at 25s put db 1"] * {puts}
 )
 """
 KEPT = """
@@ -65,7 +65,7 @@ REPLACEMENT = """
 ready = given["startup"] + 0.5
 opening = {opening}
 replacement = "; ".join(
-    f"at {{start}}s start {{new}}; at {{start + {unready}}}s unready {{old}};"
+    f"at {{start}}s start {{new}}; at {{start + {unready}}}s {probe} {{old}};"
     f" at {{start + {stop}}}s {verb} {{old}}"
     for start, old, new in [(opening, "web-2", "web-7"), (opening + {second}, "web-1", "{name}")]
 )
@@ -75,6 +75,7 @@ TEMPLATES = {
     "q2": (
         HISTORY,
         {
+            "first_puts": "(behind - 1)",
             "election": "at 1s isolate {stale} until 12s",
             "ending": "at 24s isolate {stale}",
             "puts": "(revision - behind)",
@@ -118,6 +119,7 @@ TEMPLATES = {
         {
             "opening": "given['window']",
             "unready": "ready",
+            "probe": "unready",
             "stop": "ready + 1.5",
             "verb": "kill",
             "second": "ready + 2",
@@ -147,10 +149,22 @@ NO_LEASE = {
     "the lease is granted later": 1,
     "another time of the grant": 1,
 }
+EXACT_NUMBERS = {
+    "the leader's revision": 1,
+    "the winner's term and revision": 1,
+    "the stale member's revision": 1,
+}
+NO_NUMBERS = {"no revision is off by more than 2": 3, **EXACT_NUMBERS}
+WRONG_ORDER = {
+    "the order of the steps": 1,
+    "no rule leads to a dead Pod": 1.5,
+    "at most three Pods": 0.5,
+    "the maintenance window": 0.5,
+}
 NO_REPLACEMENT = {
-    "both Pods are replaced": 2,
-    "no rule leads to a dead Pod": 2,
-    "two Pods always get connections": 2,
+    "both Pods are replaced": 1,
+    "two Pods always get connections": 1.5,
+    **WRONG_ORDER,
 }
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "half is a majority": (
@@ -173,17 +187,18 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "every term has a leader": (
         answer(
             "q2",
-            election="at 4s isolate n1 until 9s; at 10s isolate {stale} until 14s; at 13s delete blog",
+            election="at 4s transfer {stale}; at 6s transfer n1; at 8s transfer {stale}; at 10s transfer n1",
         ),
-        {"terms without a leader": 3},
+        {"terms without a leader": 1, **NO_NUMBERS},
     ),
     "an election adds a revision": (
         answer("q2", puts="(revision - behind - 1)"),
-        {"the leader's revision": 2},
+        {"the leader's revision": 1},
     ),
+    "the store starts at revision 0": (answer("q2", first_puts="behind"), EXACT_NUMBERS),
     "a crashed member keeps campaigning": (
         answer("q2", ending="at 24s crash {stale}"),
-        {"a higher term with older data": 3},
+        {"a higher term with older data": 1, **NO_NUMBERS},
     ),
     "compaction removes all older records": (
         answer("q3", stays="revision == compacted"),
@@ -247,12 +262,14 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         answer("q5b", matches="(not wanted or wanted & set(node['labels'].items()))"),
         {"the node selector": 1, **OTHER_INPUTS},
     ),
-    "the rules change at once": (answer("q6", stop="ready"), {"no rule leads to a dead Pod": 2}),
+    "the rules change at once": (answer("q6", stop="ready"), {"no rule leads to a dead Pod": 1.5}),
+    "a ready Pod can be killed": (answer("q6", probe="ready"), WRONG_ORDER),
     "a new Pod gets connections at once": (
         answer("q6", unready="1"),
-        {"two Pods always get connections": 2},
+        {"two Pods always get connections": 1.5},
     ),
-    "an unready Pod takes no room": (answer("q6", second="ready + 1"), NO_REPLACEMENT),
+    "an unready Pod takes no room": (answer("q6", second="ready + 1"), {"at most three Pods": 0.5}),
+    "the window opens with the run": (answer("q6", opening="0"), {"the maintenance window": 0.5}),
     "every Pod can shut down gracefully": (answer("q6", verb="delete"), NO_REPLACEMENT),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""
@@ -267,6 +284,7 @@ ALTERNATIVES = {
     "no member has a majority for a while": answer(
         "q2", election="at 1s isolate {stale}; at 3s partition n1 | n2 | n3; at 13s heal"
     ),
+    "the last kill comes as the window closes": answer("q6", second="ready + 5.5"),
     "a new Pod takes an old name": answer("q6", name="web-2"),
     "a process that starts another one": {
         "q4b": """

@@ -45,7 +45,7 @@ def test_the_solutions_earn_all_points_without_a_note() -> None:
 
 
 def test_the_models_cannot_answer() -> None:
-    """They are in the student's notebook, for the visible checks."""
+    """The student's notebook loads them, for the visible checks."""
     answers = {"q1a": "winning_side = simulate_election", "q3": "kept = simulate_compaction"}
     result = grade_answers(CORE, answers)
     assert (result.points, [flag[:8] for flag in result.flags]) == (48, ["q1a uses", "q3 uses "])
@@ -78,14 +78,14 @@ def test_every_right_script_passes(seed: int) -> None:
         ("q1b", "faults = ''", "ends with the leaders"),
         ("q1b", "faults = 'at 1s pause leader'", "stops a server"),
         ("q4b", KEEPER.format("cluster.do('revoke 7')"), "sends other commands"),
-        ("q2", "history = 'at 1s crash n1; at 1s crash n2'", "elects no leader"),
+        ("q2", "history = 'at 1s crash n1; at 1s crash n2'", "ends without a leader"),
         ("q6", "replacement = []", "leaves 2 of the old Pods"),
         ("q6", "replacement = 'at 0 rollout'", "shuts a Pod down gracefully"),
         ("q6", "replacement = 'at 1s start web-3'", "changes web-3 at 1 s, before the maintenance"),
         (
             "q6",
             """replacement = [f"at {given['window']}s start web-{n}" for n in (1, 2)]""",
-            "stops web-1 at ",
+            "kills each old Pod while it is ready",
         ),
         ("q4b", KEEPER.format("pass"), "lets the lease expire"),
         (
@@ -115,10 +115,10 @@ def test_the_time_of_each_lease_command_matters(gaps: dict[str, str], rule: str)
 
 
 def test_skipping_terms_alone_earns_nothing() -> None:
-    """Otherwise, every script that is copied from a classmate would pass the first check."""
-    script = ["at 1s isolate n2 until 12s", "at 24s isolate n2", "at 25s put web 3"]
+    """Otherwise, every script that is copied from a classmate would pass that check."""
+    script = ["at 1s isolate n2 until 12s", "at 25s put web 3"]
     faults = faults_of(CORE, "q2", f"history = {script}")
-    assert len(faults) == 3
+    assert len(faults) == 6
     assert "while it is at revision 1, expected" in faults["terms without a leader"]
 
 
