@@ -38,7 +38,7 @@ SECRET = b"a secret for the bench"
 TARGETS = {
     "raft": (Target(goal=15, bound=36), Target(goal=60, bound=18)),
     "pods": (Target(goal=50, bound=62), Target(goal=60, bound=7)),
-    "workloads": (Target(goal=187, bound=155), Target(goal=60, bound=120)),
+    "workloads": (Target(goal=187, bound=155), Target(goal=60, bound=85)),
 }
 """Homework → the cost of grading a class and of its feedback, in millions of timeouts. The goals
 are seconds on a machine that takes one second for a million.
