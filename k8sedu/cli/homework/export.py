@@ -92,7 +92,11 @@ def command(
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
     an assignment, such as raft, or a table of existing grades to include.
     """
-    from k8sedu.cli.homework.platform_table import read_platform_table, record_platform_rows
+    from k8sedu.cli.homework.platform_table import (
+        list_newcomers,
+        read_platform_table,
+        record_platform_rows,
+    )
     from k8sedu.homework.assignment import assignment, companion_files
     from k8sedu.homework.record.store import results_folder
     from k8sedu.homework.reports import export
@@ -115,7 +119,8 @@ def command(
     expect_unedited_grades(grades, store)
     sheet = read_platform_table(form, students or store.class_list, roster)
     record_platform_rows(grades, store, roster if students else (), sheet, options["column"])
-    settled_results, unsettled_names = _separate_unsettled(grades, store, roster)
+    newcomers = list_newcomers(store, roster, sheet, options["column"]) if students else []
+    settled_results, unsettled_names = _separate_unsettled(grades, store, roster, newcomers)
     # The autograder would grade a notebook that is left out afresh, without any decision.
     if unsettled_names and (not settled_results or form == "gradescope-autograder"):
         raise click.ClickException(
@@ -150,11 +155,12 @@ def command(
 
 
 def _separate_unsettled(
-    table: Path, store: Store, roster: Sequence[Student]
+    table: Path, store: Store, roster: Sequence[Student], newcomers: Sequence[str]
 ) -> tuple[list[Result], str]:
     """Return the settled results and the other students' names. Print how to settle the rest."""
     from k8sedu.homework.marking.downloads import find_ungraded_notebooks
     from k8sedu.homework.marking.unfinished import format_students
+    from k8sedu.homework.record.conflicts import Remedy
     from k8sedu.homework.reports.export import match_to_class_list
 
     grades = store.grades()
@@ -170,11 +176,14 @@ def _separate_unsettled(
         lines.append(
             f"to grade it: k8sedu homework grade {quote_word(folder)} -o {quote_word(table)}"
         )
+    if newcomers:
+        reason = "the platform lists a submission, but `grade` has not seen this student"
+        lines += [f"unsettled: {', '.join(newcomers)}: {reason}", Remedy.DOWNLOAD.value]
     for line in lines:
         click.echo(line, err=True)
     unsettled = {*ungraded, *(grade.result.student for grade in grades if grade.result.unsettled)}
     settled = [result for result in results if result.student not in unsettled]
-    return settled, format_students(unsettled)
+    return settled, format_students(unsettled.union(newcomers))
 
 
 def _drop_pending_students(

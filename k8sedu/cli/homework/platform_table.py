@@ -64,13 +64,28 @@ def record_platform_rows(
     write_grades(path, store, store.students())
 
 
-def _use_graded_ids(facts: Facts, class_list: Sequence[Student]) -> Iterator[Student]:
-    """Yield the graded students of a class list, with the ids that they have in the record."""
+def list_newcomers(
+    store: Store, class_list: Sequence[Student], sheet: Sheet | None, column: str
+) -> list[str]:
+    """Return the students who have joined the class and submitted since it was graded."""
+    facts = store.facts
+    rows = platform_rows.read_rows(class_list, facts.policy.late_rule)
+    waiting = sheets.list_waiting_students(sheet, column or store.assignment) if sheet else []
+    senders = {row.student for row in rows if row.has_work} | {student.id for student in waiting}
+    return sorted(senders - {student.id for _, student in _match_students(facts, class_list)})
+
+
+def _use_graded_ids(facts: Facts, class_list: Sequence[Student]) -> list[Student]:
+    return [student._replace(id=name) for name, student in _match_students(facts, class_list)]
+
+
+def _match_students(facts: Facts, class_list: Sequence[Student]) -> Iterator[tuple[str, Student]]:
+    """Yield the graded students of a class list, each with the id that they have in the record."""
     directory = Directory(class_list)
     for name in facts.policy.students:
         student = directory.find(name) or directory.find_same_student(facts.class_list.get(name))
         if student:
-            yield student._replace(id=name)
+            yield name, student
 
 
 def _list_doubts(facts: Facts) -> list[tuple[str, ...]]:

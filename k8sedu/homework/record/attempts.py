@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from k8sedu.homework.marking.late import LatePolicy
-from k8sedu.homework.record.facts import Attempt, Decision, Facts, LateRule, Matter
+from k8sedu.homework.record.facts import Attempt, Decision, Facts, Matter
 from k8sedu.homework.record.moments import is_same_moment
 
 
@@ -95,9 +95,9 @@ def find_submission_time(facts: Facts, student: str, attempt: Attempt | None) ->
     return moment.in_zone(rule.zone) if moment else None
 
 
-def late_policy_for(facts: Facts, student: str, rule: LateRule | None = None) -> LatePolicy:
-    """Return the late policy of a rule, by default the class's, with this student's deadline."""
-    rule = rule or facts.policy.late_rule
+def late_policy_for(facts: Facts, student: str) -> LatePolicy:
+    """Return the class's late policy, with this student's own deadline."""
+    rule = facts.policy.late_rule
     if rule.is_off:
         return LatePolicy()
     deadline = rule.listed_deadlines.get(student, rule.due)

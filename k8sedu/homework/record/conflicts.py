@@ -20,6 +20,7 @@ from k8sedu.homework.record.attempts import (
 )
 from k8sedu.homework.record.facts import WHOLE_CLASS, Attempt, Facts, Matter, PlatformRow, Policy
 from k8sedu.homework.record.moments import Moment, is_same_in_zone, is_same_moment
+from k8sedu.homework.remarks import Kind, kind_of
 from k8sedu.homework.submissions.times import USE_ENGLISH
 from k8sedu.text.spelling import fold_word
 
@@ -32,7 +33,7 @@ class Remedy(Enum):
         " run `collect` and `grade` with that table as --students"
     )
     TIME = (
-        "to confirm a notebook that was emailed or repaired: k8sedu homework grade -o {table}"
+        "to give the graded notebook its time: k8sedu homework grade -o {table}"
         " --handed-in STUDENT DATE"
     )
     DATES = "to apply the dates of a class list: k8sedu homework grade -o {table} --students LIST"
@@ -68,6 +69,9 @@ def list_conflicts(facts: Facts, student: str, attempt: Attempt | None) -> tuple
         conflicts += _compare_groups(facts, student, attempt)
         conflicts += _find_unordered_attempts(facts, student, attempt)
         conflicts += _find_later_attempts(facts, student, attempt)
+        conflicts += _compare_late_mark(facts, student, attempt)
+    elif facts.had_submission(student):
+        conflicts += _find_departed_senders(facts, student)
     accepted_subjects = {
         acceptance.target
         for acceptance in facts.decisions(Matter.CONFLICT, student)
@@ -130,7 +134,9 @@ def _compare_work(
     elif mismatch := _describe_mismatch(facts, student, attempt, row):
         yield Conflict(subject, f"{claim}, but {mismatch}", _OTHER_WORK_REMEDIES)
     elif _has_other_penalty(facts, student, attempt, row.submitted.in_zone(zone)):
-        yield Conflict(subject, f"{claim}, which changes the late penalty", (Remedy.DATES,))
+        yield Conflict(
+            subject, f"{claim}, which changes the late penalty", (Remedy.DATES, Remedy.TIME)
+        )
 
 
 def _describe_row(row: PlatformRow) -> str:
@@ -196,7 +202,8 @@ def _list_uploads(facts: Facts, student: str) -> list[Attempt]:
 
 
 def _has_other_penalty(facts: Facts, student: str, attempt: Attempt, time: datetime) -> bool:
-    if attempt.fault or find_time_decision(facts, student, attempt):
+    decision = find_time_decision(facts, student, attempt)
+    if attempt.fault or (decision and decision.basis.notebook == attempt.digest):
         return False
     policy = late_policy_for(facts, student)
     counted = policy.of(find_submission_time(facts, student, attempt), student=student)
@@ -253,6 +260,17 @@ def _was_applied(facts: Facts, row: PlatformRow) -> bool:
     return False
 
 
+def _compare_late_mark(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
+    """Report work that Canvas marks as late, and that escapes the penalty for lack of a time."""
+    if attempt.fault or Kind.LATE_WITHOUT_TIME not in map(kind_of, attempt.remarks):
+        return
+    policy = late_policy_for(facts, student)
+    has_penalty = policy.per_day and policy.due_for(student)
+    if has_penalty and find_submission_time(facts, student, attempt) is None:
+        reason = "the platform marks the submission as late, but its time is unknown"
+        yield Conflict("late", reason, (Remedy.TIME,))
+
+
 def _compare_groups(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:
     group = facts.origin_of(attempt).group
     for row in _list_work_rows(facts, student)[-1:]:
@@ -291,6 +309,22 @@ def _find_orphaned_attempts(facts: Facts, student: str) -> Iterator[Conflict]:
         elif origin.group and any(member in facts.groups for member in members):
             reason = f"the group {origin.group!r} has sent #{attempt_id}, but no longer exists"
             yield Conflict(subject, reason, (Remedy.GROUPS, Remedy.WITHDRAWAL))
+
+
+def _find_departed_senders(facts: Facts, student: str) -> Iterator[Conflict]:
+    """Report a former teammate who has left the class with the group's only notebook."""
+    teammates = {
+        facts.new_ids.get(member, member)
+        for policy in facts.select(Policy, WHOLE_CLASS)
+        for members in policy.groups.values()
+        if student in members
+        for member in members
+    }
+    for teammate in sorted(teammates):
+        has_left = facts.class_list and teammate not in facts.class_list
+        if has_left and list_candidates(facts, teammate):
+            reason = f"{teammate} has left the class, so their notebook counts only if they stay in the group"
+            yield Conflict(f"left {teammate}", reason, (Remedy.GROUPS,))
 
 
 def _find_unordered_attempts(facts: Facts, student: str, attempt: Attempt) -> Iterator[Conflict]:

@@ -432,6 +432,10 @@ class Facts:
         """Return the members of a student's group, or only the student."""
         return self.groups.get(student, (student,))
 
+    def had_submission(self, student: str) -> bool:
+        """Return True if a submission has counted for a student after any earlier command."""
+        return any(total.has_submitted for total in self.select(Total, student))
+
     def graded_students(self) -> list[str]:
         """Return everyone who has a verdict, including students who have left the class."""
         return sorted(student for kind, student in self._index if kind is Verdict)

@@ -332,7 +332,7 @@ def _has_withdrawals(facts: Facts, student: str) -> bool:
         # Only an attempt that was migrated from an earlier release has no folder.
         if withdrawal and (attempt.folder or not withdrawal.is_automatic):
             return True
-    if any(total.has_submitted for total in facts.select(Total, student)):
+    if facts.had_submission(student):
         return True  # the student has left the group that submitted
     decisions = facts.select(Decision, student)
     return any(decision.points and decision.number in facts.withdrawals for decision in decisions)

@@ -9,7 +9,7 @@ from datetime import datetime
 from k8sedu.homework.record.attempts import choose_attempt
 from k8sedu.homework.record.facts import WHOLE_CLASS, Decision, Facts, LateRule, Policy, map_new_ids
 from k8sedu.homework.submissions.origins import name_team
-from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.homework.submissions.students import ACCOUNTS, Directory, Student
 from k8sedu.text.spelling import fold_word
 
 Groups = Mapping[str, tuple[str, ...]]
@@ -87,7 +87,11 @@ def _is_namesake(facts: Facts, old_id: str, student: Student) -> bool:
     if old_entry is None:
         return False
     emails = {old_entry.email.casefold(), student.email.casefold()} - {""}
-    return student.id in facts.class_list or len(emails) > 1
+    has_same_account = any(
+        platform in student.others and student.others[platform] == old_entry.others.get(platform)
+        for platform in ACCOUNTS
+    )
+    return student.id in facts.class_list or (len(emails) > 1 and not has_same_account)
 
 
 def _add_former_ids(class_list: Sequence[Student], former_ids: FormerIds) -> list[Student]:

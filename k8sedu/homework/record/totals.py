@@ -43,7 +43,7 @@ def log_totals(facts: Facts, new_facts: Sequence[Fact], now: str) -> Iterator[To
         if result.status in ("waiting", "failed") or facts.unfinished_runs(student):
             continue
         last = facts.latest(Total, student)
-        if last and last.has_submitted:
+        if last and facts.had_submission(student):
             equivalent_points = (result.points, _count_points_without(result, last.open_answers))
             if last.points not in equivalent_points:
                 result = result._replace(change=Change(last.points, result.points, now))

@@ -246,3 +246,46 @@ def test_moodle_never_gets_another_format_silently():
     assert "is for Grades, Import" in call("export moodle grades.csv")
     Path("cut.csv").write_text("Identifier,Username\nParticipant 1,s1\n")
     assert "no column of grades" in call("export moodle grades.csv --students cut.csv", code=1)
+
+
+def test_a_student_who_joins_and_submits_after_the_download_is_named():
+    """The record has no row for that student yet."""
+    submit("s1", at="")
+    grade("first")
+    write_sheet(5)
+    assert upload() == ""
+
+
+def test_a_new_address_in_the_worksheet_is_the_same_participant():
+    """The address is the id here, and the bonus follows it."""
+    write_sheet(1)
+    text = Path("sheet.csv").read_text().replace("Username", "Email").replace("s1", "s1@a.org")
+    Path("sheet.csv").write_text(text.replace("s2", "s2@a.org"))
+    download("first", RIGHT)
+    call("manual set grades.csv Bob bonus 2 --why help")
+    Path("sheet.csv").write_text(text.replace("s2", "bob@b.org"))
+    download("second", RIGHT)
+    assert upload() == "14"
+
+
+def test_an_excuse_does_not_reach_a_resubmission_through_an_old_download():
+    """That download gave the excused notebook the time of the new one."""
+    write_sheet(3)
+    download("first", ONLY_ODD)
+    grade("--handed-in s2 2026-11-01")
+    write_sheet(5)
+    download("second", ONLY_ODD)
+    download("third", RIGHT)
+    assert upload() == ""
+    grade("--handed-in s2 '2026-11-05 10:00'")
+    assert upload() == "8.4"
+
+
+def test_work_that_canvas_marks_as_late_needs_its_time():
+    """Without a penalty here, Canvas's own late policy may apply."""
+    Path("first").mkdir()
+    Path("first/zhouada_LATE_11_99_quorum.ipynb").write_bytes(students_notebook("s1", RIGHT, ""))
+    assert "unsettled" not in grade("first --students class.csv --due 2026-11-02")
+    assert "unsettled: s1" in grade(RULE)
+    assert "unsettled" not in grade("--handed-in s1 2026-11-03")
+    assert points()["s1"] == 10.8

@@ -187,3 +187,14 @@ def test_a_list_without_dates_removes_no_extension():
     assert exported() == {"1001": 12}
     grade("--extension 1001 class")
     assert exported() == {"1001": 8.4}
+
+
+def test_a_sender_who_leaves_the_class_leaves_no_silent_zero():
+    """The teammate's points return when the sender is listed in the group again."""
+    collect_two_notebooks("s1", "s3")
+    grade("first --students class.csv")
+    Path("later.csv").write_text("student\ns2\ns3\ns4\n")
+    grade(f"--students later.csv {write_groups(red='s2', blue='s3 s4')}")
+    assert exported() == {"s3": 2, "s4": 2}
+    assert "s2 (0 → 12)" in grade(write_groups(**FIRST))
+    assert exported()["s2"] == 12
