@@ -1,0 +1,95 @@
+"""The releases of etcd and Kubernetes that the models follow, unless a call names another one.
+
+>>> get_defaults().etcd
+'3.6.6'
+>>> with use_defaults("0.7.0"):
+...     get_defaults().etcd
+'3.5.1'
+
+An assignment or an exam must keep its answers when k8sedu is upgraded, so it runs with the defaults
+that it shipped with. A model reads the defaults once, when it is created, and a run stores what it
+has read. A later change of the defaults therefore affects neither a run nor its forks.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import NamedTuple
+
+from k8sedu.errors import K8sEduError
+
+KUBERNETES = "1.35"
+"""The default release of all Kubernetes components."""
+ETCD = "3.6.6"
+"""The default release of etcd."""
+
+
+class DefaultsError(K8sEduError, ValueError):
+    """The text is not a version of k8sedu."""
+
+
+class Defaults(NamedTuple):
+    """The defaults of one or more versions of k8sedu."""
+
+    since: str
+    """The first version of k8sedu that had these defaults."""
+    etcd: str
+    kube_proxy: str
+    is_corrected: bool
+    """Whether the models include the corrections of 0.8.0, which `docs/upgrading.md` lists."""
+
+
+ORIGINAL = Defaults(since="0.1.0", etcd="3.5.1", kube_proxy="1.30", is_corrected=False)
+CURRENT = Defaults(since="0.8.0", etcd=ETCD, kube_proxy=KUBERNETES, is_corrected=True)
+
+_of_process = CURRENT
+_of_block: ContextVar[Defaults | None] = ContextVar("defaults", default=None)
+
+
+def get_defaults() -> Defaults:
+    """Return the defaults that a new model gets."""
+    return _of_block.get() or _of_process
+
+
+def set_defaults(version: str) -> None:
+    """Give all models that are created from now on the defaults of this version of k8sedu.
+
+    Raises:
+        DefaultsError: the text is not a version.
+    """
+    global _of_process  # noqa: PLW0603  # one choice serves all cells of a notebook
+    _of_process = find_defaults(version)
+
+
+@contextmanager
+def use_defaults(version: str) -> Iterator[None]:
+    """Give the models that are created in this block the defaults of this version of k8sedu.
+
+    Raises:
+        DefaultsError: the text is not a version.
+    """
+    token = _of_block.set(find_defaults(version))
+    try:
+        yield
+    finally:
+        _of_block.reset(token)
+
+
+def find_defaults(version: str) -> Defaults:
+    """Return the defaults that this version of k8sedu shipped with.
+
+    Raises:
+        DefaultsError: the text is not a version.
+    """
+    return CURRENT if _parse_version(version) >= _parse_version(CURRENT.since) else ORIGINAL
+
+
+def _parse_version(version: str) -> tuple[int, int]:
+    """Return the major and the minor number. A patch release never changes a default."""
+    match = re.fullmatch(r"(0)\.(\d{1,4})(\.\w+)*", version) if isinstance(version, str) else None
+    if match is None:
+        raise DefaultsError(f"got {version!r}, expected a version of k8sedu such as '0.7.0'.")
+    return int(match[1]), int(match[2])
