@@ -16,10 +16,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.host.running_notebook import is_assignment_running, read_defaults_variable
 
 KUBERNETES = "1.35"
 """The default release of all Kubernetes components."""
@@ -45,13 +45,17 @@ class Defaults(NamedTuple):
 ORIGINAL = Defaults(since="0.1.0", etcd="3.5.1", kube_proxy="1.30", is_corrected=False)
 CURRENT = Defaults(since="0.8.0", etcd=ETCD, kube_proxy=KUBERNETES, is_corrected=True)
 
-_of_process = CURRENT
-_of_block: ContextVar[Defaults | None] = ContextVar("defaults", default=None)
+_chosen: Defaults | None = None
 
 
 def get_defaults() -> Defaults:
     """Return the defaults that a new model gets."""
-    return _of_block.get() or _of_process
+    if _chosen is not None:
+        return _chosen
+    if version := read_defaults_variable():
+        return find_defaults(version)
+    # Notebooks that students got before 0.8.0 do not choose their defaults, and cannot be updated.
+    return ORIGINAL if is_assignment_running() else CURRENT
 
 
 def set_defaults(version: str) -> None:
@@ -60,8 +64,8 @@ def set_defaults(version: str) -> None:
     Raises:
         DefaultsError: the text is not a version.
     """
-    global _of_process  # noqa: PLW0603  # one choice serves all cells of a notebook
-    _of_process = find_defaults(version)
+    global _chosen  # one choice serves all cells of a notebook
+    _chosen = find_defaults(version)
 
 
 @contextmanager
@@ -71,11 +75,13 @@ def use_defaults(version: str) -> Iterator[None]:
     Raises:
         DefaultsError: the text is not a version.
     """
-    token = _of_block.set(find_defaults(version))
+    global _chosen  # as in `set_defaults`
+    previous = _chosen
+    set_defaults(version)
     try:
         yield
     finally:
-        _of_block.reset(token)
+        _chosen = previous
 
 
 def find_defaults(version: str) -> Defaults:

@@ -30,6 +30,7 @@ from timing.durations import Stopwatch
 
 # If pytest loaded this package itself, for its doctests, it would lack its older names.
 import k8sedu.kube  # noqa: F401 (see above)
+from k8sedu.defaults import CURRENT, use_defaults
 
 OWN_RECORDINGS = Path(__file__).parent / "conformance"
 CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or OWN_RECORDINGS)
@@ -140,6 +141,13 @@ def _own_settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("K8SEDU_HOME", str(tmp_path_factory.mktemp("home")))
         patch.setenv("K8SEDU_PROGRESS", "off")
+        yield
+
+
+@pytest.fixture(autouse=True)
+def _current_defaults() -> Iterator[None]:
+    """Undo the `set_defaults` of a lesson or an assignment."""
+    with use_defaults(CURRENT.since):
         yield
 
 

@@ -18,6 +18,7 @@ from k8sedu.course.reader.copies import install_lessons as install_lessons  # no
 from k8sedu.course.steps.attempts import KERNEL
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
+from k8sedu.defaults import ORIGINAL, set_defaults
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.language import Words, language
@@ -77,16 +78,20 @@ def begin(
     logging.getLogger("matplotlib.font_manager").addFilter(_concerns_reader)
     _Current.enter(lesson, language, None if source is None else Path(source).absolute(), edition)
     if source is None:
-        _offer_new_edition(lesson, edition)
+        _support_earlier_edition(lesson, edition)
 
 
-def _offer_new_edition(lesson: str, edition: int) -> None:
+def _support_earlier_edition(lesson: str, edition: int) -> None:
+    """Give an earlier edition the defaults that its text describes, and offer the new one."""
     from k8sedu.course.source import newest_edition
     from k8sedu.course.steps.forms import html
     from k8sedu.course.steps.predictions import display
 
+    if edition not in range(1, newest_edition(lesson)):
+        return
+    set_defaults(ORIGINAL.since)
     # The reader of a page or a deck has no notebook to rename.
-    if _Current.progress().is_on and edition in range(1, newest_edition(lesson)):
+    if _Current.progress().is_on:
         text = NEW_EDITION.in_()
         display({"text/html": html(text), "text/plain": text}, raw=True)
 

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.external_cells import build_files, name_file
+from k8sedu.host.running_notebook import NOTEBOOK_PATHS
 from k8sedu.language import Words
 
 MISSING = Words(
@@ -29,8 +30,6 @@ REPLACED = Words(
     "{} was changed, so the original checks are used instead, as in grading",
     "{} 被改动过，所以和批改时一样，使用原来的检查",
 )
-NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
-"""The variables in which VS Code and JupyterLab may store the notebook's path."""
 
 
 class ChecksFileError(K8sEduError, LookupError):

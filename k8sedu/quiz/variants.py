@@ -15,6 +15,7 @@ from importlib import import_module
 from inspect import signature
 from itertools import count
 
+from k8sedu.defaults import ORIGINAL, use_defaults
 from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import Balance
 from k8sedu.quiz.former_words import apply_legacy_wording
@@ -112,7 +113,9 @@ def _draw_unseen_variant(
     random = stream(seed, "quiz", topic.name, number)
     for _ in range(ATTEMPTS):
         try:
-            variant = topic.draw(random)
+            # Both generators shipped with these defaults, and a printed sheet must keep its key.
+            with use_defaults(ORIGINAL.since):
+                variant = topic.draw(random)
         except UnsuitableError:
             continue
         coincidences = (

@@ -46,6 +46,7 @@ EDGES = {
     "k8sedu.kube.sim.serving.broadcast": "sends the events of watches over HTTP",
     "k8sedu.kube.sim.custom.repeatable": "replaces the clock that a person's function uses",
     "k8sedu.kube.sim.custom.routine": "pauses a function in a thread that never runs at the same time",
+    "k8sedu.host.running_notebook": "chooses default settings, which a run then stores",
     "k8sedu.host.thread_timer": "is a timer for Windows, which has no such signal",
     "k8sedu.host.endless_loops": "stops a student's function that never ends",
     "k8sedu.kube.sim.serving.http_port": "responds to other programs over HTTP",

@@ -18,6 +18,18 @@ def _is_edited(target: Path) -> bool:
     return b'"cells"' in content and not DRAFT.has_form(content)
 
 
+def _has_original_defaults(target: Path) -> bool:
+    """Return whether the notebook was made before 0.8.0, and other defaults could change its
+    answers. A class may be working on it.
+    """
+    from k8sedu.homework.assignment import notebook, pinned_defaults
+
+    try:
+        return pinned_defaults.needs_pin(pinned_defaults.join_code(notebook.read(target).cells))
+    except (notebook.NotebookError, OSError):
+        return False
+
+
 @click.command("new")
 @click.argument("text", type=INPUT_FILE)
 @guard_outputs
@@ -47,6 +59,8 @@ def command(text: Path) -> None:
     older = drafts.add_older_seal(data)
     if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
         data = older  # an unchanged text keeps its edition, which a class may be working on
+    elif not _has_original_defaults(target):
+        data = drafts.add_pin(data)
     write_whole(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"

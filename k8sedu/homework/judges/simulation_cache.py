@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections import OrderedDict
+from collections import OrderedDict, defaultdict
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache, wraps
@@ -22,6 +22,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 
+from k8sedu.defaults import Defaults, get_defaults
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.language import language
@@ -81,7 +82,8 @@ def cache_simulation(
     def decorate(simulate: Callable[P, ResultT]) -> Callable[P, ResultT]:
         @wraps(simulate)
         def result_of(*args: P.args, **kwargs: P.kwargs) -> ResultT:
-            arguments = repr((simulate.__module__, simulate.__qualname__, language(), args, kwargs))
+            settings = (language(), get_defaults())
+            arguments = repr((simulate.__module__, simulate.__qualname__, settings, args, kwargs))
             key = sha256(arguments.encode(errors="replace")).hexdigest()
             result_json = _load_result(key)
             if result_json is None:
@@ -90,6 +92,23 @@ def cache_simulation(
                 _store_result(key, result_json)
             restored: ResultT = restore(json.loads(result_json))
             return restored
+
+        return result_of
+
+    return decorate
+
+
+def cache_in_memory(maxsize: int) -> Callable[[Callable[P, ResultT]], Callable[P, ResultT]]:
+    """Like `lru_cache`, for a function whose result depends on the default releases."""
+
+    def decorate(simulate: Callable[P, ResultT]) -> Callable[P, ResultT]:
+        caches: dict[Defaults, Callable[..., ResultT]] = defaultdict(
+            lambda: lru_cache(maxsize)(simulate)
+        )
+
+        @wraps(simulate)
+        def result_of(*args: P.args, **kwargs: P.kwargs) -> ResultT:
+            return caches[get_defaults()](*args, **kwargs)
 
         return result_of
 

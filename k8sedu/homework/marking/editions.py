@@ -28,7 +28,9 @@ from k8sedu.homework.assignment.assignment import (
     has_only_direct_calls,
     load,
 )
+from k8sedu.homework.assignment.drafts import remove_pin
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
+from k8sedu.homework.assignment.pinned_defaults import PIN_ID, find_pin, join_code
 from k8sedu.homework.marking.input_files import locate_from_results
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.record.store import Store
@@ -75,6 +77,34 @@ def find(
         assignment = load(copy_path)
     is_same = _is_version_of(previous_notebook, assignment.notebook)
     return assignment._replace(name=store.assignment or assignment.name) if is_same else assignment
+
+
+def restore_released_defaults(
+    loaded: Assignment, store: Store, notebooks: Iterable[Path]
+) -> Assignment:
+    """Return the assignment without the pin that `homework new` has added, if the class did not
+    receive it. That happens if an instructor upgrades k8sedu during the term, and creates the
+    notebook from its text again. The majority decides, and only at the first call.
+    """
+    if not _has_added_pin(loaded.notebook):
+        return loaded
+    copy_path = store.folder / sources.SAVED_ASSIGNMENT_FILE
+    votes: Counter[bool] = Counter()
+    for path in [copy_path] if copy_path.is_file() else notebooks:
+        with suppress(K8sEduError, OSError):  # grading reports the error
+            notebook = nb.read(path)
+            edition = notebook.homework.get("edition", notebook.edition)
+            has_pin = bool(find_pin(join_code(notebook.cells)))
+            # Students can delete a cell, or lose the metadata.
+            votes[has_pin or edition == loaded.edition or not notebook.homework] += 1
+    if votes[True] >= votes[False]:
+        return loaded
+    text = nb.to_text(remove_pin(loaded.notebook.data))
+    return assemble(nb.parse(text.encode(), name=loaded.notebook.name))._replace(name=loaded.name)
+
+
+def _has_added_pin(notebook: Notebook) -> bool:
+    return bool(notebook.homework) and any(cell.grade_id == PIN_ID for cell in notebook.cells)
 
 
 def owners_of_one_assignment(entries: Sequence[roster.Entry], store: Store) -> list[Owner]:

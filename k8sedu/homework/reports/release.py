@@ -41,7 +41,6 @@ from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.assignment.stills import Still, picture
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
-from k8sedu.language import using_language
 from k8sedu.markup.data_addresses import write_data_as_html
 
 MIN_LEAK_LENGTH = 12
@@ -156,7 +155,7 @@ def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str,
     for raw, cell in zip(data["cells"], cells, strict=True):
         if cell.kind != "code" or cell in prepared or not (cell.is_picture or cell.is_trusted):
             continue
-        with using_language(assignment.language), companion_files.reachable(assignment.notebook):
+        with assignment.use_settings(), companion_files.reachable(assignment.notebook):
             if cell.is_picture:
                 still = _draw_cell(cell.source, names)
                 forms = {"text/html": still.html, "text/plain": still.text}

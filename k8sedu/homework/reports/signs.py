@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.answers.as_python import remove_check_imports
-from k8sedu.homework.answers.submission import PRELUDE
+from k8sedu.homework.answers.submission import write_prelude
 from k8sedu.homework.assignment.assignment import Assignment, given_of
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
 from k8sedu.homework.assignment.split import tree_of
@@ -129,7 +129,10 @@ def _find_reference_texts(
         if cell.is_answer
     }
     reference_values = values_of(
-        list(values), {"prelude": PRELUDE, **cells}, given=given, unsandboxed=unsandboxed
+        list(values),
+        {"prelude": write_prelude(assignment), **cells},
+        given=given,
+        unsandboxed=unsandboxed,
     )
     given_lines = set(_normalize_lines(given))
     match_lengths = {}

@@ -52,7 +52,7 @@ from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
 from k8sedu.homework.reports.release import make_student_notebook
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import inflect, using_language
+from k8sedu.language import inflect
 
 SEEDS = range(50)
 EMPTY_NOTEBOOK_INTERVAL = 10
@@ -372,7 +372,7 @@ def _check_misconceptions(
         cell._replace(source=answers.get(cell.grade_id, cell.source))
         for cell in assignment.notebook.cells
     )
-    with using_language(assignment.language):
+    with assignment.use_settings():
         examined = examine(
             assignment,
             assignment.notebook._replace(cells=cells),

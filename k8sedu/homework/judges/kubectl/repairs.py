@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
 from math import inf
 from typing import Any, NamedTuple
 
@@ -20,6 +19,7 @@ from k8sedu.homework.assignment.judging import Judge, choose_translation, shown
 from k8sedu.homework.judges.kubectl.sessions import read
 from k8sedu.homework.judges.kubectl.shops import CPU, NEIGHBOR_APP, NODES, App, Shop, shop_of
 from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.simulation_cache import cache_in_memory
 from k8sedu.homework.judges.workloads.clusters import (
     ANY_SIZE,
     SECOND_US,
@@ -97,7 +97,7 @@ def _send_line(live: LiveCluster, line: Fault) -> bool:
     return live.cluster.recording.written > before
 
 
-@lru_cache(maxsize=16)  # several judges check the same session
+@cache_in_memory(maxsize=16)  # several judges check the same session
 def replay_repair(
     text: str,
     seed: int,

@@ -1,0 +1,69 @@
+r"""Find the defaults that an assignment runs with, such as its release of etcd.
+
+An assignment pins them with a call of `set_defaults`, which works alike in any notebook program and
+in nbgrader. Assignments from before 0.8.0 have no such call, so they get the original defaults.
+
+>>> find_pin('import k8sedu\nk8sedu.set_defaults("0.8.0")')
+'0.8.0'
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from functools import lru_cache
+
+from k8sedu.defaults import CURRENT, ORIGINAL, find_defaults
+from k8sedu.homework.assignment.notebook import Cell, Notebook
+
+PIN_ID = "k8sedu-defaults"
+PIN = f"""import k8sedu
+
+k8sedu.set_defaults("{CURRENT.since}")"""
+"""The cell that `homework new` adds."""
+
+_PIN_CALL = re.compile(
+    r"""^(?:[^#\s][^#\n]*;\s*)?(?:\w+\.)*set_defaults\(\s*(?:version\s*=\s*)?["'](0\.\d[\w.]*)["']""",
+    re.MULTILINE,
+)
+_IMPORTS_PACKAGE = re.compile(r"^\s*(?:from|import)\s+k8sedu\b(?!\.homework import)", re.MULTILINE)
+_AFFECTED_MODEL = re.compile(r"\b(?:etcd|kube|services?)\b")
+
+
+def join_code(cells: Iterable[Cell]) -> str:
+    """Return the code of these cells as one text."""
+    return "\n".join(cell.source for cell in cells if cell.kind == "code")
+
+
+def find_pin(code: str) -> str:
+    """Return the version whose defaults this code chooses, or an empty string."""
+    match = _PIN_CALL.search(code)
+    return match[1] if match else ""
+
+
+def needs_pin(code: str) -> bool:
+    """Return whether this code may use a model whose defaults have changed, and chooses none."""
+    uses_model = _IMPORTS_PACKAGE.search(code) and _AFFECTED_MODEL.search(code)
+    return bool(uses_model) and not find_pin(code)
+
+
+def read_version(notebook: Notebook | None) -> str:
+    """Return the first version of k8sedu that had the defaults of this assignment."""
+    return _read_version(notebook.cells) if notebook else ORIGINAL.since
+
+
+@lru_cache(maxsize=8)  # the whole class shares one assignment
+def _read_version(cells: tuple[Cell, ...]) -> str:
+    version = find_pin(join_code(cell for cell in cells if not cell.solution))
+    return find_defaults(version or ORIGINAL.since).since
+
+
+def describe_missing_pin(notebook: Notebook) -> str:
+    """Return advice if an assignment gets older defaults without saying so, otherwise nothing."""
+    if not needs_pin(join_code(notebook.cells)):
+        return ""
+    return (
+        f"this assignment chooses no defaults, so it runs on etcd {ORIGINAL.etcd} and kube-proxy"
+        f" {ORIGINAL.kube_proxy}; before you give it to a new class, you can add"
+        f' k8sedu.set_defaults("{CURRENT.since}") to its first code cell'
+    )

@@ -1,0 +1,43 @@
+"""Find out whether this process runs a homework notebook, which decides its default releases."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from functools import lru_cache
+from pathlib import Path
+from types import FunctionType
+
+NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
+"""The variables in which VS Code and JupyterLab may store the notebook's path."""
+DEFAULTS_VARIABLE = "K8SEDU_DEFAULTS"
+"""The environment variable with the version of k8sedu whose defaults the models get."""
+
+
+def read_defaults_variable() -> str:
+    """Return the version that the environment asks for, or an empty string."""
+    return os.environ.get(DEFAULTS_VARIABLE, "").strip()
+
+
+def is_assignment_running() -> bool:
+    """Return whether the main program has a student's seed, has imported the homework's `check`,
+    or is a notebook with graded cells.
+    """
+    names = getattr(sys.modules.get("__main__"), "__dict__", {})
+    if "STUDENT" in names and "SEED" in names:
+        return True
+    check = names.get("check")
+    if isinstance(check, FunctionType) and str(check.__module__).startswith("k8sedu.homework."):
+        return True
+    return any(_has_graded_cells(str(names[name])) for name in NOTEBOOK_PATHS if names.get(name))
+
+
+@lru_cache(maxsize=2)  # the answer must not change between two cells
+def _has_graded_cells(notebook_path: str) -> bool:
+    try:
+        content = Path(notebook_path).read_bytes()
+    except (OSError, ValueError):
+        return False
+    # In the text of a cell, the quotes would be escaped.
+    return re.search(rb'"grade"\s*:\s*true', content) is not None
