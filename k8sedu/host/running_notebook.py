@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import os
+import builtins
 import re
 import sys
 from functools import lru_cache
@@ -11,13 +11,13 @@ from types import FunctionType
 
 NOTEBOOK_PATHS = ("__vsc_ipynb_file__", "__session__")
 """The variables in which VS Code and JupyterLab may store the notebook's path."""
-DEFAULTS_VARIABLE = "K8SEDU_DEFAULTS"
-"""The environment variable with the version of k8sedu whose defaults the models get."""
+DEFAULTS_VARIABLE = "__k8sedu_defaults__"
+"""The built-in variable in which the grader passes an assignment's defaults to the sandbox."""
 
 
 def read_defaults_variable() -> str:
-    """Return the version that the environment asks for, or an empty string."""
-    return os.environ.get(DEFAULTS_VARIABLE, "").strip()
+    """Return the version of k8sedu that the grader asks for, or an empty string."""
+    return getattr(builtins, DEFAULTS_VARIABLE, "")
 
 
 def is_assignment_running() -> bool:

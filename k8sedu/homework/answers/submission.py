@@ -128,7 +128,7 @@ class Prepared(NamedTuple):
 def write_prelude(assignment: Assignment) -> str:
     """Return the first cell for the sandbox, which also gives the models their defaults."""
     # Most notebooks never import k8sedu, so this does not call `set_defaults`.
-    return f'{PRELUDE}__import__("os").environ["{DEFAULTS_VARIABLE}"] = "{assignment.defaults}"\n'
+    return f'{PRELUDE}__import__("builtins").{DEFAULTS_VARIABLE} = "{assignment.defaults}"\n'
 
 
 def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
