@@ -93,7 +93,7 @@ def find_defaults(version: str) -> Defaults:
     return CURRENT if _parse_version(version) >= _parse_version(CURRENT.since) else ORIGINAL
 
 
-def _parse_version(version: str) -> tuple[int, int]:
+def _parse_version(version: object) -> tuple[int, int]:
     """Return the major and the minor number. A patch release never changes a default."""
     match = re.fullmatch(r"(0)\.(\d{1,4})(\.\w+)*", version) if isinstance(version, str) else None
     if match is None:
