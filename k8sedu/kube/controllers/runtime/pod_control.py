@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.errors import ApiError, ConflictError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
@@ -34,6 +35,7 @@ class PodControl:
         self.server = server
         self.events = events
         self.expectations = Expectations()
+        self.is_corrected = get_defaults().is_corrected
         self.burst: int | None = None
         """The most Pods that one sync creates or deletes, if the controller's client is rate
         limited. The watch events of these Pods start the next sync.
@@ -52,11 +54,16 @@ class PodControl:
             ApiError: the API server refused a Pod; this is the first such error.
         """
         start = 0
+        created_count = 0
         for size in batches(len(pods)):
             try:
-                yield from self._create_batch(owner, pods[start : start + size], now_ms)
+                for action in self._create_batch(owner, pods[start : start + size], now_ms):
+                    created_count += 1
+                    yield action
             except ApiError:
-                self.expectations.observe_creation(owner.key, len(pods) - start)
+                # The watch reports every created Pod, including those of the failed batch.
+                awaited_count = created_count if self.is_corrected else start
+                self.expectations.observe_creation(owner.key, len(pods) - awaited_count)
                 raise
             start += size
 
