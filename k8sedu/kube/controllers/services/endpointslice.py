@@ -14,8 +14,10 @@ them as long as they are good enough.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import islice
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta, OwnerReference
@@ -40,12 +42,7 @@ from k8sedu.kube.controllers.services.slice_packing import (
     pack,
     ports_key,
 )
-from k8sedu.kube.controllers.services.topology_hints import (
-    add_distribution_hints,
-    add_zone_hints,
-    asks_for_hints,
-    zone_shares,
-)
+from k8sedu.kube.controllers.services.topology_hints import add_hints, add_uncorrected_hints
 
 SERVICE_NAME = "kubernetes.io/service-name"
 MANAGED_BY = "endpointslice.kubernetes.io/managed-by"
@@ -92,6 +89,7 @@ class EndpointSliceController:
     def __init__(self, server: ApiServer, *, most: int = MAX_ENDPOINTS_PER_SLICE) -> None:
         self.server = server
         self.most = most
+        self.is_corrected = get_defaults().is_corrected
         self.selected = SelectedPods(server)
         self.times = TriggerTimeTracker()
         self.nodes = Informer(server, Node)
@@ -175,7 +173,8 @@ class EndpointSliceController:
         writes.delete.extend(
             endpoint_slice for endpoint_slice in existing if endpoint_slice not in owned
         )
-        drafts = draft_slices(service, pods, family, {node.name: node for node in self.nodes.cache})
+        nodes = {node.name: node for node in self.nodes.cache}
+        drafts = draft_slices(service, pods, family, nodes, is_corrected=self.is_corrected)
         by_ports: dict[PortsKey, list[EndpointSlice]] = {}
         for endpoint_slice in owned:
             by_ports.setdefault(ports_key(endpoint_slice.ports), []).append(endpoint_slice)
@@ -207,10 +206,15 @@ class EndpointSliceController:
 
 
 def draft_slices(
-    service: Service, pods: Iterable[Pod], family: str, nodes: Mapping[str, Node]
+    service: Service,
+    pods: Iterable[Pod],
+    family: str,
+    nodes: Mapping[str, Node],
+    *,
+    is_corrected: bool | None = None,
 ) -> dict[PortsKey, Draft]:
     """Return the desired endpoints of a Service in one address family, grouped by ports. `pods` are
-    those that the Service selects.
+    those that the Service selects. By default, `is_corrected` follows `k8sedu.defaults`.
     """
     groups: dict[PortsKey, tuple[tuple[EndpointPort, ...], list[Endpoint]]] = {}
     for pod in pods:
@@ -219,26 +223,20 @@ def draft_slices(
             endpoint = endpoint_of(pod, service, family, nodes.get(pod.spec.node_name))
             _, group = groups.setdefault(ports_key(ports), (ports, []))
             group.append(endpoint)
-    add_hints = _choose_hint_function(service, nodes)
-    groups = {key: (ports, add_hints(endpoints)) for key, (ports, endpoints) in groups.items()}
+    if is_corrected is None:
+        is_corrected = get_defaults().is_corrected
+    if not is_corrected:
+        return {
+            key: Draft(family, ports, tuple(add_uncorrected_hints(service, group, nodes.values())))
+            for key, (ports, group) in groups.items()
+        }
+    # The zones share all endpoints of the Service, whatever their ports.
+    endpoints = [endpoint for _, group in groups.values() for endpoint in group]
+    hinted = iter(add_hints(service, endpoints, nodes.values()))
     return {
-        key: Draft(family, ports, tuple(endpoints)) for key, (ports, endpoints) in groups.items()
+        key: Draft(family, ports, tuple(islice(hinted, len(group))))
+        for key, (ports, group) in groups.items()
     }
-
-
-def _choose_hint_function(
-    service: Service, nodes: Mapping[str, Node]
-) -> Callable[[list[Endpoint]], list[Endpoint]]:
-    """Return the function that adds hints to a Service's endpoints. The Service's annotation takes
-    precedence over its traffic distribution.
-    """
-    distribution = service.spec.traffic_distribution
-    if asks_for_hints(service):
-        shares = zone_shares(nodes.values())
-        return lambda endpoints: add_zone_hints(endpoints, shares)
-    if distribution in {"PreferClose", "PreferSameZone", "PreferSameNode"}:
-        return lambda endpoints: add_distribution_hints(endpoints, distribution)
-    return lambda endpoints: endpoints
 
 
 def recycle_slices(writes: Writes, slice_owner: ApiObject) -> Writes:

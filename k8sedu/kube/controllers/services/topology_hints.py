@@ -5,9 +5,9 @@ are. If that would overload the endpoints of some zone by more than a fifth, no 
 traffic goes to all endpoints.
 
 Source: KEP-2433; kubernetes, staging/src/k8s.io/endpointslice/topologycache/topologycache.go
-(getAllocations), utils.go.
-Left out: keeping hints that are only slightly wrong (up to 30 %), and the check that every node
-reports its zone and CPUs.
+(SetNodes, getAllocations), utils.go, and trafficdist/trafficdist.go.
+Left out: keeping the hints of unchanged slices. And a zone borrows endpoints only until it has its
+minimum, whereas Kubernetes continues toward the zone's proportional share.
 """
 
 from __future__ import annotations
@@ -22,6 +22,10 @@ from k8sedu.kube.controllers.services.pod_endpoints import ZONE
 
 OVERLOAD = 0.2
 ANNOTATIONS = ("service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode")
+"""If a Service has both, the first one applies."""
+AUTO = "topology-mode Auto"
+DISTRIBUTIONS = ("PreferClose", "PreferSameZone", "PreferSameNode")
+CONTROL_PLANE = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 
 
 class Allocation(NamedTuple):
@@ -37,6 +41,61 @@ class Allocation(NamedTuple):
 def asks_for_hints(service: Service) -> bool:
     """Return whether the Service requests hints."""
     return any(service.metadata.annotations.get(name) in {"Auto", "auto"} for name in ANNOTATIONS)
+
+
+def read_preference(service: Service) -> str:
+    """Return `AUTO` or the Service's traffic distribution, or "" if the Service has neither. The
+    annotation takes precedence.
+    """
+    annotations = service.metadata.annotations
+    mode = next((annotations[name] for name in ANNOTATIONS if name in annotations), "")
+    if mode in {"Auto", "auto"}:
+        return AUTO
+    distribution = service.spec.traffic_distribution or ""
+    return distribution if distribution in DISTRIBUTIONS else ""
+
+
+def add_hints(service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]) -> list[Endpoint]:
+    """Return all endpoints of a Service with its hints, which only the ready ones get."""
+    preference = read_preference(service)
+    if preference == AUTO:
+        return add_zone_hints(endpoints, zone_shares(_select_workers(nodes)))
+    if not preference:
+        return endpoints
+    return [
+        _add_locality_hints(endpoint, preference) if endpoint.conditions.ready else endpoint
+        for endpoint in endpoints
+    ]
+
+
+def add_uncorrected_hints(
+    service: Service, endpoints: list[Endpoint], nodes: Iterable[Node]
+) -> list[Endpoint]:
+    """Return endpoints with the hints of a run that is not `is_corrected`."""
+    if asks_for_hints(service):
+        return add_zone_hints(endpoints, zone_shares(nodes))
+    preference = read_preference(service)
+    return add_distribution_hints(endpoints, preference) if preference else endpoints
+
+
+def _select_workers(nodes: Iterable[Node]) -> list[Node]:
+    """Return the nodes whose CPUs count. If one of them lacks a zone or CPUs, none counts."""
+    workers = [
+        node
+        for node in nodes
+        if node.labels.keys().isdisjoint(CONTROL_PLANE) and not is_reported_down(node)
+    ]
+    for node in workers:
+        cpu = node.status.allocatable.get("cpu")
+        if not node.labels.get(ZONE) or cpu is None or not cpu.milli_value:
+            return []
+    return workers
+
+
+def is_reported_down(node: Node) -> bool:
+    """Return whether a node is not ready. A hand-written Node without conditions is ready."""
+    conditions = node.status.conditions
+    return any(condition.type == "Ready" and condition.status != "True" for condition in conditions)
 
 
 def zone_shares(nodes: Iterable[Node]) -> dict[str, float]:

@@ -6,9 +6,11 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from support.service_manifests import build_node, build_pod, build_service
 
-from k8sedu.kube.api.objects import Endpoint, Node
+from k8sedu.kube.api.objects import Endpoint, Node, Pod, Service
 from k8sedu.kube.api.objects.service import EndpointConditions
+from k8sedu.kube.controllers.services.endpointslice import draft_slices
 from k8sedu.kube.controllers.services.topology_hints import (
     OVERLOAD,
     add_zone_hints,
@@ -85,3 +87,31 @@ def test_at_home_where_possible() -> None:
         each.hints is None
         for each in add_zone_hints([*endpoints("a", "b"), Endpoint(conditions=READY)], shares)
     )
+
+
+@pytest.mark.parametrize(
+    ("labels", "is_ready", "has_hints"),
+    [
+        ({"node-role.kubernetes.io/control-plane": ""}, True, True),
+        ({}, False, True),
+        ({}, True, False),
+    ],
+)
+def test_auto_covers_the_service(
+    *, labels: dict[str, str], is_ready: bool, has_hints: bool
+) -> None:
+    """Two Pods with different ports serve two zones, unless a ready worker has no zone."""
+    service = Service.of(build_service("Auto", ports=[{"port": 80, "targetPort": "http"}]))
+    nodes = {zone: Node.of(build_node(zone, zone)) for zone in "ab"}
+    conditions = [{"type": "Ready", "status": str(is_ready)}]
+    nodes["c"] = Node.of({"metadata": {"labels": labels}, "status": {"conditions": conditions}})
+    pods = []
+    for number, zone in enumerate("ab", 1):
+        pod = build_pod(zone, {"ports": [{"name": "http", "containerPort": number}]}, nodeName=zone)
+        pod["status"] = {
+            "podIP": f"10.0.0.{number}",
+            "conditions": [{"type": "Ready", "status": "True"}],
+        }
+        pods.append(Pod.of(pod))
+    drafts = draft_slices(service, pods, "IPv4", nodes).values()
+    assert [bool(draft.endpoints[0].hints) for draft in drafts] == [has_hints, has_hints]
