@@ -156,10 +156,10 @@ def test_a_dump(shop: Path, tmp_path: Path) -> None:
 
 def test_releases(shop: Path) -> None:
     """The rules are those of the given release; an invalid one is rejected."""
-    assert "nfacct" not in run(shop, "--iptables-save")[1]
-    assert "nfacct" in run(shop, "--iptables-save", "--release", "1.33")[1]
+    assert "nfacct" not in run(shop, "--iptables-save", "--release", "1.30")[1]
+    assert "nfacct" in run(shop, "--iptables-save")[1]
     code, _, told = run(shop, "--iptables-save", "--release", "latest")
-    assert (code, "release is 'latest', expected a string such as '1.30'" in told) == (1, True)
+    assert (code, "release is 'latest', expected a string such as '1.35'" in told) == (1, True)
 
 
 def test_a_pipe_and_a_folder(shop: Path) -> None:

@@ -84,9 +84,12 @@ def test_a_short_ttl_is_raised() -> None:
 
 
 def test_min_sync_delays_the_third_change() -> None:
-    """The first two syncs start as they would without a limit."""
+    """Before 1.34, the first two syncs start as they would without a limit."""
     script = "at 100 unready web-1; at 400 ready web-1; at 700 unready web-1"
-    runs = [k8sedu.service.simulate(script, nodes=1, min_sync_ms=ms) for ms in (0, 2_000)]
+    runs = [
+        k8sedu.service.simulate(script, nodes=1, min_sync_ms=ms, release="1.33")
+        for ms in (0, 2_000)
+    ]
     free, limited = ([step.time_ms for step in run.where("sync_started")] for run in runs)
     assert limited == pytest.approx([*free[:2], free[0] + 2_000])
 

@@ -13,6 +13,7 @@ from support import run_laws
 from support.description_laws import check_descriptions
 from support.picture_laws import broken, said, shown
 from support.sentence_laws import check_cuts_are_needed, sample_frames
+from support.service_manifests import PREFERENCES, build_node, build_pod, build_service
 from support.user_scripts import NODES, PODS, examples, scripts
 
 from k8sedu.kube import proxy
@@ -88,6 +89,7 @@ def number_marks(frame: Frame) -> Frame:
 
 
 # A generated script need not start or delete a Pod.
+@pytest.mark.filterwarnings("ignore:this run puts Pods")
 @pytest.mark.filterwarnings("ignore::k8sedu.sim.settings.SettingWarning")
 @pytest.mark.parametrize("family", range(3))
 @examples(1)
@@ -133,6 +135,29 @@ def test_generated_scripts(family: int, data: st.DataObject) -> None:
         losses = [text for key, text in said(frames[-1]).items() if key.endswith("/lost")]
         failed = sum(last.counts.values()) - last.counts.answered
         assert sum(int(text.split()[0]) for text in losses) == failed
+
+
+@pytest.mark.parametrize("family", range(3))
+def test_zones(family: int) -> None:
+    """Real names of zones fit and differ, and a headline about the zone agrees with the rules."""
+    zones = dict(zip(NODES[family], ["europe-west1-b", "europe-west1-c"] * 2, strict=False))
+    objects = [build_service(PREFERENCES[family + 1], type="NodePort" if family else "ClusterIP")]
+    for number, (node, zone) in enumerate(zones.items(), 1):
+        objects += [build_node(node, zone), build_pod(f"web-{number}", nodeName=node)]
+    script = "at 0.3s unready web-1; at 0.8s kill web-3"
+    run = proxy.simulate(script, objects=objects, duration="2s", requests_per_s=3)
+    document = film(run, node=NODES[family][0])
+    assert broken(document, most=3, lines=2) == []
+    check_words(run, document)
+    near_frames = [
+        frame for frame in document.frames if "in the client’s zone" in frame.scene.title.en
+    ]
+    assert near_frames
+    for frame in near_frames:
+        # The first and the third node share a zone.
+        assert set(re.findall(r"rule/10\.244\.(\d)", " ".join(shown(frame)))) <= {"1", "3"}
+    for frames in (document.frames, document.phone, document.lecture.frames):
+        assert len({text for key, text in said(frames[0]).items() if key.endswith("/zone")}) == 2
 
 
 def final_counts(run: Trace, ending: str) -> list[int]:

@@ -261,6 +261,8 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         "endpoints_delay_ms": (300, 400),
         "watch_delay_ms": (300, 400),
         "min_sync_ms": 3_000,
+        "release": "1.33",
+        "is_corrected": (False, {"services": 1_000}),
     },
 }
 """Setting → a value other than its default, and what else the run needs, if anything.
@@ -478,7 +480,7 @@ OWN_TOLERATION = [node("n1"), pod("a", tolerations=[""])]
         (lambda: service.simulate("", scheduler="lc", **SHORT), 'it needs mode="ipvs"'),
         (lambda: service.simulate(grace_ms=0, duration="2s"), "deletes no Pod gracefully"),
         (lambda: service.simulate("at 1s kill web-1", grace_ms=10), "deletes no Pod gracefully"),
-        (lambda: service.simulate("at 1s kill web-1", min_sync_ms=5_000), "can sync twice"),
+        (lambda: service.simulate("at 1s kill web-1", min_sync_ms=5_000), "make a sync wait"),
         (lambda: swarm.simulate(mode="swarm", strategy="binpack", duration_ms=9), "classic"),
         (lambda: pod("a", mem="9Gi"), "mem has no effect, .* did you mean 'memory'"),
         (lambda: pod("a", affinity={"node_affinity": {}}), 'did you mean "nodeAffinity"'),

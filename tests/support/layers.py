@@ -105,6 +105,7 @@ EXPERIMENTS = {
         "load",
         "places",
         "reconciliation",
+        "release_settings",
         "settings",
         "start_stop",
     )

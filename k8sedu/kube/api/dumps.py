@@ -90,7 +90,7 @@ def reduce_dump(objects: Sequence[ApiObject]) -> Iterator[ApiObject | None]:
         ):
             yield None
         else:
-            document = _strip_server_fields(plain(item))
+            document = strip_server_fields(plain(item))
             _assume_present(document.get("spec"), NEEDED - {kind for kind, _, _ in present})
             yield type(item).of(document)
 
@@ -109,7 +109,7 @@ def _assume_present(value: Any, kinds: frozenset[str]) -> None:
             _assume_present(child, kinds)
 
 
-def _strip_server_fields(document: dict[str, Any]) -> dict[str, Any]:
+def strip_server_fields(document: dict[str, Any]) -> dict[str, Any]:
     """Return a document without the fields that a cluster has added."""
     kind = document["kind"]
     metadata = {key: value for key, value in document["metadata"].items() if key in OWN_METADATA}

@@ -513,9 +513,7 @@ def continue_run(run: Trace, **options: Any) -> Laboratory:
     parameters = run.parameters
     if "lines" not in parameters or "files" not in parameters:
         raise ClusterError("this run has no cluster, expected a run of kube.simulate or kube.lab")
-    settings = Settings(
-        **{name: parameters[name] for name in Settings._fields if name in parameters}
-    )
+    settings = Settings.thaw(parameters)
     return Laboratory(settings=settings, run=run, **options)
 
 

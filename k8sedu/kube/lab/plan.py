@@ -92,7 +92,7 @@ class Runs:
     def __init__(self, settings: Settings, *, seed: int, **start: Any) -> None:
         """Use these settings, this seed and these arguments of `LiveCluster` for all plans."""
         self._cluster_options = start
-        self.settings = settings
+        self.settings = settings.fill_in_defaults()
         self.seed = seed
         self.capacity = Capacity(LAB_REPLICAS.most)
         self._running: Running | None = None

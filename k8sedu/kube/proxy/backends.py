@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from typing import NamedTuple
+from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.service import Endpoint, EndpointSlice
@@ -23,6 +23,10 @@ from k8sedu.kube.proxy.settings import ProxySettings, family_of
 
 ZONE = "topology.kubernetes.io/zone"
 SERVICE_NAME = "kubernetes.io/service-name"
+Locality: TypeAlias = Literal["", "node", "zone", "unsupported", "no zone", "no hints", "none near"]
+"""Whether a node follows the hints for itself or for its zone, or else why it follows none. It is
+empty if there is nothing to choose from.
+"""
 
 
 @dataclass(frozen=True)
@@ -157,18 +161,18 @@ def choose(backends: tuple[Backend, ...], port: ServicePort, settings: ProxySett
     """
     cluster: tuple[Backend, ...] = ()
     if port.uses_cluster_endpoints:
-        cluster = _ready_or_last_resort(backends, _make_topology_filter(backends, port, settings))
+        cluster = select_usable(backends, _make_topology_filter(backends, port, settings))
     if not port.uses_local_endpoints:
         return Choice(cluster, (), cluster, bool(cluster))
     node_backends = tuple(backend for backend in backends if backend.is_local)
-    local = _ready_or_last_resort(node_backends)
+    local = select_usable(node_backends)
     has_any = bool(cluster) or any(
         backend.is_ready or backend.is_last_resort for backend in backends
     )
     return Choice(cluster, local, _merge_backends(cluster, local), has_any)
 
 
-def _ready_or_last_resort(
+def select_usable(
     backends: tuple[Backend, ...], is_near: Callable[[Backend], bool] | None = None
 ) -> tuple[Backend, ...]:
     """Return the ready backends that are near enough. If no backend is ready anywhere, return those
@@ -194,21 +198,38 @@ def _make_topology_filter(
 ) -> Callable[[Backend], bool] | None:
     """Return a function that checks whether an endpoint is near enough, on this node or in its
     zone; None if traffic may go anywhere.
+    """
+    locality = find_locality(backends, port, settings)
+    if locality == "node":
+        return lambda backend: settings.node_name in backend.node_hints
+    if locality == "zone":
+        return lambda backend: settings.node_labels[ZONE] in backend.zone_hints
+    return None
+
+
+def find_locality(
+    backends: tuple[Backend, ...], port: ServicePort, settings: ProxySettings
+) -> Locality:
+    """Return which hints a node follows for traffic with the policy Cluster.
 
     Hints apply only if every ready endpoint has hints, and at least one of them names this node or
     zone. Until 1.30, the Service needed an annotation; hints for nodes were added in 1.34.
     """
     ready = [backend for backend in backends if backend.is_ready]
-    if settings.is_at_least("1.34") and _can_use_hints(
-        [backend.node_hints for backend in ready], settings.node_name
-    ):
-        return lambda backend: settings.node_name in backend.node_hints
+    if not ready or not port.uses_cluster_endpoints:
+        return ""
+    node_hints = [backend.node_hints for backend in ready]
+    if settings.is_at_least("1.34") and _can_use_hints(node_hints, settings.node_name):
+        return "node"
     if port.hints in {"", "disabled", "Disabled"} and not settings.is_at_least("1.31"):
-        return None
+        return "unsupported"
     zone = settings.node_labels.get(ZONE, "")
-    if zone and _can_use_hints([backend.zone_hints for backend in ready], zone):
-        return lambda backend: zone in backend.zone_hints
-    return None
+    if not zone:
+        return "no zone"
+    zone_hints = [backend.zone_hints for backend in ready]
+    if _can_use_hints(zone_hints, zone):
+        return "zone"
+    return "none near" if all(zone_hints) else "no hints"
 
 
 def _can_use_hints(hints: list[tuple[str, ...]], node_or_zone: str) -> bool:

@@ -31,6 +31,7 @@ from k8sedu.kube.proxy.client_result_reasons import (
     explain_host_port_response,
     explain_policy_denial,
     explain_proxying_load_balancer,
+    explain_secondary_address,
     explain_service_missing_from_dump,
     explain_unknown_namespace_labels,
     no_such_pod,
@@ -139,6 +140,9 @@ def _find_machine(ip: str, request: RequestContext) -> Machine | None:
     """Return the node with an address. The loopback address refers to the client's node."""
     if ip_address(ip).is_loopback:
         return request.cluster.machines.get(request.client.node)
+    own_machine = request.cluster.machines.get(request.client.node)
+    if own_machine is not None and ip == own_machine.gateway and request.cluster.is_corrected:
+        return own_machine
     return request.cluster.machine_at(ip)
 
 
@@ -249,6 +253,12 @@ def _observe_node(walk: Walk, machine: Machine, request: RequestContext) -> Seen
     service = dict(node_ports).get(port)
     if service is not None and ip_address(walk.packet.destination).is_loopback:
         return Seen("refused", "refused", not_at_localhost(port, service))
+    if (
+        service is not None
+        and walk.packet.destination == machine.gateway
+        and walk.mode == "nftables"
+    ):
+        return Seen("refused", "refused", explain_secondary_address(port, machine.ip))
     open_ports = ", ".join(f"{number} ({name})" for number, name in node_ports)
     return Seen(
         "refused", "refused", closed_at_node(machine.name, f"{port}/{protocol}", open_ports)

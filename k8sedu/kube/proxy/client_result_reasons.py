@@ -127,6 +127,14 @@ def closed_at_node(node: str, port: str, open_ports: str) -> Words:
     )
 
 
+def explain_secondary_address(port: int, node_ip: str) -> Words:
+    """Explain that a node port is closed on a node's other addresses."""
+    return Words(
+        f"in nftables mode, node port {port} is open only on the node's primary address {node_ip}",
+        f"在 nftables 模式下，节点端口 {port} 只在节点的主地址 {node_ip} 上开放",
+    )
+
+
 def not_at_localhost(port: int, service: str) -> Words:
     """Explain that the node port is not open on localhost, which only iptables mode supports."""
     return Words(

@@ -21,9 +21,10 @@ from itertools import cycle
 from random import Random
 from typing import NamedTuple
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api import selectors
-from k8sedu.kube.api.objects.cluster import Node
+from k8sedu.kube.api.objects.cluster import Node, NodeStatus
 from k8sedu.kube.api.objects.meta import ApiObject, Condition, LabelSelector
 from k8sedu.kube.api.objects.pod import Pod, PodIp, PodStatus, PodTemplateSpec
 from k8sedu.kube.api.objects.service import Endpoints, EndpointSlice, Service
@@ -34,6 +35,7 @@ from k8sedu.kube.api.objects.workloads import (
     ReplicationController,
     StatefulSet,
 )
+from k8sedu.kube.api.reader import WITH_DISK
 from k8sedu.kube.api.replicas import check_replicas
 from k8sedu.kube.apiserver.services.addresses import ServiceAddresses
 from k8sedu.kube.controllers.runtime.ownership import Dependents
@@ -76,6 +78,11 @@ class Machine(NamedTuple):
     address.
     """
 
+    @property
+    def gateway(self) -> str:
+        """The node's own address in the network of its Pods."""
+        return str(next(iter(ip_network(self.pod_cidr, strict=False).hosts())))
+
 
 class ProxyCluster:
     r"""Nodes, Pods, Services and EndpointSlices, all with addresses.
@@ -102,9 +109,11 @@ class ProxyCluster:
     """
 
     def __init__(
-        self, objects: Iterable[ApiObject], *, seed: int = 0, release: str = "1.30"
+        self, objects: Iterable[ApiObject], *, seed: int = 0, release: str | None = None
     ) -> None:
-        self.release = release
+        defaults = get_defaults()
+        self.is_corrected = defaults.is_corrected
+        self.release = defaults.kube_proxy if release is None else release
         items = [_fill_in_namespace(item) for item in objects]
         manifest_pods = [item for item in items if isinstance(item, Pod)]
         nodes = [item for item in items if isinstance(item, Node)]
@@ -135,6 +144,8 @@ class ProxyCluster:
             (service.namespace, service.name): service
             for service in _assign_service_addresses(services, self.service_cidr, seed)
         }
+        if self.is_corrected:
+            nodes = [fill_in_size(node) for node in nodes]
         self.nodes = {node.name: node for node in nodes}
         self.slices = (
             *(with_defaults(item) for item in items if isinstance(item, EndpointSlice)),
@@ -248,11 +259,10 @@ class ProxyCluster:
     def settings(self, name: str) -> ProxySettings:
         """Return the settings of kube-proxy on a node."""
         machine = self.machine(name)
-        gateway = next(ip_network(machine.pod_cidr, strict=False).hosts())
         interfaces = {
             "lo": ("127.0.0.1/8",),
             "eth0": (f"{machine.ip}/24",),
-            "cbr0": (f"{gateway}/{machine.pod_cidr.partition('/')[2]}",),
+            "cbr0": (f"{machine.gateway}/{machine.pod_cidr.partition('/')[2]}",),
         }
         return ProxySettings(
             node_name=name,
@@ -306,6 +316,13 @@ def _fill_in_namespace(api_object: ApiObject) -> ApiObject:
     if api_object.NAMESPACED and not api_object.namespace:
         return api_object.evolve(metadata=api_object.metadata.evolve(namespace="default"))
     return api_object
+
+
+def fill_in_size(node: Node) -> Node:
+    """Give a node the size that it has in `kube.simulate`, because hints depend on its CPUs."""
+    default_size = NodeStatus.of({"allocatable": WITH_DISK}).allocatable
+    size = node.status.allocatable or node.status.capacity or default_size
+    return node.evolve(status=node.status.evolve(allocatable=size))
 
 
 def _build_machines(nodes: list[Node], pods: list[Pod]) -> Iterator[Machine]:

@@ -66,6 +66,12 @@ class ServiceFrame(Protocol):
     last: RequestFrame | None
     open: Annotated[Mapping[str, str], "long-lived connection → its endpoint; empty if it broke"]
 
+    @property
+    def preferred_endpoints(self) -> Mapping[str, tuple[str, ...]]:
+        """Node → the endpoints that the current hints give it. A frame has this field only if the
+        Service prefers nearby endpoints.
+        """
+
 
 frame_of = cast(Callable[[Step], ServiceFrame], Step.expect_frame)
 """Return the frame of a step as a `ServiceFrame`."""

@@ -76,6 +76,8 @@ class ServicePort:
     """Whether `internalTrafficPolicy: Local` applies."""
     hints: str = ""
     """The value of the Service's annotation for topology-aware routing."""
+    traffic_distribution: str = ""
+    """No rule depends on this field, only on the hints that it causes."""
 
     @property
     def protocol(self) -> str:
@@ -178,6 +180,7 @@ def _read_shared_fields(service: Service, family: IpFamily) -> dict[str, Any]:
         "is_external_local": is_external_local,
         "is_internal_local": spec.internal_traffic_policy == "Local",
         "hints": hints,
+        "traffic_distribution": spec.traffic_distribution or "",
     }
 
 

@@ -30,6 +30,11 @@ SENTENCES = {
         " client {client}",
         "{endpoint} 代表 {service} 应答；它看到的来源是 {sender}，而不是客户端 {client}",
     ),
+    "no_reply": Words(
+        "the packet for {service} is sent to {endpoint}, but no reply arrives, and the client"
+        " times out",
+        "发往 {service} 的数据包被转发到 {endpoint}，但没有收到应答，客户端超时",
+    ),
     "no_rule": Words(
         "no rule matches {destination}: the packet continues unchanged",
         "没有规则匹配 {destination}：数据包原样继续转发",

@@ -24,7 +24,11 @@ class RequestDetail(Frozen):
     def __missing__(self, key: Any) -> str:  # type: ignore[override]  # unlike in Frozen, it can return
         if key not in self.DERIVED_KEYS:
             super().__missing__(key)
-        reason = WalkReason.of(self["reason_code"], **self["reason_values"])
+        code = self["reason_code"]
+        # The code says what the rules did, and rules do not know whether their Pod is alive.
+        if self.get("outcome") == "lost" and code in {"delivered", "masqueraded"}:
+            code = "no_reply"
+        reason = WalkReason.of(code, **self["reason_values"])
         return reason.in_(key.removeprefix("reason_"))
 
     def __contains__(self, key: object) -> bool:

@@ -10,12 +10,11 @@ Left out: conntrack, and the order in which the rules draw random numbers.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from random import Random
 from typing import NamedTuple, TypeAlias
 
-from k8sedu.kube.proxy.backends import Backend, choose
+from k8sedu.kube.proxy.backends import Backend, Locality, choose, find_locality, select_usable
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
 from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.ports import ServicePort, ServicePortName
@@ -39,6 +38,7 @@ class Route(NamedTuple):
     """Whether an endpoint sees the address of this node instead of the client's."""
     source_ranges: tuple[str, ...] = ()
     """The networks whose clients may connect; empty if all may."""
+    locality: Locality = ""
 
     def admits(self, client_ip: str) -> bool:
         """Return whether the load balancer's source ranges allow a client."""
@@ -120,12 +120,11 @@ def routes_of(
     [(80, 0), (30080, 1)]
     """
     choice = choose(backends, port, settings)
-    anywhere = choice.cluster
-    if port.is_internal_local or port.hints:
-        open_port = replace(port, is_internal_local=False, hints="")
-        anywhere = choose(backends, open_port, settings).cluster
+    anywhere = select_usable(backends)
+    locality = find_locality(backends, port, settings)
     internal = choice.local if port.is_internal_local else choice.cluster
-    yield (port.cluster_ip, port.port, port.protocol), Route(port, internal, internal, anywhere)
+    internal_route = Route(port, internal, internal, anywhere, locality=locality)
+    yield (port.cluster_ip, port.port, port.protocol), internal_route
     # Neither policy restricts a node's own Pods if they use an external address.
     external = Route(
         port,
@@ -133,6 +132,7 @@ def routes_of(
         outside=choice.local if port.is_external_local else choice.cluster,
         anywhere=anywhere,
         is_masqueraded=not port.is_external_local,
+        locality=locality,
     )
     for ip in port.external_ips:
         yield (ip, port.port, port.protocol), external

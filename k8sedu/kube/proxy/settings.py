@@ -5,8 +5,8 @@ of this cluster. All other packets to a cluster IP are masqueraded, because thei
 otherwise take a different path. `nodeport_addresses` selects the node's addresses on which node
 ports are open.
 
-By default, the tables are those of Kubernetes 1.30, because the tests contain recordings of that
-release. Where a later release differs, the code checks `settings.is_at_least(…)`.
+`k8sedu.defaults` has the default release. Where releases differ, the code checks
+`settings.is_at_least(…)`.
 
 Source: kubernetes 1.30, cmd/kube-proxy/app/server_linux.go; pkg/proxy/util/iptables/traffic.go,
 nodeport_addresses.go.
@@ -31,6 +31,7 @@ from ipaddress import (
 )
 from typing import Any, Literal, Self, TypeAlias
 
+from k8sedu.defaults import KUBERNETES, get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
 
@@ -110,18 +111,18 @@ class ProxySettings:
     service_cidrs: tuple[str, ...] = ()
     has_random_fully: bool = True
     conntrack_tcp_be_liberal: bool = False
-    release: str = "1.30"
+    release: str = field(default_factory=lambda: get_defaults().kube_proxy)
 
     def __post_init__(self) -> None:
         if not 0 <= self.masquerade_bit <= 31:
             raise ProxySettingsError(f"masquerade_bit is {self.masquerade_bit}, expected 0 to 31")
         if not all(part.isdigit() for part in self.release.split(".")):
             raise ProxySettingsError(
-                f"release is {self.release!r}, expected a string such as '1.30'"
+                f"release is {self.release!r}, expected a string such as {KUBERNETES!r}"
             )
 
     @classmethod
-    def of(cls, config: Mapping[str, Any], *, release: str = "1.30") -> Self:
+    def of(cls, config: Mapping[str, Any], *, release: str | None = None) -> Self:
         """Read the settings in the format of the recordings."""
         return cls(
             node_name=config["nodeName"],
@@ -139,16 +140,12 @@ class ProxySettings:
             service_cidrs=tuple(config["serviceCIDRs"]),
             has_random_fully=config["randomFully"],
             conntrack_tcp_be_liberal=config["conntrackTCPBeLiberal"],
-            release=release,
+            release=get_defaults().kube_proxy if release is None else release,
         )
 
     def is_at_least(self, release: str) -> bool:
         """Return whether the simulated release is this one or a later one."""
-        return self._release >= _parse_release(release)
-
-    @cached_property
-    def _release(self) -> tuple[int, ...]:
-        return _parse_release(self.release)
+        return is_release_at_least(self.release, release)
 
     @property
     def is_ipv6(self) -> bool:
@@ -297,5 +294,10 @@ class ProxySettings:
 
 
 @lru_cache(maxsize=64)
+def is_release_at_least(release: str, oldest: str) -> bool:
+    """Return whether a release is `oldest` or a later one."""
+    return _parse_release(release) >= _parse_release(oldest)
+
+
 def _parse_release(release: str) -> tuple[int, ...]:
     return tuple(int(part) for part in release.split("."))

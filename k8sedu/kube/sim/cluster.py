@@ -182,7 +182,7 @@ class Cluster:
         self.env = simpy.Environment(initial_time=0)
         self.without = without
         """The rules of `kube.sim.rules` that are switched off."""
-        self.settings = settings
+        self.settings = settings.fill_in_defaults()
         self.seed = seed
         self._saved_objects = objects or {}
         self._listeners: dict[type[ApiObject], list[Listener]] = {}

@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Protocol, cast
 
+from k8sedu.defaults import CURRENT, ORIGINAL, use_defaults
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
@@ -92,7 +93,10 @@ class ControllerManager:
         listener = self._waiting.pop(name, None)
         self.cluster.forget([] if listener is None else [listener])
         server = cast(ApiServer, connection)
-        controller = make(server, EventRecorder(server, name))
+        # A controller may start late in a run, or in a fork, when other defaults apply.
+        defaults = CURRENT if self.cluster.settings.is_corrected else ORIGINAL
+        with use_defaults(defaults.since):
+            controller = make(server, EventRecorder(server, name))
         control = getattr(controller, "control", None)
         if "expectations" in self.cluster.without and isinstance(control, PodControl):
             control.expectations.timeout_ms = -1  # every expectation has already expired

@@ -34,7 +34,7 @@ def _applies_manifest(line: Fault) -> bool:
 def _rebuild_call(run: Trace) -> Call:
     parameters = run.parameters
     return create_call(
-        Settings(**{name: parameters[name] for name in Settings._fields if name in parameters}),
+        Settings.thaw(parameters),
         read_faults(parameters["lines"], SYSTEM),
         files=parameters["files"],
         without=parameters["without"],

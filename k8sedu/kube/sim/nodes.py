@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 from hashlib import md5
 from typing import Any, Literal, TypeAlias
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.api.objects.meta import Condition
@@ -159,13 +160,17 @@ def pod_network(number: int) -> str:
     return f"10.{244 + number // 256}.{number % 256}"
 
 
-def proxy_settings(name: str, number: int) -> ProxySettings:
+def proxy_settings(name: str, number: int, release: str | None = None) -> ProxySettings:
     """Return the machine settings of a node's kube-proxy."""
     ip = node_ip(number)
     network = pod_network(number)
     interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{ip}/16",), "cbr0": (f"{network}.1/24",)}
     return ProxySettings(
-        node_name=name, node_ip=ip, interfaces=interfaces, local_value="10.244.0.0/14"
+        node_name=name,
+        node_ip=ip,
+        interfaces=interfaces,
+        local_value="10.244.0.0/14",
+        release=release or get_defaults().kube_proxy,
     )
 
 

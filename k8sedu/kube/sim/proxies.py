@@ -5,8 +5,7 @@ A failed Pod stays in a node's rules until three things have happened: the contr
 the EndpointSlice, the node has been notified, and its kube-proxy may sync again. Until then, the
 node keeps sending requests to this Pod, and they are lost.
 
-Source: kubernetes 1.30, pkg/util/async/bounded_frequency_runner.go (at most one sync per period,
-with a burst of two).
+Source: `kube.proxy.sync_limits`.
 Left out: the rules themselves; `kube.proxy.routes` has what they decide.
 """
 
@@ -14,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from itertools import chain
 from random import Random
 from typing import Any, Protocol, cast
 
@@ -21,8 +21,10 @@ from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import EndpointSlice, Node, Service
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
+from k8sedu.kube.proxy.backends import ZONE
 from k8sedu.kube.proxy.changes import ChangeTracker
 from k8sedu.kube.proxy.routes import Destination, Routes
+from k8sedu.kube.proxy.sync_limits import SyncLimit
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Journal
 from k8sedu.kube.sim.kubelets import Kubelets
@@ -31,8 +33,6 @@ from k8sedu.kube.sim.worker import RETRY_US
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 from k8sedu.trace.sharing import Shared
-
-BURST = 2
 
 
 class ProxyJournal(Journal, Protocol):
@@ -65,13 +65,14 @@ class Proxy:
         self.cluster = cluster
         self.name = name
         self.works = True
-        self.tracker = ChangeTracker(proxy_settings(name, number))
+        self.tracker = ChangeTracker(proxy_settings(name, number, cluster.settings.release))
         self.routes = Routes()
         self.because = UNKNOWN_CAUSE
         self.syncs = 0
-        self._period_us = cluster.settings.proxy_sync_ms * 1_000
-        self._allowance_us = BURST * self._period_us
-        self._since_us = 0
+        self.limit = SyncLimit(
+            cluster.settings.proxy_sync_ms * 1_000, self.tracker.settings.release
+        )
+        self._watches_node = False
         self.is_planned = False
         self.unheard: dict[tuple[str, str], Change[Any]] = {}
         """Kind and key → the last change of an object that has not reached the node yet."""
@@ -103,35 +104,51 @@ class Proxy:
         """Schedule a sync for the earliest allowed time."""
         if not self.is_planned:
             self.is_planned = True
-            self.cluster.later(self._reserve_sync_us(), self.sync)
-
-    def _reserve_sync_us(self) -> int:
-        """Return the time until the next allowed sync. It is computed with a token bucket, in which
-        each sync costs one sync period.
-        """
-        now_us = self.cluster.now_us
-        period_us = self._period_us
-        allowance_us = min(BURST * period_us, self._allowance_us + now_us - self._since_us)
-        wait_us = max(0, period_us - allowance_us)
-        self._allowance_us = max(0, allowance_us - period_us)
-        self._since_us = now_us + wait_us
-        return wait_us
+            self.cluster.later(self.limit.reserve_us(now_us=self.cluster.now_us), self.sync)
 
     def sync(self) -> None:
         """Program the node's kernel."""
         self.is_planned = False
         if self.works and self.cluster.kubelets.on[self.name].has_power:
             self.routes.sync(self.tracker, self.tracker.take())
-            if any(port.hints for port in self.tracker.ports.values()):
+            if self._needs_zone():
                 self._learn_zone()
             self.syncs += 1
             self.cluster.recording.synced(self)
 
+    def _needs_zone(self) -> bool:
+        ports = self.tracker.ports.values()
+        if any(port.hints for port in ports):
+            return True
+        if not self.tracker.settings.is_at_least("1.31"):
+            return False
+        # A hand-written EndpointSlice can have hints that its Service does not ask for.
+        backends = chain.from_iterable(self.tracker.backends.values())
+        return any(port.traffic_distribution for port in ports) or any(
+            backend.zone_hints for backend in backends
+        )
+
     def _learn_zone(self) -> None:
-        """Apply the node's labels. Only topology-aware routing needs them, so there is no watch."""
+        """Apply the node's labels. Only hints need them, so the watch starts at the first hint."""
         with suppress(ApiError):
-            self.tracker.put(self.cluster.connect(Proxies.name).get(Node, self.name))
+            self.tracker.put(self.read_node())
             self.routes.sync(self.tracker, self.tracker.take())
+        if self.cluster.settings.is_corrected and not self._watches_node:
+            self._watches_node = True
+            name = f"{Proxies.name}/{self.name}"
+            self.cluster.listen(name, self._check_zone, (Node,), stream(self.cluster.seed, name))
+
+    def _check_zone(self) -> None:
+        """Schedule a sync if the node's zone label has changed."""
+        if self.cluster.kubelets.is_reachable(self.name) and self._needs_zone():
+            with suppress(ApiError):
+                if self.read_node().labels.get(ZONE) != self.tracker.settings.node_labels.get(ZONE):
+                    self.plan()
+
+    def read_node(self) -> Node:
+        """Return the proxy's own Node from the API server."""
+        node: Node = self.cluster.connect(Proxies.name).get(Node, self.name)
+        return node
 
     @property
     def targets(self) -> dict[Destination, tuple[str, ...]]:

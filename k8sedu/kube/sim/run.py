@@ -45,7 +45,7 @@ def _creates_service(run: Trace, _: object) -> bool:
 
 
 @READER.serves(
-    Need("proxy_sync_ms", _creates_service, "the cluster has no Service"),
+    Need("proxy_sync_ms release", _creates_service, "the cluster has no Service"),
     Need(
         "requests_per_s",
         lambda run, options: not options["requests_per_s"] or _creates_service(run, options),

@@ -5,10 +5,12 @@ This module does not import the simulation, so views and labs can read the same 
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
+from k8sedu.kube.sim.release_settings import find_unset_defaults, read_release, restore_original
 from k8sedu.limits import DURATION, HOUR_MS, NODES
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.settings import Reader, choice, positive, switch, whole_number_rule
@@ -29,6 +31,8 @@ READER = Reader(
     etcd_members=choice(ETCD_SIZES),
     duration_ms=whole_number_rule(1, DURATION.most),
     duration_s=positive,
+    release=read_release,
+    is_corrected=switch,
     requests_per_s=whole_number_rule(0, 1_000),
     metrics_ms=whole_number_rule(1_000, HOUR_MS),
     replica_quota=whole_number_rule(1),
@@ -58,13 +62,16 @@ class Settings(NamedTuple):
             shorter.
         job_ms: The time after which a Pod finishes by itself if its restart policy is not `Always`.
             With `detailed_nodes`, only Jobs, init containers and scripts do so.
-        proxy_sync_ms: The minimum time between two syncs of a kube-proxy, with a burst of two.
+        proxy_sync_ms: The minimum time between two syncs of a kube-proxy.
         metrics_ms: The interval at which metrics-server scrapes the kubelets.
         system_objects: Whether the cluster has the system objects that some clients expect, such as
             service accounts and certificates. Such a cluster always has detailed nodes.
         detailed_nodes: Whether kubelets and well-known images behave as in `k8sedu kube serve`.
             For example, nginx reads its mounted configuration, and postgres exits without a
             password. Use it for your own manifests.
+        release: The Kubernetes release of the kube-proxies, such as "1.33". The default is the
+            newest one, which all other components always follow.
+        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
     """
 
     nodes: int = 3
@@ -84,6 +91,18 @@ class Settings(NamedTuple):
 
     system_objects: bool = False
     detailed_nodes: bool = False
+    release: str | None = None
+    is_corrected: bool | None = None
+
+    @classmethod
+    def thaw(cls, parameters: Mapping[str, Any]) -> Settings:
+        """Return the settings among the parameters of a run."""
+        stored = restore_original(parameters)
+        return cls(**{name: stored[name] for name in cls._fields if name in stored})
+
+    def fill_in_defaults(self) -> Settings:
+        """Return settings that no longer depend on `k8sedu.defaults`."""
+        return self._replace(**find_unset_defaults(self._asdict()))
 
     @property
     def has_detailed_nodes(self) -> bool:
@@ -98,7 +117,7 @@ class Settings(NamedTuple):
             ...
         k8sedu.kube.sim.errors.ClusterError: etcd_members is 2, expected one of 0, 1, 3, 5
         """
-        return READER.read_group(self)
+        return READER.read_group(self).fill_in_defaults()
 
 
 @settings_class

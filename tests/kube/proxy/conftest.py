@@ -22,7 +22,8 @@ class Recording:
     def __init__(self, line: str) -> None:
         self.case: dict[str, Any] = json.loads(line)
         self.name: str = self.case["id"]
-        self.settings = ProxySettings.of(self.case["config"])
+        # The text of the rules differs between releases, so this is the recorded one.
+        self.settings = ProxySettings.of(self.case["config"], release="1.30")
         self.tracker = ChangeTracker(self.settings)
         self.expected: dict[str, Any] = self.case["expect"]
         self.expected_after: dict[str, Any] | None = self.case.get("expectAfter")

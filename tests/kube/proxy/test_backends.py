@@ -112,8 +112,8 @@ def test_what_can_be_reached(
 
 
 def test_traffic_within_a_zone() -> None:
-    """Hints are used only if every ready endpoint has one, one of them is for this zone, and the
-    Service requests it.
+    """Hints are used only if every ready endpoint has one, and one of them is for this zone. Until
+    1.30, the Service must also request them.
     """
     near, far = (
         Backend("10.0.0.1", 80, zone_hints=("a",)),
@@ -127,8 +127,9 @@ def test_traffic_within_a_zone() -> None:
         "10.0.0.3",
     ]
     assert ips(choose((far,), port(hints="Auto"), ZONED).cluster) == ["10.0.0.2"]
-    assert len(choose((near, far), port(), ZONED).cluster) == 2
-    assert len(choose((near, far), port(hints="Disabled"), ZONED).cluster) == 2
+    older = ProxySettings(node_labels=ZONED.node_labels, release="1.30")
+    assert len(choose((near, far), port(), older).cluster) == 2
+    assert len(choose((near, far), port(hints="Disabled"), older).cluster) == 2
 
 
 def test_later_releases_keep_to_hints_unasked() -> None:

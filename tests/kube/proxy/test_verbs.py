@@ -51,13 +51,14 @@ def run(tmp_path_factory: pytest.TempPathFactory) -> Trace:
     """A loaded run from a manifest file, in which a Pod dies."""
     folder = tmp_path_factory.mktemp("run")
     (folder / "shop.yaml").write_text(SHOP, encoding="utf-16")
-    trace = service.simulate(
-        "at 0.3s kill shop-2",
-        objects=folder / "shop.yaml",
-        duration="1s",
-        outside_per_s=20,
-        keep_open=3,
-    )
+    with pytest.warns(UserWarning, match="does not replace"):
+        trace = service.simulate(
+            "at 0.3s kill shop-2",
+            objects=folder / "shop.yaml",
+            duration="1s",
+            outside_per_s=20,
+            keep_open=3,
+        )
     trace.save(folder / "run.jsonl")
     return Trace.load(folder / "run.jsonl")
 
@@ -152,6 +153,7 @@ def test_a_mistake_gives_one_sentence(settings: dict[str, Any], sentence: str) -
         service.simulate(**settings)
 
 
+@pytest.mark.filterwarnings("ignore:this run puts Pods")
 def test_an_unready_pod_of_a_manifest_waits_until_it_is_ready() -> None:
     """It is in the run and in the EndpointSlice from the start, unlike a Pod that has ended."""
     pod = """---

@@ -98,7 +98,7 @@ def by_route(live: LiveCluster, node: int, ip: str = ADDRESS, port: int = 80) ->
     objects = tuple(item for kind in kinds for item in server.list(kind).items)
     source = f"pod/client-{node}" if node else "world"
     options = RouteOptions(
-        source, f"{ip}:{port}", "iptables", "", "enforced", (), (), "", "1.30", 10, 0, explain=False
+        source, f"{ip}:{port}", "iptables", "", "enforced", (), (), "", None, 10, 0, explain=False
     )
     return {
         branches[0].walk.arrived.destination if seen.client == "answered" else seen.client

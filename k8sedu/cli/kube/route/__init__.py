@@ -22,6 +22,7 @@ from k8sedu.cli.kube.route.input_files import RouteError, read
 from k8sedu.cli.kube.route.report import as_data, as_text, unresolved_name_as_data
 from k8sedu.cli.kube.route.request import MODES, Request, RouteOptions, request_of, tables_of
 from k8sedu.cli.options import json_flag, language_option, seed_option
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.proxy.addressing import NoSuchNameError
 
 __all__ = ["Request", "RouteError", "command"]
@@ -95,9 +96,7 @@ __all__ = ["Request", "RouteError", "command"]
 )
 @click.option(
     "--release",
-    default="1.30",
-    show_default=True,
-    help="The Kubernetes release; the tables changed slightly in 1.31.",
+    help=f"The Kubernetes release; trafficDistribution needs at least 1.31. [default: {KUBERNETES}]",
 )
 @click.option(
     "--count",

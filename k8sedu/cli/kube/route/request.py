@@ -87,7 +87,8 @@ class RouteOptions:
     routes: tuple[str, ...]
     via: str
     """The interface on which the packet enters the node; empty if it is not given."""
-    release: str
+    release: str | None
+    """The release of kube-proxy; None for the default."""
     count: int
     seed: int
     explain: bool

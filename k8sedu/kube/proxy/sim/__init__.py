@@ -3,8 +3,8 @@ keep sending requests.
 
 Read in this order:
 
-1. `plan`, `settings`, `service`, `manifests`, `runs`: the script, the settings, the Service, and
-   how a run is made of them
+1. `plan`, `settings`, `service`, `manifests`, `ignored`, `runs`: the script, the settings, the
+   Service, and how a run is made of them
 2. `cluster`: the cluster of `kube.sim`, adapted to one Service; `proxies`, `clients`,
    `pod_actions`, `recording`: its parts
 3. `measures`: how long nodes sent packets to dead Pods, and the results of the requests
@@ -20,8 +20,8 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from k8sedu.kube.proxy.example_service import EXAMPLE
 from k8sedu.kube.proxy.node import ModeName
+from k8sedu.kube.proxy.run_objects import EXAMPLE
 from k8sedu.kube.proxy.sim.measures import StaleWindow, Summary, stale_windows, summary
 from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan, read_script
 from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seconds
@@ -29,6 +29,8 @@ from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings, scenario_of
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
+from k8sedu.kube.proxy.sync_limits import count_free_syncs
+from k8sedu.kube.sim.release_settings import restore_original
 from k8sedu.sim.durations import covering_ms, read_duration_ms
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
@@ -93,9 +95,8 @@ def _has_line(*kinds: str) -> Callable[[Trace, object], bool]:
 
 
 def _exceeds_burst(run: Trace, _: object) -> bool:
-    from k8sedu.kube.sim.proxies import BURST  # it loads NumPy, which the lab does not need
-
-    return len(run.where("endpoints_changed")) > BURST
+    release = restore_original(run.parameters)["release"]
+    return len(run.where("endpoints_changed")) > count_free_syncs(release)
 
 
 @READER.serves(
@@ -114,7 +115,7 @@ def _exceeds_burst(run: Trace, _: object) -> bool:
     Need(
         "min_sync_ms",
         _exceeds_burst,
-        "a node can sync twice without waiting, and the endpoints change at most twice",
+        "the endpoints do not change often enough to make a sync wait",
     ),
     Need(
         "services",
@@ -148,6 +149,8 @@ def simulate(
     start_ms: Duration = 1_500,
     outside_per_s: Number = 0,
     external_policy: str | None = None,
+    release: str | None = None,
+    is_corrected: bool | None = None,
     faults: OneOrMoreFaults | None = None,
     frames: bool = True,
 ) -> Trace:
@@ -162,9 +165,9 @@ def simulate(
     Args:
         script: lines with `kill`, `delete`, `start`, `unready` or `ready` and Pods, `scale 5`, or
             `rollout`. Without a script, `faults` and `objects`, `web-1` dies after one second.
-        objects: manifests, as text, paths or objects. The run takes a Service with its first port,
-            its Pods and the nodes from them; a setting that you pass overrides them. Pods
-            without a `nodeName` go to the nodes in turn. Addresses, probes and hooks are not read.
+        objects: manifests, as text, paths or objects. The run has your Service and Nodes, and the
+            names, nodes and readiness of your Pods; a setting that you pass overrides them.
+            A warning names what the run ignores.
         service_name: which Service to use, if `objects` has several.
         duration: such as "10s"; by default 6 s, or until 3 s after a line beyond that.
         mode: the mode of kube-proxy on every node: iptables, ipvs, nftables or userspace.
@@ -181,14 +184,16 @@ def simulate(
         endpoints_delay_ms: the time from a Pod's change until the controller has updated the
             EndpointSlice: one time, or a minimum and a maximum.
         watch_delay_ms: the same for the time from that update until a node is notified.
-        min_sync_ms: the minimum time between two syncs of a node, with a burst of two.
+        min_sync_ms: the minimum time between two syncs of a node.
         services: the total number of Services in the cluster, which determines the duration of a
-            sync, based on published measurements.
+            sync, based on measurements.
         grace_ms: how long a deleted Pod still serves, as with a preStop sleep; `kill` ignores it.
         start_ms: how long a new Pod takes to become ready.
         outside_per_s: new connections of a client outside the cluster, to the NodePort.
         external_policy: Cluster or Local. If it is set here or in `objects`, outside connections
             enter at every node in turn, and otherwise at `node-1`.
+        release: the Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
+        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
         faults: more lines of the script.
         frames: whether each step keeps the state after it, which pictures need.
 
@@ -211,18 +216,12 @@ def simulate(
         length_ms = covering_ms(late_faults, least_ms=default_ms, margin_ms=MARGIN_MS)
     explicit["duration_ms"] = length_ms
     settings = RunSettings(**explicit)
-    topology = EXAMPLE
+    run_objects = EXAMPLE
     if objects is not None:
         from k8sedu.kube.proxy.sim.manifests import read_manifests
 
-        topology, implied = read_manifests(objects, name=service_name, nodes=explicit.get("nodes"))
-        settings = implied._replace(**explicit)
-        if outside_per_s and not settings.external_policy:
-            raise ProxyRunError(
-                f"the Service {topology.name} has the type ClusterIP, expected NodePort or"
-                " LoadBalancer for outside_per_s"
-            )
-    parameters = Parameters(settings, topology, plan, round(length_ms * 1_000))
+        run_objects, settings = read_manifests(objects, explicit, plan, name=service_name)
+    parameters = Parameters(settings, run_objects, plan, round(length_ms * 1_000))
     try:
         return run(parameters.checked(), seed=cast("int", seed), frames=frames)
     except ProxyRunError as error:

@@ -95,7 +95,7 @@ class Client:
             yield self.cluster.env.timeout(int(1_000_000 // max(1, self.given.requests_per_s)))
 
     def _build_packet(self, port: int) -> Packet:
-        return Packet(self.ip, port, ADDRESS, self.cluster.topology.port, self.given.protocol)  # type: ignore[arg-type]  # checked
+        return Packet(self.ip, port, ADDRESS, self.cluster.objects.port, self.given.protocol)  # type: ignore[arg-type]  # checked
 
     def _route_packet(self, packet: Packet) -> Walk:
         return route(
@@ -140,7 +140,7 @@ class OutsideClient(Client):
         if self.given.external_policy:
             self.node = self._next_node()
         node_ip = self.node.node.settings.node_ip
-        node_port = self.cluster.topology.node_port
+        node_port = self.cluster.objects.node_port
         return super()._build_packet(port)._replace(destination=node_ip, destination_port=node_port)
 
     def _next_node(self) -> ModeProxy:
@@ -148,6 +148,6 @@ class OutsideClient(Client):
         takes no time here.
         """
         nodes = list(self.cluster.nodes.values())
-        if self.cluster.topology.has_load_balancer and self.given.external_policy == "Local":
+        if self.cluster.objects.has_load_balancer and self.given.external_policy == "Local":
             nodes = [node for node in nodes if node.has_ready_pod()] or nodes
         return nodes[next(self._turns) % len(nodes)]

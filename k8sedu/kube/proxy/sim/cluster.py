@@ -11,21 +11,28 @@ Left out: the scheduler. The number of a Pod determines its node.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from random import Random
-from typing import Any, cast
+from typing import Any
 
-from k8sedu.kube.api.objects import Pod, Service
+from k8sedu.kube.api.errors import AlreadyExistsError
+from k8sedu.kube.api.objects import Namespace, ObjectMeta, Pod, Service
 from k8sedu.kube.controllers.registry import CONTROLLERS
-from k8sedu.kube.proxy.example_service import EXAMPLE, Topology
 from k8sedu.kube.proxy.packet import Protocol
+from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects
 from k8sedu.kube.proxy.sim.clients import Client, OutsideClient
 from k8sedu.kube.proxy.sim.proxies import ModeProxies, ModeProxy
 from k8sedu.kube.proxy.sim.recording import Recording
-from k8sedu.kube.proxy.sim.service import GATE, web_pod, web_service
+from k8sedu.kube.proxy.sim.service import (
+    GATE,
+    make_room,
+    reduce_to_uncorrected,
+    web_pod,
+    web_service,
+)
 from k8sedu.kube.proxy.sim.settings import RunSettings
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
-from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.recorder import Recorder
@@ -34,15 +41,6 @@ RESERVED_HOSTS = (*range(2, 10), 200)
 """Host numbers in each node's network that the Service's Pods do not use. The first ones belong to
 system Pods, and the last one belongs to the client.
 """
-
-
-class NamedKubelets(Kubelets):
-    """Kubelets whose nodes have the names from the manifests."""
-
-    def node_name(self, number: int) -> str:
-        """Return the name in the manifests, if they have that many nodes."""
-        names = cast("ServiceCluster", self.cluster).topology.nodes
-        return names[number - 1] if number <= len(names) else super().node_name(number)
 
 
 class ServiceCluster(Cluster):
@@ -57,16 +55,26 @@ class ServiceCluster(Cluster):
 
     RECORDING = Recording
     PROXIES = ModeProxies
-    KUBELETS = NamedKubelets
     PROGRAMS = (ControllerManager,)
     recording: Recording
 
     def __init__(
-        self, given: RunSettings, recorder: Recorder, *, seed: int, topology: Topology = EXAMPLE
+        self, given: RunSettings, recorder: Recorder, *, seed: int, objects: RunObjects = EXAMPLE
     ) -> None:
+        given = given.fill_in_defaults()
         self.given = given
         """The settings of the run, as opposed to those of the underlying cluster."""
-        self.topology = topology
+        self.objects = objects
+        if not given.is_corrected:
+            objects = reduce_to_uncorrected(objects)
+        default_policy = "Cluster" if given.outside_per_s else ""
+        self.service = web_service(
+            self._protocol,
+            affinity_seconds=given.affinity_seconds,
+            internal_policy=given.internal_policy,
+            external_policy=given.external_policy or default_policy,
+            objects=objects,
+        )
         self.next_number = 1
         """The number in the name of the next Pod."""
         self.nodes: dict[str, ModeProxy] = {}
@@ -81,8 +89,11 @@ class ServiceCluster(Cluster):
             job_ms=given.duration_ms + 1,
             list_ms=1,
             proxy_sync_ms=given.min_sync_ms,
+            release=given.release,
+            is_corrected=given.is_corrected,
         )
-        super().__init__(settings, recorder, seed=seed)
+        nodes = tuple(map(make_room, objects.nodes[: given.nodes]))
+        super().__init__(settings, recorder, seed=seed, own_nodes=nodes)
         for proxy in self.nodes.values():
             proxy.program()
         for name in self.nodes:
@@ -96,23 +107,18 @@ class ServiceCluster(Cluster):
             kubelet.addresses.owners |= {
                 f"{pod_network(kubelet.number)}.{host}": "taken" for host in RESERVED_HOSTS
             }
-        default_policy = "Cluster" if self.given.outside_per_s else ""
-        service = web_service(
-            self._protocol,
-            affinity_seconds=self.given.affinity_seconds,
-            internal_policy=self.given.internal_policy,
-            external_policy=self.given.external_policy or default_policy,
-            topology=self.topology,
-        )
-        self.create(service)
-        for name in self.topology.pods[: self.given.pods]:
+        if self.service.namespace != "default":
+            with suppress(AlreadyExistsError):  # such as kube-system
+                self.create(Namespace(metadata=ObjectMeta(name=self.service.namespace)))
+        self.create(self.service)
+        for name in self.objects.pods[: self.given.pods]:
             self.create_pod(name)
-        for _ in range(self.given.pods - len(self.topology.pods)):
+        for _ in range(self.given.pods - len(self.objects.pods)):
             self.create_pod(self.next_name())
 
     def next_name(self) -> str:
         """Return the name for another Pod."""
-        return f"{self.topology.pod_prefix}-{self.next_number}"
+        return f"{self.objects.pod_prefix}-{self.next_number}"
 
     def settle(self) -> None:
         """Run the cluster until every node knows the Service and its Pods."""
@@ -133,7 +139,7 @@ class ServiceCluster(Cluster):
         span_ms = spans_ms.get(name.partition("/")[0], (0, 0))
         return lambda: 1_000 * rng.randint(*span_ms) if self.recording.has_begun else 0
 
-    def create(self, api_object: Service | Pod) -> Any:
+    def create(self, api_object: Namespace | Service | Pod) -> Any:
         """Create an object as a user."""
         return self.connect("kubectl").create(api_object, now_ms=self.now_ms)
 
@@ -141,7 +147,7 @@ class ServiceCluster(Cluster):
         """Create a Pod of the Service on the node that the manifests or its number determine.
         Before the run begins, a new Pod starts immediately.
         """
-        node_by_pod = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
+        node_by_pod = dict(zip(self.objects.pods, self.objects.pod_nodes, strict=False))
         # The Pods of a StatefulSet count from 0, and the first must not use up a number.
         is_first = name in node_by_pod and name.endswith("-0")
         number = number or parse_pod_number(name)
@@ -153,8 +159,8 @@ class ServiceCluster(Cluster):
             node_names = list(self.kubelets.on)
             node = node_names[(number - 1) % len(node_names)]
         grace_s = -(-self.given.grace_ms // 1_000)  # rounded up
-        self.create(web_pod(name, node, grace_s=grace_s))
-        is_ready = self.recording.has_begun or name not in self.topology.unready_pods
+        self.create(web_pod(name, node, grace_s=grace_s, service=self.service))
+        is_ready = self.recording.has_begun or name not in self.objects.unready_pods
         pod = self.open_gate(name, is_open=is_ready)
         kubelet = self.kubelets.on[node]
         if self.recording.has_begun:
@@ -167,7 +173,11 @@ class ServiceCluster(Cluster):
         """Set the readiness gate of a Pod."""
         condition = {"type": GATE, "status": str(is_open)}
         pod: Pod = self.connect("kubectl").patch(
-            "pods", name, {"status": {"conditions": [condition]}}, subresource="status"
+            "pods",
+            name,
+            {"status": {"conditions": [condition]}},
+            namespace=self.service.namespace,
+            subresource="status",
         )
         return pod
 

@@ -1,68 +1,92 @@
 """Reads the Service of a run, its Pods and the nodes from manifests.
 
-Left out: further ports, addresses (a run assigns its own), scheduling, probes and hooks, and Pods
-that have ended or have no address yet, because no EndpointSlice lists them.
+Left out: addresses (a run assigns its own), and Pods that have ended or have no address yet,
+because no EndpointSlice lists them. The module `ignored` warns about everything else.
 """
 
 from __future__ import annotations
 
-from k8sedu.kube.api import selectors
-from k8sedu.kube.api.matching.network_policy import NetworkPolicies
-from k8sedu.kube.api.objects import Node, Pod, Service
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from k8sedu.kube.api.dumps import strip_server_fields
+from k8sedu.kube.api.objects import Node, ObjectMeta, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.api.reader import read_objects, warn
+from k8sedu.kube.api.reader import read_objects
 from k8sedu.kube.api.sources import Objects
-from k8sedu.kube.controllers.services.pod_endpoints import ENDED, find_port, ips_of, is_ready
-from k8sedu.kube.proxy.cluster import WORKLOADS, ProxyCluster
-from k8sedu.kube.proxy.example_service import NODE_PORT, TARGET, Topology
-from k8sedu.kube.proxy.listening import is_listening
-from k8sedu.kube.proxy.ports import affinity_seconds_of
+from k8sedu.kube.apiserver.service_targets import selects
+from k8sedu.kube.controllers.services.pod_endpoints import find_port, is_ready, should_be_endpoint
+from k8sedu.kube.proxy.cluster import WORKLOADS, ProxyCluster, fill_in_size
+from k8sedu.kube.proxy.example_service import TARGET
+from k8sedu.kube.proxy.ports import OTHER_PROXY_LABELS, affinity_seconds_of
+from k8sedu.kube.proxy.run_objects import RunObjects
+from k8sedu.kube.proxy.sim.ignored import InputCheck
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+from k8sedu.sim.faults import Fault
 
 
 def read_manifests(
-    sources: Objects, *, name: str | None, nodes: int | None
-) -> tuple[Topology, RunSettings]:
-    """Return the Service with this name, or the only one, and the settings that it implies.
+    sources: Objects, explicit: Mapping[str, Any], script: Sequence[Fault], *, name: str | None
+) -> tuple[RunObjects, RunSettings]:
+    """Return the objects and the settings of a run of the Service with this name, or of the only
+    one. The `explicit` settings override those that the manifests imply.
 
     Raises:
         ManifestError, ProxyRunError: the manifests are not valid, or have no such Service.
     """
     objects = read_objects(sources, schedules=False)
-    node_names = _list_node_names(objects, nodes)
-    node_objects = [Node.of({"metadata": {"name": node}}) for node in node_names]
+    user_nodes = {manifest.name: manifest for manifest in objects if isinstance(manifest, Node)}
+    nodes = [
+        _strip_node(user_nodes.get(node) or Node(metadata=ObjectMeta(name=node)))
+        for node in _list_node_names(objects, explicit.get("nodes"))
+    ]
     other_objects = [manifest for manifest in objects if not isinstance(manifest, Node)]
-    cluster = ProxyCluster([*node_objects, *other_objects])
+    cluster = ProxyCluster([*map(fill_in_size, nodes), *other_objects])
     service = _choose_service(list(cluster.services.values()), name)
-    selector = selectors.of_labels(service.spec.selector)
     pods = [
         pod
         for pod in cluster.pods.values()
-        if pod.namespace == service.namespace
-        and selector.matches(pod.labels)
-        and ips_of(pod)
-        and pod.status.phase not in ENDED
+        if selects(service, pod) and should_be_endpoint(pod, with_terminating=True)
     ]
-    settings = _settings_of(service)._replace(nodes=len(node_names))
+    settings = _settings_of(service)._replace(nodes=len(nodes))
     # A Service on its own gets the usual Pods, unlike one whose selector misses the given Pods.
     if any(isinstance(manifest, (Pod, *WORKLOADS)) for manifest in objects):
         settings = settings._replace(pods=len(pods))
-    topology = _topology_of(service, pods, node_names)
-    _report_assumptions(topology, pods, NetworkPolicies(objects))
-    return topology, settings
+    settings = settings._replace(**explicit).fill_in_defaults()
+    _check_service(service, settings)
+    run_objects = RunObjects(
+        service=_prepare_service(service, pods),
+        nodes=tuple(nodes),
+        pods=tuple(pod.name for pod in pods),
+        pod_nodes=tuple(pod.spec.node_name for pod in pods),
+        pod_prefix=_choose_pod_prefix(service, pods),
+        unready_pods=tuple(pod.name for pod in pods if not is_ready(pod)),
+    )
+    InputCheck(objects, cluster, run_objects, settings, script).warn()
+    return run_objects, settings
 
 
-def _report_assumptions(topology: Topology, pods: list[Pod], policies: NetworkPolicies) -> None:
-    """Warn where a real connection would fail, although this run delivers it."""
-    port = topology.target_port
-    any_protocol = ""
-    not_listening = [pod.name for pod in pods if is_listening(pod, port, any_protocol) is False]
-    if not_listening:
-        warn(
-            f"this run assumes that {not_listening[0]} listens on {port}, which it does not declare"
+def _check_service(service: Service, settings: RunSettings) -> None:
+    if settings.outside_per_s and not settings.external_policy:
+        raise ProxyRunError(
+            f"the Service {service.name} has the type ClusterIP, expected NodePort or"
+            " LoadBalancer for outside_per_s"
         )
-    if names := {policy.name for pod in pods for policy in policies.selecting(pod, "Ingress")}:
-        warn(f"this run ignores the NetworkPolicy {min(names)}; `k8sedu kube route` applies it")
+    labels = sorted(service.labels.keys() & OTHER_PROXY_LABELS)
+    if labels and settings.is_corrected:
+        raise ProxyRunError(
+            f"kube-proxy ignores the Service {service.name}, because it has the label {labels[0]};"
+            " remove the label, or use kube.simulate"
+        )
+
+
+def _strip_node(node: Node) -> Node:
+    """Return a Node without what its cluster has assigned or reported, except for its size."""
+    document = strip_server_fields({**node.document(), "kind": Node.KIND})
+    status = document.pop("status", {})
+    if size := status.get("allocatable") or status.get("capacity"):
+        document["status"] = {"allocatable": size}
+    return Node.of(document)
 
 
 def _list_node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:
@@ -108,39 +132,25 @@ def _settings_of(service: Service) -> RunSettings:
     )
 
 
-def _topology_of(service: Service, pods: list[Pod], nodes: tuple[str, ...]) -> Topology:
-    port = service.spec.ports[0]
+def _prepare_service(service: Service, pods: list[Pod]) -> Service:
+    """Return a Service without its addresses, and with numbers for its target ports, because the
+    Pods of a run declare no ports.
+    """
+    first_port = service.spec.ports[0]
     # The ready Pods decide: an unready one may belong to a broken version with other ports.
     serving = [pod for pod in pods if is_ready(pod)] or pods
-    targets = {find_port(pod, port) for pod in serving}
+    targets = {find_port(pod, first_port) for pod in serving}
     if None in targets or len(targets) > 1:
         raise ProxyRunError(
-            f"targetPort is {port.target_port!r}, expected a port that is the same in all Pods"
+            f"targetPort is {first_port.target_port!r}, expected a port that is the same in all"
+            " Pods; kube.simulate can run this Service"
         )
-    selector = ",".join(f"{key}={value}" for key, value in service.spec.selector.items())
-    # Without Pods, an empty one still resolves a numeric targetPort; a name gets the default.
-    target_port = find_port(serving[0] if serving else Pod(), port) or TARGET
-    pod_names = tuple(pod.name for pod in pods)
-    pod_nodes = tuple(pod.spec.node_name for pod in pods)
-    unready_pods = tuple(pod.name for pod in pods if not is_ready(pod))
-    pod_prefix = _choose_pod_prefix(service, pods)
-    has_load_balancer = service.spec.type == "LoadBalancer"
-    return Topology(
-        name=service.name,
-        namespace=service.namespace,
-        selector=selector,
-        port=port.port,
-        target_port=target_port,
-        port_name=port.name,
-        node_port=port.node_port or NODE_PORT,
-        has_load_balancer=has_load_balancer,
-        nodes=nodes,
-        pods=pod_names,
-        pod_nodes=pod_nodes,
-        pod_prefix=pod_prefix,
-        unready_pods=unready_pods,
-        publishes_unready=bool(service.spec.publish_not_ready_addresses),
-    )
+    document = strip_server_fields({**service.document(), "kind": Service.KIND})
+    for port, port_document in zip(service.spec.ports, document["spec"]["ports"], strict=True):
+        # Without Pods, an empty one still resolves a numeric targetPort; a name gets the default.
+        fallback = port.target_port if serving else TARGET
+        port_document["targetPort"] = find_port(serving[0] if serving else Pod(), port) or fallback
+    return Service.of(document)
 
 
 def _choose_pod_prefix(service: Service, pods: list[Pod]) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.example_service import topology_of
+from k8sedu.kube.proxy.run_objects import objects_of
 from k8sedu.trace import Step, Trace
 
 
@@ -62,7 +62,7 @@ def stale_windows(trace: Trace) -> tuple[StaleWindow, ...]:
 
 
 def _measure_stale_window(trace: Trace, node: str, death: Step) -> StaleWindow:
-    endpoint = f"{death.detail.ip}:{topology_of(trace.parameters).target_port}"
+    endpoint = f"{death.detail.ip}:{objects_of(trace.parameters).target_port}"
     forgotten_us = _find_removal_us(trace, node, endpoint, death.time_us)
     lost = sum(
         step.kind == "request"

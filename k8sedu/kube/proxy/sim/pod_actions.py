@@ -44,7 +44,7 @@ class PodActions:
         except ProxyRunError as error:
             raise ProxyRunError.for_script(f"{fault.format(SYSTEM)!r}: {error}") from None
         if FAULTS[fault.kind].acts_on == ("Service",):
-            line.update(targets=(self.cluster.topology.name,))
+            line.update(targets=(self.cluster.service.name,))
         if fault.kind == "start":  # it may have removed an older Pod first
             put_last_step_first(line)
 
@@ -119,12 +119,15 @@ class PodActions:
 
     def pods(self) -> list[Pod]:
         """Return the Pods that have not failed, sorted by the number in their name."""
-        pods = (pod for pod in self.connection.list("pods").items if pod.status.phase != "Failed")
+        pods = (pod for pod in self._list_all_pods() if pod.status.phase != "Failed")
         return sorted(pods, key=lambda pod: parse_pod_number(pod.name))
+
+    def _list_all_pods(self) -> list[Pod]:
+        return list(self.connection.list("pods", namespace=self.cluster.service.namespace).items)
 
     def start(self, name: str) -> None:
         """Create a Pod, after removing the remains of an older one with the same name."""
-        for old_pod in self.connection.list("pods").items:
+        for old_pod in self._list_all_pods():
             if old_pod.name == name:
                 self.delete(old_pod, grace_period_s=0)
         self.cluster.create_pod(name)

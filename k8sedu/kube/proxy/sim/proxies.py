@@ -4,22 +4,24 @@ A dead Pod stays in a node's rules for the sum of four delays: until the control
 EndpointSlice, until the node is notified, until the node may sync again, and during the sync
 itself. Until then, the node keeps sending connections to this Pod, and they are lost.
 
-Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (the runner: at most one sync per
-min-sync-period, with a burst of two).
+Source: `kube.proxy.sync_limits`.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any, Protocol, cast
 
 from k8sedu.kube.api.objects import EndpointSlice, Service
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
-from k8sedu.kube.proxy.backends import choose
-from k8sedu.kube.proxy.example_service import Topology
+from k8sedu.kube.controllers.services.topology_hints import read_preference
+from k8sedu.kube.proxy.backends import Backend, backends_of, choose, find_locality
 from k8sedu.kube.proxy.node import ProxyNode
+from k8sedu.kube.proxy.ports import ServicePort, ServicePortName, service_ports
 from k8sedu.kube.proxy.routes import routes_of
+from k8sedu.kube.proxy.run_objects import RunObjects
 from k8sedu.kube.proxy.sim.scaling import count_rules_and_writes
 from k8sedu.kube.proxy.sim.settings import RunSettings
 from k8sedu.kube.proxy.userspace.proxier import Userspace
@@ -32,7 +34,9 @@ class ModeContext(ProxyContext, Protocol):
 
     given: RunSettings
     """The settings of the run."""
-    topology: Topology
+    objects: RunObjects
+    service: Service
+    """The Service of the `objects`, with the settings applied."""
     nodes: dict[str, ModeProxy]
 
     def is_up(self, endpoint: str) -> bool:
@@ -47,8 +51,16 @@ class ModeProxy(Proxy):
     def __init__(self, cluster: ModeContext, name: str, number: int) -> None:
         super().__init__(cluster, name, number)
         self.mode = cluster.given.mode
+        service = cluster.service
+        port = service.spec.ports[0]
+        self.port_name = ServicePortName(service.namespace, service.name, port.name, port.protocol)
+        """The port that the clients use."""
+        self.has_preference = bool(read_preference(service))
+        labels = self.read_node().labels if self.has_preference else {}
         self.node = ProxyNode(
-            replace(self.tracker.settings, ipvs_scheduler=cluster.given.scheduler),
+            replace(
+                self.tracker.settings, ipvs_scheduler=cluster.given.scheduler, node_labels=labels
+            ),
             (self.mode,),  # type: ignore[arg-type]  # checked
         )
         self.tracker = self.node.tracker
@@ -65,21 +77,34 @@ class ModeProxy(Proxy):
         """Whether the proxy has pending changes."""
         return bool(self.news) or self.is_syncing
 
+    @property
+    def _port(self) -> ServicePort:
+        return self.tracker.ports[self.port_name]
+
+    def _list_backends(self) -> tuple[Backend, ...]:
+        backends = self.tracker.backends.get(self.port_name, ())
+        if self.has_preference and self.mode == "userspace":  # this mode is older than hints
+            return tuple(replace(backend, zone_hints=(), node_hints=()) for backend in backends)
+        return backends
+
     def list_endpoints(self) -> tuple[str, ...]:
         """Return the endpoints in its current rules."""
-        tracker = self.tracker
-        pairs = ((port, tracker.backends.get(name, ())) for name, port in tracker.ports.items())
-        return tuple(
-            backend.text
-            for port, backends in pairs
-            for backend in choose(backends, port, tracker.settings).reachable
-        )
+        if not self.syncs:
+            return ()
+        choice = choose(self._list_backends(), self._port, self.tracker.settings)
+        return tuple(backend.text for backend in choice.reachable)
+
+    def list_preferred(self, slices: Iterable[EndpointSlice]) -> tuple[str, ...]:
+        """Return the endpoints of these slices that the node would use with the policy Cluster."""
+        settings = self.tracker.settings
+        port = service_ports(self.cluster.service, settings)[self.port_name]
+        backends = backends_of(slices, settings).get(self.port_name, ())
+        return tuple(backend.text for backend in choose(backends, port, settings).cluster)
 
     def endpoints_by_side(self) -> dict[str, tuple[str, ...]]:
         """Return the endpoints for connections from `inside` and from `outside` the cluster."""
-        ((name, port),) = self.tracker.ports.items()
-        backends = self.tracker.backends.get(name, ())
-        (_, internal), (_, external) = routes_of(port, backends, self.tracker.settings)
+        routes = routes_of(self._port, self._list_backends(), self.tracker.settings)
+        (_, internal), *_, (_, external) = routes
         return {
             "inside": tuple(backend.text for backend in internal.inside),
             "outside": tuple(backend.text for backend in external.outside),
@@ -114,6 +139,7 @@ class ModeProxy(Proxy):
 
     def _finish_sync(self) -> None:
         self.is_syncing = False
+        self.limit.finish_sync(now_us=self.cluster.now_us)
         self.program()
         self.is_planned = False
         if self.news:
@@ -134,6 +160,12 @@ class ModeProxy(Proxy):
         routes: dict[str, Any] = (
             self.endpoints_by_side() if self.cluster.given.external_policy else {}
         )
+        if self.has_preference and self.mode == "userspace":
+            routes["locality"] = "unsupported"
+        elif self.has_preference:
+            routes["locality"] = find_locality(
+                self._list_backends(), self._port, self.tracker.settings
+            )
         self.cluster.recording.note(
             "synced",
             self.name,

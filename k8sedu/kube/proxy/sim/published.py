@@ -127,6 +127,24 @@ PUBLISHED: tuple[Published, ...] = (
 )
 
 
+PARTIAL_SYNCS = ((10, 0.116), (1_000, 0.459), (5_000, 1.205))
+"""Services → the seconds until one changed endpoint got traffic, with kube-proxy 1.34.3 in iptables
+mode. Each is the median of five measurements of our own, on a busy machine.
+"""
+
+
+def estimate_partial_sync_seconds(services: int) -> float:
+    """Return the duration of an iptables sync that skips the chains of unchanged Services. It still
+    writes one rule for each Service, so the time keeps growing beyond the last measurement.
+
+    >>> round(estimate_partial_sync_seconds(10_000), 1)
+    2.1
+    """
+    middle_count, _ = PARTIAL_SYNCS[1]
+    (x0, y0), (x1, y1) = PARTIAL_SYNCS[:2] if services < middle_count else PARTIAL_SYNCS[1:]
+    return y0 + (y1 - y0) * (services - x0) / (x1 - x0)
+
+
 def published_seconds(mode: str, services: int) -> float | None:
     """Return the published time in seconds to add one Service. It is interpolated linearly from the
     only series of measurements that contains both modes.

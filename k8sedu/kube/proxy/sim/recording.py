@@ -53,6 +53,7 @@ class Recording(ClusterRecording):
         self.awaited = AwaitedSteps()
         self._counts: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
         self._last_request: Frozen | None = None
+        self._preferred: Frozen | None = None
         self._open_connections: dict[str, str] = {}
 
     def begin(self) -> None:
@@ -66,10 +67,11 @@ class Recording(ClusterRecording):
         if isinstance(found, Pod):
             self._track_pod(found, is_gone=is_gone)
         elif isinstance(found, EndpointSlice):
+            self._preferred = None
             self.slices.pop(found.name, None)
             if not is_gone:
                 self.slices[found.name] = found
-            port = self.cluster.topology.target_port
+            port = self.cluster.objects.target_port
             endpoints = tuple(f"{endpoint.addresses[0]}:{port}" for endpoint in self.endpoints())
             self.note("endpoints_changed", "controller", endpoints=endpoints)
 
@@ -185,7 +187,7 @@ class Recording(ClusterRecording):
             (endpoint.addresses[0], *_read_conditions(endpoint)) for endpoint in self.endpoints()
         )
         nodes = {name: _freeze_proxy(node) for name, node in self.cluster.nodes.items()}
-        return Frozen(
+        frame = Frozen(
             pods=Frozen(self.pods),
             slice=slice_entries,
             nodes=Frozen(nodes),
@@ -193,6 +195,13 @@ class Recording(ClusterRecording):
             last=self._last_request,
             open=Frozen(self._open_connections),
         )
+        if self._preferred is None:
+            self._preferred = Frozen(
+                (name, proxy.list_preferred(self.slices.values()))
+                for name, proxy in self.cluster.nodes.items()
+                if proxy.has_preference
+            )
+        return frame.evolve(preferred_endpoints=self._preferred) if self._preferred else frame
 
 
 def _classify_pod(pod: Pod, *, is_gone: bool) -> str:

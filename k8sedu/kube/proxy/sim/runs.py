@@ -6,11 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from k8sedu.kube.proxy.example_service import EXAMPLE, Topology, topology_of
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
+from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
 from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
+from k8sedu.kube.sim.release_settings import find_unset_defaults, restore_original
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Reruns
@@ -25,19 +26,21 @@ class Parameters(NamedTuple):
     """The inputs of a run, except for its seed."""
 
     settings: RunSettings
-    topology: Topology
+    objects: RunObjects
     faults: tuple[Fault, ...]
     duration_us: int
 
     @classmethod
     def thaw(cls, stored: Mapping[str, Any]) -> Parameters:
-        """Return the parameters that a trace or a scenario has."""
+        """Return the parameters that a trace has."""
         setting_values = {
-            name: value for name, value in stored.items() if name not in ("plan", "objects")
+            name: value
+            for name, value in restore_original(stored).items()
+            if name not in ("plan", "objects")
         }
         settings = READER.read_group(RunSettings(**setting_values))
         faults = read_script(stored["plan"])
-        return cls(settings, topology_of(stored), faults, round(settings.duration_ms * 1_000))
+        return cls(settings, objects_of(stored), faults, round(settings.duration_ms * 1_000))
 
     def checked(self) -> Parameters:
         """Return the parameters with sorted faults, and with the duration among the settings.
@@ -45,7 +48,7 @@ class Parameters(NamedTuple):
         Raises:
             ProxyRunError: a setting is not valid, or a fault is too late.
         """
-        settings = self.settings
+        settings = self.settings.fill_in_defaults()
         if round(settings.duration_ms * 1_000) != self.duration_us:
             duration_ms = -(-self.duration_us // 1_000)  # rounded up
             settings = settings._replace(duration_ms=duration_ms)
@@ -66,16 +69,16 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
     from k8sedu.kube.proxy.sim.cluster import ServiceCluster
     from k8sedu.kube.proxy.sim.pod_actions import PodActions
 
-    settings, topology, faults, duration_us = parameters
+    settings, objects, faults, duration_us = parameters
     trace_parameters = {
         **settings.recorded(),
         "plan": tuple(fault.format(SYSTEM) for fault in faults),
     }
-    if topology != EXAMPLE:
-        trace_parameters["objects"] = topology.to_parameters()
+    if objects != EXAMPLE:
+        trace_parameters["objects"] = objects.to_parameters()
     recorder = Recorder(SYSTEM, seed=seed, parameters=trace_parameters, frames=frames)
     settings.check_work(recorder.step_limit)
-    cluster = ServiceCluster(settings, recorder, seed=seed, topology=topology)
+    cluster = ServiceCluster(settings, recorder, seed=seed, objects=objects)
     PodActions(cluster).plan(faults)
     with recorder.running(duration_us):
         cluster.run(until_ms=settings.duration_ms)
@@ -86,6 +89,7 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
 def _read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
     lines, settings = read_plan_and_settings(scenario)
     seed = settings.pop("seed", 0)
+    settings |= find_unset_defaults(settings)
     return Parameters.thaw({**settings, "plan": lines}).checked(), seed
 
 

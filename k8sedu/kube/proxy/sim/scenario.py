@@ -12,10 +12,10 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from k8sedu.kube.proxy.example_service import Topology
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+from k8sedu.kube.sim.release_settings import restore_original
 from k8sedu.sim.scenario import Scenario, read
 from k8sedu.trace import Frozen, Trace
 
@@ -35,8 +35,7 @@ def read_plan_and_settings(
         for name, value in dict(parsed.parameters).items()
     }
     valid_names = {*RunSettings._fields, "seed"}
-    topology = settings.get("objects")
-    if isinstance(topology, dict) and topology.keys() <= set(Topology._fields):
+    if isinstance(settings.get("objects"), dict):
         valid_names.add("objects")
     unknown = next((name for name in settings if name not in valid_names), None)
     if parsed.system != SYSTEM:
@@ -61,5 +60,6 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     at 500 kill web-2
     """
     faults = read_script(trace.parameters.plan)
-    settings = {name: value for name, value in trace.parameters.items() if name != "plan"}
+    parameters = restore_original(trace.parameters)
+    settings = {name: value for name, value in parameters.items() if name != "plan"}
     return Scenario(SYSTEM, Frozen({**settings, "seed": trace.seed}), faults, name)

@@ -1,12 +1,12 @@
-"""The Service of a run and its Pods."""
+"""The Service of a run with its Pods and nodes, as the API server gets them."""
 
 from __future__ import annotations
 
-from typing import Any
-
-from k8sedu.kube.api.objects import Pod, Service
-from k8sedu.kube.proxy.example_service import ADDRESS, APP, EXAMPLE, Topology
+from k8sedu.kube.api.objects import Node, Pod, Service
+from k8sedu.kube.api.reader import AMOUNTS, plain_node
+from k8sedu.kube.proxy.example_service import ADDRESS
 from k8sedu.kube.proxy.packet import Protocol
+from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects
 from k8sedu.kube.validation.defaults import with_defaults
 
 GATE = "k8sedu/is-asked"
@@ -19,40 +19,59 @@ def web_service(
     affinity_seconds: int = 0,
     internal_policy: str = "Cluster",
     external_policy: str = "",
-    topology: Topology = EXAMPLE,
+    objects: RunObjects = EXAMPLE,
 ) -> Service:
-    """Return the Service of a run. With an `external_policy`, it has a NodePort."""
-    ports = [
-        {
-            "name": topology.port_name,
-            "port": topology.port,
-            "targetPort": topology.target_port,
-            "protocol": protocol,
-        }
+    """Return the Service of a run, with its address and with these settings. With an
+    `external_policy`, it has a NodePort.
+    """
+    document = objects.service.document()
+    spec = document["spec"]
+    first_port, *other_ports = spec["ports"]
+    first_port["protocol"] = protocol
+    # With another protocol, the first port may equal a later one, as with DNS.
+    other_ports = [
+        port
+        for port in other_ports
+        if (port["port"], port.get("protocol", "TCP")) != (first_port["port"], protocol)
     ]
-    spec: dict[str, Any] = {
-        "clusterIP": ADDRESS,
-        "selector": APP,
-        "ports": ports,
-        "internalTrafficPolicy": internal_policy,
-    }
+    spec["ports"] = [first_port, *other_ports]
+    spec["clusterIP"] = ADDRESS
+    spec["internalTrafficPolicy"] = internal_policy
     if external_policy:
-        ports[0]["nodePort"] = topology.node_port
-        spec |= {"type": "NodePort", "externalTrafficPolicy": external_policy}
-    if topology.publishes_unready:
-        spec["publishNotReadyAddresses"] = True
+        first_port["nodePort"] = objects.node_port
+        spec["type"] = "LoadBalancer" if objects.has_load_balancer else "NodePort"
+        spec["externalTrafficPolicy"] = external_policy
+    elif objects.service.spec.type == "ClusterIP":
+        first_port.pop("nodePort", None)
+    spec.pop("sessionAffinityConfig", None)
+    spec["sessionAffinity"] = "ClientIP" if affinity_seconds else "None"
     if affinity_seconds:
-        spec |= {
-            "sessionAffinity": "ClientIP",
-            "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": affinity_seconds}},
-        }
-    metadata = {"name": topology.name, "namespace": "default"}
-    return with_defaults(
-        Service.of({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
+        spec["sessionAffinityConfig"] = {"clientIP": {"timeoutSeconds": affinity_seconds}}
+    return with_defaults(Service.of(document))
+
+
+def make_room(node: Node) -> Node:
+    """Return a node whose kubelet admits the Pods of a run, which no scheduler has placed."""
+    document = node.document()
+    size = {**AMOUNTS, **document.get("status", {}).get("allocatable", {}), "pods": AMOUNTS["pods"]}
+    return Node.of({**document, "spec": {}, "status": {"allocatable": size}})
+
+
+def reduce_to_uncorrected(objects: RunObjects) -> RunObjects:
+    """Return what a run that is not `is_corrected` keeps of the objects."""
+    spec = objects.service.spec
+    reduced_spec = EXAMPLE.service.spec.evolve(
+        ports=spec.ports[:1],
+        publish_not_ready_addresses=spec.publish_not_ready_addresses,
+    )
+    metadata = EXAMPLE.service.metadata.evolve(name=objects.service.name)
+    return objects._replace(
+        service=Service(metadata=metadata, spec=reduced_spec),
+        nodes=tuple(Node.of(plain_node(name)) for name in objects.node_names),
     )
 
 
-def web_pod(name: str, node: str, *, grace_s: int = 30) -> Pod:
+def web_pod(name: str, node: str, *, grace_s: int = 30, service: Service = EXAMPLE.service) -> Pod:
     """Return one of the Service's Pods, on the given node. The Pod is ready while its readiness
     gate is true, and it is not restarted after it has died.
     """
@@ -63,5 +82,5 @@ def web_pod(name: str, node: str, *, grace_s: int = 30) -> Pod:
         "terminationGracePeriodSeconds": max(1, grace_s),
         "readinessGates": [{"conditionType": GATE}],
     }
-    metadata = {"name": name, "namespace": "default", "labels": APP}
+    metadata = {"name": name, "namespace": service.namespace, "labels": service.spec.selector}
     return Pod.of({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})

@@ -7,10 +7,12 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.ipvs.schedulers import SCHEDULERS
 from k8sedu.kube.proxy.node import MODES
-from k8sedu.kube.proxy.sim.published import published_seconds
+from k8sedu.kube.proxy.settings import is_release_at_least
+from k8sedu.kube.proxy.sim.published import estimate_partial_sync_seconds, published_seconds
+from k8sedu.kube.sim.release_settings import find_unset_defaults, omit_original, read_release
 from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit
 from k8sedu.loading.settings_classes import documents_fields
-from k8sedu.sim.settings import Reader, choice, number, span, whole_number_rule
+from k8sedu.sim.settings import Reader, choice, number, span, switch, whole_number_rule
 
 
 class ProxyRunError(K8sEduError, ValueError):
@@ -33,6 +35,8 @@ READER = Reader(
     **dict.fromkeys(
         ("endpoints_delay_ms", "watch_delay_ms"), span(whole_number_rule(), is_pair=True)
     ),
+    release=read_release,
+    is_corrected=switch,
     mode=choice(MODES),
     scheduler=choice(SCHEDULERS),
     protocol=choice(("TCP", "UDP")),
@@ -65,14 +69,16 @@ class RunSettings(NamedTuple):
         endpoints_delay_ms: Minimum and maximum time from a Pod's change until the controller has
             updated the EndpointSlice.
         watch_delay_ms: Minimum and maximum time from that update until a node is notified.
-        min_sync_ms: The minimum time between two syncs of a node, with a burst of two.
+        min_sync_ms: The minimum time between two syncs of a node.
         services: The total number of Services in the cluster, which determines the duration of a
-            sync, based on published measurements.
+            sync, based on measurements.
         grace_ms: How long a deleted Pod still serves.
         start_ms: How long a new Pod takes to become ready.
         outside_per_s: New connections of a client outside the cluster, to the NodePort.
         external_policy: Cluster or Local; outside connections then enter at every node in turn.
             Without it, they all enter at `node-1`, as with Cluster.
+        release: The Kubernetes release of kube-proxy, such as "1.33"; by default the newest.
+        is_corrected: False repeats the model of k8sedu 0.7.0, without the later corrections.
     """
 
     mode: str = "iptables"
@@ -93,6 +99,16 @@ class RunSettings(NamedTuple):
     start_ms: int = 1_500
     outside_per_s: int = 0
     external_policy: str = ""
+    release: str | None = None
+    is_corrected: bool | None = None
+
+    def fill_in_defaults(self) -> RunSettings:
+        """Return settings that no longer depend on `k8sedu.defaults`."""
+        return self._replace(**find_unset_defaults(self._asdict()))
+
+    def is_at_least(self, release: str) -> bool:
+        """Return whether the simulated release is this one or a later one."""
+        return is_release_at_least(self.fill_in_defaults().release, release)
 
     def check(self) -> None:
         """Raise ProxyRunError if a setting is not valid."""
@@ -121,7 +137,7 @@ class RunSettings(NamedTuple):
         """Return the settings that a trace records. The outside client is among them only if there
         is one, so that runs without it keep their digests.
         """
-        settings = self._asdict()
+        settings = omit_original(self.fill_in_defaults()._asdict())
         for name in ("outside_per_s", "external_policy"):
             if not settings[name]:
                 del settings[name]
@@ -129,7 +145,10 @@ class RunSettings(NamedTuple):
 
     @property
     def sync_us(self) -> int:
-        """The duration of a sync, as published for this number of Services; 0 for modes without
-        published figures.
-        """
-        return int(1e6 * (published_seconds(self.mode, self.services) or 0.0))
+        """The duration of a sync after a change of one Service; 0 for modes without figures."""
+        seconds = published_seconds(self.mode, self.services) or 0.0
+        has_partial_syncs = self.mode == "iptables" and self.is_at_least("1.27")
+        if has_partial_syncs and self.fill_in_defaults().is_corrected:
+            # The figures come from different machines, but a partial sync is never the slower one.
+            seconds = min(seconds, estimate_partial_sync_seconds(self.services))
+        return int(1e6 * seconds)

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from k8sedu.errors import choices
+from k8sedu.kube.controllers.services.topology_hints import read_preference
 from k8sedu.kube.proxy.backends import SERVICE_NAME, Backend, backends_of
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.ports import ServicePortName
@@ -21,6 +22,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     connection_of,
     listed_state,
     pick_latest_connections,
+    read_zones,
     rules_of,
     tally_connections,
 )
@@ -142,7 +144,10 @@ def service_scene(
     if port := node.tracker.ports.get(name):
         rules = rules_of(node, "iptables", port)
         facts = _port_facts(port, backends)._replace(
-            selector=facts.selector, target_port=facts.target_port, more_ports=facts.more_ports
+            selector=facts.selector,
+            target_port=facts.target_port,
+            more_ports=facts.more_ports,
+            preference=facts.preference,
         )
     pod_names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
     pods = tuple(
@@ -160,8 +165,9 @@ def service_scene(
         node=settings.node_name,
         node_ip=settings.node_ip,
         counts=None,
+        zones=read_zones(facts, {host.name: host.labels for host in cluster.machines.values()}),
     )
-    if not rules.inside or not facts.selector or facts.is_external_local:
+    if not rules.inside or not facts.selector or facts.is_external_local or routing.locality:
         return routing_scene(routing, form)
     return routing_scene(
         routing, form, caption=_write_selection_caption(len(rules.inside), len(slice_states))
@@ -201,6 +207,7 @@ def service_facts(service: Any, index: int = 0) -> ServiceFacts:
         cluster_ip,
         port=0,
         publishes_unready=bool(spec.publish_not_ready_addresses),
+        preference=read_preference(service),
         alias=spec.external_name,
     )
     if not spec.ports:

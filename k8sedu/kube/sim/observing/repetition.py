@@ -178,9 +178,7 @@ def repeat(run: Trace, observers: Sequence[Observer] = ()) -> Trace:
         )
     comparison = _Comparison(run)
     is_limited = any(RUNS_AT_MOST in step.detail.message for step in run.where("refused"))
-    settings = Settings(
-        **{name: parameters[name] for name in Settings._fields if name in parameters}
-    )
+    settings = Settings.thaw(parameters)
     capacity = Capacity(LAB_REPLICAS.most) if is_limited else None
     live = LiveCluster(
         settings,

@@ -189,9 +189,8 @@ def read_state(
             # Each sync creates a new table, so this one needs no copy.
             nodes[name] = NodeState(proxy.tracker.settings, proxy.routes.to, failure, proxy.works)
         else:
-            nodes[name] = NodeState(
-                proxy_settings(name, kubelet.number), {}, failure, has_proxy=True
-            )
+            settings = proxy_settings(name, kubelet.number, cluster.settings.release)
+            nodes[name] = NodeState(settings, {}, failure, has_proxy=True)
         for uid, worker in kubelet.workers.workers.items():
             behaviors = (
                 worker.runtime.behavior(container.name) for container in worker.runtime.seen.running

@@ -125,7 +125,7 @@ def test_later_releases_count() -> None:
         " localhost_nps_accepted_pkts"
     )
     assert counted.startswith(f"-A KUBE-NODEPORTS -m comment --comment ns/web {where} -j KUBE-EXT-")
-    assert node_ports() == [usual]
+    assert node_ports(release="1.30") == [usual]
     assert node_ports(release="1.31", localhost_nodeports=False) == [usual]
 
 

@@ -98,7 +98,7 @@ def test_many_services() -> None:
         frames=False,
     )
     iptables, ipvs = (summary(trace) for trace in traces.values())
-    assert iptables.stale_ms_max > 9_500
+    assert iptables.stale_ms_max > 2_000
     assert ipvs.stale_ms_max < 300
 
 

@@ -6,8 +6,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
-from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, topology_of
+from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, number_node
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.run_objects import objects_of
 from k8sedu.kube.proxy.views.explanation import failures, shares
 from k8sedu.kube.proxy.views.explanation.past import Past, join_names
 from k8sedu.kube.proxy.views.runs.routing import read_routing
@@ -36,11 +37,12 @@ class ServiceExplainer:
 
     def __init__(self, question: Question) -> None:
         self.question = question
-        self.topology = topology_of(question.run.parameters)
+        self.objects = objects_of(question.run.parameters)
         self.frame = frame_of(question.step)
         self.first_node = next(iter(self.frame.nodes))
         self.clients = {
-            f"client-{self.topology.number_of(node)}": node for node in self.frame.nodes
+            f"client-{number_node(node, self.objects.node_names)}": node
+            for node in self.frame.nodes
         }
         """Client → the node from which its picture is drawn."""
         if question.run.parameters.get("outside_per_s"):
@@ -50,7 +52,7 @@ class ServiceExplainer:
     def list_names(self) -> Iterable[str]:
         """Return the Service, and all Pods, nodes and clients of the run."""
         pods = frame_of(self.question.run[-1]).pods
-        return self.topology.name, *pods, *self.frame.nodes, *self.clients
+        return self.objects.service.name, *pods, *self.frame.nodes, *self.clients
 
     def explain(self, name: str) -> Answer | None:
         """Return the answer for a name, a label or an address."""
@@ -74,21 +76,22 @@ class ServiceExplainer:
     def _list_subjects(self) -> Iterator[tuple[str, str, Iterable[str]]]:
         """Yield each thing's kind, key and names. Of two things with one name, the later wins."""
         run = self.question.run
-        service = self.topology
+        service = self.objects.service
         labels = label_pods_and_nodes(frame_of(run[-1]).pods, self.frame.nodes)
+        short_labels = label_pods_and_nodes((), self.frame.nodes, has_zones=True)
         names = service.name, f"{service.namespace}/{service.name}", ADDRESS
         yield "service", service.name, (*names, *PREFIXES["service"])
         for client, node in self.clients.items():
-            node_ip, client_ip = addresses_on(node, service)
+            node_ip, client_ip = addresses_on(node, self.objects.node_names)
             yield "client", client, (client, OUTSIDE if client == "outside" else client_ip)
-            yield "node", node, (node, labels[node], node_ip)
+            yield "node", node, (node, labels[node], short_labels[node], node_ip)
         for step in (run[0], *run.where("start"), self.question.step):
             for name, pod in frame_of(step).pods.items():
                 if step.kind != "start" or name == step.actor or step is self.question.step:
                     yield (
                         "pod",
                         pod.ip,
-                        (name, labels[name], pod.ip, f"{pod.ip}:{service.target_port}"),
+                        (name, labels[name], pod.ip, f"{pod.ip}:{self.objects.target_port}"),
                     )
 
     # -- a Pod -------------------------------------------------------------------------------------
@@ -96,7 +99,7 @@ class ServiceExplainer:
     def _explain_pod(self, ip: str) -> Answer:
         hosts = {pod.ip: pod.node for pod in self.frame.pods.values()}
         past = Past(self.question, hosts.get(ip, self.first_node))
-        pod = past.pods.get(f"{ip}:{self.topology.target_port}")
+        pod = past.pods.get(f"{ip}:{self.objects.target_port}")
         if pod is None:
             name = self.question.run.where("start", ip=ip)[0].actor
             subject = ip if name in self.frame.pods else name
@@ -128,8 +131,10 @@ class ServiceExplainer:
         count = sum(state == "ready" for state in past.routing.listed.values())
         endpoints = Words(plural(count, "ready endpoint"), f"{count} 个就绪的端点")
         facts = endpoints, *_count_connections(past, self.connections)
-        state = _write_state(f"Service {self.topology.name}", facts)
-        return self._explain_traffic(past, self.topology.name, state, self.connections, past.nodes)
+        state = _write_state(f"Service {self.objects.service.name}", facts)
+        return self._explain_traffic(
+            past, self.objects.service.name, state, self.connections, past.nodes
+        )
 
     def _explain_client(self, client: str) -> Answer:
         node = self.clients[client]

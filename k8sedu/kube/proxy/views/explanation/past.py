@@ -118,8 +118,8 @@ class Past:
             yield say(*templates, time=duration(1_000 * self.settings.min_sync_ms))
         if sync.detail.took_ms >= SLOW_SYNC_MS:
             yield say(
-                "Writing the rules of {count} Services took {time}.",
-                "写入 {count} 个 Service 的规则用了 {time}。",
+                "With {count} Services, writing the rules took {time}.",
+                "集群有 {count} 个 Service，写入规则用了 {time}。",
                 count=self.settings.services,
                 time=duration(1_000 * sync.detail.took_ms),
             )

@@ -5,9 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from k8sedu.kube.controllers.services.topology_hints import AUTO
+from k8sedu.kube.proxy.backends import Locality
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.run_objects import objects_of
 from k8sedu.kube.proxy.views.explanation.past import Past, join_names
 from k8sedu.kube.proxy.views.service.moment import PodFacts
+from k8sedu.kube.proxy.views.service.zones import AUTO_CONDITIONS, describe_effect
 from k8sedu.language import Words, say, sentences
 from k8sedu.stage.explanation import Entry
 from k8sedu.trace import Step
@@ -74,7 +78,7 @@ def _pair_clients_with_pods(past: Past, steps: Sequence[Step]) -> Words:
 
 
 def explain_policies(past: Past, traffic: Sequence[Step], nodes: Sequence[str]) -> Iterator[Entry]:
-    """Yield what a policy of Local means for these nodes."""
+    """Yield what a policy of Local, or a preference for nearby Pods, means for these nodes."""
     policies = {past.find_local_policy(client) for client in {step.actor for step in traffic}}
     ready_counts = Counter(pod.node for pod in past.pods.values() if pod.state == "ready")
     counts = join_names([f"{node} ({ready_counts[node]})" for node in nodes])
@@ -89,6 +93,8 @@ def explain_policies(past: Past, traffic: Sequence[Step], nodes: Sequence[str]) 
             text = sentences(text, _describe_entrance(past))
         yield Entry(past.question.time_us, text)
     service = past.routing.service
+    if service.preference and ("" in policies or not service.is_internal_local):
+        yield from _explain_preference(past, nodes)
     if past.settings.mode == "userspace" and (
         service.is_internal_local or service.is_external_local
     ):
@@ -97,8 +103,36 @@ def explain_policies(past: Past, traffic: Sequence[Step], nodes: Sequence[str]) 
         )
 
 
+def _explain_preference(past: Past, nodes: Sequence[str]) -> Iterator[Entry]:
+    """Yield one sentence for each group of nodes on which the preference has the same effect."""
+    routing = past.routing
+    preference = routing.service.preference
+    names_by_locality: dict[Locality, list[str]] = {}
+    for node in nodes:
+        if node in past.rules and (locality := past.rules[node].locality):
+            name = f"{node} ({routing.zones[node]})" if node in routing.zones else node
+            names_by_locality.setdefault(locality, []).append(name)
+    templates = "{name} on {nodes}: {effect}.", "{name} 在 {nodes} 上的效果：{effect}。"
+    if past.find_local_policy("client"):
+        templates = (
+            "{name} for the NodePort on {nodes}: {effect}.",
+            "{name} 对 {nodes} 上 NodePort 的效果：{effect}。",
+        )
+    elif past.find_local_policy("outside"):
+        templates = (
+            "{name} for the ClusterIP on {nodes}: {effect}.",
+            "{name} 对 {nodes} 上 ClusterIP 的效果：{effect}。",
+        )
+    for locality, names in names_by_locality.items():
+        effect = describe_effect(preference, locality)
+        text = say(*templates, name=preference, nodes=join_names(names), effect=effect)
+        if (preference, locality) == (AUTO, "no hints"):
+            text = sentences(text, AUTO_CONDITIONS)
+        yield Entry(past.question.time_us, text)
+
+
 def _describe_entrance(past: Past) -> Words:
-    if past.settings.get("objects", {}).get("has_load_balancer"):
+    if objects_of(past.settings).has_load_balancer:
         return Words(
             "The load balancer gives equal shares to the nodes that pass its health check, which"
             " needs a ready Pod.",

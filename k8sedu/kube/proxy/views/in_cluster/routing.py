@@ -36,6 +36,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     State,
     address_of,
     listed_state,
+    read_zones,
 )
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import did_you_mean
@@ -107,6 +108,9 @@ def diagnose(state: ClusterState, service: Service, node: str, index: int) -> Di
         node_ip=node_ip,
         counts=None,
         others=tuple(other_nodes),
+        zones=read_zones(
+            facts, {name: host.settings.node_labels for name, host in state.nodes.items()}
+        ),
     )
     routing, cause = _add_pods(routing, state, service, index)
     # A problem of the whole Service takes precedence over that of a Pod.
@@ -172,6 +176,7 @@ def _read_rules(state: ClusterState, facts: ServiceFacts, node: NodeState) -> Ru
         inside=tuple(backend.text for backend in route.inside),
         outside=tuple(backend.text for backend in external.outside) if external else (),
         is_stale=desired_route.inside != route.inside,
+        locality=route.locality if route.port.hints or route.port.traffic_distribution else "",
     )
 
 

@@ -6,8 +6,8 @@ from collections import Counter
 
 import networkx as nx
 
-from k8sedu.kube.proxy.example_service import topology_of
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.run_objects import objects_of
 from k8sedu.kube.proxy.views.failover import stale_endpoints
 from k8sedu.kube.proxy.views.runs.routing import pod_state
 from k8sedu.kube.proxy.views.runs.tables import connections_of
@@ -24,7 +24,7 @@ def service_graph(trace: Trace, step: Step) -> nx.DiGraph[str]:
     """
     counts = Counter(row.pod for row in connections_of(trace, step))
     frame = frame_of(step)
-    service = f"service/{topology_of(trace.parameters).name}"
+    service = f"service/{objects_of(trace.parameters).service.name}"
     past_frames = (frame_of(past_step) for past_step in trace if past_step.index <= step.index)
     pod_by_ip = {pod.ip: name for earlier in past_frames for name, pod in earlier.pods.items()}
     graph: nx.DiGraph[str] = nx.DiGraph()

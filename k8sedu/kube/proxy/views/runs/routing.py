@@ -16,15 +16,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from k8sedu.errors import choices
-from k8sedu.kube.proxy.example_service import (
-    ADDRESS,
-    EXAMPLE,
-    OUTSIDE,
-    Topology,
-    addresses_on,
-    topology_of,
-)
+from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, number_node
 from k8sedu.kube.proxy.frames import PodFrame, ServiceFrame, frame_of
+from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
+from k8sedu.kube.proxy.views.graph import service_facts
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.lines import describe_line, find_own_step, list_lines
 from k8sedu.kube.proxy.views.service.labels import label_moments
@@ -39,6 +34,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     Rules,
     ServiceFacts,
     State,
+    read_zones,
 )
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -109,7 +105,7 @@ def read_routing(trace: Trace, node: str, last: Step) -> tuple[Routing, dict[int
     rules_by_sync = {}
     for step in trace[: last.index + 1]:
         if step.kind == "request":
-            reader.count_connection(step, connection_in(step, node, reader.topology))
+            reader.count_connection(step, connection_in(step, node, reader.objects))
         elif step.kind == "synced":
             slice_states = reader.track_pods(step)
             rules_by_sync[step.index] = reader.read_rules(frame_of(step), step.actor, slice_states)
@@ -117,7 +113,7 @@ def read_routing(trace: Trace, node: str, last: Step) -> tuple[Routing, dict[int
             reader.track_pods(step)
     routing = reader.read(last)
     if last.kind == "request":
-        routing = routing._replace(ended=connection_in(last, node, reader.topology))
+        routing = routing._replace(ended=connection_in(last, node, reader.objects))
     return routing, rules_by_sync
 
 
@@ -188,21 +184,18 @@ def _looks_different(current: Routing, previous: Routing) -> bool:
     return current._replace(acting="", ended=None) != previous._replace(acting="", ended=None)
 
 
-def _read_service_facts(parameters: Frozen, topology: Topology) -> ServiceFacts:
+def _read_service_facts(parameters: Frozen, objects: RunObjects) -> ServiceFacts:
     has_node_port = parameters.get("outside_per_s") or parameters.get("external_policy")
-    node_port = topology.node_port if has_node_port else 0
+    node_port = objects.node_port if has_node_port else 0
     is_internal_local = parameters.internal_policy == "Local"
     is_external_local = parameters.get("external_policy") == "Local"
-    return ServiceFacts(
-        topology.name,
-        topology.namespace,
-        topology.selector,
-        port=topology.port,
-        target_port=str(topology.target_port),
-        port_name=topology.port_name,
+    facts = service_facts(objects.service)
+    if not parameters.get("is_corrected"):
+        facts = facts._replace(preference="", more_ports=0)
+    return facts._replace(
+        cluster_ip=ADDRESS,
         protocol=parameters.protocol,
         node_port=node_port,
-        publishes_unready=topology.publishes_unready,
         affinity_seconds=parameters.affinity_seconds,
         is_internal_local=is_internal_local,
         is_external_local=is_external_local,
@@ -217,8 +210,11 @@ class _RunReader:
         self.node = node
         self.mode = parameters.mode
         self.scheduler = parameters.scheduler
-        self.topology = topology_of(parameters)
-        self.service = _read_service_facts(parameters, self.topology)
+        self.objects = objects_of(parameters)
+        self.service = _read_service_facts(parameters, self.objects)
+        self.zones = read_zones(
+            self.service, {host.name: host.labels for host in self.objects.nodes}
+        )
         self.silent: tuple[Origin, ...] = () if parameters.requests_per_s else ("client", "others")
         """The origins that open no connections in this run."""
         if not parameters.get("outside_per_s"):
@@ -240,7 +236,7 @@ class _RunReader:
         """Return the picture after the next step."""
         connection = None
         if step.kind == "request" and self.state is not None:
-            connection = connection_in(step, self.node, self.topology)
+            connection = connection_in(step, self.node, self.objects)
             self.count_connection(step, connection)
         else:
             self.state = self._build_routing(frame_of(step), self.track_pods(step))
@@ -302,8 +298,8 @@ class _RunReader:
             for name, node_rules in rules.items()
             if name != self.node
         )
-        node_ip, _ = addresses_on(self.node, self.topology)
-        client = f"client-{self.topology.number_of(self.node)}"
+        node_ip, _ = addresses_on(self.node, self.objects.node_names)
+        client = f"client-{number_node(self.node, self.objects.node_names)}"
         # `frame.open` maps "CLIENT/NUMBER" to an endpoint, which is empty after a break.
         long_lived = {key: endpoint for key, endpoint in frame.open.items() if endpoint}
         kept_open = frame.open.get(f"{client}/0", "") if frame.open else None
@@ -321,6 +317,7 @@ class _RunReader:
             long_lived=tuple(long_lived.values()),
             silent=self.silent,
             own_long_lived=own_long_lived,
+            zones=self.zones,
         )
 
     def _is_stale(self, rules: Rules) -> bool:
@@ -335,7 +332,7 @@ class _RunReader:
         """
         in_rules = tuple(frame.nodes[node].known)
         is_local = self.service.is_internal_local
-        desired_inside = self._find_usable_endpoints(frame, node if is_local else None)
+        desired_inside = self._find_usable_endpoints(frame, node, is_local=is_local)
         inside = tuple(
             endpoint for endpoint in in_rules if not is_local or self.pods[endpoint].node == node
         )
@@ -346,13 +343,13 @@ class _RunReader:
             inside = self.synced[node].inside
             outside = self.synced[node].outside
             desired_outside = self._find_usable_endpoints(
-                frame, node if self.service.is_external_local else None
+                frame, node, is_local=self.service.is_external_local
             )
             is_stale = set(inside) != desired_inside or set(outside) != desired_outside
         elif self.service.node_port:
             # The frame lists the endpoints of both addresses together. A terminating Pod is among
             # them only as the last resort of the node's own clients.
-            desired_outside = self._find_usable_endpoints(frame, None)
+            desired_outside = self._find_usable_endpoints(frame, node, is_local=False)
             outside = tuple(
                 endpoint
                 for endpoint in in_rules
@@ -368,12 +365,17 @@ class _RunReader:
             inside = in_rules if matches_kernel_modes else self.ready_at_last_sync.get(node, ())
             outside = inside if self.service.node_port else ()
             is_stale = set(inside) != ready
-        return Rules(self.mode, inside, outside, self.scheduler, is_stale)
+        locality = self.synced.get(node, Frozen()).get("locality", "")
+        return Rules(self.mode, inside, outside, self.scheduler, is_stale, locality)
 
-    def _find_usable_endpoints(self, frame: ServiceFrame, node: str | None) -> set[str]:
-        """Return the endpoints that rules should have by now, on one node or on all nodes."""
+    def _find_usable_endpoints(self, frame: ServiceFrame, node: str, *, is_local: bool) -> set[str]:
+        """Return the endpoints that a node's rules should have by now."""
+        if self.service.preference and not is_local:
+            return set(frame.preferred_endpoints[node])
         rows = {f"{row[0]}:{self.service.target_port}": row for row in frame.slice}
-        eligible = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
+        eligible = {
+            key: row for key, row in rows.items() if not is_local or self.pods[key].node == node
+        }
         ready = {key for key, (_, is_ready, _, _) in eligible.items() if is_ready}
         if ready:
             return ready
@@ -397,16 +399,16 @@ def _listed_state(row: tuple[str, bool, bool, bool]) -> State:
     return "ready" if is_ready else "not ready"
 
 
-def connection_in(step: Step, node: str, topology: Topology = EXAMPLE) -> Connection:
+def connection_in(step: Step, node: str, objects: RunObjects = EXAMPLE) -> Connection:
     """Return the connection of a step of the kind `request`, seen from one node."""
     detail = step.detail
-    node_ip, source = addresses_on(detail.node, topology)
+    node_ip, source = addresses_on(detail.node, objects.node_names)
     origin: Origin = "client" if detail.node == node else "others"
-    destination = f"{ADDRESS}:{topology.port}"
+    destination = f"{ADDRESS}:{objects.port}"
     if detail.client == "outside":
         origin = "outside" if detail.node == node else "others"
         source = OUTSIDE
-        destination = f"{node_ip}:{topology.node_port}"
+        destination = f"{node_ip}:{objects.node_port}"
     is_rewritten = any(verdict.startswith(NEW_SOURCE) for *_, verdict in detail.steps)
     endpoint = detail.endpoint if detail.outcome in {"answered", "lost"} else ""
     new_source = detail.node if is_rewritten else ""
@@ -424,6 +426,7 @@ def connection_in(step: Step, node: str, topology: Topology = EXAMPLE) -> Connec
 def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Moment]:
     """Add to each moment the dots that move before the next one."""
     flights: list[list[Flight]] = [[] for _ in timeline]
+    objects = objects_of(parameters)
     last_sync_index = 0
     connection_counts: Counter[str] = Counter()
     for index, (step, routing) in enumerate(timeline):
@@ -432,7 +435,7 @@ def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Mom
         if step.kind != "request" or step.detail.node != routing.node:
             continue
         connection_counts[routing.node] += 1
-        connection = connection_in(step, routing.node, topology_of(parameters))
+        connection = connection_in(step, routing.node, objects)
         connection = connection._replace(number=connection_counts[routing.node])
         rate = (
             parameters.outside_per_s

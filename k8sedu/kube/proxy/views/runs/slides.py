@@ -16,6 +16,7 @@ from k8sedu.kube.proxy.views.runs.routing import Moment
 from k8sedu.kube.proxy.views.service.moment import Routing, has_local_node_port
 from k8sedu.kube.proxy.views.service.scene import routing_scene
 from k8sedu.kube.proxy.views.service.words import OUTCOMES, headline
+from k8sedu.kube.proxy.views.service.zones import explain_locality
 from k8sedu.language import Words, say
 from k8sedu.sim.kinds import fill_caption
 from k8sedu.stage.animation.document import Document, Frame
@@ -211,6 +212,8 @@ def _explain_distribution(routing: Routing) -> Words:
             "Long-lived connections stay on the old Pods: rules apply only to new connections.",
             "长连接仍留在旧 Pod 上：规则只对新连接起作用。",
         )
+    if routing.locality:
+        return explain_locality(routing)
     if routing.total():
         return Words("Every connection reached a Pod.", "所有连接都到达了 Pod。")
     if routing.kept_open is not None:

@@ -62,6 +62,8 @@ def describe_routing(
         yield StateRow(Words("No Pods", "没有 Pod"), parts="pods")
     yield from _describe_clients(routing)
     yield _describe_hosts(tuple(name for name, _ in rows.nodes), routing.node, routing.node_ip)
+    if routing.zones:
+        yield _describe_zones(routing, rows)
     yield from _describe_other_nodes(routing.others, routing.acting)
     yield from _describe_connections(routing)
 
@@ -100,10 +102,16 @@ def _list_fields(service: ServiceFacts) -> Iterator[Fact]:
         yield Fact(Words(plural(extra_ports, "more port"), f"另有 {extra_ports} 个端口"))
     if service.node_port:
         yield Fact(f"NodePort {service.node_port}")
+    yield from _list_policies(service)
+
+
+def _list_policies(service: ServiceFacts) -> Iterator[Fact]:
     if service.is_internal_local:
         yield Fact("internalTrafficPolicy Local")
     if service.is_external_local:
         yield Fact("externalTrafficPolicy Local")
+    if service.preference:
+        yield Fact(service.preference)
     if seconds := service.affinity_seconds:
         yield _make_fact("ClientIP affinity for {s} s", "ClientIP 会话亲和性 {s} 秒", s=seconds)
 
@@ -238,6 +246,16 @@ def _describe_hosts(hosts: tuple[str, ...], client_node: str, client_node_ip: st
             _make_fact("Pods are shown on {n}", "图中的 Pod 位于 {n}", n=join_with_and(names))
         )
     return StateRow(Words("Nodes", "节点"), tuple(facts), "nodes")
+
+
+def _describe_zones(routing: Routing, rows: Rows) -> StateRow:
+    facts = []
+    for node in dict.fromkeys([routing.node, *(name for name, _ in rows.nodes if name)]):
+        if zone := routing.zones.get(node):
+            facts.append(_make_fact("{n} is in zone {z}", "{n} 位于可用区 {z}", n=node, z=zone))
+        else:
+            facts.append(_make_fact("{n} has no zone", "{n} 没有可用区", n=node))
+    return StateRow(Words("Zones", "可用区"), tuple(facts), "nodes")
 
 
 def _describe_other_nodes(nodes: tuple[OtherNode, ...], acting: str) -> Iterator[StateRow]:

@@ -32,6 +32,7 @@ SHORT_NAME = 47.0
 
 ENDPOINT_WIDTH = 140
 NODE_NAME_WIDTH = 104
+NODE_NAME_BESIDE_ZONE_WIDTH = 84
 POD_NAME_WIDTH = 92
 _DIAMOND_SIZE_PER_RADIUS = 2.8
 
@@ -41,13 +42,17 @@ def label_moments(moments: Sequence[Routing]) -> Labels:
     pods = {pod for routing in moments for pod in routing.pods}
     nodes = {node.name for routing in moments for node in routing.others}
     nodes |= {moments[0].node, *(pod.node for pod in pods if pod.node)}
-    names = label_pods_and_nodes((pod.name for pod in pods), nodes)
+    has_zones = any(routing.zones for routing in moments)
+    names = label_pods_and_nodes((pod.name for pod in pods), nodes, has_zones=has_zones)
     return Labels(label_names((pod.endpoint for pod in pods), ENDPOINT_WIDTH) | names)
 
 
-def label_pods_and_nodes(pods: Iterable[str], nodes: Iterable[str]) -> Labels:
+def label_pods_and_nodes(
+    pods: Iterable[str], nodes: Iterable[str], *, has_zones: bool = False
+) -> Labels:
     """Return the labels that all pictures of a Service use."""
-    node_labels = label_names(nodes, NODE_NAME_WIDTH, weight=600)
+    node_width = NODE_NAME_BESIDE_ZONE_WIDTH if has_zones else NODE_NAME_WIDTH
+    node_labels = label_names(nodes, node_width, weight=600)
     # Labels drop a prefix that all names share. Including the nodes preserves a StatefulSet's name.
     return Labels(label_names((*pods, *node_labels), POD_NAME_WIDTH, weight=600) | node_labels)
 

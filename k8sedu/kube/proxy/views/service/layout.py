@@ -317,10 +317,14 @@ def _rank_pods(routing: Routing) -> list[PodFacts]:
     )
 
     # Uneven load shows only if a Pod of each kind has a row: old and new, local and remote.
+    # If zones decide, local means in the client's zone.
     # Later entries overwrite earlier ones, so the reversed order keeps the first Pod of each kind.
     ready = (pod for pod in reversed(routing.pods) if pod.state == "ready")
+    is_near = {
+        node: zone == routing.zones.get(routing.node) for node, zone in routing.zones.items()
+    }
     representatives = {
-        (pod.is_new, pod.node == routing.node): pod.endpoint for pod in ready
+        (pod.is_new, is_near.get(pod.node, pod.node == routing.node)): pod.endpoint for pod in ready
     }.values()
 
     subject = routing.find_subject()

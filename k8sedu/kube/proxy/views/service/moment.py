@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from types import MappingProxyType
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-from k8sedu.kube.proxy.backends import Backend, choose
+from k8sedu.kube.proxy.backends import ZONE, Backend, Locality, choose, find_locality
 from k8sedu.kube.proxy.example_service import ADDRESS, APP, PORT, TARGET
 from k8sedu.kube.proxy.packet import Walk, socket_text
 from k8sedu.kube.proxy.ports import ServicePort
@@ -49,6 +49,8 @@ class ServiceFacts(NamedTuple):
     is_missing: bool = False
     """Whether it has been deleted, or has not been created yet."""
     publishes_unready: bool = False
+    preference: str = ""
+    """Its traffic distribution or topology mode, if it prefers nearby endpoints."""
 
 
 class PodFacts(NamedTuple):
@@ -75,6 +77,7 @@ class Rules(NamedTuple):
     scheduler: str = "rr"
     is_stale: bool = False
     """Whether the EndpointSlice has changed in a way that these rules do not reflect yet."""
+    locality: Locality = ""
 
     @property
     def endpoints(self) -> tuple[str, ...]:
@@ -166,6 +169,14 @@ class Routing(NamedTuple):
     """How many long-lived connections this node's client has open, if it keeps any."""
     rule_notes: Mapping[str, str | Words] = MappingProxyType({})
     """Endpoint → what its rule shows instead of its share, if a question asks for the shares."""
+    zones: Mapping[str, str] = MappingProxyType({})
+    """Node → its zone, if the Service prefers nearby endpoints."""
+
+    @property
+    def locality(self) -> Locality:
+        """The effect of the Service's preference on the ClusterIP. Local overrides it."""
+        service = self.service
+        return self.rules.locality if service.preference and not service.is_internal_local else ""
 
     @property
     def origins(self) -> tuple[Origin, ...]:
@@ -252,6 +263,18 @@ def has_local_node_port(rules: Rules, service: ServiceFacts) -> bool:
     return bool(service.node_port) and service.is_external_local and rules.mode != "userspace"
 
 
+def read_zones(
+    service: ServiceFacts, labels_by_node: Mapping[str, Mapping[str, str]]
+) -> dict[str, str]:
+    """Return the zone of each node that has one, if zones can decide where connections go."""
+    is_all_local = service.is_internal_local and (
+        service.is_external_local or not service.node_port
+    )
+    if not service.preference or is_all_local:
+        return {}
+    return {node: labels[ZONE] for node, labels in labels_by_node.items() if labels.get(ZONE)}
+
+
 def address_of(endpoint: str) -> str:
     """Return an endpoint without its port, if it has one.
 
@@ -313,7 +336,9 @@ def rules_of(node: Any, mode: str, port: ServicePort) -> Rules:
     choice = choose(backends, port, node.settings)
     inside = choice.local if port.is_internal_local else choice.cluster
     outside = choice.local if port.is_external_local else choice.cluster
+    locality = find_locality(backends, port, node.settings)
     if mode == "userspace":
+        locality = "unsupported"
         # This mode is older than traffic policies and terminating endpoints, and ignores both.
         inside = tuple(backend for backend in backends if backend.is_ready)
         outside = inside
@@ -322,4 +347,5 @@ def rules_of(node: Any, mode: str, port: ServicePort) -> Rules:
         tuple(backend.text for backend in inside),
         tuple(backend.text for backend in outside if port.node_port),
         node.settings.ipvs_scheduler or "rr",
+        locality=locality,
     )

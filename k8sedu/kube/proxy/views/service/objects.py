@@ -50,6 +50,7 @@ PORT_FIELDS = frozenset({"port", "nodePort"})
 
 # The fields of the Service. A wide box has two columns, each with names and values.
 _RIGHT_PADDING = 8
+_WIDE_ROWS = 3
 _WIDE_VALUE_X = 78.0
 _WIDE_VALUE_END = 206.0
 _PORT_NAME_X = 208.0
@@ -119,7 +120,8 @@ def draw_service_box(service: ServiceFacts, layout: Layout) -> Group:
             text("service/ClusterIP", PADDING, SINGLE_ROW_Y, address, room, size=16, weight=600)
         )
     else:
-        parts += _draw_table(fields, box, is_wide=layout.form.name == "phone")
+        # A field without room is still among the details.
+        parts += _draw_table(fields[:TABLE_ROWS], box, is_wide=layout.form.name == "phone")
     return Group(
         "service", box.x, box.y, tuple(parts), label=f"Service {service.name}", details=fields
     )
@@ -155,6 +157,8 @@ def _list_fields(service: ServiceFacts) -> Iterator[tuple[str, str | Words]]:
         yield "nodePort", f"{service.node_port}" + (", Local" if service.is_external_local else "")
     if service.affinity_seconds:
         yield "affinity", f"ClientIP, {service.affinity_seconds} s"
+    if service.preference:
+        yield "traffic", service.preference
 
 
 def _strip_label_prefixes(selector: str) -> str:
@@ -168,6 +172,7 @@ def _draw_table(
     """Draw the fields in one column, or in two if the box is wide and low."""
     if is_wide:
         left_fields = [(name, value) for name, value in fields if name not in PORT_FIELDS]
+        del left_fields[_WIDE_ROWS:]
         port_fields = [(name, value) for name, value in fields if name in PORT_FIELDS]
         fields = (*left_fields, *port_fields)
         places = _place_two_columns(len(left_fields), len(port_fields), box.w)

@@ -12,7 +12,7 @@ PARTS = Parts(
         "service": "service",
         "endpoints": "slice",
         "dns": "dns",
-        "rules": "rule|rules|node/(name|ip|line)",
+        "rules": "rule|rules|node/(name|ip|zone|line)",
         "connections": "line|dot|failed|rule/[^/]+/out",
         "counters pods": "pod/[^/]+/(client|others|outside|open)",
         "counters clients": "(client|outside)/(sent|lost|mark|open)",
@@ -36,7 +36,7 @@ PARTS = Parts(
         "(?:pod|slice)/([^/]+)/(?:name|pod)": "(pod|rule|slice|line|line/outside)[/#]{}",
         "(client|outside)/name": "(line/)?{}",
         "others/([^/]+)/name": "(others|node)/{}",
-        "(node)/name": "node/(name|ip|line)|rules|rule|client",
+        "(node)/name": "node/(name|ip|zone|line)|rules|rule|client",
     },
     fleeting="connections",
 )

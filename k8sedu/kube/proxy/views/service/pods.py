@@ -22,6 +22,7 @@ from k8sedu.kube.proxy.views.service.labels import (
 from k8sedu.kube.proxy.views.service.layout import INSET, Layout, bottom, right
 from k8sedu.kube.proxy.views.service.moment import Origin, PodFacts, address_of
 from k8sedu.kube.proxy.views.service.words import STATES
+from k8sedu.kube.proxy.views.service.zones import name_zone
 from k8sedu.language import Words, plural
 from k8sedu.stage.layout.labels import NO_LABELS, Labels, label_names
 from k8sedu.stage.layout.signs import Point, thread
@@ -47,6 +48,7 @@ _NODE_NAME_Y = 11
 _NODE_NAME_FROM_BOTTOM = 12
 _NODE_IP_OFFSET = 16
 _NODE_IP_WIDTH = 140
+_ZONE_WIDTH_BESIDE_NODE_PORT = 60
 # The outline of the client's node steps up or down to its Pods.
 _UPPER_STEP_AFTER_RULES = 4
 _UPPER_STEP_BEFORE_PODS = 20
@@ -80,8 +82,11 @@ def draw_node_areas(
     client_node_ip: str,
     layout: Layout,
     labels: Labels = NO_LABELS,
+    *,
+    zones: tuple[tuple[str, str], ...] = (),
 ) -> Group:
-    """Draw each node as an area with its name."""
+    """Draw each node as an area with its name. `zones` pairs nodes with the zones to show."""
+    zone_labels = _label_zones(dict(zones), client_node, labels, layout)
     node = layout.node
     local_pods = next((box for name, box in nodes if name == client_node), None)
     outline = thread("node", _trace_node_outline(layout, local_pods), is_arrow=False).shapes[0]
@@ -90,7 +95,12 @@ def draw_node_areas(
     name = name_text("node/name", node.x + NODE_NAME_X, y, client_node, labels)
     parts.append(replace(name, weight=600, fill="muted"))
     x = node.x + _NODE_IP_OFFSET + widest(str(name.text), weight=600)
-    if layout.form.name == "page" and x + widest(client_node_ip) <= LONG_LIVED_X:
+    if client_node in zone_labels:
+        if _has_line_beside_name(layout):
+            line_x, _ = layout.from_outside[-1]
+            x = line_x + TEXT_X
+        parts.append(replace(zone_labels[client_node], id="node/zone", x=x, y=y, anchor="start"))
+    elif layout.form.name == "page" and x + widest(client_node_ip) <= LONG_LIVED_X:
         parts.append(text("node/ip", x, y, client_node_ip, _NODE_IP_WIDTH, fill="muted"))
     for host, box in nodes:
         if host != client_node:
@@ -99,7 +109,34 @@ def draw_node_areas(
         title = name_text(f"node/{host}/name", *position, host, labels)
         caption = title.text or Words("no node", "没有节点")
         parts.append(replace(title, text=caption, weight=600, fill="muted"))
+        if host in zone_labels:
+            parts.append(replace(zone_labels[host], x=right(box) - INSET, y=title.y))
     return Group("nodes", 0, 0, tuple(parts))
+
+
+def _has_line_beside_name(layout: Layout) -> bool:
+    """Return whether the line from the NodePort passes just right of the node's name."""
+    return layout.form.name == "phone" and layout.outside is not None
+
+
+def _label_zones(
+    zones: dict[str, str], client_node: str, labels: Labels, layout: Layout
+) -> dict[str, Label]:
+    """Return node → the label of its zone, without a position. The client's zone stands out."""
+    name_width = max((widest(labels[node], weight=600) for node in zones), default=0)
+    room = layout.pods.w - NODE_NAME_X - name_width - _TEXT_GAP - INSET
+    if _has_line_beside_name(layout):
+        room = min(room, _ZONE_WIDTH_BESIDE_NODE_PORT)
+    names = label_names(zones.values(), room, weight=600)
+    captions = {zone: name_zone(names[zone]) for zone in zones.values()}
+    has_room = all(widest(caption, weight=600) <= room for caption in captions.values())
+    zone_labels = {}
+    for node, zone in zones.items():
+        caption = captions[zone] if has_room else names[zone]
+        label = body_right(f"node/{node}/zone", 0, 0, caption, fill="muted", label=name_zone(zone))
+        is_near = zone == zones.get(client_node)
+        zone_labels[node] = replace(label, fill="text:blue", weight=600) if is_near else label
+    return zone_labels
 
 
 def _trace_node_outline(layout: Layout, local_pods: Box | None) -> list[Point]:

@@ -70,7 +70,12 @@ def routing_scene(
         counts_by_row[FOLDED_KEY] = _count_connections(routing, rows.folded)
     shapes: list[Shape] = [
         routing_pods.draw_node_areas(
-            rows.nodes, routing.node, routing.node_ip, layout, routing.labels
+            rows.nodes,
+            routing.node,
+            routing.node_ip,
+            layout,
+            routing.labels,
+            zones=tuple(routing.zones.items()),
         )
     ]
     shapes += _draw_objects(routing, rows, layout)

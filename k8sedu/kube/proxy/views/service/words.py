@@ -27,6 +27,7 @@ from k8sedu.kube.proxy.views.service.moment import (
     ServiceFacts,
     has_local_node_port,
 )
+from k8sedu.kube.proxy.views.service.zones import describe_reach, explain_locality
 from k8sedu.kube.views.looks import MESSAGE_LOOKS, POD_LOOKS
 from k8sedu.language import Words, plural
 from k8sedu.stage.scenes.shapes import Detail
@@ -179,7 +180,9 @@ def _describe_steady_state(routing: Routing) -> Words:
     noun = Words("Pod", " Pod") if is_pod else Words("endpoint", "端点")
     pods = plural(count, f"{state.en} {noun.en}")
     pods_zh = f"{count} 个{state.zh}的{noun.zh}"
-    if is_local:
+    if routing.locality == "zone":
+        return describe_reach(routing, Words(pods, pods_zh))
+    if is_local or routing.locality == "node":
         return Words(
             f"The ClusterIP leads to {pods} on the client’s node",
             f"ClusterIP 只通向本节点上 {pods_zh}",
@@ -227,7 +230,7 @@ def explanation(routing: Routing) -> Words:
             "Connections from outside use only the rules with a diamond, and never leave the node.",
             "来自集群外的连接只使用带菱形的规则，不会离开本节点。",
         )
-    return MODE_WORDS[routing.rules.mode].why
+    return explain_locality(routing) if routing.locality else MODE_WORDS[routing.rules.mode].why
 
 
 # -- details ---------------------------------------------------------------------------------------

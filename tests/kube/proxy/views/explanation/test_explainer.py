@@ -39,8 +39,8 @@ SETTINGS = st.fixed_dictionaries(
     ("line", "settings", "name", "pattern"),
     [
         ("kill web-1", {}, "svc/web", "kill web-1.*still sent to web-1.*no longer lead to web-1"),
-        ("kill web-1", {"services": 5_000}, "node-2", "has not finished a sync"),
-        ("kill web-1", {"services": 500}, "client-1", "rules of 500 Services took"),
+        ("kill web-1", {"services": 10_000}, "node-2", "has not finished a sync"),
+        ("kill web-1", {"services": 500}, "client-1", "500 Services, writing the rules took"),
         ("kill web-1", {"mode": "userspace"}, "web", "tries the next Pod"),
         ("unready web-2", {}, "pod/web-2", "0 of 3 nodes.*unready web-2.*no longer a ready"),
         ("unready web-2", {"objects": PUBLISHING}, "web-2", "publishNotReadyAddresses"),
