@@ -23,6 +23,9 @@ from k8sedu.host.running_notebook import is_assignment_running, read_defaults_va
 
 KUBERNETES = "1.35"
 """The default release of all Kubernetes components."""
+KUBERNETES_MINOR = int(KUBERNETES.partition(".")[2])
+KUBERNETES_BUILD = f"v{KUBERNETES}.6"
+"""The patch release that the API server and the kubelets report."""
 ETCD = "3.6.6"
 """The default release of etcd."""
 

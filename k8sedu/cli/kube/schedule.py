@@ -23,6 +23,7 @@ from k8sedu.cli.kube.inputs import (
     validate_option,
 )
 from k8sedu.cli.options import json_file_option, language_option
+from k8sedu.defaults import KUBERNETES
 from k8sedu.host.files import read_text
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import counting, doing
@@ -56,7 +57,7 @@ ONE_FILE = click.Path(path_type=Path, exists=True, dir_okay=False, allow_dash=Tr
 )
 @click.option(
     "--release",
-    default="1.35",
+    default=KUBERNETES,
     show_default=True,
     help="The Kubernetes release, 1.22 to 1.37; some rules and messages differ.",
 )

@@ -15,17 +15,18 @@ from collections.abc import Iterable
 from hashlib import sha256
 from typing import Any
 
+from k8sedu.defaults import KUBERNETES_BUILD, KUBERNETES_MINOR
 from k8sedu.kube.apiserver.resources import SUBRESOURCES, Catalog, Resource
 
 AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 VERSION = {
     "major": "1",
-    "minor": "35",
+    "minor": str(KUBERNETES_MINOR),
     "emulationMajor": "1",
-    "emulationMinor": "35",
+    "emulationMinor": str(KUBERNETES_MINOR),
     "minCompatibilityMajor": "1",
-    "minCompatibilityMinor": "34",
-    "gitVersion": "v1.35.6",
+    "minCompatibilityMinor": str(KUBERNETES_MINOR - 1),
+    "gitVersion": KUBERNETES_BUILD,
     "gitCommit": "0" * 40,
     "gitTreeState": "clean",
     "buildDate": "2026-01-01T00:00:00Z",

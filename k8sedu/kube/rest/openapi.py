@@ -18,6 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
+from k8sedu.defaults import KUBERNETES_BUILD
 from k8sedu.etcd.wire.protobuf import encode_bytes
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.patches import UNIONS, merge_key
@@ -256,7 +257,7 @@ def build_openapi_v3(catalog: Catalog, version: str) -> Document | None:
     paths = dict(pair for resource in resources_of_version for pair in _iter_paths(resource))
     return {
         "openapi": "3.0.0",
-        "info": {"title": "Kubernetes", "version": "v1.35.6"},
+        "info": {"title": "Kubernetes", "version": KUBERNETES_BUILD},
         "paths": paths,
         "components": {"schemas": schemas},
     }
@@ -385,7 +386,7 @@ def build_openapi_v2(catalog: Catalog) -> Document:
     )
     return {
         "swagger": "2.0",
-        "info": {"title": "Kubernetes", "version": "v1.35.6"},
+        "info": {"title": "Kubernetes", "version": KUBERNETES_BUILD},
         "paths": paths,
         "definitions": definitions,
     }

@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.releases import has, minor
 
@@ -51,7 +52,7 @@ def fit_error(
     *,
     pre_filter: str = "",
     post_filter: str = "",
-    release: str = "1.35",
+    release: str = KUBERNETES,
 ) -> str:
     """Return the message of a Pod that fits on no node.
 
@@ -81,7 +82,7 @@ def format_fit_error(
     *,
     pre_filter: str = "",
     post_filter: str = "",
-    release: str = "1.35",
+    release: str = KUBERNETES,
 ) -> str:
     """Return the message for parts that are already counted and sorted."""
     joined = ", ".join(parts)

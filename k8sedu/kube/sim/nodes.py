@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from hashlib import md5
 from typing import Any, Literal, TypeAlias
 
-from k8sedu.defaults import get_defaults
+from k8sedu.defaults import KUBERNETES_BUILD, get_defaults
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.api.objects.meta import Condition
@@ -21,7 +21,7 @@ SOFTWARE = {
     "osImage": "Debian GNU/Linux 12 (bookworm)",
     "kernelVersion": "6.12.0",
     "containerRuntimeVersion": "containerd://2.2.0",
-    "kubeletVersion": "v1.35.6",
+    "kubeletVersion": KUBERNETES_BUILD,
 }
 """The `nodeInfo` of each node, as in `kubectl get nodes -o wide`."""
 HEALTHY_CONDITIONS = {

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.release_settings import find_unset_defaults, read_release, restore_original
@@ -142,7 +143,7 @@ class SchedulerSettings(NamedTuple):
             requests per second. 0 means no limit.
     """
 
-    release: str = "1.35"
+    release: str = KUBERNETES
     profile: Profile | None = None
     percentage_of_nodes_to_score: int = 0
     tie_break: str = ""

@@ -15,11 +15,13 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
+from k8sedu.defaults import KUBERNETES_MINOR
+
 FIRST = 22
 """The first release in the list, 1.22."""
 LAST = 37
 """The last release in the list, 1.37."""
-DEFAULT_RELEASE = 35
+DEFAULT_RELEASE = KUBERNETES_MINOR
 """The default release. Fields of later releases are then accepted as well, since a manifest may be
 newer than this package.
 """

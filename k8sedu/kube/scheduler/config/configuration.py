@@ -27,6 +27,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Literal, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, FieldError, Value, nearest, wire_name
 from k8sedu.kube.api.manifest import ManifestError, explained, refuse_unknown, together, unknown_in
 from k8sedu.kube.api.terminal import strip_terminal_output
@@ -184,7 +185,7 @@ def load(
     text: str,
     source: str = "the configuration",
     *,
-    release: str = "1.35",
+    release: str = KUBERNETES,
     plugins: Iterable[type[Plugin]] = (),
 ) -> Configuration:
     r"""Read a KubeSchedulerConfiguration.

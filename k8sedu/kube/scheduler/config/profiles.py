@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, FieldError, Value, nearest
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 from k8sedu.kube.scheduler.plugins.registry import default_plugins, plugin_class
@@ -66,7 +67,7 @@ class Profile(NamedTuple):
     """
 
     name: str = "default-scheduler"
-    release: str = "1.35"
+    release: str = KUBERNETES
     plugins: Mapping[str, type[Plugin]] = EMPTY
     weights: Mapping[str, int] = EMPTY
     args: Mapping[str, Value] = EMPTY
@@ -171,7 +172,7 @@ class Profile(NamedTuple):
             raise ProfileError(f"got the plugin {name!r}, {nearest(name, list(self.plugins))}")
 
 
-def default_profile(release: str = "1.35") -> Profile:
+def default_profile(release: str = KUBERNETES) -> Profile:
     """Return the default profile of a release."""
     minor(release)  # raises for an unsupported release
     weights = default_plugins(release)
@@ -183,7 +184,7 @@ def default_profile(release: str = "1.35") -> Profile:
     )
 
 
-def most_allocated(release: str = "1.35") -> Profile:
+def most_allocated(release: str = KUBERNETES) -> Profile:
     """Return a profile that packs Pods: it prefers nodes with higher utilization."""
     return (
         default_profile(release)
@@ -195,7 +196,7 @@ def most_allocated(release: str = "1.35") -> Profile:
 def requested_to_capacity_ratio(
     shape: Sequence[tuple[int, int]] = ((0, 0), (100, 10)),
     resources: Mapping[str, int] = EMPTY,
-    release: str = "1.35",
+    release: str = KUBERNETES,
 ) -> Profile:
     """Return a profile that scores nodes by a function of their utilization.
 

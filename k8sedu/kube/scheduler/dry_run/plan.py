@@ -17,6 +17,7 @@ import json
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.errors import InvalidError
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.matching.volume_claims import is_bound
@@ -151,7 +152,7 @@ class Plan:
         wanted: Iterable[ApiObject],
         configuration: Configuration,
         *,
-        release: str = "1.35",
+        release: str = KUBERNETES,
         pending: bool = False,
         are_stored: bool = False,
     ) -> None:

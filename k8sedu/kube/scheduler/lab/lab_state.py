@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Node, Pod
@@ -61,7 +62,7 @@ class LabState(NamedTuple):
     objects: tuple[ApiObject, ...]
     pod: Pod
     profile: str = "least"
-    release: str = "1.35"
+    release: str = KUBERNETES
     own: tuple[Profile, ...] = ()
     """Your own profiles."""
 
@@ -71,7 +72,7 @@ class LabState(NamedTuple):
         objects: Iterable[ApiObject],
         pod: Pod,
         *,
-        release: str = "1.35",
+        release: str = KUBERNETES,
         own: Iterable[Profile] = (),
     ) -> LabState:
         """Return a state with these objects, without pending Pods. The first of your own profiles

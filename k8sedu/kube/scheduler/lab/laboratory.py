@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -179,7 +180,7 @@ def lab(
     *,
     pod: Pod | str | None = None,
     profiles: Iterable[Profile] = (),
-    release: str = "1.35",
+    release: str = KUBERNETES,
     language: str | None = None,
 ) -> Laboratory:
     """Open the live laboratory of the scheduler.

@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY, Value
 from k8sedu.kube.scheduler.statuses import SUCCESS, Ints, Rejection, Status
 
@@ -58,7 +59,7 @@ class Plugin:
     ARGS: ClassVar[type[Value]] = NoArgs
     """The type of the plugin's arguments in the configuration."""
 
-    def __init__(self, args: Mapping[str, Any] | Value = EMPTY, release: str = "1.35") -> None:
+    def __init__(self, args: Mapping[str, Any] | Value = EMPTY, release: str = KUBERNETES) -> None:
         self.args: Any = args if isinstance(args, Value) else self.ARGS.of(args)
         self.release = release
         self.check_args()

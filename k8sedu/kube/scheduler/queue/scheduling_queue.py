@@ -26,6 +26,7 @@ from enum import IntEnum
 from itertools import chain
 from typing import Any
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.scheduler.queue import events, hints
@@ -93,7 +94,7 @@ class SchedulingQueue:
 
     def __init__(
         self,
-        release: str = "1.35",
+        release: str = KUBERNETES,
         *,
         initial_backoff_ms: int = INITIAL_MS,
         max_backoff_ms: int = MAX_MS,

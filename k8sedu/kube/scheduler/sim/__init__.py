@@ -25,6 +25,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.sources import Objects
@@ -138,7 +139,7 @@ def simulate(
     nodes: Integer | None = None,
     seed: Integer = 0,
     duration: Duration | None = None,
-    release: str = "1.35",
+    release: str = KUBERNETES,
     profile: Profile | None = None,
     strategy: str = "LeastAllocated",
     percentage_of_nodes_to_score: Integer = 0,

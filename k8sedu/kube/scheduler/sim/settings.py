@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping
 from itertools import filterfalse
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
 from k8sedu.kube.scheduler.releases import minor
@@ -94,7 +95,7 @@ class Settings(NamedTuple):
     duration_ms: int = 30_000
     faults: tuple[Fault, ...] = ()
     changes: tuple[Fault, ...] = ()
-    release: str = "1.35"
+    release: str = KUBERNETES
     profile: Profile | None = None
     strategy: str = "LeastAllocated"
     percentage_of_nodes_to_score: int = 0

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.cluster import Namespace, Node
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -35,7 +36,7 @@ class Cluster:
         release: the release of Kubernetes.
     """
 
-    def __init__(self, objects: Iterable[ApiObject] = (), *, release: str = "1.35") -> None:
+    def __init__(self, objects: Iterable[ApiObject] = (), *, release: str = KUBERNETES) -> None:
         self.release = release
         self.table = NodeTable(release=release)
         self.objects_version = 0

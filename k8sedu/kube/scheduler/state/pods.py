@@ -18,6 +18,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.pod import Container, Pod, PodSpec
 from k8sedu.kube.api.pod_resources import is_sidecar, pod_requests, whole
@@ -99,7 +100,7 @@ class PodInfo:
         "terms",
     )
 
-    def __init__(self, pod: Pod, release: str = "1.35") -> None:
+    def __init__(self, pod: Pod, release: str = KUBERNETES) -> None:
         self.pod = pod
         self.release = release
         metadata = pod.metadata
@@ -164,7 +165,7 @@ def info_of(pod: Pod | PodInfo, release: str) -> PodInfo:
     return pod if isinstance(pod, PodInfo) else PodInfo(pod, release)
 
 
-def amounts_of(spec: PodSpec, release: str = "1.35") -> Amounts:
+def amounts_of(spec: PodSpec, release: str = KUBERNETES) -> Amounts:
     """Return the requests of a Pod with this spec. They are cached for Pods of the same
     template, on any node.
     """

@@ -21,6 +21,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
+from k8sedu.defaults import KUBERNETES
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_resources import whole
@@ -69,7 +70,7 @@ class NodeTable:
         release: the release of Kubernetes; some count resources differently.
     """
 
-    def __init__(self, nodes: Iterable[Node] = (), *, release: str = "1.35") -> None:
+    def __init__(self, nodes: Iterable[Node] = (), *, release: str = KUBERNETES) -> None:
         self.release = release
         self.version = 0
         """Increases with every change."""
