@@ -17,7 +17,13 @@ VERBS = Verbs(
             animation="k8sedu.kube.views:ordinals_film", chart="k8sedu.kube.views:ordinal_timeline"
         ),
         "trees": View(animation="k8sedu.kube.lab.following:tree_animation"),
-        "scheduling": View(animation="k8sedu.kube.lab.following:scheduling_animation"),
+        "scheduling": View(
+            animation="k8sedu.kube.lab.following:scheduling_animation",
+            moment="k8sedu.kube.lab.schedule:scheduling_moment",
+        ),
+        "placements": View(table="k8sedu.kube.lab.schedule:placement_table"),
+        "scores": View(table="k8sedu.kube.lab.schedule:score_table"),
+        "requests": View(table="k8sedu.kube.lab.schedule:request_table"),
         "terms": View(animation="k8sedu.kube.lab.following:term_animation"),
         "follow": View(animation="k8sedu.kube.lab.following:follow_film"),
         "routing": View(animation="k8sedu.kube.lab.following:routing_animation"),

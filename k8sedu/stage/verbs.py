@@ -122,8 +122,11 @@ def plot(run: Trace, view: str | None, options: dict[str, Any]) -> Axes:
     options = dict(options)
     at = options.pop("at", None)
     if at is None and options.keys() & {"parts", "hide"}:
-        at = options.get("end_ms", end_of(run) / 1000)  # only an animation's picture has parts
-    resolved_view = find_picture(run, view, at)
+        resolved_view = find_view(run, view, "animation")  # only an animation's picture has parts
+        if not verbs_of(run.system).views[resolved_view.name].moment:
+            at = options.get("end_ms", end_of(run) / 1000)
+    else:
+        resolved_view = find_picture(run, view, at)
     ax = options.pop("ax", None)
     ordinary_axes.check_axes(ax)
     theme = options["theme"] = ordinary_axes.choose_theme(ax, options.get("theme"))
@@ -171,6 +174,22 @@ def prefer_stills(run: Trace, view: ResolvedView, options: dict[str, Any]) -> Re
     return view
 
 
+def _draw_film_with(
+    run: Trace, view: ResolvedView, at: Step | int | None, options: dict[str, Any]
+) -> Document:
+    """Return a film that has the picture of a step, of a time, or else of the end."""
+    path = verbs_of(run.system).views[view.name].moment
+    # With an object but no moment, the question is how that object's animation ends.
+    if not path or (at is None and "only" in options):
+        return draw_film(run, view, options)
+    view.check_options(options)
+    if at is None:
+        at = round(options["end_ms"] * 1000) if "end_ms" in options else run.duration_us
+    own_options = {name: value for name, value in options.items() if name not in {*PERIOD, "title"}}
+    film: Document = resolve_name(path)(run, at, **own_options)
+    return retitle_film(film, options["title"]) if "title" in options else film
+
+
 def _draw_moment(
     run: Trace, view: ResolvedView, at: object, ax: Axes | None, options: dict[str, Any]
 ) -> Axes:
@@ -185,7 +204,7 @@ def _draw_moment(
             raise MomentError(f"at is {at_ms:g} ms, expected a moment between start and end")
     view = prefer_stills(run, view, options)
     part_options = _pop_parts(options)
-    film = draw_film(run, view, options)
+    film = _draw_film_with(run, view, at if isinstance(at, Step) else at_us, options)
     time_us = film.last_us if at_us is None else at_us
     moment = at if isinstance(at, Step) else time_us
     visible = film.parts.choose(**part_options)

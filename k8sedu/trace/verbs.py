@@ -53,6 +53,10 @@ class View(NamedTuple):
     """`(run) -> Explorer`, which continues the run."""
     stills: str = ""
     """An `AnimationView` with the same pictures, if that is quicker than `animation` for one."""
+    moment: str = ""
+    """`(run, at, **options) -> Document`, which `plot` uses if `animation` follows a single object,
+    and so has no picture for most moments. `at` is a step, or a time in microseconds.
+    """
 
 
 class Verbs(NamedTuple):

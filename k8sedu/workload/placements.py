@@ -11,7 +11,7 @@ counts as pending until the node is back.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from k8sedu.loading.suggestions import expected
@@ -57,6 +57,12 @@ class Placement:
     owner: str | None = None
     rejections: tuple[tuple[str, int], ...] = ()
     """The reasons in `pending_reason`, each with its number of machines."""
+
+    def note_refusal(self, reasons: Mapping[str, int], message: str | None) -> None:
+        """Keep the reasons of a failed attempt, or its message if no machine has given one."""
+        self.rejections = tuple(reasons.items())
+        counts = (f"{reason} ({count})" for reason, count in self.rejections)
+        self.pending_reason = ", ".join(counts) or message
 
 
 def placements_of(run: Trace) -> list[Placement]:
@@ -120,9 +126,7 @@ def _follow_pods(run: Trace) -> list[Placement]:
 def _apply_step(placement: Placement, step: Step) -> None:
     detail = step.detail
     if step.kind == "refuse":
-        placement.rejections = tuple(detail.reasons.items())
-        counts = (f"{reason} ({count})" for reason, count in placement.rejections)
-        placement.pending_reason = ", ".join(counts) or detail.get("message")
+        placement.note_refusal(detail.reasons, detail.get("message"))
     elif step.kind == "place":
         placement.machine = detail.machine
         placement.start_ms = step.time_ms
@@ -152,9 +156,16 @@ def select_placements(run: Trace, only: str | Iterable[str] | None) -> list[Plac
         WorkloadError: the run has no such name.
     """
     placements = placements_of(run)
+    return [placements[index] for index in find_selected(placements, run.parameters.machines, only)]
+
+
+def find_selected(
+    placements: Sequence[Placement], machines: Iterable[str], only: str | Iterable[str] | None
+) -> Sequence[int]:
+    """Return the indexes of the placements that `select_placements` returns."""
     if only is None:
-        return placements
-    indexes_by_name: dict[str, set[int]] = {machine: set() for machine in run.parameters.machines}
+        return range(len(placements))
+    indexes_by_name: dict[str, set[int]] = {machine: set() for machine in machines}
     for number, placement in enumerate(placements):
         for name in filter(
             None, (placement.job, placement.task, placement.pod, placement.owner, placement.machine)
@@ -169,7 +180,7 @@ def select_placements(run: Trace, only: str | Iterable[str] | None) -> list[Plac
         matches = [name] if name in indexes_by_name else replicas
         for match in matches:
             selected_indexes.update(indexes_by_name[match])
-    return [placements[number] for number in sorted(selected_indexes)]
+    return sorted(selected_indexes)
 
 
 def list_names(only: object) -> list[str]:

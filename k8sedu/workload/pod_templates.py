@@ -24,6 +24,15 @@ def key_of(document: Mapping[str, Any]) -> str:
     return f"{metadata.get('namespace') or 'default'}/{metadata.get('name', '')}"
 
 
+def name_job(key: str) -> str:
+    """Return the name of the job that stands for a Pod from a manifest.
+
+    >>> name_job("default/web-0"), name_job("shop/web-0")
+    ('web-0', 'shop.web-0')
+    """
+    return key.removeprefix("default/").replace("/", ".")
+
+
 def find_owner(pod: Mapping[str, Any]) -> str:
     """Return the key of a Pod's workload; "" for a bare Pod.
 

@@ -31,16 +31,24 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> D
     for each reason. For a task that is still pending, `wait_ms` counts until the end of the run.
     `owner` is a Pod's workload, such as its Deployment, or in Borg the job.
     """
-    import pandas as pd
-
     jobs = run.parameters.jobs
     rows = [
-        vars(placement) | _describe_job(jobs[placement.job])
+        vars(placement) | describe_job(jobs[placement.job])
         for placement in select_placements(run, only)
     ]
-    table = pd.DataFrame(rows, columns=[*OUTCOME_COLUMNS, *TIME_COLUMNS, *JOB_COLUMNS])
+    return build_placement_table(rows, run.duration_us)
+
+
+def build_placement_table(
+    rows: Iterable[dict[str, Any]], end_us: int, more_columns: Iterable[str] = ()
+) -> DataFrame:
+    """Return the table for rows that have the fields of a placement and those of its job."""
+    import pandas as pd
+
+    columns = [*OUTCOME_COLUMNS, *TIME_COLUMNS, *JOB_COLUMNS, *more_columns]
+    table = pd.DataFrame(list(rows), columns=columns)
     table = table.astype(dict.fromkeys(TIME_COLUMNS, float))
-    left_queue_ms = table.start_ms.fillna(table.end_ms).fillna(run.duration_us / 1000)
+    left_queue_ms = table.start_ms.fillna(table.end_ms).fillna(end_us / 1000)
     return table.assign(wait_ms=(left_queue_ms - table.queued_ms).round(3))
 
 
@@ -49,17 +57,16 @@ def score_table(run: Trace) -> DataFrame:
 
     For kube-scheduler, there are also the weighted score of each plugin, `pod` and `owner`.
     """
-    import pandas as pd
-
     pods = RunPods(run) if run.system == "kube.scheduler" else None
     rows = []
     keys = []
     for step in run:
-        if step.kind in {"assume", "place", "refuse"}:
-            verdicts = list(_tabulate_verdicts(step))
+        if step.kind in {"assume", "place", "refuse"} and (frame := step.expect_frame()).verdicts:
+            plugins = frame.more.get("scores", {}) if step.kind == "assume" else {}
+            verdicts = list(tabulate_verdicts(step.time_ms, frame.verdicts, plugins))
             rows += verdicts
             keys += [step.detail.get("pod", "")] * len(verdicts)
-    table = pd.DataFrame(rows, columns=None if rows else VERDICT_COLUMNS).astype({"score": float})
+    table = build_score_table(rows)
     if pods is None:
         return table
     names = [key.removeprefix("default/") for key in keys]
@@ -67,14 +74,20 @@ def score_table(run: Trace) -> DataFrame:
     return table.assign(pod=names, owner=owners)
 
 
-def _tabulate_verdicts(step: Step) -> Iterator[dict[str, Any]]:
-    frame = step.expect_frame()
-    if not (verdicts := frame.verdicts):
-        return
-    plugins = frame.more.get("scores", {}) if step.kind == "assume" else {}
+def build_score_table(rows: list[dict[str, Any]]) -> DataFrame:
+    """Return the table for the rows of `tabulate_verdicts`."""
+    import pandas as pd
+
+    return pd.DataFrame(rows, columns=None if rows else VERDICT_COLUMNS).astype({"score": float})
+
+
+def tabulate_verdicts(
+    time_ms: float, verdicts: Frozen, plugins: Mapping[str, Mapping[str, int]]
+) -> Iterator[dict[str, Any]]:
+    """Yield a row for each machine that a decision has examined."""
     for machine, (reason, score) in verdicts.machines.items():
         is_chosen = machine == verdicts.chosen
-        values = step.time_ms, verdicts.task, machine, is_chosen, reason or None, score
+        values = time_ms, verdicts.task, machine, is_chosen, reason or None, score
         row = dict(zip(VERDICT_COLUMNS, values, strict=True))
         yield row | {plugin: scores.get(machine) for plugin, scores in plugins.items()}
 
@@ -101,14 +114,15 @@ def placement_graph(run: Trace, step: Step) -> Graph[str]:
     for placement in present:
         is_newest = newest[placement.task] is placement
         name = placement.task if is_newest else f"{placement.job}/{placement.pod}"
-        job = _describe_job(run.parameters.jobs[placement.job])
+        job = describe_job(run.parameters.jobs[placement.job])
         graph.add_node(name, kind="task", state=placement.outcome, job=placement.job, **job)
         if placement.machine:
             graph.add_edge(name, placement.machine, kind="runs_on")
     return graph
 
 
-def _describe_job(job: Frozen) -> dict[str, Any]:
+def describe_job(job: Frozen) -> dict[str, Any]:
+    """Return the columns that all tasks of a job share."""
     return {"user": job.user, "priority": job.priority, **_convert_to_cores_and_gib(job.request)}
 
 

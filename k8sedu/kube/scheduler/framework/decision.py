@@ -9,7 +9,7 @@ staging/src/k8s.io/kube-scheduler/framework/types.go (Diagnosis, FitError).
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from copy import copy
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -282,6 +282,24 @@ class Decision:
             post_filter=", ".join(explanations),
             release=self.cycle.release,
         )
+
+    def collect_verdicts(self, names: Iterable[str]) -> dict[str, tuple[str, float | None]]:
+        """Return the reason against each of these nodes and its score, if it was examined."""
+        totals = self.totals
+        verdicts = {name: ("", totals.get(name)) for name in self.feasible}
+        for name, status in self.diagnosis.rejected.items():
+            verdicts[name] = status.message, None
+        return {name: verdicts[name] for name in names if name in verdicts}
+
+    def weigh_scores(self) -> dict[str, dict[str, int]]:
+        """Return plugin → node → weighted score; nothing if the nodes were not scored."""
+        if (scores := self.scores) is None:
+            return {}
+        names = scores.nodes.names
+        return {
+            plugin: dict(zip(names, (column * scores.weights[plugin]).tolist(), strict=True))
+            for plugin, column in scores.normalized.items()
+        }
 
     def without_scores(self) -> Decision:
         """Return a copy without the scores of each plugin, which take most of the memory. The

@@ -241,7 +241,9 @@ class RunBoards:
         important = tuple(dict.fromkeys([*first, *kube.nominated, *silent]))
         existing = [name for name in frame.machines if name in kube.nodes or name in pods]
         names = limit_names(existing, important, nodes.MAX_DRAWN_NODES)
-        status = _describe_outage(kube)
+        status = describe_outage(
+            has_scheduler=kube.scheduler.works, has_api_server=kube.apiserver.works
+        )
         rows = tuple(
             self._build_row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names
         )
@@ -296,7 +298,7 @@ class RunBoards:
                 notes=trouble,
                 pod_limit=self.source.pod_limits.get(name),
             )
-            row = row._replace(verdict=_describe_changes(row, departures))
+            row = row._replace(verdict=describe_changes(row, departures))
             self._row_cache[cache_key] = (
                 self.labels.describe(row, read_node(name, node)) if node else row
             )
@@ -404,10 +406,11 @@ def _list_pods(pods: Sequence[Task]) -> str:
     return ", ".join(texts)
 
 
-def _describe_outage(kube: KubeParts) -> str | Words:
-    if not kube.scheduler.works:
+def describe_outage(*, has_scheduler: bool, has_api_server: bool) -> str | Words:
+    """Return which part of the control plane is down, if any."""
+    if not has_scheduler:
         return Words("scheduler is down", "调度器已停止")
-    return "" if kube.apiserver.works else Words("API server is down", "API 服务器已停止")
+    return "" if has_api_server else Words("API server is down", "API 服务器已停止")
 
 
 def find_trouble(node: NodeFrame | None) -> tuple[Words, ...]:
@@ -419,7 +422,7 @@ def find_trouble(node: NodeFrame | None) -> tuple[Words, ...]:
     return (NODE_LOOKS["cut off" if node.works else "off"].words,)
 
 
-def _describe_changes(row: Row, departures: tuple[Words, ...]) -> Verdict | None:
+def describe_changes(row: Row, departures: tuple[Words, ...]) -> Verdict | None:
     """Return a note on the Pods that are nominated for a node, are leaving it, or have left."""
     reserved = list(reservations(row))
     notes = [*reserved, *departures]

@@ -6,7 +6,8 @@ every run. But a run is deterministic, so a picture can repeat it and look more 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from bisect import bisect_right
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
@@ -20,6 +21,7 @@ from k8sedu.kube.apiserver.handling.requests import ApiRequest
 from k8sedu.kube.apiserver.object_history import FailedChange, ObjectHistories, Version
 from k8sedu.kube.apiserver.rbac import Access, Attributes, rule_allows, user_of_pod
 from k8sedu.kube.apiserver.resources import Catalog
+from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.proxy.service_states import Request, Snapshot
 from k8sedu.kube.scheduler.explain.observed_attempt import ObservedAttempt
 from k8sedu.kube.sim.cluster import Cluster
@@ -163,9 +165,26 @@ class _Comparison(Observer):
             raise _make_mismatch_error(self.cluster.now_us)
 
 
-def repeat(run: Trace, observers: Sequence[Observer] = ()) -> Trace:
+def cut_run(run: Trace, time_us: int) -> Trace:
+    """Return a run up to and including a time, so that a repetition can stop there."""
+    if time_us >= run.duration_us:
+        return run
+    steps = run.steps[: bisect_right(run.steps, time_us, key=lambda step: step.time_us)]
+    # A run ends before the events of its last instant.
+    end = Step(len(steps), time_us + 1, "end", "", Frozen(), steps[-1].frame)
+    past = replace(run, steps=(*steps, end))
+    return past.forked_from(past, at_us=0, resumption=run.resumption)
+
+
+def repeat(
+    run: Trace,
+    observers: Sequence[Observer] = (),
+    *,
+    controllers: Controller | Iterable[Controller] = (),
+    replica_quota: int | None = None,
+) -> Trace:
     """Simulate a run of `kube.simulate` or of a lab again, and compare every step. Return the run
-    with the record that its script has left this time.
+    with the record that its script has left this time. A run does not store the last two arguments.
 
     Raises:
         RepetitionError: the run has another source, or an input that it does not store.
@@ -173,13 +192,13 @@ def repeat(run: Trace, observers: Sequence[Observer] = ()) -> Trace:
     parameters = dict(run.parameters)
     if parameters.keys() - set(Settings._fields) != {"files", "lines", "without"}:
         raise RepetitionError(
-            "this picture repeats the run, which is possible only for runs of kube.simulate and"
+            "this view repeats the run, which is possible only for runs of kube.simulate and"
             " kube.lab; play() without a view shows this one"
         )
     comparison = _Comparison(run)
     is_limited = any(RUNS_AT_MOST in step.detail.message for step in run.where("refused"))
     settings = Settings.thaw(parameters)
-    capacity = Capacity(LAB_REPLICAS.most) if is_limited else None
+    capacity = Capacity(replica_quota or LAB_REPLICAS.most) if is_limited else None
     live = LiveCluster(
         settings,
         seed=run.seed,
@@ -187,6 +206,7 @@ def repeat(run: Trace, observers: Sequence[Observer] = ()) -> Trace:
         without=parameters["without"],
         frames=run[-1].kind == "violation",  # invariants are checked on frames
         capacity=capacity,
+        controllers=controllers,
         observers=(comparison, *observers),
     )
     # Only `end` comes before the other events of its instant.
@@ -201,7 +221,7 @@ def repeat(run: Trace, observers: Sequence[Observer] = ()) -> Trace:
 
 def _make_mismatch_error(time_us: int) -> RepetitionError:
     return RepetitionError(
-        f"this picture repeats the run, but the repetition differs at {time_us / 1e6:g} s, as it"
+        f"this view repeats the run, but the repetition differs at {time_us / 1e6:g} s, as it"
         " does for runs with controllers= or replica_quota=, from a served cluster, or from another"
         " release; play() without a view still shows the run"
     )

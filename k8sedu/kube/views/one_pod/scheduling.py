@@ -49,6 +49,10 @@ def scheduling_film(
         moments.append(
             moments[-1]._replace(title=_write_pending_title(pod.name, cause), caption=LOST)
         )
+    # The nodes are those of an attempt, which can be long before the end of the run.
+    moments = [
+        moment._replace(board=moment.board._replace(clock_us=moment.time_us)) for moment in moments
+    ]
     return draw_film(moments, title=say("Scheduling {pod}", "调度 {pod}", pod=history.title))
 
 

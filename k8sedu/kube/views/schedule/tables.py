@@ -1,0 +1,46 @@
+"""A cluster's placements and scores, with the columns of a run of kube-scheduler."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING, Any
+
+from k8sedu.kube.scheduler.explain.cluster_schedule import ScoredAttempt
+from k8sedu.kube.scheduler.state.pods import amounts_of
+from k8sedu.kube.views.schedule.placements import PlacedPod, name_owner, name_task
+from k8sedu.trace import Frozen
+from k8sedu.workload.views.placement_data import (
+    build_placement_table,
+    build_score_table,
+    describe_job,
+    tabulate_verdicts,
+)
+
+if TYPE_CHECKING:
+    from pandas import DataFrame
+
+
+def tabulate_placements(pods: Sequence[PlacedPod], *, end_us: int) -> DataFrame:
+    """Return a row for each Pod."""
+    return build_placement_table(map(_describe_pod, pods), end_us, ("image", "status"))
+
+
+def _describe_pod(placed: PlacedPod) -> dict[str, Any]:
+    spec = placed.pod.spec
+    request = amounts_of(spec).requests
+    job = Frozen(user=placed.pod.namespace, priority=spec.priority or 0, request=request)
+    image = ", ".join(container.image for container in spec.containers)
+    return vars(placed.placement) | describe_job(job) | {"image": image, "status": placed.status}
+
+
+def tabulate_scores(attempts: Iterable[ScoredAttempt]) -> DataFrame:
+    """Return a row for each attempt and examined node."""
+    rows = []
+    names = []
+    owners: list[Any] = []
+    for time_us, pod, chosen, machines, scores in attempts:
+        verdicts = Frozen(task=name_task(pod.key), chosen=chosen, machines=Frozen(machines))
+        rows += list(tabulate_verdicts(time_us / 1000, verdicts, scores))
+        names += [pod.key.removeprefix("default/")] * len(machines)
+        owners += [name_owner(pod)] * len(machines)
+    return build_score_table(rows).assign(pod=names, owner=owners)
