@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from k8sedu.borg.master.borgmaster import MASTER, MASTERS, REPLICAS, SCHEDULER
 from k8sedu.language import Words
 from k8sedu.sim import network_faults, shared_faults
+from k8sedu.sim.cluster_lines import KindsWithoutControllers
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.outcomes import no_effect, refuse
 from k8sedu.sim.vocabulary import register
@@ -122,7 +123,7 @@ def partition(world: World, *, groups: tuple[tuple[str, ...], ...]) -> Outcome |
     return no_effect("no_links" if groups[0][0] in REPLICAS else "not_a_replica")
 
 
-FAULTS = Kinds(
+FAULTS = KindsWithoutControllers(
     *Kinds.of(__name__), fallback="raft", phrases=shared_faults.MACHINE_PHRASES, reasons=REASONS
 )
 

@@ -7,11 +7,13 @@ a field would not do, because Python discards it and `help` cannot show it.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TypeVar
 
 from k8sedu.loading.suggestions import suggests_keywords
 
 ClassT = TypeVar("ClassT", bound=type)
+FunctionT = TypeVar("FunctionT", bound=Callable[..., object])
 
 
 def field_docs(cls: type) -> dict[str, str]:
@@ -42,6 +44,26 @@ def documents_fields(cls: ClassT) -> ClassT:
         for name, text in field_docs(cls).items():
             getattr(cls, name).__doc__ = text
     return cls
+
+
+def documents_settings(cls: type) -> Callable[[FunctionT], FunctionT]:
+    """Add the fields of a class to a function's `Args:`, unless they are there; a decorator."""
+
+    def decorate(function: FunctionT) -> FunctionT:
+        from textwrap import fill  # here, because `import k8sedu` must stay fast
+
+        summary, heading, rest = (function.__doc__ or "").partition("Args:\n")
+        arguments, blank, ending = rest.partition("\n\n")
+        margin = arguments.removesuffix(arguments.lstrip())
+        entries = [
+            fill(f"{name}: {text}", 100, initial_indent=margin, subsequent_indent=f"{margin}    ")
+            for name, text in field_docs(cls).items()
+            if f"{margin}{name}: " not in arguments
+        ]
+        function.__doc__ = summary + heading + "\n".join([arguments, *entries]) + blank + ending
+        return function
+
+    return decorate
 
 
 def settings_class(cls: ClassT) -> ClassT:

@@ -86,6 +86,7 @@ PLANS = {
         "seeds",
         "settings",
         "shared_faults",
+        "cluster_lines",
         "shrinking",
         "vocabulary",
     )

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from k8sedu.kube.api.fields import plain
-from k8sedu.kube.api.objects import ApiObject
+from k8sedu.kube.api.objects import ApiObject, Node
 
 SYSTEM_NAMESPACES = frozenset({"kube-system", "kube-public", "kube-node-lease"})
 RECORDS = frozenset({"Event", "Lease", "ControllerRevision", "CSINode", "VolumeAttachment"})
@@ -58,6 +58,14 @@ TOKEN = "kube-api-access-"
 def is_exported(item: ApiObject) -> bool:
     """Return whether an object comes from a server."""
     return bool(item.metadata.uid or item.metadata.resource_version)
+
+
+def is_down(node: Node) -> bool:
+    """Return whether a Node's manifest says that it is not ready."""
+    return any(
+        condition.type == "Ready" and condition.status != "True"
+        for condition in node.status.conditions
+    )
 
 
 def reduce_dump(objects: Sequence[ApiObject]) -> Iterator[ApiObject | None]:

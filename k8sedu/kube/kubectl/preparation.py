@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.kube.api import manifest
-from k8sedu.kube.api.dumps import is_exported, reduce_dump
+from k8sedu.kube.api.dumps import is_down, is_exported, reduce_dump
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.manifest import Found
 from k8sedu.kube.api.objects import ApiObject, Namespace, Node
@@ -107,7 +107,7 @@ def _plan_start(
     files = dict(user_files)
     reduced = list(reduce_dump([original.object for original in documents]))
     nodes = {item.name: item for item in reduced if isinstance(item, Node)}
-    lines = [f"at 0s crash {name}" for name, node in nodes.items() if _is_down(node)]
+    lines = [f"at 0s crash {name}" for name, node in nodes.items() if is_down(node)]
     if nodes:
         files[NODES] = _to_json_lines(list(nodes.values()))
     elif any(DISK_REQUEST.search(text) for text in user_files.values()):
@@ -168,13 +168,6 @@ def _is_as_written(original: Found, item: ApiObject | None) -> bool:
     """
     has_new_name = original.object.name != (original.document.get("metadata") or {}).get("name", "")
     return item is original.object and not isinstance(item, Node) and not has_new_name
-
-
-def _is_down(node: Node) -> bool:
-    return any(
-        condition.type == "Ready" and condition.status != "True"
-        for condition in node.status.conditions
-    )
 
 
 def _to_json_lines(items: Sequence[Any]) -> str:

@@ -21,8 +21,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
+from k8sedu.sim.cluster_lines import KindsWithoutControllers
 from k8sedu.sim.grammar import UNTIL, Part
-from k8sedu.sim.kinds import Kind, Kinds
+from k8sedu.sim.kinds import Kind
 from k8sedu.sim.vocabulary import register
 from k8sedu.trace.script import Outcome
 
@@ -177,5 +178,5 @@ REASONS = {
     "not_broken": Words("{n} already has its original behavior", "{n} 已经是原来的行为"),
     "same_rate": Words("the rate is already {rate}", "速率已经是 {rate}"),
 }
-FAULTS = Kinds.of(__name__, phrases=PHRASES, reasons=REASONS)
+FAULTS = KindsWithoutControllers.of(__name__, phrases=PHRASES, reasons=REASONS)
 register(SYSTEM, FAULTS)

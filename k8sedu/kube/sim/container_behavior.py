@@ -109,6 +109,13 @@ def forecast_start(
     return _image_source(container.image, scenario, detailed), behavior or Behavior()
 
 
+def ends_after_job_time(pod: Pod, container: Container) -> bool:
+    """Return whether the setting `job_ms` decides when a container ends, and not its manifest."""
+    short, _ = _behavior_and_guess(pod, container, Scenario({}, {}), Settings(job_ms=1))
+    long, _ = _behavior_and_guess(pod, container, Scenario({}, {}), Settings(job_ms=2))
+    return short.runs != long.runs
+
+
 def _scenario_behavior(container: Container, scenario: Scenario) -> Behavior | None:
     """Return the behavior that a scenario specifies for a container or its image."""
     return scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)

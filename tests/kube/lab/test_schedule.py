@@ -170,6 +170,19 @@ def test_older_files(name):
     assert "scheduled" in read_plot(run, at="2s")
 
 
+def test_own_controller():
+    """A run that is still in memory is repeated with the user's controller."""
+
+    def reconcile(config, api):
+        if not api.list("Pod", owner=config):
+            api.create(workload("Pod", template("web", "2")), owner=config)
+
+    controller = kube.Controller(reconcile, kind="ConfigMap")
+    run = kube.simulate("at 1s create configmap web", controllers=[controller], duration="4s")
+    assert run.to_dataframe("placements").cpu_cores.item() == 2
+    assert "1 Pod scheduled" in read_plot(run, at="3s")
+
+
 def test_session_of_a_served_cluster():
     """It has its placements, but no scores."""
     run = Trace.load(COMPAT / "0.2.0/traces/kube-served.jsonl")

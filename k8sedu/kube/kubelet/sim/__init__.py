@@ -30,10 +30,12 @@ from operator import attrgetter
 from pathlib import Path
 from typing import cast
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.faults import SYSTEM
-from k8sedu.kube.kubelet.sim.manifest import check_names, read_pods, read_settings
+from k8sedu.kube.kubelet.sim.manifest import FIELDS, check_names, read_pods, read_settings
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.sim.files import locate_manifests, read_manifests
@@ -106,6 +108,8 @@ def simulate(
         BehaviorError, FaultError, NodeRunError: a line or a number is not valid.
     """
     pods, files = read_pods(manifest)
+    if get_defaults().is_corrected:
+        warn_about_ignored(FIELDS.find_ignored(pods.values()))
     scenario = read_scenario(behavior)
     check_names(scenario, pods)
     duration_s = cast("float", override_duration(duration, duration_s, default=60, unit="s"))

@@ -12,6 +12,8 @@ from typing import Literal
 from k8sedu.kube.api import manifest as manifests
 from k8sedu.kube.api.objects.cluster import ConfigMap, Secret
 from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.api.pod_fields import AMOUNTS, DEFAULT_SCHEDULER, PRIORITY, PROCESSES
+from k8sedu.kube.api.used_fields import UsedFields, prefix_paths
 from k8sedu.kube.api.yaml.form import documents
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.kubelet.behavior_language import BehaviorError, Scenario
@@ -21,6 +23,25 @@ from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.kubelet.thresholds import EvictionSettings
 from k8sedu.kube.kubelet.volumes import Files
 from k8sedu.text.spelling import nearest
+
+USED_IN_POD = (
+    *PROCESSES,
+    *AMOUNTS,
+    *PRIORITY,
+    "activeDeadlineSeconds",
+    "tolerations",
+    "hostNetwork",
+)
+FIELDS = UsedFields(
+    used={"Pod": ["metadata", *prefix_paths("spec", USED_IN_POD)]},
+    harmless={
+        "Pod": [
+            "status",
+            *prefix_paths("spec", ("nodeName", "preemptionPolicy", DEFAULT_SCHEDULER)),
+        ]
+    },
+)
+"""Every Pod is bound to the one node, so its rules for choosing a node are ignored."""
 
 
 def read_pods(text: str) -> tuple[dict[str, Pod], Files]:

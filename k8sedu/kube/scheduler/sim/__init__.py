@@ -5,7 +5,8 @@ Read in this order:
 
 1. `simulate`: a workload, or real objects, under the scheduler
 2. `settings`, `orders`: the settings of a run, and how commands are spelled
-3. `manifests`, `inputs`, `task_pods`: the nodes and Pods of a run, and the Pod of each task
+3. `manifests`, `inputs`, `task_pods`: the nodes and Pods of a run, and the Pod of each task;
+   `admission`: what the API server adds to a Pod; `ignored`: what a run warns about
 4. `cluster`: a variant of the cluster in `kube.sim`; `scheduler`: its scheduler, which records its
    loop (`kube.sim.scheduler_loop`); `replacements`: when an owner replaces a Pod
 5. `faults`, `drain`: the lines of a script; `recording`, `pod_step_writer`, `frames`, `sources`:
@@ -20,19 +21,23 @@ Source: kubernetes 1.35, pkg/scheduler.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from k8sedu.defaults import KUBERNETES
+from k8sedu.defaults import CURRENT, KUBERNETES, ORIGINAL, get_defaults, use_defaults
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
+from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.scheduler.config.profiles import Profile
 from k8sedu.kube.scheduler.framework.sampling import MIN_FEASIBLE_NODES_TO_FIND
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
+from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_scheduler
 from k8sedu.kube.scheduler.sim.inputs import Inputs, inputs_from_objects, inputs_from_workload
 from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import SYSTEM, OrderError, read_script
@@ -47,6 +52,7 @@ from k8sedu.kube.scheduler.sim.settings import (
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.kube.sim.files import locate_manifests
 from k8sedu.limits import NODES, PODS
+from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import DifferentPastError
@@ -130,7 +136,8 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
     ),
     short_ms=1_000,
 )
-def simulate(
+@documents_settings(Settings)
+def simulate(  # noqa: D417 (`documents_settings` adds the others)
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,
@@ -170,18 +177,24 @@ def simulate(
     >>> trace.system, len(trace.where("place")) > 10
     ('kube.scheduler', True)
 
-    The first argument is a `Workload` or the script; by default, the seed generates a workload.
-    Instead, `objects` can be manifests (a text, a path, dicts or objects): nodes, Pods (those with
-    a `nodeName` are already running), Services, PodDisruptionBudgets, Deployments. `arrivals` are
-    created later: `[("5s", manifest)]`. A saved run contains its objects. `nodes` is the number of
-    nodes if neither names any: 6 by default, and 3 for `objects`.
+    No workload controller runs here. A warning names what the run ignores of your manifests. For
+    rollouts and scaling, use `kube.simulate`, which has the same tables.
 
-    A script has commands such as "at 9s taint n1 gpu=yes:NoSchedule" (see `faults`), and faults:
-    "crash n2" (the node fails) or "pause n2" (it is unreachable, and its Pods keep running), which
-    "restart" and "resume" end. You can also "crash" and "restart" the `scheduler` and the
-    `apiserver`. `changes` and `faults` add lines. Without `duration`, a run lasts 30 s, or longer
-    if its script needs it. `Settings` explains the other arguments. Without `frames` the trace
-    contains the steps, but not the state after each.
+    Args:
+        workload: A `Workload`, or the script. By default, the seed generates a workload.
+        script: Commands such as "at 9s taint n1 gpu=yes:NoSchedule", and faults: "crash n2" (the
+            node fails) or "pause n2" (it is unreachable, and its Pods keep running), which
+            "restart" and "resume" end. You can also crash the `scheduler` and the `apiserver`.
+        objects: Manifests in place of a workload, as a text, a path, dicts or objects. A Pod with a
+            `nodeName` is already running. A saved run contains its objects.
+        arrivals: Objects that are created later: `[("5s", manifest)]`.
+        nodes: The number of nodes if the input has none: 6 by default, and 3 for `objects`.
+        seed: The seed of the generated workload and of all random choices.
+        duration: Such as "90s". By default, a run lasts 30 s, or longer if its script needs it.
+        duration_ms: The duration as a number.
+        changes: More lines of the script, each with a time.
+        faults: More lines of the script.
+        frames: Whether to record the state after each step, which animations need.
 
     Raises:
         RunError, OrderError, FaultError: a setting, a change or a fault is not valid.
@@ -200,12 +213,24 @@ def simulate(
     initial, arriving = read_inputs(objects, arrivals, nodes)
     inputs = _choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
     rerun = partial(
-        simulate, workload=cell, objects=initial, arrivals=arriving, nodes=nodes, **settings
+        _simulate_as,
+        get_defaults().since,
+        workload=cell,
+        objects=initial,
+        arrivals=arriving,
+        nodes=nodes,
+        **settings,
     )
     call = Call(rerun, failures + orders, duration_ms * 1_000, read_script)
     run = _record_run(inputs, run_settings, call, seed=seed, frames=frames)
     has_secret = any(item.KIND == "Secret" for item in (*initial, *(item for _, item in arriving)))
     return call.attach_to(replace(run, is_private=has_secret))
+
+
+def _simulate_as(version: str, /, **arguments: Any) -> Trace:
+    """Simulate with the defaults of a version of k8sedu, so that a fork keeps those of its run."""
+    with use_defaults(version):
+        return simulate(**arguments)
 
 
 def _choose_inputs(
@@ -246,8 +271,21 @@ def _record_run(
         cluster.recording.frames.source = write_source(call) if frames else ""
         cluster.recording.note("end", "", waiting=len(cluster.scheduler.loop.queue))
     run = recorder.trace()
+    if get_defaults().is_corrected:
+        _warn_about_limits(run, cluster, call)
     lines = (_put_own_step_first(run, line) for line in planner.collect_script())
     return replace(run, script=Script(lines))
+
+
+def _warn_about_limits(run: Trace, cluster: ScheduleCluster, call: Call) -> None:
+    """Name the parts of the manifests for which a whole cluster gives another result."""
+    objects = [*call.keywords["objects"], *(item for _, item in call.keywords["arrivals"])]
+    warn_about_ignored(find_ignored_by_scheduler(objects, run, cluster.recording.nodes.values()))
+    if cluster.readmitted:
+        warn(
+            f"admission has changed the request or priority of {cluster.readmitted[0].name}, but"
+            " this run shows those of the Pod that it replaces; use kube.simulate to see each Pod's own"
+        )
 
 
 def _put_own_step_first(run: Trace, line: LineRecord) -> LineRecord:
@@ -282,8 +320,11 @@ def repeat(run: Trace) -> Trace:
 
 def call_of(run: Trace) -> Call:
     """Return the call of `simulate` that gives a run."""
+    # A run does not store its defaults, because they matter only if admission changes a Pod.
+    with suppress(DifferentPastError):
+        return find_call(_update_steps(run), partial(_rebuild_call, CURRENT.since))
     try:
-        return find_call(_update_steps(run), _rebuild_call)
+        return find_call(_update_steps(run), partial(_rebuild_call, ORIGINAL.since))
     except DifferentPastError:
         if is_older(run) and _has_replacement(run):
             raise DifferentPastError(
@@ -307,8 +348,9 @@ def _has_replacement(run: Trace) -> bool:
     return any(step.detail.pod not in originals for step in run.where("pop"))
 
 
-def _rebuild_call(run: Trace) -> Call:
+def _rebuild_call(version: str, run: Trace) -> Call:
     arguments = read_source(run)
-    faults = read_script(arguments.pop("faults"))
+    with use_defaults(version):
+        faults = read_script(arguments.pop("faults"))
     duration_us = arguments.pop("duration_ms") * 1_000
-    return Call(partial(simulate, **arguments), faults, duration_us, read_script)
+    return Call(partial(_simulate_as, version, **arguments), faults, duration_us, read_script)

@@ -66,6 +66,8 @@ class ScheduleCluster(Cluster):
         self.inputs = inputs
         self.given = given
         self.has_frames = recorder.frames
+        self.readmitted: list[Pod] = []
+        """The replacements to which admission has given another request or priority."""
         settings = ClusterSettings(
             nodes=0,
             etcd_members=0,
@@ -236,7 +238,9 @@ class ScheduleCluster(Cluster):
         if keeps_name and pod.key in self.recording.pods:
             # A StatefulSet deletes a failed Pod to free its name.
             self.connect("user").delete(Pod, pod.name, namespace=pod.namespace, now_ms=self.now_ms)
-        self._create_pod(task_pods.next_pod(part, keeps_name=keeps_name))
+        replacement = self._create_pod(task_pods.next_pod(part, keeps_name=keeps_name))
+        if not part.is_stored_as(replacement):
+            self.readmitted.append(replacement)
         self.recording.replace(pod, part)
         return True
 

@@ -12,12 +12,15 @@ A fraction of a GPU is rounded up: Kubernetes assigns whole devices.
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import warn_user
 from k8sedu.host.memory_guard import watch_memory
 from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import ApiObject, Namespace, Node, Pod, PriorityClass, ReplicaSet
 from k8sedu.kube.api.objects import Job as KubeJob
 from k8sedu.kube.api.patches import merge
@@ -30,6 +33,7 @@ from k8sedu.kube.apiserver.admission_plugins.pods import (
 )
 from k8sedu.kube.apiserver.server import NAMESPACES
 from k8sedu.kube.scheduler.dry_run.expansion import expanded
+from k8sedu.kube.scheduler.sim.admission import Admission
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings
 from k8sedu.kube.scheduler.state.cluster import FINISHED
 from k8sedu.kube.scheduler.state.pods import amounts_of
@@ -37,16 +41,22 @@ from k8sedu.kube.sim.container_behavior import RUNS_MS
 from k8sedu.kube.sim.nodes import add_hostname_label
 from k8sedu.sim.settings import SettingWarning
 from k8sedu.trace import Frozen
-from k8sedu.workload.jobs import Job, Machine, Workload
-from k8sedu.workload.pod_templates import describe_pod, find_owner, key_of
+from k8sedu.workload.jobs import Job, Machine, Workload, WorkloadError
+from k8sedu.workload.pod_templates import describe_pod, find_owner, key_of, name_job
 from k8sedu.workload.resources import Resources
 
 Document = dict[str, Any]
 ZONE = "topology.kubernetes.io/zone"
 GPU = "nvidia.com/gpu"
+RESOURCES = ("cpu", "memory", "ephemeral-storage", GPU)
+"""The resources that machines and jobs have."""
 MAX_PODS = 110
 MAX_RETRIES = 2**31 - 1
 IMAGE = "registry.k8s.io/pause:3.10"
+
+
+class ChangedWorkloadError(RunError, WorkloadError):
+    """Raised for a second version of a workload, such as a Deployment with a new image."""
 
 
 class PlannedPod(NamedTuple):
@@ -56,6 +66,28 @@ class PlannedPod(NamedTuple):
     job: Job
     document: Document
     is_replaced: bool
+    stored: Pod | None = None
+    """The Pod after admission, if it comes from a manifest. `job` has its request and priority."""
+
+    def describe(self) -> Frozen:
+        """Return the Pod's entry in the parameter `pods` of the run."""
+        document = self.document
+        other_requests = {}
+        if self.stored is not None:
+            spec = self.stored.spec
+            requests = amounts_of(spec).requests
+            other_requests = {name: requests[name] for name in requests if name not in RESOURCES}
+            if spec.runtime_class_name:  # no other plugin adds rules
+                document = {**document, "spec": plain(spec)}
+        entry = describe_pod(key_of(document), find_owner(document), document)
+        return entry.evolve(other_requests=Frozen(other_requests)) if other_requests else entry
+
+    def is_stored_as(self, pod: Pod) -> bool:
+        """Return whether a created Pod has the planned request and priority."""
+        if self.stored is None:
+            return True
+        has_same_request = amounts_of(pod.spec).requests == amounts_of(self.stored.spec).requests
+        return has_same_request and (pod.spec.priority or 0) == self.job.priority
 
 
 class ArrivalBatch(NamedTuple):
@@ -87,10 +119,7 @@ class Inputs(NamedTuple):
 
     def describe_pods(self) -> dict[str, Frozen]:
         """Return the parameter `pods` of the run."""
-        documents = {part.task: part.document for part in self.parts}
-        return {
-            task: describe_pod(key_of(pod), find_owner(pod), pod) for task, pod in documents.items()
-        }
+        return {part.task: part.describe() for part in self.parts}
 
 
 def inputs_from_workload(workload: Workload, settings: Settings) -> Inputs:
@@ -131,6 +160,7 @@ def inputs_from_objects(
     timed = [(0, item) for item in initial_objects if not isinstance(item, Node)] + list(arrivals)
     timed = [(at_ms, item) for at_ms, item in timed if not _has_finished(item)]
     check_replicas(item for _, item in timed)
+    _check_unchanged(item for _, item in timed)
     timed_expansion = [
         (
             at_ms,
@@ -148,9 +178,14 @@ def inputs_from_objects(
     running = []
     entrances = []
     other_documents: list[Document] = []
-    for at_ms, item in watch_memory(sorted(timed_expansion, key=lambda pair: pair[0])):
+    admission = Admission() if get_defaults().is_corrected else None
+    for at_ms, item in watch_memory(sorted(timed_expansion, key=_rank_by_creation)):
+        if admission and not isinstance(item, Pod):
+            admission.add(item)
         if isinstance(item, Pod):
-            part = _plan_pod(_add_default_tolerations(item, toleration_s), at_ms, classes)
+            part = _plan_pod(
+                _add_default_tolerations(item, toleration_s), at_ms, classes, admission
+            )
             if item.spec.node_name and not at_ms:
                 running.append(part)
             else:
@@ -179,6 +214,24 @@ def inputs_from_objects(
         entrances=tuple(entrances),
         classes=classes,
     )
+
+
+def _check_unchanged(objects: Iterable[ApiObject]) -> None:
+    """Refuse a second version of a workload."""
+    workloads = (item for item in objects if isinstance(item, WITH_TEMPLATE))
+    counts = Counter((item.KIND, item.namespace or "default", item.name) for item in workloads)
+    for (kind, _, name), count in counts.items():
+        if count > 1:
+            raise ChangedWorkloadError(
+                f"the {kind} {name} is defined twice, but this simulator has no controller that"
+                " could update it; use kube.simulate, and apply the new version in its script"
+            )
+
+
+def _rank_by_creation(arrival: Arrival) -> tuple[int, bool]:
+    """At the start, all other objects are created before the Pods."""
+    at_ms, item = arrival
+    return at_ms, not at_ms and isinstance(item, Pod)
 
 
 def _has_finished(item: ApiObject) -> bool:
@@ -358,7 +411,9 @@ def _add_default_tolerations(pod: Pod, toleration_s: int) -> Pod:
     return pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
 
 
-def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> PlannedPod:
+def _plan_pod(
+    pod: Pod, at_ms: int, classes: Mapping[int, str], admission: Admission | None
+) -> PlannedPod:
     document = document_of(pod)
     priority = _bare_priority(pod)
     if priority:
@@ -370,17 +425,21 @@ def _plan_pod(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> PlannedPod:
             " milliseconds"
         )
     namespace = pod.namespace or "default"
-    name = pod.name if namespace == "default" else f"{namespace}.{pod.name}"
-    request = _to_resources(amounts_of(pod.spec).requests)
+    name = name_job(f"{namespace}/{pod.name}")
+    stored = admission.admit(pod) if admission else None
+    spec = (stored or pod).spec
+    request = _to_resources(amounts_of(spec).requests)
     job = Job(
         name,
         namespace,
         request,
-        priority=pod.spec.priority or 0,
+        priority=spec.priority or 0,
         arrival_ms=at_ms,
         duration_ms=int(run_time) if run_time else None,
     )
-    return PlannedPod(f"{name}/0", job, document, is_replaced=pod.controller is not None)
+    return PlannedPod(
+        f"{name}/0", job, document, is_replaced=pod.controller is not None, stored=stored
+    )
 
 
 def _to_resources(amounts: Mapping[str, int]) -> Resources:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, TypeAlias
 
-from k8sedu.errors import warn_user
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api.dumps import is_exported, reduce_dump
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
@@ -17,7 +17,9 @@ from k8sedu.kube.api.reader import (
     warn,
 )
 from k8sedu.kube.api.sources import Objects, list_sources
+from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
+from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_borg
 from k8sedu.kube.scheduler.sim.inputs import inputs_from_objects
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
 from k8sedu.limits import NODES
@@ -28,16 +30,6 @@ from k8sedu.trace.scalars import Duration
 from k8sedu.workload.jobs import Workload
 
 Arrivals: TypeAlias = Iterable[tuple[Duration, Objects]]
-
-NOT_IN_BORG = (
-    "nodeName",
-    "affinity",
-    "topologySpreadConstraints",
-    "schedulingGates",
-    "taints",
-    "unschedulable",
-)
-"""The fields in the spec of a Pod or node that Borg's model ignores."""
 
 
 def read_inputs(
@@ -68,8 +60,7 @@ def read_inputs(
         timed += [(None, node) for node in invent_nodes(nodes or DEFAULT_NODE_COUNT)]
     has_text = not all(isinstance(entry, ApiObject) for _, source in sources for entry in source)
     if resolves_classes or has_text:
-        classes = [item for _, item in timed if isinstance(item, PriorityClass)]
-        timed = [(at_ms, _fill_in_priority(item, classes)) for at_ms, item in timed]
+        timed = list(_fill_in_priorities(timed))
     initial_objects = [item for at_ms, item in timed if at_ms is None]
     return initial_objects, [(at_ms, item) for at_ms, item in timed if at_ms is not None]
 
@@ -94,19 +85,26 @@ def _read_pair(arrival: object) -> tuple[Any, object]:
     raise RunError("arrivals must be a list of pairs, such as [('5s', manifest)]")
 
 
-def _fill_in_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
+def _fill_in_priorities(
+    timed: list[tuple[int | None, ApiObject]],
+) -> Iterator[tuple[int | None, ApiObject]]:
+    """Yield the objects with priorities. A default class applies from its creation on."""
+    classes = [(at_ms or 0, item) for at_ms, item in timed if isinstance(item, PriorityClass)]
+    values = SYSTEM_CLASSES | {item.name: item.value for _, item in classes}
+    defaults = [(since_ms, item.name) for since_ms, item in classes if item.global_default]
+    since_ms, default = defaults[0] if defaults else (0, "")
+    for at_ms, item in timed:
+        is_earlier = (at_ms or 0) < since_ms and get_defaults().is_corrected
+        yield at_ms, _fill_in_priority(item, values, "" if is_earlier else default)
+
+
+def _fill_in_priority(item: ApiObject, values: Mapping[str, int], default: str) -> ApiObject:
     """Fill in the priority of a Pod or of a template, as admission does, so that views show it."""
     document = item.document()
     spec = document.get("spec", {})
     # `spec` is part of `document`, so the update below changes the document, too.
     spec = spec.get("template", {}).get("spec", spec)
-    default = next(
-        (priority_class.name for priority_class in classes if priority_class.global_default), ""
-    )
     name = spec.get("priorityClassName", default)
-    values = SYSTEM_CLASSES | {
-        priority_class.name: priority_class.value for priority_class in classes
-    }
     if "containers" not in spec or "priority" in spec or not name:
         return item
     if name not in values:
@@ -128,20 +126,17 @@ def read_cell(
     inputs = inputs_from_objects(initial_objects, timed_objects)
     # Each part pairs a job with the manifest (`document`) of its Pod.
     parts = inputs.parts
-    specs = [
-        document.get("spec", {})
-        for document in (*inputs.objects, *(part.document for part in parts))
-    ]
-    if ignored_fields := [field for field in NOT_IN_BORG if any(spec.get(field) for spec in specs)]:
-        warn_user(f"Borg ignores these fields: {', '.join(ignored_fields)}.")
+    if get_defaults().is_corrected:
+        given = [*initial_objects, *(item for _, item in timed_objects)]
+        warn_about_ignored(find_ignored_by_borg(given, pod_count=len(parts)))
+    pods = inputs.describe_pods()
     labels = {item.name: Frozen(item.labels) for item in initial_objects if isinstance(item, Node)}
     machines = (
         machine._replace(attributes=labels[machine.name]) for machine in inputs.workload.machines
     )
     jobs = (
-        part.job._replace(constraints=Frozen(part.document.get("spec", {}).get("nodeSelector", {})))
+        part.job._replace(constraints=pods[part.task].rules.get("nodeSelector", Frozen()))
         for part in parts
     )
-    pods = inputs.describe_pods()
     owners = {part.job.name: pods[part.task].owner for part in parts if pods[part.task].owner}
     return Workload.of(machines, jobs), owners

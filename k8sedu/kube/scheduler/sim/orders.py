@@ -6,11 +6,14 @@ A command is a line of the script or of `changes`. As in every system, it can al
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
+from k8sedu.defaults import get_defaults
+from k8sedu.sim.cluster_lines import KindsWithoutControllers, refer_to_cluster
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import KUBECTL_FORMS, FaultError, has_time, split_time
-from k8sedu.sim.kinds import Kind, Kinds
+from k8sedu.sim.kinds import Kind
 from k8sedu.sim.shared_faults import MACHINE_PHRASES, SHARED, request
 from k8sedu.trace import Frozen
 
@@ -20,6 +23,11 @@ PHRASES = {
     "add taint TAINT to NAME": "taint NAME TAINT",
     "remove taint KEY from NAME": "untaint NAME KEY",
 }
+OTHER_DELETION = re.compile(
+    r"delete ((deploy|deployments?|statefulsets?|sts|daemonsets?|ds|replicasets?|rs|cronjobs?)[ /]"
+    r"|(jobs?|nodes?) )[a-z-]"
+)
+"""The deletion of something other than a Pod. `job/0` can be a task, and `jobs/web` a Pod."""
 
 
 class OrderError(FaultError):
@@ -43,7 +51,7 @@ class Command(Fault):
         return super().names(system) if system else ()
 
 
-class SchedulerKinds(Kinds):
+class SchedulerKinds(KindsWithoutControllers):
     """The scheduler's lines, whose commands take their arguments as kubectl does."""
 
     def read(self, text: str, at_us: int) -> Fault:
@@ -80,9 +88,16 @@ class SchedulerKinds(Kinds):
 
     def _split_command(self, text: str) -> tuple[Kind, list[str]] | None:
         """Return a command with its words. Quotes, as in `disk=""`, are left to kubectl."""
+        text = text.removeprefix("kubectl ")
+        if OTHER_DELETION.match(text) and get_defaults().is_corrected:
+            raise refer_to_cluster(text)
         name = self.name_in(text)
         if name and all(part.form in KUBECTL_FORMS for part in self[name].parts):
-            return self[name], text[len(name) :].split()
+            match name, text[len(name) :].split():
+                case "taint" | "label", ["node" | "nodes", node, change]:  # as in kubectl
+                    return self[name], [node, change]
+                case _, arguments:
+                    return self[name], arguments
         return None
 
 

@@ -190,10 +190,12 @@ class RunBoards:
 
     def demand(self, key: str, task: str) -> Demand:
         """Return a Pod with its request and its rules."""
+        pod = self.pod(key, task)
+        others = self.parameters.pods[task].get("other_requests", {})  # these have no bars
         return nodes.state_demand(
-            self.pod(key, task),
+            pod._replace(request=(*pod.request, *others.values())),
             self.infos[task],
-            self.resources,
+            (*self.resources, *others),
             names_namespace=self._spans_namespaces,
         )
 

@@ -1,0 +1,250 @@
+"""A small simulator agrees with the cluster, or warns about what it has ignored."""
+
+import inspect
+import json
+import warnings
+from random import Random
+
+import pytest
+from support.workloads import (
+    deployment,
+    document,
+    limit_range,
+    priority_class,
+    runtime_class,
+    template,
+    workload,
+)
+
+from k8sedu import K8sEduError, borg, kube, scheduler
+from k8sedu.defaults import use_defaults
+from k8sedu.kube import kubelet
+from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.scheduler.builders import node, pod
+from k8sedu.trace import Trace
+
+HOST = "kubernetes.io/hostname"
+NODES = [node("n1", zone="a", labels={"disk": "ssd"}), node("n2", zone="b")]
+SANDBOX = runtime_class(
+    "vm", overhead={"podFixed": {"cpu": "2"}}, scheduling={"nodeSelector": {"disk": "ssd"}}
+)
+CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+AUTOSCALER = {
+    "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+    "minReplicas": 4,
+    "maxReplicas": 5,
+}
+DEVICE = {"resources": {"limits": {"example.com/dongle": "1"}}}
+
+
+def avoid(**labels):
+    terms = [{"topologyKey": HOST, "labelSelector": {"matchLabels": labels}}]
+    return {
+        "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
+    }
+
+
+POD_FIELDS = [
+    {"cpu": "3"},
+    {"cpu": "1500m"},
+    {"container": {"resources": {"limits": {"cpu": "3", "memory": "1Gi"}}}},
+    {"container": DEVICE},
+    {"container": {"ports": [{"containerPort": 80, "hostPort": 80}]}},
+    {"container": {"image": "busybox", "command": ["sleep", "2"]}},
+    {
+        "initContainers": [
+            {"name": "init", "image": "init:1", "resources": {"requests": {"cpu": "3"}}}
+        ]
+    },
+    {"resources": {"requests": {"cpu": "3"}}},
+    {"runtimeClassName": "vm"},
+    {"priorityClassName": "high"},
+    {"nodeSelector": {"disk": "ssd"}},
+    {"schedulerName": "other"},
+    {"schedulingGates": [{"name": "example.com/wait"}]},
+    {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]},
+    avoid(app="web"),
+    avoid(**{"job-name": "web"}),
+]
+WORKLOADS = [
+    ("Pod", {}),
+    ("DaemonSet", {}),
+    *((kind, {"replicas": 4}) for kind in ("Deployment", "ReplicaSet", "StatefulSet")),
+    ("Deployment", {"replicas": 3, "strategy": {"type": "Recreate"}}),
+    ("Deployment", {"paused": True}),
+    ("StatefulSet", {"replicas": 3, "podManagementPolicy": "Parallel"}),
+    ("StatefulSet", {"volumeClaimTemplates": [{"metadata": {"name": "disk"}, "spec": CLAIM}]}),
+    ("Job", {"parallelism": 3, "completions": 3}),
+    ("Job", {"parallelism": 3}),
+    ("Job", {"completions": 2}),
+    ("Job", {"activeDeadlineSeconds": 1}),
+]
+SURROUNDINGS = [
+    limit_range(defaultRequest={"cpu": "3"}),
+    limit_range(default={"memory": "5Gi"}),
+    priority_class("usual", 7, globalDefault=True),
+    node("n3", taints=["gpu=yes:NoSchedule"]),
+    document("Service", "web", spec={"selector": {"app": "web"}, "ports": [{"port": 80}]}),
+    document("PodDisruptionBudget", "web", "policy/v1", spec={"minAvailable": 1, "selector": {}}),
+    document("PersistentVolumeClaim", "data", spec=CLAIM),
+    document("ResourceQuota", "few", spec={"hard": {"pods": "1"}}),
+    document("HorizontalPodAutoscaler", "web", "autoscaling/v2", spec=AUTOSCALER),
+    pod("stray", labels={"app": "web"}, node="n2"),
+]
+LINES = ["", "", "at 25s label node n2 disk=ssd", "at 25s cordon n1"]
+
+
+def generate_objects(rng):
+    """Return a single workload, so that the order of its Pods cannot change the result."""
+    first, second = rng.sample(POD_FIELDS, 2)
+    kind, spec = rng.choice(WORKLOADS)
+    web = workload(kind, template("web", **first | second), **spec)
+    return [*NODES, SANDBOX, priority_class("high", 100), rng.choice(SURROUNDINGS), web]
+
+
+def run_and_listen(simulate, *arguments, **options):
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        run = simulate(*arguments, **options)
+    return run, [str(entry.message) for entry in caught if "kube.simulate" in str(entry.message)]
+
+
+def summarize(run, *more):
+    table = run.to_dataframe("placements")
+    table.loc[table.outcome != "pending", "pending_reason"] = None
+    columns = ["outcome", "priority", "cpu_cores", "memory_gib", *more]
+    return sorted(table[columns].fillna("").values.tolist())
+
+
+@pytest.mark.parametrize(
+    "seed",
+    [*range(12), *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(12, 300))],
+)
+def test_agreement_or_warning(seed):
+    """Without a warning, the Pods have the cluster's outcomes, requests and priorities."""
+    rng = Random(seed)
+    objects = generate_objects(rng)
+    script = rng.choice(LINES)
+    for model, columns in [(scheduler, ["owner"]), (borg, [])][: 1 if script else 2]:
+        options = {"script": script, "objects": objects, "duration": "70s", "frames": False}
+        small, sentences = run_and_listen(model.simulate, **options)
+        if not sentences:
+            whole = kube.simulate(etcd_members=0, requests_per_s=0, **options)
+            assert summarize(small, *columns) == summarize(whole, *columns), model.__name__
+
+
+@pytest.mark.parametrize(
+    ("objects", "text"),
+    [
+        (
+            [workload("Deployment", template("web"), paused=True)],
+            "spec.paused of the Deployment web",
+        ),
+        ([deployment("web", 1, futureField=1)], "spec.template.spec.futureField"),
+        ([workload("Job", template("sum"))], "the completion of the Job sum"),
+        ([workload("StatefulSet", template("db", "9"), replicas=2)], "OrderedReady"),
+        ([document("ResourceQuota", "few", spec={"hard": {"pods": "1"}})], "the ResourceQuota few"),
+    ],
+)
+@pytest.mark.parametrize("model", [scheduler, borg])
+def test_warning_names_the_field(model, objects, text):
+    """There is one warning, even for a field that no release has yet."""
+    _, [sentence] = run_and_listen(model.simulate, objects=[*NODES, *objects], duration="2s")
+    assert text in sentence
+
+
+def test_ordinary_manifests_and_their_dump_get_no_warning():
+    """Probes, a strategy, a Service and the fields that a server fills in change no placement."""
+    container = {"ports": [{"containerPort": 80}], "readinessProbe": {"tcpSocket": {"port": 80}}}
+    server = ApiServer(Random(0))
+    objects = [
+        workload(
+            "Deployment", template("web", "1", container=container), strategy={"type": "Recreate"}
+        ),
+        workload("StatefulSet", template("db"), serviceName="db"),
+        workload("DaemonSet", template("logs")),
+        workload("Pod", template("shell")),
+        document("Service", "web", spec={"selector": {"app": "web"}, "ports": [{"port": 80}]}),
+        document("ConfigMap", "web", data={"color": "blue"}),
+    ]
+    dump = [server.create(item, namespace="default", now_ms=0).document() for item in objects]
+    for model in scheduler, borg:
+        for given in objects, dump:
+            assert run_and_listen(model.simulate, objects=[*NODES, *given], duration="3s")[1] == []
+
+
+def test_kubelet_warns_about_scheduling_rules():
+    """Its one node runs a Pod that a cluster would leave Pending."""
+    manifest = json.dumps(workload("Pod", template("web", nodeSelector={"disk": "ssd"})))
+    _, [sentence] = run_and_listen(kubelet.simulate, manifest, duration="2s")
+    assert "spec.nodeSelector of the Pod web" in sentence
+
+
+@pytest.mark.parametrize(
+    ("objects", "cores", "text"),
+    [
+        ([deployment("web", 1), limit_range(default={"cpu": "3"})], 3, "requests 3 cores"),
+        ([SANDBOX, deployment("web", 1, "1", runtimeClassName="vm")], 3, "disk=ssd"),
+        (
+            [
+                limit_range(defaultRequest={"cpu": "1"}),
+                workload("Pod", template("web", container={"resources": {"limits": {"cpu": "2"}}})),
+            ],
+            2,
+            "requests 2 cores",
+        ),
+        ([deployment("web", 1, container=DEVICE)], 0, "dongle"),
+    ],
+)
+def test_views_read_the_stored_pod(objects, cores, text):
+    """Tables and cards have what admission has added."""
+    run = scheduler.simulate(objects=[*NODES, *objects], duration="2s")
+    assert run.to_dataframe("placements").cpu_cores.item() == cores
+    picture = run.play().still(-1)
+    assert text in picture
+    assert "requests nothing" not in picture
+
+
+def test_defaults_apply_from_their_creation():
+    """Earlier Pods stay as they are. A replacement that differs from its task gets a warning."""
+    defaults = [limit_range(default={"cpu": "1"}), priority_class("usual", 7, globalDefault=True)]
+    arrivals = [("1s", defaults), ("2s", [deployment("db", 1)])]
+    run = scheduler.simulate(objects=[*NODES, deployment("web", 1)], arrivals=arrivals)
+    assert summarize(run) == [["running", 0, 0, 0], ["running", 7, 1, 0]]
+    _, [sentence] = run_and_listen(run.fork, "at 3s delete web-0")
+    assert "web-0-2" in sentence
+
+
+@pytest.mark.parametrize(("version", "cores"), [("0.7.0", 0), ("0.8.0", 3)])
+def test_forks_keep_the_defaults_of_their_run(version, cores, tmp_path):
+    """This holds in memory, and after saving."""
+    objects = [*NODES, limit_range(default={"cpu": "3"}), deployment("web", 1)]
+    with use_defaults(version):
+        run = scheduler.simulate(objects=objects, duration="3s")
+    run.save(tmp_path / "run.jsonl")
+    for original in run, Trace.load(tmp_path / "run.jsonl"):
+        assert original.fork("at 2s cordon n1").to_dataframe("placements").cpu_cores.item() == cores
+
+
+@pytest.mark.parametrize("model", [scheduler, borg])
+def test_changing_a_workload_names_the_cluster(model):
+    """A line and a second version both get one sentence."""
+    for line in "scale web 3", "create deployment web --image=web:1", "kubectl apply -f web.yaml":
+        with pytest.raises(K8sEduError, match=r"use kube\.simulate"):
+            model.simulate(f"at 1s {line}")
+    with pytest.raises(K8sEduError, match=r"the Deployment web .* use kube\.simulate"):
+        model.simulate(
+            objects=[*NODES, deployment("web", 1)], arrivals=[("5s", deployment("web", 2))]
+        )
+
+
+def test_deleting_a_workload_names_the_cluster():
+    """The line does not stand for two Pods."""
+    with pytest.raises(K8sEduError, match=r"use kube\.simulate"):
+        scheduler.simulate("at 1s delete deployment web")
+
+
+def test_help_explains_every_parameter():
+    """Each has one entry."""
+    for name in inspect.signature(scheduler.simulate).parameters:
+        assert inspect.getdoc(scheduler.simulate).count(f"\n    {name}: ") == 1, name
