@@ -6,31 +6,30 @@ from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
 from math import nan
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from k8sedu.errors import warn_user
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.lab.following import scheduling_animation
 from k8sedu.kube.proxy.views.in_cluster.request_table import tabulate_requests
-from k8sedu.kube.sim.observer import Observer
-from k8sedu.kube.sim.observing.repetition import ObjectObserver, RepetitionError, cut_run, repeat
+from k8sedu.kube.sim.observing.repetition import (
+    ObjectObserver,
+    RepetitionError,
+    cut_run,
+    observe_run,
+)
 from k8sedu.kube.sim.observing.requests import RequestObserver
 from k8sedu.kube.sim.observing.schedule import MomentObserver, PlacementObserver, ScoreObserver
 from k8sedu.kube.views.schedule.moment import draw_moment
 from k8sedu.kube.views.schedule.placements import follow_pods, follow_recorded_pods
-from k8sedu.kube.views.schedule.tables import tabulate_placements, tabulate_scores
+from k8sedu.kube.views.schedule.tables import Table, tabulate_placements, tabulate_scores
 from k8sedu.stage.animation.document import Document
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.view_options import takes
-from k8sedu.workload.placements import find_selected
-from k8sedu.workload.sim.reruns import Call
-
-if TYPE_CHECKING:
-    from pandas import DataFrame
 
 
 @takes("only")
-def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> DataFrame:
+def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> Table:
     """Return a row for each Pod, with the columns of a run of kube-scheduler.
 
     The outcome `running` means that the Pod holds resources on a node. `status` is what kubectl
@@ -39,7 +38,7 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> D
     observer = PlacementObserver()
     unknown: dict[str, float] = {}
     try:
-        _observe(run, observer)
+        observe_run(run, observer)
     except RepetitionError:
         if "pods" not in (run[-1].frame or ()):
             raise
@@ -50,26 +49,25 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> D
     else:
         pods = follow_pods(observer.versions, observer.refusals, observer.preemptors)
         nodes = [write.object.name for write in observer.versions if isinstance(write.object, Node)]
-    selected = find_selected([pod.placement for pod in pods], nodes, only)
-    table = tabulate_placements([pods[index] for index in selected], end_us=run.duration_us)
+    table = tabulate_placements(pods, nodes, only=only, end_us=run.duration_us)
     return table.assign(**unknown)
 
 
-def score_table(run: Trace) -> DataFrame:
+def score_table(run: Trace) -> Table:
     """Return a row for each decision and examined node, as for a run of kube-scheduler."""
     observer = ScoreObserver()
-    _observe(run, observer)
+    observe_run(run, observer)
     return tabulate_scores(observer.attempts)
 
 
-def request_table(run: Trace) -> DataFrame:
+def request_table(run: Trace) -> Table:
     """Return a row for each request of the built-in clients, from a Service's first answer on.
 
     A Service that never answers has all its requests. The outcome is `answered`, `lost`,
     `rejected` or `dropped`.
     """
     observer = RequestObserver()
-    _observe(run, observer)
+    observe_run(run, observer)
     return tabulate_requests(observer.requests)
 
 
@@ -91,23 +89,12 @@ def scheduling_moment(
     observer = MomentObserver(last.index)
     focus = None
     if only is None:
-        _observe(past, observer)
+        observe_run(past, observer)
     else:
         # The name may be that of an object which is created later.
         objects = ObjectObserver()
-        _observe(run, observer, objects)
+        observe_run(run, observer, objects)
         histories = objects.histories
         focus = {pod.latest.key for pod in histories.list_pods(histories.find(only))}
     film = draw_moment(run, observer.state, last=last, time_us=time_us, focus=focus)
     return replace(film, **options)
-
-
-def _observe(run: Trace, *observers: Observer) -> None:
-    """Repeat a run. Unless it was loaded from a file, it still has the user's own controllers."""
-    inputs = run.resumption.keywords if isinstance(run.resumption, Call) else {}
-    repeat(
-        run,
-        observers,
-        controllers=inputs.get("controllers", ()),
-        replica_quota=inputs.get("replica_quota"),
-    )

@@ -137,7 +137,7 @@ def _are_extras_applied(run: Trace, arguments: Mapping[str, Any]) -> bool:
     short_ms=1_000,
 )
 @documents_settings(Settings)
-def simulate(  # noqa: D417 (`documents_settings` adds the others)
+def simulate(  # noqa: D417 (the decorator adds the others)
     workload: Workload | OneOrMoreFaults | None = None,
     script: OneOrMoreFaults = (),
     *,

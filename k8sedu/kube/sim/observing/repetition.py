@@ -36,6 +36,7 @@ from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import LAB_REPLICAS
 from k8sedu.sim.faults import read_faults
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.workload.sim.reruns import Call
 
 
 class RepetitionError(K8sEduError, ValueError):
@@ -217,6 +218,13 @@ def repeat(
     if (missing := next(comparison.steps, None)) is not None:
         raise _make_mismatch_error(missing.time_us)
     return replace(run, script=live.cluster.script.collect_script(LINES, lines))
+
+
+def observe_run(run: Trace, *observers: Observer) -> None:
+    """Repeat a run. Unless it was loaded from a file, it still has the user's own controllers."""
+    inputs = run.resumption.keywords if isinstance(run.resumption, Call) else {}
+    controllers = inputs.get("controllers", ())
+    repeat(run, observers, controllers=controllers, replica_quota=inputs.get("replica_quota"))
 
 
 def _make_mismatch_error(time_us: int) -> RepetitionError:

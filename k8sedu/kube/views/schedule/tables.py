@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from k8sedu.kube.scheduler.explain.cluster_schedule import ScoredAttempt
 from k8sedu.kube.scheduler.state.pods import amounts_of
 from k8sedu.kube.views.schedule.placements import PlacedPod, name_owner, name_task
 from k8sedu.trace import Frozen
+from k8sedu.workload.placements import find_selected
 from k8sedu.workload.views.placement_data import (
     build_placement_table,
     build_score_table,
@@ -19,10 +20,20 @@ from k8sedu.workload.views.placement_data import (
 if TYPE_CHECKING:
     from pandas import DataFrame
 
+Table: TypeAlias = "DataFrame"
 
-def tabulate_placements(pods: Sequence[PlacedPod], *, end_us: int) -> DataFrame:
-    """Return a row for each Pod."""
-    return build_placement_table(map(_describe_pod, pods), end_us, ("image", "status"))
+
+def tabulate_placements(
+    pods: Sequence[PlacedPod],
+    nodes: Iterable[str],
+    *,
+    only: str | Iterable[str] | None,
+    end_us: int,
+) -> Table:
+    """Return a row for each Pod, or `only` for some Pods, owners or nodes."""
+    selected = find_selected([pod.placement for pod in pods], nodes, only)
+    rows = (_describe_pod(pods[index]) for index in selected)
+    return build_placement_table(rows, end_us, ("image", "status"))
 
 
 def _describe_pod(placed: PlacedPod) -> dict[str, Any]:
@@ -33,7 +44,7 @@ def _describe_pod(placed: PlacedPod) -> dict[str, Any]:
     return vars(placed.placement) | describe_job(job) | {"image": image, "status": placed.status}
 
 
-def tabulate_scores(attempts: Iterable[ScoredAttempt]) -> DataFrame:
+def tabulate_scores(attempts: Iterable[ScoredAttempt]) -> Table:
     """Return a row for each attempt and examined node."""
     rows = []
     names = []

@@ -179,6 +179,7 @@ def test_a_stateful_set_waits_for_an_unreachable_node() -> None:
     assert created["default/db-0"] > 100_000
 
 
+@pytest.mark.filterwarnings("ignore:this run ignores spec.volumeClaimTemplates")
 def test_a_stateful_set_does_not_wait_for_volumes() -> None:
     """No volume is provisioned in these runs, so it is enough that the earlier Pods are bound."""
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
