@@ -16,11 +16,12 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.dumps import is_down, is_exported, reduce_dump
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.manifest import Found
-from k8sedu.kube.api.objects import ApiObject, Namespace, Node
+from k8sedu.kube.api.objects import ApiObject, Namespace, Node, Pod, PriorityClass
 from k8sedu.kube.api.reader import Reader, invent_nodes
 from k8sedu.kube.api.sources import CONTENT, ObjectsError, list_sources, read_texts, shorten_path
 from k8sedu.kube.apiserver.server import NAMESPACES
@@ -90,10 +91,32 @@ def _collect_files(manifests: object, reader: Reader) -> dict[str, str]:
 
 
 def _read_source(source: object, warn: Callable[[str], object]) -> Iterator[tuple[str, str]]:
-    if isinstance(source, ApiObject):
+    if isinstance(source, Pod) and _has_own_placement(source) and get_defaults().is_corrected:
+        yield "", _to_json_lines(_write_manifests(source))
+    elif isinstance(source, ApiObject):
         yield "", _to_json_lines([source])
     else:
         yield from read_texts(source, warn)
+
+
+def _has_own_placement(pod: Pod) -> bool:
+    """Return whether `builders.pod` has given a Pod a node or a priority.
+
+    The builder derives a UID from the name, so the Pod would count as a dump, and lose both.
+    """
+    is_built = pod.metadata.uid in {pod.name, f"{pod.namespace}.{pod.name}"}
+    return is_built and bool(pod.spec.node_name or pod.spec.priority)
+
+
+def _write_manifests(pod: Pod) -> list[ApiObject]:
+    """Return a built Pod as a user would apply it. Only a PriorityClass can set its priority."""
+    pod = Pod(metadata=pod.metadata.without("uid", "owner_references"), spec=pod.spec)
+    if not pod.spec.priority or pod.spec.priority_class_name:
+        return [pod]
+    policy = pod.spec.preemption_policy or "PreemptLowerPriority"
+    name = f"priority-{pod.spec.priority}" + ("-nonpreempting" if policy == "Never" else "")
+    fields = {"metadata": {"name": name}, "value": pod.spec.priority, "preemptionPolicy": policy}
+    return [PriorityClass.of(fields), pod.evolve(spec=pod.spec.evolve(priority_class_name=name))]
 
 
 def _plan_start(

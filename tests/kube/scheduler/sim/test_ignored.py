@@ -173,6 +173,16 @@ def test_ordinary_manifests_and_their_dump_get_no_warning():
             assert run_and_listen(model.simulate, objects=[*NODES, *given], duration="3s")[1] == []
 
 
+def test_built_pods_keep_their_node_and_priority():
+    """Both simulators preempt the Pod with the lowest priority, on the node that it names."""
+    running = [pod("low", cpu="3", node="n2", priority=-1), pod("mid", cpu="3", node="n1")]
+    objects = [*NODES, *running, pod("top", cpu="3", priority=9)]
+    for model in scheduler, kube:
+        table = model.simulate(objects=objects, duration="9s").to_dataframe("placements")
+        assert table.machine.tolist() == ["n2", "n1", "n2"]
+        assert table.outcome.tolist() == ["preempted", "running", "running"]
+
+
 def test_kubelet_warns_about_scheduling_rules():
     """Its one node runs a Pod that a cluster would leave Pending."""
     manifest = json.dumps(workload("Pod", template("web", nodeSelector={"disk": "ssd"})))
