@@ -85,7 +85,7 @@ def scheduling_moment(
     last = next(step for step in reversed(steps) if step.kind not in {"end", "violation"})
     if isinstance(at, Step) and at.kind == "bind" and only is None:
         with suppress(RepetitionError):  # that animation cannot repeat your own controllers
-            return scheduling_animation(past, only=at.detail.object, **options)
+            return scheduling_animation(past, **options | {"only": at.detail.object})
     observer = MomentObserver(last.index)
     focus = None
     if only is None:

@@ -189,7 +189,7 @@ def test_borg_names_the_fields_that_it_ignores() -> None:
     """A node selector becomes a constraint, and a taint gives a warning."""
     nodes = [node("n1", taints=["a=b:NoSchedule"]), node("n2", labels={"disk": "ssd"})]
     web = pod("web", cpu="1", nodeSelector={"disk": "ssd"})
-    with pytest.warns(UserWarning, match="ignores these fields: taints"):
+    with pytest.warns(UserWarning, match="taints of the Node n1"):
         run = borg.simulate(objects=[*nodes, web], duration="4s")
     assert list(run.to_dataframe("scores").reason.dropna()) == ["is not disk=ssd"]
 

@@ -252,19 +252,7 @@ def _build_score_frame(loop: SchedulerLoop, reuse: Keep) -> Frozen:
 
 
 def _weigh_scores(decision: Decision) -> Frozen:
-    scored = decision.scores
-    assert scored is not None, "the nodes were scored"
-    names = scored.nodes.names
-    weighted = {
-        plugin: (column * scored.weights[plugin]).tolist()
-        for plugin, column in scored.normalized.items()
-    }
-    return Frozen(
-        {
-            plugin: Frozen(dict(zip(names, column, strict=True)))
-            for plugin, column in weighted.items()
-        }
-    )
+    return Frozen({plugin: Frozen(scores) for plugin, scores in decision.weigh_scores().items()})
 
 
 def taint_text(taint: Taint) -> str:

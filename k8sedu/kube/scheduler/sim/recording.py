@@ -263,18 +263,8 @@ class Recording(ClusterRecording):
     def consider(self, decision: Decision) -> None:
         """Add the filter result of every node to the next step."""
         if self.recorder.frames:
-            totals = decision.totals
-            rejected = decision.diagnosis.statuses()
-            verdicts: dict[str, tuple[str, float | None]] = {
-                name: ("", totals.get(name)) for name in decision.feasible
-            }
-            verdicts |= {name: (status.message, None) for name, status in rejected.items()}
             machines = self.cluster.inputs.workload.machines
-            ordered = {
-                machine.name: verdicts[machine.name]
-                for machine in machines
-                if machine.name in verdicts
-            }
+            ordered = decision.collect_verdicts(machine.name for machine in machines)
             self.scribe.consider(
                 self.task_pods.task_of(decision.pod), ordered, chosen=decision.node
             )
