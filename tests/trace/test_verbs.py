@@ -139,6 +139,7 @@ def test_a_view_works_without_frames_or_asks_for_them(name: str) -> None:
 
 
 @pytest.mark.parametrize("path", sorted(STORED.glob("*/traces/*")), ids=lambda path: path.name)
+@pytest.mark.filterwarnings("ignore:this run cannot be repeated")
 def test_runs_of_earlier_releases_have_the_verbs(path: Path) -> None:
     """Each one plays. Every other call works, or says in a sentence why it cannot."""
     run = Trace.load(path)
