@@ -21,7 +21,9 @@ from k8sedu.kube.api.objects import (
     Pod,
     PodDisruptionBudget,
     ReplicaSet,
+    ReplicationController,
     Service,
+    StatefulSet,
     StorageClass,
 )
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -49,6 +51,10 @@ KINDS: tuple[type[ApiObject], ...] = (
     PersistentVolumeClaim,
 )
 """The watched kinds. Nodes come before the Pods on them."""
+OTHER_OWNERS = (StatefulSet, ReplicationController)
+"""Their Pods are spread by default, like those of a ReplicaSet. A change to one of them requeues no
+Pod, so it is enough to read it with the next event of another kind.
+"""
 LEADING_PLUGIN = "leading plugin"
 """A key in the state of a scheduling cycle."""
 
@@ -90,7 +96,9 @@ class Scheduler(SchedulerClient):
         """List all objects and start scheduling."""
         self.works = True
         server: Any = self.connection
-        self.informers = {kind: Informer(cast(ApiServer, server), kind) for kind in self.watched}
+        owners = OTHER_OWNERS if self.cluster.settings.is_corrected else ()
+        kinds = dict.fromkeys((*self.watched, *owners))
+        self.informers = {kind: Informer(cast(ApiServer, server), kind) for kind in kinds}
         for informer in self.informers.values():
             informer.handlers += [self.connection.hear, self.loop.hear]
         self._listener = self.cluster.listen(

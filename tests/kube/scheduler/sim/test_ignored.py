@@ -183,6 +183,18 @@ def test_built_pods_keep_their_node_and_priority():
         assert table.outcome.tolist() == ["preempted", "running", "running"]
 
 
+def test_a_stateful_set_is_spread_without_a_service():
+    """The default spreading outweighs the emptier node, except in a cluster of 0.7.0."""
+    nodes = [node("large", zone="a", cpu="64"), node("small", zone="b")]
+    objects = [*nodes, workload("StatefulSet", template("db", "500m"), replicas=2)]
+    for model in scheduler, kube:
+        run = model.simulate(objects=objects, duration="9s")
+        assert run.to_dataframe("placements").machine.tolist() == ["large", "small"]
+    with use_defaults("0.7.0"):
+        run = kube.simulate(objects=objects, duration="9s")
+    assert run.to_dataframe("placements").machine.tolist() == ["large", "large"]
+
+
 def test_kubelet_warns_about_scheduling_rules():
     """Its one node runs a Pod that a cluster would leave Pending."""
     manifest = json.dumps(workload("Pod", template("web", nodeSelector={"disk": "ssd"})))
