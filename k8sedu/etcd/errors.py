@@ -172,6 +172,12 @@ class LostLeaderError(EtcdError):
     message = "etcdserver: leader changed"
 
 
+class ProposalDroppedError(EtcdError):
+    """The leader is transferring leadership, and accepts no writes; the request has no effect."""
+
+    message = "raft proposal dropped"
+
+
 class StoppedError(EtcdError):
     """The member is stopping or not running."""
 

@@ -200,9 +200,11 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     ]
     size = len(members.voters)
     release = world.members[leader.name].etcd.store.release
+    # Before its correction, the model knew this fix only for etcd 3.5.
+    has_fix = release.adds_with_a_member_down and (world.is_corrected or release[:2] == (3, 5))
     # To add a member, older releases need all voters, and newer ones a majority of the new size.
     # To remove an active member, the remaining active ones must be a majority of the new size.
-    needed = majority(size + 1) if release.adds_with_a_member_down else size
+    needed = majority(size + 1) if has_fix else size
     adds = any(name not in members.members for name in (*voters, *learners))
     removes = any(name not in voters for name in active)
     return (adds and len(active) < needed) or (removes and len(active) - 1 < majority(size - 1))

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.etcd.parameters import Parameters as EtcdParameters
+from k8sedu.etcd.parameters import read_scenario, write_scenario
 from k8sedu.raft import scenario_settings as settings
 from k8sedu.raft.parameters import Parameters as RaftParameters
 from k8sedu.sim.scenario import Scenario
@@ -17,7 +18,7 @@ from k8sedu.sim.scenario import Scenario
 def read_settings(scenario: Scenario) -> tuple[Any, int]:
     """Return the parameters and the seed of a scenario for Raft or etcd."""
     if scenario.system == "etcd":
-        return settings.read_settings(scenario, EtcdParameters, "etcd")
+        return read_scenario(scenario)
     return settings.read_settings(scenario, RaftParameters, "raft")
 
 
@@ -25,5 +26,6 @@ def write_settings(
     parameters: RaftParameters | EtcdParameters, *, seed: int, name: str = "scenario"
 ) -> Scenario:
     """Return the scenario with these parameters and this seed."""
-    system = "etcd" if isinstance(parameters, EtcdParameters) else "raft"
-    return settings.write_settings(parameters, system, seed=seed, name=name)
+    if isinstance(parameters, EtcdParameters):
+        return write_scenario(parameters, seed=seed, name=name)
+    return settings.write_settings(parameters, "raft", seed=seed, name=name)

@@ -9,11 +9,12 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import ETCD, ORIGINAL, get_defaults
 from k8sedu.etcd.faults import CLIENT, FAULTS, check_line
 from k8sedu.etcd.releases import Release
 from k8sedu.limits import CLIENTS, KEYS
 from k8sedu.loading.settings_classes import documents_fields, settings_class
-from k8sedu.raft.algorithm.config import Config
+from k8sedu.raft.algorithm.config import ETCD_CONFIG, Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.parameters import (
@@ -24,8 +25,10 @@ from k8sedu.raft.parameters import (
     freeze_parameters,
     thaw_parameters,
 )
+from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
+from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.settings import Reader, SimulationError, instance, switch, whole_number_rule
 from k8sedu.trace import Frozen
 
@@ -51,7 +54,8 @@ READER = Reader(
     **SHARED_RULES,
     **dict.fromkeys(("quota_bytes", "snapshot_count", "catch_up_entries"), whole_number_rule()),
     **dict.fromkeys(("order", "page_records"), whole_number_rule(3)),
-    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check", "legacy_requests"), switch),
+    **dict.fromkeys(("lease_checkpoints", "strict_reconfig_check"), switch),
+    **dict.fromkeys(("legacy_requests", "is_corrected"), switch),
     min_ttl_s=whole_number_rule(1),
     release=instance(str),
 )
@@ -172,6 +176,8 @@ class Parameters(NamedTuple):
         strict_reconfig_check: Refuse membership changes that endanger the majority.
         legacy_requests: Handle requests as k8sedu 0.6.0 did, not as etcd does. A fork sets this if
             it cannot repeat the past of a stored run otherwise.
+        is_corrected: Whether requests and watches have the corrections of k8sedu 0.8.0. A scenario
+            that turns this off also gets the earlier defaults for `release` and `etcd_rules`.
     """
 
     size: int = 3
@@ -179,11 +185,11 @@ class Parameters(NamedTuple):
     faults: tuple[Fault, ...] = ()
     clients: Clients = Clients()
     network: Network = Network()
-    config: Config = Config.etcd()
+    config: Config = ETCD_CONFIG
     rules: Rules = ALL_RULES
     tick_us: int = 100_000
     disk_us: tuple[int, int] = (0, 0)
-    release: str = "3.5.1"
+    release: str = ETCD
     min_ttl_s: int = 2
     snapshot_count: int = 0
     catch_up_entries: int = 0
@@ -194,6 +200,7 @@ class Parameters(NamedTuple):
     quota_bytes: int = 0
     strict_reconfig_check: bool = True
     legacy_requests: bool = False
+    is_corrected: bool = True
 
     @property
     def names(self) -> tuple[str, ...]:
@@ -247,12 +254,41 @@ class Parameters(NamedTuple):
 
     def frozen(self) -> Frozen:
         """Convert to plain values, for the trace."""
-        return Frozen(freeze_parameters(self, "etcd"))
+        frozen = Frozen(freeze_parameters(self, "etcd"))
+        # Runs from before the corrections lack this setting, and must keep their digests.
+        return frozen if self.is_corrected else frozen.without("is_corrected")
 
     @classmethod
     def thaw(cls, frozen: Mapping[str, Any]) -> Parameters:
         """Convert from the plain values of a trace, including one loaded from a file."""
-        return thaw_parameters(cls, frozen, "etcd")
+        return thaw_parameters(cls, {"is_corrected": False, **frozen}, "etcd")
+
+
+def read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
+    """Return the parameters and the seed of a scenario.
+
+    Raises:
+        SimulationError: the scenario is for a different system, or has an unknown setting.
+    """
+    settings = scenario.parameters
+    is_current = get_defaults().is_corrected and not settings.get("legacy_requests")
+    defaults = _choose_defaults(is_corrected=bool(settings.get("is_corrected", is_current)))
+    return read_settings(scenario, Parameters, "etcd", defaults=defaults)
+
+
+def write_scenario(parameters: Parameters, *, seed: int, name: str = "scenario") -> Scenario:
+    """Return the scenario that `read_scenario` converts to these parameters and this seed."""
+    defaults = _choose_defaults(is_corrected=parameters.is_corrected)
+    # This setting selects the other defaults, so it is compared with what a reader would assume.
+    defaults = defaults._replace(is_corrected=not parameters.legacy_requests)
+    return write_settings(parameters, "etcd", seed=seed, name=name, defaults=defaults)
+
+
+def _choose_defaults(*, is_corrected: bool) -> Parameters:
+    if is_corrected:
+        return Parameters()
+    config = ETCD_CONFIG._replace(etcd_rules=False)
+    return Parameters(config=config, release=ORIGINAL.etcd, is_corrected=False)
 
 
 @lru_cache(maxsize=4_096)

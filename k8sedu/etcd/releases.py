@@ -8,8 +8,10 @@ Two changes affect compaction. Since 3.5.16 and 3.4.34, a tombstone exactly at t
 revision is kept, so that a watch from that revision receives the deletion; earlier releases removed
 it. Since 3.5.6 and 3.4.22, HashKV is available for exactly the compacted revision.
 
-Source: etcd's CHANGELOG-3.4.md and CHANGELOG-3.5.md (pull requests 17425, 17465, 18474, 18475,
-14457).
+Since 3.6.11 and 3.5.30, a member can join while another one is down.
+
+Source: etcd's CHANGELOG-3.4.md to CHANGELOG-3.6.md (pull requests 17425, 17465, 18474, 18475,
+14457, 18439, 18440, 21667, 21669).
 """
 
 from __future__ import annotations
@@ -60,9 +62,14 @@ class Release(NamedTuple):
         return self._has_fix(patch_of_3_5=13, patch_of_3_4=31)
 
     @property
+    def trusts_recent_tick(self) -> bool:
+        """Whether a member skips that check if its Raft node has ticked a moment ago."""
+        return self._has_fix(patch_of_3_5=16, patch_of_3_4=34)
+
+    @property
     def adds_with_a_member_down(self) -> bool:
         """Whether a member can join while another is down, if the majority stays safe."""
-        return self[:2] == (3, 5) and self.patch >= 30  # the release that fixed this
+        return self >= Release(3, 6, 11) or (self[:2] == (3, 5) and self.patch >= 30)
 
     @property
     def keeps_tombstone(self) -> bool:

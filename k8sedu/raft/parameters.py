@@ -380,6 +380,7 @@ NEWER_SETTINGS = {
         "changes_when_written",
         "change_before_own_entry",
         "lease_reads",
+        "etcd_rules",
     ),
     "clients": ("follower_reads", "operators", "renews_forever"),
     "raft": ("situation",),

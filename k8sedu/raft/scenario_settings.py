@@ -64,8 +64,10 @@ def settings(kind: type) -> tuple[str, ...]:
     )
 
 
-def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, int]:
-    """Return the parameters and the seed of a scenario.
+def read_settings(
+    scenario: Scenario, kind: type[P], system: str, *, defaults: P | None = None
+) -> tuple[P, int]:
+    """Return the parameters and the seed of a scenario; `defaults` replaces those of the class.
 
     Raises:
         SimulationError: the scenario is for a different system, or has an unknown setting.
@@ -76,7 +78,7 @@ def read_settings(scenario: Scenario, kind: type[P], system: str) -> tuple[P, in
             f" {system!r}."
         )
     values = dict(scenario.parameters)
-    defaults = kind()
+    defaults = defaults or kind()
     unknown = next((name for name in values if name not in settings(kind)), None)
     if unknown is not None:
         raise SimulationError(
@@ -101,7 +103,8 @@ def _build_arguments(values: Mapping[str, Any], defaults: Any) -> dict[str, Any]
         tuple(link.split("-", 1)): delay_ms
         for link, delay_ms in values.get("slow_links", {}).items()
     }
-    arguments = _pick_settings(values, plain_settings(type(defaults))) | _read_initial_state(values)
+    arguments = _pick_settings({**defaults._asdict(), **values}, plain_settings(type(defaults)))
+    arguments |= _read_initial_state(values)
     arguments["duration_ms"] = values.get("duration_ms", defaults.duration_us / 1000)
     arguments["clients"] = clients if isinstance(clients, int) else _read_clients(clients, defaults)
     arguments["disk_ms"] = values.get("disk_ms", 0)
@@ -144,11 +147,13 @@ def _as_tuple(value: Any) -> tuple[Any, ...]:
     return tuple(value) if isinstance(value, tuple | list) else (value,)
 
 
-def write_settings(parameters: Any, system: str, *, seed: int, name: str = "scenario") -> Scenario:
+def write_settings(
+    parameters: Any, system: str, *, seed: int, name: str = "scenario", defaults: Any = None
+) -> Scenario:
     """Return the scenario for these parameters and this seed; `read_settings` converts it back to
     the same values.
     """
-    defaults = type(parameters)()
+    defaults = defaults or type(parameters)()
     settings: dict[str, Any] = {
         "size": parameters.size,
         "seed": seed,

@@ -167,7 +167,7 @@ OTHER_VALUES: dict[str, dict[str, Any]] = {
         "heartbeat_ms": 200,
         "election_timeout_ms": (500, 900),
         "release": (
-            "3.6.0",
+            "3.5.1",
             {"script": "at 0 timeout n1; put a 1; delete a; compact 3; watch a from 3"},
         ),
         "min_ttl_s": (3, {"script": "at 0 timeout n1; grant 7 1"}),

@@ -32,6 +32,7 @@ EDGES = {
     ),
     "k8sedu.etcd.serving.remote": "watches a real etcd over HTTP",
     "k8sedu.etcd.specimens": "finds the real data directories in the package",
+    "k8sedu.etcd.disk.release_file": "reads and writes the release in a served folder",
     "k8sedu.etcd.disk.waldir": "writes and reads the log of a member, with fsync",
     **{
         f"k8sedu.kube.apiserver.cel.{name}": "uses `datetime` for values only, and reads no clock"

@@ -12,6 +12,7 @@ import click
 
 from k8sedu.cli.options import data_option, listen_option
 from k8sedu.cli.serving import LOOPBACK, run_typed_lines, stop_event
+from k8sedu.defaults import CURRENT
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.disk.snapshot import ETCD, SnapshotPolicy
 from k8sedu.etcd.serving.gateway import Gateway
@@ -36,7 +37,10 @@ STATES = {
     help="Number of members.",
 )
 @data_option
-@click.option("--release", default="3.5.1", show_default=True, help="The etcd release to imitate.")
+@click.option(
+    "--release",
+    help=f"The etcd release to imitate. By default, that of the stored data, or {CURRENT.etcd}.",
+)
 @click.option(
     "--snapshot-count",
     type=click.IntRange(1),
@@ -45,7 +49,11 @@ STATES = {
     help="Take a snapshot after this many requests.",
 )
 def command(
-    listen: tuple[str, int], members: str, data: Path | None, release: str, snapshot_count: int
+    listen: tuple[str, int],
+    members: str,
+    data: Path | None,
+    release: str | None,
+    snapshot_count: int,
 ) -> None:
     """Serve the model over gRPC and etcd's v3 JSON gateway until Ctrl-C.
 

@@ -25,6 +25,7 @@ from functools import partial
 from random import Random
 from typing import Any, Protocol
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import Header, LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from k8sedu.etcd.cluster_api import (
@@ -135,7 +136,7 @@ class Group:
         self,
         disks: Mapping[str, Disk],
         *,
-        config: Config = Config.etcd(),
+        config: Config | None = None,
         policy: SnapshotPolicy = ETCD,
         seed: int = 0,
         epoch_ms: int = 0,
@@ -144,9 +145,15 @@ class Group:
         **options: Any,
     ) -> None:
         self.disks = dict(disks)
-        self.config = config
+        self.config = config or Config.etcd()
         self.policy = policy
-        self.options = options
+        # A member that restarts later must get the same defaults as the others.
+        defaults = get_defaults()
+        self.options: dict[str, Any] = {
+            "release": defaults.etcd,
+            "is_corrected": defaults.is_corrected,
+            **options,
+        }
         self.seed = seed
         self.epoch_ms = epoch_ms
         self.told = told
@@ -350,7 +357,11 @@ class Group:
         for name, ticket in self._lease_requests:
             receiver = self.running[name]
             leader = self.running.get(receiver.node.leader or "")
-            if leader is None or not leader.etcd.lessor.is_primary:
+            if (
+                leader is None
+                or not leader.etcd.lessor.is_primary
+                or leader.etcd.awaits_revocation(ticket.request, now_ms=self.now_ms)
+            ):
                 unanswered.append((name, ticket))
                 continue
             try:

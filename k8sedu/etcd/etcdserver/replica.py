@@ -7,8 +7,9 @@ answered when this member has applied everything up to it, so a member that lags
 returns stale data. A *serializable* read is answered immediately from this member's own data.
 
 Without a leader, requests wait and are not rejected: an election takes about a second, and clients
-should not notice it. Like all cores, this one has no clock and no disk; the driver carries out the
-`Ready` first, and then passes it to `absorb`.
+should not notice it. But a leader that is transferring leadership refuses writes. Like all cores,
+this one has no clock and no disk; the driver carries out the `Ready` first, and then passes it to
+`absorb`.
 
 Source: etcd 3.5, server/etcdserver/v3_server.go (processInternalRaftRequestOnce,
 linearizableReadLoop) and server.go (applyAll).
@@ -30,7 +31,7 @@ from k8sedu.etcd.api import (
     StatusResponse,
     TxnRequest,
 )
-from k8sedu.etcd.errors import EtcdError, NoLeaderError, StoppedError
+from k8sedu.etcd.errors import EtcdError, NoLeaderError, ProposalDroppedError, StoppedError
 from k8sedu.etcd.etcdserver.entry import Proposal, read_entry
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.store.file_size import used_bytes
@@ -147,7 +148,8 @@ class Replica:
         """Send the waiting requests if the leader is reachable; simultaneous reads share one
         message.
         """
-        target = proposal_target(self.node)
+        is_dropping = drops_writes(self.node, self._etcd)
+        target = self.name if is_dropping else proposal_target(self.node)
         if not self.unsent or target is None or not can_reach(target):
             return ()
         tickets = self.unsent
@@ -160,7 +162,10 @@ class Replica:
             else:
                 reads.append(ticket)
         outputs = []
-        if writes:
+        if is_dropping:
+            for ticket in writes:
+                ticket.response = ProposalDroppedError()
+        elif writes:
             outputs.append(self._propose_writes(writes, target))
         if reads:
             outputs.append(self._request_read_index(reads))
@@ -232,17 +237,20 @@ class Replica:
 
     def receive(self, message: Message) -> Ready:
         """Process a message from another member."""
-        return (
-            self.node.propose(message.entries[0].data)
-            if message.kind == "propose"
-            else self.node.step(message)
-        )
+        if message.kind != "propose":
+            return self.node.step(message)
+        if drops_writes(self.node, self._etcd):
+            # The member that forwarded the write gets no error, so its request times out.
+            return Ready()
+        return self.node.propose(message.entries[0].data)
 
     def accepts(self, message: Message) -> bool:
         """Return whether this member can process the message. Only the leader accepts proposals,
         and the leader may have changed after the message was sent.
         """
-        return message.kind != "propose" or proposal_target(self.node) == self.name
+        if message.kind != "propose":
+            return True
+        return proposal_target(self.node) == self.name or drops_writes(self.node, self._etcd)
 
     def absorb(self, ready: Ready, *, now_ms: int) -> None:
         """Take the committed entries from an output that the driver has written to disk, and answer
@@ -336,6 +344,11 @@ def proposal_target(node: Node) -> str | None:
         # A leader that is handing over, or is no longer a voter, accepts no proposals.
         return node.id if node.transferee is None and node.is_voter else None
     return node.leader
+
+
+def drops_writes(node: Node, etcd: Server) -> bool:
+    """Return whether a member refuses writes, because it is transferring leadership."""
+    return node.role == "leader" and node.transferee is not None and etcd.is_corrected
 
 
 def follow_leadership(node: Node, lessor: Lessor, *, now_ms: int, election_ms: int) -> str:

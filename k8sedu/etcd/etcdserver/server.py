@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from k8sedu.defaults import get_defaults
 from k8sedu.etcd.api import (
     AlarmRequest,
     AlarmResponse,
@@ -46,13 +47,15 @@ from k8sedu.etcd.api import (
 )
 from k8sedu.etcd.disk.schema import Checkpoints
 from k8sedu.etcd.errors import EtcdError, LeaseNotFoundError
-from k8sedu.etcd.store.lease import Lessor
+from k8sedu.etcd.store.lease import RETRY_MS, Lessor
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.etcd.store.quota import Quota
 from k8sedu.etcd.store.request_validation import check
 from k8sedu.etcd.store.watch import WatchHub
 
 MAX_LEASE_ID = 2**63 - 1
+TIMEOUT_MS = 7_000
+"""Maximum time that a request waits for a leader and a majority: two elections and five seconds."""
 _HASH_MULTIPLIER = 0x9E3779B97F4A7C15
 """2**64 divided by the golden ratio; multiplying by it scatters consecutive numbers."""
 
@@ -75,7 +78,7 @@ class Server:
     def __init__(
         self,
         *,
-        release: str = "3.5.1",
+        release: str | None = None,
         order: int = 64,
         page_records: int = 64,
         min_ttl_s: int = 2,
@@ -86,9 +89,18 @@ class Server:
         traced: bool = False,
         lease_checkpoints: bool = False,
         quota_bytes: int = 0,
+        timeout_ms: int = TIMEOUT_MS,
+        is_corrected: bool | None = None,
     ) -> None:
+        self.is_corrected = get_defaults().is_corrected if is_corrected is None else is_corrected
+        """Whether requests get the answers that k8sedu 0.8.0 corrected."""
         self.lessor = Lessor(
-            min_ttl_s=min_ttl_s, is_primary=is_primary, checkpoints=lease_checkpoints
+            min_ttl_s=min_ttl_s,
+            is_primary=is_primary,
+            checkpoints=lease_checkpoints,
+            # A revocation is proposed again only when the first attempt must have timed out.
+            retry_ms=timeout_ms if self.is_corrected else RETRY_MS,
+            is_corrected=self.is_corrected,
         )
         self.store = Store(
             order=order,
@@ -155,6 +167,14 @@ class Server:
             isinstance(request, TxnRequest) and is_read_only(request)
         )
 
+    def awaits_revocation(self, request: Any, *, now_ms: int) -> bool:
+        """Return whether a request is a KeepAlive that cannot be answered yet. Its lease has run
+        out, but survives if the leader changes before the revocation is committed.
+        """
+        if not self.is_corrected or not isinstance(request, LeaseKeepAliveRequest):
+            return False
+        return self.lessor.has_expired(request.ID, now_ms=now_ms)
+
     def prepare(self, request: Any) -> Any:
         """Check a request before it is proposed, and set values that must be the same on all
         members.
@@ -174,6 +194,8 @@ class Server:
             EtcdError: the request is rejected.
         """
         request = self.prepare(request)
+        if self.awaits_revocation(request, now_ms=now_ms):
+            self.do(LeaseRevokeRequest(request.ID), now_ms=now_ms)
         if not self.is_write(request):
             return self.read(request, now_ms=now_ms)
         if self.quota.is_exceeded_by(request):

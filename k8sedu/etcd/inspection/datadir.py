@@ -22,6 +22,7 @@ from pathlib import Path
 
 from k8sedu.etcd.disk.backup import read_saved
 from k8sedu.etcd.disk.bolt import Bolt, BoltError, NoDatabase
+from k8sedu.etcd.disk.release_file import read_release
 from k8sedu.etcd.disk.schema import RaftSnapshot
 from k8sedu.etcd.disk.snapshot import read_snapshot
 from k8sedu.etcd.disk.wal import Contents
@@ -55,7 +56,7 @@ def load(folder: Path | str, *, release: str = "") -> Member:
     its `member` folder.
 
     It also reads the data of `k8sedu etcd serve --data`. `release` is the release of etcd that
-    wrote the directory; the files contain only its major and minor version.
+    wrote the directory; a real etcd stores only its major and minor version.
 
     Raises:
         MemberError: the path is not such a directory or file.
@@ -94,7 +95,7 @@ def load(folder: Path | str, *, release: str = "") -> Member:
         raise MemberError(
             f"{root}: the member's database, {database.relative_to(root)}, is missing."
         )
-    return assemble_served(name, log, snapshots, release=release)
+    return assemble_served(name, log, snapshots, release=release or read_release(member_folder))
 
 
 def _load_file(path: Path, release: str) -> Member:

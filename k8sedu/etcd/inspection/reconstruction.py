@@ -21,6 +21,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import ORIGINAL
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.disk.bolt import Bolt, BoltError, Element, NoDatabase
@@ -269,7 +270,7 @@ def read_state(
     Raises:
         MemberError: the snapshot does not contain the state of a model's member.
     """
-    server = Server(release=release or "3.5.1")
+    server = Server(release=release or ORIGINAL.etcd)
     confirmed_indexes = {
         marker.index for marker in log.snapshots if marker.index <= log.hard_state.commit
     }
@@ -315,7 +316,7 @@ def _read_cluster_version(bolt: Bolt) -> str:
     for element in bolt.items("cluster"):
         if element.key == b"clusterVersion":
             return element.value.decode("ascii", "replace")
-    return "3.5.1"
+    return ORIGINAL.etcd
 
 
 def _load_leases_and_records(server: Server, bolt: Bolt) -> None:

@@ -13,6 +13,7 @@ from bisect import bisect_right
 from collections.abc import Iterable
 from dataclasses import replace
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, commands_in, words_of
 from k8sedu.etcd.sim.replay import Replay
@@ -113,12 +114,12 @@ class Laboratory(Explorer):
         *,
         order: int = 4,
         page_records: int = 4,
-        release: str = "3.5.1",
+        release: str | None = None,
     ) -> None:
         """Open on the answer to the last of these commands."""
         self.sizes = {"order": order, "page_records": page_records}
-        self._release = release
-        self._replay = Replay(order=order, page_records=page_records, release=release)
+        self._release = get_defaults().etcd if release is None else release
+        self._replay = Replay(order=order, page_records=page_records, release=self._release)
         self._last_undo: tuple[tuple[str, ...], Words] | None = None
         """The commands after the last undo, and what the prompt says about it."""
         self.history = History(tuple(lines), self._run_commands)

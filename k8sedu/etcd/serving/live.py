@@ -21,6 +21,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import (
     StatusRequest,
@@ -29,13 +30,15 @@ from k8sedu.etcd.api import (
     WatchProgressRequest,
     WatchResponse,
 )
+from k8sedu.etcd.disk.release_file import read_release
 from k8sedu.etcd.disk.snapshot import ETCD, SnapshotPolicy
 from k8sedu.etcd.errors import EtcdError, NoLeaderError, StoppedError
 from k8sedu.etcd.etcdserver.group import Disk, EventListener, Group, MemoryDisk
 from k8sedu.etcd.etcdserver.replica import Replica, member_number
-from k8sedu.etcd.etcdserver.server import Server
+from k8sedu.etcd.etcdserver.server import TIMEOUT_MS, Server
 from k8sedu.etcd.inspection.identity import LogOwner
 from k8sedu.etcd.inspection.reconstruction import MemberError
+from k8sedu.etcd.releases import Release
 from k8sedu.etcd.serving.memberdir import MemberFolder
 from k8sedu.etcd.serving.metrics import exposition
 from k8sedu.etcd.wire.crc32c import crc32c
@@ -43,8 +46,6 @@ from k8sedu.host.files import check_data_folder
 from k8sedu.raft.algorithm.config import Config
 
 TICK_MS = 100
-TIMEOUT_MS = 7_000
-"""Maximum time that a request waits for a leader and a majority: two elections and five seconds."""
 PROGRESS_TICKS = 6_000
 """Interval of progress notifications for idle watchers that requested them, in ticks: ten minutes.
 """
@@ -66,7 +67,7 @@ class Stream(NamedTuple):
 
 
 class LiveGroup:
-    """A running etcd.
+    """A running etcd. Without a `release`, data in `folder` keeps the one that it was served with.
 
     >>> from k8sedu.etcd.api import PutRequest
     >>> with LiveGroup() as live:
@@ -83,7 +84,7 @@ class LiveGroup:
         members: int = 1,
         *,
         folder: Path | None = None,
-        release: str = "3.5.1",
+        release: str | None = None,
         journal: Journal | None = None,
         told: EventListener | None = None,
         policy: SnapshotPolicy = ETCD,
@@ -106,8 +107,10 @@ class LiveGroup:
         self._stream_count = 0
         self._started_s = time.monotonic()
         cluster_id = crc32c(",".join(names).encode())
+        check_data_folder(folder)
+        release = _find_release(folder, names) if release is None else release
         self.group = Group(
-            _create_disks(folder, names, cluster_id),
+            _create_disks(folder, names, cluster_id, Release.parse(release)),
             config=Config.etcd(release=release),
             policy=policy,
             told=told,
@@ -364,13 +367,25 @@ class LiveGroup:
                 self.group.stop(name)
 
 
-def _create_disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict[str, Disk]:
+def _find_release(folder: Path | None, names: tuple[str, ...]) -> str:
+    """Return the release of the stored data, or the default if there is none."""
+    folders = _locate_members(folder, names).values() if folder else ()
+    releases = (read_release(member_folder / "member") for member_folder in folders)
+    return next(filter(None, releases), get_defaults().etcd)
+
+
+def _locate_members(folder: Path, names: tuple[str, ...]) -> dict[str, Path]:
+    return {name: folder / name if len(names) > 1 else folder for name in names}
+
+
+def _create_disks(
+    folder: Path | None, names: tuple[str, ...], cluster_id: int, release: Release
+) -> dict[str, Disk]:
     """Create a disk for each member: in memory, in the folder itself for a single member, or in
     separate subfolders.
     """
     if folder is None:
         return {name: MemoryDisk(names) for name in names}
-    check_data_folder(folder)
     has_one_member = (folder / "member").is_dir()
     has_several_members = (folder / "n1").is_dir()
     if (has_one_member and len(names) > 1) or (has_several_members and len(names) == 1):
@@ -381,8 +396,9 @@ def _create_disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) 
             f"{folder}: the folder contains the data of {existing}, not {requested}; use the same"
             " --members as when you first started the cluster."
         )
-    folders = {name: folder / name if len(names) > 1 else folder for name in names}
     return {
-        name: MemberFolder(member_folder, LogOwner(member_number(name), cluster_id), names)
-        for name, member_folder in folders.items()
+        name: MemberFolder(
+            member_folder, LogOwner(member_number(name), cluster_id), names, release=str(release)
+        )
+        for name, member_folder in _locate_members(folder, names).items()
     }

@@ -1,7 +1,8 @@
 """The folder of a served member, from whose log and snapshots it restarts.
 
-    DIR/member/wal    the log, in etcd's format
-    DIR/member/snap   snapshots; the newest contains everything that was applied
+    DIR/member/wal            the log, in etcd's format
+    DIR/member/snap           snapshots; the newest contains everything that was applied
+    DIR/member/release.json   the release of etcd that the member imitates
 
 At startup, the member loads the newest snapshot that is intact *and* recorded in the log, and then
 the entries after it. A snapshot is written first and recorded afterwards; if the member is killed
@@ -21,6 +22,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import IO
 
+from k8sedu.etcd.disk.release_file import write_release
 from k8sedu.etcd.disk.snapshot import (
     FILES_KEPT,
     SnapshotError,
@@ -67,6 +69,7 @@ class MemberFolder:
         folder: the folder for its data.
         owner: the IDs of member and cluster, which are stored in the log.
         voters: the names of all members.
+        release: the release of etcd to store with the data, if any.
 
     """
 
@@ -77,10 +80,12 @@ class MemberFolder:
         voters: tuple[str, ...],
         *,
         segment_bytes: int = SEGMENT_BYTES,
+        release: str = "",
     ) -> None:
         self.folder = folder
         self.owner = owner
         self.voters = voters
+        self.release = release
         self.segment_bytes = segment_bytes
         self.wal_folder = folder / "member" / "wal"
         self.snap_folder = folder / "member" / "snap"
@@ -108,6 +113,8 @@ class MemberFolder:
     def _load_storage(self) -> Storage:
         storage = Storage(Snapshot(0, 0, self.voters))
         if not any(self.wal_folder.glob("*.wal")):
+            # First, because a log without a release counts as that of an earlier k8sedu.
+            self._store_release()
             self.log = WalFolder.create(
                 self.wal_folder,
                 metadata=encode(LOG_OWNER, self.owner),
@@ -128,7 +135,12 @@ class MemberFolder:
                 f" expected entry {storage.snapshot.index + 1}."
             )
         storage.hard_state = state_from_log(contents.hard_state)
+        self._store_release()
         return storage
+
+    def _store_release(self) -> None:
+        if self.release:
+            write_release(self.folder / "member", self.release)
 
     def _open_log(self) -> tuple[WalFolder, Contents, Snapshot | None]:
         """Open the log after the newest valid snapshot; like etcd, rename damaged snapshots."""

@@ -24,15 +24,17 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, cast
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import warn_user
 from k8sedu.etcd.agreement import Agreement, Applied
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.faults import CLIENT, FAULTS, UNANSWERED
-from k8sedu.etcd.parameters import READER, Clients, Parameters
+from k8sedu.etcd.parameters import READER, Clients, Parameters, read_scenario, write_scenario
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.sim.clients import Client, Operator
 from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
+from k8sedu.etcd.sim.waiting import BASE_TIMEOUT_MS
 from k8sedu.etcd.sim.wal_recovery import write_log
 from k8sedu.etcd.sim.world import Cluster
 from k8sedu.etcd.store.lease import CHECKPOINT_S
@@ -43,7 +45,6 @@ from k8sedu.raft.faults.buttons import MEMBERSHIP_CHANGES
 from k8sedu.raft.flat_settings import SENDS_MESSAGES, Range, change_config, change_network
 from k8sedu.raft.parameters import ClientsError, build_parameters, check_steps
 from k8sedu.raft.safety.checker import Checker
-from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.driver import choose_invariants, drive
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.processes import Processes, add_process_lines
@@ -134,11 +135,11 @@ def simulate(
     faults: OneOrMoreFaults = (),
     clients: Integer | Clients = 0,
     network: Network = Network(),
-    config: Config = Config.etcd(),
+    config: Config | None = None,
     rules: Rules = ALL_RULES,
     tick_us: Duration = 100_000,
     disk_ms: DurationRange = 0,
-    release: str = "3.5.1",
+    release: str | None = None,
     min_ttl_s: Duration = 2,
     snapshot_count: Integer = 0,
     catch_up_entries: Integer = 0,
@@ -183,12 +184,13 @@ def simulate(
         faults: more lines of the script.
         clients: a number of clients that write at random, or a `Clients`.
         network: further settings of the network, as a `Network`.
-        config: further settings of Raft, as a `Config`, in ticks of `tick_us`.
+        config: further settings of Raft, as a `Config`, in ticks of `tick_us`; by default
+            `Config.etcd()`.
         rules: the safety rules of Raft that the members follow, as a `Rules`.
         tick_us: the length of a tick in `config`.
         disk_ms: the duration of a disk write: one time, or a range.
-        release: the release of etcd. Before 3.5.16, compaction drops a tombstone at the compacted
-            revision.
+        release: the release of etcd, by default 3.6.6. Before 3.5.16, compaction drops a tombstone
+            at the compacted revision. Before 3.5.13, a deposed leader can revoke leases.
         min_ttl_s: the shortest TTL of a lease; a shorter one is raised to it.
         snapshot_count: the number of entries between snapshots; 0 for none.
         catch_up_entries: how many entries before a snapshot stay in memory for slow followers
@@ -218,11 +220,12 @@ def simulate(
         faults=faults,
         clients=clients,
         network=network,
-        config=config,
+        config=config or Config.etcd(),
         rules=rules,
         tick_us=tick_us,
         disk_ms=disk_ms,
-        release=release,
+        release=get_defaults().etcd if release is None else release,
+        is_corrected=get_defaults().is_corrected,
         min_ttl_s=min_ttl_s,
         snapshot_count=snapshot_count,
         catch_up_entries=catch_up_entries,
@@ -234,7 +237,7 @@ def simulate(
         strict_reconfig_check=strict_reconfig_check,
     )
     config = change_config(
-        config,
+        parameters.config,
         parameters.tick_us,
         election_timeout_ms=cast("Range | None", election_timeout_ms),
         heartbeat_ms=cast("float | None", heartbeat_ms),
@@ -264,7 +267,7 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     <BLANKLINE>
     <BLANKLINE>
     """
-    return write_settings(Parameters.thaw(trace.parameters), "etcd", seed=trace.seed, name=name)
+    return write_scenario(Parameters.thaw(trace.parameters), seed=trace.seed, name=name)
 
 
 def _run_cluster(
@@ -294,6 +297,7 @@ def _build_cluster(
         snapshot_count=parameters.snapshot_count,
         is_strict=parameters.strict_reconfig_check,
         legacy_requests=parameters.legacy_requests,
+        is_corrected=parameters.is_corrected,
         wire=Wire(parameters.network),
         seed=seed,
         recorder=recorder,
@@ -326,8 +330,11 @@ def _build_member(name: str, number: int, parameters: Parameters, seed: int) -> 
             "min_ttl_s",
             "lease_checkpoints",
             "quota_bytes",
+            "is_corrected",
         )
     }
+    election_ms = parameters.config.election_ticks_min * parameters.tick_us // 1000
+    options["timeout_ms"] = BASE_TIMEOUT_MS + 2 * election_ms
     return Member(
         name,
         Wal(Snapshot(0, 0, parameters.voters)),
@@ -407,7 +414,7 @@ ACCESSES = Accesses(Entry, Message, Rules, Network, Revision, KeyValue, Applied)
 RERUNS = Reruns(
     "etcd",
     Parameters.thaw,
-    partial(read_settings, kind=Parameters, system="etcd"),
+    read_scenario,
     _run_cluster,
     Resumable(_run_cluster, ACCESSES, _describe_setup),
     margin_ms=MARGIN_MS,

@@ -61,12 +61,12 @@ class Client:
         self.frame: Frozen | None = None
         self._reset_state()
 
-    def _reset_state(self) -> None:
+    def _reset_state(self, *, connection: int = 0) -> None:
         self.todo: deque[tuple[str, RunningLine]] = deque()
         self.held: list[tuple[Callable[..., None], tuple[Any, ...]]] = []
         """The actions to run at the end of a pause, in order."""
         self.keeper = LeaseKeeper(self)
-        self.stream = WatchStream(self)
+        self.stream = WatchStream(self, connection=connection)
         self.behavior: Behavior = BEHAVIORS[self.kind](self)
 
     # -- start and crash ---------------------------------------------------------------------------
@@ -89,7 +89,8 @@ class Client:
     def restart(self) -> None:
         """Restart without any state."""
         self.status = "up"
-        self._reset_state()
+        # Members tell connections apart by their numbers, so a new process must not reuse one.
+        self._reset_state(connection=self.stream.connection if self.world.is_corrected else 0)
         self.touch()
         self.start()
 

@@ -6,8 +6,11 @@ leader, it looks again once per election timeout, so the answer can come well af
 The stream on which a client keeps its leases alive *requires* a leader. A member without one
 refuses it, and the client tries again (`k8sedu.etcd.sim.lease_keeper`).
 
+The leader holds a KeepAlive for a lease that has run out. If the revocation commits, the answer is
+a TTL of 0. If the leader steps down first, the lease may survive, so the request starts over.
+
 Source: etcd 3.5, server/etcdserver/v3_server.go (LeaseRenew, leaseTimeToLive, waitLeader);
-client/v3/lease.go (WithRequireLeader).
+server/lease/lessor.go (Renew); client/v3/lease.go (WithRequireLeader).
 Left out: the answer's way back through the member; a stream that stays open for a while without a
 leader.
 """
@@ -19,7 +22,7 @@ from typing import Any, Protocol
 from k8sedu.etcd.api import LeaseKeepAliveRequest, LeaseTimeToLiveRequest
 from k8sedu.etcd.errors import NoLeaderError, TimedOutError
 from k8sedu.etcd.sim import waiting
-from k8sedu.etcd.sim.member import Member, RequestSender
+from k8sedu.etcd.sim.member import HeldKeepAlive, Member, RequestSender
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.ready import Ready
 
@@ -107,8 +110,15 @@ class Forwarding:
             self._retry_after(waiting.election_us(member))
         elif leader == member.name:
             self._close_request()
-            world.carry_out(member, Ready(), "retry_lease_request", detail)
-            _serve_request(world, member, self.request, self.asker)
+            take(
+                world,
+                member,
+                self.request,
+                self.asker,
+                cause="retry_lease_request",
+                detail=detail,
+                message=self.message,
+            )
         else:
             self._call_leader(leader, "retry_lease_request", detail)
 
@@ -119,6 +129,8 @@ class Forwarding:
         callee = self.world.members[self.called]
         if any(message.context == self.message.context for _, message in callee.inbox):
             # A paused member accepts the connection, so the call outlasts even an election.
+            return True
+        if callee.status != "stopped" and self.message.context in callee.held_keep_alives:
             return True
         if callee.status == "stopped" or not callee.etcd.lessor.is_primary:
             node = self.member.node
@@ -141,9 +153,13 @@ def take(
 ) -> None:
     """Handle a request from a client, from another member, or without a message from a script."""
     forwarder = world.members.get(message.sender) if message else None
-    if member.etcd.lessor.is_primary:
-        if message and forwarder:
-            forwarder.lease_requests.pop(message.context, None)
+    if member.etcd.awaits_revocation(request, now_ms=member.clock_ms(world.now_us)):
+        key = message.context if message else member.next_request_id()
+        held = member.held_keep_alives[key] = HeldKeepAlive(request, asker, message)
+        detail = {**detail, **_identify_request(key, held), "expired_lease": request.ID}
+        world.carry_out(member, Ready(), cause, detail)
+    elif member.etcd.lessor.is_primary:
+        _end_forwarding(world, message)
         world.carry_out(member, Ready(), cause, detail)
         _serve_request(world, member, request, asker)
     elif message and _waits_for_leader(world, member, asker):
@@ -157,6 +173,52 @@ def take(
     else:
         world.carry_out(member, Ready(), cause, {**detail, "accepted": False})
         world.answer(member, asker, NoLeaderError())
+
+
+def answer_revoked(world: Environment, leader: Member) -> None:
+    """Answer the held KeepAlives whose lease is now revoked."""
+    for key, held in list(leader.held_keep_alives.items()):
+        if held.request.ID not in leader.etcd.lessor:
+            del leader.held_keep_alives[key]
+            _end_forwarding(world, held.message)
+            _serve_request(world, leader, held.request, held.asker, **_identify_request(key, held))
+
+
+def retry_held(world: Environment, member: Member) -> None:
+    """Handle the held KeepAlives like new requests, if the member has stepped down."""
+    while member.held_keep_alives and not member.etcd.lessor.is_primary:
+        key = next(iter(member.held_keep_alives))
+        request, asker, message = member.held_keep_alives.pop(key)
+        if not asker.is_renewal and waiting.is_abandoned(world, asker):
+            continue
+        detail = {
+            **member.standing(),
+            "client": asker.client,
+            "command": f"keep_alive {request.ID}",
+        }
+        if message is None:
+            # A line of the script is never forwarded, so this step ends it.
+            detail |= {"request": key, "error": NoLeaderError.message}
+        take(
+            world,
+            member,
+            request,
+            asker,
+            cause="retry_lease_request",
+            detail=detail,
+            message=message,
+        )
+
+
+def _identify_request(key: str, held: HeldKeepAlive) -> dict[str, str]:
+    """Return the detail that links the steps of a request, if no client records its reply."""
+    return {} if held.message else {"request": key}
+
+
+def _end_forwarding(world: Environment, message: Message | None) -> None:
+    """Stop the attempts of the member that has forwarded a request, if there is one."""
+    if message and message.sender in world.members:
+        world.members[message.sender].lease_requests.pop(message.context, None)
 
 
 def _waits_for_leader(world: Environment, member: Member, sender: RequestSender) -> bool:
@@ -176,12 +238,22 @@ def _forward_request(
 
 
 def _serve_request(
-    world: Environment, leader: Member, request: LeaseRequest, sender: RequestSender
+    world: Environment,
+    leader: Member,
+    request: LeaseRequest,
+    sender: RequestSender,
+    /,
+    **detail: str,
 ) -> None:
     response = leader.etcd.read(request, now_ms=leader.clock_ms(world.now_us))
     if isinstance(request, LeaseKeepAliveRequest):
         world.record_member(
-            leader, "keep_alive", lease=request.ID, ttl_s=response.TTL, client=sender.client
+            leader,
+            "keep_alive",
+            lease=request.ID,
+            ttl_s=response.TTL,
+            client=sender.client,
+            **detail,
         )
     world.answer(leader, sender, response)
     world.arm_leases(leader)

@@ -26,7 +26,7 @@ from k8sedu.etcd.etcdserver.server import Server as StateMachine
 from k8sedu.etcd.run_frames import BATCH_US
 from k8sedu.etcd.sim.frames import MemberFrames, text
 from k8sedu.raft.algorithm.log import CompactedError
-from k8sedu.raft.algorithm.messages import Entry, Snapshot
+from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.ready import Ready
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.storage import Storage
@@ -52,6 +52,15 @@ class RequestSender(NamedTuple):
     def is_renewal(self) -> bool:
         """Whether the request is a periodic KeepAlive, and not a command."""
         return self.serial.startswith(RENEWAL)
+
+
+class HeldKeepAlive(NamedTuple):
+    """A KeepAlive that waits at the leader, because its lease has run out."""
+
+    request: Any
+    asker: RequestSender
+    message: Message | None
+    """None if the request comes straight from the script."""
 
 
 class Wal(Storage):
@@ -159,6 +168,8 @@ class Member(Server):
         """Writes that other members have forwarded, and that wait for a leader, with their IDs."""
         self.lease_requests: dict[str, RequestSender] = {}
         """The text of each KeepAlive or TimeToLive that no leader has answered yet → its client."""
+        self.held_keep_alives: dict[str, HeldKeepAlive] = {}
+        """KeepAlives that wait for a revocation, by their text or, without a client, their ID."""
         self.is_ready = self.epoch == 1
         """False from a restart until the member has caught up with a leader."""
         self.ready_at = (0, 0)
@@ -218,6 +229,14 @@ class Member(Server):
         if batch > self.batch:
             self.batch = batch
             self.database_index = max(self.database_index, self.etcd.consistent_index)
+
+    def doubts_leadership(self, now_us: int) -> bool:
+        """Return whether a leader in a disk write must ask Raft before it renews a lease."""
+        release = self.etcd.store.release
+        if release.trusts_recent_tick and self.etcd.is_corrected:
+            # A disk write stops Raft's ticks, and etcd tolerates that for three heartbeats.
+            return self.ticks_at(now_us) - self.node.now_ticks >= 3 * self.config.heartbeat_ticks
+        return release.checks_leadership
 
     def next_request_id(self) -> str:
         """Return a unique request ID: the member, its number of starts, and a counter."""

@@ -17,6 +17,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any, cast
 
+from k8sedu.defaults import get_defaults
 from k8sedu.etcd import txn_trace
 from k8sedu.etcd.api import (
     CompactionRequest,
@@ -62,7 +63,7 @@ def run_commands(
     *,
     order: Integer = 4,
     page_records: Integer = 4,
-    release: str = "3.5.1",
+    release: str | None = None,
 ) -> Trace:
     """Run commands on an empty store and record every step.
 
@@ -78,7 +79,7 @@ def run_commands(
             skipped.
         order: the maximum number of children of an index node.
         page_records: the number of records per page.
-        release: the release of etcd.
+        release: the release of etcd, by default that of `simulate`.
 
     Raises:
         CommandError: a line is not a command.
@@ -128,8 +129,11 @@ class Replay:
     (True, True)
     """
 
-    def __init__(self, *, order: int = 4, page_records: int = 4, release: str = "3.5.1") -> None:
+    def __init__(
+        self, *, order: int = 4, page_records: int = 4, release: str | None = None
+    ) -> None:
         """Begin with an empty store; the arguments are those of `run_commands`."""
+        release = get_defaults().etcd if release is None else release
         self._settings = Frozen(order=order, page_records=page_records, release=release)
         self._runner = _CommandRunner(self._create_server(), [])
         self._commands: tuple[str, ...] = ()

@@ -74,11 +74,13 @@ class Watch:
 class WatchStream:
     """A client's connection to one member, with all its watches."""
 
-    def __init__(self, client: StreamOwner) -> None:
+    def __init__(self, client: StreamOwner, *, connection: int = 0) -> None:
         self.client = client
         self.watches: dict[int, Watch] = {}
-        self.connection = 0
+        self.connection = connection
+        """The number of the client's latest connection."""
         self.member = ""
+        """The member at the other end; empty without a connection."""
         self.expected = 1
         """The sequence number of the next message to process."""
         self.early: dict[int, tuple[dict[str, Any], str]] = {}
@@ -92,8 +94,11 @@ class WatchStream:
     def watch(self, line: str, source: RunningLine = NO_LINE) -> None:
         """Start a watch."""
         number = len(self.watches) + 1
+        if self.client.world.is_corrected:
+            # A canceled watch leaves a gap, so the count could be the number of an open watch.
+            number = max(self.watches, default=0) + 1
         self.watches[number] = Watch(commands.parse(line), source)
-        if not self.connection:
+        if not self.member:
             self._open_connection(self.client.target)
         else:
             self._request_watch(number)
@@ -105,6 +110,8 @@ class WatchStream:
         """End all watches."""
         self.client.post(str(self.connection), "bye", to=self.member or self.client.target)
         self.watches.clear()
+        if self.client.world.is_corrected:
+            self.member = ""
 
     def move(self, why: str, *, to: str = "") -> None:
         """Switch to another member, where each watch continues from the first revision that it has

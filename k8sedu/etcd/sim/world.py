@@ -34,9 +34,15 @@ from k8sedu.etcd.api import (
     LeaseTimeToLiveRequest,
     TxnRequest,
 )
-from k8sedu.etcd.errors import EtcdError, NoSpaceError
+from k8sedu.etcd.errors import EtcdError, NoSpaceError, ProposalDroppedError
 from k8sedu.etcd.etcdserver.entry import kind_of, write_entry
-from k8sedu.etcd.etcdserver.replica import follow_leadership, is_local, proposal_target, request_of
+from k8sedu.etcd.etcdserver.replica import (
+    drops_writes,
+    follow_leadership,
+    is_local,
+    proposal_target,
+    request_of,
+)
 from k8sedu.etcd.invariants import INVARIANTS, check_frame
 from k8sedu.etcd.sim import lease_requests, waiting, watching
 from k8sedu.etcd.sim.client_protocol import SimulatedClient
@@ -81,6 +87,7 @@ class Cluster(World):
         snapshot_count: int,
         is_strict: bool,
         legacy_requests: bool = False,
+        is_corrected: bool = True,
         **raft: Any,
     ) -> None:
         super().__init__({**members}, **raft)
@@ -88,6 +95,8 @@ class Cluster(World):
         """Whether membership changes that endanger the majority are refused."""
         self.legacy_requests = legacy_requests
         """Whether requests are handled as in k8sedu 0.6.0, to repeat a stored run."""
+        self.is_corrected = is_corrected
+        """False to repeat a run from before k8sedu 0.8.0."""
         self.races = stream(self.seed, "races")
         """The random numbers that decide which waiting message a member handles first."""
         self._unapplied: dict[str, RequestSender] = {}
@@ -277,10 +286,16 @@ class Cluster(World):
         detail: dict[str, Any],
     ) -> None:
         """Append a request to the log; members other than the leader forward it. Without a leader,
-        the request waits.
+        the request waits. During a transfer, the leader refuses it.
         """
         request_id = member.next_request_id()
         detail = {**detail, "request": request_id}
+        if drops_writes(member.node, member.etcd):
+            error = ProposalDroppedError()
+            detail |= {"accepted": False, "why": str(error), "transferee": member.node.transferee}
+            self.carry_out(member, Ready(), cause, detail)
+            self.answer(member, asker, error)
+            return
         member.askers[request_id] = asker
         if asker.client or asker.line:
             self._unapplied[request_id] = asker
@@ -369,7 +384,7 @@ class Cluster(World):
         needs_no_disk = command.endswith(" serializable") or (
             command.startswith("keep_alive ")
             and member.etcd.lessor.is_primary
-            and not member.etcd.store.release.checks_leadership
+            and not member.doubts_leadership(self.now_us)
         )
         if member.status == "up" and message.kind == "client_request" and needs_no_disk:
             self._handle_request(member, message, number)
@@ -383,6 +398,8 @@ class Cluster(World):
         waiting.send_writes(self, member)
         if member.pending:
             self._apply_pending(member)
+        if member.held_keep_alives:
+            lease_requests.retry_held(self, member)
         if not member.is_ready:
             waiting.finish_restart(self, member)
 
@@ -460,6 +477,8 @@ class Cluster(World):
         sender = member.askers.pop(request_id, None)
         if sender is not None:
             self.answer(member, sender, response, index=entry.index)
+        if member.held_keep_alives:
+            lease_requests.answer_revoked(self, member)
 
     def _answer_due_reads(self, member: Member, new: tuple[Read, ...]) -> None:
         applied = member.etcd.consistent_index

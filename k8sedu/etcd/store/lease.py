@@ -18,16 +18,17 @@ findDueScheduledCheckpoints).
 from __future__ import annotations
 
 from heapq import heappop, heappush
-from math import ceil
+from math import ceil, trunc
 from typing import NamedTuple, Protocol
 
+from k8sedu.defaults import get_defaults
 from k8sedu.etcd.errors import LeaseExistsError, LeaseNotFoundError, LeaseTTLTooLargeError
 
 TTL_S_MAX = 9_000_000_000
 EXPIRED_MAX = 500
 """Maximum number of leases that are revoked per pass, twice per second."""
 RETRY_MS = 3_000
-"""Time after which an unsuccessful revocation is proposed again."""
+"""Time after which an unsuccessful revocation is proposed again, unless the server sets another."""
 CHECKPOINT_S = 300
 """Time between two checkpoints of a lease."""
 SPREAD_FROM = 1_000
@@ -105,11 +106,19 @@ class Lessor:
     """
 
     def __init__(
-        self, *, min_ttl_s: int = 2, is_primary: bool = True, checkpoints: bool = False
+        self,
+        *,
+        min_ttl_s: int = 2,
+        is_primary: bool = True,
+        checkpoints: bool = False,
+        retry_ms: int = RETRY_MS,
+        is_corrected: bool | None = None,
     ) -> None:
         self.min_ttl_s = min_ttl_s
         self.is_primary = is_primary
         self.checkpoints = checkpoints
+        self.retry_ms = retry_ms
+        self.is_corrected = get_defaults().is_corrected if is_corrected is None else is_corrected
         self._countdowns: dict[int, _Countdown] = {}
         self._lease_of: dict[bytes, int] = {}
         self._expiry_timers: list[_Timer] = []
@@ -152,7 +161,7 @@ class Lessor:
         countdown = self._find_countdown(lease_id)
         # An expired lease still exists until its revocation is committed. That entry may already be
         # in the log, so a renewal could not keep its promise.
-        if countdown.expiry_ms is not None and countdown.expiry_ms <= now_ms:
+        if self.has_expired(lease_id, now_ms=now_ms):
             raise LeaseNotFoundError
         # Otherwise the countdown would restart from the last checkpoint, not from the full TTL.
         countdown.remaining_s = 0
@@ -217,9 +226,16 @@ class Lessor:
 
     # -- time --------------------------------------------------------------------------------------
 
+    def has_expired(self, lease_id: int, *, now_ms: int) -> bool:
+        """Return whether a lease has run out, but is not revoked yet."""
+        countdown = self._countdowns.get(lease_id)
+        if countdown is None or countdown.expiry_ms is None:
+            return False
+        return countdown.expiry_ms <= now_ms
+
     def expired(self, *, now_ms: int, limit: int = EXPIRED_MAX) -> list[int]:
         """Return the leases that the leader must revoke now, in order of expiry; a lease that is
-        not revoked is returned again after `RETRY_MS`.
+        not revoked is returned again after `retry_ms`.
         """
         expired_ids: list[int] = []
         while (
@@ -230,8 +246,8 @@ class Lessor:
             timer = heappop(self._expiry_timers)
             if self._is_up_to_date(timer):
                 # Raft may drop the proposal, so the lease keeps a timer until it is revoked.
-                self._retry_at_ms[timer.lease_id] = now_ms + RETRY_MS
-                heappush(self._expiry_timers, _Timer(now_ms + RETRY_MS, timer.lease_id))
+                self._retry_at_ms[timer.lease_id] = now_ms + self.retry_ms
+                heappush(self._expiry_timers, _Timer(now_ms + self.retry_ms, timer.lease_id))
                 expired_ids.append(timer.lease_id)
         return expired_ids
 
@@ -260,7 +276,9 @@ class Lessor:
         countdown = self._find_countdown(lease_id)
         if countdown.expiry_ms is None:
             return countdown.remaining_ttl_s
-        return (countdown.expiry_ms - now_ms) // 1000
+        remaining_ms = countdown.expiry_ms - now_ms
+        # Go rounds toward zero, so a lease that has just run out has 0 s, and not -1 for "gone".
+        return trunc(remaining_ms / 1000) if self.is_corrected else remaining_ms // 1000
 
     # -- changes of leadership ---------------------------------------------------------------------
 
@@ -368,7 +386,11 @@ class Lessor:
     def restore(self, dump: list[list[int]], *, now_ms: int) -> None:
         """Load the leases from a dump; their keys are attached later."""
         self.__init__(  # type: ignore[misc]  # resets everything on purpose
-            min_ttl_s=self.min_ttl_s, is_primary=self.is_primary, checkpoints=self.checkpoints
+            min_ttl_s=self.min_ttl_s,
+            is_primary=self.is_primary,
+            checkpoints=self.checkpoints,
+            retry_ms=self.retry_ms,
+            is_corrected=self.is_corrected,
         )
         self._countdowns = {
             lease_id: _Countdown(max(ttl_s, self.min_ttl_s), remaining_s)

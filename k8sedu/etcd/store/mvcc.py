@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from k8sedu.defaults import get_defaults
 from k8sedu.etcd.api import (
     CompactionRequest,
     CompactionResponse,
@@ -61,13 +62,13 @@ class Store(KVStore):
         *,
         order: int = 64,
         page_records: int = 64,
-        release: str = "3.5.1",
+        release: str | None = None,
         max_txn_ops: int = 128,
         leases: LeaseKeeper | None = None,
         traced: bool = False,
     ) -> None:
         super().__init__(order=order, page_records=page_records, leases=leases, traced=traced)
-        self.release = Release.parse(release)
+        self.release = Release.parse(get_defaults().etcd if release is None else release)
         self.max_txn_ops = max_txn_ops
         self.allocated_bytes = 0
         """The largest size that the file had before a compaction. It keeps this size until it is

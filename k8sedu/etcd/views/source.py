@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from k8sedu.etcd.parameters import Parameters
-from k8sedu.raft.scenario_settings import write_settings
+from k8sedu.etcd.parameters import Parameters, write_scenario
 from k8sedu.trace import Trace
 
 
@@ -11,5 +10,5 @@ def scenario_text(trace: Trace) -> str:
     """Return the scenario file of this run."""
     # A trace has its faults as lines, so a lab need not format them all again after each action.
     settings = Parameters.thaw({**trace.parameters, "faults": ()})
-    head = write_settings(settings, "etcd", seed=trace.seed).format()
+    head = write_scenario(settings, seed=trace.seed).format()
     return head + "\n".join([*trace.parameters["faults"], ""])

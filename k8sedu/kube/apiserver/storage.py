@@ -23,6 +23,7 @@ from json import encoder
 from json.encoder import encode_basestring
 from typing import Any, TypeVar, cast
 
+from k8sedu.defaults import ETCD
 from k8sedu.etcd.api import (
     Compare,
     DeleteRangeRequest,
@@ -66,9 +67,9 @@ def _build_json_writer() -> Callable[[Any], str]:
 
 
 _to_json = _build_json_writer()
-ETCD_RELEASE = "3.6.0"
-"""This etcd version keeps a deletion exactly at the compacted revision. An older version removes
-it, so a watch that starts at this revision would miss the deletion.
+ETCD_RELEASE = ETCD
+"""The API server gets a current etcd even under older defaults. Before 3.5.16, a watch that starts
+at the compacted revision would miss a deletion at that revision.
 """
 
 

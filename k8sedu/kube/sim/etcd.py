@@ -30,6 +30,7 @@ from k8sedu.etcd.store.mvcc import Store
 from k8sedu.kube.api.errors import ServerTimeoutError
 from k8sedu.kube.apiserver.storage import ETCD_RELEASE
 from k8sedu.kube.sim.component import ComponentContext
+from k8sedu.raft.algorithm.config import ETCD_CONFIG
 from k8sedu.trace import Frozen
 
 TICK_US = 100_000
@@ -50,6 +51,7 @@ class Etcd:
         voters = tuple(map(_raft_name, self.names))
         self.group = Group(
             {name: MemoryDisk(voters) for name in voters},
+            config=ETCD_CONFIG,
             seed=cluster.seed,
             told=self._on_member_event,
             # An observer must see when a follower would have copied each entry.

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
 
@@ -51,6 +52,9 @@ class Config(NamedTuple):
         lease_reads: A leader answers reads immediately if a majority has confirmed a heartbeat that
             it sent within the last election timeout. This saves a round trip, but a slow clock can
             make the values stale (thesis §6.4.1). Needs `check_quorum` or `leader_stickiness`.
+        etcd_rules: Follow four rules of etcd's Raft library. A server ignores a vote request from
+            an older term. Only a follower obeys TimeoutNow. A transfer restarts the CheckQuorum
+            interval. A transfer to the leader itself cancels a pending transfer.
 
     >>> Config().election_ticks_min, Config.etcd().election_ticks_max
     (150, 20)
@@ -69,23 +73,22 @@ class Config(NamedTuple):
     changes_when_written: bool = False
     change_before_own_entry: bool = False
     lease_reads: bool = False
+    etcd_rules: bool = False
 
     @classmethod
-    def etcd(cls, *, release: str = "3.5") -> Config:
+    def etcd(cls, *, release: str | None = None) -> Config:
         """Return etcd's settings: ticks of 100 ms, PreVote since 3.5, CheckQuorum always, timeouts
-        of 10 to 19 ticks.
+        of 10 to 19 ticks, and the rules of its Raft library.
 
         >>> Config.etcd(release="3.4").pre_vote
         False
         """
-        return cls(
-            election_ticks_min=10,
-            election_ticks_max=20,
-            heartbeat_ticks=1,
-            pre_vote=release not in ("3.2", "3.3", "3.4"),
-            check_quorum=True,
-            restart_timer_on_new_term=True,
-            appends_inflight_max=512,
+        defaults = get_defaults()
+        series = release or defaults.etcd
+        if defaults.is_corrected:
+            series = ".".join(str(series).split(".")[:2])
+        return ETCD_CONFIG._replace(
+            pre_vote=series not in ("3.2", "3.3", "3.4"), etcd_rules=defaults.is_corrected
         )
 
     def checked(self) -> Config:
@@ -121,3 +124,16 @@ class Config(NamedTuple):
                 " healthy leader."
             )
         return self
+
+
+ETCD_CONFIG = Config(
+    election_ticks_min=10,
+    election_ticks_max=20,
+    heartbeat_ticks=1,
+    pre_vote=True,
+    check_quorum=True,
+    restart_timer_on_new_term=True,
+    appends_inflight_max=512,
+    etcd_rules=True,
+)
+"""The settings of a current etcd. Unlike `Config.etcd()`, they do not depend on `use_defaults`."""

@@ -7,10 +7,10 @@ the same machine works in table tests, in random schedules and in animations.
 
 Where the paper and etcd differ, this server follows one of them. As in the paper, it answers a
 stale vote request, so that the sender learns the current term. Also as in the paper, only a
-leader's message or a granted vote restarts the election timer; `Config.restart_timer_on_new_term`
-switches to etcd's behavior. As in etcd, heartbeats are separate messages, and a new membership
-takes effect when its entry is applied, not when it is appended. One rule is in neither: a removed
-leader stays until a quorum of the others knows about the removal.
+leader's message or a granted vote restarts the election timer. `Config.etcd()` switches both to
+etcd's behavior. As in etcd, heartbeats are separate messages, and a new membership takes effect
+when its entry is applied, not when it is appended. One rule is in neither: a removed leader stays
+until a quorum of the others knows about the removal.
 
 A driver need not call `tick` a thousand times per second: `due_ticks` returns the time until the
 next timer expires, and the driver can set `now_ticks`.
@@ -158,6 +158,10 @@ class Node(State):
         if message.term == 0:
             # As in etcd, term 0 marks a local request, which cannot be stale.
             return True
+        if message.kind == "request_vote" and self.config.etcd_rules:
+            # etcd still refuses a stale pre-vote, whose sender would never catch up by itself.
+            self.note("ignore_vote", to=message.sender, why="stale term")
+            return False
         if message.kind in _VOTE_REQUESTS:
             # `election` sends a refusal, from which the candidate learns the current term.
             return True

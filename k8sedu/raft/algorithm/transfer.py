@@ -27,10 +27,17 @@ def transfer_leadership(state: State, target: str) -> None:
         if state.leader is not None:
             state.send("transfer_leadership", state.leader, context=target)
         return
+    if state.config.etcd_rules and target == state.id and state.transferee is not None:
+        # In etcd, each new request ends the pending transfer, even one that names the leader.
+        state.note("transfer_abandoned", to=state.transferee, is_canceled=True)
+        state.transferee = None
     if target in (state.id, state.transferee) or not state.membership.votes(target):
         return
     state.transferee = target
     state.transfer_due_ticks = state.now_ticks + state.config.election_ticks_min
+    if state.config.etcd_rules:
+        # etcd times the transfer and CheckQuorum with one counter, which restarts here.
+        state.quorum_due_ticks = state.transfer_due_ticks
     state.note("transfer_leadership", to=target)
     # A successor with a shorter log could lose the election (§5.4.1), so it catches up first.
     if state.progress[target].match_index == state.last_index:
@@ -49,6 +56,9 @@ def receive_timeout_now(state: State, message: Message) -> None:
     """Start an election at the leader's request: without waiting, without PreVote, and despite the
     leader's lease.
     """
+    if state.config.etcd_rules and state.role != "follower":
+        # In etcd, a candidate or pre-candidate continues its own campaign.
+        return
     if election.may_campaign(state):
         state.restart_election_timer()
         state.note("timeout_now", to=state.id, leader=message.sender)

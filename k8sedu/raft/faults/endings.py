@@ -57,8 +57,10 @@ def await_transfer(world: World, leader: Server, successor: str) -> Outcome:
             return Outcome()
         if event == "become_leader":
             return refuse("other_winner", winner=server.name)
-        is_abandoned = event == "transfer_abandoned" and server is leader
-        return refuse("transfer_abandoned") if is_abandoned else None
+        if event != "transfer_abandoned" or server is not leader:
+            return None
+        is_overdue = leader.node.now_ticks >= leader.node.transfer_due_ticks
+        return refuse("transfer_abandoned" if is_overdue else "transfer_canceled")
 
     world.awaited[world.script.line] = judge
     return waiting("transferring", n=leader.name)

@@ -105,10 +105,11 @@ def transfer(world: World, *, to: str) -> Outcome:
     server.node.now_ticks = server.ticks_at(world.now_us)
     ready = server.node.transfer_leadership(to)
     world.carry_out(server, ready, cause="", detail={})
+    if to == server.name:
+        # With etcd's rules, such a line cancels a pending transfer.
+        return Outcome() if ready.events else no_effect("already_leader")
     if ready.events:
         return await_transfer(world, server, to)
-    if to == server.name:
-        return no_effect("already_leader")
     return no_effect("taking_over" if server.node.transferee == to else "no_vote")
 
 

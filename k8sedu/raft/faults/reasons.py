@@ -19,6 +19,7 @@ REASONS = {
     "transferring": Words("{n} is transferring leadership", "{n} 正在移交领导权"),
     "taking_over": Words("{n} is already taking over", "{n} 已经在接任"),
     "transfer_abandoned": Words("{n} did not take over in time", "{n} 没有及时接任"),
+    "transfer_canceled": Words("the leader has canceled the transfer", "领导者取消了这次移交"),
     "other_winner": Words("{winner} has won the election instead", "当选的是 {winner}"),
     "uncommitted": Words(
         "{n} has appended entry {index}, which is not committed yet",

@@ -18,7 +18,7 @@ from k8sedu.etcd.api import (
 )
 from k8sedu.etcd.cluster_api import MemberListRequest, MoveLeaderRequest
 from k8sedu.etcd.disk.snapshot import SnapshotPolicy
-from k8sedu.etcd.errors import NoLeaderError, StoppedError, TimedOutError
+from k8sedu.etcd.errors import NoLeaderError, ProposalDroppedError, StoppedError, TimedOutError
 from k8sedu.etcd.etcdserver.group import Disk, Group, MemberNameError, MemoryDisk
 from k8sedu.etcd.inspection.identity import LogOwner
 from k8sedu.etcd.serving.memberdir import MemberFolder
@@ -462,3 +462,31 @@ def test_each_member_has_a_url_below_that_of_the_group() -> None:
     group.client_url = "http://localhost:2379"
     (member,) = group.ask("n1", MemberListRequest()).response.members
     assert member.clientURLs == ("http://localhost:2379/k8sedu/n1",)
+
+
+def test_a_transfer_drops_writes_but_not_reads() -> None:
+    """The leader refuses its own client's write, and loses a forwarded one."""
+    group = group_of()
+    group.stop("n3")
+    group.ask("n1", MoveLeaderRequest(3))
+    assert isinstance(group.ask("n1", PutRequest("a", "1")).response, ProposalDroppedError)
+    forwarded = group.ask("n2", PutRequest("b", "1"))
+    assert group.ask("n1", RangeRequest("a")).response.count == 0
+    pass_time(group)
+    group.give_up("n2", forwarded)
+    assert isinstance(forwarded.response, TimedOutError)
+    assert group.ask("n2", PutRequest("c", "1")).response.header.revision == 2
+
+
+@pytest.mark.parametrize(("stopped", "ttl_s"), [("n3", 0), ("n1", 1)])
+def test_a_keep_alive_waits_for_the_fate_of_an_expired_lease(stopped: str, ttl_s: int) -> None:
+    """The lease is revoked if its leader stays, and renewed by the next leader otherwise."""
+    group = group_of()
+    group.ask("n1", LeaseGrantRequest(TTL=1, ID=7))
+    group.now_ms += 1_100
+    assert group.ask("n2", LeaseTimeToLiveRequest(7)).response.TTL == 0
+    ticket = group.ask("n2", LeaseKeepAliveRequest(7))
+    assert ticket.response is None
+    group.stop(stopped)
+    pass_time(group)
+    assert ttl_s == ticket.response.TTL

@@ -81,7 +81,7 @@ def test_the_python_client_of_etcd(client: Any) -> None:
     assert lease.revoke()
     assert client.get("/nodes/a") == []
     assert client.delete("/pods/a")
-    assert client.status()["version"] == "3.5.1"
+    assert client.status()["version"] == "3.6.6"
 
 
 def test_the_python_clients_watch(client: Any) -> None:
@@ -486,7 +486,7 @@ def test_metrics_are_those_of_the_store(gateway: Gateway) -> None:
         told["etcd_debugging_mvcc_keys_total"],
     ) == ("4", "2")
     assert (told["etcd_server_has_leader"], told["etcd_server_is_leader"]) == ("1", "1")
-    assert told['etcd_server_version{server_version="3.5.1"}'] == "1"
+    assert told['etcd_server_version{server_version="3.6.6"}'] == "1"
 
 
 def without_who(answer: Any) -> Any:

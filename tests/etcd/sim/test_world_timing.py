@@ -371,3 +371,10 @@ def test_all_watches_of_a_client_share_one_ping() -> None:
     """It starts with the first watch."""
     run = simulate("at 10 watch a; at 20 watch b", 250, size=2, clients=etcd.Clients(ping_ms=100))
     assert times_ms(run, "receive_client_request", command="progress") == [111, 211]
+
+
+@pytest.mark.parametrize(("sent_ms", "reply_ms"), [(250, 252), (450, 601)])
+def test_a_long_write_holds_up_a_keep_alive(sent_ms: int, reply_ms: int) -> None:
+    """The disk is busy from 100 to 600 ms. After three ticks, the leader must ask Raft."""
+    script = f"at 50 slow_disk n1 takes 500; at 100 n1: put a 1; at {sent_ms} keep_alive 7"
+    assert times_ms(simulate(script, 700), "client_reply") == [reply_ms]

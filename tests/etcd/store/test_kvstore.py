@@ -109,7 +109,7 @@ def test_hash_and_compaction_reach_the_end_of_a_large_transaction() -> None:
     assert len(hashes) == 2
     store.delete_range("k", "l")
     store.compact(3)
-    assert len(store.backend) == 0
+    assert [kv.version for _, kv in store.backend.items()] == [0] * 128  # only the tombstones
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import chain, zip_longest
 
-from k8sedu.etcd.errors import CompactedError, NoSpaceError
+from k8sedu.etcd.errors import CompactedError, NoSpaceError, ProposalDroppedError
 from k8sedu.etcd.run_frames import cluster_frame_of
 from k8sedu.etcd.views.description_rows import state_fact
 from k8sedu.etcd.views.explain import names
@@ -248,6 +248,9 @@ class ClusterExplainer:
                 step.detail["index"]: step for step in reversed(steps) if step.time_us <= end_us
             }
             return self._describe_steps(sorted(firsts.values())[-1:])
+        if exchange.answer.get("error") == ProposalDroppedError.message:
+            transfers = self._question.list_steps("transfer_leadership")
+            return self._describe_steps([step for step in transfers if step.time_us <= end_us][-1:])
         member = exchange.member
         if member not in self._frame["nodes"] or not (exchange.is_slow or exchange.is_stale):
             return []
@@ -259,6 +262,7 @@ class ClusterExplainer:
         steps = list(list_steps(outages))
         for name in (member, leader):
             steps += servers.elections.list_slowdowns(name, exchange.start_us, end_us)
+        requests = set()
         for step in self._run.between(exchange.start_us, end_us + 1):
             is_arrival = (
                 step.kind == "receive_client_request" and step.detail["client"] == exchange.client
@@ -269,6 +273,9 @@ class ClusterExplainer:
             )
             if is_loss or (is_arrival and step.detail["command"] == exchange.command):
                 steps.append(step)
+                requests.add(step.detail.get("request"))
+            elif _is_dropped_write(step) and step.detail["request"] in requests:
+                steps.append(step)
         return self._describe_steps(steps)
 
     def _describe_steps(self, steps: Iterable[Step]) -> list[Entry]:
@@ -278,6 +285,10 @@ class ClusterExplainer:
             text = sentence([step])
             entries += [Entry.of(step, text)] if text else self._servers.describe_steps([step])
         return list(dict.fromkeys(entries))
+
+
+def _is_dropped_write(step: Step) -> bool:
+    return step.kind == "receive_propose" and step.detail.get("accepted") is False
 
 
 def _has_trouble(exchange: Exchange) -> bool:

@@ -93,6 +93,8 @@ class Leases:
         yield from map(self.describe, [*ending, start])
         if life[-1].is_expiry and lease not in life[-1].leases:
             yield from self._explain_stale_revocation(life[-1])
+        refusals = (moment for moment in countdown if moment.detail.get("is_expiry"))
+        yield from (self.describe(moment) for moment in refusals if moment.lease == lease)
         yield from self._explain_renewal(lease, life)
         resets = [moment for moment in countdown if moment.kind == "lessor_promoted"]
         gaps = [moment for moment in countdown if moment.former and not moment.leader]

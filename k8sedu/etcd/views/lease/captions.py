@@ -303,6 +303,8 @@ def _describe_lost_keep_alive(moment: Moment) -> Words:
     why = "it does not reach the leader", "它没有到达领导者"
     if not moment.leader:
         why = "only a leader can renew a lease", "只有领导者能续约"
+    elif moment.detail.get("failure") == "late":
+        why = "it arrives after the TTL has run out", "它到达时 TTL 已经耗尽"
     return _join_caption(
         (
             f"A KeepAlive from {moment.actor} fails to renew lease {lease}",
@@ -337,6 +339,13 @@ def _describe_lost_lease(moment: Moment) -> Words:
 
 
 def _describe_failed_request(moment: Moment) -> Words:
+    if moment.detail.get("is_expiry"):
+        leader = moment.actor
+        lease = moment.lease
+        return _join_caption(
+            (f"{leader} cannot revoke lease {lease} yet", f"{leader} 暂时不能撤销租约 {lease}"),
+            ("it is transferring leadership", "它正在移交领导权"),
+        )
     command = quote_command(moment.detail["command"], moment.key_labels)
     reason = find_error(moment.detail)
     if not reason:
@@ -519,7 +528,7 @@ def _describe_fault(moment: Moment) -> Words:
     en, zh = fault.text
     if moment.kind == "partition" and (lease_state := moment.leases.get(moment.lease)):
         en, zh = explain_missing_renewal(lease_state)
-    elif not en.startswith(moment.actor or moment.detail.get("sender", " ")):
+    elif not en.startswith((*moment.frame["nodes"], *moment.frame["clients"])):
         # Capitalize the sentence, unless it begins with a name such as n1.
         en = en[:1].upper() + en[1:]
     return _join_caption((en, zh), _explain_fault_effect(moment))

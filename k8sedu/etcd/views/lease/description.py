@@ -52,7 +52,7 @@ EVENTS = {
 """Kind of moment → what it does to a lease, and the part that shows it."""
 KEEP_ALIVES = {
     "keep_alive": Words("KeepAlives that renewed lease {n}", "租约 {n} 续约成功的 KeepAlive"),
-    "keep_alive_lost": Words("Lost KeepAlives for lease {n}", "租约 {n} 续约失败的 KeepAlive"),
+    "keep_alive_lost": Words("Failed KeepAlives for lease {n}", "租约 {n} 续约失败的 KeepAlive"),
 }
 RENEWALS = {
     "renewed": state_fact("being renewed", "正在续约", "keepalives"),

@@ -23,6 +23,7 @@ from k8sedu.etcd.views.lease.lives import KeyPeriod, Life, Slope, merge_periods
 from k8sedu.etcd.views.lease.mark_styles import (
     BRIEF_NAMES,
     DOTS,
+    FAILURE_NAMES,
     GREEN,
     NAMES,
     OPPOSITES,
@@ -367,6 +368,8 @@ class Lane:
         for kind, (full_name, role) in NAMES.items():
             wordings = [full_name, BRIEF_NAMES[kind]] if kind in BRIEF_NAMES else [full_name]
             same_kind = [moment for moment in marked_moments if moment.kind == kind]
+            if any(moment.detail.get("failure") == "late" for moment in same_kind):
+                wordings = list(FAILURE_NAMES)
             candidates = same_kind[:MAX_LABEL_CANDIDATES]
             for text, moment in product(wordings, candidates):
                 if kind == "old_deadline":

@@ -35,6 +35,8 @@ NAMES = {
 }
 """Kind of moment → the label of its dot and the color, the most important first."""
 BRIEF_NAMES = {"keep_alive": Words("renewed", "续约"), "keep_alive_lost": Words("lost", "失败")}
+FAILURE_NAMES = (Words("failed KeepAlive", "续约失败"), Words("failed", "失败"))
+"""The names of KeepAlives of which some were not lost, but came after the lease had run out."""
 OPPOSITES = {"keep_alive": "keep_alive_lost", "keep_alive_lost": "keep_alive"}
 """Kind of moment → the kind of dots that its label must avoid, because it would mislabel them."""
 VERBS = {

@@ -225,8 +225,7 @@ class _Reader:
         elif kind in ("keep_alive", "keep_alive_sent"):
             self._read_keep_alive(step)
         elif kind == "propose_lease_end" and step.detail["lease"] in self.leases:
-            state = self.leases[step.detail["lease"]]
-            self._update_lease(state.lease, endings=(*state.endings, step.detail["request"]))
+            self._read_proposed_revocation(step)
         elif _has_failed(step):
             self._add_moment(step, "request_failed", lease_of(step.detail["command"]))
         if abandoned_lease in self.leases:
@@ -346,8 +345,9 @@ class _Reader:
         if lease not in self.leases:
             return
         if step.kind == "keep_alive_sent":
-            if _is_lost(self.trace, step):
-                self._add_moment(step, "keep_alive_lost", lease)
+            if failure := _find_failure(self.trace, step, self.leader):
+                detail = step.detail.evolve(failure=failure)
+                self._add_moment(step._replace(detail=detail), "keep_alive_lost", lease)
         elif step.actor == self.leader and step.detail["ttl_s"]:
             expiry_us = self._read_expiry_us(cluster_frame_of(step), lease)
             self._update_lease(
@@ -356,6 +356,14 @@ class _Reader:
             self._add_moment(step, "keep_alive", lease)
 
     # -- log entries -------------------------------------------------------------------------------
+
+    def _read_proposed_revocation(self, step: Step) -> None:
+        lease = step.detail["lease"]
+        if "transferee" in step.detail:
+            detail = step.detail.evolve(command=f"revoke {lease}", is_expiry=True)
+            self._add_moment(step._replace(detail=detail), "request_failed", lease)
+        else:
+            self._update_lease(lease, endings=(*self.leases[lease].endings, step.detail["request"]))
 
     def _apply_entry(self, step: Step) -> None:
         """Take the leases and their keys from the first member that applies an entry."""
@@ -468,21 +476,23 @@ def _find_renewers(frame: ClusterFrame) -> dict[int, tuple[str, Renewal]]:
     return renewers
 
 
-def _is_lost(trace: Trace, send_step: Step) -> bool:
-    """Return whether a KeepAlive reaches no leader before the next one is sent. One that is still
-    on its way at the end of the run is not lost.
+def _find_failure(trace: Trace, send_step: Step, leader: str) -> Literal["lost", "late", ""]:
+    """Return "lost" if a KeepAlive reaches no leader before the next one is sent, and "late" if its
+    lease has run out by then. One that is still on its way at the end of the run has not failed.
     """
+    lease = send_step.detail["lease"]
     for index in range(send_step.index + 1, len(trace)):
         step = trace[index]
         if step.time_us > send_step.time_us + ANSWER_US:
-            return True
-        is_same = (
-            step.kind.startswith("keep_alive") and step.detail["lease"] == send_step.detail["lease"]
-        )
+            return "lost"
         # The leader's step names the client in its detail; the client's own step has it as actor.
-        if is_same and step.detail.get("client", step.actor) == send_step.actor:
-            return step.kind == "keep_alive_sent"
-    return False
+        if step.detail.get("client", step.actor) != send_step.actor:
+            continue
+        if step.detail.get("expired_lease") == lease and step.actor == leader:
+            return "late"
+        if step.kind.startswith("keep_alive") and step.detail["lease"] == lease:
+            return "lost" if step.kind == "keep_alive_sent" else ""
+    return ""
 
 
 def _has_failed(step: Step) -> bool:

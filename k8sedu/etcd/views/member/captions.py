@@ -7,8 +7,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from k8sedu.etcd.views.member import request_captions
+from k8sedu.etcd.views.member.request_captions import describe_dropped_proposal
 from k8sedu.etcd.views.txn.rows import compare_text
-from k8sedu.language import Words
+from k8sedu.language import Words, say
 from k8sedu.trace import Frozen, Step
 
 CaptionWriter = Callable[[str, Frozen], Words]
@@ -96,6 +97,26 @@ def _describe_keep_alive(actor: str, detail: Frozen) -> Words:
     return Words(
         f"**{actor} renews lease {lease}** for {ttl_s} s; this writes nothing to the log.",
         f"**{actor} 把租约 {lease} 重新计时** {ttl_s} 秒；不写日志。",
+    )
+
+
+def _describe_proposed_revocation(actor: str, detail: Frozen) -> Words:
+    if "transferee" in detail:
+        proposal = say("the revocation of lease {lease}", "撤销租约 {lease} 的请求", **detail)
+        return describe_dropped_proposal(actor, detail, proposal)
+    return Words(
+        f"**{actor} proposes to revoke lease {detail['lease']}**, as a log entry.",
+        f"**{actor} 提出撤销租约 {detail['lease']}**，作为日志条目。",
+    )
+
+
+def _describe_proposed_checkpoint(actor: str, detail: Frozen) -> Words:
+    if "transferee" in detail:
+        proposal = say("the checkpoint of lease {lease}", "租约 {lease} 的检查点", **detail)
+        return describe_dropped_proposal(actor, detail, proposal)
+    return Words(
+        f"**{actor} stores the remaining time of lease {detail['lease']}**, as a log entry.",
+        f"**{actor} 保存租约 {detail['lease']} 的剩余时间**，作为日志条目。",
     )
 
 
@@ -200,16 +221,10 @@ SENTENCES: dict[str, CaptionWriter] = {
         f"**Lease {detail['lease']} has expired**; {actor} proposes to revoke it.",
         f"**租约 {detail['lease']} 到期**；{actor} 提出撤销。",
     ),
-    "propose_lease_end": lambda actor, detail: Words(
-        f"**{actor} proposes to revoke lease {detail['lease']}**, as a log entry.",
-        f"**{actor} 提出撤销租约 {detail['lease']}**，作为日志条目。",
-    ),
+    "propose_lease_end": _describe_proposed_revocation,
     "alarm": _describe_alarm,
     "propose_waiting": _describe_pending_write,
-    "propose_checkpoint": lambda actor, detail: Words(
-        f"**{actor} stores the remaining time of lease {detail['lease']}**, as a log entry.",
-        f"**{actor} 保存租约 {detail['lease']} 的剩余时间**，作为日志条目。",
-    ),
+    "propose_checkpoint": _describe_proposed_checkpoint,
     "member_change": lambda actor, detail: Words(
         f"**{actor} applies a membership change:** {detail['change']}.",
         f"**{actor} 应用成员变更：** {detail['change']}。",

@@ -24,7 +24,35 @@ def _shorten_command(detail: Frozen) -> str:
     )
 
 
+def describe_dropped_proposal(actor: str, detail: Frozen, proposal: Words | str) -> Words:
+    """Return the caption of a proposal that a leader drops during a transfer."""
+    return say(
+        "**{n} drops {p}**, because it is transferring leadership to {to}.",
+        "**{n} 丢弃{p}**：它正在把领导权移交给 {to}。",
+        n=actor,
+        p=proposal,
+        to=detail["transferee"],
+    )
+
+
+def _describe_obstacle(actor: str, detail: Frozen) -> Words | None:
+    """Return why a leader drops a write or holds a KeepAlive; None for any other request."""
+    if "transferee" in detail:
+        return describe_dropped_proposal(actor, detail, f"“{_shorten_command(detail)}”")
+    if "expired_lease" in detail:
+        return say(
+            "**Lease {lease} has expired, so the keep-alive waits** until the lease is revoked or"
+            " {n} steps down.",
+            "**租约 {lease} 已到期，续约请求先等待**，直到租约被撤销或 {n} 退位。",
+            n=actor,
+            lease=detail["expired_lease"],
+        )
+    return None
+
+
 def _describe_sent_request(actor: str, detail: Frozen) -> Words:
+    if obstacle := _describe_obstacle(actor, detail):
+        return obstacle
     command = _shorten_command(detail)
     if detail.get("accepted") is False:
         why = detail.get("why") or "it is rejected immediately"
@@ -42,6 +70,8 @@ def _describe_sent_request(actor: str, detail: Frozen) -> Words:
 
 
 def _describe_received_request(actor: str, detail: Frozen) -> Words:
+    if obstacle := _describe_obstacle(actor, detail):
+        return obstacle
     client = detail["client"]
     command = _shorten_command(detail)
     if detail.get("accepted") is False:
@@ -125,8 +155,15 @@ def _describe_proposal(actor: str, detail: Frozen) -> Words:
 
 
 def _describe_lease_retry(actor: str, detail: Frozen) -> Words:
+    if detail.get("waits") or "expired_lease" in detail:
+        return _describe_received_request(actor, detail)
     client = detail["client"]
     command = _shorten_command(detail)
+    if detail.get("accepted") is False:
+        return Words(
+            f"**{actor} is no longer leader**, so it rejects a waiting request: {command}.",
+            f"**{actor} 已不是领导者**，拒绝等待中的请求：{command}。",
+        )
     if "to" in detail:
         leader = detail["to"]
         return Words(

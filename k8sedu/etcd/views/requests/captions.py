@@ -142,6 +142,8 @@ def narrate_reply(exchange: Exchange) -> Caption:
     if exchange.command.startswith("get "):
         return _narrate_read(exchange)
     sentence = _explain_result(exchange)
+    if exchange.command.startswith("keep_alive ") and exchange.answer.get("ttl_s") == 0:
+        return Caption(say("{c}’s {r} finds no lease", "{c} 的{r}没有找到租约", **names), sentence)
     if rows := exchange.answer.get("kvs"):
         sentence = sentences(sentence, _explain_rows(rows, exchange.failed_comparison))
     if exchange.outcome == "failed":

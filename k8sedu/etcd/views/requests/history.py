@@ -252,6 +252,7 @@ class History:
             "watch_event": self._record_watch_events,
             "keep_alive": self._record_renewal,
             "keep_alive_sent": self._record_keep_alive,
+            "retry_lease_request": self._end_held_keep_alive,
             "lease_lost": self._record_lost_lease,
             "lessor_promoted": self._restart_countdowns,
             "client_pause": self._begin_outage,
@@ -408,6 +409,12 @@ class History:
         # A KeepAlive straight from the script is answered in the step after its request.
         if not step.detail["client"] and self.exchanges[-1].number == step.index - 1:
             _finish_exchange(self.exchanges[-1], step, step.detail)
+        self._end_held_keep_alive(step)
+
+    def _end_held_keep_alive(self, step: Step) -> None:
+        """Finish a KeepAlive from the script that has waited, because its lease had run out."""
+        if exchange := self._by_request.get(step.detail.get("request", "")):
+            _finish_exchange(exchange, step, step.detail)
 
     def _begin_outage(self, step: Step) -> None:
         is_crash = step.kind == "client_crash"

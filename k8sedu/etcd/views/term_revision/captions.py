@@ -327,6 +327,12 @@ def _describe_failed_write(beat: Beat) -> Narration:
     write = beat.moment.write
     assert write is not None
     command = _spell_write(write, beat.labels)
+    if write.is_dropped:
+        sentence = Words(
+            f"{write.member} accepts no writes while it transfers leadership.",
+            f"{write.member} 在移交领导权期间不接受写入。",
+        )
+        return Narration(Words(f"“{command}” is rejected", f"“{command}”被拒绝"), sentence)
     if write.client:
         sentence = Words(
             f"{write.client} stops waiting. If a leader has the write, it may still take effect.",

@@ -104,7 +104,9 @@ class Describer:
         if notes.has_waited(write, end.time_us):
             yield from self._explain_wait(write)
             yield state_fact("waited {t}", "等待了 {t}", t=duration(end.time_us - write.sent_us))
-        if end.kind == "failed":
+        if write.is_dropped:
+            yield state_fact("rejected at {t}", "{t} 时被拒绝", t=time)
+        elif end.kind == "failed":
             yield state_fact(
                 "given up at {t} without confirmation", "未得到确认，{t} 时放弃", t=time
             )

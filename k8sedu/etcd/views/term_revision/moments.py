@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.etcd import commands
 from k8sedu.etcd.api import TxnRequest
+from k8sedu.etcd.errors import ProposalDroppedError
 from k8sedu.etcd.etcdserver.entry import KINDS
 from k8sedu.etcd.etcdserver.server import is_read_only
 from k8sedu.etcd.run_frames import ClusterFrame, cluster_frame_of
@@ -76,6 +77,8 @@ class Write(NamedTuple):
     is_applied: bool = False
     via: str = ""
     """The member that forwarded it to `member`, if any."""
+    is_dropped: bool = False
+    """Whether a leader has refused its only attempt during a transfer."""
 
 
 class MemberProgress(NamedTuple):
@@ -366,7 +369,7 @@ def _follow_write(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
     if not detail.get("accepted", True):
         # A client's write ends only when the client stops waiting.
         if not write.client:
-            yield from _fail_writes(now, [write])
+            yield from _fail_writes(now, [write], error=detail.get("why", ""))
         return
     requests = tuple(dict.fromkeys((*write.requests, detail.get("request", ""))))
     accepted_write = write._replace(member=step.actor, via="", requests=requests)
@@ -422,14 +425,15 @@ def _replace_write(now: Moment, before: Write, after: Write) -> Moment:
 def _read_end_of_wait(now: Moment, step: Step) -> Iterator[Moment]:
     """Fail a client's write if it is still waiting. An applied write no longer waits."""
     write = _find_write_by_client(now, step.actor)
-    yield from _fail_writes(now, [write] if write else [])
+    yield from _fail_writes(now, [write] if write else [], error=step.detail.get("error", ""))
 
 
-def _fail_writes(now: Moment, writes: list[Write]) -> Iterator[Moment]:
+def _fail_writes(now: Moment, writes: list[Write], *, error: str = "") -> Iterator[Moment]:
     for write in writes:
         waiting = tuple(pending for pending in now.waiting if pending is not write)
+        is_dropped = error == ProposalDroppedError.message and not write.retries_us
         now = _remember_ended_write(now, write)._replace(
-            kind="failed", waiting=waiting, write=write, late=None
+            kind="failed", waiting=waiting, write=write._replace(is_dropped=is_dropped), late=None
         )
         yield now
 

@@ -160,6 +160,8 @@ def list_retry_wordings(write: Write) -> list[Words]:
 
 def describe_unconfirmed_write(write: Write) -> Words:
     """Return the tooltip of a write that was given up."""
+    if write.is_dropped:
+        return Words(f"{write.command}: rejected", f"{write.command}：被拒绝")
     return Words(f"{write.command}: not confirmed", f"{write.command}：未得到确认")
 
 

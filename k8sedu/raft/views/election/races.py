@@ -152,7 +152,7 @@ def _record_refusal(races: Races, step: Step, frame: GroupFrame) -> Races:
     race = find_latest_race(races, step.detail.get("to", ""))
     if race is None or not race.is_open(frame) or step.actor in race.granted:
         return races
-    # A request that is ignored has no reason in the trace; the voter still hears its leader.
+    # If an ignored request has no reason in the trace, the voter still hears its leader.
     reasons = dict(race.refused) | {step.actor: step.detail.get("why", "has a leader")}
     return _replace_race(races, race, race._replace(refused=tuple(reasons.items())))
 

@@ -15,11 +15,18 @@ from collections.abc import Callable, Sequence
 from k8sedu.language import Words, say
 from k8sedu.raft.frames import GroupFrame
 from k8sedu.raft.views.moment import NO_PAST, Moment, Past
-from k8sedu.raft.views.narration import client_captions, log_captions, vote_captions, world_captions
+from k8sedu.raft.views.narration import (
+    client_captions,
+    log_captions,
+    transfer_captions,
+    vote_captions,
+    world_captions,
+)
 from k8sedu.trace import Frozen, Step
 
 CAPTIONS: dict[str, Callable[[Moment], Words]] = {
     **vote_captions.CAPTIONS,
+    **transfer_captions.CAPTIONS,
     **log_captions.CAPTIONS,
     **client_captions.CAPTIONS,
     **world_captions.CAPTIONS,

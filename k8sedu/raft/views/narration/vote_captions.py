@@ -1,4 +1,4 @@
-"""Captions of elections and leadership transfers.
+"""Captions of elections.
 
 In a moment `m`, `m.old` and `m.node` are the acting server's state before and after the step.
 """
@@ -18,6 +18,7 @@ from k8sedu.raft.views.moment import (
     last_entry,
     log_position,
 )
+from k8sedu.raft.views.narration.transfer_captions import timeout_now
 from k8sedu.raft.views.words import ROLE_NAMES
 
 
@@ -284,7 +285,15 @@ _REFUSALS: dict[object, Callable[[Moment], Words]] = {
 
 
 def ignore_vote(m: Moment) -> Words:
-    """Explain why a server that has a leader ignores vote requests (CheckQuorum, stickiness)."""
+    """Explain why a server ignores a vote request: its term is over, or there is a leader."""
+    if m.get("why") == "stale term":
+        return say(
+            "**{n} ignores {c}’s request:** it is from an older term, and {n} is in term {t}.",
+            "**{n} 不理会 {c} 的请求：**请求来自旧任期，而 {n} 已在任期 {t}。",
+            n=m.actor,
+            c=m.get("to"),
+            t=m.node["term"],
+        )
     is_leader = m.node["role"] == "leader"
     return say(
         "**{n} ignores {c}’s request:** {why} So it does not even enter the new term.",
@@ -486,72 +495,6 @@ _STEP_DOWNS: dict[object, Callable[[Moment], Words]] = {
 # -- leadership transfer ---------------------------------------------------------------------------
 
 
-def transfer_leadership(m: Moment) -> Words:
-    """Explain that a leader starts a transfer."""
-    target = m.get("to")
-    is_caught_up = m.node["match_index"].get(target, 0) == last_entry(m.node)[0]
-    log_note = (
-        Words(
-            "its log is complete.",
-            "它的日志已经完整。",
-        )
-        if is_caught_up
-        else Words("its log must catch up first.", "但要先补齐它的日志。")
-    )
-    return say(
-        "**{n} transfers leadership to {to}:** {then} Meanwhile, {n} accepts no commands.",
-        "**{n} 把领导权移交给 {to}：**{then}这期间 {n} 不接受新命令。",
-        n=m.actor,
-        to=target,
-        then=log_note,
-    )
-
-
-def timeout_now(m: Moment) -> Words:
-    """Explain that the successor starts its election without waiting for its timer."""
-    leader = m.get("leader") or (m.message["sender"] if m.message else "?")
-    return say(
-        "**{n} stands for election immediately:** its leader {l} asked it to take over, so it"
-        " enters term {t} without waiting.",
-        "**{n} 立刻参选：**领导者 {l} 请它接任，所以它不等超时就进入任期 {t}。",
-        n=m.actor,
-        l=leader,
-        t=m.node["term"],
-    )
-
-
-def transfer_abandoned(m: Moment) -> Words:
-    """Explain that a leader cancels the transfer, because the successor did not take over in
-    time.
-    """
-    return say(
-        "**{n} remains leader:** {to} did not take over within an election timeout, so {n} accepts"
-        " commands again.",
-        "**{n} 继续担任领导者：**{to} 没有在一个选举超时内接任，{n} 重新接受命令。",
-        n=m.actor,
-        to=m.get("to"),
-    )
-
-
-def receive_timeout_now(m: Moment) -> Words:
-    """Explain that a successor cannot start an election."""
-    return say(
-        "**{n} receives a request to take over,** but it cannot start an election now.",
-        "**{n} 被请求接任，**但它现在不能参选。",
-        n=m.actor,
-    )
-
-
-def receive_transfer_leadership(m: Moment) -> Words:
-    """Explain that a leader receives a transfer request that a follower forwarded."""
-    return say(
-        "**{n} receives a request to transfer leadership,** which {s} forwarded.",
-        "**{n} 收到移交领导权的请求：**由 {s} 转达。",
-        n=m.actor,
-        s=m.get("sender") or "?",
-    )
-
-
 def receive_request_vote(m: Moment) -> Words:
     """Explain that a server receives a vote request, and the trace does not contain the result."""
     return say(
@@ -576,10 +519,5 @@ CAPTIONS: dict[str, Callable[[Moment], Words]] = {
     "receive_pre_vote_reply": receive_vote_reply,
     "become_leader": become_leader,
     "become_follower": become_follower,
-    "transfer_leadership": transfer_leadership,
-    "timeout_now": timeout_now,
-    "transfer_abandoned": transfer_abandoned,
-    "receive_timeout_now": receive_timeout_now,
-    "receive_transfer_leadership": receive_transfer_leadership,
 }
 """Step kind → caption."""

@@ -33,12 +33,6 @@ from k8sedu import etcd
         ("grant 7 3; put k v lease 7; put k w", "k", ["put k w"], "detaches k"),
         ("put a 1; put a 2; delete a; put a 3", "a", ["delete a", "put a 3"], "version 1"),
         ("put a 1; put a 2; compact 3; get a at 2", "a", ["put a 2"], "compacted at revision 3"),
-        (
-            "c1: grant 7 3; c1: keep 7; at 3s slow_disk leader takes 5s; c2: put z 1",
-            7,
-            ["slow_disk leader takes 5000"],
-            "The former leader n3 proposes",
-        ),
         ("put a 1; get a at 1", "a", ["put a 1"], "as it was at revision 1"),
         ("put a 1; delete a", "a", ["delete a"], "The tombstone is a record"),
         ("put a 1; delete a; defrag", "a", ["delete a"], "3 is a tombstone"),
@@ -57,3 +51,13 @@ def test_an_answer_blames_the_deciding_lines_and_no_others(script, name, lines, 
     assert {entry.line.beginning for entry in explanation.causes if entry.line} == set(lines)
     assert phrase in str(explanation)
     assert explanation.draw().time_us <= explanation.time_us
+
+
+def test_a_stale_revocation_is_blamed_on_the_slow_disk():
+    """Only a release before 3.5.13 loses the lease."""
+    script = "c1: grant 7 3; c1: keep 7; at 3s slow_disk leader takes 5s; c2: put z 1"
+    explanation = check_explanation(etcd.simulate(script, duration="18s", release="3.5.1"), 7)
+    lines = {entry.line.beginning for entry in explanation.causes if entry.line}
+    assert lines == {"slow_disk leader takes 5000"}
+    assert "The former leader n3 proposes" in str(explanation)
+    assert not etcd.simulate(script, duration="18s", frames=False).where("lease_revoke")

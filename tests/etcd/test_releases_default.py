@@ -1,0 +1,112 @@
+"""Every entry point has the default release, and whatever is stored keeps its own."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from k8sedu import etcd
+from k8sedu.defaults import ETCD, use_defaults
+from k8sedu.etcd.commands import parse
+from k8sedu.etcd.etcdserver.group import Group, MemoryDisk
+from k8sedu.etcd.inspection.datadir import load, members_in
+from k8sedu.etcd.releases import Release, ReleaseError
+from k8sedu.etcd.serving.live import LiveGroup
+from k8sedu.sim import scenario
+
+COMPACTED_DELETION = ["put a 1", "put a 2", "delete a", "put a 3", "compact 4"]
+WRITE_DURING_TRANSFER = "at 0 timeout n1; at 100 crash n3; at 200 transfer n3; at 300 n1: put a 1"
+
+
+@pytest.mark.parametrize(("version", "release"), [("0.8.0", ETCD), ("0.7.0", "3.5.1")])
+def test_every_entry_point_has_the_default(version: str, release: str) -> None:
+    """A member keeps the release of its group even if it restarts under other defaults."""
+    with use_defaults(version), LiveGroup() as live:
+        stores = [etcd.Store(), etcd.Server().store, live.server.store]
+        group = Group({"n1": MemoryDisk(("n1",))})
+        runs = [
+            etcd.simulate(duration_ms=1),
+            etcd.run_commands("put a 1"),
+            etcd.run_scenario(scenario.parse("system etcd\nduration_ms 1")),
+        ]
+    group.stop("n1")
+    group.start("n1")
+    stores.append(group.running["n1"].etcd.store)
+    assert {str(store.release) for store in stores} == {release}
+    assert {run.parameters.release for run in runs} == {release}
+
+
+@pytest.mark.parametrize(("release", "revisions"), [(None, [4, 5]), ("3.5.15", [5])])
+def test_only_an_old_release_loses_a_deletion(release: str | None, revisions: list[int]) -> None:
+    """A watch from the compacted revision receives the deletion at that revision."""
+    run = etcd.simulate([*COMPACTED_DELETION, "watch a from 4"], size=1, release=release)
+    assert [event[-1] for event in run.where("watch_event")[0].detail.events] == revisions
+
+
+@pytest.mark.parametrize("release", [None, ETCD])
+def test_a_run_keeps_its_defaults(release: str | None) -> None:
+    """Forks and scenarios of an older run still commit a write that a current one refuses."""
+    current = etcd.simulate(WRITE_DURING_TRANSFER, duration="1.5s")
+    with use_defaults("0.7.0"):
+        older = etcd.simulate(WRITE_DURING_TRANSFER, duration="1.5s", release=release)
+        assert not current.fork("at 400 n1: put b 1").where("put")
+    assert "is_corrected" not in older.parameters
+    assert older.fork("at 400 n1: put b 1").where("put", key="b")
+    for run in (older, current):
+        text = etcd.scenario_of(run).format()
+        assert etcd.run_scenario(scenario.parse(text)).digest() == run.digest()
+
+
+@pytest.mark.parametrize("members", [1, 3])
+@pytest.mark.parametrize("release", [None, "3.4.23", "3.5.1"])
+def test_a_folder_keeps_its_release(tmp_path: Path, members: int, release: str | None) -> None:
+    """It is served and inspected with the same records. Without the file, it is from 3.5.1."""
+    with LiveGroup(members, folder=tmp_path, release=release) as live:
+        for command in COMPACTED_DELETION:
+            live.do(parse(command))
+        records = live.server.store.dump()
+    if release == "3.5.1":
+        for path in tmp_path.rglob("release.json"):
+            path.unlink()
+    with LiveGroup(members, folder=tmp_path) as live:
+        served = live.server.store
+    for store in (served, load(members_in(tmp_path)[0]).server.store):
+        assert (str(store.release), store.dump()) == (release or ETCD, records)
+
+
+def test_a_named_release_replaces_the_stored_one(tmp_path: Path) -> None:
+    """This also repairs a damaged file, which is never guessed."""
+    LiveGroup(folder=tmp_path).stop()
+    (tmp_path / "member" / "release.json").write_text("{", encoding="utf-8")
+    with pytest.raises(ReleaseError, match=r"release\.json names no release"):
+        LiveGroup(folder=tmp_path)
+    LiveGroup(folder=tmp_path, release="3.5.21").stop()
+    assert str(load(tmp_path).server.store.release) == "3.5.21"
+
+
+def test_releases_that_add_a_member_while_one_is_down() -> None:
+    """The fix came out in 3.5.30 and 3.6.11."""
+    releases = ["3.4.40", "3.5.29", "3.5.30", "3.6.10", "3.6.11", "3.7"]
+    fixed = [text for text in releases if Release.parse(text).adds_with_a_member_down]
+    assert fixed == ["3.5.30", "3.6.11", "3.7"]
+    script = "at 0 timeout n1; at 100 crash n5; at 200 change n1 n2 n3 n4 n5 n6"
+    for version, is_added in (("0.8.0", True), ("0.7.0", False)):
+        with use_defaults(version):
+            run = etcd.simulate(script, size=5, spares=1, release="3.6.14", duration_ms=300)
+        assert bool(run.where("member_change")) == is_added
+
+
+@pytest.mark.parametrize(("version", "ttl_s", "keys"), [("0.8.0", 0, 0), ("0.7.0", -1, 1)])
+def test_a_single_server_revokes_a_lease_before_it_calls_it_gone(
+    version: str, ttl_s: int, keys: int
+) -> None:
+    """With older defaults, it keeps its earlier answers, even after it loads a snapshot."""
+    with use_defaults(version):
+        server = etcd.Server()
+    server.restore(server.dump(), now_ms=0)
+    server.do(parse("grant 7 2"), now_ms=0)
+    server.do(parse("put a 1 lease 7"), now_ms=0)
+    assert ttl_s == server.do(parse("time_to_live 7"), now_ms=2_999).TTL
+    assert server.do(parse("keep_alive 7"), now_ms=2_999).TTL == 0
+    assert server.do(parse("get a"), now_ms=2_999).count == keys
