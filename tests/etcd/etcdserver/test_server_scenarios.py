@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from k8sedu.defaults import ETCD
 from k8sedu.etcd import api
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
@@ -141,12 +142,19 @@ def compare_of(item: dict[str, Any]) -> dict[str, Any]:
     return {**found, OPERANDS[item["target"]]: item["arg"]}
 
 
+CHANGED_SINCE = ("hashkv", "watch-bad-range")
+"""The scenarios to which the default release responds differently than the recorded one."""
+
+
 @pytest.mark.conformance("etcd/scenarios.jsonl")
-def test_scenarios(conformance_path: Path) -> None:
+@pytest.mark.parametrize("release", ["recorded", "default"])
+def test_scenarios(conformance_path: Path, release: str) -> None:
     """Every step of every recorded scenario has the same response as in the real etcd."""
     for line in conformance_path.read_text(encoding="utf-8").splitlines():
         scenario = json.loads(line)
-        player = Player(scenario["etcd"])
+        if release == "default" and scenario["name"] in CHANGED_SINCE:
+            continue
+        player = Player(ETCD if release == "default" else scenario["etcd"])
         for number, step in enumerate(scenario["steps"]):
             met = player.play(step)
             if "resp" in step:

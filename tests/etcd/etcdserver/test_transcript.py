@@ -3,13 +3,17 @@ from pathlib import Path
 
 import pytest
 
+from k8sedu.defaults import ETCD
 from k8sedu.etcd.etcdserver.transcript import FORMAT, TranscriptError, comparable, replay
 
 
 @pytest.mark.conformance("etcd/transcripts/*.jsonl")
-def test_transcript(conformance_path: Path) -> None:
+@pytest.mark.parametrize("release", ["recorded", "default"])
+def test_transcript(conformance_path: Path, release: str) -> None:
     """Every response in a recorded transcript equals that of the model in every field."""
     lines = conformance_path.read_text(encoding="utf-8").splitlines()
+    if release == "default":
+        lines[0] = json.dumps(json.loads(lines[0]) | {"etcd": ETCD})
     steps = list(replay(lines, name=conformance_path.name))
     assert len(steps) == json.loads(lines[0])["steps"]
     for step in steps:

@@ -40,13 +40,18 @@ def write_recordings(
             raise click.ClickException(f"{name}: {error}") from None
     recordings = asyncio.run(record_all(texts, programs, jobs=jobs, port=port))
     lines = [recording.format() + "\n" for recording in recordings]
-    output.write_text("".join(lines), encoding="utf-8")
+    if lines:
+        output.write_text("".join(lines), encoding="utf-8")
+    if len(lines) < len(texts):
+        raise click.ClickException(f"recorded only {len(lines)} of {len(texts)} scenarios")
 
 
 async def record_all(
     scenarios: dict[str, str], programs: Path, *, jobs: int, port: int
 ) -> list[Recording]:
-    """Record scenarios, given by name, with several clusters at a time."""
+    """Record scenarios, given by name, with several clusters at a time. One that fails is reported
+    and left out.
+    """
     slots = asyncio.Semaphore(jobs)
     ports = find_free_ports(port)
     etcd = str(programs.absolute() / "etcd")
@@ -59,17 +64,22 @@ async def record_all(
         click.echo(f"{name}: at most {recording.late_ms} ms late{advice}")
         return recording
 
-    return await asyncio.gather(*map(record_one, scenarios))
+    results = await asyncio.gather(*map(record_one, scenarios), return_exceptions=True)
+    for name, result in zip(scenarios, results, strict=True):
+        if isinstance(result, BaseException):
+            click.echo(f"{name}: not recorded, because of {result!r}", err=True)
+    return [result for result in results if isinstance(result, Recording)]
 
 
 @main.command("compare")
 @click.argument("file", type=EXISTING)
-def print_differences(file: Path) -> None:
+@click.option("--release", default="", help="The release to simulate instead of the default.")
+def print_differences(file: Path, release: str) -> None:
     """Print where the model differs from the recordings in a file, and how many agree."""
     recordings = read_recordings(file)
     agreeing_seeds = []
     for recording in recordings:
-        seed, differences = find_closest_seed(recording)
+        seed, differences = find_closest_seed(recording, release=release)
         for difference in differences:
             click.echo(f"{recording.name}, {difference}")
         if not differences:

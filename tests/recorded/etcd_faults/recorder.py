@@ -21,9 +21,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from k8sedu.etcd.faults import CLIENT
-from k8sedu.etcd.parameters import Parameters
+from k8sedu.etcd.parameters import Parameters, read_scenario
 from k8sedu.raft.faults.roles import ROLES
-from k8sedu.raft.scenario_settings import read_settings
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.network import links_between
 from k8sedu.sim.scenario import parse
@@ -41,7 +40,7 @@ STATUS_S = 0.5
 
 def read_parameters(scenario: str) -> Parameters:
     """Return the parameters of a scenario, or raise a ValueError if it cannot be recorded."""
-    parameters, _ = read_settings(parse(scenario), Parameters, "etcd")
+    parameters, _ = read_scenario(parse(scenario))
     if parameters.faults[:1] != (FIRST_LINE,):
         raise ValueError(f"expected {FIRST_LINE.format()!r} as the first line")
     clients = {CLIENT, *list_clients(parameters)}
@@ -163,8 +162,14 @@ class Run:
             process.send_signal(number)
 
     async def _transfer(self, successor: Member) -> None:
-        status = await call(successor.client_port, "maintenance/status", {})
-        for member in self.cluster.members.values():
+        # Any member may be down or paused, so each is asked whether it leads.
+        members = self.cluster.members.values()
+        await asyncio.gather(*(self._transfer_from(member, successor) for member in members))
+
+    async def _transfer_from(self, member: Member, successor: Member) -> None:
+        with suppress(OSError):  # this includes a timeout
+            async with asyncio.timeout(STATUS_S):
+                status = await call(member.client_port, "maintenance/status", {})
             if member.member_id == int(status.get("leader", 0)):
                 body = {"targetID": str(successor.member_id)}
                 await call(member.client_port, "maintenance/transfer-leadership", body)

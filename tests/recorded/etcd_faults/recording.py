@@ -52,12 +52,12 @@ def read_recordings(path: Path) -> list[Recording]:
     return [Recording(**row | {"history": History(**row["history"])}) for row in rows]
 
 
-def find_closest_seed(recording: Recording) -> tuple[int, list[str]]:
+def find_closest_seed(recording: Recording, *, release: str = "") -> tuple[int, list[str]]:
     """Return the first seed with the fewest differences, and a sentence for each of them."""
     real = list_observations(recording.history)
     differences = {}
     for seed in SEEDS:
-        model = list_observations(read_history(simulate(recording, seed)))
+        model = list_observations(read_history(simulate(recording, seed, release=release)))
         differences[seed] = [
             f"{topic}: etcd has {real.get(topic)!r}, the model {model.get(topic)!r}"
             for topic in real | model
@@ -68,9 +68,10 @@ def find_closest_seed(recording: Recording) -> tuple[int, list[str]]:
     return min(differences.items(), key=lambda item: len(item[1]))
 
 
-def simulate(recording: Recording, seed: int) -> Trace:
-    """Run the scenario of a recording in the model."""
-    scenario = parse(f"seed {seed}\nrelease {recording.release}\n{recording.scenario}")
+def simulate(recording: Recording, seed: int, *, release: str = "") -> Trace:
+    """Run the scenario of a recording in the model, with the default release or another one."""
+    release_line = f"release {release}" if release else ""
+    scenario = parse(f"seed {seed}\n{release_line}\n{recording.scenario}")
     return etcd.run_scenario(scenario, frames=False)
 
 
