@@ -17,6 +17,7 @@ from k8sedu.kube.scheduler.framework.decision import Filtered
 from k8sedu.kube.scheduler.framework.runtime import Framework
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
+from k8sedu.kube.scheduler.sim import recording
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.statuses import Status
@@ -119,6 +120,14 @@ def _named(found: Case, name: str) -> dict[str, Any]:
         **found,
         "metadata": metadata if name.startswith("incoming") else {**metadata, "name": name},
     }
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _frequent_checks() -> Iterator[None]:
+    """Check the invariants at every step of a run with up to 50 Pods."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(recording, "CHECKED_PODS", 50)
+        yield
 
 
 @pytest.fixture

@@ -115,6 +115,8 @@ class SchedulingQueue:
         they do not overload the API server.
         """
         self._unschedulable: dict[str, QueuedPod] = {}
+        self._entries: dict[str, Entry] = {}
+        """The entry of each pending Pod. A run lists them at every step, and few of them change."""
         self._in_flight: dict[str, int] = {}
         """UID of a popped Pod → the number of events before the pop. The first entry is the
         oldest.
@@ -143,6 +145,7 @@ class SchedulingQueue:
             queued = self._backoff.pop()
         if queued is None:
             return None
+        del self._entries[queued.key]
         queued.attempts += 1
         queued.backoff_until_ms = 0
         queued.unschedulable_plugins = ()
@@ -202,11 +205,13 @@ class SchedulingQueue:
             if queued is not None:
                 queued.pod = new
                 heap.push(new.key, queued)
+                self._note_entry(queued, self._entries[new.key].queue)
                 return []
         queued = self._unschedulable.get(new.key)
         if queued is None:
             return [Move(new.key, events.POD_UPDATE.label, self.add(new, now_ms=now_ms))]
         queued.pod = new
+        self._note_entry(queued, "unschedulable")
         for event in events.pod_changes(old, new):
             if moves := self._move_pods([queued], event, old, new, now_ms=now_ms):
                 return moves
@@ -217,6 +222,7 @@ class SchedulingQueue:
         for heap in (self._active, self._backoff, self._errors):
             heap.remove(pod.key)
         self._unschedulable.pop(pod.key, None)
+        self._entries.pop(pod.key, None)
 
     # -- events and timers -------------------------------------------------------------------------
 
@@ -305,6 +311,9 @@ class SchedulingQueue:
 
     def entries(self) -> Iterator[Entry]:
         """Yield all pending Pods: the active ones in order, then the others."""
+        return map(self._entries.__getitem__, self.pod_keys())
+
+    def _rebuild_entries(self) -> Iterator[Entry]:
         yield from (entry_of(queued, "active") for queued in self._active)
         for heap in (self._backoff, self._errors):
             yield from (entry_of(queued, "backoff") for queued in heap)
@@ -322,9 +331,9 @@ class SchedulingQueue:
             assert not any(queued.is_gated for queued in heap), (
                 "a gated Pod is in a queue from which Pods are popped"
             )
-        keys = [entry.pod for entry in self.entries()]
-        assert len(keys) == len(dict.fromkeys(keys)) == len(self), "a Pod is in two queues"
-        assert keys == self.pod_keys(), "the queues and the entries have different Pods"
+        assert len(set(self.pod_keys())) == len(self), "a Pod is in two queues"
+        assert len(self._entries) == len(self), "the queues and the entries have different Pods"
+        assert list(self.entries()) == list(self._rebuild_entries()), "an entry is outdated"
         assert all(queued.had_error for queued in self._errors)
         assert not any(queued.had_error for queued in self._backoff)
         assert self._in_flight or not self._events, "events are stored although no Pod is in flight"
@@ -411,7 +420,7 @@ class SchedulingQueue:
     def _requeue_pod(self, queued: QueuedPod, strategy: _Strategy, *, now_ms: int) -> QueueName:
         if strategy is _Strategy.SKIP:
             self._unschedulable[queued.key] = queued
-            return "unschedulable"
+            return self._note_entry(queued, "unschedulable")
         if (
             strategy is _Strategy.AFTER_BACKOFF
             and queued.backoff_until_ms
@@ -423,18 +432,23 @@ class SchedulingQueue:
 
     def _move_to_active(self, queued: QueuedPod) -> QueueName:
         if self._hold_if_gated(queued):
-            return "unschedulable"
+            return self._note_entry(queued, "unschedulable")
         self._active.push(queued.key, queued)
-        return "active"
+        return self._note_entry(queued, "active")
 
     def _move_to_backoff(self, queued: QueuedPod) -> QueueName:
         # Since 1.33 a Pod can be popped straight from the backoff queue, so its gates are checked
         # now. Older releases check them when the backoff ends.
         if self.takes_from_backoff and self._hold_if_gated(queued):
-            return "unschedulable"
+            return self._note_entry(queued, "unschedulable")
         heap = self._errors if queued.had_error else self._backoff
         heap.push(queued.key, queued)
-        return "backoff"
+        return self._note_entry(queued, "backoff")
+
+    def _note_entry(self, queued: QueuedPod, name: QueueName) -> QueueName:
+        """Note that a Pod is now in this queue, and return the queue's name."""
+        self._entries[queued.key] = entry_of(queued, name)
+        return name
 
     def _hold_if_gated(self, queued: QueuedPod) -> bool:
         """Run the PreEnqueue plugins. Return whether one gates the Pod, which then joins the

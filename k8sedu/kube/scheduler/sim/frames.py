@@ -7,6 +7,8 @@ and taints.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from itertools import filterfalse, repeat
+from operator import attrgetter
 from typing import Any, Protocol, TypeAlias
 
 from k8sedu.kube.api.objects import Node, Pod, PodDisruptionBudget, Taint
@@ -55,7 +57,11 @@ class Frames:
     def __init__(self) -> None:
         self._cached_parts: dict[str, tuple[Any, Frozen]] = {}
         self._pods: dict[str, Frozen] = {}
+        self._pods_version = 0
         self._rows: dict[tuple[Entry, str], Frozen] = {}
+        """An entry of the queue and the Pod's message → their row."""
+        self._queue_state: list[tuple[Entry, str]] = []
+        self._queue: tuple[Frozen, ...] = ()
         self._budgets: dict[str, Frozen] = {}
         self.source = ""
 
@@ -73,6 +79,7 @@ class Frames:
 
     def update_pod(self, pod: Pod, task: str, *, is_gone: bool) -> None:
         """Note a write to a Pod. Reading all Pods for each step would take quadratic time."""
+        self._pods_version += 1
         if is_gone or pod.status.phase in FINISHED:
             self._pods.pop(pod.key, None)
             return
@@ -100,7 +107,7 @@ class Frames:
         return _build_frame(
             cluster,
             self.keep,
-            self._pods,
+            self.keep("pods", self._pods_version, lambda: Frozen(self._pods)),
             queue=self._build_queue_rows(cluster),
             budgets=tuple(self._budgets.values()),
             failure="",
@@ -110,24 +117,24 @@ class Frames:
     def _build_queue_rows(self, cluster: FrameContext) -> tuple[Frozen, ...]:
         loop = cluster.scheduler.loop
         task_of = cluster.recording.task_pods.task_of
-        rows = {}
-        for entry in loop.queue.entries():
-            message = loop.messages.get(entry.pod, "")
-            cached_row = self._rows.get((entry, message))
-            rows[entry, message] = cached_row or Frozen(
-                **entry._asdict(), task=task_of(entry.pod), message=message
-            )
-        self._rows = rows
-        return tuple(rows.values())
+        # A long queue is read at every step, so only new rows may cost a turn of a Python loop.
+        messages = map(loop.messages.get, loop.queue.pod_keys(), repeat(""))
+        state = list(zip(loop.queue.entries(), messages, strict=True))
+        if state != self._queue_state:
+            for entry, message in filterfalse(self._rows.__contains__, state):
+                self._rows[entry, message] = Frozen(
+                    **entry._asdict(), task=task_of(entry.pod), message=message
+                )
+            self._queue_state = state
+            self._queue = tuple(map(self._rows.__getitem__, state))
+        return self._queue
 
 
-def _build_frame(
-    cluster: FrameContext, reuse: Keep, pods: dict[str, Frozen], **parts: object
-) -> Frozen:
+def _build_frame(cluster: FrameContext, reuse: Keep, pods: Frozen, **parts: object) -> Frozen:
     loop = cluster.scheduler.loop
     nominated = {
         name: tuple(pod.key for pod in nominated_pods)
-        for name in cluster.kubelets.on
+        for name in (cluster.kubelets.on if loop.nominator else ())
         if (nominated_pods := loop.nominator.on(name))
     }
     nominees = {
@@ -137,7 +144,7 @@ def _build_frame(
         if key in pods
     }
     preemption = loop.decision.cycle.state.get(DefaultPreemption.NAME) if loop.decision else None
-    assumed = Frozen({pod.key: pod.spec.node_name for pod in loop.cache.assumed()})
+    assumed = Frozen(loop.cache.assumed_nodes)
     obstacles = reuse("obstacles", preemption, lambda: _list_obstacles(preemption))
     spared = reuse("spared", preemption, lambda: _list_spared(preemption, cluster.recording.pods))
     scheduler = Frozen(works=loop.works)
@@ -147,7 +154,7 @@ def _build_frame(
         thinking=loop.thinking,
         assumed=assumed,
         nominated=Frozen(nominated),
-        pods=Frozen(pods | nominees),
+        pods=Frozen(pods | nominees) if nominees else pods,
         nodes=_build_node_frames(cluster, reuse),
         scores=_build_score_frame(loop, reuse),
         preemption=_name_criterion(preemption),
@@ -160,7 +167,7 @@ def _build_frame(
 
 def _build_node_frames(cluster: FrameContext, reuse: Keep) -> Frozen:
     nodes = cluster.recording.nodes
-    power = [(kubelet.has_power, kubelet.is_reachable) for kubelet in cluster.kubelets.on.values()]
+    power = list(map(attrgetter("has_power", "is_reachable"), cluster.kubelets.on.values()))
     state = list(nodes.values()), list(cluster.recording.silent), power
     return reuse(
         "nodes",

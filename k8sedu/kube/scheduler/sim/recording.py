@@ -8,6 +8,7 @@ unreachable, not when the node fails.
 
 from __future__ import annotations
 
+from itertools import count, repeat
 from typing import Any, Protocol
 
 from k8sedu.kube.api.errors import ApiError
@@ -37,8 +38,10 @@ DELETING_CLIENTS = {
     "taint-eviction-controller": (CONTROLLER, "taint"),
 }
 """Client that deletes a Pod → its name in the steps, and the reason for the deletion."""
-CHECKED_PODS = 50
-"""A check reads every Pod. So with ten times this many Pods, only every tenth step is checked."""
+CHECKED_PODS = 2
+"""A check reads every Pod. So with ten times this many Pods, only every tenth step is checked. The
+scheduler's tests raise this number.
+"""
 
 
 class ScheduleContext(FrameContext, OwnerContext, Protocol):
@@ -299,11 +302,18 @@ class Recording(ClusterRecording):
         if self._unchecked_steps * CHECKED_PODS >= len(self.pods):
             self._unchecked_steps = 0
             self.check()
-        kube_parts = self.scribe.more = self.frames.of(self.cluster)
-        positions = {row["pod"]: position for position, row in enumerate(kube_parts["queue"])}
-        pod_of = self.task_pods.pod_of
-        # The Pod in the scheduling cycle comes first.
-        self.scribe.queue.sort(key=lambda task: positions.get(pod_of.get(task, ""), -1))
+        self.scribe.more = self.frames.of(self.cluster)
+        self._sort_pending_tasks()
+
+    def _sort_pending_tasks(self) -> None:
+        """Order the tasks as their Pods are queued. The Pod in the scheduling cycle comes first."""
+        tasks = self.scribe.queue
+        keys = self.cluster.scheduler.loop.queue.pod_keys()
+        pods = list(map(self.task_pods.pod_of.get, tasks, repeat("")))
+        # Most steps leave the order as it is.
+        if keys and pods[-len(keys) :] != keys:
+            positions = dict(zip(keys, count()))
+            tasks.sort(key=lambda task: positions.get(self.task_pods.pod_of.get(task, ""), -1))
 
     def check(self) -> None:
         """Check every invariant."""

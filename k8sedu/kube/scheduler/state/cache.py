@@ -75,6 +75,8 @@ class SchedulerCache:
         self.expire_after_ms = expire_after_ms
         self._pods: dict[str, Pod] = {}
         self._assumed: dict[str, Assumed] = {}
+        self.assumed_nodes: dict[str, str] = {}
+        """The key of each assumed Pod → its node, the oldest first."""
         for info, _ in cluster.table.pods():
             self._pods[info.pod.key] = info.pod
 
@@ -102,6 +104,7 @@ class SchedulerCache:
         self._check_transition(pod, "assume")
         placed = pod.evolve(spec=pod.spec.evolve(node_name=node))
         self._assumed[pod.key] = Assumed(placed)
+        self.assumed_nodes[pod.key] = node
         self._store_pod(placed)
 
     def finish_binding(self, pod: Pod, *, now_ms: int) -> None:
@@ -146,7 +149,7 @@ class SchedulerCache:
             self.update_pod(pod)
             return
         self._check_transition(pod, "add")
-        self._assumed.pop(pod.key, None)
+        self._end_assumption(pod)
         self._store_pod(pod)
 
     def update_pod(self, pod: Pod) -> None:
@@ -160,7 +163,7 @@ class SchedulerCache:
         """
         if self.state_of(pod) == "initial":
             return
-        self._assumed.pop(pod.key, None)
+        self._end_assumption(pod)
         self._check_transition(pod, "remove")
         self._drop_pod(pod)
 
@@ -190,6 +193,7 @@ class SchedulerCache:
             if pod.spec.node_name in table
         }
         assert actual == expected, f"the table has {actual}, the cache {expected}"
+        assert self.assumed_nodes == {pod.key: pod.spec.node_name for pod in self.assumed()}
         assert all(assumed.pod is self._pods[key] for key, assumed in self._assumed.items()), (
             "an assumed Pod is not the one in the cache"
         )
@@ -208,7 +212,11 @@ class SchedulerCache:
         self._pods[pod.key] = pod
         self.cluster.add(pod)
 
-    def _drop_pod(self, pod: Pod) -> None:
+    def _end_assumption(self, pod: Pod) -> None:
         self._assumed.pop(pod.key, None)
+        self.assumed_nodes.pop(pod.key, None)
+
+    def _drop_pod(self, pod: Pod) -> None:
+        self._end_assumption(pod)
         cached = self._pods.pop(pod.key)
         self.cluster.remove(cached)
