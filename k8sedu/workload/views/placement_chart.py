@@ -1,7 +1,8 @@
 """The placements of a run over time: a lane for the queue and for each machine, a bar per task.
 
 Pods are grouped and colored by their owner, and so are Borg's tasks unless their priorities differ.
-Then a color and a hatching show the priority.
+Then a color and a hatching show the priority. If Pods can be told apart neither by name nor by
+color, the lanes show their requests instead (`request_lanes`).
 
 The y axis counts *rows* downward, and a bar is one row high. `edges` are the y of the borders
 between lanes, so `edges[-1]` is the total height. A *role* is the name of a color in the theme.
@@ -27,6 +28,7 @@ from k8sedu.stage.layout.labels import fit_sentence, label_names
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.alternative_text import describe_axes
 from k8sedu.stage.plots.incidents import (
+    Incident,
     Kind,
     find_incidents_by_kind,
     labels_height_pt,
@@ -34,6 +36,7 @@ from k8sedu.stage.plots.incidents import (
 )
 from k8sedu.stage.plots.legends import draw_legend_below
 from k8sedu.stage.plots.ordinary_axes import settle_layout
+from k8sedu.stage.scenes.descriptions import Description
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.stage.scenes.theme import Theme, colour
 from k8sedu.stage.signatures import chart
@@ -49,7 +52,7 @@ from k8sedu.workload.placements import (
 )
 from k8sedu.workload.pod_steps import merge_joins
 from k8sedu.workload.views.incidents import incidents_of
-from k8sedu.workload.views.owners import color_owners, group_tasks
+from k8sedu.workload.views.owners import COLORS, color_owners, group_tasks
 from k8sedu.workload.views.placement_description import describe_chart
 from k8sedu.workload.views.placement_headline import find_headline
 from k8sedu.workload.views.placement_lanes import (
@@ -63,6 +66,7 @@ from k8sedu.workload.views.placement_lanes import (
     stack_bars,
 )
 from k8sedu.workload.views.reasons import reason_words
+from k8sedu.workload.views.request_lanes import RequestLanes
 from k8sedu.workload.views.task_labels import label_replicas
 
 PENDING = Words("pending", "等待中")
@@ -83,6 +87,7 @@ LETTER_WIDTH_PT = 6
 NAMES_MARGIN_PT = 24
 TITLE_PT = 30
 AXIS_PT = 38
+Y_LABEL_PT = 14
 LEGEND_PT = 20
 LEGEND_WIDTH_PT = 300
 """The width of a full legend in one row."""
@@ -114,6 +119,16 @@ class Coloring(NamedTuple):
     roles: list[str]
     meanings: dict[str, str]
     hatches: Mapping[str, str]
+
+
+class _Plan(NamedTuple):
+    """The lanes of a chart. With `requests`, the bars only place the marks of their endings."""
+
+    labels: dict[str, str]
+    edges: list[float]
+    bars: list[Bar]
+    description: Description
+    requests: RequestLanes | None = None
 
 
 @chart
@@ -164,52 +179,100 @@ def draw_placements(
     start_s = start_ms / 1000
     end_s = max(run.duration_us / 1e6 if end_ms is None else end_ms / 1000, start_s + 1e-3)
     owners = _find_owners(run, placements)
-    required_lanes = _list_targets(run)
-    all_lanes = fill_lanes(run, placements, names, period=(start_s, end_s))
-    grouped = group_bars(all_lanes, owners, end_s - start_s)
-    # Only Pods get separate rows for each owner; other tasks share the rows of their lane.
-    row_owners = owners if run.system == "kube.scheduler" else {}
-    lanes = _choose_lanes(all_lanes, grouped, row_owners, [*required_lanes, *(names or ())], ax)
-    bars, edges = stack_bars(lanes, row_owners)
-    # The lanes that were folded away have been replaced by one `IDLE` lane.
-    labels = _label_lanes(run, lanes, idle_count=len(all_lanes) - len(lanes) + 1, language=language)
+    labels, edges, bars, description, requests = _plan_lanes(
+        run, placements, owners, only=names, period=(start_s, end_s), ax=ax, language=language
+    )
     left_pt = NAMES_MARGIN_PT + LETTER_WIDTH_PT * max(map(len, [PENDING.en, *labels.values()]))
+    if requests:
+        left_pt += Y_LABEL_PT
     headline = find_headline(run, placements, start_ms=start_ms, end_ms=end_s * 1000)
     title = _fit_headline(run, headline.in_(language), left_pt)
     size = WIDTH_IN, charts.scale_pt(_choose_height_in(edges))
     x_label = Words("time (s)", "时间（秒）").in_(language)
     has_fixed_margins = ax is None and charts.can_fix_margins()
-    ax = charts.axes(ax, title=title, x=x_label, size=size, theme=theme)
-    incidents = [
-        *incidents_of(run),
-        *find_incidents_by_kind(
-            merge_joins(run.steps), {"machine_down": NOTICED, "node_join": JOINED}
-        ),
-    ]
-    describe_axes(
-        ax,
-        describe_chart(all_lanes | lanes, owners, run.parameters.jobs, (start_s, end_s)),
-        language,
-    )
+    y_label = requests.label_axis().in_(language) if requests else ""
+    ax = charts.axes(ax, title=title, x=x_label, y=y_label, size=size, theme=theme)
+    describe_axes(ax, description, language)
     ax.set(xlim=(start_s, end_s), ylim=(1, 0))
-    mark(ax, incidents, theme=theme, language=language, unit_us=1_000_000)
+    mark(ax, _list_incidents(run), theme=theme, language=language, unit_us=1_000_000)
     if has_fixed_margins:
         top_pt = TITLE_PT + labels_height_pt(ax)
         charts.set_margins(ax, edge=0.03, top_pt=top_pt, left_pt=left_pt, bottom_pt=AXIS_PT)
     else:
         settle_layout(ax)  # the legend's strip and the names depend on the height
     with charts.style(theme):
-        # The legend gets a strip inside the Axes, because a user's figure has no room outside.
-        strip_pt = 0 if _is_narrow(ax) else charts.scale_pt(LEGEND_PT)
-        # So far, y runs from 0 to 1, so one "row" is the whole height of the Axes.
-        lanes_share = max(1 - strip_pt / _measure_row_pt(ax), 0.5)
-        ax.set_ylim(edges[-1] / lanes_share, 0)
-        _draw_lanes(ax, labels, edges, required_lanes, theme)
-        _draw_bars(ax, bars, _choose_colors(run, owners, bars, language), language, theme)
-        _draw_outages(ax, run, dict(zip(lanes, pairwise(edges), strict=True)), theme)
+        _reserve_legend_strip(ax, edges[-1])
+        _draw_lanes(ax, labels, edges, _list_targets(run), theme)
+        if requests:
+            handles = requests.draw(ax, language, theme)
+        else:
+            handles = _draw_bars(ax, bars, _choose_colors(run, owners, bars, language), theme)
+        _draw_legend(ax, [*handles, *_mark_endings(ax, bars, language, theme)])
+        _draw_outages(ax, run, dict(zip(labels, pairwise(edges), strict=True)), theme)
         settle_layout(ax)  # the names of the lanes have narrowed the bars
-        _name_bars(ax, bars, owners)
+        if not requests:
+            _name_bars(ax, bars, owners)
     return ax
+
+
+def _plan_lanes(
+    run: Trace,
+    placements: list[Placement],
+    owners: Mapping[str, str],
+    *,
+    only: list[str] | None,
+    period: tuple[float, float],
+    ax: Axes | None,
+    language: str | None,
+) -> _Plan:
+    """Choose between a bar for each task, grouped bars, and each node's requests."""
+    start_s, end_s = period
+    all_lanes = fill_lanes(run, placements, only, period=period)
+    grouped = group_bars(all_lanes, owners, end_s - start_s)
+    # Only Pods get separate rows for each owner; other tasks share the rows of their lane.
+    row_owners = owners if run.system == "kube.scheduler" else {}
+    lanes = _choose_lanes(all_lanes, grouped, row_owners, [*_list_targets(run), *(only or ())], ax)
+    bars, edges = stack_bars(lanes, row_owners)
+    # The lanes that were folded away have been replaced by one `IDLE` lane.
+    labels = _label_lanes(run, lanes, idle_count=len(all_lanes) - len(lanes) + 1, language=language)
+    are_anonymous = edges[-1] > _count_named_rows(ax) and _lacks_colors(bars, row_owners)
+    if are_anonymous and (requests := _sum_requests(run, placements, lanes, period)):
+        if QUEUE in labels:
+            labels[QUEUE] = requests.label_queue().in_(language)
+        return _Plan(labels, requests.edges, requests.list_bars(), requests.describe(), requests)
+    description = describe_chart(all_lanes | lanes, owners, run.parameters.jobs, period)
+    return _Plan(labels, edges, bars, description)
+
+
+def _lacks_colors(bars: Iterable[Bar], owners: Mapping[str, str]) -> bool:
+    return len({owners.get(bar.placement.task) for bar in bars}) > len(COLORS)
+
+
+def _sum_requests(
+    run: Trace, placements: list[Placement], lanes: Lanes, period: tuple[float, float]
+) -> RequestLanes | None:
+    """Return the requests in these lanes, or None if their Pods request nothing."""
+    start_s, end_s = period
+    period = start_s, min(end_s, run.duration_us / 1e6)
+    if period[1] <= start_s:
+        return None
+    # A wait that is too short for a bar of its own still counts toward the length of the queue.
+    bars = fill_lanes(run, placements, None, period=period, has_short_waits=True)
+    requests = RequestLanes({lane: bars.get(lane, []) for lane in lanes}, run.parameters, period)
+    return requests if requests.has_requests else None
+
+
+def _list_incidents(run: Trace) -> list[Incident]:
+    kinds = {"machine_down": NOTICED, "node_join": JOINED}
+    return [*incidents_of(run), *find_incidents_by_kind(merge_joins(run.steps), kinds)]
+
+
+def _reserve_legend_strip(ax: Axes, rows: float) -> None:
+    """The legend gets a strip inside the Axes, because a user's figure has no room outside."""
+    strip_pt = 0 if _is_narrow(ax) else charts.scale_pt(LEGEND_PT)
+    # So far, y runs from 0 to 1, so one "row" is the whole height of the Axes.
+    lanes_share = max(1 - strip_pt / _measure_row_pt(ax), 0.5)
+    ax.set_ylim(rows / lanes_share, 0)
 
 
 def _translate_reason(
@@ -375,9 +438,8 @@ def _list_corners(bar: Bar) -> list[tuple[float, float]]:
     return [(bar.start_s, top), (bar.end_s, top), (bar.end_s, bottom), (bar.start_s, bottom)]
 
 
-def _draw_bars(
-    ax: Axes, bars: list[Bar], coloring: Coloring, language: str | None, theme: Theme
-) -> None:
+def _draw_bars(ax: Axes, bars: list[Bar], coloring: Coloring, theme: Theme) -> list[Artist]:
+    """Draw the bars, and return the entries for the legend."""
     colors = {role: to_rgba(colour(role, theme), OPACITY) for role in coloring.meanings}
     faces = [colors[role] for role in coloring.roles]
     boxes = [_list_corners(bar) for bar in bars]
@@ -401,6 +463,12 @@ def _draw_bars(
                 hatched, facecolors="none", edgecolors=paper, linewidths=0, hatch=hatch
             )
             ax.add_collection(hatching, autolim=False)
+    return legend_handles
+
+
+def _mark_endings(ax: Axes, bars: list[Bar], language: str | None, theme: Theme) -> list[Artist]:
+    """Mark where tasks had to leave, and return the entries for the legend."""
+    legend_handles: list[Artist] = []
     for outcomes, marker, label in ENDINGS:
         if ends := [
             (bar.end_s, bar.y)
@@ -412,6 +480,10 @@ def _draw_bars(
             legend_handles += ax.plot(
                 xs, ys, marker, color=red, markeredgewidth=0, label=label.in_(language)
             )
+    return legend_handles
+
+
+def _draw_legend(ax: Axes, legend_handles: list[Artist]) -> None:
     if _is_narrow(ax):
         draw_legend_below(ax, legend_handles)
         return

@@ -51,8 +51,8 @@ def _describe_bar(
 ) -> Fact:
     placement = bar.placement
     start_s, end_s = period
-    first = _format_seconds(max(bar.start_s, start_s))
-    last = _format_seconds(min(bar.end_s, end_s))
+    first = format_seconds(max(bar.start_s, start_s))
+    last = format_seconds(min(bar.end_s, end_s))
     details: list[str | Words] = [Words(f"{first} to {last} s", f"{first} 至 {last} 秒")]
     if priorities:
         details.append(say("priority {n}", "优先级 {n}", n=priorities[placement.job]))
@@ -64,5 +64,6 @@ def _describe_bar(
     return Fact(say("{name} ({x})", "{name}（{x}）", name=name, x=join_with_commas(details)))
 
 
-def _format_seconds(time_s: float) -> str:
+def format_seconds(time_s: float) -> str:
+    """Return a time with at most two decimals."""
     return f"{round(time_s, 2):g}"

@@ -72,7 +72,12 @@ def fold_idle(lanes: Lanes, required: Collection[str]) -> Lanes:
 
 
 def fill_lanes(
-    run: Trace, placements: list[Placement], only: list[str] | None, *, period: tuple[float, float]
+    run: Trace,
+    placements: list[Placement],
+    only: list[str] | None,
+    *,
+    period: tuple[float, float],
+    has_short_waits: bool = False,
 ) -> Lanes:
     """Return the bars of each lane that reach into a period, which is in seconds."""
     machines = run.parameters.machines
@@ -82,12 +87,13 @@ def fill_lanes(
         lane_names.add(QUEUE)
     lanes: Lanes = {name: [] for name in (QUEUE, *machines) if name in lane_names}
     first_s, last_s = period
+    # A wait of less than a pixel or two would take up a row and show nothing.
+    min_wait_s = 0 if has_short_waits else (last_s - first_s) / 300
     for placement in placements:
         end_s = run.duration_us / 1e6 if placement.end_ms is None else placement.end_ms / 1000
         placed_s = end_s if placement.start_ms is None else placement.start_ms / 1000
         bars = [Bar(placed_s, end_s, placement, placement.machine)] if placement.machine else []
-        # A wait of less than a pixel or two would take up a row and show nothing.
-        if not bars or placed_s - placement.queued_ms / 1000 > (last_s - first_s) / 300:
+        if not bars or placed_s - placement.queued_ms / 1000 > min_wait_s:
             bars.append(Bar(placement.queued_ms / 1000, placed_s, placement, QUEUE))
         for bar in bars:
             if bar.lane in lanes and bar.start_s <= last_s and bar.end_s >= first_s:

@@ -26,7 +26,11 @@ def placement_timeline(
     language: str | None = None,
     theme: Theme = "light",
 ) -> Axes:
-    """Draw where each Pod is over time. `only` names nodes, owners, jobs, tasks or Pods."""
+    """Draw where each Pod is over time. `only` names nodes, owners, jobs, tasks or Pods.
+
+    If the bars have no room for names, and their owners outnumber the colors, the chart shows each
+    node's requests instead. To see single Pods, choose fewer with `only`, or give a taller `ax`.
+    """
     return draw_placements(
         run,
         word_reason,
