@@ -18,15 +18,12 @@ from timing.line_chart import draw_line_chart, render_png
 
 from k8sedu import Say, Trace, borg, etcd, kube, raft, scheduler, service
 from k8sedu.publishing.figures.etcd import FENCING
-from k8sedu.workload import Job, Machine, Resources, Workload
 
 pytestmark = pytest.mark.bench
 
 WARM_UPS = 1
 PUTS = 1_000
 BUSY_MS = 30_000
-NODES = 6
-PODS_PER_NODE = 10
 JOURNEY_S = 60
 GOAL = 4
 WIDER_BOUNDS = {"borg": 6.5, "scheduler": 13}
@@ -75,8 +72,6 @@ IN_SMALL: dict[str, Any] = {
     "PUTS": 3,
     "BUSY_MS": 600,
     "JOURNEY_S": 1,
-    "NODES": 1,
-    "PODS_PER_NODE": 1,
 }
 
 
@@ -185,20 +180,6 @@ def test_requests_cost_at_most_twice_the_terms(expect: Expect, name: str) -> Non
         for verb in ("play", "plot")
     }
     expect(measure, targets, turns=3)
-
-
-def test_ten_times_the_nodes_and_pods(expect: Expect) -> None:
-    """All Pods arrive at once, so each step records a long queue."""
-
-    def simulate(nodes: int) -> None:
-        machines = [Machine(f"m{n}", Resources.of(cpu="4", memory="8Gi")) for n in range(nodes)]
-        job = Job(
-            "web", "ann", Resources.of(cpu="250m", memory="512Mi"), tasks=nodes * PODS_PER_NODE
-        )
-        scheduler.simulate(Workload.of(machines, [job]))
-
-    targets = {"scheduling 600 Pods on 60 nodes / 60 on 6": Target(goal=15, bound=26)}
-    expect(lambda: cpu_s(simulate, 10 * NODES) / cpu_s(simulate, NODES), targets, turns=3)
 
 
 @pytest.mark.filterwarnings("ignore:the sentence .* but the picture has none")

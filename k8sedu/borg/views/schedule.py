@@ -123,7 +123,10 @@ def film(
     run_moments = list(_assign_roles(run_moments))
     if run_moments[-1].kind == "end":
         run_moments[-1] = _explain_end(trace, run_moments[-1], boards, RunHistory(trace, steps))
-    whole_film = build_scheduling_film(run_moments, language=language, theme=theme, **more)
+    objects = runs.count_mean_objects(trace, run_moments)
+    whole_film = build_scheduling_film(
+        run_moments, objects=objects, language=language, theme=theme, **more
+    )
     return cut_film(whole_film, start_ms=start_ms, end_ms=end_ms)
 
 

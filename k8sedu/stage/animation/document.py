@@ -27,6 +27,9 @@ from k8sedu.stage.scenes.forms import Staging
 from k8sedu.stage.scenes.parts import NO_PARTS, Parts
 from k8sedu.stage.scenes.scene import Scene
 
+OBJECTS_PER_STEP = 15
+"""A step with more objects than this counts as several steps toward `LONG_RUN`."""
+
 
 class DocumentError(K8sEduError, ValueError):
     """Raised for an invalid document."""
@@ -358,21 +361,28 @@ class FramesOnDemand(CheckedFrames):
         times_us: the time of each frame.
         draw: returns the frame with a number. The result must not depend on earlier calls.
         redraw: returns the same step in any form, for a walkthrough.
+        objects: how many things, such as nodes and Pods, a frame shows on average.
     """
 
     def __init__(
-        self, times_us: Sequence[int], draw: Callable[[int], Frame], redraw: Redraw | None = None
+        self,
+        times_us: Sequence[int],
+        draw: Callable[[int], Frame],
+        redraw: Redraw | None = None,
+        *,
+        objects: float = 0,
     ) -> None:
         """Store the function without calling it."""
         self.times_us = times_us
         self.redraw = redraw
+        self.objects = objects
         self.drawn: dict[int, Frame] = {}
         self._draw = draw
 
     @property
     def is_long(self) -> bool:
         """Whether drawing all frames would keep the reader waiting."""
-        return len(self) > LONG_RUN.most
+        return len(self) * max(self.objects / OBJECTS_PER_STEP, 1) > LONG_RUN.most
 
     def release(self) -> None:
         """Free the frames. They are drawn again when they are read."""
@@ -419,6 +429,11 @@ def find_redraw(frames: Sequence[Frame]) -> Redraw | None:
     return frames.redraw if isinstance(frames, FramesOnDemand) else None
 
 
+def count_objects(frames: Sequence[Frame]) -> float:
+    """Return how many things these frames show on average, or 0 if their view does not say."""
+    return frames.objects if isinstance(frames, FramesOnDemand) else 0
+
+
 def time_of(frames: Sequence[Frame], step: int) -> int:
     """Return the time of one of these frames, without drawing it if that can be avoided."""
     if isinstance(frames, FramesOnDemand):
@@ -436,7 +451,7 @@ def map_scenes(frames: Sequence[Frame], change: Callable[[int, Scene], Scene]) -
 
     steps = range(len(frames))
     if isinstance(frames, FramesOnDemand):
-        return FramesOnDemand(frames.times_us, draw)
+        return FramesOnDemand(frames.times_us, draw, objects=frames.objects)
     if isinstance(frames, LazyFrames):
         return LazyFrames(len(frames), lambda: map(draw, steps), frames.last_us)
     return tuple(map(draw, steps))

@@ -21,6 +21,7 @@ from k8sedu.stage.animation.document import (
     Frame,
     FramesOnDemand,
     LazyFrames,
+    count_objects,
     find_redraw,
     map_scenes,
 )
@@ -59,7 +60,9 @@ def cut_film(
             assert redraw is not None
             return redraw(staging, steps[number])._replace(time_us=times_us[number])
 
-        return FramesOnDemand(times_us, draw_step, redraw_step if redraw else None)
+        return FramesOnDemand(
+            times_us, draw_step, redraw_step if redraw else None, objects=count_objects(frames)
+        )
 
     excerpt = _cut_scrubber(film, steps, start_us=start_us, end_us=end_us)
     lecture = _cut_lecture(film.lecture, start_us=start_us, end_us=end_us)

@@ -6,7 +6,7 @@ from k8sedu.stage.animation.document import Document, FramesOnDemand
 
 
 def is_long(film: Document) -> bool:
-    """Return whether a film has too many frames to draw before it appears."""
+    """Return whether drawing all frames of a film before it appears would cost too much."""
     # A walkthrough's author has already chosen its steps.
     if film.is_walkthrough:
         return False

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property, partial
 
-from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, time_of
+from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, count_objects, time_of
 from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.splice import Piece, Spliced, pieces_of
 from k8sedu.stage.scenes.box import Box
@@ -73,7 +73,7 @@ class _MaskedFrames(FramesOnDemand):
         key_steps: Collection[int],
     ) -> None:
         times_us = [time_of(source, step) for step in range(len(source))]
-        super().__init__(times_us, self._draw_frame)
+        super().__init__(times_us, self._draw_frame, objects=count_objects(source))
         self.source = source
         self.mask = mask
         self._earlier = earlier

@@ -17,7 +17,7 @@ from math import ceil
 from typing import NamedTuple
 
 from k8sedu.language import Words, as_bilingual, join_with_commas, say
-from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Mark
+from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Mark, count_objects
 from k8sedu.stage.animation.excerpts import add_label
 from k8sedu.stage.animation.frame_memory import register_release
 from k8sedu.stage.animation.lecture import lecture
@@ -63,11 +63,15 @@ def side_by_side(
     is_narrow = all(film.phone for film in documents)
     page = _Grid(films, instants, columns=_count_columns(len(films)) if is_narrow else 1)
     phone = _Grid(films, instants, columns=1)
-    frames = FramesOnDemand(times_us, page.draw_frame)
+    # Usually only one side moves in a step.
+    objects = max(count_objects(film.frames) for film in documents)
+    frames = FramesOnDemand(times_us, page.draw_frame, objects=objects)
     title = title or join_with_commas(labels, Words(" vs. ", " 对比 "))
     slides = _find_slides(documents, frames)
     short_version = lecture(title, slides) if slides else None
-    phone_frames = FramesOnDemand(times_us, phone.draw_frame) if is_narrow else None
+    phone_frames = (
+        FramesOnDemand(times_us, phone.draw_frame, objects=objects) if is_narrow else None
+    )
     marks = tuple(sorted(_label_marks(films), key=lambda mark: mark.time_us))
     legend = tuple(dict.fromkeys(line for film in documents for line in film.legend))
     is_timed = any(film.pace == "time" for film in documents)

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import zip_longest
 from typing import Any, Literal
 
@@ -99,11 +100,16 @@ def film(
     """
     runs.expect_frames(trace, "kube.scheduler")
     with pause_gc():
-        selected = runs.select_moments(trace, moments(trace, colour=colour), only)
+        boards = RunBoards.of(trace, colour=colour, is_lazy=True)
+        selected = runs.select_moments(trace, _build_moments(trace, boards), only)
     selected = list(_assign_roles(selected))
     if selected[-1].kind == "end":
         selected[-1] = explain_end(trace, selected, POD)
-    full_film = film_of(selected, language=language, theme=theme, **more)
+    pods = boards.list_pods(frame_of(trace[moment.step]) for moment in selected)
+    objects = runs.count_mean_objects(trace, selected)
+    full_film = film_of(
+        selected, pods=pods, objects=objects, language=language, theme=theme, **more
+    )
     return cut_film(full_film, start_ms=start_ms, end_ms=end_ms)
 
 
@@ -132,7 +138,10 @@ play = player_of(film, "play")
 
 def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
     """Yield the moments of a run. The Pods that run from the start share the first one."""
-    boards = RunBoards.of(trace, colour=colour)
+    return _build_moments(trace, RunBoards.of(trace, colour=colour))
+
+
+def _build_moments(trace: Trace, boards: RunBoards) -> Iterator[Moment]:
     last_initial = _find_last_initial_step(trace)
     if last_initial >= 0:
         yield _show_beginning(trace[last_initial], boards)
@@ -157,8 +166,10 @@ def _show_steps(trace: Trace, steps: Sequence[Step], boards: RunBoards) -> Itera
     refusals: dict[str, RunCycle] = {}
     created_us: dict[str, int] = {}
     for step, following in zip_longest(steps, steps[1:]):
-        # A StatefulSet reuses a name, so a Pod that is gone must be forgotten.
-        created_us = {key: created_us.get(key, step.time_us) for key in frame_of(step).more.pods}
+        pods = frame_of(step).more.pods
+        if pods.keys() != created_us.keys():
+            # A StatefulSet reuses a name, so a Pod that is gone must be forgotten.
+            created_us = {key: created_us.get(key, step.time_us) for key in pods}
         if step.kind == "pop":
             cycle = cycle_at(trace, step, boards)
             refusals.pop(step.detail.pod, None)
@@ -309,18 +320,9 @@ def _show_binding(step: Step, boards: RunBoards, created_us: dict[str, int]) -> 
     moment = _show_step_outside_cycle(step, boards)._replace(
         actor=key, title=Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
     )
-    bound_verdict = Verdict("check", (Words(f"{pod} is bound here", f"{pod} 绑定到这里"),))
-    rows = tuple(
-        row._replace(verdict=row.verdict or bound_verdict)
-        if row.name == step.detail.machine
-        else row
-        for row in moment.board.rows
-    )
-    moment = moment._replace(
-        board=moment.board._replace(
-            rows=rows, chosen=node, demands=(boards.demand(key, step.detail.task),)
-        )
-    )
+    board = moment.board.change_contents(partial(_mark_binding, pod, node))
+    demand = boards.demand(key, step.detail.task)
+    moment = moment._replace(board=board._replace(chosen=node, demands=(demand,)))
     waited_us = step.time_us - created_us.get(key, step.time_us)
     if waited_us < LONG_US:
         return moment
@@ -329,6 +331,15 @@ def _show_binding(step: Step, boards: RunBoards, created_us: dict[str, int]) -> 
         f"{moment.title.en} after waiting {seconds} s", f"等待 {seconds} 秒后，{moment.title.zh}"
     )
     return moment._replace(title=title)
+
+
+def _mark_binding(pod: str, node: str, board: Board) -> Board:
+    bound_verdict = Verdict("check", (Words(f"{pod} is bound here", f"{pod} 绑定到这里"),))
+    rows = tuple(
+        row._replace(verdict=row.verdict or bound_verdict) if row.name == node else row
+        for row in board.rows
+    )
+    return board._replace(rows=rows)
 
 
 def _show_step_outside_cycle(step: Step, boards: RunBoards) -> Moment:

@@ -12,13 +12,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache
+from functools import cache, lru_cache, partial
 from math import inf
 
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.times import to_text
-from k8sedu.kube.scheduler.frames import KubeParts, NodeFrame, RunFrame, frame_of
+from k8sedu.kube.scheduler.frames import KubeParts, NodeFrame, PodFrame, RunFrame, frame_of
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.kube.scheduler.views import node_rows as nodes
 from k8sedu.kube.scheduler.views.evidence import Evidence, LabelsInUse
@@ -62,7 +62,10 @@ DEPARTURES = {
 
 
 class RunBoards:
-    """Turns the frames of one run into boards. Given its `steps`, nodes list their evicted Pods."""
+    """Turns the frames of one run into boards. Given its `steps`, nodes list their evicted Pods.
+
+    With `is_lazy`, the boards are sketches; see `Board.complete`.
+    """
 
     def __init__(
         self,
@@ -71,8 +74,10 @@ class RunBoards:
         colour: Meaning = "priority",
         steps: Sequence[Step] = (),
         script: Iterable[LineRecord] = (),
+        is_lazy: bool = False,
     ) -> None:
         self.parameters = parameters
+        self._is_lazy = is_lazy
         self.resources = runs.resources_of(parameters)
         self.source = RunSource(steps)
         self.infos = {task: self._read_task(task) for task in parameters.pods}
@@ -97,6 +102,10 @@ class RunBoards:
         self._has_priorities = len(set(self._priorities.values())) > 1
         self._pod_cache: dict[tuple[str, str, State], Task] = {}
         self._row_cache: dict[tuple[object, ...], Row] = {}
+        self._sketched_nodes: object = None
+        """The nodes of the latest sketch, whose rows are in `_empty_rows`."""
+        self._empty_rows: dict[str, Row] = {}
+        self._silent_nodes: list[str] = []
         self._demands = self._collect_timed_demands()
         self._spread_counter = SpreadCounter()
         owned = dict.fromkeys((self._owners[task], info) for task, info in self.infos.items())
@@ -108,10 +117,12 @@ class RunBoards:
         )
 
     @classmethod
-    def of(cls, run: Trace, *, colour: Meaning = "priority") -> RunBoards:
+    def of(cls, run: Trace, *, colour: Meaning = "priority", is_lazy: bool = False) -> RunBoards:
         """Return the boards of a run, whichever release has recorded it."""
         run = name_pods(run)
-        return cls(run.parameters, colour=colour, steps=run.steps, script=run.script)
+        return cls(
+            run.parameters, colour=colour, steps=run.steps, script=run.script, is_lazy=is_lazy
+        )
 
     def _read_task(self, task: str, *, is_terminating: bool = False) -> PodInfo:
         pod = self.parameters.pods[task]
@@ -204,6 +215,8 @@ class RunBoards:
         kube = frame.more
         pods: dict[str, dict[str, PodInfo]] = {}
         for key, pod in kube.pods.items():
+            if not pod.node and key not in kube.assumed:
+                continue
             resident = self.infos[pod.task]
             if pod.phase == "Terminating":
                 resident = self._read_task(pod.task, is_terminating=True)
@@ -237,33 +250,54 @@ class RunBoards:
         are in `acting` stand out.
         """
         kube = frame.more
-        highlighted = set(acting)
-        pods = self._group_pods_by_node(kube, highlighted)
-        silent = [name for name, node in kube.nodes.items() if not (node.works and node.reachable)]
-        important = tuple(dict.fromkeys([*first, *kube.nominated, *silent]))
-        existing = [name for name in frame.machines if name in kube.nodes or name in pods]
+        self._sketch_nodes(frame)
+        important = tuple(dict.fromkeys([*first, *kube.nominated, *self._silent_nodes]))
+        existing = _list_existing_nodes(frame)
         names = limit_names(existing, important, nodes.MAX_DRAWN_NODES)
         status = describe_outage(
             has_scheduler=kube.scheduler.works, has_api_server=kube.apiserver.works
         )
-        rows = tuple(
-            self._build_row(frame, time_us, name, tuple(pods.get(name, ()))) for name in names
-        )
-        hidden = Hidden(len(existing) - len(names))
-        queue = tuple(self._build_queue_sections(kube, highlighted))
-        return Board(
+        board = Board(
             nodes.BINDING,
             self.resources,
-            rows,
-            hidden,
+            tuple(map(self._empty_rows.__getitem__, names)),
+            Hidden(len(existing) - len(names)),
             first=important,
-            queue=queue,
             clock_us=time_us,
             status=status,
             is_failing=bool(status),
             demands=self.list_demands(time_us),
-            zone_counts=self._count_zones(frame),
         )
+        highlighted = set(acting)
+        sketch = board._replace(
+            contents=cache(partial(self._add_pods, board, frame, time_us, highlighted)),
+            build_queue=cache(lambda: tuple(self._build_queue_sections(kube, highlighted))),
+        )
+        return sketch if self._is_lazy else sketch.complete()
+
+    def _sketch_nodes(self, frame: RunFrame) -> None:
+        """Prepare the rows of a frame without their Pods. Most steps change no node."""
+        if frame.more.nodes != self._sketched_nodes:
+            self._sketched_nodes = frame.more.nodes
+            self._empty_rows = {name: self._build_row(frame, name) for name in frame.machines}
+            self._silent_nodes = [
+                name for name, node in frame.more.nodes.items() if find_trouble(node)
+            ]
+
+    def _add_pods(self, board: Board, frame: RunFrame, time_us: int, acting: set[str]) -> Board:
+        pods = self._group_pods_by_node(frame.more, acting)
+        rows = []
+        for row in board.rows:
+            departures = self.recall_departures(frame, time_us, row.name)
+            rows.append(self._fill_row(row, tuple(pods.get(row.name, ())), departures))
+        return board._replace(rows=tuple(rows), zone_counts=self._count_zones(frame))
+
+    def list_pods(self, frames: Iterable[RunFrame]) -> list[Task]:
+        """Return the Pods that are in any of these frames."""
+        pods: dict[str, PodFrame] = {}
+        for frame in frames:
+            pods.update(frame.more.pods)
+        return [self.pod(key, pod.task) for key, pod in pods.items()]
 
     def _count_zones(self, frame: RunFrame) -> tuple[ZoneCount, ...]:
         if self._pod_with_topology_rule is None:
@@ -282,11 +316,9 @@ class RunBoards:
                 pods.setdefault(pod.nominated, []).append(self.pod(key, pod.task, "planned"))
         return pods
 
-    def _build_row(self, frame: RunFrame, time_us: int, name: str, pods: tuple[Task, ...]) -> Row:
+    def _build_row(self, frame: RunFrame, name: str) -> Row:
         node = frame.more.nodes.get(name)
-        departures = self.recall_departures(frame, time_us, name)
-        cache_key = name, node, pods, departures
-        if cache_key not in self._row_cache:
+        if (name, node) not in self._row_cache:
             machine = frame.machines[name]
             trouble = find_trouble(node)
             capacity = runs.vector(machine.capacity, self.resources)
@@ -294,17 +326,23 @@ class RunBoards:
             row = Row(
                 name,
                 capacity,
-                pods,
                 is_down=bool(trouble),
                 details=details,
                 notes=trouble,
                 pod_limit=self.source.pod_limits.get(name),
             )
-            row = row._replace(verdict=describe_changes(row, departures))
-            self._row_cache[cache_key] = (
+            self._row_cache[name, node] = (
                 self.labels.describe(row, read_node(name, node)) if node else row
             )
-        return self._row_cache[cache_key]
+        return self._row_cache[name, node]
+
+    def _fill_row(self, empty: Row, pods: tuple[Task, ...], departures: tuple[Words, ...]) -> Row:
+        row = self._row_cache.get((empty, pods, departures))
+        if row is None:
+            row = empty._replace(tasks=pods)
+            row = row._replace(verdict=describe_changes(row, departures))
+            self._row_cache[empty, pods, departures] = row
+        return row
 
     def recall_departures(self, frame: RunFrame, time_us: int, node: str) -> tuple[Words, ...]:
         """Return notes on the Pods evicted from a node so far, and on what blocks its drain."""
@@ -363,6 +401,18 @@ class RunBoards:
                 pod = pod._replace(about=entry.message)
             parts["gated" if entry and entry.gated_by else queue].append(pod)
         return (nodes.section(queue, pods) for queue, pods in parts.items() if pods)
+
+
+def _list_existing_nodes(frame: RunFrame) -> list[str]:
+    """Return the nodes that have joined the cluster, or for which a Pod is waiting."""
+    kube = frame.more
+    missing = frame.machines.keys() - kube.nodes.keys()
+    if not missing:
+        return list(frame.machines)
+    missing -= {
+        pod.node or kube.assumed.get(key) or pod.nominated for key, pod in kube.pods.items()
+    }
+    return [name for name in frame.machines if name not in missing]
 
 
 @lru_cache(maxsize=256)

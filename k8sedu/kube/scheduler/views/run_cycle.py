@@ -6,7 +6,8 @@ the outcome. So the verdicts are shown at the earlier step, before any victim is
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
+from functools import cached_property, partial
 
 from k8sedu.kube.scheduler import reasons
 from k8sedu.kube.scheduler.frames import frame_of
@@ -49,7 +50,8 @@ class RunCycle:
     `cordoned` has the nodes whose cordon the scheduler has seen.
 
     `begin`, the `show_…` methods and `catch_up` each advance `self.board`, so they must be called
-    in the order of the steps.
+    in the order of the steps. The board may be a sketch, so whatever concerns the Pods and verdicts
+    of its nodes goes through `Board.change_contents`.
     """
 
     def __init__(
@@ -80,18 +82,23 @@ class RunCycle:
         )
         first = [*first, self.node, *runs.rank_by_relevance(self.verdicts)]
         board = boards.board(frame_of(pop), pop.time_us, first, acting=[self.key])
-        self._evidence = boards.gather_evidence(boards.infos[self.task], frame_of(pop))
-        self.board = board._replace(
+        self.board = board.change_contents(self._count_zones)._replace(
             terms=nodes.BINDING if recorded.chosen else nodes.PREEMPTING,
             task=self.pod,
             needs=boards.needs(self.task),
             stage=QUEUE,
             demands=(self._describe_demand(),),
-            zone_counts=self._evidence.count_zones(boards.labels),
         )
         """The board of the latest moment."""
         self.why_chosen: Words | None = None
         """What has decided between the nodes, once they are scored."""
+
+    @cached_property
+    def _evidence(self) -> Evidence:
+        return self._gather_evidence(self.pop)
+
+    def _gather_evidence(self, step: Step) -> Evidence:
+        return self.boards.gather_evidence(self.boards.infos[self.task], frame_of(step))
 
     def _describe_demand(self) -> Demand:
         pod, clauses = self.boards.demand(self.key, self.task)
@@ -104,11 +111,7 @@ class RunCycle:
         """Yield the moments at the Pod's turn: queue, Filter and, if a node is left, Score."""
         title = Words(f"{self.name} needs a node", f"{self.name} 需要一个节点")
         yield self._build_moment(self.pop, "pop", title, runs.remove_bold(caption(self.pop)))
-        rows = tuple(self._add_verdict(row, self.pop, self._evidence) for row in self.board.rows)
-        hidden = runs.count_hidden_verdicts(
-            self.board.hidden, self.verdicts, (row.name for row in rows)
-        )
-        self.board = self.board._replace(rows=rows, hidden=hidden, stage=FILTER)
+        self.board = self.board.change_contents(self._add_verdicts)._replace(stage=FILTER)
         feasible = sum(not reason for reason, _ in self.verdicts.values())
         title = nodes.format_feasible_title(feasible, len(self.verdicts), self.name)
         yield self._build_moment(self.pop, "filter", title, self._describe_filtering())
@@ -117,16 +120,8 @@ class RunCycle:
 
     def show_nomination(self, step: Step) -> Moment:
         """Return the moment in which PostFilter has chosen a node and its victims."""
-        verdict = nodes.build_candidate_verdict(self.victims, is_chosen=True)
-        rows = tuple(
-            row._replace(
-                tasks=replace_task_states(row.tasks, self.victims, "victim"), verdict=verdict
-            )
-            if row.name == self.node
-            else row
-            for row in self.board.rows
-        )
-        self.board = self.board._replace(rows=rows, chosen=self.node, stage=SCORE)
+        board = self.board.change_contents(self._mark_victims)
+        self.board = board._replace(chosen=self.node, stage=SCORE)
         why = Words(
             "Every node has failed the filter, so PostFilter looks for Pods of lower priority.",
             "所有节点都没有通过过滤，于是 PostFilter 寻找优先级更低的 Pod。",
@@ -155,8 +150,8 @@ class RunCycle:
             )
         else:
             note = Words("no new victims", "没有新的牺牲者")
-            rows = tuple(self._add_preemption_failures(self.board.rows))
-            self.board = self.board._replace(rows=rows, stage=SCORE, outcome=note)
+            board = self.board.change_contents(self._add_preemption_failures)
+            self.board = board._replace(stage=SCORE, outcome=note)
             title = Words(
                 f"{self.name} stays Pending: no node passes the filter",
                 f"{self.name} 保持 Pending：没有节点通过过滤",
@@ -170,8 +165,8 @@ class RunCycle:
 
     def show_assumption(self, step: Step) -> Moment:
         """Return the moment in which the scheduler counts the Pod on its node."""
-        counts = self._evidence.count_zones(self.boards.labels, self.node)
-        self.board = self.board._replace(zone_counts=counts, chosen=self.node)
+        board = self.board.change_contents(partial(self._count_zones, landing=self.node))
+        self.board = board._replace(chosen=self.node)
         self._show_pod_on_node(
             self.pod._replace(state="acting"), Words("sent to the API server", "已发给 API 服务器")
         )
@@ -193,15 +188,12 @@ class RunCycle:
         current = self.boards.board(
             frame_of(step), step.time_us, self.board.first, acting=[self.key]
         )
-        rows_with_verdict = {row.name: row for row in self.board.rows if row.name in self.verdicts}
-        rows = []
-        for row in current.rows:
-            earlier = rows_with_verdict.get(row.name, row)
-            tasks = replace_task_states(row.tasks, self.victims, "victim")
-            rows.append(row._replace(tasks=tasks, verdict=earlier.verdict, score=earlier.score))
+        updated = current.change_contents(partial(self._copy_verdicts, self.board))
         self.board = self.board._replace(
-            rows=tuple(rows),
-            queue=current.queue,
+            rows=updated.rows,
+            queue=updated.queue,
+            contents=updated.contents,
+            build_queue=updated.build_queue,
             clock_us=step.time_us,
             status=current.status,
             is_failing=current.is_failing,
@@ -213,15 +205,53 @@ class RunCycle:
         board = self.boards.board(frame_of(step), step.time_us, first, acting=[self.key])
         pod, (request, *rules) = self._describe_demand()
         request = Words(f"still pending, {request.en}", f"仍在等待，{request.zh}")
-        evidence = self.boards.gather_evidence(self._evidence.pod, frame_of(step))
-        rows = (self._refresh_verdict(row, step, evidence) for row in board.rows)
-        return board._replace(
-            rows=tuple(self._add_preemption_failures(rows)),
-            task=self.board.task,
-            subjects=subjects,
-            demands=(Demand(pod, (request, *rules)),),
-            zone_counts=evidence.count_zones(self.boards.labels),
+        return board.change_contents(partial(self._refresh_verdicts, step))._replace(
+            task=self.board.task, subjects=subjects, demands=(Demand(pod, (request, *rules)),)
         )
+
+    def _count_zones(self, board: Board, landing: str = "") -> Board:
+        return board._replace(zone_counts=self._evidence.count_zones(self.boards.labels, landing))
+
+    def _add_verdicts(self, board: Board) -> Board:
+        rows = tuple(self._add_verdict(row, self.pop, self._evidence) for row in board.rows)
+        hidden = runs.count_hidden_verdicts(board.hidden, self.verdicts, (row.name for row in rows))
+        return board._replace(rows=rows, hidden=hidden)
+
+    def _add_scores(self, scores: Scores, board: Board) -> Board:
+        scored_nodes = {name for name, (_, score) in self.verdicts.items() if score is not None}
+        rows = tuple(
+            nodes.add_score(row, scores) if row.name in scored_nodes else row for row in board.rows
+        )
+        return board._replace(rows=rows)
+
+    def _mark_victims(self, board: Board) -> Board:
+        verdict = nodes.build_candidate_verdict(self.victims, is_chosen=True)
+        rows = tuple(
+            row._replace(
+                tasks=replace_task_states(row.tasks, self.victims, "victim"), verdict=verdict
+            )
+            if row.name == self.node
+            else row
+            for row in board.rows
+        )
+        return board._replace(rows=rows)
+
+    def _copy_verdicts(self, previous: Board, current: Board) -> Board:
+        """Return the previous board with the current queue and nodes, which keep their verdicts."""
+        previous = previous.add_contents()
+        rows_with_verdict = {row.name: row for row in previous.rows if row.name in self.verdicts}
+        rows = []
+        for row in current.rows:
+            earlier = rows_with_verdict.get(row.name, row)
+            tasks = replace_task_states(row.tasks, self.victims, "victim")
+            rows.append(row._replace(tasks=tasks, verdict=earlier.verdict, score=earlier.score))
+        return previous._replace(rows=tuple(rows), queue=current.queue)
+
+    def _refresh_verdicts(self, step: Step, board: Board) -> Board:
+        evidence = self._gather_evidence(step)
+        rows = tuple(self._refresh_verdict(row, step, evidence) for row in board.rows)
+        zone_counts = evidence.count_zones(self.boards.labels)
+        return self._add_preemption_failures(board._replace(rows=rows, zone_counts=zone_counts))
 
     def _refresh_verdict(self, row: Row, step: Step, evidence: Evidence) -> Row:
         """Return a row with this cycle's verdict, unless its node has changed in a relevant way.
@@ -241,20 +271,23 @@ class RunCycle:
             return self._add_verdict(row, step, evidence)
         return row
 
-    def _add_preemption_failures(self, rows: Iterable[Row]) -> Iterator[Row]:
+    def _add_preemption_failures(self, board: Board) -> Board:
         """Add to each rejected node why preemption does not help there."""
         obstacles = explain_failure(self.outcome)
-        for row in rows:
+        rows = []
+        for row in board.rows:
             verdict = row.verdict
             if verdict and verdict.sign == "cross" and row.name in obstacles:
                 verdict = verdict._replace(reasons=(*verdict.reasons, obstacles[row.name]))
-            yield row._replace(verdict=verdict)
+            rows.append(row._replace(verdict=verdict))
+        return board._replace(rows=tuple(rows))
 
     def _show_pod_on_node(self, pod: Task, note: Words) -> None:
-        row = next((row for row in self.board.rows if row.name == self.node), None)
-        self.board = self.board._replace(
-            landing=row and add_pod_to_row(row, pod, self.victims), outcome=note, stage=OUTCOME
-        )
+        def add_landing(board: Board) -> Board:
+            row = next((row for row in board.rows if row.name == self.node), None)
+            return board._replace(landing=row and add_pod_to_row(row, pod, self.victims))
+
+        self.board = self.board.change_contents(add_landing)._replace(outcome=note, stage=OUTCOME)
 
     def _build_moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
         board = self.board._replace(clock_us=step.time_us)
@@ -321,12 +354,8 @@ class RunCycle:
     def _show_scores(self) -> Moment:
         weighted = frame_of(self.outcome).more.scores
         scores = Scores(weighted, self.node, self.boards.source.strategy)
-        scored_nodes = {name for name, (_, score) in self.verdicts.items() if score is not None}
-        rows = tuple(
-            nodes.add_score(row, scores) if row.name in scored_nodes else row
-            for row in self.board.rows
-        )
-        self.board = self.board._replace(rows=rows, chosen=self.node, stage=SCORE)
+        board = self.board.change_contents(partial(self._add_scores, scores))
+        self.board = board._replace(chosen=self.node, stage=SCORE)
         node = self.node
         total = self.outcome.detail.score
         title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")

@@ -26,7 +26,7 @@ MAX_CAPTION_LENGTH = 80
 def explain_end(trace: Trace, shown: Sequence[Moment], noun: Words) -> Moment:
     """Return the last moment with why a Pod is still pending, or else with the last change."""
     title, why = describe_ending(list(trace), noun, word_reason, letters=PAGE_LETTERS)
-    end = shown[-1]._replace(title=title, caption=why)
+    end = shown[-1]._replace(board=shown[-1].board.complete(), title=title, caption=why)
     if end.board.is_failing:
         return end
     if end.board.queue:

@@ -6,7 +6,8 @@ that has not changed is drawn only once.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
 from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.language import Words
@@ -237,6 +238,10 @@ class Board(NamedTuple):
             tasks that are too narrow for a label.
         tested: the attributes that the task's constraints test, which get their columns first.
         history: what has led to this state. It takes the place of the last stage.
+        contents: makes the board a *sketch*, which is cheap to build. Its rows have no tasks,
+            verdicts or scores, and it has no landing or zone counts. The function returns a board
+            that has all these.
+        build_queue: returns the queue of a sketch.
     """
 
     terms: Terms
@@ -273,6 +278,34 @@ class Board(NamedTuple):
     key: Key = ()
     tested: tuple[str, ...] = ()
     history: History = History()
+    contents: Callable[[], Board] | None = None
+    build_queue: Callable[[], tuple[Section, ...]] | None = None
+
+    def complete(self) -> Board:
+        """Return the board with everything that a sketch leaves out."""
+        board = self.add_contents()
+        if self.build_queue is None:
+            return board
+        return board._replace(queue=self.build_queue(), build_queue=None)
+
+    def add_contents(self) -> Board:
+        """Return the board with its `contents`. The queue is left as it is."""
+        if self.contents is None:
+            return self
+        full = self.contents()
+        return self._replace(
+            rows=full.rows,
+            hidden=full.hidden,
+            landing=full.landing,
+            zone_counts=full.zone_counts,
+            contents=None,
+        )
+
+    def change_contents(self, change: Callable[[Board], Board]) -> Board:
+        """Change the parts that `contents` stands for. A sketch waits until they are needed."""
+        if self.contents is None:
+            return change(self)
+        return self._replace(contents=cache(lambda: change(self.add_contents())))
 
 
 class Moment(NamedTuple):

@@ -53,11 +53,12 @@ def decision_film(
     draw_board: DrawBoard = draw_cell,
     labels: Labels | None = None,
     choose_drawing: ChooseDrawing | None = None,
+    objects: float = 0,
     **more: Any,
 ) -> Document:
     """Return the moments as a film. `more` has fields of `Document`.
 
-    The film of a lab (`is_live`) has no version for slides.
+    The film of a lab (`is_live`) has no version for slides. For `objects`, see `FramesOnDemand`.
     """
     settings: dict[str, Any] = {
         "pace": "step",
@@ -77,10 +78,22 @@ def decision_film(
     return Document(
         title=title,
         frames=_build_lazy_frames(
-            moments, PAGE, key_steps, labels, draw_board, choose_drawing=choose_drawing
+            moments,
+            PAGE,
+            key_steps,
+            labels,
+            draw_board,
+            choose_drawing=choose_drawing,
+            objects=objects,
         ),
         phone=_build_lazy_frames(
-            moments, PHONE, key_steps, labels, draw_board, choose_drawing=choose_drawing
+            moments,
+            PHONE,
+            key_steps,
+            labels,
+            draw_board,
+            choose_drawing=choose_drawing,
+            objects=objects,
         ),
         **settings,
     )
@@ -100,6 +113,7 @@ def _build_lazy_frames(
     draw_board: DrawBoard,
     *,
     choose_drawing: ChooseDrawing | None = None,
+    objects: float = 0,
 ) -> FramesOnDemand:
     def draw(drawing: DrawBoard, target_form: Form, index: int) -> Frame:
         moment = moments[index]
@@ -113,7 +127,10 @@ def _build_lazy_frames(
         return draw(drawing, staging.form, index)
 
     return FramesOnDemand(
-        [moment.time_us for moment in moments], partial(draw, draw_board, form), redraw
+        [moment.time_us for moment in moments],
+        partial(draw, draw_board, form),
+        redraw,
+        objects=objects,
     )
 
 

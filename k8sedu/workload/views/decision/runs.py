@@ -74,6 +74,12 @@ def select_moments(
     return selected
 
 
+def count_mean_objects(trace: Trace, moments: Sequence[Moment]) -> float:
+    """Return how many machines and tasks these moments have on average."""
+    frames = [trace[moment.step].expect_frame() for moment in moments]
+    return sum(len(frame.machines) + len(frame.tasks) for frame in frames) / len(frames)
+
+
 def resources_of(parameters: Frozen) -> tuple[str, ...]:
     """Return the resources that get a bar: the cores, and whatever else a job requests."""
     requested = {name for job in parameters.jobs.values() for name in job.request}

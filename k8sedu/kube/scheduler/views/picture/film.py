@@ -10,7 +10,7 @@ from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Legend
 from k8sedu.stage.layout.labels import NO_LABELS
 from k8sedu.stage.scenes.parts import Parts
-from k8sedu.workload.views.decision.board import Moment
+from k8sedu.workload.views.decision.board import Moment, Task
 from k8sedu.workload.views.decision.film import decision_film
 
 PARTS = Parts(
@@ -47,9 +47,14 @@ LEGEND = (
 )
 
 
-def draw_film(moments: Sequence[Moment], *, is_live: bool = False, **more: Any) -> Document:
-    """Return the moments as a film. `more` has fields of `Document`, among them the title."""
-    picture = Picture([moment.board for moment in moments], is_live=is_live)
+def draw_film(
+    moments: Sequence[Moment], *, is_live: bool = False, pods: Sequence[Task] = (), **more: Any
+) -> Document:
+    """Return the moments as a film. `more` has fields of `Document`, among them the title.
+
+    If the boards are sketches, `pods` lists their Pods.
+    """
+    picture = Picture([moment.board for moment in moments], is_live=is_live, pods=pods)
     settings = {"legend": LEGEND, "parts": PARTS, **more}
     # The picture gets whole names, and shortens them itself.
     return decision_film(

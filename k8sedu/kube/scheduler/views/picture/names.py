@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from k8sedu.stage.layout.labels import Labels, label_names
-from k8sedu.workload.views.decision.board import Board, Row
+from k8sedu.workload.views.decision.board import Board, Row, Task
 from k8sedu.workload.views.task_labels import label_replicas
 
 NARROW = 100.0
@@ -17,10 +17,13 @@ MAX_WIDE_ZONES = 3
 
 
 class Names:
-    """The names on some boards, whose distinct nodes are `rows`."""
+    """The names on some boards, whose distinct nodes are `rows`. Sketches need `pods`."""
 
-    def __init__(self, boards: Sequence[Board], rows: Sequence[Row]) -> None:
-        owner_by_pod = {pod.name: pod.owner for row in rows for pod in row.tasks}
+    def __init__(
+        self, boards: Sequence[Board], rows: Sequence[Row], pods: Sequence[Task] = ()
+    ) -> None:
+        owner_by_pod = {pod.name: pod.owner for pod in pods}
+        owner_by_pod.update({pod.name: pod.owner for row in rows for pod in row.tasks})
         for board in boards:
             owner_by_pod.update(
                 {pod.name: pod.owner for section in board.queue for pod in section.tasks}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache, partial
+from functools import cached_property, lru_cache, partial
 from typing import NamedTuple
 
 from k8sedu.kube.scheduler.views.picture import footer, header, layout, queues
@@ -21,7 +21,7 @@ from k8sedu.stage.scenes.forms import PAGE, Form
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Group, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, fit, widest
-from k8sedu.workload.views.decision.board import Board, Demand, Row, ZoneCount
+from k8sedu.workload.views.decision.board import Board, Demand, Row, Task, ZoneCount
 from k8sedu.workload.views.decision.film import DrawBoard
 
 BANNER_LINES = {"page": 4, "slide": 2, "phone": 5}
@@ -50,16 +50,26 @@ class Plan(NamedTuple):
 
 
 class Picture:
-    """Draws these boards. A lab (`is_live`) has a fixed height, so its buttons do not move."""
+    """Draws these boards. A lab (`is_live`) has a fixed height, so its buttons do not move.
 
-    def __init__(self, boards: Sequence[Board], *, is_live: bool = False) -> None:
+    Sketches, whose Pods are `pods`, are completed when they are drawn, or if the layout needs them.
+    """
+
+    def __init__(
+        self, boards: Sequence[Board], *, is_live: bool = False, pods: Sequence[Task] = ()
+    ) -> None:
         self._boards = boards
         self._is_live = is_live
         self._plans: dict[str, Plan] = {}
-        # Boards share the rows that do not change, so each of these is measured only once.
-        self._rows = list({id(row): row for board in boards for row in board.rows}.values())
-        self._names = Names(boards, self._rows)
-        self._queues = queues.list_queues(boards)
+        self._rows = _list_distinct_rows(boards)
+        self._names = Names(boards, self._rows, pods)
+        if len(self._names.nodes) <= layout.MAX_CARDS:
+            # Unlike a line, a card grows with its Pods and its verdict.
+            self._rows = _list_distinct_rows(map(Board.add_contents, boards))
+
+    @cached_property
+    def _queues(self) -> dict[Words, str]:
+        return queues.list_queues([board.complete() for board in self._boards])
 
     def choose_drawing(self, visible: frozenset[str]) -> DrawBoard:
         """Return the drawing for a walkthrough. Without the nodes, the queue gets their room."""
@@ -79,6 +89,7 @@ class Picture:
         if form.name not in self._plans:
             self._plans[form.name] = self._plan_layout(form)
         plan = self._plans[form.name]
+        board = board.complete()
         groups = _group_nodes(board, plan)
         demands = board.demands[: plan.banner_lines] + _select_essential_demands(board.demands)
         sized_form = plan.form
@@ -149,8 +160,13 @@ class Picture:
             lines = min(zone_count + focus_count, len(node_zone_pairs))
             if grid.slots.is_card or lines <= _count_lines(area, grid.slots, zone_count):
                 return grid
-        rows = [row for board in self._boards for row in _move_zones_to_notes(board)]
+        rows = [row for board in self._boards for row in _move_zones_to_notes(board.add_contents())]
         return _place_rows(rows, form, area, self._names.labels)
+
+
+def _list_distinct_rows(boards: Iterable[Board]) -> list[Row]:
+    """Boards share the rows that do not change, so each of these is measured only once."""
+    return list({id(row): row for board in boards for row in board.rows}.values())
 
 
 def _place_rows(rows: Sequence[Row], form: Form, area: Area, labels: Labels) -> Grid:
