@@ -85,6 +85,7 @@ def format_results_as_json(
     *,
     seed: int,
     assumptions: Any,
+    reclamation: bool = True,
 ) -> str:
     """Return the results and their assumptions as JSON."""
     rows = []
@@ -99,6 +100,8 @@ def format_results_as_json(
         "assumptions": assumptions._asdict(),
         "results": rows,
     }
+    if not reclamation:
+        report["reclamation"] = False
     return json.dumps(report, indent=2, allow_nan=False) + "\n"
 
 

@@ -73,7 +73,15 @@ def compaction(**options: Any) -> None:
 
 
 @experiment.command()
-@_add_shared_options(TRIALS)
+@_add_shared_options(
+    TRIALS,
+    click.option(
+        "--reclamation/--no-reclamation",
+        default=True,
+        show_default=True,
+        help="Whether non-prod tasks may use what other tasks request but do not use.",
+    ),
+)
 def segregation(**options: Any) -> None:
     """Compare one shared cell with separate cells for prod and non-prod."""
     _run_compaction("segregation", **options)
@@ -155,11 +163,14 @@ def _run_experiment(
             result = getattr(experiments, name)(
                 *arguments, seed=seed, assumptions=scaled_assumptions, executor=executor, **options
             )
-    output.show(
-        table(result),
-        experiments.format_results_as_json(name, result, seed=seed, assumptions=scaled_assumptions),
-        target,
+    report = experiments.format_results_as_json(
+        name,
+        result,
+        seed=seed,
+        assumptions=scaled_assumptions,
+        reclamation=options.get("reclamation", True),
     )
+    output.show(table(result), report, target)
     if chart is not None:
         from k8sedu.borg import views
 

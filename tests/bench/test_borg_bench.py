@@ -25,12 +25,15 @@ from k8sedu.borg.scheduling.queue import PendingQueue
 from k8sedu.borg.scheduling.scheduler import ALL_OFF, ALL_ON, Scheduler, Switches
 from k8sedu.borg.scheduling.scoring import best_fit
 from k8sedu.borg.scheduling.weights import PACKING
+from k8sedu.borg.sim.experiments import segregation
 from k8sedu.borg.synthetic import Assumptions, SyntheticCell, make_cell
 from k8sedu.workload.jobs import Machine
 from k8sedu.workload.resources import GIB, Resources
 
 SAMPLE_PASSES = 40
 PODS = 1_000
+COMPACTED = Assumptions()
+TRIALS = 3
 LARGE = Assumptions(machines=10_000, jobs=1_000, tasks=100_000, cpu_fill=0.95, memory_fill=0.95)
 """A cell whose capacity is nearly all requested, so that bad packing leaves some tasks pending."""
 
@@ -46,6 +49,8 @@ IN_SMALL: dict[str, Any] = {
     "SAMPLE_PASSES": 2,
     "LARGE": LARGE._replace(machines=20, jobs=5, tasks=50),
     "PODS": 10,
+    "COMPACTED": Assumptions(machines=10, jobs=10, tasks=20),
+    "TRIALS": 1,
 }
 
 
@@ -178,3 +183,15 @@ def test_a_large_cell_fits_into_a_gibibyte() -> None:
     )
     assert run.placed == 2 * LARGE.tasks
     assert process.memory_info().rss < GIB
+
+
+@pytest.mark.bench
+def test_a_trial_of_figure_5(expect: Expect) -> None:
+    """A trial compacts three cells, in this process. The goal is a third of the cost in 0.7.0."""
+
+    def measure() -> float:
+        timeouts = in_units(partial(segregation, trials=TRIALS, assumptions=COMPACTED))
+        return timeouts / TRIALS / COMPACTED.tasks
+
+    what = "a trial of Borg's Figure 5, per task / a SimPy timeout"
+    expect(measure, {what: Target(goal=580, bound=900)})

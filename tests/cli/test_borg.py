@@ -40,6 +40,12 @@ def test_segregation_writes_json_and_chart(tmp_path: Path) -> None:
     assert sorted(path.name for path in tmp_path.iterdir()) == ["out.json", "out.svg"]
 
 
+def test_the_control_says_that_it_has_no_reclamation() -> None:
+    """Its JSON cannot be mistaken for that of the experiment."""
+    result = run("segregation", "--trials=1", "--machines=10", "--no-reclamation", "--json=-")
+    assert json.loads(result.stdout)["reclamation"] is False
+
+
 def test_switches_print_a_table() -> None:
     """The table has a header and a line for each of eight settings."""
     result = run("switches", "--machines", "10", "--passes", "1")

@@ -23,6 +23,7 @@ Left out: machines that join or leave permanently; create a new cell instead.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import lru_cache
 from operator import gt, sub
 from typing import NamedTuple, TypeAlias
 
@@ -147,7 +148,8 @@ class Cell:
         index = self.number(machine)
         if task in self._machine_of:
             raise CellError(f"{task.name} already runs on {self.names[self._machine_of[task]]}")
-        limit, priority, *_ = task.requirement
+        limit = task.requirement.limit
+        priority = task.requirement.priority
         # A quick comparison comes first, because the full check builds a sentence.
         if not self.up[index] or any(
             map(gt, limit, self.free_capacity.free(index, self.base(priority)))
@@ -366,7 +368,8 @@ class Cell:
         """Record a running task, except for its resources."""
         self._machine_of[task] = index
         self._tasks_by_machine[index][task] = None
-        self.kinds[1 if is_prod(task.requirement.priority) else 0, index] += 1
+        kind = 1 if is_prod(task.requirement.priority) else 0
+        self.kinds[kind, index] = self.kinds.item(kind, index) + 1  # faster than a NumPy scalar
         self._count_priority(task.requirement.priority, 1)
         self.domains.count(task.job.spread_group, index, 1)
         for package in task.requirement.packages:
@@ -393,21 +396,11 @@ class Cell:
         """Return a task's share: how much it reduces each level's free capacity, as an array of
         shape (levels, resources). The array may be cached, so the caller must not change it.
         """
-        if (
-            reservation is None
-            and (cached_share := self._share_cache.get((priority, limit))) is not None
-        ):
-            return cached_share
-        expected_usage = reservation or limit
-        zeros = (0,) * len(COLUMNS)
-        planes: list[Vector] = []
-        for level in self.levels:
-            if priority < level.threshold:
-                planes.append(zeros)
-            else:
-                planes.append(limit if level.limits else expected_usage)
-        share: IntArray = np.array(planes, dtype=np.int64)
-        if reservation is None:
+        if reservation is not None:
+            return _build_share(tuple(self.levels), priority, limit, reservation)
+        share = self._share_cache.get((priority, limit))
+        if share is None:
+            share = _build_share(tuple(self.levels), priority, limit, limit)
             self._share_cache[priority, limit] = share
         return share
 
@@ -459,3 +452,17 @@ class Cell:
         self.domains.check(self._machine_of)
         self.free_capacity.check()
         self.allocs.check(self._machine_of)
+
+
+@lru_cache(maxsize=4_096)  # an experiment packs the same jobs into hundreds of cells
+def _build_share(
+    levels: tuple[Level, ...], priority: int, limit: Vector, expected_usage: Vector
+) -> IntArray:
+    zeros = (0,) * len(COLUMNS)
+    planes: list[Vector] = []
+    for level in levels:
+        if priority < level.threshold:
+            planes.append(zeros)
+        else:
+            planes.append(limit if level.limits else expected_usage)
+    return np.array(planes, dtype=np.int64)

@@ -71,8 +71,8 @@ class Domains:
         counts = self._counts.get(job)
         if counts is None:
             counts = self._counts[job] = self._make_zero_counts()
-        for column, domain in zip(counts, self._domains_of_machine[at], strict=True):
-            column[domain] += change
+        for kind, domain in enumerate(self._domains_of_machine[at]):
+            counts[kind][domain] += change
 
     def crowd(self, job: str, at: int, *, tasks: int) -> float:
         """Return the share of the job's tasks that would fail together with this machine, averaged

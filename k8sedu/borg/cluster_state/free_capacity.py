@@ -21,6 +21,9 @@ from numpy.typing import NDArray
 
 IntArray: TypeAlias = NDArray[np.int64]
 
+MAX_COPIED_ONE_BY_ONE = 8
+"""For so few changed machines, indexing with an array is slower than a loop."""
+
 
 class FreeCapacity:
     """The free capacity as integers in (planes, resources, machines), and a version number for each
@@ -93,8 +96,12 @@ class FreeCapacity:
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
 
     def _update_columns(self) -> None:
-        machines = list(self._stale_machines)
-        self._columns[:, :, machines] = self._rows[machines].transpose(1, 2, 0)
+        if len(self._stale_machines) <= MAX_COPIED_ONE_BY_ONE:
+            for machine in self._stale_machines:
+                self._columns[:, :, machine] = self._rows[machine]
+        else:
+            machines = np.array(list(self._stale_machines))
+            self._columns[:, :, machines] = self._rows.take(machines, axis=0).transpose(1, 2, 0)
         self._stale_machines.clear()
 
     def check(self) -> None:

@@ -10,6 +10,7 @@ Source: Verma et al., EuroSys 2015, section 3.4.
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TypeAlias
 
 import numpy as np
@@ -46,6 +47,7 @@ class EquivalenceClass:
         "requirement",
         "scored",
         "soft",
+        "taken_amounts",
         "threshold",
     )
 
@@ -69,6 +71,8 @@ class EquivalenceClass:
         """
         self.scored = [(row, requirement.limit[row]) for row in cell.scored]
         """Pairs (row, amount), one for each resource that counts in the score."""
+        self.taken_amounts = _stack_amounts(tuple(self.scored))
+        """What a task takes before and after its placement, in the shape (2, resources, 1)."""
 
     @property
     def evicts(self) -> bool:
@@ -79,3 +83,8 @@ class EquivalenceClass:
 def _constraint_column(cell: Cell, constraint: Constraint) -> tuple[BoolArray, bool]:
     """Return which machines have a constraint's attribute, and whether they should have it."""
     return cell.attribute(constraint.key, constraint.value), constraint.wanted
+
+
+@lru_cache(maxsize=4_096)
+def _stack_amounts(scored: tuple[tuple[int, int], ...]) -> NDArray[np.int64]:
+    return np.array([[[0] for _ in scored], [[amount] for _, amount in scored]], dtype=np.int64)

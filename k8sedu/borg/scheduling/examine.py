@@ -12,7 +12,7 @@ Source: Verma et al., EuroSys 2015, sections 3.2 and 3.4.
 
 from __future__ import annotations
 
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -64,8 +64,10 @@ class Examiner:
         # Scorers compare shares of a machine's capacity, because cores and bytes cannot be added.
         # Multiplying by the inverse turns an amount into a share.
         with np.errstate(divide="ignore"):
-            self._inverse_by_resource = np.where(cell.capacity > 0, 1.0 / cell.capacity, 0.0)
-        self._inverse_by_machine: list[list[float]] = self._inverse_by_resource.T.tolist()
+            inverses = np.where(cell.capacity > 0, 1.0 / cell.capacity, 0.0)
+        self._inverse_by_machine: list[list[float]] = inverses.T.tolist()
+        self._scored_rows = np.array(cell.scored, dtype=np.int64)
+        self._scored_inverses = inverses[self._scored_rows]
 
     @property
     def examinations(self) -> int:
@@ -109,15 +111,15 @@ class Examiner:
     def _score_fit(self, group: EquivalenceClass, where: MachineSelection) -> Scores:
         if not group.scored:
             return np.zeros(len(self.cell.up[where]))
-        room = self.cell.free_capacity.columns[group.base]
-        before = []
-        after = []
-        for row, amount in group.scored:
-            free = room[row][where]
-            inverse = self._inverse_by_resource[row][where]
-            # Where the task needs evictions, a share would be negative. It counts as full.
-            before.append(np.maximum(free * inverse, 0.0))
-            after.append(np.maximum((free - amount) * inverse, 0.0))
+        # All resources are computed together, because for a sample of machines, the number of
+        # NumPy calls matters more than their size.
+        room = _select_machines(self.cell.free_capacity.columns[group.base], where)
+        free = room.take(self._scored_rows, axis=0)
+        inverse = _select_machines(self._scored_inverses, where)
+        # Where the task needs evictions, a share would be negative. It counts as full.
+        shares = np.maximum((free - group.taken_amounts) * inverse, 0.0)
+        before = [shares[0, row] for row in range(len(free))]
+        after = [shares[1, row] for row in range(len(free))]
         return np.asarray(self.weights.fit * self.scorer(before, after), dtype=np.float64)
 
     def _add_preferences(
@@ -174,8 +176,11 @@ class Examiner:
     ) -> float:
         if not group.scored:
             return 0.0
-        before = [free[row] * inverse[row] for row, _ in group.scored]
-        after = [(free[row] - amount) * inverse[row] for row, amount in group.scored]
+        before = []
+        after = []
+        for row, amount in group.scored:
+            before.append(free[row] * inverse[row])
+            after.append((free[row] - amount) * inverse[row])
         # A share is negative only if the task needs evictions, or if reservations have risen.
         if min(after) < 0.0:
             before = [max(share, 0.0) for share in before]
@@ -227,3 +232,7 @@ class Examiner:
             "mix": weights.mix if has_other_kind else 0.0,
             "eviction": eviction,
         }
+
+
+def _select_machines(columns: NDArray[Any], where: MachineSelection) -> NDArray[Any]:
+    return columns[:, where] if isinstance(where, slice) else columns.take(where, axis=1)

@@ -13,9 +13,10 @@ Source: Verma et al., EuroSys 2015, section 3.4.
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from k8sedu.borg.cluster_state.free_capacity import IntArray
 from k8sedu.borg.cluster_state.jobs import BorgJob
@@ -82,11 +83,9 @@ class Table:
     def _add_machines(self, machines: IntArray) -> int:
         """Examine new machines and return how many of them are feasible."""
         scores = self.examiner.examine(self.group, machines)
-        self.machines = np.concatenate([self.machines, machines])
-        self.scores = np.concatenate([self.scores, scores])
-        self.versions = np.concatenate(
-            [self.versions, self.examiner.cell.free_capacity.version[machines]]
-        )
+        self.machines = _append(self.machines, machines)
+        self.scores = _append(self.scores, scores)
+        self.versions = _append(self.versions, self.examiner.cell.free_capacity.version[machines])
         return int(np.count_nonzero(scores != INFEASIBLE_SCORE))
 
     def _rescore_changed(self) -> None:
@@ -182,13 +181,19 @@ class Sample(Table):
         """
         self.top = -1
         while self.feasible_count < self.enough and len(self.machines) < len(self.ring):
-            begin = (self.start + len(self.machines)) % len(self.ring)
-            size = min(self.enough, len(self.ring) - len(self.machines))
-            # At the end of the array, the block is shorter; the next one wraps around.
-            block = self.ring[begin : begin + size]
+            block = self._take_blocks()
             self.feasible_count += self._add_machines(block)
-            self.spread_penalties = np.concatenate([self.spread_penalties, np.zeros(len(block))])
+            self.spread_penalties = _append(self.spread_penalties, np.zeros(len(block)))
             self._apply_spread_penalties(job, slice(len(self.machines) - len(block), None))
+
+    def _take_blocks(self) -> IntArray:
+        """Return the next blocks of the ring, as many as the sample surely needs."""
+        first = end = len(self.machines)
+        while self.feasible_count + end - first < self.enough and end < len(self.ring):
+            # At the end of the array, the block is shorter; the next one wraps around.
+            until_wrap = len(self.ring) - (self.start + end) % len(self.ring)
+            end += min(self.enough, len(self.ring) - end, until_wrap)
+        return self.ring.take(np.arange(self.start + first, self.start + end), mode="wrap")
 
     def _refresh_all(self, job: BorgJob) -> None:
         """Examine all changed machines again, so that improved ones are found from time to time.
@@ -199,6 +204,8 @@ class Sample(Table):
             return
         self.gains = self.examiner.cell.gains
         self.top = -1
+        if not self.searches and not self.examiner.weights.spread:
+            return  # the sample has only just been examined
         # A penalty can change while its machine does not, so all penalties are replaced.
         self.scores += self.spread_penalties
         self.spread_penalties[:] = 0.0
@@ -207,5 +214,11 @@ class Sample(Table):
         self.feasible_count = int(np.count_nonzero(self.scores != INFEASIBLE_SCORE))
 
     def _apply_spread_penalties(self, job: BorgJob, part: slice) -> None:
+        if not self.examiner.weights.spread:
+            return
         self.spread_penalties[part] = self.examiner.spread_penalty(job, self.machines[part])
         self.scores[part] -= self.spread_penalties[part]
+
+
+def _append(column: NDArray[Any], more: NDArray[Any]) -> NDArray[Any]:
+    return np.concatenate([column, more]) if len(column) else more

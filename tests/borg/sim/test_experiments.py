@@ -103,6 +103,40 @@ def test_every_switch_saves_examinations() -> None:
     assert "all on" in format_switches_table(list(found.values()))
 
 
+@pytest.mark.parametrize("seed", range(3))
+def test_the_shortcuts_agree_with_packing_everything(seed: int) -> None:
+    """Neither the bound on capacity nor the early end changes whether a workload fits."""
+    cell = make_cell(
+        stream(seed, "cell"), Assumptions(machines=12, jobs=12, tasks=48, picky_share=0)
+    )
+    answers = set()
+    for jobs in (cell.jobs, [job for job in cell.jobs if job.is_prod]):
+        for count in range(1, 13):
+            settings = {"seed": seed, "policy": Policy(), "usage": cell.usage()}
+            is_placed = not pack(cell.machines[:count], jobs, **settings).result.refused
+            assert fits(cell.machines[:count], jobs, **settings) == is_placed
+            answers.add(is_placed)
+    assert answers == {True, False}
+
+
+@pytest.mark.parametrize("giants", [1, 2])
+def test_one_task_in_500_may_be_larger_than_the_cell(giants: int) -> None:
+    """The tasks that may stay pending do not count toward the capacity that a workload needs."""
+    jobs = [
+        BorgJob("small", "ann", Resources(1), tasks=500),
+        BorgJob("giant", "bob", Resources(9_000), tasks=giants),
+    ]
+    assert fits([Machine("m1", Resources(500))], jobs, seed=0, policy=Policy()) == (giants == 1)
+
+
+def test_without_reclamation_usage_does_not_matter() -> None:
+    """The control needs as many machines as tasks that use their whole limits."""
+    idle = Assumptions(machines=16, jobs=24, tasks=80, used=0.2)
+    control = segregation(trials=1, assumptions=idle, reclamation=False)
+    assert control == segregation(trials=1, assumptions=idle._replace(used=10))
+    assert control[0].p90 > segregation(trials=1, assumptions=idle)[0].p90
+
+
 def test_a_trial_ends_where_it_no_longer_fits() -> None:
     """The resulting number of machines is sufficient, and one less is not."""
     made = make_cell(stream(3, "cell"), SMALL)

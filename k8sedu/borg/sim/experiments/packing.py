@@ -17,22 +17,23 @@ n + 1, so a binary search finds the number.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from k8sedu.borg.cluster_state.cell import Cell
-from k8sedu.borg.cluster_state.jobs import BorgJob, tasks_of, vector
+from k8sedu.borg.cluster_state.jobs import BorgJob, Task, Vector, tasks_of, vector
 from k8sedu.borg.machine.reclamation import settled_reservation
 from k8sedu.borg.scheduling.queue import PendingQueue
-from k8sedu.borg.scheduling.scheduler import ALL_ON, Pass, Scheduler, Switches
+from k8sedu.borg.scheduling.scheduler import ALL_ON, Decision, Pass, Scheduler, Switches
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.borg.scheduling.weights import PACKING, Weights
 from k8sedu.errors import K8sEduError
+from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import plural
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Machine
-from k8sedu.workload.resources import Resources
+from k8sedu.workload.resources import NAMES, Resources
 
 PENDING_PER_MILLE = 2
 """Maximum number of pending tasks per thousand in a workload that fits."""
@@ -82,26 +83,14 @@ def pack(
     >>> len(pack(made.machines, made.jobs, seed=7).result.placed)
     200
     """
-    cell = Cell(machines)
-    scorer = SCORERS[policy.scorer]
-    scheduler = Scheduler(
-        cell,
-        rng=stream(seed, "scheduler"),
-        scorer=scorer,
-        weights=policy.weights,
-        switches=policy.switches,
-    )
-    queue = PendingQueue(task for job in jobs for task in tasks_of(job))
+    scheduler = _build_scheduler(machines, seed, policy)
     result = Pass(placed=[], refused=[])
-    for task, decision in scheduler.run(queue):
+    for task, decision in _place_tasks(scheduler, _list_reservations(jobs, usage)):
         if decision is None:
             result.refused.append(task)
-            continue
-        result.placed.append(decision)
-        # The paper packs checkpoints of running cells, whose reservations have already settled.
-        if task.job.name in usage:
-            cell.reserve(task, settled_reservation(task.limit, vector(usage[task.job.name])))
-    return Packed(result, cell, scheduler.examiner.examinations)
+        else:
+            result.placed.append(decision)
+    return Packed(result, scheduler.cell, scheduler.examiner.examinations)
 
 
 def fits(
@@ -113,10 +102,10 @@ def fits(
     usage: Mapping[str, Resources] = Frozen(),
 ) -> bool:
     """Return whether at most 0.2 % of the tasks stay pending on these machines."""
-    pending_count = len(pack(machines, jobs, seed=seed, policy=policy, usage=usage).result.refused)
-    return pending_count * 1000 <= PENDING_PER_MILLE * sum(job.tasks for job in jobs)
+    return _Packer(jobs, seed, policy, usage).fits(machines)
 
 
+@pause_gc()
 def compact(
     machines: Sequence[Machine],
     jobs: Sequence[BorgJob],
@@ -133,26 +122,118 @@ def compact(
     """
     relaxed_jobs = [_soften_constraints(job, len(machines)) for job in jobs]
     order = _shuffle_with_copies(machines, seed)
+    packer = _Packer(relaxed_jobs, seed, policy, usage)
     low = 0
-    high = len(machines)
-    while not fits(order[:high], relaxed_jobs, seed=seed, policy=policy, usage=usage):
+    # The search starts with the small cells, most of which are ruled out without packing.
+    for high in _list_cell_sizes(len(machines)):
+        if packer.fits(order[:high]):
+            break
         low = high
-        high = 2 * high
-        if high > MAX_CELL_COPIES * len(machines):
-            problem = (
-                f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {MAX_CELL_COPIES} copies of their"
-                f" {plural(len(machines), 'machine')}"
-            )
-            raise CompactionError(
-                f"{problem}; use smaller tasks, or constraints that some machine meets"
-            )
+    else:
+        problem = (
+            f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {MAX_CELL_COPIES} copies of their"
+            f" {plural(len(machines), 'machine')}"
+        )
+        raise CompactionError(
+            f"{problem}; use smaller tasks, or constraints that some machine meets"
+        )
     while high - low > 1:
         middle = (low + high) // 2
-        if fits(order[:middle], relaxed_jobs, seed=seed, policy=policy, usage=usage):
+        if packer.fits(order[:middle]):
             high = middle
         else:
             low = middle
     return high
+
+
+class _Packer:
+    """Packs one workload again and again, and stops as soon as it knows whether that fits."""
+
+    def __init__(
+        self, jobs: Sequence[BorgJob], seed: int, policy: Policy, usage: Mapping[str, Resources]
+    ) -> None:
+        self._seed = seed
+        self._policy = policy
+        if all(job.is_prod for job in jobs):
+            usage = {}  # only non-prod tasks use what is reclaimed
+        self._reservations = _list_reservations(jobs, usage)
+        self._max_pending = PENDING_PER_MILLE * len(self._reservations) // 1000
+        # Prod tasks need room for their limits, and all tasks for their reservations.
+        placed = [task for task in self._reservations if not task.job.alloc_set]
+        limits = [task.limit for task in placed if task.job.is_prod]
+        reservations = [self._reservations[task] or task.limit for task in placed]
+        self._min_capacity = [
+            max(self._sum_placed(limits, row), self._sum_placed(reservations, row))
+            for row in range(len(NAMES))
+        ]
+
+    def fits(self, machines: Sequence[Machine]) -> bool:
+        """Return whether few enough tasks stay pending on these machines."""
+        if not self._has_capacity(machines):
+            return False
+        scheduler = _build_scheduler(machines, self._seed, self._policy)
+        pending_count = 0
+        for _, decision in _place_tasks(scheduler, self._reservations):
+            pending_count += decision is None
+            if pending_count > self._max_pending:
+                return False
+        return True
+
+    def _has_capacity(self, machines: Sequence[Machine]) -> bool:
+        """Return whether the workload would fit if the machines were a single large one."""
+        return all(
+            sum(machine.capacity[row] for machine in machines) >= amount
+            for row, amount in enumerate(self._min_capacity)
+        )
+
+    def _sum_placed(self, amounts: Iterable[Vector], row: int) -> int:
+        """Add up one resource, without the largest tasks, which may stay pending."""
+        largest_first = sorted((amount[row] for amount in amounts), reverse=True)
+        return sum(largest_first[self._max_pending :])
+
+
+def _list_cell_sizes(machine_count: int) -> list[int]:
+    """Return the sizes that result from halving or doubling a cell.
+
+    >>> _list_cell_sizes(10)
+    [1, 2, 5, 10, 20, 40, 80]
+    """
+    sizes = [MAX_CELL_COPIES * machine_count]
+    while sizes[0] > 1:
+        sizes.insert(0, sizes[0] // 2)
+    return sizes
+
+
+def _build_scheduler(machines: Iterable[Machine], seed: int, policy: Policy) -> Scheduler:
+    return Scheduler(
+        Cell(machines),
+        rng=stream(seed, "scheduler"),
+        scorer=SCORERS[policy.scorer],
+        weights=policy.weights,
+        switches=policy.switches,
+    )
+
+
+def _list_reservations(
+    jobs: Iterable[BorgJob], usage: Mapping[str, Resources]
+) -> dict[Task, Vector | None]:
+    """Return each task with its reservation, or with None if its usage is unknown."""
+    reservations = {}
+    for job in jobs:
+        for task in tasks_of(job):
+            # The paper packs checkpoints of running cells, whose reservations have already settled.
+            used = vector(usage[job.name]) if job.name in usage else None
+            reservations[task] = settled_reservation(task.limit, used) if used else None
+    return reservations
+
+
+def _place_tasks(
+    scheduler: Scheduler, reservations: Mapping[Task, Vector | None]
+) -> Iterator[tuple[Task, Decision | None]]:
+    for task, decision in scheduler.run(PendingQueue(reservations)):
+        if decision is not None and (reservation := reservations[task]):
+            scheduler.cell.reserve(task, reservation)
+        yield task, decision
 
 
 def _shuffle_with_copies(machines: Sequence[Machine], seed: int) -> list[Machine]:

@@ -28,6 +28,8 @@ from k8sedu.workload.resources import GIB, Resources
 TRIALS = 11
 HALF_A_CORE = 500
 
+Usage: TypeAlias = Mapping[str, Resources]
+"""Job → what each of its tasks uses; see `pack`."""
 PackingVariant: TypeAlias = tuple[str, Any]
 """A packing variant: the name of a function in `PACKING_VARIANTS`, and its argument."""
 
@@ -42,9 +44,14 @@ def compaction(**how: Any) -> list[Compaction]:
     return run({name: ("scored", name) for name in SCORERS}, **how)
 
 
-def segregation(**how: Any) -> list[Compaction]:
-    """Compare a shared cell with separate cells for prod and non-prod, as in Figure 5."""
-    return run({"shared": ("shared", None), "segregated": ("segregated", None)}, **how)
+def segregation(*, reclamation: bool = True, **how: Any) -> list[Compaction]:
+    """Compare a shared cell with separate cells for prod and non-prod, as in Figure 5.
+
+    Without `reclamation`, every task reserves its whole limit. This shows how much of the gain of
+    sharing comes from reclaimed resources.
+    """
+    usage: Usage | None = None if reclamation else {}
+    return run({"shared": ("shared", usage), "segregated": ("segregated", usage)}, **how)
 
 
 def cells(parts: Sequence[int] = (2, 5, 10), **how: Any) -> list[Compaction]:
@@ -121,18 +128,18 @@ def _compact_with_scorer(cell: SyntheticCell, scorer: str, seed: int) -> int:
     return compact(cell.machines, cell.jobs, seed=seed, policy=Policy(scorer), usage=cell.usage())
 
 
-def _compact_shared_cell(cell: SyntheticCell, _: None, seed: int) -> int:
-    return compact(cell.machines, cell.jobs, seed=seed, usage=cell.usage())
+def _compact_shared_cell(cell: SyntheticCell, usage: Usage | None, seed: int) -> int:
+    usage = cell.usage() if usage is None else usage
+    return compact(cell.machines, cell.jobs, seed=seed, usage=usage)
 
 
-def _compact_segregated_cells(cell: SyntheticCell, _: None, seed: int) -> int:
+def _compact_segregated_cells(cell: SyntheticCell, usage: Usage | None, seed: int) -> int:
     """Return the total number of machines needed by two separate cells, one for prod and one for
     non-prod tasks.
     """
+    usage = cell.usage() if usage is None else usage
     halves = [[job for job in cell.jobs if job.is_prod == is_prod] for is_prod in (True, False)]
-    return sum(
-        compact(cell.machines, half, seed=seed, usage=cell.usage()) for half in halves if half
-    )
+    return sum(compact(cell.machines, half, seed=seed, usage=usage) for half in halves if half)
 
 
 def _compact_split_cells(cell: SyntheticCell, parts: int, seed: int) -> int:
