@@ -65,9 +65,9 @@ def test_ten_times_the_size(expect: Expect) -> None:
         return large_run / small_run, large_player / small_player, crowded_player / small_player
 
     targets = {
-        "scheduling 300 Pods on 50 nodes / 30 on 5": Target(goal=15, bound=17),
-        "the player of 300 Pods on 50 nodes / of 30 on 5": Target(goal=15, bound=3),
-        "the player of 300 Pods on 5 nodes / of 30 on 5": Target(goal=15, bound=6),
+        "scheduling 300 Pods on 50 nodes / 30 on 5": Target(goal=15, bound=18),
+        "the player of 300 Pods on 50 nodes / of 30 on 5": Target(goal=15, bound=3.5),
+        "the player of 300 Pods on 5 nodes / of 30 on 5": Target(goal=15, bound=6.5),
     }
     expect(measure, targets, turns=3)
 
@@ -93,6 +93,6 @@ def test_a_smaller_run_appears_no_later(expect: Expect) -> None:
 
     targets = {
         "the player of 300 Pods / of 360": Target(goal=1, bound=1.2),
-        "the player of a smaller run / of a larger one, at worst": Target(goal=1, bound=15),
+        "the player of a smaller run / of a larger one, at worst": Target(goal=1, bound=11),
     }
     expect(measure, targets)

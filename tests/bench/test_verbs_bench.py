@@ -26,7 +26,7 @@ PUTS = 1_000
 BUSY_MS = 30_000
 JOURNEY_S = 60
 GOAL = 4
-WIDER_BOUNDS = {"borg": 6.5, "scheduler": 13}
+WIDER_BOUNDS = {"borg": 6.5, "scheduler": 11}
 """Without arguments, these simulate 18 jobs for 30 s, which alone takes the time of the goal or
 more. A smaller default would change the results of existing programs. These bounds only keep the
 two from getting slower.

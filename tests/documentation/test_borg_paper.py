@@ -48,3 +48,14 @@ def test_the_switches_save_what_the_table_says() -> None:
     checks = {result.name: result.scratch for result in experiments.switches()}
     ratio = checks["all off"] / checks["all on"]
     assert read_results("switches") == [f"{ratio:.0f} times the checks"]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("label", ["with reclamation", "without reclamation"])
+def test_other_cells_need_what_their_table_says(label: str) -> None:
+    """The table has a column for each of seven seeds."""
+    changes = []
+    for seed in range(7):
+        shared, apart = experiments.segregation(seed=seed, reclamation=label == "with reclamation")
+        changes.append(f"{100 * apart.p90 / shared.p90 - 100:+.0f} %")
+    assert " | ".join([label, *changes]) in PAGE.read_text(encoding="utf-8")

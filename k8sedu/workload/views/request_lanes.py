@@ -69,7 +69,7 @@ class RequestLanes:
     def label_axis(self) -> Words:
         """Return the scale of the nodes' lanes."""
         percent = f"{self._full_share:.0%}"
-        return say("requested, 0 to {x} of each node", "请求量（各节点的 0 至 {x}）", x=percent)
+        return say("requested (0–{x})", "已请求（0–{x}）", x=percent)
 
     def label_queue(self) -> Words:
         """Return the name of the queue's lane, with its scale."""
@@ -177,7 +177,7 @@ def _describe_curve(resource: str, curve: Curve) -> Words:
     return say(
         "{name} (peak {peak} at {time} s, {last} at the end)",
         "{name}（{time} 秒时达到峰值 {peak}，最后为 {last}）",
-        name=name if resource == PODS else say("{x} requested", "请求量：{x}", x=name),
+        name=name if resource == PODS else say("{x} requested", "{x}请求量", x=name),
         peak=format(peak, number_format),
         time=format_seconds(curve.times_s[curve.values.index(peak)]),
         last=format(curve.values[-1], number_format),
