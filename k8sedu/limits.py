@@ -135,6 +135,9 @@ BARE_STEPS = Limit("steps of a run with `frames=False`", 5_000_000, "steps", _SM
 PLAYED_STEPS = Limit(
     "steps of a run that `k8sedu play` animates", 100_000, "steps", "play a shorter run"
 )
+LAB_STEPS = Limit(
+    "steps of the animation in a lab that keeps running", 20_000, "steps", "open a new lab"
+)
 LONG_RUN = Limit(
     "steps of an animation that a notebook draws in advance; a longer one opens with its key steps",
     2_000,

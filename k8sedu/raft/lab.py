@@ -1,9 +1,7 @@
-"""The live laboratory: click a server to stop it, or a message to drop it, and watch Raft react.
+"""The live laboratory: click a server to crash it, or a message to drop it, and watch Raft react.
 
-Every action of the user adds a fault to the run's plan, and the run is repeated with it. The seed
-is the same, so nothing changes up to the current moment; only the future is replaced, and the lab
-plays on to the consequence. You can step back and try something else, and copy the plan as a
-scenario file. Settings that apply from the beginning, such as the size, restart the run.
+Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. Settings that apply
+from the beginning, such as the size, start the run over.
 
 Source: the laboratory of RaftScope, with features that its users requested: stepping back, any
 number of servers, partitions, membership changes, snapshots, reproducible runs.
@@ -13,39 +11,47 @@ Raft.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
-from typing import Any, NamedTuple, cast
+from typing import Any, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
+from k8sedu.raft import faults as declared
 from k8sedu.raft.algorithm.config import Config
+from k8sedu.raft.faults.buttons import MEMBERSHIP_CHANGES
 from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.parameters import Parameters
-from k8sedu.raft.sim import RERUNS, Clients, fork, rerun, run_scenario, scenario_of, simulate
+from k8sedu.raft.sim import RERUNS, Clients, rerun, run_scenario, scenario_of, simulate
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.raft.views.election.consequences import consequence
 from k8sedu.raft.views.election.headlines import leaders
 from k8sedu.raft.views.election.live import LiveFilm
-from k8sedu.raft.views.election.menus import MENUS, controls
+from k8sedu.raft.views.election.menus import MENUS, list_actions, list_settings
 from k8sedu.raft.views.election.partitions import cut_off, sides_of
+from k8sedu.raft.views.election.windows import longest_timeout_us
 from k8sedu.raft.views.moment import configuration
 from k8sedu.raft.views.source import heartbeat_us
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario, parse
-from k8sedu.stage.animation.document import Document
-from k8sedu.stage.widgets.explore import Event, Explorer, opens
-from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
-from k8sedu.trace import Frozen, Trace
+from k8sedu.stage.animation.document import Control, Document
+from k8sedu.stage.widgets.explore import Event, opens
+from k8sedu.stage.widgets.history import describe_replaced_actions
+from k8sedu.stage.widgets.lab_runs import list_keys
+from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
+from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
 FUTURE_MS = 2_000
 """Minimum time that the run continues after an action."""
+
+TIMEOUT_PLAYS_US = 3_000_000
+"""How long the longest election timeout takes on screen, at least."""
 
 CAUSES = ("crash", "pause", "partition")
 """The kinds of steps that can leave a group without its leader."""
@@ -57,26 +63,42 @@ DELAY_MS = 20
 """The delay that the menu adds to a message."""
 
 
-class LabRun(NamedTuple):
-    """A run with its film, and with its title if it is a predefined scenario."""
-
-    trace: Trace
-    title: Words | None = None
-    live: LiveFilm | None = None
-    given: tuple[str, ...] = ()
-    """The faults with which the run was opened; all others are the reader's."""
+CHANGED_PARTS = {
+    **dict.fromkeys(("crash", "restart", "restart_all", "pause", "resume"), "servers"),
+    **dict.fromkeys(("partition", "block", "heal", "reconnect"), "partitions"),
+    **dict.fromkeys(("timeout", "set_timer", "align_timers", "spread_timers"), "timers"),
+    **dict.fromkeys(("loss", "drop", "drop_next", "delay_message", "transfer"), "messages"),
+    **dict.fromkeys(("request", "snapshot", *MEMBERSHIP_CHANGES), "logs"),
+}
+OLDER_ACTIONS = {
+    "stop": "crash",
+    "isolate": "partition",
+    "join": "add_voter",
+    "learn": "add_learner",
+    "leave": "remove",
+    "delay": "delay_message",
+}
 
 
 @takes("title")
-class Laboratory(Explorer):
+class Laboratory(ScriptLab):
     """An interactive Raft group. `trace` is the current run, for charts, tables and `raft.fork`.
 
     >>> laboratory = lab(size=3, seed=7)
     >>> leader = laboratory.trace.where("become_leader")[0].actor
-    >>> laboratory.act(Event(time_us=500_000, step=0, action="stop", shape=f"node/{leader}"))
+    >>> laboratory.act(Event(time_us=500_000, step=0, action="crash", shape=f"node/{leader}"))
     >>> laboratory.trace.where("crash")[0].time_ms
     500.0
     """
+
+    package = "raft"
+    view = "election"
+    kinds = declared.FAULTS
+    menus = MENUS
+    examples = ("isolate leader", "crash follower", "request x=1", "partition n1 n2", "heal")
+    future_us = 1_000 * FUTURE_MS
+    changed_parts = CHANGED_PARTS
+    older_actions = OLDER_ACTIONS
 
     def __init__(self, trace: Trace, *, title: Words | None = None) -> None:
         """Open the lab on a run.
@@ -85,14 +107,10 @@ class Laboratory(Explorer):
             SimulationError: the run is not a result of `raft.simulate`.
         """
         RERUNS.parameters_of(trace)
-        self.history = History(_make_lab_run(trace, title), _build_film)
-        """The undo history: `done` is the current `LabRun`, and `run` is its film."""
-        super().__init__(self.history.run.document, self._handle_event, is_story=title is not None)
-
-    @property
-    def trace(self) -> Trace:
-        """The current run."""
-        return self.history.done.trace
+        timeout_us = longest_timeout_us(trace)
+        self.extension_us = 2 * timeout_us
+        self.min_slowdown = TIMEOUT_PLAYS_US / timeout_us
+        super().__init__(trace, title=title, is_story=title is not None)
 
     @property
     def title(self) -> Words | None:
@@ -104,92 +122,77 @@ class Laboratory(Explorer):
         """The run so far as a scenario, which "copy scenario" returns as text."""
         return scenario_of(self.trace)
 
-    def draw_slides(self, start_us: int, end_us: int) -> Document:
-        """Return a period of the run, with its version for slides."""
-        return self._play_period("election", start_us, end_us)
+    def draw_run(self, trace: Trace, title: Words | None) -> LiveFilm:
+        """Return the film of a whole run."""
+        return LiveFilm.of(trace, title or Words("Raft lab", "Raft 实验"))
 
-    def _handle_event(self, event: Event) -> Document:
-        """Carry out a user's event, and return the new film."""
-        if event.control == UNDO.id:
-            self.history.undo()
-            return self.history.run.document
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add lines."""
+        return list_actions(last_loss(self.trace))
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the controls that start the run over."""
+        return list_settings(self.trace.parameters, _scene_titles())
+
+    def make_faults(self, event: Event) -> Sequence[Fault]:
+        """Return the lines that a menu item or a control stands for."""
+        action = event.action or event.control or ""
+        if action in FAULTS:
+            target = self.name_thing(event.shape or "")
+            return FAULTS[action](self.trace, target, event.time_us / 1000, event.value)
+        known_actions = dict.fromkeys(
+            [*FAULTS, *OLDER_ACTIONS, *(kind.name for kind in self.kinds if kind.menus)]
+        )
+        if action not in known_actions:
+            raise ActionError(
+                f"unknown action {action!r}, expected one of {', '.join(known_actions)}."
+            )
+        return super().make_faults(event)
+
+    def spell_line(self, line: LineRecord) -> str:
+        """Return a line in the words of its menu item."""
+        is_isolation = line.kind == "partition" and [*map(len, line.arguments.groups)] == [1]
+        return line.text.replace("partition", "isolate", 1) if is_isolation else line.text
+
+    def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:  # noqa: ARG002  # the steps decide
+        """Return the step of the film that shows what has come of an action."""
+        return self._live.frame_of(consequence(self.trace, now_us))
+
+    def handle_event(self, event: Event) -> Document | None:
+        """Carry out an event, and return the new film."""
         if event.control == "scene":
             return self._open_scenario(str(event.value))
         if event.control in SETTINGS:
             return self._change_setting(event.control, event.value)
-        return self._fork_with_action(event)
+        return super().handle_event(event)
+
+    @property
+    def _live(self) -> LiveFilm:
+        return cast("LiveFilm", self.history.done.live)
 
     def _open_scenario(self, name: str) -> Document:
         """Play a predefined scenario from the beginning, or with "free" the reader's own run."""
         old = self.history.done
         dropped_count = 0
         if name == "free":
-            self.history.change(_make_lab_run(old.trace, None)._replace(given=old.given))
+            self.history.change(old._replace(live=self.draw_run(old.trace, None), title=None))
         else:
-            self.history.change(_make_lab_run(*scene(name)))
-            dropped_count = sum(fault not in old.given for fault in old.trace.parameters.faults)
-        return replace(
-            self.history.run.document,
-            start=0,
-            plays=True,
-            notice=describe_replaced_actions(dropped_count),
-        )
+            self.history.change(self.begin_run(*scene(name)))
+            dropped_count = len(list_keys(old.trace) - old.given)
+        notice = describe_replaced_actions(dropped_count)
+        return replace(self.build_film(), start=0, plays=True, notice=notice)
 
     def _change_setting(self, control: str, value: Any) -> Document:
         """Repeat the run with another setting."""
-        old = self.trace
-        trace = rerun_with_settings(old, **SETTINGS[control](old, value))
-        if control == "longer":
-            self._replace_future(trace, old.duration_us)
-            return self.history.run.document
-        self.history.change(
-            _make_lab_run(trace, self.title)._replace(given=self.history.done.given)
-        )
+        trace = rerun_with_settings(self.trace, **SETTINGS[control](self.trace, value))
+        film = self.start_over(trace)
         if control != "timeouts":
-            return self.history.run.document
+            return film
         # The timeouts matter when a leader is missing, so the last such moment plays again.
         causes = (step for kind in CAUSES for step in trace.where(kind))
         cause = max(causes, key=lambda step: step.index, default=trace[0])
-        return self.history.run.playing(consequence(trace, cause.time_us), start=cause)
-
-    def _fork_with_action(self, event: Event) -> Document:
-        """Fork the run with the faults that the user's action adds, and play on to its result."""
-        old = self.trace
-        action = event.action or event.control or ""
-        if action not in FAULTS:
-            raise ActionError(f"unknown action {action!r}, expected one of {', '.join(FAULTS)}.")
-        # The ID of the clicked shape, such as "node/n1", ends with the server or the message.
-        target = (event.shape or "").rpartition("/")[2]
-        new_faults = FAULTS[action](old, target, event.time_us / 1000, event.value)
-        now_us = new_faults[0].at_us if new_faults else event.time_us
-        fork_step = old.at(now_us)._replace(time_us=now_us)
-        duration_ms = max(old.parameters.duration_us / 1000, now_us / 1000 + FUTURE_MS)
-        trace = fork(old, fork_step, new_faults, duration_ms=duration_ms)
-        self._replace_future(trace, min(now_us, event.time_us))
-        # A fork discards the faults that were planned for later.
-        dropped_count = len(old.parameters.faults) + len(new_faults) - len(trace.parameters.faults)
-        return replace(
-            self.history.run.playing(consequence(trace, now_us)),
-            notice=describe_replaced_actions(dropped_count),
-        )
-
-    def _replace_future(self, trace: Trace, fork_us: int) -> None:
-        live = self.history.run.after(trace, fork_us)
-        self.history.change(self.history.done._replace(trace=trace, live=live))
-
-
-def _make_lab_run(trace: Trace, title: Words | None) -> LabRun:
-    live = LiveFilm.of(trace, title or Words("Raft lab", "Raft 实验"))
-    return LabRun(trace, title, live, tuple(trace.parameters.faults))
-
-
-def _build_film(run: LabRun) -> LiveFilm:
-    """Return the film of a run with the lab's menus and controls."""
-    assert run.live is not None
-    lab_controls = controls(run.trace.parameters, _scene_titles(), loss=last_loss(run.trace))
-    source = scenario_of(run.trace).format()
-    document = replace(run.live.document, menus=MENUS, controls=lab_controls, source=source)
-    return run.live._replace(document=document)
+        until = self.find_consequence((), cause.time_us)
+        return replace(film, plays=True, start=self._live.frame_of(cause), until=until)
 
 
 def _as_text(value: object) -> object:
@@ -266,7 +269,7 @@ class SceneNameError(K8sEduError, LookupError):
     """No scene has this name."""
 
 
-class ActionError(K8sEduError, ValueError):
+class ActionError(LabActionError):
     """An action of the lab is unknown, or not possible at this moment."""
 
 
@@ -275,9 +278,8 @@ class ActionError(K8sEduError, ValueError):
 
 def last_loss(trace: Trace) -> float:
     """Return the share of messages that is lost at the end of the plan."""
-    parameters = Parameters.thaw(trace.parameters)
-    losses = [fault.arguments.ratio for fault in parameters.faults if fault.kind == "loss"]
-    return float(losses[-1]) if losses else parameters.network.loss
+    losses = [line.arguments.ratio for line in trace.script if line.kind == "loss"]
+    return float(losses[-1] if losses else trace.parameters.network.loss)
 
 
 def next_request(trace: Trace) -> str:
@@ -326,8 +328,8 @@ def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
     if next_win is None:
         raise ActionError(
             Words(
-                "there is no leader to stop; restart servers or heal the network first.",
-                "没有可停止的领导者，请先重启服务器或恢复网络。",
+                "there is no leader to crash; restart servers or heal the network first.",
+                "现在没有领导者，请先重启服务器或恢复网络。",
             ).in_()
         )
     # One and a half heartbeat intervals after the win, at the next whole millisecond.
@@ -340,7 +342,7 @@ def _restart_all(trace: Trace, now_ms: float) -> list[Fault]:
     stopped = [name for name, node in nodes.items() if node["status"] == "stopped"]
     if not stopped:
         raise ActionError(
-            Words("no server is stopped at this moment.", "现在没有已停止的服务器。").in_()
+            Words("no server is down at this moment.", "现在没有已崩溃的服务器。").in_()
         )
     return [make.restart(name, at_ms=now_ms) for name in stopped]
 
@@ -349,6 +351,8 @@ def _reconnect_server(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     """Return the faults that bring a server back to the largest side; other sides stay cut off."""
     frame = frame_of(trace.at_ms(now_ms))
     still_isolated = cut_off(frame) - {node}
+    if cut_off(frame) == {node}:
+        return [declared.FAULTS["reconnect"](node, at_ms=now_ms)]
     sides = sides_of(frame)
     remaining_sides = ([name for name in side if name in still_isolated] for side in sides)
     groups = [side for side in remaining_sides if side]
@@ -357,36 +361,32 @@ def _reconnect_server(trace: Trace, node: str, now_ms: float) -> list[Fault]:
     return [make.heal(at_ms=now_ms), *new_partition]
 
 
+def _delay_message(_trace: Trace, message: str, now_ms: float, _value: Any) -> list[Fault]:
+    return [make.delay_message(int(message), by_ms=DELAY_MS, at_ms=now_ms)]
+
+
 FaultFactory = Callable[[Trace, str, float, Any], list[Fault]]
 
 FAULTS: dict[str, FaultFactory] = {
-    "stop": lambda _, node, now, __: [make.crash(node, at_ms=now)],
     "stop_leader": lambda trace, _, now, __: _stop_leader(trace, now),
     "restart_all": lambda trace, _, now, __: _restart_all(trace, now),
     "reconnect": lambda trace, node, now, __: _reconnect_server(trace, node, now),
-    "restart": lambda _, node, now, __: [make.restart(node, at_ms=now)],
-    "pause": lambda _, node, now, __: [make.pause(node, at_ms=now)],
-    "resume": lambda _, node, now, __: [make.resume(node, at_ms=now)],
-    "timeout": lambda _, node, now, __: [make.timeout(node, at_ms=now)],
-    "isolate": lambda _, node, now, __: [make.partition([[node]], at_ms=now)],
     "request": lambda trace, node, now, __: [
         make.request(next_request(trace), node=node or None, at_ms=now)
     ],
-    "snapshot": lambda _, node, now, __: [make.snapshot(node, at_ms=now)],
-    "transfer": lambda _, node, now, __: [make.transfer(node, at_ms=now)],
+    # Stored actions of earlier releases need the line `change`, which lists all members.
     "join": lambda trace, node, now, __: _change_membership(trace, now, add=(node,)),
     "learn": lambda trace, node, now, __: _change_membership(trace, now, learn=(node,)),
     "leave": lambda trace, node, now, __: _change_membership(trace, now, remove=node),
-    "drop": lambda _, message, now, __: [make.drop(int(message), at_ms=now)],
-    "delay": lambda _, message, now, __: [
-        make.delay_message(int(message), by_ms=DELAY_MS, at_ms=now)
-    ],
+    "delay_message": _delay_message,
+    "delay": _delay_message,
     "spread": lambda _, __, now, ___: [make.spread_timers(at_ms=now)],
     "align": lambda _, __, now, ___: [make.align_timers(at_ms=now)],
     "heal": lambda _, __, now, ___: [make.heal(at_ms=now)],
     "loss": lambda _, __, now, percent: [make.loss(percent / 100, at_ms=now)],
 }
-"""Action → the function that returns its faults, called with (run, server or message, now, value).
+"""An action that is more than its kind and a name → the function that returns its faults, called
+with (run, server or message, now, value).
 """
 
 # -- settings from the beginning -----------------------------------------------------------------
@@ -459,7 +459,6 @@ SETTINGS: dict[str, Callable[[Trace, Any], dict[str, Any]]] = {
     "size": lambda _, value: {"size": int(value)},
     "spares": lambda _, value: {"spares": int(value)},
     "seed": lambda trace, _: {"seed": trace.seed + 1},
-    "longer": lambda trace, _: {"duration_us": trace.parameters.duration_us + FUTURE_MS * 1000},
     "delay": _set_max_delay,
     "timeouts": _set_timeout_range,
     # Stored sessions of earlier releases set the two ends of the range separately.

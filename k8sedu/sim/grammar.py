@@ -73,6 +73,17 @@ def split_script(text: str) -> list[str]:
     return [line.strip() for row in rows for line in row.split("\n") if line.strip()]
 
 
+def write_line(time_us: int, text: str) -> str:
+    """Return a line with its exact time, as a person would write it.
+
+    >>> write_line(1_500_000, "heal"), write_line(900_250, "heal")
+    ('at 1.5s heal', 'at 900.25ms heal')
+    """
+    is_round = time_us >= 1_000_000 and not time_us % 1_000
+    time = f"{format_ms(time_us // 1_000)}s" if is_round else f"{format_ms(time_us)}ms"
+    return f"at {time if time_us else '0s'} {text}"
+
+
 def has_time(line: str) -> bool:
     """Return whether a line says when it runs."""
     return line.lower().split(maxsplit=1)[:1] == ["at"]

@@ -101,7 +101,7 @@ class Kind:
     undo: Kind | None = None
     """The kind that ends this one, for a fault with `until`; it has the same target."""
     menus: Mapping[str, Words] = Frozen()
-    """Menu of a lab → the fault's name in that menu."""
+    """A state of a thing in a lab, such as "paused" → the fault's name in that thing's menu."""
     meaning: str = ""
     """A sentence for the documentation."""
     action: Callable[..., object] | None = None
@@ -131,6 +131,10 @@ class Kind:
     def on(self, *things: str) -> Kind:
         """Return the same kind for a system in which it acts on these things."""
         return replace(self, acts_on=things)
+
+    def offer(self, label: Words, *states: str) -> Kind:
+        """Return the same kind with an item in the menus of things that are in these states."""
+        return replace(self, menus={**self.menus, **dict.fromkeys(states, label)})
 
     def __call__(self, *first: Any, **others: Any) -> Fault:
         """Create a fault of this kind at `at_ms`; all times are in milliseconds.

@@ -147,9 +147,17 @@ def schedule_end(world: World, until_us: int | None, undo: Callable[[], object])
         world.after(until_us - world.now_us, lambda _: line.end(undo))
 
 
-@Kind(
-    "partition", (Part("groups", "groups"), UNTIL), SPLIT, icon="wall", acts_on=("server", "client")
-).does
+@(
+    Kind(
+        "partition",
+        (Part("groups", "groups"), UNTIL),
+        SPLIT,
+        icon="wall",
+        acts_on=("server", "client"),
+    )
+    .offer(Words("isolate", "隔离（isolate）"), "connected")
+    .does
+)
 def partition(
     world: World, *, groups: tuple[tuple[str, ...], ...], until_us: int | None = None
 ) -> Outcome:
@@ -252,13 +260,17 @@ def _apply_overrides(world: World, changed: dict[str, Any]) -> Outcome:
     return outcome
 
 
-@Kind(
-    "drop",
-    (MESSAGE,),
-    Words("a message is dropped", "丢弃一条消息"),
-    step="message_dropped",
-    acts_on=("message",),
-).does
+@(
+    Kind(
+        "drop",
+        (MESSAGE,),
+        Words("a message is dropped", "丢弃一条消息"),
+        step="message_dropped",
+        acts_on=("message",),
+    )
+    .offer(Words("drop", "丢弃（drop）"), "in flight")
+    .does
+)
 def drop(world: World, *, message: int) -> Outcome:
     """Lose the message in flight with this number."""
     flight = world.flights.get(message)

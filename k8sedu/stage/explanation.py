@@ -19,7 +19,7 @@ from typing import Any, NamedTuple, Protocol
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.host.progress import doing
 from k8sedu.language import Words, language_tag, say
-from k8sedu.sim.grammar import format_ms
+from k8sedu.sim.grammar import format_ms, write_line
 from k8sedu.sim.outcomes import describe_outcome
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.animation.excerpts import frame_for
@@ -132,11 +132,16 @@ class Explanation:
     draw: Callable[[], Frame] | None = field(default=None, compare=False)
 
     def __repr__(self) -> str:
-        rows = [self._write_headline()]
+        return "\n".join(
+            f"  {time:>9}  {text}" if time else text for time, text in self.list_rows()
+        )
+
+    def list_rows(self) -> list[tuple[str, str]]:
+        """Return the text as rows of a time and a sentence. Headings have no time."""
+        rows = [("", self._write_headline())]
         for heading, entries in self._list_sections():
-            rows.append(heading)
-            rows += (f"  {time:>9}  {text}" for time, text in map(self._write_entry, entries))
-        return "\n".join(rows)
+            rows += [("", heading), *map(self._write_entry, entries)]
+        return rows
 
     def _repr_html_(self) -> str:
         parts = [f"<p><b>{escape(self._write_headline())}</b></p>"]
@@ -151,7 +156,7 @@ class Explanation:
     def _render_entry(self, entry: Entry) -> str:
         text = escape(_remove_emphasis(entry.text.in_(self.language)))
         if entry.line is not None:
-            text += f" <code>{escape(_write_line(entry.line))}</code>"
+            text += f" <code>{escape(write_line(entry.line.time_us, entry.line.text))}</code>"
         return f'<div style="{TIME_STYLE}">{_write_time(entry.time_us)}</div><div>{text}</div>'
 
     def _render_picture(self) -> str:
@@ -180,7 +185,7 @@ class Explanation:
     def _write_entry(self, entry: Entry) -> tuple[str, str]:
         text = Words(*map(_remove_emphasis, entry.text))
         if entry.line is not None:
-            line = _write_line(entry.line)
+            line = write_line(entry.line.time_us, entry.line.text)
             text = say("{text} (script: {line})", "{text}（脚本：{line}）", text=text, line=line)
         return _write_time(entry.time_us), text.in_(self.language)
 
@@ -280,13 +285,6 @@ def _remove_emphasis(caption: str) -> str:
     text = re.sub(r"\*\*(.+?)\*\*", r"\1", caption)
     # Markdown needs a space after bold Chinese punctuation, but plain text does not.
     return re.sub(r"(?<=[，。：；]) ", "", text)
-
-
-def _write_line(line: LineRecord) -> str:
-    """Return a line with its exact time, as a script would have it."""
-    is_round = line.time_us >= 1_000_000 and not line.time_us % 1_000
-    time = f"{format_ms(line.time_us // 1_000)}s" if is_round else f"{format_ms(line.time_us)}ms"
-    return f"at {time if line.time_us else '0s'} {line.text}"
 
 
 def _write_time(time_us: int) -> str:

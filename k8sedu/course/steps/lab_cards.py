@@ -146,16 +146,13 @@ def known_controls(lab: Explorer, ids: Sequence[str] | None) -> tuple[str, ...] 
     if ids is None:
         return None
     requested = (ids,) if isinstance(ids, str) else tuple(ids)
-    offered = [*(control.id for control in lab.film.controls), *lab.occasional]
-    offered += sorted(
-        {f"menu:{action.name}" for menu in lab.film.menus.values() for action in menu}
-    )
+    offered = lab.list_task_controls()
     for name in requested:
         if name not in offered and name != UNDO.id:
             raise StepError(
                 f"the lab has no control {name!r}, expected one of {', '.join(offered)}"
             )
-    return tuple(dict.fromkeys((*requested, UNDO.id)))
+    return tuple(dict.fromkeys(offered.get(name, name) for name in (*requested, UNDO.id)))
 
 
 def _build_task_view(exercise: LabExercise) -> dict[str, Any]:

@@ -74,7 +74,6 @@ class Task:
         self._is_attempted = False
         self._is_new = True
         """Whether the cell that first set the task is still running."""
-        self._event_count = 0
         self._consequence_step: int | None = None
         """The step that shows the consequence of the reader's last action."""
         self.name = self._text.name
@@ -187,7 +186,6 @@ class Task:
         cards = LabCards.of(lab)
         cards.add(LabExercise(self.id, self.card, self._controls))
         lab.observe(self._after_playhead_move, "step")
-        self._event_count = len(lab.events)
         if lab.kept:
             # The lab has restored the reader's actions. They count as an attempt only at its first
             # task, because they may all belong to that one.
@@ -225,10 +223,7 @@ class Task:
         if not isinstance(lab, Explorer):
             self.look()
         elif not lab.is_resuming:  # the film is out of date until the last restored action
-            # "Start afresh" is the only action that adds no event.
-            is_afresh = len(lab.events) <= self._event_count
-            self._event_count = len(lab.events)
-            self._is_attempted = not is_afresh and LabCards.of(lab).current.card is self.card
+            self._is_attempted = not lab.is_untouched and LabCards.of(lab).current.card is self.card
             self._check_when_seen()
 
     def look(self) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
+from k8sedu.language import Words
 from k8sedu.raft.faults.orders import current_leader, turn_away
 from k8sedu.sim.grammar import Part
 from k8sedu.sim.kinds import Kind, Kinds
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
 
 PHRASES = {
     "stop [the] [member] NAME": "crash NAME",
+    "crash the NAME": "crash NAME",
+    "restart crashed servers": "restart_all",
     "kill [the] NAME": "crash NAME",
     "restart [stopped] servers": "restart_all",
     "restart members": "restart_all",
@@ -47,7 +50,11 @@ SERVER = Part("server", "node")
 MEMBERSHIP_CHANGES = ("change", "add_voter", "add_learner", "remove")
 
 
-@Kind("reconnect", (SERVER,), step="heal", acts_on=("server", "client")).does
+@(
+    Kind("reconnect", (SERVER,), step="heal", acts_on=("server", "client"))
+    .offer(Words("reconnect", "重新连接（reconnect）"), "cut off")
+    .does
+)
 def reconnect(world: World, *, server: str) -> Outcome:
     """Bring a node back to the largest side of the network; other nodes stay cut off."""
     others = [name for name in world.servers if name != server]
@@ -67,19 +74,31 @@ def restart_all(world: World) -> Outcome:
     return Outcome() if crashed else no_effect("none_crashed")
 
 
-@Kind("add_voter", (SERVER,), step="propose_change", acts_on=("server",)).does
+@(
+    Kind("add_voter", (SERVER,), step="propose_change", acts_on=("server",))
+    .offer(Words("add it as a voter", "加入集群（有投票权）"), "spare", "learner")
+    .does
+)
 def add_voter(world: World, *, server: str) -> Outcome:
     """Make a spare server or a learner a voter."""
     return _change_one_member(world, server, kind="add_voter")
 
 
-@Kind("add_learner", (SERVER,), step="propose_change", acts_on=("server",)).does
+@(
+    Kind("add_learner", (SERVER,), step="propose_change", acts_on=("server",))
+    .offer(Words("make it a learner", "设为学习者"), "spare", "follower")
+    .does
+)
 def add_learner(world: World, *, server: str) -> Outcome:
     """Make a spare server or a voter a learner."""
     return _change_one_member(world, server, kind="add_learner")
 
 
-@Kind("remove", (SERVER,), step="propose_change", acts_on=("server",)).does
+@(
+    Kind("remove", (SERVER,), step="propose_change", acts_on=("server",))
+    .offer(Words("remove from the group", "移出集群（remove）"), "member")
+    .does
+)
 def remove(world: World, *, server: str) -> Outcome:
     """Remove a server from the group."""
     return _change_one_member(world, server, kind="remove")

@@ -14,13 +14,17 @@ if TYPE_CHECKING:
     from k8sedu.raft.sim.world import World
 
 
-@replace(
-    shared.delay_message,
-    explanation=Words(
-        "**A message to {n} is delayed** by {by_ms:g} ms: Raft must tolerate any order.",
-        "**一条发给 {n} 的消息被推迟** {by_ms:g} 毫秒：Raft 必须能容忍任意的到达顺序。",
-    ),
-).does
+@(
+    replace(
+        shared.delay_message,
+        explanation=Words(
+            "**A message to {n} is delayed** by {by_ms:g} ms: Raft must tolerate any order.",
+            "**一条发给 {n} 的消息被推迟** {by_ms:g} 毫秒：Raft 必须能容忍任意的到达顺序。",
+        ),
+    )
+    .offer(Words("delay by 20 ms", "推迟 20 ms"), "in flight")
+    .does
+)
 def delay_message(world: World, *, message: int, by_us: int) -> Outcome:
     """Delay the message in flight with this number."""
     if message not in world.flights:

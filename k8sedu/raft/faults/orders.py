@@ -70,7 +70,11 @@ def _refuse_proposal(server: Server) -> Outcome:
     return refuse("transferring" if server.node.is_voter else "no_vote", n=server.name)
 
 
-@shared.request.on("server", "key").does
+@(
+    shared.request.on("server", "key")
+    .offer(Words("send a request", "发送请求（request）"), "follower", "leader")
+    .does
+)
 def request(world: World, *, data: str, node: str | None = None) -> Outcome:
     """Send a command to a server, by default the leader; no client waits for the answer."""
     server = world.servers[node] if node is not None else current_leader(world)
@@ -89,14 +93,18 @@ def request(world: World, *, data: str, node: str | None = None) -> Outcome:
     return await_commit(world, server, index)
 
 
-@Kind(
-    "transfer",
-    (Part("to", "node", "to"),),
-    Words("{n} transfers leadership", "{n} 移交领导权"),
-    icon="swap",
-    step="transfer_leadership",
-    acts_on=("server",),
-).does
+@(
+    Kind(
+        "transfer",
+        (Part("to", "node", "to"),),
+        Words("{n} transfers leadership", "{n} 移交领导权"),
+        icon="swap",
+        step="transfer_leadership",
+        acts_on=("server",),
+    )
+    .offer(Words("transfer leadership here", "把领导权移交给它（transfer）"), "follower")
+    .does
+)
 def transfer(world: World, *, to: str) -> Outcome:
     """Ask the leader to transfer leadership to this node."""
     server = current_leader(world)
@@ -166,7 +174,11 @@ def plan_membership_change(
     return Change(tuple(operations))
 
 
-@Kind("snapshot", (NODE,), acts_on=("server",)).does
+@(
+    Kind("snapshot", (NODE,), acts_on=("server",))
+    .offer(Words("take a snapshot", "做快照（snapshot）"), "member")
+    .does
+)
 def snapshot(world: World, *, node: str) -> Outcome:
     """Write a snapshot on the node, and drop the log before it."""
     server = world.servers[node]

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from k8sedu.raft.sim.world import World
 
 
-@shared.crash.on("server").does
+@shared.crash.on("server").offer(Words("crash", "使其崩溃（crash）"), "running", "paused").does
 def crash(world: World, *, node: str) -> Outcome:
     """Crash a server: it loses its memory and keeps its disk; messages to it are lost."""
     server = world.servers[node]
@@ -43,7 +43,7 @@ def crash(world: World, *, node: str) -> Outcome:
     return Outcome()
 
 
-@shared.restart.on("server").does
+@shared.restart.on("server").offer(Words("restart", "重启（restart）"), "stopped").does
 def restart(world: World, *, node: str) -> Outcome:
     """Restart a crashed server from its disk."""
     server = world.servers[node]
@@ -62,7 +62,7 @@ def _boot_server(world: World, server: Server) -> Violation | None:
     return None if world.checker is None else world.checker.observe_restart(server.node)
 
 
-@shared.pause.on("server").does
+@shared.pause.on("server").offer(Words("pause", "暂停（pause）"), "running").does
 def pause(world: World, *, node: str, until_us: int | None = None) -> Outcome:
     """Pause a server: it keeps its memory, and messages to it wait."""
     server = world.servers[node]
@@ -83,7 +83,7 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> Outcome:
     return Outcome()
 
 
-@shared.resume.on("server").does
+@shared.resume.on("server").offer(Words("resume", "恢复运行（resume）"), "paused").does
 def resume(world: World, *, node: str) -> Outcome:
     """Resume a paused server."""
     server = world.servers[node]

@@ -20,7 +20,11 @@ if TYPE_CHECKING:
     from k8sedu.raft.sim.world import World
 
 
-@Kind("timeout", (NODE,), step="election_timeout", acts_on=("server",)).does
+@(
+    Kind("timeout", (NODE,), step="election_timeout", acts_on=("server",))
+    .offer(Words("time out now", "立刻超时（timeout）"), "follower")
+    .does
+)
 def timeout(world: World, *, node: str) -> Outcome:
     """Make the node's election timer expire now."""
     server = world.servers[node]

@@ -23,6 +23,7 @@ from k8sedu.language import Words, plural
 from k8sedu.limits import LONG_RUN
 from k8sedu.stage.animation.frame_memory import register_release
 from k8sedu.stage.animation.frame_progress import collect_frames
+from k8sedu.stage.animation.script_panel import ScriptPanel
 from k8sedu.stage.scenes.forms import Staging
 from k8sedu.stage.scenes.parts import NO_PARTS, Parts
 from k8sedu.stage.scenes.scene import Scene
@@ -207,6 +208,7 @@ class Document:
             in a live laboratory.
         source: the text for "copy scenario", such as a scenario file.
         program: the same run as Python code, also available to copy.
+        script: the panel of a lab on a simulation; see `k8sedu.stage.widgets.script_lab`.
         start: the number of the first frame to show. With `None`, a new player starts at frame 0,
             and a laboratory keeps the current time when it replaces its film.
         plays: whether a film in a laboratory starts to play when it replaces another one. If a
@@ -238,6 +240,7 @@ class Document:
     controls: tuple[Control, ...] = ()
     source: str = ""
     program: str = ""
+    script: ScriptPanel | None = None
     pace: Literal["time", "step"] = "time"
     spotlight: bool | str = True
     slowdown: float = 50

@@ -57,6 +57,8 @@ WAIT_MS = (600, 3_000)
 """The minimum and maximum duration of the transition between two sentences, without flights."""
 LONGEST_WAY_MS = 5_000
 """The maximum duration of all transitions between two sentences, including flights."""
+LAB_STOP_MS = 700
+"""How long a running lab stays at a turning point."""
 SAMPLE = 100
 """A long film's fullest picture is estimated from this many steps."""
 
@@ -94,12 +96,30 @@ def stops(document: Document) -> tuple[Stop, ...]:
         return tuple(_walkthrough_stops(document))
     key_steps = {number for number, frame in enumerate(document.frames) if frame.is_key}
     steps = _captioned_steps(document) | key_steps
+    if document.script:
+        return tuple(_lab_stops(document, steps, document.script.min_slowdown))
     moves_ms = [*_time_transitions(document, steps), _time_ending(document)]
     reading = (
         reading_ms(frame.scene.caption) if number in steps else 0
         for number, frame in enumerate(document.frames)
     )
     return tuple(Stop(read_ms, move_ms) for read_ms, move_ms in zip(reading, moves_ms, strict=True))
+
+
+def _lab_stops(
+    document: Document, captioned_steps: frozenset[int], min_slowdown: float
+) -> Iterator[Stop]:
+    """Yield the timing of a lab that keeps running. It stops only briefly, and never at routine."""
+    frames = document.frames
+    stop_steps = _turning_points(document).union(
+        number for number, frame in enumerate(frames) if frame.is_key
+    )
+    moves_ms = [*_time_transitions(document, stop_steps), _time_ending(document)]
+    times_us = [*(frame.time_us for frame in frames), document.last_us]
+    for number, (start_us, end_us) in enumerate(pairwise(times_us)):
+        # One millisecond is enough for the player to show a step's caption from then on.
+        read_ms = LAB_STOP_MS if number in stop_steps else int(number in captioned_steps)
+        yield Stop(read_ms, max(moves_ms[number], round((end_us - start_us) / 1000 * min_slowdown)))
 
 
 def estimate_stops(document: Document) -> Iterator[Stop]:

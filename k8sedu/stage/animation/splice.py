@@ -105,6 +105,7 @@ def beginning_of(film: Document, time_us: int) -> Document:
         jumps=(),
         menus={},
         controls=(),
+        script=None,
         end_us=time_us,
         start=start,
         until=None,

@@ -200,6 +200,8 @@ class Encoder:
         }
         if document.is_walkthrough:
             film["is_walkthrough"] = True
+        if document.script:
+            film["script"] = document.script._asdict()
         if document.close_ups:
             close_ups = document.close_ups().items()
             film["close_ups"] = {

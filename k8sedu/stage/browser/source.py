@@ -57,8 +57,9 @@ MODULES = (
     "arrival",
     "player",
 )
-LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
-WIDGET_PARTS = ("stall", "stretches")
+LAB_PARTS = ("scriptbox", "running")
+LIVE_PARTS = (*LAB_PARTS, "memory", "python", "pages", "links", "cells", "live")
+WIDGET_PARTS = ("stall", "stretches", *LAB_PARTS)
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
 """A comment at the end of a line of code, as in `let x = 1; // why`."""
@@ -77,7 +78,7 @@ def module() -> str:
     """Return the module for the live widget, which exports `{initialize, render}`."""
     parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in WIDGET_PARTS)
     parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
-    render = "(view) => player.render(view, Stretches)"
+    render = "(view) => player.render(view, Stretches, RunningLab)"
     default_export = f"export default {{ render: {render}, initialize: surviveStall }};"
     return f"{_bundle_player()}\n{parts}\n{default_export}\n"
 
@@ -95,7 +96,7 @@ def live_script() -> str:
         json.dumps(_strip_comments(_read_source(f"{name}.js"))) for name in ("worker", "unpacker")
     )
     parts = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in LIVE_PARTS)
-    parts = re.sub(r"^export ", "", parts, flags=re.MULTILINE)
+    parts = re.sub(r"^import .*\n|^export ", "", parts, flags=re.MULTILINE)
     static = _strip_comments(_read_source("static.js"))
     constants = f"const WORKER = {worker}, UNPACKER = {unpacker};"
     return f"{{\n{_bundle_player()}\n{static}\n{{\n{constants}\n{parts}\n}}\n}}\n"

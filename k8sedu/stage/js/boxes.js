@@ -42,7 +42,7 @@ export class Boxes {
     const menu = rows.length ? menuOf(rows.map(([action, label]) => [action, this.player.say(label)]), choose) : "";
     if (menu) menu.setAttribute("aria-label", name);
     const about = details && h("div", { role: "status" }, details);
-    this.open(h("div", { class: "menu" }, about, menu), { x: box.right + 6, y: box.top });
+    this.open(h("div", { class: "menu", "data-holds": sprite.shape.kind === "token" }, about, menu), { x: box.right + 6, y: box.top });
   }
 
   help() {

@@ -1,9 +1,12 @@
 // The column beside the picture of a lab: its task card with the controls that the task names, or else all its controls.
+// A lab on a simulation shows only its first controls, and its script below them.
 
 import { fieldOf, keepChildren } from "./fields.js";
 import { h, sentence } from "./parts.js";
 
-/** @import { Player } from "./types.js" */
+/** @import { Control, Player } from "./types.js" */
+
+const CONTROLS_IN_VIEW = 3;
 
 export class Column {
   /** @param {Player} player */
@@ -13,13 +16,18 @@ export class Column {
     this.fields = new Map();
     /** The ids of the controls on the task card. @type {string[]} */
     this.taken = [];
+    /** What each field showed when it was made, until the reader changes it. @type {Map<string, string>} */
+    this.contents = new Map();
     this.isOpen = false;
+    this.isFolding = false;
+    this.first = h("div", { class: "controls" });
+    this.settingsHeading = h("h3");
     this.hint = h("p", { class: "remark" });
     this.rest = h("div", { class: "controls" });
     this.notice = h("div", { class: "notice", role: "status" });
     this.remark = h("p", { class: "remark" });
     this.switch = h("button", { type: "button", class: "switch", onclick: () => this.turn() });
-    this.element = h("div", { class: "side" }, player.task.element, this.switch, this.rest);
+    this.element = h("div", { class: "side" }, player.task.element, this.switch, this.rest, player.lab?.box.element ?? "");
     /** What stands under the transport bar. */
     this.below = h("div", { class: "below" }, player.terminal.element, this.remark);
   }
@@ -33,21 +41,51 @@ export class Column {
    * @param {string[] | null} ids null for all
    */
   named(ids) {
-    this.taken = ids ? [...new Set(["switch_view", ...ids, "afresh"])] : [...this.fields.keys()];
+    const chosen = ids ?? (this.player.lab?.panel ? this.listFirst() : null);
+    this.taken = chosen ? [...new Set(["switch_view", ...chosen, "afresh"])] : [...this.fields.keys()];
     return this.taken.flatMap((id) => this.fields.get(id) ?? []);
+  }
+
+  /** Return the ids of the controls that a lab on a simulation has in view. */
+  listFirst() {
+    const settings = this.player.lab?.panel.settings;
+    return [...this.fields.keys()].filter((id) => !settings.includes(id)).slice(0, CONTROLS_IN_VIEW);
+  }
+
+  /**
+   * Return the field of a control. A running lab keeps those that have not changed, because the reader may be using them.
+   * @param {Control} control
+   */
+  buildField(control) {
+    const { player } = this;
+    const { lab } = player;
+    const { id } = control;
+    const say = player.say.bind(player);
+    const options = control.options?.map(([name, text]) => [name, say(text)]);
+    const content = JSON.stringify({ ...control, label: say(control.label), apply: say(control.apply), options });
+    const old = this.fields.get(id);
+    if (old && lab?.panel && (content === this.contents.get(id) || lab.isMoving(id))) return old;
+    this.contents.set(id, content);
+    const actsAtOnce = lab?.panel && control.kind === "slider" && !lab.panel.settings.includes(id);
+    const field = fieldOf(control, say, (_, value) => {
+      this.contents.delete(id);
+      if (!actsAtOnce) player.ask({ control: id, value });
+    });
+    if (actsAtOnce) lab.followSlider(id, field);
+    return field;
   }
 
   /** Make the controls of another film, or in another language. */
   fill() {
     const { player } = this;
     const remark = player.model.get("remark");
-    const controls = player.isLive && !remark ? player.film.controls : [];
-    const say = player.say.bind(player);
-    const send = (/** @type {string} */ control, /** @type {unknown} */ value) => player.ask({ control, value });
-    this.fields = new Map(controls.filter(({ kind }) => kind !== "prompt").map((control) => [control.id, fieldOf(control, say, send)]));
+    const inScriptBox = player.lab?.panel ? ["undo", "script"] : [];
+    const controls = player.isLive && !remark ? player.film.controls.filter(({ id }) => !inScriptBox.includes(id)) : [];
+    this.fields = new Map(controls.filter(({ kind }) => kind !== "prompt").map((control) => [control.id, this.buildField(control)]));
+    player.lab?.box.fill();
     const kept = player.model.get("kept"); // the number of actions of an earlier day
     if (kept && player.isLive) {
-      const onclick = () => send("afresh", true);
+      const onclick = () => player.ask({ control: "afresh", value: true });
       const attributes = { type: "button", class: "action", "data-field": "afresh", title: player.word("kept", kept), onclick };
       this.fields.set("afresh", h("button", attributes, player.word("afresh")));
     }
@@ -66,14 +104,36 @@ export class Column {
       this.taken = [];
       player.task.fill();
       const hasTask = player.task.isShown;
-      const others = [...this.fields].filter(([id]) => !this.taken.includes(id)).map(([, field]) => field);
-      const rows = hasTask ? others : [...others, this.hint];
-      keepChildren(rest, rows);
-      this.element.hidden = !hasTask && !others.length;
+      const hasScript = Boolean(player.lab?.panel);
+      const first = hasScript && !hasTask ? this.named(null) : [];
+      keepChildren(this.first, first);
+      if (!first.length) this.first.remove();
+      else if (!this.first.parentElement) this.switch.before(this.first);
+      const others = this.listOthers();
+      this.isFolding = hasTask || hasScript;
+      keepChildren(rest, this.isFolding ? others : [...others, this.hint]);
+      this.element.hidden = !this.isFolding && !others.length;
       this.element.classList.toggle("has-task", hasTask);
-      this.switch.hidden = !hasTask || !others.length;
+      this.element.classList.toggle("has-script", hasScript);
+      this.switch.hidden = !this.isFolding || !others.length;
       this.toggle(this.isOpen);
+      player.lab?.box.showPlaceholder();
     });
+  }
+
+  /** Return the controls that are not in view yet, and name the switch that opens them. */
+  listOthers() {
+    const { lab, model } = this.player;
+    const others = [...this.fields].filter(([id]) => !this.taken.includes(id)).map(([, field]) => field);
+    this.switch.textContent = this.player.word("allControls");
+    if (!lab?.panel) return others;
+    // Such a task offers only what it names (see task_limits.py).
+    if (model.get("card")?.controls?.some((/** @type {string} */ id) => id.startsWith("menu:"))) return [];
+    const firstSetting = others.findIndex((field) => lab.panel.settings.includes(field.dataset.control));
+    this.switch.textContent = lab.box.word(firstSetting ? "more" : "settings");
+    this.settingsHeading.textContent = lab.box.word("settings");
+    if (firstSetting > 0) others.splice(firstSetting, 0, this.settingsHeading);
+    return others;
   }
 
   /** Open or close the other controls. The card keeps its size, so the column may have to scroll to them. */
@@ -85,9 +145,8 @@ export class Column {
   /** @param {boolean} isOpen */
   toggle(isOpen) {
     this.isOpen = isOpen;
-    this.switch.textContent = this.player.word("allControls");
     this.switch.setAttribute("aria-expanded", isOpen);
-    this.rest.hidden = this.player.task.isShown && (!isOpen || this.switch.hidden);
+    this.rest.hidden = this.isFolding && (!isOpen || this.switch.hidden);
   }
 
   /** Say what the last action has dropped. */
@@ -96,6 +155,8 @@ export class Column {
     const text = player.isLive ? player.say(player.film.notice) : "";
     const home = this.isShown ? this.element : this.below;
     if (notice.parentElement !== home) home.append(notice);
+    if (text === this.noticeShown) return; // a screen reader would repeat it
+    this.noticeShown = text;
     notice.replaceChildren(...(text ? [h("p", {}, ...sentence(text))] : []));
   }
 

@@ -17,7 +17,7 @@ export class Details {
     this.selected = sprite.id;
     this.show();
     const needed = this.player.model.get("card")?.controls?.filter((id) => id.startsWith("menu:"));
-    const rows = this.player.isLive && this.player.film.menus[sprite.shape.menu]?.filter(([id]) => !needed?.length || needed.includes(`menu:${id}`));
+    const rows = this.player.isLive && this.player.film.menus[sprite.shape.menu]?.filter(([id]) => !needed?.length || id === "why" || needed.includes(`menu:${id}`));
     if (rows?.length === 1 && !this.player.say(rows[0][1])) this.player.ask({ action: rows[0][0], shape: sprite.id });
     else if (!this.player.film.paper[2] && sprite.shape.details?.length) this.player.boxes.menu(sprite, rows || [], this.rows);
     else if (rows?.length) this.player.boxes.menu(sprite, rows);

@@ -28,7 +28,8 @@ export function fieldOf(control, say, send) {
  * @param {Element[]} fields
  */
 export function keepChildren(home, fields) {
-  if (fields.length !== home.children.length || fields.some((field, number) => field !== home.children[number])) home.replaceChildren(...fields);
+  for (const child of [...home.children]) if (!fields.includes(child)) child.remove();
+  fields.forEach((field, number) => field === home.children[number] || home.insertBefore(field, home.children[number] ?? null));
 }
 
 /** @type {typeof fieldOf} */

@@ -9,8 +9,7 @@ export function ask(player, question) {
   player.settled(); // before the question: Python would send this place back after its answer, and the new film would stop there
   player.run();
   root.setAttribute("aria-busy", "true");
-  const step = player.isShort ? Math.max(0, model.get("document").frames.findLastIndex(({ t }) => t <= clock.time)) : clock.index; // of the whole film
-  const place = { time_us: Math.round(clock.time), step, is_playing: isPlaying };
+  const place = { time_us: Math.round(clock.time), step: player.wholeStep, is_playing: isPlaying };
   const gone = () => receive(player, { error: player.word("gone") });
   hasKernel(model).then((has) => (has ? model.send({ ...question, ...place }) : setTimeout(gone))); // after this click, which closes boxes
 }
@@ -25,7 +24,7 @@ export function receive(player, message) {
   player.root.removeAttribute("aria-busy");
   if (message.done || message.error) player.terminal.done(!message.done);
   if (message.error) player.handles.putBack();
-  if (message.error) player.boxes.tell(message.error);
+  if (!player.lab?.receive(message) && message.error) player.boxes.tell(message.error);
   if (message.ticket) player.longRun.receive(message);
   if (message.html) download(message.html, message.name);
 }

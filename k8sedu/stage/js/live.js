@@ -48,7 +48,7 @@ const showFilm = (key, element, state) => {
     save_changes: () => posing && (isTouched || state.recipe !== posing.opening) && model.send(null), // the step goes along with each question, and a task judges it
     send: async (question) => {
       if (question?.save) return tell("msg:custom", { html: await pageWith(element, state), name: "k8sedu.html" });
-      if (question) model.wait();
+      if (question && question.control !== "extend") model.wait();
       isTouched ||= Boolean(question);
       const done = () => question?.card && element.lastElementChild.k8sedu.settle(); // no new film replaces the caption of `wait`
       askPython({ isIdle: !question, ask: () => [key, state.recipe, state.step, question, posingOf(element)], done, end: (why) => (why === "asleep" ? sleep() : tell("msg:custom", { error: told(why) })) });
@@ -70,7 +70,7 @@ const showFilm = (key, element, state) => {
   model.place = () => [key, state.recipe, state.step, posingOf(element)];
   if (state.live) model.link = () => linkTo({ laboratory: key, recipe: state.recipe, step: state.step });
   places.set(key, model);
-  player.render({ model, el: element });
+  player.render({ model, el: element }, undefined, RunningLab);
   return model;
 };
 
@@ -81,7 +81,7 @@ const showLaboratory = async (element, place) => {
   const { recipe, clock, step } = element.dataset;
   const film = await unpack(element.querySelector(".k8sedu-data").textContent);
   const posing = posingOf(element);
-  const model = showFilm(String(place), element, { document: film, step: Number(step ?? 0), live: true, recipe, clock, card: posing?.card });
+  const model = showFilm(String(place), element, { document: film, step: Number(step ?? 0), live: true, is_metered: isMetered(), recipe, clock, card: posing?.card });
   const earlier = posing && recall(["lab", posing.tasks[0].name]);
   if (earlier?.opening === recipe && earlier.recipe !== recipe) {
     model.set("step", element.lastElementChild.k8sedu.clock.index);

@@ -44,7 +44,7 @@ const surroundings = () => {
 };
 
 export class Player {
-  constructor(model, el, LongRun = KeySteps) {
+  constructor(model, el, LongRun = KeySteps, Lab = undefined) {
     this.model = model;
     this.el = el;
     this.frameTimes = [];
@@ -54,6 +54,7 @@ export class Player {
     this.language = this.film.language;
     this.clock = new Clock(this.film);
     this.clock.oneByOne = Boolean(this.film.is_walkthrough);
+    this.lab = Lab && this.isLive ? new Lab(this) : undefined; // only a page with Python has this part
     this.build();
     this.stage = new Stage(this.film, [this.stageSvg, this.cardSvg]);
     this.spotlight = new Spotlight(this);
@@ -193,6 +194,7 @@ export class Player {
     this.sizeWatch.observe(this.root);
     this.sightWatch = new IntersectionObserver((entries) => {
       this.isOutOfSight = !entries.at(-1).isIntersecting;
+      if (!this.isOutOfSight) this.lab?.open();
       if (!this.isOutOfSight && this.clock.playing) this.run();
     });
     this.sightWatch.observe(this.root);
@@ -204,7 +206,7 @@ export class Player {
     this.onStep = () => {
       const step = this.model.get("step"), isNews = step !== this.stepOfFilm; // a step that comes with a film is where that film has begun
       this.stepOfFilm = undefined;
-      if (isNews && !this.isShort && step !== this.clock.index) this.go(step);
+      if (isNews && !this.isShort && step !== this.clock.index && !this.lab?.unanswered.length) this.go(step);
     };
     this.onMessage = (message) => receive(this, message);
     this.onCard = () => (this.controls.arrange(), this.layout.measure());
@@ -274,7 +276,7 @@ export class Player {
     else if (waits && this.isStill()) clock.jump(clock.nextTold(clock.goal));
     else {
       if (this.isPoster) this.clock.jump(0);
-      this.clock.play();
+      (this.lab ?? this.clock).play();
     }
     this.run();
   }
@@ -313,7 +315,7 @@ export class Player {
 
   frame(now) {
     const start = performance.now();
-    this.longRun.advance(Math.min(100, this.before === undefined ? 16 : now - this.before));
+    (this.lab?.panel ? this.lab : this.longRun).advance(Math.min(100, this.before === undefined ? 16 : now - this.before));
     this.before = now;
     lead(this);
     const isGliding = this.show(now);
@@ -355,6 +357,7 @@ export class Player {
   showTime() {
     const { index, last } = this.clock;
     this.scrubber.show();
+    this.lab?.box.show();
     if (this.isLecture) this.root.style.setProperty("--done", last ? index / last : 0);
   }
 
@@ -392,6 +395,15 @@ export class Player {
     this.curtain.guard();
     this.stage.describe();
     this.el.dispatchEvent(new CustomEvent("k8sedu-step", { bubbles: true }));
+    this.reportStep();
+  }
+
+  // The step of the whole film, even while the shorter one is shown.
+  get wholeStep() {
+    return this.isShort ? Math.max(0, this.model.get("document").frames.findLastIndex(({ t }) => t <= this.clock.time)) : this.clock.index;
+  }
+
+  reportStep() {
     if (this.isPoster || (this.isShort && !this.task.isShown)) return;
     const step = this.isShort ? this.lastStepCovered() : this.clock.index;
     if (this.model.get("step") === step) return;
@@ -434,7 +446,7 @@ export class Player {
     const chosen = this.isShort ? 0 : this.model.get("step") || this.film.start || opening;
     this.isPoster = !chosen && this.film.poster > 0 && !this.isLive && !this.isLecture; // a lecture does not give the end away
     this.clock.jump(this.isPoster ? this.film.poster : chosen);
-    if (this.isLive && this.film.plays && this.film.start == null) this.watchOpening();
+    if (this.isLive && this.film.plays && this.film.start == null && !this.lab?.panel) this.watchOpening();
   }
 
   // A laboratory that opens on the end of its film plays it once, when the reader sees it; not for those who want no motion.
@@ -476,22 +488,23 @@ export class Player {
   // ---- talking with Python
 
   ask(question) {
-    ask(this, question);
+    if (this.lab?.panel && !question.save) this.lab.ask(question);
+    else ask(this, question);
   }
 
   // Another run under the reader's eyes: the instant stays, shapes of the same id glide to their new state.
   replace() {
     this.root.removeAttribute("aria-busy");
     this.film = this.stage.film = this.decoded();
-    this.clock.replace(this.film);
+    const playsOn = this.lab?.panel && this.lab.takeFilm();
+    if (!this.lab?.panel) this.clock.replace(this.film), this.curtain.forget();
     this.stepOfFilm = this.model.get("step");
-    this.curtain.forget();
-    this.wasDragged = this.handles.answered();
+    this.wasDragged = !this.film.script?.is_extension && this.handles.answered();
     this.furnish();
     this.terminal.answered();
     this.dress();
-    if (this.film.plays) this.start();
-    else if (this.isLive) this.clock.pause();
+    if (this.film.plays && !playsOn) this.start();
+    else if (this.isLive && !playsOn) this.clock.pause();
     this.settle();
   }
 
@@ -514,12 +527,12 @@ export class Player {
 }
 
 export default {
-  render({ model, el }, LongRun) {
+  render({ model, el }, LongRun, Lab) {
     const home = document.createElement("div");
     el.append(home);
     if (model.get("key")) (window.k8seduLive ??= new Set()).add(model.get("key"));
     for (const film of document.querySelectorAll(`.k8sedu-film[data-beside="${model.get("key")}"]`)) film.hidden = true;
-    const player = new Player(withPatches(model), home, LongRun);
+    const player = new Player(withPatches(model), home, LongRun, Lab);
     showOnArrival(home);
     return () => { // a reopened notebook must show its saved copies of the film and the cards
       window.k8seduLive?.delete(model.get("key"));

@@ -20,7 +20,7 @@ import { h } from "./parts.js";
  * @property {string[]} notes the hints so far, and the solution
  * @property {{id: string, label: string, is_main: boolean}[]} buttons
  * @typedef {import("./patches.js").Model} Model
- * @typedef {{model: Model, clock: {playing: boolean}, controls: {named(ids: string[] | null): Element[]}}} Host
+ * @typedef {{model: Model, clock: {playing: boolean}, lab?: {isRunning: boolean}, controls: {named(ids: string[] | null): Element[]}}} Host
  */
 
 const TASK_STYLE = `
@@ -82,6 +82,10 @@ export class TaskCard {
     const { card } = this;
     this.element.hidden = !card;
     if (!card) return;
+    keepChildren(this.controls, this.player.controls.named(card.controls));
+    // A running lab gets new films all the time, and a button that is replaced would lose a click.
+    if (card === this.cardShown) return;
+    this.cardShown = card;
     const page = /** @type {{k8seduCards?: Set<string>}} */ (/** @type {unknown} */ (window));
     for (const key of card.keys) (page.k8seduCards ??= new Set()).add(key);
     const focused = this.element.querySelector("[data-part]:focus")?.getAttribute("data-part");
@@ -91,7 +95,6 @@ export class TaskCard {
     this.head.replaceChildren(...headParts(card.heading, card.point), ...segments);
     this.showText(card);
     this.controls.classList.toggle("all", !card.controls); // these scroll, so that the text and the verdict stay in view
-    keepChildren(this.controls, this.player.controls.named(card.controls));
     this.buttons.replaceChildren(...card.buttons.map((each) => this.button(each)));
     this.showVerdict();
     // The button that had the focus may be gone, and the keyboard must stay in the card.
@@ -115,11 +118,12 @@ export class TaskCard {
     this.body.scrollTop = hasNewNote ? this.body.scrollHeight : scrollTop;
   }
 
-  // A verdict is about what is on screen, so it waits while the animation plays. Call this when playing starts or stops.
+  // A verdict is about what is on screen, so it waits while the animation plays, except in a lab that keeps running.
+  // Call this when playing starts or stops.
   showVerdict() {
     const { card } = this;
     if (!card) return;
-    const verdict = this.player.clock.playing ? null : card.verdict;
+    const verdict = this.player.clock.playing && !this.player.lab?.isRunning ? null : card.verdict;
     const hadFocus = this.choices.matches(":focus-within");
     this.choices.replaceChildren(...card.choices.map((choice, number) => this.choice(choice, number, Boolean(verdict))));
     if (hadFocus) this.choices.querySelector('[aria-pressed="true"]')?.focus({ preventScroll: true });

@@ -22,9 +22,9 @@ export class Transport {
     this.full.hidden = document.fullscreenEnabled === false; // as in an iframe that does not allow it
     this.options = button("", () => this.openOptions(), { name: "options" });
     this.options.setAttribute("aria-haspopup", "dialog");
-    const buttons = h("div", { class: "buttons" }, this.back, this.play, this.forward);
+    this.buttons = h("div", { class: "buttons" }, this.back, this.play, this.forward);
     const tools = h("div", { class: "tools" }, this.language, this.full, this.options);
-    this.element = h("div", { class: "transport" }, buttons, player.scrubber.element, tools);
+    this.element = h("div", { class: "transport" }, this.buttons, player.scrubber.element, tools);
   }
 
   /** Follow the film and the language. The buttons stay the same elements, so they keep the focus. */
@@ -38,6 +38,8 @@ export class Transport {
     const isCrowded = player.film.frames.some((frame) => (axisOf(frame)?.left ?? width) < BUTTONS_SHARE * width);
     const isZoomed = player.film.frames.some((frame) => frame.axis.length && frame.viewport[0]);
     this.element.classList.toggle("stacked", !player.film.is_walkthrough && (isCrowded || isZoomed));
+    const { frames, times, end, script } = player.film;
+    this.buttons.hidden = frames.length < 2 && end <= times[0] && !script?.can_continue;
     player.scrubber.fill();
     this.showPlaying();
   }

@@ -5,6 +5,7 @@ import type { Curtain } from "./curtain.js";
 import type { Description } from "./description.js";
 import type { Handles } from "./handles.js";
 import type { Pointing } from "./pointing.js";
+import type { RunningLab } from "./running.js";
 import type { Scrubber } from "./scrubber.js";
 import type { Terminal } from "./terminal.js";
 import type { Zoom } from "./zoom.js";
@@ -17,6 +18,10 @@ export type Point = { clientX: number; clientY: number };
 export type Axis = { start: number; end: number; left: number; right: number; top: number; bottom: number };
 export type Chapter = { first: number; last: number };
 export type Handle = { control: string; stops: [number, number][]; unit: string; home: number };
+
+/** A line of a lab's script (see script_panel.py). */
+export type ListedLine = [time: number, text: string, outcomes: [time: number, isFutile: boolean, text: string[]][], isFixed: boolean];
+export type Reply = { done?: boolean; error?: string; why?: Record<string, [time: string, text: string][]> };
 
 /** A command in the scrollback. It waits for its film, and is done when Python has said so. */
 export interface Entry {
@@ -92,6 +97,8 @@ export interface Film {
   controls: Control[];
   source: string;
   notice: Text;
+  plays: boolean;
+  script?: { can_continue: boolean };
 }
 
 export interface Clock {
@@ -107,6 +114,12 @@ export interface Clock {
   hurries: boolean;
   at: number;
   starts: number[];
+  film: Film;
+  until: number;
+  hurry: number;
+  move: object | null;
+  play(): void;
+  replace(film: Film): void;
   take(film: Film): void;
   advance(passed: number): void;
   pause(): void;
@@ -157,7 +170,9 @@ export interface Player {
   details: { choose(sprite: Sprite): void };
   task: { element: HTMLElement; isShown: boolean; fill(): void };
   boxes: {
+    element: HTMLElement;
     opened?: Element;
+    copied(value: string, rows: number): HTMLElement[];
     open(box: HTMLElement, place?: { x: number; y: number; isEnd?: boolean }): void;
     shut(): void;
     box(name: string, ...children: HTMLElement[]): HTMLElement;
@@ -165,6 +180,11 @@ export interface Player {
     source(): void;
     link(): void;
   };
+  lab?: RunningLab;
+  isLecture: boolean;
+  wholeStep: number;
+  isStill(): boolean;
+  reportStep(): void;
   controls: Column;
   curtain: Curtain;
   description: Description;

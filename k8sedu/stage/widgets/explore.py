@@ -42,35 +42,12 @@ from k8sedu.stage.scenes.parts import ALL, Names, Parts
 from k8sedu.stage.widgets.history import UNDO, History
 from k8sedu.stage.widgets.on_screen import OnScreen, shown_part
 from k8sedu.stage.widgets.player import Player
+from k8sedu.stage.widgets.recipes import Event as Event  # noqa: PLC0414 (exported from here)
+from k8sedu.stage.widgets.recipes import Recipe as Recipe  # noqa: PLC0414 (exported from here)
+from k8sedu.stage.widgets.recipes import is_json
 from k8sedu.stage.widgets.sessions import Session, cell_id
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
-
-
-class Event(NamedTuple):
-    """An action of the reader, with its time in the run.
-
-    It is either `action` on `shape` (a menu item), or `control` set to `value`.
-    """
-
-    time_us: int
-    step: int
-    action: str | None = None
-    shape: str | None = None
-    control: str | None = None
-    value: float | str | bool | None = None
-    is_playing: bool = False
-    """Whether the film was playing. If so, a question is about the end of the film, not about the
-    instant at which the reader asked.
-    """
-
-
-class Recipe(NamedTuple):
-    """How to open a laboratory: the name of the function and its arguments."""
-
-    name: str
-    positional: tuple[Any, ...]
-    named: dict[str, Any]
 
 
 class Beginning(NamedTuple):
@@ -268,6 +245,17 @@ class Explorer(Player):
         """Press a button or set another control beside the picture."""
         self.act(Event(self.now_us, self.step, control=control, value=value))
 
+    def list_task_controls(self) -> dict[str, str]:
+        """Return each id that a task can name in `controls=`, with its current form."""
+        ids = [*(control.id for control in self.film.controls), *self.occasional]
+        ids += sorted({f"menu:{item.name}" for menu in self.film.menus.values() for item in menu})
+        return {name: name for name in ids}
+
+    @property
+    def is_untouched(self) -> bool:
+        """Whether the lab is as it was first shown."""
+        return len(self.events) <= self._beginning.events
+
     @property
     def is_acting(self) -> bool:
         """Whether an event is being handled."""
@@ -386,10 +374,14 @@ class Explorer(Player):
             finally:
                 self.is_watched = False
             # `act` appends the event only if it has succeeded.
-            if self._session is not None and self.events and self.events[-1] is event:
-                self._actions.append(event)
-                # If later cells have acted too, the reader's actions alone give another run.
-                self._session.keep(self._actions, self.run_digest if self._is_repeatable() else "")
+            if self.events and self.events[-1] is event:
+                self._store_action(event)
+
+    def _store_action(self, event: Event) -> None:
+        self._actions.append(event)
+        if self._session is not None:
+            # If later cells have acted too, the reader's actions alone give another run.
+            self._session.keep(self._actions, self.run_digest if self._is_repeatable() else "")
 
     def _would_undo_preparation(self) -> bool:
         """Return whether the last change was made by the code that opened the lab."""
@@ -571,20 +563,10 @@ def opens(
             laboratory = function(*args, **kwargs)
             positional = tuple(map(plain, args))
             keywords = {key: plain(value) for key, value in kwargs.items()}
-            if _is_json([*positional, keywords]):
+            if is_json([*positional, keywords]):
                 laboratory.opened = Recipe(name, positional, keywords)
             return laboratory.show_parts(**part_options) if part_options else laboratory
 
         return open_lab
 
     return decorate
-
-
-def _is_json(value: object) -> bool:
-    """Return whether JSON preserves a value. It does not preserve a named tuple, for example, which
-    would become a list.
-    """
-    try:
-        return bool(json.loads(json.dumps(value)) == value)
-    except (TypeError, ValueError):
-        return False

@@ -99,6 +99,16 @@ class History(Generic[Done, Run]):
         self.done = done
         self.run = run
 
+    def amend(self, done: Done) -> None:
+        """Replace the actions and run them, as a part of the last change."""
+        self.run = self._simulate(done)
+        self.done = done
+
+    @property
+    def change_count(self) -> int:
+        """The number of changes that can be undone."""
+        return len(self._undo_stack)
+
     def again(self) -> None:
         """Repeat the run with the same actions, for example after a setting has changed."""
         self.run = self._simulate(self.done)

@@ -9,90 +9,76 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from k8sedu.language import Words
+from k8sedu.raft.faults import FAULTS
 from k8sedu.stage.animation.document import Action, Button, Choice, Control, Range, Slider, Toggle
 from k8sedu.stage.widgets.history import UNDO
+from k8sedu.stage.widgets.script_listing import build_menu
 
-_ACTIONS = {
-    "stop": Words("stop (crash)", "停止（崩溃）"),
-    "restart": Words("restart", "重新启动"),
-    "pause": Words("pause", "暂停"),
-    "resume": Words("resume", "恢复运行"),
-    "timeout": Words("time out now", "立刻超时"),
-    "isolate": Words("isolate from all others", "与其他服务器隔离"),
-    "reconnect": Words("reconnect", "重新连接"),
-    "request": Words("send a request", "发送请求"),
-    "snapshot": Words("take a snapshot", "做快照"),
-    "transfer": Words("transfer leadership here", "把领导权移交给它"),
-    "join": Words("add it as a voter", "加入集群（有投票权）"),
-    "learn": Words("make it a learner", "设为学习者"),
-    "leave": Words("remove from the group", "移出集群"),
-    "drop": Words("drop", "丢弃"),
-    "delay": Words("delay by 20 ms", "推迟 20 ms"),
-}
-
-
-def _build_menu(*names: str) -> tuple[Action, ...]:
-    return tuple(Action(name, _ACTIONS[name]) for name in names)
-
-
-_ACTIONS_BY_SERVER_STATE = {
-    "node-up": (
-        *("stop", "pause", "isolate", "timeout", "request"),
-        *("transfer", "snapshot", "learn", "leave"),
-    ),
-    "node-leader": ("stop", "pause", "isolate", "request", "snapshot", "leave"),
-    "node-outside": ("join", "learn", "stop", "isolate"),
-    "node-learner": ("stop", "pause", "isolate", "join", "snapshot", "leave"),
-    "node-stopped": ("restart", "isolate"),
-    "node-paused": ("resume", "stop", "isolate"),
+_SERVER_STATES = {
+    "node-up": ("running", "member", "follower"),
+    "node-leader": ("running", "member", "leader"),
+    "node-outside": ("running", "spare"),
+    "node-learner": ("running", "member", "learner"),
+    "node-stopped": ("stopped",),
+    "node-paused": ("paused",),
 }
 
 MENUS: Mapping[str, tuple[Action, ...]] = {
-    **{state: _build_menu(*actions) for state, actions in _ACTIONS_BY_SERVER_STATE.items()},
+    **{name: build_menu(FAULTS, *states, "connected") for name, states in _SERVER_STATES.items()},
     **{
-        f"{state}-cut": _build_menu(
-            *("reconnect" if name == "isolate" else name for name in actions)
-        )
-        for state, actions in _ACTIONS_BY_SERVER_STATE.items()
+        f"{name}-cut": build_menu(FAULTS, *states, "cut off")
+        for name, states in _SERVER_STATES.items()
     },
-    "message": _build_menu("drop", "delay"),
-    "stop": (Action("stop", ""),),
+    "message": build_menu(FAULTS, "in flight", has_why=False),
+    "stop": (Action("crash", ""),),
     "start": (Action("restart", ""),),
 }
-"""Menu of a shape → its actions. A server that is cut off has "reconnect" in place of "isolate".
-"""
+"""Menu of a shape → its actions."""
 
 BUTTONS = (
-    Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
-    Button("restart_all", Words("Restart stopped servers", "重启已停止的服务器")),
+    Button("stop_leader", Words("Crash the leader", "使领导者崩溃"), is_harmful=True),
     Button("request", Words("client request", "客户端请求")),
-    Button("heal", Words("heal network", "恢复网络")),
-    UNDO,
 )
 MORE_BUTTONS = (
+    Button("restart_all", Words("Restart crashed servers", "重启已崩溃的服务器")),
+    Button("heal", Words("heal network", "恢复网络")),
     Button("align", Words("align timers", "对齐定时器")),
     Button("spread", Words("spread timers", "拉开定时器")),
-    Button("seed", Words("new seed", "换种子")),
-    Button("longer", Words("run 2 s longer", "再运行 2 秒")),
 )
+
+
+def list_actions(loss: float) -> tuple[Control, ...]:
+    """Return the controls that add a line, the important ones first."""
+    label = Words("lost messages", "消息丢失率")
+    percent = round(100 * loss)
+    slider = Slider(
+        id="loss", label=label, low=0, high=max(60, percent), step=5, value=percent, form="{} %"
+    )
+    return (*BUTTONS, slider, *MORE_BUTTONS)
+
+
+def list_settings(
+    parameters: Mapping[str, Any], scenes: Mapping[str, Words]
+) -> tuple[Control, ...]:
+    """Return the controls that start over, with the values of the current run."""
+    options = (("free", Words("your run", "自己的运行")), *scenes.items())
+    return (
+        _build_timeout_range(parameters),
+        Choice("scene", Words("scenario", "场景"), options, "free"),
+        *_build_sliders(parameters),
+        *_build_toggles(parameters),
+        Button("seed", Words("new seed", "换种子")),
+    )
 
 
 def controls(
     parameters: Mapping[str, Any], scenes: Mapping[str, Words], *, loss: float = 0.0
 ) -> tuple[Control, ...]:
-    """Return the controls with the settings of the current run, the important ones first."""
-    options = (("free", Words("your run", "自己的运行")), *scenes.items())
-    return (
-        _build_timeout_range(parameters),
-        *BUTTONS,
-        Choice("scene", Words("scenario", "场景"), options, "free"),
-        *_build_sliders(parameters, loss),
-        *_build_toggles(parameters),
-        *MORE_BUTTONS,
-    )
+    """Return all controls of the lab."""
+    return (*list_actions(loss), *list_settings(parameters, scenes), UNDO)
 
 
-def _build_sliders(parameters: Mapping[str, Any], loss: float) -> Iterator[Slider]:
+def _build_sliders(parameters: Mapping[str, Any]) -> Iterator[Slider]:
     if "situation" not in parameters:  # a situation fixes the servers
         label = Words("servers", "服务器数")
         yield Slider(id="size", label=label, low=1, high=9, step=1, value=parameters["size"])
@@ -100,9 +86,6 @@ def _build_sliders(parameters: Mapping[str, Any], loss: float) -> Iterator[Slide
     max_delay_ms = delay_ms[1] if isinstance(delay_ms, list | tuple) else delay_ms
     label = Words("delay up to", "最大延迟")
     yield Slider(id="delay", label=label, low=1, high=60, step=1, value=max_delay_ms, form="{} ms")
-    label = Words("loss from now on", "从现在起的丢失率")
-    percent = round(100 * loss)
-    yield Slider(id="loss", label=label, low=0, high=60, step=5, value=percent, form="{} %")
     label = Words("spare servers", "组外服务器")
     yield Slider(id="spares", label=label, low=0, high=3, step=1, value=parameters["spares"])
 

@@ -1,0 +1,234 @@
+// The script beside a lab's picture: numbered lines with their outcomes, a prompt, and the same numbers on the time bar.
+
+import { shareOfAxis } from "./chapters.js";
+import { indexAt } from "./film.js";
+import { h } from "./parts.js";
+
+/** @import { ListedLine, Player } from "./types.js" */
+
+const SCRIPT_WORDS = {
+  heading: ["Your script", "你的脚本"],
+  undo: ["Undo", "撤销"],
+  remove: ["Remove line", "删除这一行"],
+  planned: ["planned", "已计划"],
+  empty: ["Click something in the picture, or type a line.", "点击图中的对象，或输入一行命令。"],
+  python: ["Copy as Python", "复制为 Python"],
+  why: ["Why?", "为什么？"],
+  more: ["More controls", "更多控件"],
+  settings: ["Settings that start over", "需要重新开始的设置"],
+};
+
+const SCRIPT_STYLE = `
+.script { position: relative; flex: 1 0 auto; display: flex; flex-direction: column; gap: .45em; padding: .6em 1.2em; border-top: 1px solid var(--line) }
+.script-head { display: flex; justify-content: space-between }
+.script button { height: var(--touch, 1.85em); padding: 0; border: 0; background: none; color: var(--text-blue) }
+.script button[aria-disabled="true"], .script button[aria-expanded] { color: var(--muted) }
+.script > button { align-self: start }
+.script button[aria-expanded="false"]::after { content: "▸" }
+.script ol { position: relative; max-height: 15em; margin: 0 -.6em; padding: 0 .6em; list-style: none; overflow: hidden auto; scrollbar-width: thin }
+.beside .script ol { flex: 1 0 0; height: 0; min-height: 3.3em; max-height: none }
+.script ol:empty::before { content: attr(data-hint); color: var(--muted) }
+.script li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; column-gap: .6em; align-items: start; padding: .25em 0 }
+.script li button { grid-area: 1 / 3 / 3; width: var(--touch, 1.85em); margin: -.2em -.4em 0; color: var(--muted); outline-offset: -2px }
+.script code, .script input { font: 1em/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; overflow-wrap: anywhere; user-select: text }
+.script small { grid-column: 2; color: var(--muted); font-size: 1em; overflow-wrap: anywhere }
+.script .futile small, .script-error { color: var(--text-vermillion); overflow-wrap: anywhere }
+.script-error:empty { display: none }
+.script input { flex: none; height: var(--touch, 2.4em); padding: 0 .6em; border: 1px solid var(--grey); border-radius: 8px }
+.script input { width: 100%; background: var(--paper); color: var(--ink) }
+.script input::placeholder { color: var(--muted); opacity: 1 }
+.thumb .script input { font-size: 16px }
+.line-number { min-width: 1.45em; padding: 0 .25em; border-radius: 1em; background: var(--muted); color: var(--paper) }
+.line-number { font-weight: 600; line-height: 1.45; text-align: center }
+.line-number.latest { background: var(--orange); color: var(--on-orange) }
+.line-number.planned { background: var(--paper); color: var(--muted); box-shadow: inset 0 0 0 1px var(--muted) }
+.line-marks > * { position: absolute; top: 50%; translate: -50% -50% }
+.side.has-script > .controls { flex: none }
+.side.has-script > .task { flex: 0 1 auto; min-height: min(16em, 50%) }
+.side.has-script .controls > h3 { flex: 1 0 100%; color: var(--muted); font-size: 1em }
+.side.has-script > .switch + .controls { padding-top: .3em }
+.side.has-script .action.harmful { flex-basis: auto }
+.side.has-script > .notice { position: static }
+.beside > .picture:has(+ .has-script) { min-height: calc(540 * var(--drawn)) }
+.why { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .4em 1em; max-width: 42em; padding-right: 1.5em; font-size: 1.077em; user-select: text }
+.why b { grid-column: 1 / -1; font-weight: 600 }
+.why time { color: var(--muted); text-align: right; white-space: nowrap }
+.box:has(.why) { width: max-content }
+`;
+
+export class ScriptBox {
+  /** @param {Player} player */
+  constructor(player) {
+    this.player = player;
+    /** @type {ListedLine[]} */
+    this.lines = [];
+    /** What the list shows, and for which language and moment. Nothing is rebuilt under the reader's pointer without need. */
+    this.listed = "";
+    this.marked = "";
+    /** The lines that the reader has typed. @type {string[]} */
+    this.typed = [];
+    /** @type {string[]} */
+    this.examples = [];
+    /** How far the arrow keys have moved: back through the typed lines, or forward through the examples. */
+    this.recalled = 0;
+    this.heading = h("button", { type: "button", onclick: () => this.fold(!this.list.hidden) });
+    this.undo = h("button", { type: "button", name: "undo", "data-control": "undo", onclick: () => player.ask({ control: "undo", value: true }) });
+    this.list = h("ol", { tabindex: "0" });
+    this.input = h("input", { type: "text", name: "script", spellcheck: "false", autocomplete: "off", autocapitalize: "off" });
+    this.input.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => this.press(event));
+    this.error = h("p", { class: "script-error", role: "alert" });
+    this.copy = h("button", { type: "button", onclick: () => this.copyProgram() });
+    this.marks = h("div", { class: "line-marks", "aria-hidden": "true" });
+    const head = h("div", { class: "script-head" }, this.heading, this.undo);
+    this.element = h("div", { class: "script", hidden: true }, h("style", {}, SCRIPT_STYLE), head, this.list, this.input, this.error, this.copy);
+    this.fold(player.isTelephone);
+  }
+
+  /** @param {string[]} pair */
+  pick(pair) {
+    return pair[this.player.language === "zh" ? 1 : 0];
+  }
+
+  /** @param {keyof SCRIPT_WORDS} name */
+  word(name) {
+    return this.pick(SCRIPT_WORDS[name]);
+  }
+
+  /** @param {boolean} isFolded */
+  fold(isFolded) {
+    this.list.hidden = isFolded;
+    this.heading.setAttribute("aria-expanded", !isFolded);
+  }
+
+  /** Follow the film and the language. */
+  fill() {
+    const { player } = this;
+    const panel = player.lab?.panel;
+    const prompt = player.film.controls.find(({ id }) => id === "script");
+    this.element.hidden = !panel;
+    this.lines = panel?.lines ?? [];
+    this.examples = prompt?.known ?? [];
+    this.heading.textContent = this.word("heading") + (this.lines.length ? ` (${this.lines.length})` : "");
+    this.undo.textContent = this.word("undo");
+    this.undo.setAttribute("aria-disabled", !panel?.can_undo);
+    this.copy.textContent = this.word("python");
+    this.list.dataset.hint = this.word("empty");
+    this.list.setAttribute("aria-label", this.word("heading"));
+    this.input.setAttribute("aria-label", player.say(prompt?.label));
+    this.marked = "";
+    const listed = JSON.stringify([player.language, this.lines.map(([, text, , isFixed]) => [text, isFixed])]);
+    if (listed === this.listed) return;
+    this.listed = listed;
+    if (this.list.matches(":focus-within")) this.list.focus({ preventScroll: true });
+    this.list.replaceChildren(...this.lines.map((line, place) => this.buildRow(line, place + 1)));
+    this.latest = undefined;
+  }
+
+  /** An example could give away the solution of a task, or be a line that the task refuses. */
+  showPlaceholder() {
+    const { player, input, examples } = this;
+    const hasExample = examples.length && !player.task.isShown;
+    input.placeholder = hasExample ? player.word("example", examples[0]) : this.pick(["Type a line", "输入一行命令"]);
+  }
+
+  /**
+   * @param {ListedLine} line
+   * @param {number} number
+   */
+  buildRow([, text, , isFixed], number) {
+    const name = `${this.word("remove")}: ${text}`;
+    // A second click must not remove the line that is about to get this number.
+    const onclick = () => this.player.root.hasAttribute("aria-busy") || this.player.ask({ control: "remove_line", value: number });
+    const remove = isFixed ? "" : h("button", { type: "button", title: name, "aria-label": name, onclick }, "✕");
+    return h("li", {}, h("span", {}, String(number)), h("code", {}, text), h("small"), remove);
+  }
+
+  /** Follow the clock: a line shows only what has become of it so far. */
+  show() {
+    const { clock, scrubber } = this.player;
+    const outcomes = this.lines.map(([, , all]) => all.findLastIndex(([time]) => time <= clock.time));
+    const marked = `${outcomes} ${scrubber.axis?.start} ${scrubber.axis?.end} ${scrubber.names.children.length}`;
+    if (marked === this.marked) return;
+    this.marked = marked;
+    const latest = outcomes.findLastIndex((outcome) => outcome >= 0);
+    const rows = [...this.list.children];
+    rows.forEach((row, place) => {
+      const [, isFutile, text] = this.lines[place][2][outcomes[place]] ?? [0, false, SCRIPT_WORDS.planned];
+      const [number, , outcome] = row.children;
+      number.className = `line-number ${place === latest ? "latest" : ""} ${outcomes[place] < 0 ? "planned" : ""}`;
+      outcome.textContent = this.pick(text);
+      row.classList.toggle("futile", isFutile);
+    });
+    if (latest !== this.latest && rows[latest]) this.list.scrollTop = rows[latest].offsetTop - (this.list.clientHeight - rows[latest].offsetHeight) / 2;
+    this.latest = latest;
+    this.showMarks(rows);
+  }
+
+  /** @param {HTMLElement[]} rows */
+  showMarks(rows) {
+    const { player } = this;
+    const { axis, names, overview, track } = player.scrubber;
+    const marks = this.lines.flatMap(([time, text], place) => {
+      if (axis && (time < axis.start || time > axis.end)) return [];
+      const share = axis ? shareOfAxis(axis, time) : player.scrubber.shareOfRun(time);
+      const onclick = () => player.go(indexAt(player.film.times, time));
+      return h("span", { class: rows[place].children[0].className, style: `left:${100 * share}%`, title: text, onclick }, String(place + 1));
+    });
+    this.marks.replaceChildren(...marks);
+    if (!marks.length) this.marks.remove();
+    else if (names.children.length) overview.append(this.marks);
+    else track.prepend(this.marks);
+  }
+
+  /** @param {KeyboardEvent} event */
+  press(event) {
+    const { input, typed, examples } = this;
+    if (event.isComposing) return;
+    if (event.key === "Enter" && input.value.trim()) {
+      typed.push(input.value);
+      this.player.ask({ control: "script", value: input.value });
+      input.value = "";
+      this.recalled = 0;
+    } else if (event.key === "ArrowUp" || event.key === "ArrowDown") {
+      event.preventDefault();
+      this.recalled = Math.max(-typed.length, Math.min(examples.length, this.recalled + (event.key === "ArrowUp" ? -1 : 1)));
+      input.value = [...typed, "", ...examples][typed.length + this.recalled];
+    }
+  }
+
+  /**
+   * A wrong line returns to the prompt, so that the reader can correct it.
+   * @param {string} [error]
+   */
+  showReply(error = "") {
+    this.error.textContent = error;
+    if (!error) return;
+    this.input.value ||= this.typed.at(-1);
+    this.error.scrollIntoView({ block: "nearest" });
+  }
+
+  copyProgram() {
+    const { boxes, model } = this.player;
+    const [text, row] = boxes.copied(model.get("document").program, 14);
+    this.openBox(this.word("python"), text, row);
+    row.querySelector("button")?.click();
+  }
+
+  /** @param {Record<string, [time: string, text: string][]>} rows by language */
+  showExplanation(rows) {
+    const cells = rows[this.player.language].flatMap(([time, text]) => (time ? [h("time", {}, time), h("span", {}, text)] : h("b", {}, text)));
+    this.openBox(this.word("why"), h("div", { class: "why", role: "status" }, ...cells));
+  }
+
+  /**
+   * Time stands still while the box covers the picture.
+   * @param {string} name
+   * @param {HTMLElement[]} children
+   */
+  openBox(name, ...children) {
+    const { boxes } = this.player;
+    const box = boxes.box(name, ...children);
+    box.dataset.holds = "";
+    boxes.open(box);
+  }
+}

@@ -1,0 +1,485 @@
+"""A lab on a simulation: a run, its picture and its script.
+
+A click, a slider and a typed line all add lines to the script, and fork the run. While the reader
+watches, the browser asks for a little more of the run at a time (`js/running.js`). So a lab needs
+no thread, and a cell waits for at most one such *extension*.
+
+A subject says how to draw its run and which lines its controls stand for. `k8sedu.raft.lab` is an
+example.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from operator import attrgetter
+from typing import Any, Self
+
+from k8sedu.errors import K8sEduError
+from k8sedu.language import LANGUAGES, Words, say
+from k8sedu.limits import LimitError
+from k8sedu.sim.faults import Fault, read_faults, script_lines
+from k8sedu.sim.grammar import has_time, write_line
+from k8sedu.sim.kinds import Kinds
+from k8sedu.sim.outcomes import describe_outcome
+from k8sedu.sim.scenario import Scenario
+from k8sedu.stage.animation.document import Action, Control, Document, Prompt
+from k8sedu.stage.animation.script_panel import ListedLine, ScriptPanel
+from k8sedu.stage.browser.encoding import Encoder
+from k8sedu.stage.scenes.parts import ALL, CAPTION
+from k8sedu.stage.widgets.explore import Event, Explorer, records_call
+from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
+from k8sedu.stage.widgets.lab_runs import LabRun, LiveDrawing, key_of, list_keys
+from k8sedu.stage.widgets.script_listing import WHY, list_outcomes, write_program
+from k8sedu.stage.widgets.task_limits import MENU, TaskLimits
+from k8sedu.trace import Frozen, LineRecord, Trace
+from k8sedu.trace.moments import format_exact_time
+from k8sedu.trace.violations import warn_of_violation
+
+PROMPT = "script"
+REMOVE = "remove_line"
+"""The control whose value is the number of a line, from 1."""
+EXTEND = "extend"
+"""The control whose value is the new end of the run, in microseconds."""
+LONGER = "longer"
+"""The button with which releases up to 0.7.0 continued a run."""
+MAX_FUTURES = 15
+"""How far a typed line may lie beyond the end of the run, in multiples of `future_us`."""
+STARTS_OVER = Words(
+    "This setting applies from the beginning, so the run has started over with your script.",
+    "这项设置从一开始就生效，所以运行已按你的脚本重新开始。",
+)
+AT_LIMIT = Words(
+    "The run has reached its limit and stops here, but you can still rewind it or copy its script.",
+    "运行已达到上限，到此为止；你仍然可以回退，或复制脚本。",
+)
+
+
+class LabActionError(K8sEduError, ValueError):
+    """An action of a lab is unknown, or not possible at this moment."""
+
+
+class ScriptLab(Explorer):
+    """A run that you change while it goes on. `trace` is the current run."""
+
+    package: str
+    """The name under which a program imports the subject, such as "raft"."""
+    view: str
+    kinds: Kinds
+    menus: Mapping[str, tuple[Action, ...]]
+    """The `menu` of a shape → its items, from `build_menu`."""
+    examples: tuple[str, ...] = ()
+    """The lines that the prompt suggests."""
+    future_us: int
+    """How long the run lasts after an action, at least."""
+    extension_us: int
+    """How much of the run the browser gets at a time. It should play for a few seconds."""
+    min_slowdown: float = 1
+    """See `ScriptPanel`."""
+    changed_parts: Mapping[str, str] = Frozen()
+    """A kind of line → the parts of the picture that it reveals; by default, all of them."""
+    older_actions: Mapping[str, str] = Frozen()
+    """The name of a menu item in an earlier release → its kind of line."""
+    occasional: tuple[str, ...] = (LONGER,)
+    _last_change: Event | None = None
+    """The last event that undo can take back. A slider that only edits a preview makes none."""
+
+    def __init__(
+        self,
+        trace: Trace,
+        *,
+        title: Words | None = None,
+        opens_us: int | None = None,
+        is_story: bool = False,
+    ) -> None:
+        """Open the lab on a run, with the playhead at `opens_us`; see `Explorer` for `is_story`."""
+        self.history = History(self.begin_run(trace, title), attrgetter("live"))
+        self._chosen_parts = None  # "start afresh" hides again what the actions have revealed
+        film = _change_panel(self.build_film(), opens_running=True)
+        if opens_us is not None:
+            film = replace(film, start=film.step_at(opens_us))
+        super().__init__(film, self.handle_event, is_story=is_story)
+        self._is_story = False  # the reader acts at the playhead, even during the opening film
+
+    # -- what a subject provides -------------------------------------------------------------------
+
+    @property
+    def scenario(self) -> Scenario:
+        """The run so far as a scenario."""
+        raise NotImplementedError
+
+    def draw_run(self, trace: Trace, title: Words | None) -> LiveDrawing:
+        """Return the film of a whole run."""
+        raise NotImplementedError
+
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add lines. The first three are in view."""
+        return ()
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the controls that start the run over. `handle_event` passes them to `start_over`."""
+        return ()
+
+    def name_thing(self, shape: str) -> str:
+        """Return the name that a script and `explain` use for a shape."""
+        return shape.rpartition("/")[2]
+
+    def make_faults(self, event: Event) -> Sequence[Fault]:
+        """Return the lines that a menu item or a control stands for."""
+        action = event.action or event.control or ""
+        name = self.name_thing(event.shape) if event.shape else ""
+        return self.read_lines(f"{self.older_actions.get(action, action)} {name}", event.time_us)
+
+    def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
+        """Parse lines. Those without a time run now."""
+        return read_faults(text, self.trace.system, start_us=now_us)
+
+    def spell_line(self, line: LineRecord) -> str:
+        """Return a line without its time, in the words of its menu item."""
+        return line.text
+
+    def outlasts_action(self, line: LineRecord) -> bool:
+        """Return whether a later line stays when the reader acts before it."""
+        run = self.history.done
+        return key_of(line) in run.planned or key_of(line) in run.fixed
+
+    def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return how long the run lasts after these lines are added."""
+        last_us = max([now_us, *(fault.at_us for fault in faults)])
+        return max(self.history.done.end_us, last_us + self.future_us)
+
+    def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return the step of the film to which a paused lab plays after it has added these lines."""
+        raise NotImplementedError
+
+    # -- what a reader does ------------------------------------------------------------------------
+
+    @property
+    def trace(self) -> Trace:
+        """The current run."""
+        return self.history.done.trace
+
+    @property
+    def program(self) -> str:
+        """Python code that produces the current run, as "Copy as Python" gives it."""
+        return self.film.program
+
+    def type(self, line: str) -> None:
+        """Type a line at the prompt, and go to its consequence.
+
+        Raises:
+            K8sEduError: the line is not valid. Then nothing changes.
+        """
+        event = Event(self.now_us, self.step, control=PROMPT, value=line)
+        with self._handling_event():
+            if film := self.handle_event(event):
+                self.show(replace(film, start=film.until, plays=False, until=None))
+        self._finish_event(event)
+
+    @records_call
+    def fix_script(self) -> None:
+        """Make the lines so far a part of a task, which the reader cannot replace or remove."""
+        self.history.amend(self.history.done._replace(fixed=list_keys(self.trace)))
+        self.show(_change_panel(self.film, lines=self._list_lines()))
+
+    def open_running(self) -> Self:
+        """Let the lab run as soon as the reader sees it, even after `stand_at`. Return the lab."""
+        self.show(_change_panel(replace(self.film, start=self.step), opens_running=True))
+        return self
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        return self._play_period(self.view, start_us, end_us)
+
+    def list_task_controls(self) -> dict[str, str]:
+        """Return the ids of `Explorer.list_task_controls`, and one for each kind of line."""
+        kinds = {**{kind.name: kind.name for kind in self.kinds}, **self.older_actions}
+        return super().list_task_controls() | {
+            MENU + name: MENU + kind for name, kind in kinds.items()
+        }
+
+    def act(self, event: Event) -> None:
+        """Handle an event as if the reader had caused it. "Why?" changes and records nothing."""
+        try:
+            if event.action == WHY.name:
+                self.send({"why": self._explain_shape(event), "done": True})
+                return
+            if self.is_watched:
+                self._check_limits(event)
+        except K8sEduError as error:
+            self.send({"error": str(error)})
+            return
+        change_count = self.history.change_count
+        super().act(event)
+        if self.history.change_count > change_count:
+            self._last_change = event
+
+    def handle_event(self, event: Event) -> Document | None:
+        """Carry out an event, and return the new film. A subject handles its settings first."""
+        run = self.history.done
+        if event.control == UNDO.id:
+            self.history.undo()
+            return self.build_film()
+        if event.control == EXTEND:
+            return self._extend_run(_read_number(event.value))
+        if event.control == LONGER:
+            self.history.change(run.extend_to(run.end_us + self.future_us))
+            return self.build_film()
+        if event.control == REMOVE:
+            return self._remove_line(_read_number(event.value))
+        if event.control == PROMPT:
+            return self._add_typed_lines(str(event.value or ""), event.time_us)
+        return self.add_lines(self.make_faults(event), event.time_us)
+
+    # -- changing the run --------------------------------------------------------------------------
+
+    def begin_run(self, trace: Trace, title: Words | None = None) -> LabRun:
+        """Return a run that has none of the reader's lines yet."""
+        return LabRun(trace, self.draw_run(trace, title), title, given=list_keys(trace))
+
+    def add_lines(self, faults: Sequence[Fault], now_us: int) -> Document:
+        """Fork the run with an action, and return the film that plays to its consequence."""
+        old = self.history.done
+        at_us = min((fault.at_us for fault in faults), default=now_us)
+        end_us = self.choose_end_us(faults, at_us)
+        self._change_run(
+            old.add_lines(faults, at_us=at_us, end_us=end_us, keeps=self.outlasts_action), faults
+        )
+        replaced = [
+            line
+            for line in old.trace.script
+            if line.time_us > at_us and not self.outlasts_action(line)
+        ]
+        notice = describe_replaced_actions(len(replaced)) or self._describe_futile_line(at_us)
+        until = self.find_consequence(faults, at_us)
+        return replace(self.build_film(), plays=True, until=until, notice=notice)
+
+    def start_over(self, trace: Trace) -> Document:
+        """Replace the run by one with other settings, and return the film that says so."""
+        old = self.history.done
+        self.history.change(old._replace(trace=trace, live=self.draw_run(trace, old.title)))
+        # A program that changes a setting expects to stay at its step.
+        return replace(self.build_film(), notice=STARTS_OVER, start=0 if self.is_watched else None)
+
+    def _add_typed_lines(self, text: str, now_us: int) -> Document | None:
+        faults = self.read_lines(text, now_us)
+        if not faults:
+            return None
+        TaskLimits.of(self.card).check_lines(fault.kind for fault in faults)
+        old = self.history.done
+        _check_reach(
+            max(fault.at_us for fault in faults), old.end_us + MAX_FUTURES * self.future_us
+        )
+        first_us = min(fault.at_us for fault in faults)
+        if any(has_time(str(line)) for line in script_lines(text)):
+            end_us = self.choose_end_us(faults, now_us)
+            self._change_run(
+                old.add_lines(faults, at_us=first_us, end_us=end_us, keeps=lambda _: True), faults
+            )
+            film = replace(self.build_film(), notice=_describe_new_past(first_us, now_us))
+        else:
+            film = self.add_lines(faults, now_us)
+        # This includes the second half of a line such as `crash n1 until 2s`.
+        added = list_keys(self.trace) - list_keys(old.trace)
+        planned = old.planned.union(key for key in added if not film.plays or key[0] > first_us)
+        self.history.amend(self.history.done._replace(planned=planned))
+        return film
+
+    def _remove_line(self, number: int) -> Document:
+        run = self.history.done
+        script = run.trace.script
+        if not 1 <= number <= len(script):
+            raise LabActionError(
+                say("The script has no line {n}.", "脚本没有第 {n} 行。", n=number).in_()
+            )
+        line = script[number - 1]
+        if key_of(line) in run.fixed:
+            raise LabActionError(
+                say("This line belongs to the task.", "这一行是任务的一部分。").in_()
+            )
+        now_us = self.now_us
+        self._change_run(run.remove_line(line), ())
+        return replace(self.build_film(), notice=_describe_new_past(line.time_us, now_us + 1))
+
+    def _extend_run(self, end_us: int) -> Document:
+        try:
+            self.history.amend(self.history.done.extend_to(end_us))
+        except LimitError:
+            film = _change_panel(replace(self.build_film(), notice=AT_LIMIT), can_continue=False)
+        else:
+            film = replace(self.build_film(), notice=self.film.notice)
+        return _change_panel(film, is_extension=True)
+
+    def _change_run(self, run: LabRun, faults: Iterable[Fault]) -> None:
+        """Continue with another run, and reveal the parts that its new lines change."""
+        warn_of_violation(run.trace[-1])
+        self.history.change(run)
+        if self._chosen_parts is not None:
+            parts, visible = self._chosen_parts
+            names = [CAPTION, *(self.changed_parts.get(fault.kind, ALL) for fault in faults)]
+            self._chosen_parts = parts, visible | parts.choose(show=names)
+
+    def _pause_at(self, time_us: float) -> None:
+        self.film = _change_panel(self.film, opens_running=False, is_extension=False)
+        super()._pause_at(time_us)
+
+    # -- the film ----------------------------------------------------------------------------------
+
+    def build_film(self) -> Document:
+        """Return the film of the current run with its menus, controls and script."""
+        settings = self.list_settings()
+        panel = ScriptPanel(
+            lines=self._list_lines(),
+            settings=tuple(setting.id for setting in settings),
+            can_undo=self.history.can_undo,
+            can_continue=self.trace[-1].kind != "violation",
+            min_slowdown=self.min_slowdown,
+        )
+        prompt = Prompt(PROMPT, Words("script line", "脚本命令"), known=self.examples)
+        source = self.scenario.format()
+        return replace(
+            self.history.done.live.document,
+            menus=self.menus,
+            controls=(*self.list_controls(), *settings, UNDO, prompt),
+            script=panel,
+            source=source,
+            program=write_program(self.package, source, self.view),
+        )
+
+    def _list_lines(self) -> tuple[ListedLine, ...]:
+        run = self.history.done
+        return tuple(
+            ListedLine(
+                line.time_us,
+                write_line(line.time_us, self.spell_line(line)),
+                list_outcomes(run.trace.system, line),
+                is_fixed=key_of(line) in run.fixed,
+            )
+            for line in run.trace.script
+        )
+
+    def _describe_futile_line(self, at_us: int) -> str | Words:
+        """Return why the newest line at this time has changed nothing, if that is so."""
+        lines = [line.rewind_to(at_us) for line in self.trace.script if line.time_us == at_us]
+        return (
+            describe_outcome(self.trace.system, lines[-1]) if lines and lines[-1].is_futile else ""
+        )
+
+    def _explain_shape(self, event: Event) -> dict[str, list[tuple[str, str]]]:
+        """Return the explanation of a shape in each language."""
+        last_step = self.trace_until(min(event.step, len(self.film.frames) - 1))[-1]
+        # Several steps can share an instant, and the later ones are not on screen yet.
+        at = last_step if last_step.time_us == event.time_us else f"{event.time_us}us"
+        explanation = self.trace.explain(self.name_thing(event.shape or ""), at=at)
+        return {code: replace(explanation, language=code).list_rows() for code in LANGUAGES}
+
+    def _encode_output(self) -> dict[str, Any]:
+        """A notebook saves only the opening film, because a reader's run can be very long."""
+        return Encoder().film(self._beginning.film) if self._actions else super()._encode_output()
+
+    # -- the browser -------------------------------------------------------------------------------
+
+    def _handle_browser_message(
+        self, widget: object, content: dict[str, Any], buffers: object
+    ) -> None:
+        if content.get("control") == EXTEND:
+            content = content | {"value": self.history.done.end_us + self.extension_us}
+        if not content.get("is_same_drag"):
+            super()._handle_browser_message(widget, content, buffers)
+            return
+        film = self.film
+        before = self.history.copy(), [*self.events], [*self._actions]
+        if first := self._take_back_drag(content["control"]):
+            self._keep_up_with(first, content["time_us"])
+            content = content | {"time_us": first.time_us, "step": first.step}
+        super()._handle_browser_message(widget, content, buffers)
+        if self.film is film:  # the new value was refused, so the previous one stays
+            self.history, self.events, self._actions = before
+
+    def _take_back_drag(self, control: str) -> Event | None:
+        """Undo and return the last action if it has moved this slider. A drag leaves one line,
+        which has the time of its first movement and the value of its last.
+        """
+        actions = (
+            (position, event)
+            for position, event in reversed(list(enumerate(self.events)))
+            if event.control != EXTEND
+        )
+        position, event = next(actions, (0, None))
+        if event is None or event.control != control or event is not self._last_change:
+            return None
+        self.history.undo()
+        self._forget_events(len(self.events) - position)
+        return event
+
+    def _keep_up_with(self, first: Event, now_us: int) -> None:
+        """Extend the run if a drag has lasted longer than the future of its line."""
+        end_us = now_us + self.extension_us
+        if end_us > max(self.history.done.end_us, first.time_us + self.future_us):
+            self._extend_run(end_us)
+            event = first._replace(control=EXTEND, value=end_us)
+            self._finish_event(event)
+            self._store_action(event)
+
+    def _check_limits(self, event: Event) -> None:
+        limits = TaskLimits.of(self.card)
+        if event.shape and event.action:
+            limits.check_lines([self.older_actions.get(event.action, event.action)])
+        elif event.control not in (None, PROMPT, REMOVE, EXTEND, UNDO.id):
+            limits.check_control(str(event.control))
+
+    def _finish_event(self, event: Event) -> None:
+        """Record an event. Watching is no attempt at a task, and takes one event however long."""
+        if event.control != EXTEND:
+            super()._finish_event(event)
+            return
+        if len(self.events) > self._beginning.events and self.events[-1].control == EXTEND:
+            self._forget_events(1)
+        self.events.append(event)
+
+    def _forget_events(self, count: int) -> None:
+        for _ in range(count):
+            event = self.events.pop()
+            if self._actions and self._actions[-1] is event:
+                self._actions.pop()
+
+    def _store_action(self, event: Event) -> None:
+        if event.control == EXTEND:
+            self._actions.append(event)  # it is written with the next action
+        else:
+            super()._store_action(event)
+
+    def _would_undo_preparation(self) -> bool:
+        start: History[LabRun, LiveDrawing] = self._beginning.state["history"]
+        return start.can_undo and self.history.change_count <= start.change_count
+
+
+def _change_panel(film: Document, **changes: Any) -> Document:
+    return replace(film, script=film.script._replace(**changes)) if film.script else film
+
+
+def _read_number(value: object) -> int:
+    if isinstance(value, bool) or not isinstance(value, int):
+        raise LabActionError(f"got {value!r:.60}, expected a whole number.")
+    return value
+
+
+def _check_reach(time_us: int, latest_us: int) -> None:
+    """Refuse a line for which the reader would have to wait while the lab draws the way there."""
+    if time_us > latest_us:
+        sentence = say(
+            "That is too far ahead; choose a time up to {time}.",
+            "这个时间太远了，请选择不晚于 {time} 的时间。",
+            time=format_exact_time(latest_us),
+        )
+        raise LabActionError(sentence.in_())
+
+
+def _describe_new_past(change_us: int, now_us: int) -> str | Words:
+    if change_us >= now_us:
+        return ""
+    return say(
+        "The run was simulated again from {time} on.",
+        "已从 {time} 起重新模拟这次运行。",
+        time=format_exact_time(change_us),
+    )
