@@ -155,7 +155,7 @@ def schedule_end(world: World, until_us: int | None, undo: Callable[[], object])
         icon="wall",
         acts_on=("server", "client"),
     )
-    .offer(Words("isolate", "隔离（isolate）"), "connected")
+    .offer(Words("isolate from all others", "与其他服务器隔离"), "connected")
     .does
 )
 def partition(

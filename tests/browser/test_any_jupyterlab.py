@@ -124,7 +124,7 @@ def test_widgets_survive_a_stall(server: tuple[Lab, Any]) -> None:
     page.evaluate(STALL)
     page.evaluate(OPEN, f"stalled/{LESSON}")
     player = page.locator(LIVE_LAB).locator("visible=true").first
-    player.get_by_role("button", name="Stop the leader", exact=True).click()
+    player.get_by_role("button", name="Crash the leader", exact=True).click()
     player.get_by_text("down", exact=True).first.wait_for()
     page.locator(".k8sedu-card.question:visible:not([inert] *) input").first.press("Enter")
     page.locator(".k8sedu-card.answer .task-reply:visible").first.wait_for()

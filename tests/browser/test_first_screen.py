@@ -30,7 +30,7 @@ def test_a_newcomer_stops_the_leader_and_chooses_an_order(
     last = page.locator(".parts:visible" if width > height else ".stop").bounding_box()
     assert last["y"] + last["height"] < height
     assert page.evaluate("document.documentElement.scrollWidth") <= width
-    page.get_by_role("button", name="Stop the leader").click()
+    page.get_by_role("button", name="Crash the leader").click()
     page.locator('.leader[data-server="n5"]').wait_for(state="attached")
     page.get_by_role("button", name="Pause").click()
     page.get_by_role("button", name="Play").wait_for()

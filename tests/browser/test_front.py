@@ -28,7 +28,7 @@ def test_a_stranger_stops_the_leader_on_the_first_screen(
     page.goto((tmp_path / "index.html").as_uri())
     page.get_by_text("n5 leads.").wait_for()
     page.wait_for_function("document.querySelector('.k8sedu-film > div').k8sedu.clock.playing")
-    button = page.get_by_role("button", name="Stop the leader")
+    button = page.get_by_role("button", name="Crash the leader")
     place = button.bounding_box()
     assert place["y"] + place["height"] < height
     button.click()

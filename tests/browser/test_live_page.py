@@ -88,7 +88,7 @@ def test_a_page_on_a_stick_answers_as_python_does(
         f" player.clock.seek({leader.time_us + 50_000})); }}"
     )
     page.get_by_role("button", name=f"{leader.actor}, leader").first.click()
-    page.get_by_role("menuitem", name="stop (crash)").click()
+    page.get_by_role("menuitem", name="crash").click()
     here = page.evaluate(f"[Math.round({PLAYER}.clock.time), {PLAYER}.clock.index]")
     page.get_by_role("button", name=f"{leader.actor}, stopped").first.wait_for()
     laboratory.act(Event(here[0], here[1], "stop", f"node/{leader.actor}"))

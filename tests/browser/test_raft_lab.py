@@ -59,7 +59,7 @@ def test_the_leader_stops_when_clicked_and_another_is_elected(opened: Watched) -
     page = opened.page
     go_to(page, 620)
     page.get_by_role("button", name="n5, leader").first.click()
-    page.get_by_role("menuitem", name="stop (crash)").click()
+    page.get_by_role("menuitem", name="crash").click()
     page.get_by_role("button", name="n5, stopped").first.wait_for()
     until_said(page, "Term 2 elects")
     assert page.evaluate(f"{PLAYER}.film.frames.find((f) => f.kind === 'crash').time") == 620_000
@@ -72,7 +72,7 @@ def test_stepping_back_and_forking_keep_the_past(opened: Watched) -> None:
     page = opened.page
     go_to(page, 900)
     page.get_by_role("button", name="n5, leader").first.click()
-    page.get_by_role("menuitem", name="stop (crash)").click()
+    page.get_by_role("menuitem", name="crash").click()
     page.get_by_role("button", name="n5, stopped").first.wait_for()
     go_to(page, 800)
     page.get_by_role("button", name="n5, leader").first.wait_for()

@@ -144,7 +144,7 @@ def test_a_student_takes_a_lesson(campus: Campus, page: Any) -> None:
     start = page.locator(".k8sedu-map[data-mounted] .go a:visible")
     start.click(position={"x": 8, "y": 20})  # where the prompt of an output would be
     page.locator(".k8sedu-continue a").click()
-    stop = page.get_by_role("button", name="Stop the leader", exact=True)
+    stop = page.get_by_role("button", name="Crash the leader", exact=True)
     lab = page.locator(".jp-OutputArea-output.lm-Panel .player", has=stop).first
     lab.locator(stop).click()
     lab.get_by_text("down", exact=True).first.wait_for()

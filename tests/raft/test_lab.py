@@ -5,7 +5,16 @@ from support.picture_laws import said
 
 from k8sedu import raft
 from k8sedu.errors import K8sEduError
-from k8sedu.raft.lab import FAULTS, SETTINGS, Laboratory, SceneNameError, lab, scene, scenes
+from k8sedu.raft.lab import (
+    FAULTS,
+    OLDER_ACTIONS,
+    SETTINGS,
+    Laboratory,
+    SceneNameError,
+    lab,
+    scene,
+    scenes,
+)
 from k8sedu.raft.sim import run_scenario
 from k8sedu.raft.views.election.menus import MENUS
 from k8sedu.sim.scenario import parse
@@ -98,7 +107,10 @@ def requested() -> Trace:
 
 
 @pytest.mark.parametrize(
-    "action", sorted({action.name for menu in MENUS.values() for action in menu})
+    "action",
+    sorted(
+        {action.name for menu in MENUS.values() for action in menu} - {"why"} | {*OLDER_ACTIONS}
+    ),
 )
 def test_every_line_of_every_menu_does_something(requested: Trace, action: str) -> None:
     """Each menu item adds a fault to the plan, and the run succeeds."""
@@ -107,7 +119,7 @@ def test_every_line_of_every_menu_does_something(requested: Trace, action: str) 
     do(
         laboratory,
         action,
-        f"message/{number}" if action in ("drop", "delay") else "node/n2",
+        f"message/{number}" if action in ("drop", "delay", "delay_message") else "node/n2",
         at_ms=700.5,
     )
     assert len(laboratory.trace.parameters.faults) == 2
@@ -249,10 +261,9 @@ def test_a_laboratory_opens_on_any_run() -> None:
 
 
 def test_every_control_is_known(laboratory: Laboratory) -> None:
-    """Every button, slider and menu item has an action."""
-    known = {*FAULTS, *SETTINGS, "scene", "undo"}
+    """Every button and slider has an action."""
+    known = {*FAULTS, *SETTINGS, "scene", "undo", "script"}
     assert {control.id for control in laboratory.film.controls} <= known
-    assert {action.name for menu in MENUS.values() for action in menu} <= known
     assert {"spread", "align", "heal", "seed"} <= {
         control.id for control in laboratory.film.controls if isinstance(control, Button)
     }
@@ -293,7 +304,7 @@ def test_before_the_first_election_the_button_stops_its_winner(laboratory: Labor
     assert laboratory.trace.where("crash")[0].actor == first.actor
     assert paused_at(laboratory).time_us == second.time_us
     alone = lab(size=1, duration_ms=400, faults=["at 1 crash n1"])
-    with pytest.raises(K8sEduError, match="no leader to stop"):
+    with pytest.raises(K8sEduError, match="no leader to crash"):
         alone.on_action(Event(5_000, 0, control="stop_leader"))
 
 

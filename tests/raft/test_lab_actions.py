@@ -7,6 +7,7 @@ import pytest
 from k8sedu import raft
 from k8sedu.raft.lab import FAULTS, SETTINGS, ActionError, last_loss, rerun_with_settings
 from k8sedu.sim import faults as make
+from k8sedu.stage.widgets.explore import Event
 
 PLAN = [
     make.timeout("n2", at_ms=1),
@@ -44,13 +45,14 @@ def run():
 )
 def test_an_action_adds_its_fault_at_the_time_on_screen(run, action, target, fault):
     """Requests are numbered, and the slider of the loss is in percent."""
-    assert FAULTS[action](run, target, 120, 30) == [fault]
+    event = Event(120_000, 0, action, f"node/{target}", value=30)
+    assert list(run.lab().make_faults(event)) == [fault]
 
 
 def test_only_stopped_servers_restart(run):
     """A paused one does not."""
     assert FAULTS["restart_all"](run, "", 205, None) == [make.restart("n1", at_ms=205)]
-    with pytest.raises(ActionError, match="no server is stopped"):
+    with pytest.raises(ActionError, match="no server is down"):
         FAULTS["restart_all"](run, "", 199, None)
 
 

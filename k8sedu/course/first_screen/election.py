@@ -1,6 +1,6 @@
 """The election on the first screen, as the data that `screen.js` draws.
 
-It is one recorded run, so "Stop the leader" works at once and without a kernel. While a server
+It is one recorded run, so "Crash the leader" works at once and without a kernel. While a server
 leads, playback repeats its last heartbeats; the button skips ahead to its crash. The last leader is
 also the first, so the reader can go on forever.
 

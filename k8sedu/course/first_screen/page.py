@@ -42,7 +42,7 @@ COUNT = Words("{} of {}", "{} / {}")
 DONE = Words("done", "已完成")
 BEGUN = Words("started", "已开始")
 ORDER = Words("Path:", "路线：")
-STOP = Words("Stop the leader", "停止领导者")
+STOP = Words("Crash the leader", "使领导者崩溃")
 SLOWER = Words("{} times slower", "放慢 {} 倍")
 PICTURE = Words(
     "Five Raft servers. The ring around a server is its election timer.",

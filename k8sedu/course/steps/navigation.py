@@ -19,7 +19,7 @@ from k8sedu.course.first_screen import page
 from k8sedu.course.first_screen.page import MINUTES, CourseProgress
 from k8sedu.course.lesson_list import LESSONS, Lesson, named
 from k8sedu.course.steps.predictions import display
-from k8sedu.course.steps.progress import Progress, read
+from k8sedu.course.steps.progress import Progress, read_with_translations
 from k8sedu.course.syllabus import CORE, ELECTIVE_NAMES, FOUNDATIONS, KUBERNETES, PATHS, Path
 from k8sedu.language import Words
 from k8sedu.stage.widgets.front_end import extension_check
@@ -136,7 +136,7 @@ def _is_finished(lesson: Lesson, progress: Mapping[str, Any]) -> bool:
 
 def show_next(progress: Progress) -> None:
     """Show the next lesson with the question that it answers."""
-    all_progress = read(progress.folder) if progress.is_on else {}
+    all_progress = read_with_translations(progress.folder) if progress.is_on else {}
     path = path_of(all_progress)
     lesson = next_lesson_after(progress.lesson, path)
     endings = (END, HOMEWORK, TOUR) if path == CORE else (END, TOUR)
@@ -166,7 +166,7 @@ def _electives_after(name: str) -> list[Lesson]:
 
 def show_overview(folder: Folder) -> None:
     """Show the first screen: an election, where to continue, and the progress in each part."""
-    standing = standing_of(read(folder) if Progress.is_on else {})
+    standing = standing_of(read_with_translations(folder) if Progress.is_on else {})
     next_lesson = standing.next_on[standing.path]
     text = "" if next_lesson is None else f"{GO_ON.in_()}: {next_lesson.title.in_()}"
     if not Progress.is_on:  # while a notebook or a page is generated

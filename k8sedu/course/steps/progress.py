@@ -155,6 +155,18 @@ def read(folder: Path) -> dict[str, Any]:
         return {}
 
 
+def read_with_translations(folder: Path) -> dict[str, Any]:
+    """Return the result of `read`, in which a lesson also counts as finished if the reader has
+    finished it in the other language.
+    """
+    other_folder = folder.parent if folder.name == "zh" else folder / "zh"
+    own_lessons = read(folder)
+    finished = [name for name, entry in read(other_folder).items() if entry.get("finished")]
+    # This folder's lessons stay last, because the most recent one decides where to continue.
+    lessons = {name: {} for name in finished if name not in own_lessons} | own_lessons
+    return lessons | {name: lessons[name] | {"finished": True} for name in finished}
+
+
 def digest(text: str) -> str:
     """Return the key of a text in `earlier_texts.json`."""
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:16]

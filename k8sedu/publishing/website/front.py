@@ -39,7 +39,7 @@ class Action(NamedTuple):
     question: Words
 
 
-STOP = Words("Stop the leader", "停止领导者")
+STOP = Words("Crash the leader", "使领导者崩溃")
 ACTIONS = (
     Action(STOP, Words("Who leads next?", "接下来谁领导？")),
     Action(STOP, Words("Does it work again?", "还能再选出一个吗？")),

@@ -117,7 +117,7 @@ class ScriptLab(Explorer):
         return ()
 
     def list_settings(self) -> Sequence[Control]:
-        """Return the controls that start the run over. `handle_event` passes them to `start_over`."""
+        """Return the controls that start the run over; see `start_over`."""
         return ()
 
     def name_thing(self, shape: str) -> str:
@@ -149,7 +149,7 @@ class ScriptLab(Explorer):
         return max(self.history.done.end_us, last_us + self.future_us)
 
     def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:
-        """Return the step of the film to which a paused lab plays after it has added these lines."""
+        """Return the step of the film to which a paused lab plays after these lines."""
         raise NotImplementedError
 
     # -- what a reader does ------------------------------------------------------------------------
@@ -279,7 +279,7 @@ class ScriptLab(Explorer):
             film = replace(self.build_film(), notice=_describe_new_past(first_us, now_us))
         else:
             film = self.add_lines(faults, now_us)
-        # This includes the second half of a line such as `crash n1 until 2s`.
+        # Some systems store the end of a line with `until` as a later line.
         added = list_keys(self.trace) - list_keys(old.trace)
         planned = old.planned.union(key for key in added if not film.plays or key[0] > first_us)
         self.history.amend(self.history.done._replace(planned=planned))

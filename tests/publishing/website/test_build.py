@@ -249,8 +249,8 @@ def test_the_contents_begin_with_something_to_try(built: Path) -> None:
     followed by the ways through the lessons.
     """
     for page, film, path in (
-        ("index.html", "Stop the leader", "Core path"),
-        ("zh/index.html", "停止领导者", "核心路线"),
+        ("index.html", "Crash the leader", "Core path"),
+        ("zh/index.html", "使领导者崩溃", "核心路线"),
     ):
         text = (built / page).read_text(encoding="utf-8")
         assert (
