@@ -94,10 +94,10 @@ def stops(document: Document) -> tuple[Stop, ...]:
     """
     if document.is_walkthrough:
         return tuple(_walkthrough_stops(document))
+    if document.script:
+        return tuple(_lab_stops(document, document.script.min_slowdown))
     key_steps = {number for number, frame in enumerate(document.frames) if frame.is_key}
     steps = _captioned_steps(document) | key_steps
-    if document.script:
-        return tuple(_lab_stops(document, steps, document.script.min_slowdown))
     moves_ms = [*_time_transitions(document, steps), _time_ending(document)]
     reading = (
         reading_ms(frame.scene.caption) if number in steps else 0
@@ -106,9 +106,7 @@ def stops(document: Document) -> tuple[Stop, ...]:
     return tuple(Stop(read_ms, move_ms) for read_ms, move_ms in zip(reading, moves_ms, strict=True))
 
 
-def _lab_stops(
-    document: Document, captioned_steps: frozenset[int], min_slowdown: float
-) -> Iterator[Stop]:
+def _lab_stops(document: Document, min_slowdown: float) -> Iterator[Stop]:
     """Yield the timing of a lab that keeps running. It stops only briefly, and never at routine."""
     frames = document.frames
     stop_steps = _turning_points(document).union(
@@ -116,10 +114,13 @@ def _lab_stops(
     )
     moves_ms = [*_time_transitions(document, stop_steps), _time_ending(document)]
     times_us = [*(frame.time_us for frame in frames), document.last_us]
+    caption_age_ms = READ_MS[0]
     for number, (start_us, end_us) in enumerate(pairwise(times_us)):
-        # One millisecond is enough for the player to show a step's caption from then on.
-        read_ms = LAB_STOP_MS if number in stop_steps else int(number in captioned_steps)
-        yield Stop(read_ms, max(moves_ms[number], round((end_us - start_us) / 1000 * min_slowdown)))
+        # A stop of 1 ms is enough for the player to replace a caption that has been read.
+        read_ms = LAB_STOP_MS if number in stop_steps else int(caption_age_ms >= READ_MS[0])
+        move_ms = max(moves_ms[number], round((end_us - start_us) / 1000 * min_slowdown))
+        caption_age_ms = (read_ms or caption_age_ms) + move_ms
+        yield Stop(read_ms, move_ms)
 
 
 def estimate_stops(document: Document) -> Iterator[Stop]:
