@@ -163,7 +163,8 @@ def read_with_translations(folder: Path) -> dict[str, Any]:
     own_lessons = read(folder)
     finished = [name for name, entry in read(other_folder).items() if entry.get("finished")]
     # This folder's lessons stay last, because the most recent one decides where to continue.
-    lessons = {name: {} for name in finished if name not in own_lessons} | own_lessons
+    lessons: dict[str, Any] = {name: {} for name in finished if name not in own_lessons}
+    lessons |= own_lessons
     return lessons | {name: lessons[name] | {"finished": True} for name in finished}
 
 
