@@ -18,6 +18,8 @@ PARSERS = (
 STORED_LINES = re.compile(rf"""parameters(\.get\("|\["|\.)({"|".join(SCRIPTS)})\b""")
 COPIERS = {"k8sedu.etcd.views.source", "k8sedu.etcd.views.wal.film", "k8sedu.etcd.views.trees.film"}
 """These pass the text on unchanged, for "copy scenario"."""
+PROMPTS = {"k8sedu.stage.widgets.script_lab", "k8sedu.stage.widgets.lab_runs"}
+"""These parse what a reader types, to pass it to the simulation. They list only the record."""
 
 
 def script_parsing(modules: Mapping[str, Module]) -> list[str]:
@@ -29,7 +31,9 @@ def script_parsing(modules: Mapping[str, Module]) -> list[str]:
         violations += (
             f"{module.name}, line {name.line}: a view imports {name.target}; read run.script"
             for name in module.imports
-            if f"{name.target}.".startswith(PARSERS) and not name.typing_only
+            if f"{name.target}.".startswith(PARSERS)
+            and not name.typing_only
+            and module.name not in PROMPTS
         )
         if module.name not in COPIERS and (match := STORED_LINES.search(module.text)):
             violations.append(f"{module.name}: a view reads {match[0]}; read run.script")

@@ -20,6 +20,7 @@ export class Column {
     this.contents = new Map();
     this.isOpen = false;
     this.isFolding = false;
+    this.noticeShown = "";
     this.first = h("div", { class: "controls" });
     this.settingsHeading = h("h3");
     this.hint = h("p", { class: "remark" });

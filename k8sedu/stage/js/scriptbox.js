@@ -71,6 +71,8 @@ export class ScriptBox {
     this.examples = [];
     /** How far the arrow keys have moved: back through the typed lines, or forward through the examples. */
     this.recalled = 0;
+    /** The place of the last line that has run. */
+    this.latest = -1;
     this.heading = h("button", { type: "button", onclick: () => this.fold(!this.list.hidden) });
     this.undo = h("button", { type: "button", name: "undo", "data-control": "undo", onclick: () => player.ask({ control: "undo", value: true }) });
     this.list = h("ol", { tabindex: "0" });
@@ -121,7 +123,7 @@ export class ScriptBox {
     this.listed = listed;
     if (this.list.matches(":focus-within")) this.list.focus({ preventScroll: true });
     this.list.replaceChildren(...this.lines.map((line, place) => this.buildRow(line, place + 1)));
-    this.latest = undefined;
+    this.latest = -1;
   }
 
   /** An example could give away the solution of a task, or be a line that the task refuses. */

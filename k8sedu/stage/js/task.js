@@ -58,6 +58,8 @@ export class TaskCard {
   /** @param {Host} player */
   constructor(player) {
     this.player = player;
+    /** @type {Card | undefined} */
+    this.cardShown = undefined;
     this.head = h("div", { class: "task-head" });
     this.body = h("div", { class: "task-body", id: "task-body", tabindex: "0" });
     this.choices = h("div", { class: "task-choices", role: "group", "aria-labelledby": "task-body" });
