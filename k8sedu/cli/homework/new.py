@@ -10,6 +10,11 @@ from k8sedu.cli.options import INPUT_FILE
 from k8sedu.cli.output import claim, guard_outputs, outputs
 from k8sedu.language import plural
 
+PINNED = (
+    "added a cell that pins today's default releases; if a class got this assignment from k8sedu"
+    ' 0.7.0 or earlier, call k8sedu.set_defaults("0.7.0") in its first code block instead'
+)
+
 
 def _is_edited(target: Path) -> bool:
     from k8sedu.homework.reports.own_files import DRAFT
@@ -60,7 +65,10 @@ def command(text: Path) -> None:
     if target.is_file() and target.read_bytes() == notebook.to_text(older).encode():
         data = older  # an unchanged text keeps its edition, which a class may be working on
     elif not _has_original_defaults(target):
-        data = drafts.add_pin(data)
+        pinned = drafts.add_pin(data)
+        if pinned is not data and not target.is_file():
+            click.echo(f"note: {PINNED}", err=True)
+        data = pinned
     write_whole(target, notebook.to_text(data))
     click.echo(
         f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"

@@ -35,6 +35,7 @@ from k8sedu.homework.assignment.notebook import (
     NotebookError,
     remove_region,
 )
+from k8sedu.homework.assignment.pinned_defaults import flag_other_defaults
 from k8sedu.homework.sandbox.inside import JUDGE
 from k8sedu.host.running_notebook import DEFAULTS_VARIABLE
 from k8sedu.language import plural
@@ -335,6 +336,7 @@ def _write_grader_flags(assignment: Assignment, submitted: Notebook) -> Iterable
         yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
     elif edition not in ("", assignment.edition):
         yield from _flag_other_edition(assignment, submitted, edition)
+        yield from flag_other_defaults(assignment.notebook, submitted)
 
 
 def _flag_other_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:

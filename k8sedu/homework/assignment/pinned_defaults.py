@@ -10,7 +10,7 @@ in nbgrader. Assignments from before 0.8.0 have no such call, so they get the or
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
 from k8sedu.defaults import CURRENT, ORIGINAL, find_defaults
@@ -67,3 +67,14 @@ def describe_missing_pin(notebook: Notebook) -> str:
         f" {ORIGINAL.kube_proxy}; before you give it to a new class, you can add"
         f' k8sedu.set_defaults("{CURRENT.since}") to its first code cell'
     )
+
+
+def flag_other_defaults(graded_by: Notebook, submitted: Notebook) -> Iterator[str]:
+    """Yield a note for the grader if a student has worked with other defaults."""
+    # The pin of an external cell is in a file, which students do not submit.
+    is_external = find_pin(join_code(cell for cell in graded_by.cells if cell.is_external))
+    if not is_external and read_version(submitted) != read_version(graded_by):
+        yield (
+            "the notebook ran with other default releases than the assignment has now, so correct"
+            " answers may fail; grade it with the version that it was released from (--assignment)"
+        )

@@ -10,6 +10,7 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.defaults import CURRENT, get_defaults
+from k8sedu.homework.answers.submission import prepare
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
@@ -145,3 +146,16 @@ def test_only_the_new_edition_of_core_has_the_new_defaults():
     for path in paths:
         is_new = path.stem == "core" and "earlier" not in path.parts
         assert (load(path).defaults == CURRENT.since) == is_new, path
+
+
+def test_a_notebook_with_other_defaults_gets_a_note():
+    """A late student may get the assignment after an upgrade."""
+    assignments = []
+    for student, release in (("ada", "3.5.1"), ("bo", "3.6.6")):
+        write_assignment(release)
+        call(f"release own.ipynb --student {student} -o {student}")
+        assignments.append(load(Path("own.ipynb")))
+        Path("own.ipynb").unlink()
+    notebooks = [nb.read(Path(student, student, "own.ipynb")) for student in ("ada", "bo")]
+    flags = [prepare(version, notebook).flags for version in assignments for notebook in notebooks]
+    assert ["other default releases" in " ".join(notes) for notes in flags] == [0, 1, 1, 0]
