@@ -96,11 +96,11 @@ class FreeCapacity:
         self._rows = np.ascontiguousarray(self._columns.transpose(2, 0, 1))
 
     def _update_columns(self) -> None:
-        if len(self._stale_machines) <= MAX_COPIED_ONE_BY_ONE:
-            for machine in self._stale_machines:
+        machines = list(self._stale_machines)
+        if len(machines) <= MAX_COPIED_ONE_BY_ONE:
+            for machine in machines:
                 self._columns[:, :, machine] = self._rows[machine]
         else:
-            machines = np.array(list(self._stale_machines))
             self._columns[:, :, machines] = self._rows.take(machines, axis=0).transpose(1, 2, 0)
         self._stale_machines.clear()
 
