@@ -3147,7 +3147,6 @@ RENAMED = {
     "k8sedu.raft.host": "k8sedu.raft.drivers.host",
     "k8sedu.raft.invariants": "k8sedu.raft.safety.invariants",
     "k8sedu.raft.lab.REIGN_MS": "k8sedu.raft.lab.MIN_LEADERSHIP_MS",
-    "k8sedu.raft.lab.Titled": "k8sedu.raft.lab.LabRun",
     "k8sedu.raft.lab.Wish": "k8sedu.raft.lab.FaultFactory",
     "k8sedu.raft.lab.again": "k8sedu.raft.lab.rerun_with_settings",
     "k8sedu.raft.linearizability": "k8sedu.trace.linearizability",

@@ -23,7 +23,7 @@ import pytest
 from click.testing import CliRunner
 
 from compat.stored import Answers, name_of, stored
-from k8sedu import etcd
+from k8sedu import etcd, use_defaults
 from k8sedu.cli import main
 from k8sedu.course import lessons, managers
 from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
@@ -75,8 +75,9 @@ def test_a_run_with_uncorrected_requests_forks(file: Path) -> None:
 
 @each("scenarios/*.scenario")
 def test_a_scenario_runs(file: Path, answers: Answers) -> None:
-    """`k8sedu play` runs the text of a scenario, and the steps are the same."""
-    answers.compare(file, played(file))
+    """`k8sedu play` runs a scenario. With the defaults of its release, the steps are the same."""
+    with use_defaults(name_of(file).partition("/")[0]):
+        answers.compare(file, played(file))
 
 
 def played(file: Path) -> list[Any]:

@@ -43,11 +43,11 @@ def test_defaults_in_words(model: str) -> None:
     assert rows.keys() == inspect.signature(simulate).parameters.keys() - models.SPELLED_OTHERWISE
     settings = {}
     for name, meaning in rows.items():
-        if stated := re.search(r", by default (\(.*?\)|\d+)", meaning):
+        if stated := re.search(r", by default (\(.*?\)|\d+|\"[\d.]+\")", meaning):
             settings[name] = ast.literal_eval(stated[1])
         elif stated := re.search(r"; (on|off) by default", meaning):
             settings[name] = stated[1] == "on"
-    assert len(settings) == 7
+    assert len(settings.keys() - {"release"}) == 7
     assert simulate(duration="3s", **settings).parameters == sample_run(model).parameters
 
 

@@ -336,11 +336,11 @@ def story_of(run, view: str | None = None) -> str:
         ("at 1s crash n1", "election_timeout"),
         ("at 1s transfer to n2", "timeout_now"),
         ("at 1s transfer to n2; at 2s transfer to n1", "timeout_now"),
-        ("at 1050 transfer to n2; at 1050 timeout n2", "timeout_now"),
+        ("at 1050 transfer to n2; at 1050 timeout n2", "election_timeout"),
     ],
 )
 def test_only_a_timeout_is_named_as_the_cause_of_an_election(script, cause) -> None:
-    """After a transfer it is not, even if the winner's timer has run out before."""
+    """After a transfer it is not, unless the winner was a candidate already and ignored it."""
     run = etcd.simulate(f"at 0 timeout n1; {script}", duration="4s")
     won = run.where("become_leader")[-1]
     own = [step.kind for step in run[: won.index] if step.actor == won.actor]

@@ -31,6 +31,7 @@ USED_IN_POD = (
     "activeDeadlineSeconds",
     "tolerations",
     "hostNetwork",
+    "volumes.persistentVolumeClaim",
 )
 FIELDS = UsedFields(
     used={"Pod": ["metadata", *prefix_paths("spec", USED_IN_POD)]},
