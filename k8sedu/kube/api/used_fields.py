@@ -31,6 +31,11 @@ class Ignored(NamedTuple):
     name: str
     path: str = ""
 
+    @classmethod
+    def for_rejection(cls, pod: ApiObject, reason: str) -> Ignored:
+        """Return the entry for a Pod that runs although a cluster's kubelet would reject it."""
+        return cls(pod.KIND, pod.name, f"the kubelet's rejection ({reason})")
+
 
 class UsedFields:
     """The fields that a simulator accounts for, as kind → paths.

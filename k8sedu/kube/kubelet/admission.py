@@ -115,6 +115,32 @@ def unsupported_setting(pod: Pod, node: Node | None) -> Failure | None:
     return None
 
 
+def select_local(requested: Mapping[str, int], allocatable: Mapping[str, int]) -> dict[str, int]:
+    """Return the requests that a kubelet checks."""
+    # An extended resource that the node lacks may belong to the whole cluster.
+    return {name: requested[name] for name in requested if name in allocatable or "/" not in name}
+
+
+def find_rejected(
+    new_pods: Iterable[Pod], running: Iterable[Pod], node: Node
+) -> Iterator[tuple[Pod, str]]:
+    """Yield the new Pods that the node's kubelet would reject, each with the reason."""
+    allocatable = whole(node.status.allocatable)
+    admitted = list(running)
+    occupied = [resources_occupied_by(pod) for pod in admitted]
+    for pod in new_pods:
+        requested = select_local(resources_occupied_by(pod), allocatable)
+        if unsupported := unsupported_setting(pod, node):
+            yield pod, unsupported.reason
+        elif missing := insufficient_resource(requested, occupied, allocatable):
+            yield pod, missing.reason
+        elif reason := failed_predicate(pod, node, is_port_taken=has_port_conflict(pod, admitted)):
+            yield pod, reason
+        else:
+            admitted.append(pod)
+            occupied.append(requested)
+
+
 def has_port_conflict(pod: Pod, others: Iterable[Pod]) -> bool:
     """Return whether another Pod on the node uses one of a Pod's host ports.
 

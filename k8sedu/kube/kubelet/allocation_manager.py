@@ -14,6 +14,7 @@ from k8sedu.kube.kubelet.admission import (
     has_port_conflict,
     insufficient_resource,
     resources_occupied_by,
+    select_local,
 )
 from k8sedu.kube.kubelet.resizing import Refused
 from k8sedu.kube.kubelet.worker import PodWorker
@@ -77,10 +78,5 @@ class AllocationManager:
             for other, worker in self.workers.items()
             if other != uid and worker.may_run
         )
-        # An extended resource that the node lacks may belong to the whole cluster.
-        local = {
-            name: amount
-            for name, amount in requested.items()
-            if name in self.allocatable or "/" not in name
-        }
+        local = select_local(requested, self.allocatable)
         return insufficient_resource(local, others, self.allocatable)

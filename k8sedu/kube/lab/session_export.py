@@ -79,6 +79,8 @@ def _find_custom_settings(trace: Trace) -> dict[str, Any]:
     settings = {
         name: value for name, value in stored.items() if value not in (defaults[name], None)
     }
+    if not parameters["is_corrected"]:
+        settings["release"] = parameters["release"]  # such a run has another default
     was_refused = any(RUNS_AT_MOST in step.detail.problem for step in trace.where("answer"))
     return settings | ({"replica_quota": LAB_REPLICAS.most} if was_refused else {})
 

@@ -556,6 +556,7 @@ class ApiServers:
             addresses=self._addresses,
             kinds=self.cluster.catalog,
         )
+        server.is_corrected = bool(self.cluster.settings.is_corrected)
         server.policy = self.cluster.policies
         if self.cluster.capacity is not None:
             server.capacity = CapacityCheck(self.cluster.capacity, server.storage)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from k8sedu.defaults import KUBERNETES, ORIGINAL, Defaults, get_defaults
+from k8sedu.defaults import CURRENT, KUBERNETES, ORIGINAL, Defaults, get_defaults
 from k8sedu.kube.scheduler.releases import ReleaseError, minor
 from k8sedu.sim.settings import SimulationError, expect
 
@@ -20,8 +20,15 @@ def to_settings(defaults: Defaults) -> dict[str, Any]:
 
 
 def find_unset_defaults(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the current default for each of the two settings that is missing or None."""
-    defaults = to_settings(get_defaults())
+    """Return the default for each of the two settings that is missing or None.
+
+    >>> find_unset_defaults({"is_corrected": False})
+    {'release': '1.30'}
+    """
+    is_corrected = settings.get("is_corrected")
+    if is_corrected is None:
+        is_corrected = get_defaults().is_corrected
+    defaults = to_settings(CURRENT if is_corrected else ORIGINAL)
     return {name: value for name, value in defaults.items() if settings.get(name) is None}
 
 

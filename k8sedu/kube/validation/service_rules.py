@@ -9,14 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import cast
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import names
-from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required
+from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects import ApiObject, Service, ServiceSpec
 from k8sedu.kube.validation.endpoint_rules import CIDR, ip_problems, network_of
 from k8sedu.kube.validation.pod_rules import labels_problems
 
 Problems = Iterator[Problem]
 DAY_S = 86_400
+DISTRIBUTIONS = ("PreferClose", "PreferSameZone", "PreferSameNode")
 
 
 def service_problems(found: ApiObject) -> Problems:
@@ -52,6 +54,18 @@ def service_problems(found: ApiObject) -> Problems:
     yield from labels_problems(spec.selector, "spec.selector")
     yield from _validate_external_access(spec)
     yield from _validate_fields_for_type(spec)
+
+
+def validate_distribution(item: ApiObject, *, is_corrected: bool | None = None) -> Problems:
+    """Yield an error for a Service with an unknown `trafficDistribution`.
+
+    k8sedu 0.7.0 accepted any value. By default, `is_corrected` follows `k8sedu.defaults`.
+    """
+    distribution = item.spec.traffic_distribution if isinstance(item, Service) else None
+    if distribution is None or distribution in DISTRIBUTIONS:
+        return
+    if get_defaults().is_corrected if is_corrected is None else is_corrected:
+        yield unsupported("spec.trafficDistribution", distribution, DISTRIBUTIONS)
 
 
 def _validate_external_access(spec: ServiceSpec) -> Problems:

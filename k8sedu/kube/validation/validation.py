@@ -103,6 +103,7 @@ from k8sedu.kube.validation.service_rules import (
     duplicate_problems,
     service_problems,
     service_update_problems,
+    validate_distribution,
 )
 from k8sedu.kube.validation.storage_rules import (
     claim_problems,
@@ -122,8 +123,8 @@ ONLY_AT_CREATION = (
 """The fields whose errors do not prevent an update."""
 
 
-def problems_of(found: ApiObject) -> list[Problem]:
-    """Return all errors in a new object.
+def problems_of(found: ApiObject, *, is_corrected: bool | None = None) -> list[Problem]:
+    """Return all errors in a new object. By default, `is_corrected` follows `k8sedu.defaults`.
 
     >>> [
     ...     problem.sentence
@@ -137,17 +138,22 @@ def problems_of(found: ApiObject) -> list[Problem]:
     has_schema = found.SCHEMA and not found.HAS_OTHER_SCHEMAS
     schema_errors = custom_resources.problems(found.document(), found.SCHEMA) if has_schema else ()
     problems = [*_validate_metadata(found), *schema_errors, *(check(found) if check else ())]
+    problems += validate_distribution(found, is_corrected=is_corrected)
     return sort_problems(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
-def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
+def problems_of_update(
+    found: ApiObject, old: ApiObject, *, is_corrected: bool | None = None
+) -> list[Problem]:
     """Return all errors in an update of an object."""
     check = UPDATES.get(type(found)) or UPDATES_BY_NAME.get(found.BUILT_IN)
     problems = [
-        problem for problem in problems_of(found) if not problem.field.startswith(ONLY_AT_CREATION)
+        problem
+        for problem in problems_of(found, is_corrected=is_corrected)
+        if not problem.field.startswith(ONLY_AT_CREATION)
     ]
     # An earlier release may have stored an object that breaks a newer rule. It must stay editable.
-    inherited = problems_of(old) if problems else []
+    inherited = problems_of(old, is_corrected=is_corrected) if problems else []
     problems = [problem for problem in problems if problem not in inherited]
     return [
         *problems,

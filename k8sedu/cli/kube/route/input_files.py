@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
 from k8sedu import K8sEduError
 from k8sedu.host.progress import doing
+from k8sedu.kube.api.manifest import Found, ManifestError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.proxy.iptables.dumps import BEGINNING, is_dump, read_dump
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
 from k8sedu.kube.proxy.iptables.saved_sets import is_sets, read_sets
 from k8sedu.kube.proxy.iptables.unknown_matches import Members
+from k8sedu.kube.validation.service_rules import validate_distribution
 
 LETTER = re.compile("[A-Za-z]")
 MAX_INPUT_BYTES = 256 << 20
@@ -81,7 +83,9 @@ def read(files: tuple[Path, ...], *, validate: str = "strict") -> Files:
             sets |= read_sets(text, name)
             continue
         if not is_dump(text, name):
-            objects += reader.objects(name, text)
+            for entry in reader.read(name, text):
+                objects.append(entry.object)
+                reader.faults += _check_distribution(entry)
             continue
         dump = read_dump(text, name)
         notes += dump.notes
@@ -94,3 +98,10 @@ def read(files: tuple[Path, ...], *, validate: str = "strict") -> Files:
             rulesets[family] = ruleset
     reader.finish()
     return Files(tuple(objects), rulesets, sets, tuple(notes))
+
+
+def _check_distribution(entry: Found) -> Iterator[ManifestError]:
+    """Yield the error for a misspelled value. A dump may have a value of a newer release."""
+    if not entry.is_exported:
+        for problem in validate_distribution(entry.object):
+            yield entry.fault(problem.field, problem.sentence)

@@ -35,7 +35,13 @@ from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.kubelet.behavior_language import read_scenario
 from k8sedu.kube.kubelet.faults import SYSTEM
-from k8sedu.kube.kubelet.sim.manifest import FIELDS, check_names, read_pods, read_settings
+from k8sedu.kube.kubelet.sim.manifest import (
+    FIELDS,
+    check_names,
+    find_oversized,
+    read_pods,
+    read_settings,
+)
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.sim.node_state import NodeRunError
 from k8sedu.kube.sim.files import locate_manifests, read_manifests
@@ -108,8 +114,6 @@ def simulate(
         BehaviorError, FaultError, NodeRunError: a line or a number is not valid.
     """
     pods, files = read_pods(manifest)
-    if get_defaults().is_corrected:
-        warn_about_ignored(FIELDS.find_ignored(pods.values()))
     scenario = read_scenario(behavior)
     check_names(scenario, pods)
     duration_s = cast("float", override_duration(duration, duration_s, default=60, unit="s"))
@@ -146,6 +150,9 @@ def simulate(
         is_brief=not all_probes,
     )
     _create_initial_pods(run, sorted_faults)
+    if get_defaults().is_corrected:
+        oversized = find_oversized(pods.values(), run.state.pictures, memory=memory, disk=disk)
+        warn_about_ignored([*FIELDS.find_ignored(pods.values()), *oversized])
     run.recording.note("start", "")
     with recorder.running(round(duration_s * 1e6), lambda: run.state.now_ms * 1_000):
         run.go_on(sorted_faults, until_ms=round(duration_s * 1_000))

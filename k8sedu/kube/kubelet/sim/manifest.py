@@ -4,7 +4,7 @@ read.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from functools import lru_cache
 from random import Random
 from typing import Literal
@@ -13,9 +13,12 @@ from k8sedu.kube.api import manifest as manifests
 from k8sedu.kube.api.objects.cluster import ConfigMap, Secret
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.pod_fields import AMOUNTS, DEFAULT_SCHEDULER, PRIORITY, PROCESSES
-from k8sedu.kube.api.used_fields import UsedFields, prefix_paths
+from k8sedu.kube.api.pod_resources import whole
+from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.api.used_fields import Ignored, UsedFields, prefix_paths
 from k8sedu.kube.api.yaml.form import documents
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.kubelet.admission import insufficient_resource, resources_occupied_by
 from k8sedu.kube.kubelet.behavior_language import BehaviorError, Scenario
 from k8sedu.kube.kubelet.configuration import texts
 from k8sedu.kube.kubelet.faults import NODE_NAME
@@ -43,6 +46,23 @@ FIELDS = UsedFields(
     },
 )
 """Every Pod is bound to the one node, so its rules for choosing a node are ignored."""
+
+
+def find_oversized(
+    pods: Iterable[Pod], initial: Container[str], *, memory: str, disk: str
+) -> Iterator[Ignored]:
+    """Yield the Pods whose requests exceed the node. The `initial` ones must fit together."""
+    sizes = {"memory": memory, "ephemeral-storage": disk}
+    allocatable = whole({name: Quantity(size) for name, size in sizes.items() if size})
+    occupied: list[dict[str, int]] = []
+    for pod in pods:
+        amounts = resources_occupied_by(pod)
+        requested = {name: amounts.get(name, 0) for name in allocatable}
+        beside = occupied if pod.name in initial else []
+        if missing := insufficient_resource(requested, beside, allocatable):
+            yield Ignored.for_rejection(pod, missing.reason)
+        elif pod.name in initial:
+            occupied.append(requested)
 
 
 def read_pods(text: str) -> tuple[dict[str, Pod], Files]:

@@ -22,6 +22,7 @@ from k8sedu.kube.proxy.ports import OTHER_PROXY_LABELS, affinity_seconds_of
 from k8sedu.kube.proxy.run_objects import RunObjects
 from k8sedu.kube.proxy.sim.ignored import InputCheck
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+from k8sedu.kube.validation.service_rules import validate_distribution
 from k8sedu.sim.faults import Fault
 
 
@@ -67,6 +68,8 @@ def read_manifests(
 
 
 def _check_service(service: Service, settings: RunSettings) -> None:
+    for problem in validate_distribution(service, is_corrected=settings.is_corrected):
+        raise ProxyRunError(f"the Service {service.name} is invalid: {problem.sentence}")
     if settings.outside_per_s and not settings.external_policy:
         raise ProxyRunError(
             f"the Service {service.name} has the type ClusterIP, expected NodePort or"
@@ -106,20 +109,32 @@ def _list_node_names(objects: list[ApiObject], count: int | None) -> tuple[str, 
 
 
 def _choose_service(services: list[Service], name: str | None) -> Service:
-    usable = [
-        service
-        for service in services
-        if service.spec.selector
-        and service.spec.ports
-        and service.spec.cluster_ip not in ("", "None")
-    ]
+    usable = [service for service in services if not _describe_obstacle(service)]
+    named = [service for service in services if name in (None, service.name, service.key)]
+    matches = [service for service in named if service in usable]
+    if named and not matches:
+        raise ProxyRunError(
+            f"the Service {named[0].name} {_describe_obstacle(named[0])}; use kube.simulate to run"
+            " a whole cluster"
+        )
     if not usable:
         raise ProxyRunError("objects has no Service with a selector, a port and a cluster IP")
-    matches = [service for service in usable if name in (None, service.name, service.key)]
     if len(matches) != 1:
         keys = ", ".join(service.key for service in usable)
         raise ProxyRunError(f"service_name is {name!r}, expected one of the Services {keys}")
     return matches[0]
+
+
+def _describe_obstacle(service: Service) -> str:
+    """Return why a run cannot use a Service, or "" if it can."""
+    spec = service.spec
+    if spec.cluster_ip == "None":
+        return "is headless (clusterIP: None), so kube-proxy has no rules for it"
+    if not spec.cluster_ip:
+        return f"has the type {spec.type} and no cluster IP, so kube-proxy has no rules for it"
+    if not spec.selector:
+        return "has no selector"
+    return "" if spec.ports else "has no port"
 
 
 def _settings_of(service: Service) -> RunSettings:

@@ -32,12 +32,12 @@ from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
-from k8sedu.kube.api.used_fields import warn_about_ignored
+from k8sedu.kube.api.used_fields import Ignored, warn_about_ignored
 from k8sedu.kube.scheduler.config.profiles import Profile
 from k8sedu.kube.scheduler.framework.sampling import MIN_FEASIBLE_NODES_TO_FIND
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
-from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_scheduler
+from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_scheduler, find_ignored_order
 from k8sedu.kube.scheduler.sim.inputs import Inputs, inputs_from_objects, inputs_from_workload
 from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import SYSTEM, OrderError, read_script
@@ -279,8 +279,15 @@ def _record_run(
 
 def _warn_about_limits(run: Trace, cluster: ScheduleCluster, call: Call) -> None:
     """Name the parts of the manifests for which a whole cluster gives another result."""
-    objects = [*call.keywords["objects"], *(item for _, item in call.keywords["arrivals"])]
-    warn_about_ignored(find_ignored_by_scheduler(objects, run, cluster.recording.nodes.values()))
+    initial = call.keywords["objects"]
+    arrivals = call.keywords["arrivals"]
+    objects = [*initial, *(item for _, item in arrivals)]
+    ignored = [
+        *find_ignored_by_scheduler(objects, run, cluster.recording.nodes.values()),
+        *find_ignored_order(initial, arrivals),
+        *(Ignored.for_rejection(pod, reason) for pod, reason in cluster.inadmissible),
+    ]
+    warn_about_ignored(ignored)
     if cluster.readmitted:
         warn(
             f"admission has changed the request or priority of {cluster.readmitted[0].name}, but"
@@ -320,8 +327,9 @@ def repeat(run: Trace) -> Trace:
 
 def call_of(run: Trace) -> Call:
     """Return the call of `simulate` that gives a run."""
-    # A run does not store its defaults, because they matter only if admission changes a Pod.
-    with suppress(DifferentPastError):
+    # A run does not store its defaults, because they matter only if admission changes a Pod,
+    # or if a newer rule rejects an object.
+    with suppress(DifferentPastError, RunError):
         return find_call(_update_steps(run), partial(_rebuild_call, CURRENT.since))
     try:
         return find_call(_update_steps(run), partial(_rebuild_call, ORIGINAL.since))

@@ -12,6 +12,7 @@ Pods, and the network.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property, partial
 from random import Random
@@ -20,7 +21,7 @@ from typing import TYPE_CHECKING, Any, cast
 from k8sedu.kube.api import selectors, times
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.kinds import RESOURCES
-from k8sedu.kube.api.objects import Pod, PodDisruptionBudget
+from k8sedu.kube.api.objects import Node, Pod, PodDisruptionBudget
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.disruption import DisruptionController
@@ -30,6 +31,7 @@ from k8sedu.kube.controllers.nodes.node_lifecycle import (
 )
 from k8sedu.kube.controllers.registry import CONTROLLERS
 from k8sedu.kube.controllers.runtime.events import EventRecorder
+from k8sedu.kube.kubelet.admission import find_rejected
 from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.sim.inputs import ArrivalBatch, Document, Inputs, PlannedPod
 from k8sedu.kube.scheduler.sim.orders import is_command
@@ -68,6 +70,8 @@ class ScheduleCluster(Cluster):
         self.has_frames = recorder.frames
         self.readmitted: list[Pod] = []
         """The replacements to which admission has given another request or priority."""
+        self.inadmissible: list[tuple[Pod, str]] = []
+        """The Pods that run from the start although a kubelet would reject them, and why."""
         settings = ClusterSettings(
             nodes=0,
             etcd_members=0,
@@ -143,10 +147,18 @@ class ScheduleCluster(Cluster):
 
     def create_initial_objects(self) -> None:
         """Create the nodes and the Pods that are already running."""
-        for document in self.inputs.objects:
-            self._create_from_document(document)
+        created = [self._create_from_document(document) for document in self.inputs.objects]
+        nodes = {item.name: item for item in created if isinstance(item, Node)}
+        admitted: defaultdict[str, list[Pod]] = defaultdict(list)
+        unchecked: defaultdict[str, list[Pod]] = defaultdict(list)
         for part in self.inputs.running:
-            self._create_running_pod(part)
+            pod = self._create_running_pod(part)
+            # A kubelet checks a Pod only before it starts, and the node may have changed since.
+            has_started = part.document.get("status", {}).get("phase") == "Running"
+            pods_by_node = admitted if has_started else unchecked
+            pods_by_node[pod.spec.node_name].append(pod)
+        for name, pods in unchecked.items():
+            self.inadmissible += find_rejected(pods, admitted[name], nodes[name])
 
     def settle(self) -> None:
         """Deliver all watch events before the run begins."""
@@ -175,9 +187,12 @@ class ScheduleCluster(Cluster):
             if error.code >= 500:
                 raise
             meta = document.get("metadata", {})
+            # In a cluster, a controller retries, and the Pods of other workloads still run.
+            can_continue = error.code == 403 or meta.get("ownerReferences")
+            advice = "; use kube.simulate to see what a whole cluster does" if can_continue else ""
             raise RunError(
                 f"the API server rejects the {document.get('kind', 'object')}"
-                f" {meta.get('name', '')}: {error}"
+                f" {meta.get('name', '')}: {error}{advice}"
             ) from error
         if document.get("status") and created.KIND in {"PersistentVolumeClaim", "PersistentVolume"}:
             # Set the status, as their controllers would.
@@ -186,7 +201,7 @@ class ScheduleCluster(Cluster):
             )
         return created
 
-    def _create_running_pod(self, part: PlannedPod) -> None:
+    def _create_running_pod(self, part: PlannedPod) -> Pod:
         """Create a Pod that is running from the start."""
         document = self.recording.task_pods.next_pod(part)
         pod = self._create_pod(document)
@@ -205,6 +220,7 @@ class ScheduleCluster(Cluster):
             "pods", pod.name, status, namespace=pod.namespace, subresource="status"
         )
         self.kubelets.on[pod.spec.node_name].adopt(pod)
+        return pod
 
     def _submit_arrival(self, arrival: ArrivalBatch) -> None:
         """Create objects as a user does, and retry while the API server does not respond."""

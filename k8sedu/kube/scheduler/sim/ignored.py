@@ -7,6 +7,7 @@ matters only in certain runs, such as the order of a StatefulSet's Pods. Only th
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -41,8 +42,11 @@ from k8sedu.kube.api.schema.served import is_custom
 from k8sedu.kube.api.used_fields import EVERY, Ignored, UsedFields, prefix_paths
 from k8sedu.kube.controllers.daemonsets.pods import build_unassigned_daemon, fit
 from k8sedu.kube.scheduler.dry_run.expansion import ordinal_names
+from k8sedu.kube.scheduler.sim.admission import Admission
 from k8sedu.kube.scheduler.sim.inputs import RESOURCES
+from k8sedu.kube.scheduler.sim.settings import Arrival
 from k8sedu.kube.scheduler.state.cluster import FINISHED
+from k8sedu.kube.scheduler.state.pods import amounts_of
 from k8sedu.kube.sim.container_behavior import RUNS_MS, ends_after_job_time
 from k8sedu.trace import Trace
 
@@ -52,7 +56,8 @@ UNRELATED_KINDS = (
     *("Endpoints", "EndpointSlice", "Ingress", "IngressClass", "NetworkPolicy"),
     "CustomResourceDefinition",
 )
-ADMISSION_KINDS = ("Namespace", "LimitRange", "PriorityClass", "RuntimeClass")
+DEFAULTING_KINDS = ("LimitRange", "PriorityClass", "RuntimeClass")
+ADMISSION_KINDS = ("Namespace", *DEFAULTING_KINDS)
 STORAGE_KINDS = ("PersistentVolume", "PersistentVolumeClaim", "StorageClass", "CSINode")
 UPDATES = ("spec.minReadySeconds", "spec.revisionHistoryLimit", "spec.updateStrategy")
 HARMLESS = {
@@ -156,6 +161,45 @@ def find_ignored_by_scheduler(
             paths += _find_missing_ends(pod, needs_start=needs_start)
             paths += _find_missing_labels(pod)
         yield from (Ignored(item.KIND, item.name, path) for path in paths)
+
+
+def find_ignored_order(
+    objects: Iterable[ApiObject], arrivals: Iterable[Arrival]
+) -> Iterator[Ignored]:
+    """Yield the objects whose Pods a cluster admits differently, because of what follows them.
+
+    A cluster creates a bare Pod in its turn, and the Pods of a workload a little later. A run
+    creates all Pods last at the start, and all Pods in their turn in an arrival.
+    """
+    moved: defaultdict[int, list[ApiObject]] = defaultdict(list)
+    for at_ms, item in (*((0, item) for item in objects), *arrivals):
+        if item.KIND in DEFAULTING_KINDS:
+            path = f"the position (before the {item.KIND} {item.name})"
+            affected = _select_affected(moved[at_ms], item)
+            yield from (Ignored(earlier.KIND, earlier.name, path) for earlier in affected)
+        elif isinstance(item, WITH_TEMPLATE if at_ms else Pod):
+            moved[at_ms].append(item)
+
+
+def _select_affected(objects: Iterable[ApiObject], source: ApiObject) -> Iterator[ApiObject]:
+    """Yield the objects whose Pods name `source`, or get their request or priority from it."""
+    without_source = Admission()
+    with_source = Admission()
+    with_source.add(source)
+    for item in objects:
+        if (pod := _read_template(item)) is None:
+            continue
+        pod = pod.evolve(metadata=item.metadata)
+        before = without_source.admit(pod).spec
+        after = with_source.admit(pod).spec
+        classes = {
+            "PriorityClass": after.priority_class_name,
+            "RuntimeClass": after.runtime_class_name,
+        }
+        # A server has already admitted the Pods of a dump, whatever the order of its kinds.
+        needs_class = classes.get(source.KIND) == source.name and not item.metadata.resource_version
+        if needs_class or amounts_of(before).requests != amounts_of(after).requests:
+            yield item
 
 
 def _find_ignored(fields: UsedFields, objects: Sequence[ApiObject]) -> Iterator[Ignored]:

@@ -19,7 +19,7 @@ from k8sedu.kube.api.reader import (
 from k8sedu.kube.api.sources import Objects, list_sources
 from k8sedu.kube.api.used_fields import warn_about_ignored
 from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
-from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_borg
+from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_borg, find_ignored_order
 from k8sedu.kube.scheduler.sim.inputs import inputs_from_objects
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
 from k8sedu.limits import NODES
@@ -93,9 +93,13 @@ def _fill_in_priorities(
     values = SYSTEM_CLASSES | {item.name: item.value for _, item in classes}
     defaults = [(since_ms, item.name) for since_ms, item in classes if item.global_default]
     since_ms, default = defaults[0] if defaults else (0, "")
+    is_corrected = get_defaults().is_corrected
+    # At the start, all classes precede the Pods. An arrival keeps its order.
+    follows_class = not since_ms
     for at_ms, item in timed:
-        is_earlier = (at_ms or 0) < since_ms and get_defaults().is_corrected
-        yield at_ms, _fill_in_priority(item, values, "" if is_earlier else default)
+        follows_class |= isinstance(item, PriorityClass) and item.name == default
+        is_earlier = (at_ms or 0) < since_ms or (at_ms == since_ms and not follows_class)
+        yield at_ms, _fill_in_priority(item, values, "" if is_earlier and is_corrected else default)
 
 
 def _fill_in_priority(item: ApiObject, values: Mapping[str, int], default: str) -> ApiObject:
@@ -128,7 +132,8 @@ def read_cell(
     parts = inputs.parts
     if get_defaults().is_corrected:
         given = [*initial_objects, *(item for _, item in timed_objects)]
-        warn_about_ignored(find_ignored_by_borg(given, pod_count=len(parts)))
+        ignored = find_ignored_by_borg(given, pod_count=len(parts))
+        warn_about_ignored([*ignored, *find_ignored_order(initial_objects, timed_objects)])
     pods = inputs.describe_pods()
     labels = {item.name: Frozen(item.labels) for item in initial_objects if isinstance(item, Node)}
     machines = (

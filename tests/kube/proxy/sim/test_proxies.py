@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
-import pytest
-from support.service_manifests import ZONE, build_cluster
+import json
+from random import Random
 
-from k8sedu import kube, service
+import click
+import pytest
+from support.service_manifests import ZONE, build_cluster, build_service
+
+from k8sedu import kube, scheduler, service
+from k8sedu.cli.kube.route import input_files
 from k8sedu.defaults import use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.reader import ManifestWarning
+from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.proxy.sim import RunSettings, scenario_of
 from k8sedu.kube.proxy.views.runs.routing import moments
 from k8sedu.kube.sim.observing.repetition import repeat
 from k8sedu.kube.sim.observing.services import ServiceObserver
+from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.scenario import parse
 from k8sedu.trace import Trace
 
@@ -141,3 +148,65 @@ def test_a_wrong_setting_gives_one_sentence(line, sentence):
     """The sentence names the cause."""
     with pytest.raises(K8sEduError, match=sentence):
         service.run_scenario(parse(f"system service\n{line}"))
+
+
+def test_a_misspelled_preference_is_rejected(tmp_path):
+    """The API server, a run and `kube route` list the supported values."""
+    typo = build_service("PreferZone")
+    sentence = 'Unsupported value: "PreferZone": supported values: "PreferClose", "PreferSameZone"'
+    with pytest.raises(K8sEduError, match=sentence):
+        ApiServer(Random(0)).create(typo, namespace="default", now_ms=0)
+    with pytest.raises(K8sEduError, match=sentence):
+        service.simulate(objects=[typo])
+    path = tmp_path / "typo.json"
+    path.write_text(json.dumps(typo), encoding="utf-8")
+    with click.Context(click.Command("route")), pytest.raises(K8sEduError, match=sentence):
+        input_files.read((path,))
+
+
+def test_a_stored_misspelling_stays_editable():
+    """k8sedu 0.7.0 accepted any value."""
+    with use_defaults("0.7.0"):
+        earlier = ApiServer(Random(0))
+    earlier.create(build_service("PreferZone"), namespace="default", now_ms=0)
+    server = ApiServer(Random(0), store=earlier.storage)
+    patched = server.patch("services", "web", {"metadata": {"labels": {"tier": "front"}}})
+    assert patched.spec.traffic_distribution == "PreferZone"
+    with pytest.raises(K8sEduError, match="Unsupported value"):
+        server.patch("services", "web", {"spec": {"trafficDistribution": "PreferNode"}})
+
+
+@pytest.mark.parametrize("model", [kube, scheduler])
+def test_an_earlier_run_with_a_misspelling_forks(model, tmp_path):
+    """Its API server keeps the rules of its release."""
+    with use_defaults("0.7.0"):
+        run = model.simulate(objects=build_cluster("PreferZone", "a", "1"), duration="2s")
+    run.save(tmp_path / "run.jsonl")
+    fork = Trace.load(tmp_path / "run.jsonl").fork("at 1s cordon node-1")
+    assert fork.to_dataframe("placements").outcome.tolist() == ["running"]
+
+
+@pytest.mark.parametrize(
+    ("spec", "words"),
+    [
+        ({"clusterIP": "None"}, "is headless"),
+        ({"type": "ExternalName", "externalName": "example.com"}, "has the type ExternalName"),
+        ({"selector": {}}, "has no selector"),
+    ],
+)
+def test_an_unusable_service_is_named(spec, words):
+    """The sentence gives the cause."""
+    with pytest.raises(K8sEduError, match=f"the Service web {words}"):
+        service.simulate(objects=[build_service(**spec)])
+
+
+@pytest.mark.parametrize(("line", "release"), [("", "1.30"), ('release "1.35"', "1.35")])
+def test_an_uncorrected_scenario_defaults_to_the_original_release(line, release):
+    """A scenario that is written from such a run repeats it."""
+    settings = f"duration 1s\nis_corrected false\n{line}"
+    run = service.run_scenario(parse(f"system service\n{settings}"))
+    scenario = scenario_of(run)
+    assert scenario.parameters.release == release
+    assert service.run_scenario(parse(scenario.format())).parameters == run.parameters
+    cluster = kube.run_scenario(parse(f"system kube\n{settings}"))
+    assert Settings.thaw(cluster.parameters).release == release

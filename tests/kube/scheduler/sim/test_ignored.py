@@ -46,6 +46,7 @@ def avoid(**labels):
 
 POD_FIELDS = [
     {"cpu": "3"},
+    {"cpu": "6"},
     {"cpu": "1500m"},
     {"container": {"resources": {"limits": {"cpu": "3", "memory": "1Gi"}}}},
     {"container": DEVICE},
@@ -67,7 +68,6 @@ POD_FIELDS = [
     avoid(**{"job-name": "web"}),
 ]
 WORKLOADS = [
-    ("Pod", {}),
     ("DaemonSet", {}),
     *((kind, {"replicas": 4}) for kind in ("Deployment", "ReplicaSet", "StatefulSet")),
     ("Deployment", {"replicas": 3, "strategy": {"type": "Recreate"}}),
@@ -92,14 +92,21 @@ SURROUNDINGS = [
     pod("stray", labels={"app": "web"}, node="n2"),
 ]
 LINES = ["", "", "at 25s label node n2 disk=ssd", "at 25s cordon n1"]
+QUICK_SEEDS = {*range(12), 27, 70, 139}
+"""The last three have a late LimitRange, a late default class, and a Pod that a kubelet rejects."""
 
 
 def generate_objects(rng):
     """Return a single workload, so that the order of its Pods cannot change the result."""
     first, second = rng.sample(POD_FIELDS, 2)
-    kind, spec = rng.choice(WORKLOADS)
-    web = workload(kind, template("web", **first | second), **spec)
-    return [*NODES, SANDBOX, priority_class("high", 100), rng.choice(SURROUNDINGS), web]
+    kind, spec = rng.choice(WORKLOADS) if rng.random() < 0.7 else ("Pod", {})
+    binding = rng.choice([{}, {}, {"nodeName": "n2"}])
+    if "schedulingGates" in first | second:
+        binding = {}  # the API server rejects the combination
+    web = workload(kind, template("web", **first | second | binding), **spec)
+    others = [SANDBOX, priority_class("high", 100), rng.choice(SURROUNDINGS)]
+    others.insert(rng.choice([0, 2, 3]), web)
+    return [*NODES, *others]
 
 
 def run_and_listen(simulate, *arguments, **options):
@@ -118,7 +125,10 @@ def summarize(run, *more):
 
 @pytest.mark.parametrize(
     "seed",
-    [*range(12), *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(12, 300))],
+    [
+        pytest.param(seed, marks=() if seed in QUICK_SEEDS else pytest.mark.nightly)
+        for seed in range(300)
+    ],
 )
 def test_agreement_or_warning(seed):
     """Without a warning, the Pods have the cluster's outcomes, requests and priorities."""
@@ -151,6 +161,67 @@ def test_warning_names_the_field(model, objects, text):
     """There is one warning, even for a field that no release has yet."""
     _, [sentence] = run_and_listen(model.simulate, objects=[*NODES, *objects], duration="2s")
     assert text in sentence
+
+
+@pytest.mark.parametrize(
+    ("fields", "taints", "reason"),
+    [
+        ({"cpu": "3"}, [], "OutOfcpu"),
+        ({"nodeSelector": {"disk": "ssd"}}, [], "NodeAffinity"),
+        ({"container": {"ports": [{"containerPort": 80, "hostPort": 80}]}}, [], "NodePorts"),
+        ({}, ["gpu=yes:NoExecute"], "TaintToleration"),
+        ({"os": {"name": "windows"}}, [], "PodOSNotSupported"),
+    ],
+)
+def test_warning_names_the_kubelets_rejection(fields, taints, reason):
+    """Pods that report that they are running take up room, but get no warning."""
+
+    def listen(*pods):
+        objects = [node("n1", taints=taints), *pods]
+        return "".join(run_and_listen(scheduler.simulate, objects=objects, duration="1s")[1])
+
+    first, second = (workload("Pod", template(name, nodeName="n1", **fields)) for name in "ab")
+    running = {"status": {"phase": "Running"}}
+    assert f"({reason}) of the Pod web-" in listen(deployment("web", 2, nodeName="n1", **fields))
+    assert f"({reason}) of the Pod a;" in listen(first, second | running)
+    assert not listen(first | running, second | running)
+
+
+@pytest.mark.parametrize(
+    "source", [limit_range(default={"cpu": "1"}), priority_class("usual", 7, globalDefault=True)]
+)
+@pytest.mark.parametrize("model", [scheduler, borg])
+def test_warning_names_a_late_default(model, source):
+    """The order gets a warning only where a cluster has another one."""
+
+    def listen(*objects, arriving=()):
+        options = {"objects": [*NODES, *objects], "arrivals": [("1s", arriving)], "duration": "2s"}
+        return "".join(run_and_listen(model.simulate, **options)[1])
+
+    bare = workload("Pod", template("shell"))
+    web = deployment("web", 1)
+    assert f"before the {source['kind']}" in listen(bare, source)
+    assert f"before the {source['kind']}" in listen(arriving=[web, source])
+    assert not listen(web, source, bare)
+    assert not listen(arriving=[bare, source, web])
+
+
+def test_an_inadmissible_workload_names_the_cluster():
+    """There, its controller reports the rejection."""
+    web = deployment("web", 1, container={"resources": {"limits": {"cpu": "2"}}})
+    with pytest.raises(K8sEduError, match=r"maximum cpu .* use kube\.simulate"):
+        scheduler.simulate(objects=[*NODES, limit_range(max={"cpu": "1"}), web])
+
+
+def test_kubelet_warns_about_requests_beyond_its_node():
+    """Two Pods that do not fit together can still take turns."""
+    large = {"resources": {"requests": {"memory": "1500Mi"}}}
+    pods = (workload("Pod", template(name, container=large)) for name in "ab")
+    manifest = "\n---\n".join(map(json.dumps, pods))
+    _, [sentence] = run_and_listen(kubelet.simulate, manifest, duration="1s")
+    assert "(OutOfmemory) of the Pod b;" in sentence
+    script = "at 1s delete a; at 9s create b"
+    assert not run_and_listen(kubelet.simulate, manifest, script=script, duration="9s")[1]
 
 
 def test_ordinary_manifests_and_their_dump_get_no_warning():
