@@ -125,10 +125,10 @@ def answer(event):
 
 lab = Explorer(lanes(), answer)
 lessons.task("""
-Crash the leader.
+Stop the leader.
 
 hint: Press the button.
-solution: Press Crash the leader.
+solution: Press Stop the leader.
 done: It has stopped.
 """, lambda lab: bool(lab.events), on=lab, controls=["crash"])
 lab
@@ -199,7 +199,7 @@ def test_a_task_is_solved_by_keyboard_on_one_screen(in_lab: InLab) -> None:
     page.keyboard.press("Enter")
     page.get_by_role("menuitem", name="Stop").wait_for()
     page.keyboard.press("Escape")
-    tab_to(page, "Crash the leader")
+    tab_to(page, "Stop the leader")
     page.keyboard.press("Enter")
     page.locator(".player").get_by_text("It has stopped.").wait_for()
     assert page.evaluate(f"[{PLAYER}.clock.index, {PLAYER}.model.get('patch').kept]") == [13, 11]
@@ -218,10 +218,10 @@ def test_a_question_is_answered_by_keyboard_without_a_violation(in_lab: InLab) -
     tab_to(page, "a follower")
     page.keyboard.press("Enter")
     page.locator(".player").get_by_text("Its timer runs out first.").wait_for()
-    tab_to(page, "All controls")
+    tab_to(page, "More controls")
     page.keyboard.press("Enter")
     tab_to(page, "Crash the leader")
-    tab_to(page, "undo")
+    tab_to(page, "Undo")
     assert violations(page) == []
 
 

@@ -28,7 +28,7 @@ export class Column {
     this.notice = h("div", { class: "notice", role: "status" });
     this.remark = h("p", { class: "remark" });
     this.switch = h("button", { type: "button", class: "switch", onclick: () => this.turn() });
-    this.element = h("div", { class: "side" }, player.task.element, this.switch, this.rest, player.lab?.box.element ?? "");
+    this.element = h("div", { class: "side" }, player.task.element, this.switch, this.rest);
     /** What stands under the transport bar. */
     this.below = h("div", { class: "below" }, player.terminal.element, this.remark);
   }
@@ -110,6 +110,7 @@ export class Column {
       keepChildren(this.first, first);
       if (!first.length) this.first.remove();
       else if (!this.first.parentElement) this.switch.before(this.first);
+      if (player.lab?.panel && !player.lab.box.element.parentElement) rest.after(player.lab.box.element);
       const others = this.listOthers();
       this.isFolding = hasTask || hasScript;
       keepChildren(rest, this.isFolding ? others : [...others, this.hint]);
