@@ -122,14 +122,16 @@ BORG_POD = (
     "tolerations",  # they matter only with a taint, which gets the warning
 )
 BORG_FIELDS = UsedFields(
-    used=_list_used_fields(BORG_POD, ("Namespace", "LimitRange", "RuntimeClass"))
+    used=_list_used_fields(BORG_POD, ("Namespace", "RuntimeClass"))
     | {
+        # Without an API server, nothing rejects a Pod outside the range.
+        "LimitRange": prefix_paths("spec.limits", ("type", "default", "defaultRequest")),
         "PriorityClass": [
             "value",
             "globalDefault",
             "description",
             "preemptionPolicy=PreemptLowerPriority",
-        ]
+        ],
     },
     harmless=HARMLESS | dict.fromkeys((*STORAGE_KINDS, "Service"), (EVERY,)),
 )

@@ -19,6 +19,7 @@ from support.workloads import (
 from k8sedu import K8sEduError, borg, kube, scheduler
 from k8sedu.defaults import use_defaults
 from k8sedu.kube import kubelet
+from k8sedu.kube.api.reader import ManifestWarning
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.trace import Trace
@@ -341,3 +342,14 @@ def test_help_explains_every_parameter():
     """Each has one entry."""
     for name in inspect.signature(scheduler.simulate).parameters:
         assert inspect.getdoc(scheduler.simulate).count(f"\n    {name}: ") == 1, name
+
+
+def test_borg_warns_that_it_enforces_no_limit_range():
+    """It uses only the range's defaults."""
+    manifest = """
+{apiVersion: v1, kind: LimitRange, metadata: {name: small}, spec: {limits: [{type: Container, max: {cpu: 1}}]}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: big}, spec: {containers: [{name: a, image: a, resources: {limits: {cpu: 2}}}]}}
+"""
+    with pytest.warns(ManifestWarning, match=r"spec\.limits\.max of the LimitRange small"):
+        borg.simulate(objects=manifest, nodes=1, duration="2s")
