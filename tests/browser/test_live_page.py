@@ -31,6 +31,13 @@ FILM = f"(({{ edition, ...film }}) => film)({PLAYER}.model.get('document'))"
 RUN: dict[str, Any] = {"size": 3, "seed": 7, "duration_ms": 400}
 
 
+def write_paused_lab() -> str:
+    """Return the output of a lab that asks for nothing before the reader acts."""
+    laboratory = lab(**RUN)
+    laboratory.stand_at(0)
+    return laboratory.page_part(beside=True)
+
+
 @pytest.fixture(
     scope="module",
     params=[False, pytest.param(True, marks=pytest.mark.nightly)],
@@ -42,7 +49,7 @@ def folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     """
     place = tmp_path_factory.mktemp("stick")
     write_python(place, compiling=request.param)
-    shown = {"text/html": lab(**RUN).page_part(beside=True)}
+    shown = {"text/html": write_paused_lab()}
     cells = (
         Cell(
             "a",
@@ -89,9 +96,10 @@ def test_a_page_on_a_stick_answers_as_python_does(
     )
     page.get_by_role("button", name=f"{leader.actor}, leader").first.click()
     page.get_by_role("menuitem", name="crash").click()
-    here = page.evaluate(f"[Math.round({PLAYER}.clock.time), {PLAYER}.clock.index]")
     page.get_by_role("button", name=f"{leader.actor}, stopped").first.wait_for()
-    laboratory.act(Event(here[0], here[1], "stop", f"node/{leader.actor}"))
+    crash_us = page.evaluate(f"{PLAYER}.lab.panel.lines[0][0]")  # the player rounds it
+    assert 35_000 < crash_us - leader.time_us <= 50_000
+    laboratory.act(Event(crash_us, 0, "stop", f"node/{leader.actor}"))
     film = json.loads(json.dumps(Encoder().film(laboratory.film)))
     assert page.evaluate(FILM) == film
     address = _address(page)
@@ -100,6 +108,11 @@ def test_a_page_on_a_stick_answers_as_python_does(
     page.evaluate("(address) => { location.hash = ''; location.href = address; }", address)
     page.get_by_role("button", name=f"{leader.actor}, stopped").first.wait_for()
     assert page.evaluate(FILM) == film
+    page.locator(".player").first.press("End")
+    page.wait_for_function(f"() => !{PLAYER}.clock.busy")
+    page.get_by_role("button", name="Play", exact=True).click()
+    page.wait_for_function(f"() => {PLAYER}.clock.time > {film['end_us']}")
+    page.get_by_role("button", name="Pause", exact=True).click()
     _write_code(page)
     page.evaluate(
         "(hash) => { location.hash = hash; }",
@@ -295,7 +308,7 @@ def test_a_click_comes_before_the_preparation_of_laboratories(
 ) -> None:
     """While Python starts, an action in the second laboratory moves to the front of the queue."""
     small_page(tmp_path)
-    shown = {"text/html": lab(**RUN).page_part(beside=True)}
+    shown = {"text/html": write_paused_lab()}
     outputs = ({"output_type": "display_data", "data": shown, "metadata": {}},)
     cells = tuple(Cell(name, "code", "raft.lab()", {}, outputs) for name in "ab")
     text, _ = page_of(Notebook(Path("two.ipynb"), cells), around=Surroundings(python=NAME))

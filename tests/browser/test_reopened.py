@@ -63,7 +63,8 @@ def test_a_notebook_that_is_opened_again_plays(in_lab: Callable[..., Watched], l
 def test_a_laboratory_says_that_its_kernel_is_gone(in_lab: Callable[..., Watched]) -> None:
     """After a restart of the kernel, the first click says what to do."""
     page = in_lab(
-        "restart.ipynb", "from k8sedu import raft\nraft.lab(size=3, seed=7, duration_ms=300)"
+        "restart.ipynb",
+        "from k8sedu import raft\nlab = raft.lab(size=3, duration_ms=300)\nlab.stand_at(0)\nlab",
     ).page
     page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.session.kernel.restart()")
     page.get_by_role("button", name="client request").click()

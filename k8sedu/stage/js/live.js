@@ -81,7 +81,7 @@ const showLaboratory = async (element, place) => {
   const { recipe, clock, step } = element.dataset;
   const film = await unpack(element.querySelector(".k8sedu-data").textContent);
   const posing = posingOf(element);
-  const model = showFilm(String(place), element, { document: film, step: Number(step ?? 0), live: true, is_metered: isMetered(), recipe, clock, card: posing?.card });
+  const model = showFilm(String(place), element, { document: film, step: Number(step ?? 0), live: true, opens_paused: isMetered() || location.hash.startsWith("#k8sedu="), recipe, clock, card: posing?.card });
   const earlier = posing && recall(["lab", posing.tasks[0].name]);
   if (earlier?.opening === recipe && earlier.recipe !== recipe) {
     model.set("step", element.lastElementChild.k8sedu.clock.index);

@@ -44,7 +44,7 @@ export class RunningLab {
     const { player } = this;
     if (this.hasOpened) return;
     this.hasOpened = true;
-    if (!this.panel?.opens_running || player.isStill() || player.isLecture || player.model.get("is_metered")) return;
+    if (!this.panel?.opens_running || player.isStill() || player.isLecture || player.model.get("opens_paused")) return;
     if (player.film.plays) player.clock.jump(0);
     player.curtain.forget();
     this.play();
@@ -157,8 +157,9 @@ export class RunningLab {
     this.unanswered.push({ question, holds });
     this.reportStep();
     const place = { time_us: Math.round(clock.time), step: player.wholeStep, is_playing: clock.playing };
-    if (await hasKernel(model)) model.send({ ...question, ...place });
-    else setTimeout(() => receive(player, { error: player.word("gone") })); // after this click, which closes boxes
+    if (await hasKernel(model)) return model.send({ ...question, ...place });
+    this.unanswered = [{ question, holds }]; // the earlier questions were lost with the kernel
+    setTimeout(() => receive(player, { error: player.word("gone") })); // after this click, which closes boxes
   }
 
   /**

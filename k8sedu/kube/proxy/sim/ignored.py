@@ -81,9 +81,12 @@ class InputCheck:
             ]
         )
         problems = (problem for pod in self.pods for problem in self._check_pod(pod))
-        assumptions = [next(problems, ""), self._check_placement(), self._check_controllers()]
+        pod_problem = next(problems, "")
+        assumptions = [pod_problem, self._check_placement(), self._check_controllers()]
         if clauses := ", and ".join(filter(None, assumptions)):
-            warn(f"this run {clauses}; use kube.simulate to run a whole cluster")
+            # Without this option, a cluster makes the same assumptions about ports and probes.
+            option = " with detailed_nodes=True" if pod_problem else ""
+            warn(f"this run {clauses}; use kube.simulate{option} to run a whole cluster")
         policies = (
             policy for pod in self.pods for policy in self.policies.selecting(pod, "Ingress")
         )
