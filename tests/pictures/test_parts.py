@@ -86,7 +86,7 @@ def test_a_lab_shows_only_its_parts(name):
 
 def test_a_lab_keeps_its_parts_and_its_past_after_an_action():
     """Frames that the browser has are not sent again."""
-    lab = raft.simulate("at 0 timeout n1", size=3, duration="3s").lab(parts="servers")
+    lab = raft.simulate("at 0 timeout n1", size=3, duration="3s").lab(parts="servers, caption")
     lab.stand_at(2_500_000)
     before = lab.film
     lab.press("stop_leader")

@@ -136,6 +136,8 @@ def _reproduces_film(recipe: str, html: str) -> bool:
 
 
 def _clear_start_step(film: dict[str, Any]) -> dict[str, Any]:
-    """Return an encoded film and its other forms without the step at which they begin."""
+    """Return an encoded film and its other forms without where and how they begin."""
     forms = {name: _clear_start_step(film[name]) for name in ("lecture", "phone") if film.get(name)}
+    if "script" in film:
+        film = film | {"script": film["script"] | {"opens_running": False}}
     return film | forms | dict.fromkeys(("start", "plays", "until", "poster"))

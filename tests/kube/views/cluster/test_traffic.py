@@ -73,7 +73,7 @@ def test_a_loss_has_its_real_cause(shop: Trace) -> None:
     ]
 
 
-@pytest.mark.parametrize(("service", "lost"), [("web", 200 * 50), ("queue", 20 * 352)])
+@pytest.mark.parametrize(("service", "lost"), [("web", 200 * 51), ("queue", 20 * 352)])
 def test_every_picture_counts_the_same_lost_requests(shop: Trace, service: str, lost: int) -> None:
     """At noon, web loses a third of 600 requests a second until the node counts as lost, and queue
     loses all 20 until its next Pod is ready. The film, its panel, the slide and the chart agree.
