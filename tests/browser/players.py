@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any
 
 from browser.chromium import Watched
 from k8sedu.stage import Document, Player
 from k8sedu.stage.browser.encoding import encode
+from k8sedu.stage.browser.source import FOLDER
 
 HOME = "document.querySelector('.k8sedu-film > div')"
 PLAYER = f"{HOME}.k8sedu"
@@ -58,6 +60,12 @@ def go(watched: Watched, step: int) -> None:
 
 def live(watched: Watched) -> None:
     """Simulate a kernel; its last message is stored in `window.sent`."""
+    # A saved page comes without the code for controls.
+    code = "".join(
+        (FOLDER / name).read_text(encoding="utf-8") for name in ("parts.js", "fields.js")
+    )
+    code = re.sub(r"^import .*|^export ", "", code, flags=re.MULTILINE)
+    watched.page.evaluate(f"() => {{\n{code}\nwindow.fieldOf = fieldOf; }}")
     watched.page.evaluate(f"""() => {{
             const player = {PLAYER};
             player.model.set("live", true);

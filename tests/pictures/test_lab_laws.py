@@ -50,12 +50,14 @@ LATER: dict[str, Act] = {
 """An action that leaves a trace in the run of each lab."""
 REVERSES = {
     **dict.fromkeys(("stop", "crash", "lose-power", "kill"), frozenset({"start", "restart"})),
-    **dict.fromkeys(("isolate", "lose-network", "disconnect"), frozenset({"reconnect"})),
+    **dict.fromkeys(
+        ("isolate", "partition", "lose-network", "disconnect"), frozenset({"reconnect"})
+    ),
     **dict.fromkeys(("break liveness", "break readiness", "fill"), frozenset({"mend"})),
     **dict.fromkeys(("send 50", "send 200"), frozenset({"send 0"})),
     **dict.fromkeys(("NoSchedule", "PreferNoSchedule"), frozenset({"untaint"})),
     **dict.fromkeys(("cordon", "drain"), frozenset({"uncordon"})),
-    **dict.fromkeys(("leave", "learn"), frozenset({"join"})),
+    "add_learner": {"add_voter"},
     "pause": {"resume"},
     "lose-space": {"free disk"},
     "less": {"more"},
@@ -67,7 +69,7 @@ REVERSES = {
 }
 """An action of a menu → the names that its reverse has in the labs."""
 ONCE = {
-    *("delete", "rm", "remove", "empty", "revoke_lease", "drop", "undo"),
+    *("delete", "rm", "remove", "empty", "revoke_lease", "drop", "delay_message", "undo"),
     *("request", "timeout", "transfer", "snapshot", "delay", "from", "deliver", "duplicate"),
     *("why", "open", "follow", "walk", "routing", "scheduling"),
 }

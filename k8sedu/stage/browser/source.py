@@ -36,6 +36,7 @@ MODULES = (
     "curtain",
     "pointing",
     "handles",
+    "children",
     "fields",
     "terminal",
     "cardparts",
@@ -86,7 +87,8 @@ def module() -> str:
 @cache
 def page_script() -> str:
     """Return the script for a page without a kernel. It starts every film on the page."""
-    return f"{{\n{_bundle_player()}\n{_strip_comments(_read_source('static.js'))}\n}}\n"
+    static = _strip_comments(_read_source("static.js"))
+    return f"{{\n{_bundle_player(has_controls=False)}\n{static}\n}}\n"
 
 
 @cache
@@ -138,9 +140,10 @@ def _tighten_style(rules: str) -> str:
     return re.sub(r" ?([{};]) ?|([:,]) ", r"\1\2", rules).replace(";}", "}")
 
 
-def _bundle_player() -> str:
+def _bundle_player(*, has_controls: bool = True) -> str:
     """Return the joined and minified modules, which define `STYLE` and `player`."""
-    script = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in MODULES)
+    names = (name for name in MODULES if has_controls or name != "fields")
+    script = "\n".join(_strip_comments(_read_source(f"{name}.js")) for name in names)
     script = script.replace("export default {", "const player = {")
     script = re.sub(r"^import .*\n", "", script, flags=re.MULTILINE)
     script = re.sub(r"^export ", "", script, flags=re.MULTILINE)

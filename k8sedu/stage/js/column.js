@@ -1,7 +1,8 @@
 // The column beside the picture of a lab: its task card with the controls that the task names, or else all its controls.
 // A lab on a simulation shows only its first controls, and its script below them.
 
-import { fieldOf, keepChildren } from "./fields.js";
+import { keepChildren } from "./children.js";
+import { fieldOf } from "./fields.js";
 import { h, sentence } from "./parts.js";
 
 /** @import { Control, Player } from "./types.js" */

@@ -22,16 +22,6 @@ export function fieldOf(control, say, send) {
   return element;
 }
 
-/**
- * Put controls into an element, unless they are there. A control that is moved, even to the same place, loses a drag that is under way.
- * @param {Element} home
- * @param {Element[]} fields
- */
-export function keepChildren(home, fields) {
-  for (const child of [...home.children]) if (!fields.includes(child)) child.remove();
-  fields.forEach((field, number) => field === home.children[number] || home.insertBefore(field, home.children[number] ?? null));
-}
-
 /** @type {typeof fieldOf} */
 function buttonField({ id, label, is_harmful: isHarmful }, say, send) {
   const kind = isHarmful ? "action harmful" : "action";

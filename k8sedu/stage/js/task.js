@@ -2,7 +2,7 @@
 // Python writes the card (course/steps/lab_cards.py) and hears what the reader does on it.
 
 import { CARD_STYLE, VERDICT_SIGNS, authored, headParts, verdictBox } from "./cardparts.js";
-import { keepChildren } from "./fields.js";
+import { keepChildren } from "./children.js";
 import { h } from "./parts.js";
 
 /**

@@ -18,6 +18,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any, TypeAlias, cast
 
+from k8sedu.defaults import ORIGINAL, get_defaults, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import language
@@ -107,11 +108,14 @@ def _open_and_verify(recipe: str, task_setup: TaskSetup | None) -> Explorer:
     Raises:
         RecipeError: the events no longer lead to the same run.
     """
-    laboratory = open_from_recipe(recipe, task_setup)
     events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
-    if len(laboratory.events) < len(events) or digest not in ([], [laboratory.run_digest]):
-        raise RecipeError("this release of k8sedu simulates the run in the address differently")
-    return laboratory
+    # A recipe does not say with which default releases it was written.
+    for defaults in (get_defaults(), ORIGINAL):
+        with use_defaults(defaults.since):
+            laboratory = open_from_recipe(recipe, task_setup)
+        if len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest]):
+            return laboratory
+    raise RecipeError("this release of k8sedu simulates the run in the address differently")
 
 
 class PageLabs:

@@ -13,11 +13,11 @@ from typing import Any
 import IPython
 import pytest
 
-from k8sedu import borg, docker, etcd, kube, mesos, raft
+from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults, use_defaults
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
 from k8sedu.stage.widgets.sessions import FILE, Session, cell_id
-from k8sedu.web.live.laboratories import open_from_recipe
+from k8sedu.web.live.laboratories import _open_and_verify, open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]
 
@@ -248,6 +248,7 @@ EARLIER = {
 @pytest.mark.parametrize("name", EARLIER)
 def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -> None:
     """An address and a session give the run of that release, also after one more action."""
+    set_defaults("0.3.0")  # the digest includes the release of etcd
     actions, digest = EARLIER[name]
     assert (
         open_from_recipe(json.dumps([name, [], {}, "en", actions]))
@@ -261,3 +262,12 @@ def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -
     assert laboratory.trace.digest().startswith(digest)
     click(laboratory, control="priority" if name == "borg.lab" else "ttl_s", value=10)
     assert shown(opened()).trace.digest().startswith(digest)
+
+
+def test_an_address_keeps_the_defaults_with_which_it_was_written() -> None:
+    """The current kube-proxy syncs less often, so the same actions give other steps."""
+    with use_defaults("0.7.0"):
+        lab = kube.lab()
+        lab.press("replicas", value=6)
+    assert open_from_recipe(lab.recipe).run_digest != lab.run_digest
+    assert _open_and_verify(lab.recipe, None).run_digest == lab.run_digest
