@@ -189,7 +189,7 @@ def simulate(
         rules: the safety rules of Raft that the members follow, as a `Rules`.
         tick_us: the length of a tick in `config`.
         disk_ms: the duration of a disk write: one time, or a range.
-        release: etcd's release, by default "3.6.6". Before 3.5.16, compaction drops a tombstone
+        release: the version, by default "3.6.6". Before 3.5.16, compaction drops a tombstone
             at the compacted revision. Before 3.5.13, a deposed leader can revoke leases.
         min_ttl_s: the shortest TTL of a lease; a shorter one is raised to it.
         snapshot_count: the number of entries between snapshots; 0 for none.
