@@ -89,7 +89,7 @@ class Client:
     def restart(self) -> None:
         """Restart without any state."""
         self.status = "up"
-        # Members tell connections apart by their numbers, so a new process must not reuse one.
+        # Members identify connections by their numbers, so a new process must not reuse one.
         self._reset_state(connection=self.stream.connection if self.world.is_corrected else 0)
         self.touch()
         self.start()

@@ -33,7 +33,7 @@ def placement_table(run: Trace, *, only: str | Iterable[str] | None = None) -> T
     """Return a row for each Pod, with the columns of a run of kube-scheduler.
 
     The outcome `running` means that the Pod holds resources on a node. `status` is what kubectl
-    shows at the end of the run, such as ImagePullBackOff, and `image` tells revisions apart.
+    shows at the end of the run, such as ImagePullBackOff, and `image` identifies the revision.
     """
     observer = PlacementObserver()
     unknown: dict[str, float] = {}

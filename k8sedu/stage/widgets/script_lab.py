@@ -60,7 +60,7 @@ class LabActionError(K8sEduError, ValueError):
 
 
 class ScriptLab(Explorer):
-    """A run that you change while it goes on. `trace` is the current run."""
+    """A simulation that you change while it runs. `trace` is the current run."""
 
     package: str
     """The name under which a program imports the subject, such as "raft"."""
@@ -434,7 +434,7 @@ class ScriptLab(Explorer):
             limits.check_control(str(event.control))
 
     def _finish_event(self, event: Event) -> None:
-        """Record an event. Watching is no attempt at a task, and takes one event however long."""
+        """Record an event. Consecutive extensions are merged, and do not trigger task checks."""
         if event.control != EXTEND:
             super()._finish_event(event)
             return
