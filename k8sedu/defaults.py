@@ -61,6 +61,11 @@ def get_defaults() -> Defaults:
     return ORIGINAL if is_assignment_running() else CURRENT
 
 
+def are_defaults_chosen() -> bool:
+    """Return whether the program has called `set_defaults`, or is inside `use_defaults`."""
+    return _chosen is not None
+
+
 def set_defaults(version: str) -> None:
     """Give all models that are created from now on the defaults of this version of k8sedu.
 

@@ -18,7 +18,7 @@ from k8sedu.course.reader.copies import install_lessons as install_lessons  # no
 from k8sedu.course.steps.attempts import KERNEL
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
-from k8sedu.defaults import ORIGINAL, set_defaults
+from k8sedu.defaults import CURRENT, ORIGINAL, set_defaults
 from k8sedu.errors import ViolationWarning
 from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.language import Words, language
@@ -82,12 +82,15 @@ def begin(
 
 
 def _support_earlier_edition(lesson: str, edition: int) -> None:
-    """Give an earlier edition the defaults that its text describes, and offer the new one."""
+    """Give an edition the defaults that its text describes. An earlier one offers the new one."""
     from k8sedu.course.source import newest_edition
     from k8sedu.course.steps.forms import html
     from k8sedu.course.steps.predictions import display
 
     if edition not in range(1, newest_edition(lesson)):
+        if edition > 1:
+            # Actions that were stored in an earlier edition must not bring back its older labs.
+            set_defaults(CURRENT.since)
         return
     set_defaults(ORIGINAL.since)
     # The reader of a page or a deck has no notebook to rename.

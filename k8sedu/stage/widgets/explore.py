@@ -23,13 +23,14 @@ import warnings
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from functools import wraps
+from functools import partial, wraps
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, Concatenate, NamedTuple, ParamSpec, Self, TypeAlias, TypeVar, Unpack
 
 import traitlets
 
+from k8sedu.defaults import ORIGINAL, are_defaults_chosen, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.language import Words, language
@@ -99,6 +100,8 @@ class Explorer(Player):
     _waits_us: int | None = None
     """The time at which the film is cut off while a question is open; see `wait_at`."""
     _chosen_parts: tuple[Parts, frozenset[str]] | None = None
+    _reopen: Callable[[], Explorer] | None = None
+    """Repeats the call that has opened the lab."""
     is_resuming = False
     """Whether actions from an earlier session are currently being repeated. During this time, only
     the run matters, so a laboratory may return its old film.
@@ -122,7 +125,9 @@ class Explorer(Player):
         sessions.
         """
         self._is_story = is_story
+        lab_names = vars(self).keys() - vars(traitlets.HasTraits()).keys()
         super().__init__(replace(document, plays=True) if is_story else document)
+        self._widget_names = vars(self).keys() - lab_names | CONNECTIONS
         if is_story:
             self.step = len(document.frames) - 1
         self._beginning = self._capture_beginning()
@@ -414,10 +419,41 @@ class Explorer(Player):
             if actions and self.has_new_start and self._session.is_from_before():
                 actions = [list(START_AS_BEFORE), *actions]
             self.resume(actions)
-            is_same = self._is_repeatable() and not self._session.had_other_run(self.run_digest)
-            if self.kept and not is_same:
+            is_other_run = self.kept and not self._has_stored_run(self._session)
+            if is_other_run and not self._resume_as_released(self._session, actions):
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
         super()._ipython_display_()
+
+    def _has_stored_run(self, session: Session) -> bool:
+        return self._is_repeatable() and not session.had_other_run(self.run_digest)
+
+    def _resume_as_released(self, session: Session, actions: list[list[Any]]) -> bool:
+        """Switch to the defaults of 0.7.0 if they give the stored run. Return whether they do."""
+        if self._reopen is None or are_defaults_chosen():
+            return False
+        with use_defaults(ORIGINAL.since), suppress(K8sEduError):
+            released = self._reopen()
+            for event in self.events[len(released.events) : self._beginning.events]:
+                released.act(event)
+            released.resume(actions)
+            if released._has_stored_run(session):
+                self._become(released)
+                return True
+            released.close()
+        return False
+
+    def _become(self, other: Explorer) -> None:
+        """Take over the class and the state of another lab, but remain the same widget."""
+        film = replace(other.film, start=min(other.step, len(other.film.frames) - 1), plays=False)
+        self.kept = other.kept
+        self._chosen_parts = None
+        other.close()
+        vars(self).update(
+            {name: vars(other)[name] for name in vars(other).keys() - other._widget_names}
+        )
+        self.__class__ = type(other)
+        other.__dict__ = self.__dict__  # the state contains methods that are bound to `other`
+        self.show(film)
 
     def _capture_beginning(self) -> Beginning:
         state = _copy_state({name: vars(self)[name] for name in self._own_attribute_names})
@@ -457,6 +493,8 @@ class Explorer(Player):
 
 
 DIGESTED_STEPS = 1_000
+CONNECTIONS = frozenset({"listeners", "_session", "_sent", "_edition", "_repr_mimebundle_"})
+"""The attributes that tie a lab to its notebook, apart from those that every new widget has."""
 AFRESH = "afresh"
 """The id of the button that discards the actions from an earlier session."""
 OTHER_RUN = Words(
@@ -561,6 +599,7 @@ def opens(
                 key: kwargs.pop(key) for key in sorted({"parts", "hide"} & {*kwargs})
             }
             laboratory = function(*args, **kwargs)
+            laboratory._reopen = partial(open_lab, *args, **kwargs, **part_options)
             positional = tuple(map(plain, args))
             keywords = {key: plain(value) for key, value in kwargs.items()}
             if is_json([*positional, keywords]):

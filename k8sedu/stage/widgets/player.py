@@ -133,7 +133,8 @@ class Player(anywidget.AnyWidget):
         # Sending a film draws all its frames, which a still or the short version does not need.
         self._is_unsent = self._can_wait and isinstance(document.frames, FramesOnDemand)
         super().__init__(model_id=key, key=key, step=first_step, layout=layout)
-        self.on_msg(self._handle_browser_message)
+        # The method is looked up late, because a lab can change its class.
+        self.on_msg(lambda *message: self._handle_browser_message(*message))  # noqa: PLW0108  # see above
         close_at_next_redraw(self)
         if self._is_unsent:
             send_before_export(self, Player._send_widget)

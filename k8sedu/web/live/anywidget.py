@@ -42,6 +42,9 @@ class AnyWidget(traitlets.HasTraits):
     def open(self) -> None:
         """Do nothing: the page already has the widget."""
 
+    def close(self) -> None:
+        """Do nothing: only the page refers to the widget."""
+
     @contextmanager
     def hold_sync(self) -> Iterator[None]:
         """Send all changes of this block together, at its end."""
