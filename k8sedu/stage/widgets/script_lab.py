@@ -76,6 +76,8 @@ class ScriptLab(Explorer):
     """How much of the run the browser gets at a time. It should play for a few seconds."""
     min_slowdown: float = 1
     """See `ScriptPanel`."""
+    has_clock = True
+    """False for a system in which nothing happens between two lines, such as a single store."""
     changed_parts: Mapping[str, str] = Frozen()
     """A kind of line → the parts of the picture that it reveals; by default, all of them."""
     older_actions: Mapping[str, str] = Frozen()
@@ -95,7 +97,7 @@ class ScriptLab(Explorer):
         """Open the lab on a run, with the playhead at `opens_us`; see `Explorer` for `is_story`."""
         self.history = History(self.begin_run(trace, title), attrgetter("live"))
         self._chosen_parts = None  # "start afresh" hides again what the actions have revealed
-        film = _change_panel(self.build_film(), opens_running=True)
+        film = _change_panel(self.build_film(), opens_running=self.has_clock)
         if opens_us is not None:
             film = replace(film, start=film.step_at(opens_us))
         super().__init__(film, self.handle_event, is_story=is_story)
@@ -107,6 +109,11 @@ class ScriptLab(Explorer):
     def scenario(self) -> Scenario:
         """The run so far as a scenario."""
         raise NotImplementedError
+
+    def write_experiment(self) -> tuple[str, str]:
+        """Return the texts behind "copy scenario" and "Copy as Python"."""
+        source = self.scenario.format()
+        return source, write_program(self.package, source, self.view)
 
     def draw_run(self, trace: Trace, title: Words | None) -> LiveDrawing:
         """Return the film of a whole run."""
@@ -137,6 +144,11 @@ class ScriptLab(Explorer):
     def spell_line(self, line: LineRecord) -> str:
         """Return a line without its time, in the words of its menu item."""
         return line.text
+
+    def list_line(self, line: LineRecord) -> ListedLine:
+        """Return a line with its outcomes, as the script beside the picture shows it."""
+        text = write_line(line.time_us, self.spell_line(line))
+        return ListedLine(line.time_us, text, list_outcomes(self.trace.system, line))
 
     def outlasts_action(self, line: LineRecord) -> bool:
         """Return whether a later line stays when the reader acts before it."""
@@ -302,8 +314,12 @@ class ScriptLab(Explorer):
             raise LabActionError(
                 say("This line belongs to the task.", "这一行是任务的一部分。").in_()
             )
+        return self.run_without(line)
+
+    def run_without(self, line: LineRecord) -> Document:
+        """Run the script again without one of its lines, and return the new film."""
         now_us = self.now_us
-        self._change_run(run.remove_line(line), ())
+        self._change_run(self.history.done.remove_line(line), ())
         return replace(self.build_film(), notice=_describe_new_past(line.time_us, now_us + 1))
 
     def _extend_run(self, end_us: int) -> Document:
@@ -319,9 +335,13 @@ class ScriptLab(Explorer):
         """Continue with another run, and reveal the parts that its new lines change."""
         warn_of_violation(run.trace[-1])
         self.history.change(run)
+        self.reveal_parts(fault.kind for fault in faults)
+
+    def reveal_parts(self, kinds: Iterable[str]) -> None:
+        """From now on, show the caption and the parts that these kinds of lines change."""
         if self._chosen_parts is not None:
             parts, visible = self._chosen_parts
-            names = [CAPTION, *(self.changed_parts.get(fault.kind, ALL) for fault in faults)]
+            names = [CAPTION, *(self.changed_parts.get(kind, ALL) for kind in kinds)]
             self._chosen_parts = parts, visible | parts.choose(show=names)
 
     def _pause_at(self, time_us: float) -> None:
@@ -337,29 +357,24 @@ class ScriptLab(Explorer):
             lines=self._list_lines(),
             settings=tuple(setting.id for setting in settings),
             can_undo=self.history.can_undo,
-            can_continue=self.trace[-1].kind != "violation",
+            can_continue=self.has_clock and self.trace[-1].kind != "violation",
             min_slowdown=self.min_slowdown,
         )
         prompt = Prompt(PROMPT, Words("script line", "脚本命令"), known=self.examples)
-        source = self.scenario.format()
+        source, program = self.write_experiment()
         return replace(
             self.history.done.live.document,
             menus=self.menus,
             controls=(*self.list_controls(), *settings, UNDO, prompt),
             script=panel,
             source=source,
-            program=write_program(self.package, source, self.view),
+            program=program,
         )
 
     def _list_lines(self) -> tuple[ListedLine, ...]:
         run = self.history.done
         return tuple(
-            ListedLine(
-                line.time_us,
-                write_line(line.time_us, self.spell_line(line)),
-                list_outcomes(run.trace.system, line),
-                is_fixed=key_of(line) in run.fixed,
-            )
+            self.list_line(line)._replace(is_fixed=key_of(line) in run.fixed)
             for line in run.trace.script
         )
 
