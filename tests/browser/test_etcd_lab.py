@@ -51,11 +51,11 @@ def test_the_store_reads_the_past_when_its_handle_moves(in_lab: InLab) -> None:
     """A typed command makes a revision, and the left arrow on the handle reads the one before."""
     watched = in_lab("etcd-lab.ipynb", STORE)
     page = watched.page
-    line = page.locator(".player .prompt input")
+    line = page.locator(".player .script input")
     line.fill("put /jobs v2")
     line.press("Enter")
     until_said(page, "Revision 4 sets /jobs to v2")
-    page.get_by_role("log").get_by_text("Revision 4 sets /jobs to v2").wait_for()
+    page.locator(".script li").get_by_text("Revision 4 sets /jobs to v2").wait_for()
     page.locator(".player .stage").get_by_role("slider").press("ArrowLeft")
     until_said(page, "At revision 3, /jobs is v1")
     assert page.locator(".player .stage [role=slider]:focus").count() == 1

@@ -4,6 +4,7 @@ import urllib.request
 
 import pytest
 from support.picture_laws import broken, said
+from support.running_labs import Reader, check_menus, check_program
 
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
@@ -87,10 +88,9 @@ def test_a_wrong_command_stays_in_the_prompt() -> None:
     """The reader can correct the command, and the run does not change."""
     laboratory = etcd.lab("put a 1")
     control(laboratory, "command", "put a")
-    prompt = next(each for each in laboratory.film.controls if each.id == "command")
-    assert (prompt.value, prompt.failed, laboratory.lines) == ("put a", True, ("put a 1",))
-    assert "expected 'put KEY VALUE" in prompt.printed.en
-    assert "格式应为 'put KEY VALUE" in prompt.printed.zh
+    assert "格式应为 'put KEY VALUE" in laboratory.film.notice.zh
+    assert "expected 'put KEY VALUE" in Reader(laboratory).type("put a")
+    assert laboratory.lines == ("put a 1",)
 
 
 def test_a_continued_film_equals_the_whole_one() -> None:
@@ -182,15 +182,26 @@ def test_a_terminals_requests_move_the_picture() -> None:
     assert "has stopped" in picture.film.frames[3].scene.caption.en  # type: ignore[union-attr]  # captions are in both languages
 
 
-def test_the_prompt_says_what_undo_took_back() -> None:
-    """The output of the undone command stays in the scrollback, so the prompt must withdraw it."""
-    laboratory = etcd.lab(scene="read")
-    for command in ("get /db at 4", "compact 12"):
-        control(laboratory, "command", command)
-    control(laboratory, "undo")
-    control(laboratory, "order", 3)
-    prompt = next(each for each in laboratory.film.controls if each.id == "command")
-    assert (prompt.printed.en, prompt.failed) == ("Undone: compact 12", False)
-    control(laboratory, "command", "compact 7")
-    prompt = next(each for each in laboratory.film.controls if each.id == "command")
-    assert "compacted at revision 7" in prompt.printed.en
+def test_the_script_is_the_whole_experiment():
+    """Each line has its answer, a drag leaves one line, and removing a line runs the rest again."""
+    reader = Reader(etcd.lab(["put a 1", "put a 2"], order=3))
+    lab = reader.lab
+    check_menus(lab)
+    reader.send(control="at", value=3)
+    reader.send(control="at", value=2, is_same_drag=True)
+    assert lab.film.script.lines[-1].outcomes[-1].text.en == "At revision 2, a is 1"
+    reader.send(control="remove_line", value=1)
+    assert reader.lines == ["put a 2", "get a at 2"]
+    assert lab.film.script.lines[-1].outcomes[-1].text.en == "At revision 2, a is 2"
+    assert not reader.type('put "two words" "\'"')
+    for name in ("put", "compact"):
+        assert not reader.send(control=name)
+    assert reader.lines[-2:] == ["put /config v4", "compact 4"]
+    check_program(lab)
+
+
+def test_a_task_keeps_the_lines_that_set_it_up():
+    """Removing the accident would solve the task of undoing it."""
+    reader = Reader(etcd.lab(["put a 1", "delete a"]))
+    reader.lab.card = {"controls": ["at"]}
+    assert "belongs to the task" in reader.send(control="remove_line", value=2)

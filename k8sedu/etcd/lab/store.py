@@ -2,95 +2,65 @@
 
 Every action adds a command at the end of the run, wherever the playhead is. A store has a past of
 its own, so looking back must not change it: to see an earlier state, read at an earlier revision.
-Only Undo takes a command back. You can copy the commands and run them anywhere else.
+Undo and a line's ✕ take a command back.
 
-Left out: forks. Undo the later commands to try something else.
+Left out: time. Nothing happens in a single store between two commands, so this lab has no clock.
 """
 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import chain
+from typing import cast
 
-from k8sedu.defaults import get_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, commands_in, words_of
+from k8sedu.etcd.faults import FAULTS
+from k8sedu.etcd.lab.store_scenes import KEYS, VALUES
+from k8sedu.etcd.lab.store_scenes import SCENES as SCENES  # noqa: PLC0414 (exported from here)
 from k8sedu.etcd.sim.replay import Replay
 from k8sedu.etcd.views.trees.captions import narrate_moment
 from k8sedu.etcd.views.trees.film import OPEN, Story
 from k8sedu.etcd.views.trees.generations import AT
+from k8sedu.etcd.views.trees.index import KEY_MENU
 from k8sedu.etcd.views.trees.moments import Moment
-from k8sedu.language import Words, plural
-from k8sedu.stage.animation.document import Button, Choice, Control, Document, Prompt, Slider
-from k8sedu.stage.widgets.explore import Event, Explorer, opens, records_call
-from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
-from k8sedu.trace import Trace
+from k8sedu.language import Words, as_bilingual, plural
+from k8sedu.stage.animation.document import (
+    Action,
+    Button,
+    Choice,
+    Control,
+    Document,
+    Slider,
+)
+from k8sedu.stage.animation.script_panel import ListedLine
+from k8sedu.stage.scenes.parts import ALL
+from k8sedu.stage.widgets.explore import Event, opens, records_call
+from k8sedu.stage.widgets.history import UNDO, describe_replaced_actions
+from k8sedu.stage.widgets.lab_runs import LabRun
+from k8sedu.stage.widgets.script_lab import PROMPT, REMOVE, STARTS_OVER, LabActionError, ScriptLab
+from k8sedu.stage.widgets.script_listing import WHY, list_outcomes
+from k8sedu.trace import Frozen, LineRecord, Trace
 
-KEYS = ("/config", "/hosts", "/jobs", "/nodes/a", "/nodes/b", "/pods/web", "/svc/web")
-VALUES = ("up", "down", "v1", "v2")
-
-SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
-    "own": (Words("your commands", "自己的操作"), ()),
-    "read": (
-        Words("one read, two trees", "一次读取，两棵树"),
-        (
-            "put /api on",
-            "put /db east",
-            "put /web off",
-            "put /db west",
-            "put /web on",
-            "put /job idle",
-            "delete /db",
-            "put /cfg test",
-            "put /db north",
-            "put /log info",
-            "put /db south",
-            "put /net ipv6",
-            "compact 6",
-            "get /db at 11",
-        ),
-    ),
-    "past": (
-        Words("reading old revisions", "读取历史"),
-        (
-            "put /nodes/a up",
-            "put /nodes/a down",
-            "put /svc/web v1",
-            "get /nodes/a",
-            "get /nodes/a at 2",
-        ),
-    ),
-    "split": (
-        Words("nodes and pages split", "节点与页的分裂"),
-        tuple(f"put {key} v1" for key in KEYS),
-    ),
-    "compact": (
-        Words("compaction leaves holes", "压缩留下空洞"),
-        (
-            "put /config v1",
-            "put /nodes/a up",
-            "put /nodes/a down",
-            "put /svc/web v1",
-            "delete /config",
-            "put /nodes/a up",
-            "get /nodes/a at 3",
-            "compact 6",
-            "get /nodes/a at 3",
-            "get /nodes/a at 6",
-        ),
-    ),
-    "txn": (
-        Words("one transaction, one revision", "一个事务，一个修订版本"),
-        (
-            "put /nodes/a up",
-            "txn if mod /nodes/a = 2 then put /nodes/a down and put /jobs v1 else get /nodes/a",
-            "txn if mod /nodes/a = 2 then put /nodes/a up else get /nodes/a",
-        ),
-    ),
-}
-"""Predefined scenarios by name."""
 COMMAND = "command"
+"""The id of the prompt in releases up to 0.7.0."""
+KEY_ACTIONS = (
+    Action(OPEN, Words("get", "读取（get）")),
+    Action("put", Words("put a new value", "写入新值（put）")),
+    Action("delete", Words("delete", "删除（delete）")),
+    WHY,
+)
+PUT = Button("put", Words("Put a new key", "写入新的键"))
+COMPACT = Button("compact", Words("Compact", "压缩"))
+PROGRAM = """from k8sedu import etcd
+
+commands = [
+{commands}]
+run = etcd.run_commands(commands, {settings})
+run.play("trees")
+"""
 SIZES = {
     "order": (Words("children per node", "每个节点的子节点数"), 3),
     "page_records": (Words("records per page", "每页记录数"), 2),
@@ -98,7 +68,7 @@ SIZES = {
 """Size of a tree → its label and its least value."""
 
 
-class Laboratory(Explorer):
+class Laboratory(ScriptLab):
     """An interactive store.
 
     >>> laboratory = Laboratory(["put /nodes/a up", "put /nodes/a down"])
@@ -107,6 +77,12 @@ class Laboratory(Explorer):
     >>> laboratory.lines[2:]
     ('get /nodes/a at 2', 'delete /nodes/a')
     """
+
+    view = "trees"
+    kinds = FAULTS
+    menus = Frozen({KEY_MENU: KEY_ACTIONS})
+    has_clock = False
+    occasional = (AT,)
 
     def __init__(
         self,
@@ -117,12 +93,7 @@ class Laboratory(Explorer):
         release: str | None = None,
     ) -> None:
         """Open on the answer to the last of these commands."""
-        self.sizes = {"order": order, "page_records": page_records}
-        self._release = get_defaults().etcd if release is None else release
-        self._replay = Replay(order=order, page_records=page_records, release=self._release)
-        self._last_undo: tuple[tuple[str, ...], Words] | None = None
-        """The commands after the last undo, and what the prompt says about it."""
-        self.history = History(tuple(lines), self._run_commands)
+        self._replay = Replay(order=order, page_records=page_records, release=release)
         self.picks: dict[str, str] = {
             "verb": "put",
             "key": KEYS[0],
@@ -132,25 +103,52 @@ class Laboratory(Explorer):
         """The scenario, and the parts of the command that the control "do" runs."""
         self.revision = 0
         """The revision at which "do" reads or compacts; 0 reads the newest one."""
-        self._story = Story.of(self.trace)
-        super().__init__(self._build_film_at_end(), self._handle_lab_event)
+        trace = self._replay.run(tuple(lines))
+        super().__init__(trace, opens_us=trace.duration_us)
 
     @property
     def lines(self) -> tuple[str, ...]:
         """The commands so far."""
-        return self.history.done
+        return tuple(self.trace.parameters.lines)
 
     @property
-    def trace(self) -> Trace:
-        """The run so far."""
-        return self.history.run
+    def sizes(self) -> dict[str, int]:
+        """The children per node, and the records per page."""
+        return {name: self._replay.settings[name] for name in SIZES}
+
+    @property
+    def _story(self) -> Story:
+        return cast("Story", self.history.done.live)
+
+    def draw_run(self, trace: Trace, title: Words | None) -> Story:  # noqa: ARG002  # it has one title
+        """Return the film of a whole run."""
+        return Story.of(trace)
+
+    def write_experiment(self) -> tuple[str, str]:
+        """Return the commands, and a program that runs them."""
+        commands = "".join(f"    {line!r},\n" for line in self.lines)
+        settings = ", ".join(f"{name}={value!r}" for name, value in self._replay.settings.items())
+        return "\n".join(self.lines), PROGRAM.format(commands=commands, settings=settings)
+
+    def name_thing(self, shape: str) -> str:
+        """Return the key that a shape stands for."""
+        return shape.removeprefix("key/")
+
+    def list_line(self, line: LineRecord) -> ListedLine:
+        """Return a command without a time, and with etcd's answer as its outcome."""
+        *earlier, last = list_outcomes(self.trace.system, line)
+        if not last.is_futile:
+            answer = narrate_moment(self._story.moments[line.steps[-1]]).title
+            last = last._replace(text=as_bilingual(answer))
+        return ListedLine(line.time_us, line.text, (*earlier, last))
+
+    def list_task_controls(self) -> dict[str, str]:
+        """Return the ids that a task can name, including the earlier id of the prompt."""
+        return super().list_task_controls() | {COMMAND: PROMPT}
 
     def trace_until(self, step: int) -> Trace:
         """Return the run up to a step. The animation has one frame for each step of the run."""
         return replace(self.trace, steps=self.trace[: step + 1])
-
-    def _run_commands(self, lines: tuple[str, ...]) -> Trace:
-        return self._replay.run(lines)
 
     @records_call
     def run(self, command: str) -> None:
@@ -159,8 +157,15 @@ class Laboratory(Explorer):
         Raises:
             CommandError: the command is not valid.
         """
-        self.history.change((*self.lines, command))
+        self._add_commands([command])
         self.show(self._build_film_at_end())
+
+    def run_without(self, line: LineRecord) -> Document:
+        """Run the other commands again, and return the film at their last answer."""
+        self.history.change(
+            self._run_commands(other.text for other in self.trace.script if other is not line)
+        )
+        return self._build_film_at_end()
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return the commands of a period, with their version for slides."""
@@ -169,58 +174,84 @@ class Laboratory(Explorer):
             earlier_commands = sum(step.time_us <= start_us for step in self.trace.where("ask"))
         return self.trace.play("trees", after=earlier_commands, end=end_us / 1000).film
 
-    def _handle_lab_event(self, event: Event) -> Document | None:
-        """Handle a command, a read of the past, a click on a key, or a setting."""
-        if event.action == OPEN:
-            return self._read_key(str(event.shape).removeprefix("key/"), 0, event)
-        if event.control == AT:
-            key = self._find_visible_moment(event).key or self._story.moments[-1].key
-            return self._read_key(key, int(float(str(event.value))), event) if key else None
-        if event.control == COMMAND:
+    def handle_event(self, event: Event) -> Document | None:
+        """Handle a command, a read of the past, a key's menu, or a setting."""
+        name = event.action or event.control or ""
+        if name == REMOVE:
+            return super().handle_event(event)
+        if name == UNDO.id:
+            self.history.undo()
+            self.history.amend(self._run_commands(self.lines))  # the sizes of the trees stay
+            return self._build_film_at_end()
+        if name == AT:
+            return self._read_past(event)
+        if name in (PROMPT, COMMAND):
             return self._run_typed_commands(str(event.value or ""), event)
-        if event.control == "do":
-            return self._append_commands(self._picked_command(), event=event)
-        if event.control == UNDO.id:
-            return self._undo_last_change()
-        if event.control == "clear":
-            return self._load_scene("own")
-        if event.control == "scene":
-            return self._load_scene(str(event.value))
-        self._change_setting(str(event.control), str(event.value))
-        return self._build_film()
+        if name in ("scene", "clear"):
+            return self._load_scene(str(event.value) if name == "scene" else "own")
+        if name in (*SIZES, *self.picks, "revision"):
+            return self._change_setting(name, str(event.value))
+        return self._append_commands(self._write_command(name, event.shape), event=event)
 
-    def _undo_last_change(self) -> Document:
-        """Undo the last change, and report that below the command prompt."""
-        before = self.lines
-        if self.history.undo():
-            self._last_undo = self.lines, _describe_undo(before, self.lines)
-        return self._build_film_at_end()
-
-    def _change_setting(self, name: str, value: str) -> None:
-        if name in self.sizes:
-            sizes = self.sizes | {name: int(float(value))}
-            self._replay = Replay(
-                order=sizes["order"], page_records=sizes["page_records"], release=self._release
+    def _write_command(self, action: str, shape: str | None) -> str:
+        """Return the command that a menu item or a button stands for."""
+        frame = self._story.moments[-1].frame
+        revision = frame["revision"]
+        unused_key = next(
+            (key for key in KEYS if key not in frame["keys"]), f"/pods/{revision + 1}"
+        )
+        key = self.name_thing(shape) if shape else unused_key
+        commands = {
+            OPEN: words_of("get", key),
+            "put": words_of("put", key, f"v{revision + 1}"),
+            "delete": words_of("delete", key),
+            "compact": f"compact {revision}",
+            "do": self._picked_command(),
+        }
+        if action not in commands:
+            raise LabActionError(
+                f"unknown action {action!r}, expected one of {', '.join(commands)}."
             )
-            self.sizes = sizes
-            self.history.again()
-        elif name == "revision":
+        return commands[action]
+
+    def _run_commands(self, commands: Iterable[str]) -> LabRun:
+        trace = self._replay.run(tuple(commands))
+        return self.history.done._replace(trace=trace, live=self._story.followed_by(trace))
+
+    def _add_commands(self, commands: Sequence[str]) -> None:
+        step_count = len(self.trace)
+        self.history.change(self._run_commands([*self.lines, *commands]))
+        has_written = any(step.kind.startswith("pages_") for step in self.trace[step_count:])
+        self.reveal_parts(["index", "backend", "answer"] if has_written else ["answer"])
+
+    def _change_setting(self, name: str, value: str) -> Document:
+        if name in SIZES:
+            self._replay = Replay(**self._replay.settings.evolve(**{name: int(float(value))}))
+            self.history.amend(self._run_commands(self.lines))
+            return replace(self.build_film(), notice=STARTS_OVER)
+        if name == "revision":
             self.revision = int(float(value))
-        elif name in self.picks:
+        else:
             self.picks[name] = value
+        return self.build_film()
 
     def _find_visible_moment(self, event: Event) -> Moment:
         """Return the moment that was on screen when the user acted."""
         moments = self._story.moments
         return moments[-1] if event.is_playing else moments[min(event.step, len(moments) - 1)]
 
-    def _read_key(self, key: str, revision: int, event: Event) -> Document:
-        """Add a `get` of a key at a revision; 0 means the newest one."""
+    def _read_past(self, event: Event) -> Document | None:
+        """Add a `get` of the key on screen at a revision; 0 means the newest one."""
+        moments = chain([self._find_visible_moment(event)], reversed(self._story.moments))
+        key = next((moment.key for moment in moments if moment.key), "")
+        if not key:
+            return None
+        revision = int(float(str(event.value)))
         last = self._story.moments[-1]
         command = words_of("get", key, "at", revision) if revision else words_of("get", key)
         film = self._append_commands(command, event=event)
-        if revision and last.verb == "get" and last.key == key:
-            # The user has seen the path to this key, so jump to the answer while the slider moves.
+        if self.is_watched or (revision and last.verb == "get" and last.key == key):
+            # The answer follows the slider while it moves.
             return replace(film, start=film.until, plays=False, until=None)
         return film
 
@@ -231,9 +262,10 @@ class Laboratory(Explorer):
         try:
             return self._append_commands(*commands, event=event)
         except CommandError as error:
-            return self._build_film(
-                self._build_prompt()._replace(value=text, printed=error.words, failed=True)
-            )
+            if event.control == PROMPT:
+                raise
+            # Earlier releases have stored wrong commands among the actions that succeeded.
+            return replace(self.build_film(), notice=error.words)
 
     def _append_commands(self, *commands: str, event: Event) -> Document:
         """Run commands after all others, and play them to the last answer."""
@@ -243,9 +275,9 @@ class Laboratory(Explorer):
         later_commands = (
             0 if event.is_playing else len(request_steps) - bisect_right(request_steps, event.step)
         )
-        self.history.change((*self.lines, *commands))
+        self._add_commands(commands)
         self.picks["scene"] = "own"
-        film = self._build_film()
+        film = self.build_film()
         return replace(
             film,
             start=start,
@@ -257,10 +289,10 @@ class Laboratory(Explorer):
     def _load_scene(self, scene: str) -> Document:
         """Replace all commands by those of a scenario, and play what follows its last put."""
         dropped_count = len(self.lines)
-        self.history.change(_commands_of(scene))
-        self._last_undo = None
+        self.history.change(self._run_commands(_commands_of(scene)))
+        self.reveal_parts([ALL])
         self.picks["scene"] = scene
-        film = self._build_film()
+        film = self.build_film()
         request_steps = self.trace.where("ask")
         put_positions = [
             number for number, line in enumerate(self.lines) if line.startswith("put ")
@@ -291,28 +323,16 @@ class Laboratory(Explorer):
         return f"{verb} {key}"
 
     def _build_film_at_end(self) -> Document:
-        return replace(self._build_film(), start=len(self.trace) - 1)
+        return replace(self.build_film(), start=len(self.trace) - 1)
 
-    def _build_film(self, prompt: Prompt | None = None) -> Document:
-        self._story = self._story.followed_by(self.trace)
-        return replace(
-            self._story.film, controls=self._build_controls(prompt or self._build_prompt())
-        )
-
-    def _build_prompt(self) -> Prompt:
+    def build_film(self) -> Document:
+        """Return the film, with examples that fit the last command."""
         last = self._story.moments[-1]
-        key = words_of(last.key or KEYS[0])
-        revision = last.frame["revision"]
-        prompt = Prompt(COMMAND, Words("command", "命令"), known=_suggest_commands(key, revision))
-        if self._last_undo is not None:
-            lines_after_undo, message = self._last_undo
-            if lines_after_undo == self.lines:
-                return prompt._replace(printed=message)
-        if last.kind == "refused":
-            return prompt._replace(printed=last.detail["message"], failed=True)
-        return prompt._replace(printed=narrate_moment(last).title) if last.command else prompt
+        self.examples = _suggest_commands(words_of(last.key or KEYS[0]), last.frame["revision"])
+        return super().build_film()
 
-    def _build_controls(self, prompt: Prompt) -> tuple[Control, ...]:
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add commands."""
         last = self._story.moments[-1]
         revision = last.frame["revision"]
         read_revision = min(last.read_at, revision) if last.verb == "get" else revision
@@ -324,12 +344,13 @@ class Laboratory(Explorer):
             step=1,
             value=read_revision,
         )
+        return (revision_slider, PUT, COMPACT) if revision > 1 else (PUT,)
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the controls that begin with an empty store."""
         scenes = tuple((name, label) for name, (label, _) in SCENES.items())
         scene_choice = Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"])
         return (
-            *([revision_slider] if revision > 1 else []),
-            prompt,
-            UNDO,
             scene_choice,
             *self._build_size_sliders(),
             Button("clear", Words("empty the store", "清空存储")),
@@ -354,19 +375,6 @@ def _suggest_commands(key: str, revision: int) -> tuple[str, ...]:
         "get / prefix",
         f"txn if version {key} > 0 then put {key} up and put /jobs up",
     )
-
-
-def _describe_undo(before: tuple[str, ...], after: tuple[str, ...]) -> Words:
-    """Return what the prompt says after an undo.
-
-    >>> _describe_undo(("put /a 1", "compact 2"), ("put /a 1",)).en
-    'Undone: compact 2'
-    """
-    if before[: len(after)] != after or before == after:
-        # The undone change did not append commands; it loaded a scenario, for example.
-        return Words("Undone: the earlier commands are back", "已撤销：恢复之前的命令")
-    commands = "; ".join(before[len(after) :])
-    return Words(f"Undone: {commands}", f"已撤销：{commands}")
 
 
 def _explain_command_order(count: int) -> str | Words:

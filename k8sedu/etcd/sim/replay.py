@@ -134,7 +134,7 @@ class Replay:
     ) -> None:
         """Begin with an empty store; the arguments are those of `run_commands`."""
         release = get_defaults().etcd if release is None else release
-        self._settings = Frozen(order=order, page_records=page_records, release=release)
+        self.settings = Frozen(order=order, page_records=page_records, release=release)
         self._runner = _CommandRunner(self._create_server(), [])
         self._commands: tuple[str, ...] = ()
         self._records: list[LineRecord] = []
@@ -160,10 +160,10 @@ class Replay:
             self._ends.append(len(self._runner.steps))
         steps = tuple(self._runner.steps[: self._ends[len(commands)]])
         script = Script(self._records[: len(commands)])
-        return Trace(SYSTEM, 0, Frozen(lines=commands, **self._settings), steps, script=script)
+        return Trace(SYSTEM, 0, Frozen(lines=commands, **self.settings), steps, script=script)
 
     def _create_server(self) -> Server:
-        return Server(**self._settings, traced=True)
+        return Server(**self.settings, traced=True)
 
     def _count_shared_commands(self, commands: tuple[str, ...]) -> int:
         """Return how many commands at the beginning are the same as in the previous run."""

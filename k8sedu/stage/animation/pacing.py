@@ -94,7 +94,7 @@ def stops(document: Document) -> tuple[Stop, ...]:
     """
     if document.is_walkthrough:
         return tuple(_walkthrough_stops(document))
-    if document.script:
+    if document.script and document.script.min_slowdown:
         return tuple(_lab_stops(document, document.script.min_slowdown))
     key_steps = {number for number, frame in enumerate(document.frames) if frame.is_key}
     steps = _captioned_steps(document) | key_steps

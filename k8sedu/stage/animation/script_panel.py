@@ -24,6 +24,8 @@ class ListedLine(NamedTuple):
     outcomes: tuple[ListedOutcome, ...]
     is_fixed: bool = False
     """Whether the line belongs to a task, so that the reader cannot remove it."""
+    is_setup: bool = False
+    """Whether the line is fixed while the lab has a task."""
 
 
 class ScriptPanel(NamedTuple):
@@ -36,7 +38,9 @@ class ScriptPanel(NamedTuple):
     can_continue: bool
     """Whether the run gets longer when the reader reaches its end."""
     min_slowdown: float
-    """Even while nothing happens, 1 ms of the run takes this many milliseconds."""
+    """Even while nothing happens, 1 ms of the run takes this many milliseconds. A lab without
+    a clock has 0, and plays like an animation.
+    """
     opens_running: bool = False
     is_extension: bool = False
     """Whether this film only continues the one before, so that the playhead must not move."""

@@ -30,6 +30,7 @@ const SCRIPT_STYLE = `
 .script ol:empty::before { content: attr(data-hint); color: var(--muted) }
 .script li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; column-gap: .6em; align-items: start; padding: .25em 0 }
 .script li button { grid-area: 1 / 3 / 3; width: var(--touch, 1.85em); margin: -.2em -.4em 0; color: var(--muted); outline-offset: -2px }
+.has-task .script .setup button { display: none }
 .script code, .script input { font: 1em/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; overflow-wrap: anywhere; user-select: text }
 .script small { grid-column: 2; color: var(--muted); font-size: 1em; overflow-wrap: anywhere }
 .script .futile small, .script-error { color: var(--text-vermillion); overflow-wrap: anywhere }
@@ -137,12 +138,12 @@ export class ScriptBox {
    * @param {ListedLine} line
    * @param {number} number
    */
-  buildRow([, text, , isFixed], number) {
+  buildRow([, text, , isFixed, isSetup], number) {
     const name = `${this.word("remove")}: ${text}`;
     // A second click must not remove the line that is about to get this number.
     const onclick = () => this.player.root.hasAttribute("aria-busy") || this.player.ask({ control: "remove_line", value: number });
     const remove = isFixed ? "" : h("button", { type: "button", title: name, "aria-label": name, onclick }, "✕");
-    return h("li", {}, h("span", {}, String(number)), h("code", {}, text), h("small"), remove);
+    return h("li", { class: isSetup ? "setup" : "" }, h("span", {}, String(number)), h("code", {}, text), h("small"), remove);
   }
 
   /** Follow the clock: a line shows only what has become of it so far. */

@@ -20,7 +20,7 @@ export type Chapter = { first: number; last: number };
 export type Handle = { control: string; stops: [number, number][]; unit: string; home: number };
 
 /** A line of a lab's script (see script_panel.py). */
-export type ListedLine = [time: number, text: string, outcomes: [time: number, isFutile: boolean, text: string[]][], isFixed: boolean];
+export type ListedLine = [time: number, text: string, outcomes: [time: number, isFutile: boolean, text: string[]][], isFixed: boolean, isSetup: boolean];
 export type Reply = { done?: boolean; error?: string; why?: Record<string, [time: string, text: string][]> };
 
 /** A command in the scrollback. It waits for its film, and is done when Python has said so. */

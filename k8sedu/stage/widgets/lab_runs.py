@@ -48,6 +48,10 @@ class LabRun(NamedTuple):
         """The time up to which the run was simulated."""
         return end_of(self.trace)
 
+    def is_setup(self, line: LineRecord) -> bool:
+        """Return whether a task relies on a line, if its author has not said which are fixed."""
+        return not self.fixed and key_of(line) in self.given
+
     def add_lines(
         self,
         faults: Sequence[Fault],

@@ -150,6 +150,10 @@ class ScriptLab(Explorer):
         text = write_line(line.time_us, self.spell_line(line))
         return ListedLine(line.time_us, text, list_outcomes(self.trace.system, line))
 
+    def name_changed_parts(self, fault: Fault) -> str:
+        """Return the parts of the picture that a line reveals."""
+        return self.changed_parts.get(fault.kind, ALL)
+
     def outlasts_action(self, line: LineRecord) -> bool:
         """Return whether a later line stays when the reader acts before it."""
         run = self.history.done
@@ -310,7 +314,7 @@ class ScriptLab(Explorer):
                 say("The script has no line {n}.", "脚本没有第 {n} 行。", n=number).in_()
             )
         line = script[number - 1]
-        if key_of(line) in run.fixed:
+        if key_of(line) in run.fixed or (self.card and run.is_setup(line)):
             raise LabActionError(
                 say("This line belongs to the task.", "这一行是任务的一部分。").in_()
             )
@@ -335,14 +339,13 @@ class ScriptLab(Explorer):
         """Continue with another run, and reveal the parts that its new lines change."""
         warn_of_violation(run.trace[-1])
         self.history.change(run)
-        self.reveal_parts(fault.kind for fault in faults)
+        self.reveal_parts(map(self.name_changed_parts, faults))
 
-    def reveal_parts(self, kinds: Iterable[str]) -> None:
-        """From now on, show the caption and the parts that these kinds of lines change."""
+    def reveal_parts(self, names: Iterable[str]) -> None:
+        """From now on, show the caption and these parts, too."""
         if self._chosen_parts is not None:
             parts, visible = self._chosen_parts
-            names = [CAPTION, *(self.changed_parts.get(kind, ALL) for kind in kinds)]
-            self._chosen_parts = parts, visible | parts.choose(show=names)
+            self._chosen_parts = parts, visible | parts.choose(show=",".join([CAPTION, *names]))
 
     def _pause_at(self, time_us: float) -> None:
         self.film = _change_panel(self.film, opens_running=False, is_extension=False)
@@ -358,7 +361,7 @@ class ScriptLab(Explorer):
             settings=tuple(setting.id for setting in settings),
             can_undo=self.history.can_undo,
             can_continue=self.has_clock and self.trace[-1].kind != "violation",
-            min_slowdown=self.min_slowdown,
+            min_slowdown=self.min_slowdown if self.has_clock else 0,
         )
         prompt = Prompt(PROMPT, Words("script line", "脚本命令"), known=self.examples)
         source, program = self.write_experiment()
@@ -374,7 +377,9 @@ class ScriptLab(Explorer):
     def _list_lines(self) -> tuple[ListedLine, ...]:
         run = self.history.done
         return tuple(
-            self.list_line(line)._replace(is_fixed=key_of(line) in run.fixed)
+            self.list_line(line)._replace(
+                is_fixed=key_of(line) in run.fixed, is_setup=run.is_setup(line)
+            )
             for line in run.trace.script
         )
 

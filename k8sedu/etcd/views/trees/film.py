@@ -10,14 +10,13 @@ from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.views.leadership import read_incident
-from k8sedu.etcd.views.trees.index import KEY_MENU, label_cells
+from k8sedu.etcd.views.trees.index import label_cells
 from k8sedu.etcd.views.trees.lecture import slides
 from k8sedu.etcd.views.trees.moments import ENDS, FAULTS, Moment, read_run
 from k8sedu.etcd.views.trees.parts import PARTS
 from k8sedu.etcd.views.trees.scene import Painter
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import (
-    Action,
     Control,
     Document,
     Frame,
@@ -37,7 +36,7 @@ from k8sedu.trace.view_options import takes
 TITLE = Words("Two trees: where a value is stored", "两棵树：值存放在哪里")
 STEP_US = 1_000_000
 OPEN = "open"
-"""The action of a click on a key."""
+"""The menu item that reads a key, and so shows its generations."""
 LEGEND = (
     Legend(Words("a key in the index, with its revisions", "索引中的键及其修订版本"), role="blue"),
     Legend(Words("a record in a page of the backend", "后端某一页中的记录"), role="grey"),
@@ -117,6 +116,15 @@ class Story(NamedTuple):
         film = _drop_empty_jumps(_build_film(trace, trace.steps, moments, painters))
         return cls(trace, moments, film, painters)
 
+    @property
+    def document(self) -> Document:
+        """The film, under the name that a lab uses."""
+        return self.film
+
+    def after(self, trace: Trace, fork_us: int) -> Story:  # noqa: ARG002  # the shared steps decide
+        """Return the story of a fork; see `followed_by`."""
+        return self.followed_by(trace)
+
     def followed_by(self, trace: Trace) -> Story:
         """Return the story of another run. The steps that both runs share are not drawn again."""
         old = self.trace
@@ -190,7 +198,6 @@ def _build_film(
         jumps=jumps,
         legend=LEGEND,
         parts=PARTS,
-        menus={KEY_MENU: (Action(OPEN, ""),)} if is_live else {},
         source="\n".join(trace.parameters["lines"]),
         pace="step",
         spotlight=False,
