@@ -78,12 +78,12 @@ def check_program(lab):
     assert names["run"].digest() == lab.trace.digest()
 
 
-def check_menus(lab):
+def check_menus(lab, skips=()):
     """Each item on screen adds a line, keeps the past, and has a caption. "Why?" has an answer."""
     reader = Reader(lab)
     step = lab.step
     run = lab.trace
-    clicks = reader.list_clicks()
+    clicks = [click for click in reader.list_clicks() if click["action"] not in skips]
     assert clicks
     for click in clicks:
         lab.step = step

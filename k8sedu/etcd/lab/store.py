@@ -181,7 +181,9 @@ class Laboratory(ScriptLab):
             return super().handle_event(event)
         if name == UNDO.id:
             self.history.undo()
-            self.history.amend(self._run_commands(self.lines))  # the sizes of the trees stay
+            if self.trace.parameters.without("lines") != self._replay.settings:
+                # As in earlier releases, undo takes back commands but not the sizes of the trees.
+                self.history.amend(self._run_commands(self.lines))
             return self._build_film_at_end()
         if name == AT:
             return self._read_past(event)

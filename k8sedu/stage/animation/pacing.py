@@ -28,6 +28,7 @@ from typing import NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame
+from k8sedu.stage.animation.script_panel import ScriptPanel
 from k8sedu.stage.scenes.motion import Ramp
 from k8sedu.stage.scenes.shapes import Group, Shape, Token
 
@@ -95,7 +96,7 @@ def stops(document: Document) -> tuple[Stop, ...]:
     if document.is_walkthrough:
         return tuple(_walkthrough_stops(document))
     if document.script and document.script.min_slowdown:
-        return tuple(_lab_stops(document, document.script.min_slowdown))
+        return tuple(_lab_stops(document, document.script))
     key_steps = {number for number, frame in enumerate(document.frames) if frame.is_key}
     steps = _captioned_steps(document) | key_steps
     moves_ms = [*_time_transitions(document, steps), _time_ending(document)]
@@ -106,19 +107,24 @@ def stops(document: Document) -> tuple[Stop, ...]:
     return tuple(Stop(read_ms, move_ms) for read_ms, move_ms in zip(reading, moves_ms, strict=True))
 
 
-def _lab_stops(document: Document, min_slowdown: float) -> Iterator[Stop]:
+def _lab_stops(document: Document, panel: ScriptPanel) -> Iterator[Stop]:
     """Yield the timing of a lab that keeps running. It stops only briefly, and never at routine."""
     frames = document.frames
     stop_steps = _turning_points(document).union(
         number for number, frame in enumerate(frames) if frame.is_key
     )
-    moves_ms = [*_time_transitions(document, stop_steps), _time_ending(document)]
+    if panel.is_steady:
+        stop_ms = 1
+        moves_ms = [0] * len(frames)
+    else:
+        stop_ms = LAB_STOP_MS
+        moves_ms = [*_time_transitions(document, stop_steps), _time_ending(document)]
     times_us = [*(frame.time_us for frame in frames), document.last_us]
     caption_age_ms = READ_MS[0]
     for number, (start_us, end_us) in enumerate(pairwise(times_us)):
         # A stop of 1 ms is enough for the player to replace a caption that has been read.
-        read_ms = LAB_STOP_MS if number in stop_steps else int(caption_age_ms >= READ_MS[0])
-        move_ms = max(moves_ms[number], round((end_us - start_us) / 1000 * min_slowdown))
+        read_ms = stop_ms if number in stop_steps else int(caption_age_ms >= READ_MS[0])
+        move_ms = max(moves_ms[number], round((end_us - start_us) / 1000 * panel.min_slowdown))
         caption_age_ms = (read_ms or caption_age_ms) + move_ms
         yield Stop(read_ms, move_ms)
 

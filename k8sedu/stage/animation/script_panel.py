@@ -41,6 +41,8 @@ class ScriptPanel(NamedTuple):
     """Even while nothing happens, 1 ms of the run takes this many milliseconds. A lab without
     a clock has 0, and plays like an animation.
     """
+    is_steady: bool = False
+    """Whether time always passes at that pace, because something flows in the picture."""
     opens_running: bool = False
     is_extension: bool = False
     """Whether this film only continues the one before, so that the playhead must not move."""

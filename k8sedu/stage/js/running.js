@@ -175,6 +175,7 @@ export class RunningLab {
     if (reply.error) this.endDrag();
     if (reply.error) this.player.controls.fill();
     if (reply.why) this.box.showExplanation(reply.why);
+    if (reply.examples) this.box.showExamples(reply.examples);
     if (control === "script") this.box.showReply(reply.error);
     this.sendMove();
     this.player.run();

@@ -2,7 +2,7 @@
 
 import { shareOfAxis } from "./chapters.js";
 import { indexAt } from "./film.js";
-import { h } from "./parts.js";
+import { h, menuOf } from "./parts.js";
 
 /** @import { ListedLine, Player } from "./types.js" */
 
@@ -13,6 +13,7 @@ const SCRIPT_WORDS = {
   planned: ["planned", "已计划"],
   empty: ["Click something in the picture, or type a line.", "点击图中的对象，或输入一行命令。"],
   python: ["Copy as Python", "复制为 Python"],
+  examples: ["Examples", "示例"],
   why: ["Why?", "为什么？"],
   more: ["More controls", "更多控件"],
   settings: ["Settings that start over", "需要重新开始的设置"],
@@ -23,7 +24,6 @@ const SCRIPT_STYLE = `
 .script-head { display: flex; justify-content: space-between }
 .script button { height: var(--touch, 1.85em); padding: 0; border: 0; background: none; color: var(--text-blue) }
 .script button[aria-disabled="true"], .script button[aria-expanded] { color: var(--muted) }
-.script > button { align-self: start }
 .script button[aria-expanded="false"]::after { content: "▸" }
 .script ol { position: relative; max-height: 15em; margin: 0 -.6em; padding: 0 .6em; list-style: none; overflow: hidden auto; scrollbar-width: thin }
 .beside .script ol { flex: 1 0 0; height: 0; min-height: 3.3em; max-height: none }
@@ -31,7 +31,7 @@ const SCRIPT_STYLE = `
 .script li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; column-gap: .6em; align-items: start; padding: .25em 0 }
 .script li button { grid-area: 1 / 3 / 3; width: var(--touch, 1.85em); margin: -.2em -.4em 0; color: var(--muted); outline-offset: -2px }
 .has-task .script .setup button { display: none }
-.script code, .script input { font: 1em/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; overflow-wrap: anywhere; user-select: text }
+.script code, .examples code, .script input { font: 1em/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; overflow-wrap: anywhere; user-select: text }
 .script small { grid-column: 2; color: var(--muted); font-size: 1em; overflow-wrap: anywhere }
 .script .futile small, .script-error { color: var(--text-vermillion); overflow-wrap: anywhere }
 .script-error:empty { display: none }
@@ -54,7 +54,9 @@ const SCRIPT_STYLE = `
 .why { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .4em 1em; max-width: 42em; padding-right: 1.5em; font-size: 1.077em; user-select: text }
 .why b { grid-column: 1 / -1; font-weight: 600 }
 .why time { color: var(--muted); text-align: right; white-space: nowrap }
-.box:has(.why) { width: max-content }
+.examples { display: grid; padding-right: 1.5em }
+.examples button { height: auto; min-height: var(--touch, 2.1em); justify-content: start; border: 0; text-align: left; white-space: normal }
+.box:has(.why, .examples) { width: max-content }
 `;
 
 export class ScriptBox {
@@ -81,9 +83,11 @@ export class ScriptBox {
     this.input.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => this.press(event));
     this.error = h("p", { class: "script-error", role: "alert" });
     this.copy = h("button", { type: "button", onclick: () => this.copyProgram() });
+    this.suggest = h("button", { type: "button", "aria-haspopup": "menu", onclick: () => player.lab?.send({ control: "examples" }) });
     this.marks = h("div", { class: "line-marks", "aria-hidden": "true" });
     const head = h("div", { class: "script-head" }, this.heading, this.undo);
-    this.element = h("div", { class: "script", hidden: true }, h("style", {}, SCRIPT_STYLE), head, this.list, this.input, this.error, this.copy);
+    const foot = h("div", { class: "script-head" }, this.suggest, this.copy);
+    this.element = h("div", { class: "script", hidden: true }, h("style", {}, SCRIPT_STYLE), head, this.list, this.input, this.error, foot);
     this.fold(player.isTelephone);
   }
 
@@ -115,6 +119,7 @@ export class ScriptBox {
     this.undo.textContent = this.word("undo");
     this.undo.setAttribute("aria-disabled", !panel?.can_undo);
     this.copy.textContent = this.word("python");
+    this.suggest.textContent = this.word("examples");
     this.list.dataset.hint = this.word("empty");
     this.list.setAttribute("aria-label", this.word("heading"));
     this.input.setAttribute("aria-label", player.say(prompt?.label));
@@ -208,6 +213,22 @@ export class ScriptBox {
     if (!error) return;
     this.input.value ||= this.typed.at(-1);
     this.error.scrollIntoView({ block: "nearest" });
+  }
+
+  /**
+   * The chosen line goes to the prompt, where the reader can change it first.
+   * @param {string[]} examples
+   */
+  showExamples(examples) {
+    const choose = (/** @type {string} */ example) => {
+      this.player.boxes.close();
+      this.input.value = example;
+      this.input.focus();
+    };
+    const rows = examples.map((example) => [example, h("code", {}, example)]);
+    const menu = rows.length ? menuOf(rows, choose) : h("p", {}, this.word("empty"));
+    menu.classList.add("examples");
+    this.openBox(this.word("examples"), menu);
   }
 
   copyProgram() {

@@ -21,7 +21,7 @@ export type Handle = { control: string; stops: [number, number][]; unit: string;
 
 /** A line of a lab's script (see script_panel.py). */
 export type ListedLine = [time: number, text: string, outcomes: [time: number, isFutile: boolean, text: string[]][], isFixed: boolean, isSetup: boolean];
-export type Reply = { done?: boolean; error?: string; why?: Record<string, [time: string, text: string][]> };
+export type Reply = { done?: boolean; error?: string; examples?: string[]; why?: Record<string, [time: string, text: string][]> };
 
 /** A command in the scrollback. It waits for its film, and is done when Python has said so. */
 export interface Entry {

@@ -11,6 +11,7 @@ example.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from operator import attrgetter
 from typing import Any, Self
@@ -41,6 +42,8 @@ REMOVE = "remove_line"
 """The control whose value is the number of a line, from 1."""
 EXTEND = "extend"
 """The control whose value is the new end of the run, in microseconds."""
+EXAMPLES = "examples"
+"""The browser's request for lines that the reader could type now."""
 LONGER = "longer"
 """The button with which releases up to 0.7.0 continued a run."""
 MAX_FUTURES = 15
@@ -75,7 +78,8 @@ class ScriptLab(Explorer):
     extension_us: int
     """How much of the run the browser gets at a time. It should play for a few seconds."""
     min_slowdown: float = 1
-    """See `ScriptPanel`."""
+    is_steady = False
+    """For these two, see `ScriptPanel`."""
     has_clock = True
     """False for a system in which nothing happens between two lines, such as a single store."""
     changed_parts: Mapping[str, str] = Frozen()
@@ -220,6 +224,9 @@ class ScriptLab(Explorer):
             if event.action == WHY.name:
                 self.send({"why": self._explain_shape(event), "done": True})
                 return
+            if event.control == EXAMPLES:
+                self.send({"examples": self._list_examples(event.time_us), "done": True})
+                return
             if self.is_watched:
                 self._check_limits(event)
         except K8sEduError as error:
@@ -362,6 +369,7 @@ class ScriptLab(Explorer):
             can_undo=self.history.can_undo,
             can_continue=self.has_clock and self.trace[-1].kind != "violation",
             min_slowdown=self.min_slowdown if self.has_clock else 0,
+            is_steady=self.is_steady,
         )
         prompt = Prompt(PROMPT, Words("script line", "脚本命令"), known=self.examples)
         source, program = self.write_experiment()
@@ -382,6 +390,17 @@ class ScriptLab(Explorer):
             )
             for line in run.trace.script
         )
+
+    def _list_examples(self, now_us: int) -> list[str]:
+        """Return the examples that the current task allows."""
+        limits = TaskLimits.of(self.card)
+        allowed = []
+        for example in self.examples:
+            with suppress(K8sEduError):
+                if limits.kinds:
+                    limits.check_lines(fault.kind for fault in self.read_lines(example, now_us))
+                allowed.append(example)
+        return allowed
 
     def _describe_futile_line(self, at_us: int) -> str | Words:
         """Return why the newest line at this time has changed nothing, if that is so."""
