@@ -184,9 +184,9 @@ def test_a_terminals_requests_move_the_picture() -> None:
 
 def test_the_script_is_the_whole_experiment():
     """Each line has its answer, a drag leaves one line, and removing a line runs the rest again."""
-    reader = Reader(etcd.lab(["put a 1", "put a 2"], order=3))
-    lab = reader.lab
+    lab = etcd.lab(["put a 1", "put a 2"], order=3)
     check_menus(lab)
+    reader = Reader(lab)
     reader.send(control="at", value=3)
     reader.send(control="at", value=2, is_same_drag=True)
     assert lab.film.script.lines[-1].outcomes[-1].text.en == "At revision 2, a is 1"

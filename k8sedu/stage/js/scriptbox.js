@@ -221,7 +221,7 @@ export class ScriptBox {
    */
   showExamples(examples) {
     const choose = (/** @type {string} */ example) => {
-      this.player.boxes.close();
+      this.player.boxes.shut();
       this.input.value = example;
       this.input.focus();
     };
@@ -229,6 +229,7 @@ export class ScriptBox {
     const menu = rows.length ? menuOf(rows, choose) : h("p", {}, this.word("empty"));
     menu.classList.add("examples");
     this.openBox(this.word("examples"), menu);
+    menu.querySelector("button")?.focus({ preventScroll: true });
   }
 
   copyProgram() {
