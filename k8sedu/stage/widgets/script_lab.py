@@ -434,7 +434,8 @@ class ScriptLab(Explorer):
         film = self.film
         before = self.history.copy(), [*self.events], [*self._actions]
         if first := self._take_back_drag(content["control"]):
-            self._keep_up_with(first, content["time_us"])
+            if self.has_clock:
+                self._keep_up_with(first, content["time_us"])
             content = content | {"time_us": first.time_us, "step": first.step}
         super()._handle_browser_message(widget, content, buffers)
         if self.film is film:  # the new value was refused, so the previous one stays
