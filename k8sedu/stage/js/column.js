@@ -84,7 +84,6 @@ export class Column {
     const inScriptBox = player.lab?.panel ? ["undo", "script"] : [];
     const controls = player.isLive && !remark ? player.film.controls.filter(({ id }) => !inScriptBox.includes(id)) : [];
     this.fields = new Map(controls.filter(({ kind }) => kind !== "prompt").map((control) => [control.id, this.buildField(control)]));
-    player.lab?.box.fill();
     const kept = player.model.get("kept"); // the number of actions of an earlier day
     if (kept && player.isLive) {
       const onclick = () => player.ask({ control: "afresh", value: true });
@@ -120,7 +119,7 @@ export class Column {
       this.element.classList.toggle("has-script", hasScript);
       this.switch.hidden = !this.isFolding || !others.length;
       this.toggle(this.isOpen);
-      player.lab?.box.showPlaceholder();
+      player.lab?.box.fill();
     });
   }
 

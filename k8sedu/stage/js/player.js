@@ -209,7 +209,7 @@ export class Player {
       if (isNews && !this.isShort && step !== this.clock.index && !this.lab?.unanswered.length) this.go(step);
     };
     this.onMessage = (message) => receive(this, message);
-    this.onCard = () => (this.controls.arrange(), this.layout.measure());
+    this.onCard = () => (this.controls.arrange(), this.lab?.box.show(), this.layout.measure());
     this.model.on("change:card", this.onCard);
     this.model.on("change:document", this.onDocument);
     this.model.on("change:step", this.onStep);

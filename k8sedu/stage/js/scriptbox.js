@@ -113,7 +113,11 @@ export class ScriptBox {
     const panel = player.lab?.panel;
     const prompt = player.film.controls.find(({ id }) => id === "script");
     this.element.hidden = !panel;
-    this.lines = panel?.lines ?? [];
+    /** @type {ListedLine[]} */
+    const allLines = panel?.lines ?? [];
+    // A store's own commands would give away the values that its task asks for.
+    const hidesSetup = player.task.isShown && !panel?.min_slowdown;
+    this.lines = allLines.filter(([, , , , isSetup]) => !(hidesSetup && isSetup));
     this.examples = prompt?.known ?? [];
     this.heading.textContent = this.word("heading") + (this.lines.length ? ` (${this.lines.length})` : "");
     this.undo.textContent = this.word("undo");
@@ -123,12 +127,13 @@ export class ScriptBox {
     this.list.dataset.hint = this.word("empty");
     this.list.setAttribute("aria-label", this.word("heading"));
     this.input.setAttribute("aria-label", player.say(prompt?.label));
+    this.showPlaceholder();
     this.marked = "";
     const listed = JSON.stringify([player.language, this.lines.map(([, text, , isFixed]) => [text, isFixed])]);
     if (listed === this.listed) return;
     this.listed = listed;
     if (this.list.matches(":focus-within")) this.list.focus({ preventScroll: true });
-    this.list.replaceChildren(...this.lines.map((line, place) => this.buildRow(line, place + 1)));
+    this.list.replaceChildren(...this.lines.map((line, place) => this.buildRow(line, place + 1, allLines.indexOf(line) + 1)));
     this.latest = -1;
   }
 
@@ -142,11 +147,12 @@ export class ScriptBox {
   /**
    * @param {ListedLine} line
    * @param {number} number
+   * @param {number} numberInRun which also counts hidden lines
    */
-  buildRow([, text, , isFixed, isSetup], number) {
+  buildRow([, text, , isFixed, isSetup], number, numberInRun) {
     const name = `${this.word("remove")}: ${text}`;
     // A second click must not remove the line that is about to get this number.
-    const onclick = () => this.player.root.hasAttribute("aria-busy") || this.player.ask({ control: "remove_line", value: number });
+    const onclick = () => this.player.root.hasAttribute("aria-busy") || this.player.ask({ control: "remove_line", value: numberInRun });
     const remove = isFixed ? "" : h("button", { type: "button", title: name, "aria-label": name, onclick }, "✕");
     return h("li", { class: isSetup ? "setup" : "" }, h("span", {}, String(number)), h("code", {}, text), h("small"), remove);
   }
