@@ -436,6 +436,7 @@ class Trace:
         choice = {name: options.pop(name) for name in ("parts", "hide") if name in options}
         lab: Explorer = find_view(self, view, "lab").call(self, **options)
         lab.is_private |= self.is_private
+        lab.reopen = lambda: self.lab(view, **options, **choice)
         return lab.show_parts(**choice) if choice else lab
 
     @suggests_keywords

@@ -59,6 +59,7 @@ BORG = """
     machine_restart machine_up master_lost master_ready no_master partition place poll preempt
     refuse refuse_job reject_stale replica_down replica_up restore_snapshot scheduler_down
     scheduler_up scorer submit task_ended unreachable
+    delete kill margin reserve task_started throttle usage
 """
 KUBE = """
     answer answered bind call command conflict create delete elected end evict failed fault lost

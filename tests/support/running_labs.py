@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.widgets.explore import Event
+from k8sedu.stage.widgets.script_lab import ScriptLab
 
 
 class Reader:
@@ -60,6 +61,20 @@ class Reader:
             for action in film.menus.get(shape.menu, ())
         }
         return list(clicks.values())
+
+
+def measure_growth(values, *, seconds):
+    """Play the labs among these values, and return by how many bytes their outputs have grown."""
+    labs = {value for value in values if isinstance(value, ScriptLab)}
+    assert labs
+
+    def count_bytes():
+        return sum(len(lab.page_part(beside=True, picture=lab.still()).encode()) for lab in labs)
+
+    size_before = count_bytes()
+    for lab in labs:
+        Reader(lab).watch(seconds)
+    return count_bytes() - size_before
 
 
 def list_past(run, time_us):

@@ -16,10 +16,12 @@ Left out: slow disks, clock drift and membership changes; see `world`.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from random import Random
 from typing import Any, Protocol
 
 import simpy
+from simpy.events import URGENT
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Message, Snapshot
@@ -237,10 +239,9 @@ class Replicas:
         generator = self.network_rng[message.sender]
         for delivery in self.wire.plan(message.sender, message.receiver, now_us, generator):
             if not delivery.lost:
-                self.env.process(self._deliver_message(message, delivery.due_us - now_us))
+                self._call_later(delivery.due_us - now_us, partial(self._deliver_message, message))
 
-    def _deliver_message(self, message: Message, delay_us: int) -> Any:
-        yield self.env.timeout(delay_us)
+    def _deliver_message(self, message: Message) -> None:
         member = self.members[message.receiver]
         if member.is_up and not self.wire.is_blocked(message.sender, message.receiver):
             self._call_node(member, lambda node: node.step(message))
@@ -254,10 +255,22 @@ class Replicas:
         # A postponed timer keeps its pending call: `_run_alarm` notices that it is early.
         if member.wake_us is None or due_us < member.wake_us or member.wake_us <= int(self.env.now):
             member.wake_us = due_us
-            self.env.process(self._run_alarm(member, member.epoch, due_us))
+            delay_us = max(0, due_us - int(self.env.now))
+            self._call_later(delay_us, partial(self._run_alarm, member, member.epoch, due_us))
 
-    def _run_alarm(self, member: Member, epoch: int, due_us: int) -> Any:
-        yield self.env.timeout(max(0, due_us - int(self.env.now)))
+    def _call_later(self, delay_us: int, action: Callable[[], None]) -> None:
+        """Call a function after a delay, without a process, which a checkpoint cannot restore."""
+
+        def start_timer(_: simpy.Event) -> None:
+            self.env.timeout(delay_us).callbacks.append(lambda _: action())
+
+        # Like a process, the timer starts after the current event. Saved runs have that order.
+        start = self.env.event()
+        start._ok = True
+        start.callbacks.append(start_timer)
+        self.env.schedule(start, URGENT)
+
+    def _run_alarm(self, member: Member, epoch: int, due_us: int) -> None:
         # The server may have crashed in the meantime, or another call may have replaced this one.
         if member.epoch != epoch or member.wake_us != due_us:
             return

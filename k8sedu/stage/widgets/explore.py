@@ -93,6 +93,8 @@ class Explorer(Player):
     picture_arguments: tuple[str, ...] = ()
     """The arguments that only choose a picture. Stored actions outlast a change of them."""
     live = traitlets.Bool(default_value=True).tag(sync=True)
+    stored_name = ""
+    """The earlier name of the class, under which a lab without a recipe has stored its actions."""
     has_new_start = False
     """Whether release 0.3.0 opened this lab on another run; see `start_as_before`."""
     is_watched = False
@@ -100,7 +102,7 @@ class Explorer(Player):
     _waits_us: int | None = None
     """The time at which the film is cut off while a question is open; see `wait_at`."""
     _chosen_parts: tuple[Parts, frozenset[str]] | None = None
-    _reopen: Callable[[], Explorer] | None = None
+    reopen: Callable[[], Explorer] | None = None
     """Repeats the call that has opened the lab."""
     is_resuming = False
     """Whether actions from an earlier session are currently being repeated. During this time, only
@@ -429,10 +431,10 @@ class Explorer(Player):
 
     def _resume_as_released(self, session: Session, actions: list[list[Any]]) -> bool:
         """Switch to the defaults of 0.7.0 if they give the stored run. Return whether they do."""
-        if self._reopen is None or are_defaults_chosen():
+        if self.reopen is None or are_defaults_chosen():
             return False
         with use_defaults(ORIGINAL.since), suppress(K8sEduError):
-            released = self._reopen()
+            released = self.reopen()
             for event in self.events[len(released.events) : self._beginning.events]:
                 released.act(event)
             released.resume(actions)
@@ -463,7 +465,7 @@ class Explorer(Player):
         """Return a short text that is the same whenever the same code opens the laboratory."""
         # Times are left out, because a new version may change them.
         actions = [(event.action, event.shape, event.control, event.value) for event in self.events]
-        name = self.opened.name if self.opened else type(self).__name__
+        name = self.opened.name if self.opened else self.stored_name or type(self).__name__
         pairs = self.opened.named.items() if self.opened else ()
         ignored_keys = {"parts", *self.picture_arguments}
         keywords = {key: value for key, value in pairs if key not in ignored_keys}
@@ -599,7 +601,7 @@ def opens(
                 key: kwargs.pop(key) for key in sorted({"parts", "hide"} & {*kwargs})
             }
             laboratory = function(*args, **kwargs)
-            laboratory._reopen = partial(open_lab, *args, **kwargs, **part_options)
+            laboratory.reopen = partial(open_lab, *args, **kwargs, **part_options)
             positional = tuple(map(plain, args))
             keywords = {key: plain(value) for key, value in kwargs.items()}
             if is_json([*positional, keywords]):
