@@ -1,5 +1,5 @@
-"""The lines of a Service's script: what happens to its Pods. Each kind is declared once, with its
-syntax, its effect, its captions and its place in the lab's menus.
+"""The lines of a Service's script: what happens to its Pods, its clients and kube-proxy. Each kind
+is declared once, with its syntax, its effect, its captions and its place in the lab's menus.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from k8sedu.trace.script import Outcome
 
 SYSTEM = "kube.proxy"
 POD = Part("pod", "component")
+PERIOD = Part("period_us", "time with unit")
 
 
 class User(Protocol):
@@ -37,23 +38,32 @@ class User(Protocol):
     def roll_out(self) -> Outcome | None:
         """Begin to replace every Pod."""
 
+    def set_rate(self, per_s: int) -> Outcome | None:
+        """Set how many connections each client Pod opens per second."""
+
+    def set_grace(self, grace_ms: int) -> Outcome | None:
+        """Set how long a deleted Pod still serves."""
+
+    def set_sync_period(self, period_ms: int) -> Outcome | None:
+        """Set the minimum time between two syncs of a node."""
+
 
 @Kind(
     "kill",
     (POD, UNTIL),
-    Words("{n} dies. No node knows yet", "{n} 突然死亡，节点都还不知道"),
+    Words("{n} crashes. No node knows yet", "{n} 崩溃，节点都还不知道"),
     icon="cross",
     explanation=Words(
-        "**{n} dies suddenly,** and neither the API nor any node knows yet.",
-        "**{n} 突然死亡，** API 和节点都还不知道。",
+        "**{n} crashes,** and neither the API nor any node knows yet.",
+        "**{n} 崩溃，** API 和节点都还不知道。",
     ),
     also=("crash",),
     opposite="start {pod}",
-    menus=dict.fromkeys(("ready", "not ready", "terminating"), Words("kill it", "杀死它")),
+    menus=dict.fromkeys(("ready", "not ready", "terminating"), Words("crash", "崩溃（crash）")),
     acts_on=("Pod",),
 ).does
 def kill(user: User, *, pod: str) -> Outcome | None:
-    """The Pod dies immediately."""
+    """The Pod crashes, and is not restarted."""
     return user.kill(pod)
 
 
@@ -67,7 +77,7 @@ def kill(user: User, *, pod: str) -> Outcome | None:
         "**{n} 被删除，** 但在宽限期内仍会响应。",
     ),
     opposite="start {pod}",
-    menus=dict.fromkeys(("ready", "not ready", "starting"), Words("delete it", "删除它")),
+    menus=dict.fromkeys(("ready", "not ready", "starting"), Words("delete", "删除（delete）")),
     acts_on=("Pod",),
 ).does
 def delete(user: User, *, pod: str) -> Outcome | None:
@@ -145,11 +155,57 @@ def scale(user: User, *, size: int) -> Outcome | None:
     (),
     Words("A rollout begins to replace the Pods", "上线开始，逐个替换 Pod"),
     icon="restart",
+    menus={"service": Words("replace all Pods", "替换所有 Pod（rollout）")},
     acts_on=("Service",),
 ).does
 def rollout(user: User) -> Outcome | None:
     """Replace every Pod: a new one is ready before an old one is deleted."""
     return user.roll_out()
+
+
+@Kind(
+    "rate",
+    (Part("per_s", "number"),),
+    Words("The connection rate is set to {per_s} per second", "连接速率调整为每秒 {per_s} 个"),
+    icon="person",
+    acts_on=("Service",),
+).does
+def rate(user: User, *, per_s: int) -> Outcome | None:
+    """Change `requests_per_s`: each client Pod opens this many connections per second."""
+    return user.set_rate(per_s)
+
+
+@Kind(
+    "grace",
+    (PERIOD,),
+    Words("The grace period is set to {period_s:g} s", "宽限期调整为 {period_s:g} 秒"),
+    icon="person",
+    explanation=Words(
+        "**The grace period is now {period_s:g} s:** a Pod answers for this long after its deletion.",
+        "**宽限期现在是 {period_s:g} 秒：** Pod 被删除后还会响应这么久。",
+    ),
+    acts_on=("Service",),
+).does
+def grace(user: User, *, period_us: int) -> Outcome | None:
+    """Change `grace_ms` for the Pods that are deleted from now on."""
+    return user.set_grace(period_us // 1_000)
+
+
+@Kind(
+    "sync_period",
+    (PERIOD,),
+    Words("The minimum sync period is set to {period_s:g} s", "最小同步周期调整为 {period_s:g} 秒"),
+    icon="person",
+    explanation=Words(
+        "**The minimum sync period is now {period_s:g} s:** it limits how often the rules change.",
+        "**最小同步周期现在是 {period_s:g} 秒：** 它限制规则更新的频率。",
+    ),
+    also=("sync period",),
+    acts_on=("Service",),
+).does
+def sync_period(user: User, *, period_us: int) -> Outcome | None:
+    """Change `min_sync_ms` on every node. As after a restart, the next sync does not wait."""
+    return user.set_sync_period(period_us // 1_000)
 
 
 FAULTS = Kinds.of(__name__)

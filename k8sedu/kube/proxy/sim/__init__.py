@@ -163,8 +163,9 @@ def simulate(
     True
 
     Args:
-        script: lines with `kill`, `delete`, `start`, `unready` or `ready` and Pods, `scale 5`, or
-            `rollout`. Without a script, `faults` and `objects`, `web-1` dies after one second.
+        script: lines with `crash`, `delete`, `start`, `unready` or `ready` and Pods, `scale 5`,
+            `rollout`, `rate 20`, `grace 2s` or `sync_period 1s`. Without a script, `faults` and
+            `objects`, `web-1` crashes after one second.
         objects: manifests, as text, paths or objects. The run has your Service and Nodes, and the
             names, nodes and readiness of your Pods; a setting that you pass overrides them.
             A warning names what the run ignores.

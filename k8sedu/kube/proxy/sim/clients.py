@@ -2,13 +2,13 @@
 them open. A run may also have a client outside the cluster, which uses the NodePort.
 
 Each packet follows the rules of its own node. The chosen Pod may no longer exist.
+A client schedules calls instead of being a SimPy process, which a checkpoint could not restore.
 """
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from itertools import count
-from typing import Any, Protocol
+from functools import partial
+from typing import Protocol
 
 import simpy
 
@@ -20,9 +20,9 @@ from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
 
-Process = Generator[simpy.Event, Any, None]
 HOST = 200
 """The client's host number in its node's Pod network."""
+SHORT_LIVED_PORTS = range(20_000, 40_000)
 
 
 class RequestContext(ModeContext, Protocol):
@@ -49,50 +49,60 @@ class Client:
         """
         self.choices = stream(cluster.seed, node, "kernel")
         """The random number generator of the kernel on the client's node."""
+        self._per_s = self.given.requests_per_s
+        self._rate_changes = 0
+        self._sent_count = 0
 
     def start(self) -> None:
         """Start sending requests."""
-        self.cluster.env.process(self._send_requests(self.given.requests_per_s))
-        for connection_number in range(self.given.keep_open):
-            self.cluster.env.process(self._keep_connection_open(connection_number))
+        self._plan_request()
+        for number in range(self.given.keep_open):
+            self._use_open_connection(number, port=50_000 + 100 * number, endpoint="")
 
-    def _send_requests(self, per_s: int) -> Process:
-        """Keep opening new connections, at slightly random intervals."""
-        port = 20_000
-        while per_s:
-            pause_us = int(1_000_000 // per_s)
-            yield self.cluster.env.timeout(
-                self.times.randint(pause_us // 2, pause_us + pause_us // 2)
-            )
-            packet = self._build_packet(port)
-            port = port + 1 if port < 39_999 else 20_000
-            walk = self._route_packet(packet)
-            outcome = self._classify_outcome(walk)
-            self._close_connection(packet, is_reset=outcome != "answered")
-            self.cluster.recording.request(self, walk, outcome)
+    def set_rate(self, per_s: int) -> None:
+        """Open this many connections per second from now on."""
+        self._per_s = per_s
+        self._rate_changes += 1
+        self._plan_request()
 
-    def _keep_connection_open(self, connection_number: int) -> Process:
-        """Keep one connection open and send a packet at intervals. If the connection breaks,
-        open a new one.
+    def _plan_request(self) -> None:
+        """Schedule the next new connection, after a slightly random interval."""
+        if self._per_s:
+            mean_us = int(1_000_000 // self._per_s)
+            pause_us = self.times.randint(mean_us // 2, mean_us + mean_us // 2)
+            self.cluster.later(pause_us, partial(self._send_request, self._rate_changes))
+
+    def _send_request(self, rate_changes: int) -> None:
+        if rate_changes != self._rate_changes:
+            return  # it was planned at an earlier rate
+        packet = self._build_packet(SHORT_LIVED_PORTS[self._sent_count % len(SHORT_LIVED_PORTS)])
+        self._sent_count += 1
+        walk = self._route_packet(packet)
+        outcome = self._classify_outcome(walk)
+        self._close_connection(packet, is_reset=outcome != "answered")
+        self.cluster.recording.request(self, walk, outcome)
+        self._plan_request()
+
+    def _use_open_connection(self, number: int, port: int, endpoint: str) -> None:
+        """Send a packet over a long-lived connection, and schedule the next one. If the connection
+        breaks, that packet opens a new one.
         """
-        port = 50_000 + 100 * connection_number
-        endpoint = ""
         recording = self.cluster.recording
-        while True:
-            packet = self._build_packet(port)
-            walk = self._route_packet(packet)
-            outcome = self._classify_outcome(walk)
-            if outcome == "answered" and walk.endpoint != endpoint:
-                endpoint = walk.endpoint
-                recording.record_connection_opened(self, connection_number, endpoint)
-            elif outcome != "answered":
-                if endpoint:
-                    recording.record_connection_broken(self, connection_number, walk, endpoint)
-                endpoint = ""
-                if self.given.protocol == "TCP":
-                    self._close_connection(packet, is_reset=True)
-                    port += 1
-            yield self.cluster.env.timeout(int(1_000_000 // max(1, self.given.requests_per_s)))
+        packet = self._build_packet(port)
+        walk = self._route_packet(packet)
+        outcome = self._classify_outcome(walk)
+        if outcome == "answered" and walk.endpoint != endpoint:
+            endpoint = walk.endpoint
+            recording.record_connection_opened(self, number, endpoint)
+        elif outcome != "answered":
+            if endpoint:
+                recording.record_connection_broken(self, number, walk, endpoint)
+            endpoint = ""
+            if self.given.protocol == "TCP":
+                self._close_connection(packet, is_reset=True)
+                port += 1
+        pause_us = int(1_000_000 // max(1, self.given.requests_per_s))
+        self.cluster.later(pause_us, partial(self._use_open_connection, number, port, endpoint))
 
     def _build_packet(self, port: int) -> Packet:
         return Packet(self.ip, port, ADDRESS, self.cluster.objects.port, self.given.protocol)  # type: ignore[arg-type]  # checked
@@ -130,11 +140,11 @@ class OutsideClient(Client):
         self.ip = OUTSIDE
         self.times = stream(cluster.seed, self.name)
         self.choices = stream(cluster.seed, node, "kernel", self.name)
-        self._turns = count()
+        self._per_s = self.given.outside_per_s
 
     def start(self) -> None:
         """Start opening connections."""
-        self.cluster.env.process(self._send_requests(self.given.outside_per_s))
+        self._plan_request()
 
     def _build_packet(self, port: int) -> Packet:
         if self.given.external_policy:
@@ -150,4 +160,4 @@ class OutsideClient(Client):
         nodes = list(self.cluster.nodes.values())
         if self.cluster.objects.has_load_balancer and self.given.external_policy == "Local":
             nodes = [node for node in nodes if node.has_ready_pod()] or nodes
-        return nodes[next(self._turns) % len(nodes)]
+        return nodes[self._sent_count % len(nodes)]

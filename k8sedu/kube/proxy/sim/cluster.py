@@ -10,10 +10,15 @@ Left out: the scheduler. The number of a Pod determines its node.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from heapq import heappush
 from random import Random
-from typing import Any
+from typing import Any, cast
+
+import simpy
+from simpy.events import NORMAL, URGENT
 
 from k8sedu.kube.api.errors import AlreadyExistsError
 from k8sedu.kube.api.objects import Namespace, ObjectMeta, Pod, Service
@@ -31,10 +36,11 @@ from k8sedu.kube.proxy.sim.service import (
     web_service,
 )
 from k8sedu.kube.proxy.sim.settings import RunSettings
-from k8sedu.kube.sim.cluster import Cluster
+from k8sedu.kube.sim.cluster import Cluster, Moment
 from k8sedu.kube.sim.controller_manager import ControllerFactory, ControllerManager
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.limits import PROXY_DURATION
 from k8sedu.sim.recorder import Recorder
 
 RESERVED_HOSTS = (*range(2, 10), 200)
@@ -63,7 +69,7 @@ class ServiceCluster(Cluster):
     ) -> None:
         given = given.fill_in_defaults()
         self.given = given
-        """The settings of the run, as opposed to those of the underlying cluster."""
+        """The current settings of the run, as opposed to those of the underlying cluster."""
         self.objects = objects
         if not given.is_corrected:
             objects = reduce_to_uncorrected(objects)
@@ -86,7 +92,7 @@ class ServiceCluster(Cluster):
             request_ms=0,
             start_ms=given.start_ms,
             stop_ms=given.grace_ms,
-            job_ms=given.duration_ms + 1,
+            job_ms=PROXY_DURATION.most + 1,  # no Pod finishes, however long a fork runs
             list_ms=1,
             proxy_sync_ms=given.min_sync_ms,
             release=given.release,
@@ -96,10 +102,31 @@ class ServiceCluster(Cluster):
         super().__init__(settings, recorder, seed=seed, own_nodes=nodes)
         for proxy in self.nodes.values():
             proxy.program()
-        for name in self.nodes:
-            Client(self, name).start()
+        self.client_pods = [Client(self, name) for name in self.nodes]
+        for client in self.client_pods:
+            self.call_next(client.start)
         if given.outside_per_s:
-            OutsideClient(self, next(iter(self.nodes))).start()
+            self.call_next(OutsideClient(self, next(iter(self.nodes))).start)
+        self.event_numbers = self.env._eid
+        """SimPy's counter of events, which a checkpoint has to leave out."""
+        self._line_number = float(next(self.event_numbers))
+
+    def call_next(self, action: Callable[[], object]) -> None:
+        """Call a function before the other events of this instant."""
+        self.env.schedule(cast(simpy.Event, Moment(lambda _: action())), URGENT)
+
+    def schedule_line(self, at_us: int, action: Callable[[], object]) -> None:
+        """Schedule a line as if the run had not begun yet, so that a resumed run orders the events
+        of an instant like a new one. SimPy has no public way to choose an event's number.
+        """
+        self._line_number = math.nextafter(self._line_number, math.inf)
+        entry: Any = (at_us, NORMAL, self._line_number, Moment(lambda _: action()))
+        heappush(self.env._queue, entry)
+
+    @property
+    def grace_s(self) -> int:
+        """The current grace period, rounded up to whole seconds as the API needs it."""
+        return max(1, math.ceil(self.given.grace_ms / 1_000))
 
     def create_initial_objects(self) -> None:
         """Create the Service and its Pods."""
@@ -158,8 +185,7 @@ class ServiceCluster(Cluster):
         if not node:
             node_names = list(self.kubelets.on)
             node = node_names[(number - 1) % len(node_names)]
-        grace_s = -(-self.given.grace_ms // 1_000)  # rounded up
-        self.create(web_pod(name, node, grace_s=grace_s, service=self.service))
+        self.create(web_pod(name, node, grace_s=self.grace_s, service=self.service))
         is_ready = self.recording.has_begun or name not in self.objects.unready_pods
         pod = self.open_gate(name, is_open=is_ready)
         kubelet = self.kubelets.on[node]

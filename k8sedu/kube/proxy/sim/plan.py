@@ -6,9 +6,12 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.faults import FAULTS, POD, SYSTEM
+from k8sedu.kube.proxy.setting_lines import SETTING_BY_KIND, read_new_value
+from k8sedu.kube.proxy.sim.settings import MAX_PERIOD_MS, MAX_RATE
 from k8sedu.limits import PROXY_PODS
 from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import format_ms, split_script
+from k8sedu.trace import Frozen
 
 NEEDS_POD = tuple(kind.name for kind in FAULTS if POD in kind.parts)
 FORMS = ", ".join(kind.usage() for kind in FAULTS)
@@ -35,7 +38,17 @@ def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, .
     for fault in faults:
         if fault.kind == "scale":
             PROXY_PODS.check("the number of Pods after 'scale'", fault.arguments.size)
+        elif fault.kind in SETTING_BY_KIND:
+            _check_new_value(fault)
     return tuple(sorted(faults, key=lambda fault: fault.at_us))
+
+
+def _check_new_value(fault: Fault) -> None:
+    most, unit = (MAX_RATE, "connections") if fault.kind == "rate" else (MAX_PERIOD_MS, "ms")
+    value = read_new_value(fault)
+    if value > most or not value.is_integer():
+        line = FAULTS[fault.kind].words(fault)
+        raise PlanError(f"got {line!r}, expected a whole number of {unit} up to {most:,}")
 
 
 def _format_line(line: Fault | str) -> str:
@@ -54,10 +67,11 @@ class PlannedEvent(NamedTuple):
     kind: str
     pod: str = ""
     size: int = 0
+    per_s: int = 0
+    period_us: int = 0
 
     def __str__(self) -> str:
-        argument = self.pod or (str(self.size) if self.kind == "scale" else "")
-        return f"at {format_ms(self.at_us)} {self.kind} {argument}".rstrip()
+        return Fault(self.kind, self.at_us, Frozen(self._asdict())).format(SYSTEM)
 
 
 def read_plan(lines: Iterable[str]) -> tuple[PlannedEvent, ...]:

@@ -1,15 +1,14 @@
-"""What the lines of a script do to a Service's Pods; `kube.proxy.faults` declares the lines."""
+"""What the lines of a script do to a Service; `kube.proxy.faults` declares the lines."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 
 from k8sedu.kube.api.conditions import is_true
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
-from k8sedu.kube.proxy.sim.clients import Process
 from k8sedu.kube.proxy.sim.cluster import ServiceCluster, parse_pod_number
 from k8sedu.kube.proxy.sim.plan import PlannedEvent
 from k8sedu.kube.proxy.sim.service import GATE
@@ -34,7 +33,7 @@ class PodActions:
     def plan(self, events: Iterable[Fault | PlannedEvent]) -> None:
         """Schedule every line of the plan."""
         for event in events:
-            self.cluster.later(event.at_us, partial(self.do, event))
+            self.cluster.schedule_line(event.at_us, partial(self.do, event))
 
     def do(self, event: Fault | PlannedEvent) -> None:
         """Execute one line."""
@@ -90,7 +89,7 @@ class PodActions:
 
     def roll_out(self) -> None:
         """Begin to replace every Pod."""
-        self.cluster.env.process(self._replace_pods(self.cluster.script.line))
+        self.cluster.call_next(partial(self._replace_pods, self.cluster.script.line))
 
     def _is_gone(self, name: str) -> bool:
         return bool(self.cluster.recording.pods[name].state == "dead")
@@ -115,6 +114,39 @@ class PodActions:
             raise ProxyRunError(f"{name} is not running at that time; running: {names}")
         return running.get(name)
 
+    # -- settings ----------------------------------------------------------------------------------
+
+    def set_rate(self, per_s: int) -> Outcome | None:
+        """Set how many connections each client Pod opens per second."""
+        cluster = self.cluster
+        if per_s == cluster.given.requests_per_s:
+            return no_effect("unchanged")
+        cluster.given = cluster.given._replace(requests_per_s=per_s)
+        for client in cluster.client_pods:
+            client.set_rate(per_s)
+        return None
+
+    def set_grace(self, grace_ms: int) -> Outcome | None:
+        """Set how long a deleted Pod still serves. Pods that are terminating keep their time."""
+        cluster = self.cluster
+        if grace_ms == cluster.given.grace_ms:
+            return no_effect("unchanged")
+        cluster.given = cluster.given._replace(grace_ms=grace_ms)
+        cluster.settings = cluster.settings._replace(stop_ms=grace_ms)
+        for kubelet in cluster.kubelets.on.values():
+            kubelet.change()
+        return None
+
+    def set_sync_period(self, period_ms: int) -> Outcome | None:
+        """Set the minimum time between two syncs of a node."""
+        cluster = self.cluster
+        if period_ms == cluster.given.min_sync_ms:
+            return no_effect("unchanged")
+        cluster.given = cluster.given._replace(min_sync_ms=period_ms)
+        for proxy in cluster.nodes.values():
+            proxy.set_sync_period(period_ms)
+        return None
+
     # -- Pods --------------------------------------------------------------------------------------
 
     def pods(self) -> list[Pod]:
@@ -137,6 +169,7 @@ class PodActions:
         """Delete a Pod as kubectl does."""
         if options or not pod.metadata.deletion_timestamp:
             self.awaited["gone", pod.name] = self.cluster.script.line
+            options.setdefault("grace_period_s", self.cluster.grace_s)
         self.connection.delete(
             Pod, pod.name, namespace=pod.namespace, now_ms=self.cluster.now_ms, **options
         )
@@ -150,29 +183,43 @@ class PodActions:
             self.start(self.cluster.next_name())
         return no_effect("same_size") if count == len(active_pods) else None
 
-    def _replace_pods(self, line: RunningLine) -> Process:
+    def _replace_pods(self, line: RunningLine) -> None:
         """Replace every running Pod, one after another."""
         old_pods = [
             pod
             for pod in self.pods()
             if pod.status.phase == "Running" and not pod.metadata.deletion_timestamp
         ]
-        for old_pod in old_pods:
-            name = self.cluster.next_name()
-            with line.acting():
-                self.start(name)
+        if old_pods:
+            self._start_replacement(line, old_pods)
+        else:
+            line.settle(no_effect("no_pods"))
+
+    def _start_replacement(self, line: RunningLine, old_pods: Sequence[Pod]) -> None:
+        name = self.cluster.next_name()
+        with line.acting():
+            self.start(name)
+        self._await_replacement(line, old_pods, name)
+
+    def _await_replacement(self, line: RunningLine, old_pods: Sequence[Pod], name: str) -> None:
+        """Delete the first of the old Pods as soon as the new Pod with this name is ready."""
+        if self._is_gone(name):
+            line.settle(refuse("new_pod_gone", pod=name))
+        else:
             line.settle(waiting("new_pod_unready", pod=name))
-            while not any(pod.name == name and is_ready(pod) for pod in self.pods()):
-                yield self.cluster.env.timeout(POLL_INTERVAL_US)
-                # Keep polling, because a later `start` can bring the name back.
-                if self._is_gone(name):
-                    line.settle(refuse("new_pod_gone", pod=name))
-                else:
-                    line.settle(waiting("new_pod_unready", pod=name))
-            if any(
-                pod.metadata.uid == old_pod.metadata.uid and not pod.metadata.deletion_timestamp
-                for pod in self.pods()
-            ):
-                with line.acting():
-                    self.delete(old_pod)
-        line.settle(Outcome() if old_pods else no_effect("no_pods"))
+        if not any(pod.name == name and is_ready(pod) for pod in self.pods()):
+            # Poll even for a Pod that is gone, because a later `start` can bring the name back.
+            poll = partial(self._await_replacement, line, old_pods, name)
+            self.cluster.later(POLL_INTERVAL_US, poll)
+            return
+        old_pod, *remaining_pods = old_pods
+        if any(
+            pod.metadata.uid == old_pod.metadata.uid and not pod.metadata.deletion_timestamp
+            for pod in self.pods()
+        ):
+            with line.acting():
+                self.delete(old_pod)
+        if remaining_pods:
+            self._start_replacement(line, remaining_pods)
+        else:
+            line.settle(Outcome())

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import partial
 from typing import Any, Protocol, cast
 
 from k8sedu.kube.api.objects import EndpointSlice, Service
@@ -24,6 +25,7 @@ from k8sedu.kube.proxy.routes import routes_of
 from k8sedu.kube.proxy.run_objects import RunObjects
 from k8sedu.kube.proxy.sim.scaling import count_rules_and_writes
 from k8sedu.kube.proxy.sim.settings import RunSettings
+from k8sedu.kube.proxy.sync_limits import SyncLimit
 from k8sedu.kube.proxy.userspace.proxier import Userspace
 from k8sedu.kube.sim.proxies import Proxies, Proxy, ProxyContext
 from k8sedu.sim.seeds import stream
@@ -127,8 +129,21 @@ class ModeProxy(Proxy):
         """Schedule a sync for the earliest allowed time. Before the run begins, syncs take no
         time.
         """
-        if self.cluster.recording.has_begun:
-            super().plan()
+        if self.cluster.recording.has_begun and not self.is_planned:
+            self.is_planned = True
+            wait_us = self.limit.reserve_us(now_us=self.cluster.now_us)
+            self.cluster.later(wait_us, partial(self._end_wait, self.limit))
+
+    def _end_wait(self, limit: SyncLimit) -> None:
+        if limit is self.limit:  # otherwise, a new period has canceled this wait
+            self.sync()
+
+    def set_sync_period(self, period_ms: int) -> None:
+        """Change the minimum sync period. A sync that is waiting starts now."""
+        self.limit = SyncLimit(1_000 * period_ms, self.tracker.settings.release)
+        if self.is_planned and not self.is_syncing:
+            self.is_planned = False
+            self.plan()
 
     def sync(self) -> None:
         """Start writing the rules. This takes as long as on real nodes."""

@@ -6,7 +6,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from k8sedu.etcd.api import KeyValue
+from k8sedu.etcd.revision import Revision
+from k8sedu.kube.api.fields import Value
+from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.proxy.conntrack import Connection
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
+from k8sedu.kube.proxy.packet import Packet
 from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
@@ -14,7 +20,8 @@ from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
 from k8sedu.kube.sim.release_settings import find_unset_defaults, restore_original
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.reruns import Reruns
+from k8sedu.sim.reruns import Fork, Reruns, Resumable
+from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario
 from k8sedu.trace import Trace
 
@@ -63,9 +70,16 @@ class Parameters(NamedTuple):
         return self._replace(settings=settings, faults=faults)
 
 
-def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None = None) -> Trace:  # noqa: ARG001 (there are no invariants to check)
-    """Simulate a run with checked parameters."""
-    # The laboratory needs only the Service, and opens sooner without a whole cluster.
+def run(
+    parameters: Parameters,
+    *,
+    seed: int,
+    frames: bool,
+    check: bool | None = None,  # noqa: ARG001 (there are no invariants to check)
+    fork: Fork | None = None,
+) -> Trace:
+    """Simulate a run with checked parameters. A fork resumes from a checkpoint, and takes one."""
+    # Reading a saved run or a table of costs needs no cluster, which is slow to import.
     from k8sedu.kube.proxy.sim.cluster import ServiceCluster
     from k8sedu.kube.proxy.sim.pod_actions import PodActions
 
@@ -78,9 +92,21 @@ def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None =
         trace_parameters["objects"] = objects.to_parameters()
     recorder = Recorder(SYSTEM, seed=seed, parameters=trace_parameters, frames=frames)
     settings.check_work(recorder.step_limit)
-    cluster = ServiceCluster(settings, recorder, seed=seed, objects=objects)
-    PodActions(cluster).plan(faults)
+    actions, from_us = fork.checkpoints.resume(fork.at_us, faults=faults) if fork else (None, 0)
+    actions = actions or PodActions(ServiceCluster(settings, recorder, seed=seed, objects=objects))
+    cluster: ServiceCluster = actions.cluster
+    # A resumed cluster has its own recorder, with the steps so far.
+    cluster.recording.recorder.parameters = recorder.parameters
+    recorder = cluster.recording.recorder
     with recorder.running(duration_us):
+        if fork and fork.at_us > from_us:
+            # Later lines stay out of the checkpoint, because the next fork may replace them.
+            actions.plan(fault for fault in faults if from_us <= fault.at_us < fork.at_us)
+            from_us = fork.at_us
+            cluster.env.run(until=from_us)
+            recorder.seal()
+            fork.checkpoints.take(actions, from_us, faults=faults, without=[cluster.event_numbers])
+        actions.plan(fault for fault in faults if fault.at_us >= from_us)
         cluster.run(until_ms=settings.duration_ms)
     cluster.recording.note("end", "cluster")
     return replace(recorder.trace(), script=cluster.script.collect_script(FAULTS, faults))
@@ -93,11 +119,13 @@ def _read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
     return Parameters.thaw({**settings, "plan": lines}).checked(), seed
 
 
+ACCESSES = Accesses(Value, Quantity, Revision, KeyValue, Connection, Packet)
 RERUNS = Reruns(
     SYSTEM,
     Parameters.thaw,
     _read_scenario,
     run,
+    Resumable(run, ACCESSES, setup=lambda _: None),
     margin_ms=MARGIN_MS,
     read_script=lambda script, _, **options: read_script(script, start_us=options["start_us"]),
 )

@@ -14,6 +14,9 @@ from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUEST
 from k8sedu.loading.settings_classes import documents_fields
 from k8sedu.sim.settings import Reader, choice, number, span, switch, whole_number_rule
 
+MAX_RATE = 1_000
+MAX_PERIOD_MS = 60_000
+
 
 class ProxyRunError(K8sEduError, ValueError):
     """Raised if a setting of a run is not valid."""
@@ -30,8 +33,8 @@ class ProxyRunError(K8sEduError, ValueError):
 
 READER = Reader(
     ProxyRunError,
-    **dict.fromkeys(("requests_per_s", "outside_per_s"), number(0, 1_000)),
-    **dict.fromkeys(("min_sync_ms", "grace_ms", "start_ms"), whole_number_rule(0, 60_000)),
+    **dict.fromkeys(("requests_per_s", "outside_per_s"), number(0, MAX_RATE)),
+    **dict.fromkeys(("min_sync_ms", "grace_ms", "start_ms"), whole_number_rule(0, MAX_PERIOD_MS)),
     **dict.fromkeys(
         ("endpoints_delay_ms", "watch_delay_ms"), span(whole_number_rule(), is_pair=True)
     ),

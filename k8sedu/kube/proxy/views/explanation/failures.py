@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import chain, zip_longest
 
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.setting_lines import find_setting
 from k8sedu.kube.proxy.views.explanation.past import Past, join_names
 from k8sedu.kube.proxy.views.runs.lines import is_unready_deletion
 from k8sedu.kube.proxy.views.service.moment import PodFacts
@@ -84,7 +85,8 @@ def describe_end(past: Past, pod: PodFacts) -> Iterator[Entry]:
         "{pod} 被删除，{ms} ms 后宽限期结束，它停止响应。",
     )
     lasted_ms = (removal.time_us - deletion.time_us) // 1_000
-    if lasted_ms < past.settings.grace_ms:  # it was replaced before that
+    grace_ms = find_setting(past.question.run, "grace_ms", deletion.time_us)
+    if lasted_ms < grace_ms:  # it was replaced before that
         yield from map(past.describe, ending)
     else:
         yield Entry.of(deletion, say(*templates, pod=pod.name, ms=lasted_ms))

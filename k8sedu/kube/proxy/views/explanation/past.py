@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.setting_lines import find_setting
 from k8sedu.kube.proxy.views.runs.film import caption, is_shutdown
 from k8sedu.kube.proxy.views.runs.routing import read_routing
 from k8sedu.kube.proxy.views.service.moment import PodFacts, address_of
@@ -115,7 +116,8 @@ class Past:
                 "The sync had to wait, because the minimum sync period is {time}.",
                 "最小同步周期是 {time}，所以这次同步先等了一段时间。",
             )
-            yield say(*templates, time=duration(1_000 * self.settings.min_sync_ms))
+            period_ms = find_setting(self.question.run, "min_sync_ms", start_us - 1)
+            yield say(*templates, time=duration(round(1_000 * period_ms)))
         if sync.detail.took_ms >= SLOW_SYNC_MS:
             yield say(
                 "With {count} Services, writing the rules took {time}.",

@@ -1,0 +1,27 @@
+"""The settings of a run that a line of its script can change."""
+
+from __future__ import annotations
+
+from k8sedu.sim.faults import Fault
+from k8sedu.trace import LineRecord, Trace
+
+SETTING_BY_KIND = {"rate": "requests_per_s", "grace": "grace_ms", "sync_period": "min_sync_ms"}
+
+
+def read_new_value(line: Fault | LineRecord) -> float:
+    """Return the value that a line gives its setting, in the setting's unit."""
+    return float(line.arguments.per_s if line.kind == "rate" else line.arguments.period_us / 1_000)
+
+
+def find_setting(trace: Trace, name: str, time_us: int) -> float:
+    """Return the value that a setting has at a time.
+
+    >>> from k8sedu import service
+    >>> run = service.simulate("at 0.1s rate 4", duration="0.2s")
+    >>> [find_setting(run, "requests_per_s", time_us) for time_us in (0, 100_000)]
+    [10.0, 4.0]
+    """
+    for line in reversed(trace.script):
+        if line.time_us <= time_us and SETTING_BY_KIND.get(line.kind) == name:
+            return read_new_value(line)
+    return float(trace.parameters[name])

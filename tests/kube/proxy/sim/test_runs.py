@@ -1,0 +1,69 @@
+"""Forks that resume from checkpoints, and the lines that change a setting."""
+
+from random import Random
+
+import pytest
+
+from k8sedu import service
+from k8sedu.kube.proxy.sim import MODES_IN_ORDER, PlanError, read_plan, scenario_of
+
+LINES = (
+    *("crash web-1", "delete web-2", "rollout", "scale 4", "unready web-3", "start web-1"),
+    *("rate 20", "grace 500ms", "sync_period 3s"),
+)
+
+
+def simulate(script, **settings):
+    return service.simulate(script, nodes=1, keep_open=0, **settings)
+
+
+@pytest.mark.parametrize(("seed", "mode"), list(enumerate(MODES_IN_ORDER)))
+def test_a_resumed_run_equals_a_new_one(seed, mode):
+    rng = Random(seed)
+    run = service.simulate("", mode=mode, nodes=2, outside_per_s=3, duration="1s")
+    for number, line in enumerate(rng.sample(LINES, len(LINES))):
+        # At round times, lines coincide with the packets of long-lived connections.
+        at_ms = 500 * (number + rng.randrange(1, 4))
+        run = run.fork(f"at {at_ms} {line}", duration=f"{500 * number + 2_500}ms")
+    assert len(run.resumption.idle[0]) > 1
+    repeated = service.run_scenario(scenario_of(run))
+    assert run.steps == repeated.steps
+    assert run.script == repeated.script
+
+
+def test_rate_starts_and_stops_the_clients():
+    run = simulate("at 1s rate 50; at 2s rate 0; at 2.5s rate 0", requests_per_s=0, duration="3s")
+    times_ms = [step.time_ms for step in run.where("request")]
+    assert 45 <= len(times_ms) <= 55
+    assert 1_000 < times_ms[0] < times_ms[-1] < 2_000
+    assert [line.is_futile for line in run.script] == [False, False, True]
+    assert run.play().film.frames[-1].scene.find("client/sent")
+
+
+def test_grace_applies_to_later_deletions():
+    run = simulate(
+        "at 0 delete web-1; at 100 grace 4.5s; at 200 delete web-2;"
+        " at 300 grace 0s; at 400 delete web-3; at 500 delete web-2"
+    )
+    ends_ms = {step.actor: step.time_ms for step in run.where("gone")}
+    assert ends_ms == {"web-1": 2_000, "web-2": 4_700, "web-3": 400}
+
+
+def test_a_new_sync_period_ends_the_wait_for_the_old_one():
+    script = "at 0 sync_period 4s; at 100 crash web-1; at 1s crash web-2"
+    slow = simulate(script)
+    assert slow.where("sync_started")[1].time_ms > 4_000
+    assert "minimum sync period is 4 s" in " ".join(str(slow.explain("web-2")).split())
+    quick = simulate(f"{script}; at 2s sync period 1s")
+    assert [step.time_ms for step in quick.where("sync_started")[1:]] == [2_000]
+
+
+@pytest.mark.parametrize("line", ["rate 1001", "rate -1", "grace 61s", "grace 0.5", "sync_period"])
+def test_a_value_out_of_range_is_refused(line):
+    with pytest.raises(PlanError, match="expected"):
+        simulate(f"at 1s {line}")
+
+
+def test_a_plan_keeps_the_values():
+    lines = ["at 1 rate 5", "at 2 grace 2s"]
+    assert list(map(str, read_plan(lines))) == lines
