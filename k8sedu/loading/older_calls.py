@@ -130,7 +130,7 @@ KEYWORDS = {
         "TerminatingServers.check": {"told": "operations"},
         "TerminatingServers.delete_now": {"told": "operations"},
     },
-    "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.proxy.lab.older.chapters": {"Chapter": {"bench": "state"}},
     "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script"}},
     "k8sedu.kube.proxy.sim.cluster": {"ServiceCluster.create": {"found": "api_object"}},
     "k8sedu.kube.proxy.sim.manifests": {"read_manifests": {"given": "sources"}},
@@ -442,8 +442,8 @@ MEMBERS = {
     "k8sedu.kube.proxy.iptables.rules": {"Rule": {"objection": "first_mismatch()"}},
     "k8sedu.kube.proxy.iptables.tables": {"ServiceTables": {"left": "unused_chains"}},
     "k8sedu.kube.proxy.ipvs.graceful": {"TerminatingServers": {"cut": "delete_now()"}},
-    "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
-    "k8sedu.kube.proxy.lab.lab_state": {
+    "k8sedu.kube.proxy.lab.older.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.proxy.lab.older.lab_state": {
         "LabState": {
             "copied": "clone()",
             "tell": "sync_node()",

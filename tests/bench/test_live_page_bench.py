@@ -50,7 +50,7 @@ FIRST_CLICKS: dict[str, dict[str, object]] = {
     "kube.pod_lab": {"action": "delete", "shape": "house/web"},
     "kube.practice": {"action": "cordon", "shape": "node/node-1"},
     "kube.replicas_lab": {"control": "replicas", "value": 5},
-    "kube.proxy.lab": {"control": "one"},
+    "kube.proxy.lab": {"control": "rate", "value": 20},
     "kube.scheduler.lab": {"action": "cordon", "shape": "node/n1"},
 }
 """Laboratory → an action that changes its run."""

@@ -83,23 +83,18 @@ laboratory
 
 
 def test_services_answer_to_every_hand(in_lab: InLab) -> None:
-    """The test uses a Pod's menu, a thousand requests, a sync and a different mode: losses are
-    shown, and undo goes back.
-    """
+    """The Service heals after a crash, and a rule opens a packet's walk."""
     watched = in_lab("services-lab.ipynb", SERVICES)
     page = watched.page
     until_said(page, "3 ready Pods")
     click(page, "pod web-1")
-    click(page, "kill it", role="menuitem")
-    until_said(page, "web-1 is dead")
-    click(page, "Send 1000")
-    until_said(page, "new connections are lost")
-    click(page, "Sync the node")
-    until_said(page, "The node has synced")
-    click(page, "ipvs", role="radio")
-    until_said(page, "kube-proxy restarts in ipvs mode")
-    click(page, "undo")
-    until_said(page, "The node has synced")
+    click(page, "crash", role="menuitem")
+    until_said(page, "2 ready Pods")
+    click(page, "rule for web-2")
+    click(page, "follow a packet", role="menuitem")
+    until_said(page, "One packet in the chains")
+    click(page, "Back to the Service")
+    until_said(page, "2 ready Pods")
     watched.no_failed_requests()
 
 

@@ -4,23 +4,22 @@ from __future__ import annotations
 
 import pytest
 
-KILL = 'one_node.click("pod/web-1", "kill")'
-SEND, SYNC = 'one_node.press("many")', 'one_node.press("tell")'
 TYPE, LOCAL = "  type: NodePort\n", "  externalTrafficPolicy: Local\n"
 
 
 @pytest.mark.parametrize(
     ("lines", "is_done", "case"),
     [
-        ([KILL, SYNC, SEND], False, ""),
-        ([KILL, SEND, SEND], False, "lost"),
-        ([KILL.replace("web-1", "web-3"), SEND, SYNC, 'one_node.press("open")'], True, ""),
+        (["delete web-1"], False, ""),
+        (["crash web-1"], False, "few"),
+        (["crash web-1 web-2 web-3"], False, "down"),
+        (["sync_period 6s; unready web-3; at 2s crash web-1"], True, ""),
     ],
-    ids=["sync too early", "no sync", "another Pod"],
+    ids=["graceful", "one crash", "no Pod left", "a slow sync"],
 )
 def test_requests_must_be_lost_and_then_arrive(attempt, lines, is_done, case):
     """Both halves of the experiment are needed."""
-    outcome = attempt("lose", "\n".join(lines))
+    outcome = attempt("lose", typed=lines)
     assert (outcome.is_done, outcome.case) == (is_done, case)
 
 
@@ -76,7 +75,7 @@ def test_the_pod_must_answer_and_see_the_client(attempt, old, new, is_done, case
 )
 def test_one_of_three_pods_must_answer_everything(attempt, code, is_done, case):
     """Taking the other Pods out of service does not count."""
-    outcome = attempt("basket", f'{code}\nshop.press("many")')
+    outcome = attempt("basket", f'{code}\nshop.type("rate 30")\nshop.type("rate 29")')
     assert (outcome.is_done, outcome.case) == (is_done, case)
 
 

@@ -16,33 +16,44 @@ EXPOSE = "expose deployment web --port=80"
 
 
 @pytest.mark.parametrize(
-    ("code", "is_done", "case"),
+    ("lines", "is_done", "case"),
     [
-        ('routing.click("pod/web-4", "kill")', False, "gone"),
-        ('routing.click("pod/web-3", "unready")', False, "some"),
-        ('routing.click("pod/web-4", "unready")', True, "open"),
+        (["crash web-4"], False, "gone"),
+        (["unready web-3"], False, ""),
+        (["rate 0", "unready web-4"], False, "quiet"),
+        (["unready web-1 web-2 web-3 web-4"], False, "quiet"),
+        (["crash web-1", "unready web-3 web-4"], True, ""),
     ],
-    ids=["kill it", "another Pod", "the Pod's menu"],
+    ids=["crash it", "another Pod", "no traffic", "all Pods", "one Pod is left"],
 )
-def test_web_4_must_run_and_get_no_connection(attempt, code, is_done, case):
-    """The connections are counted."""
-    outcome = attempt("take-out", f'{code}\nrouting.press("many")')
-    assert (outcome.is_done, outcome.case) == (is_done, "" if is_done else case)
+def test_web_4_must_run_and_get_no_connection(attempt, lines, is_done, case):
+    """The other Pods must still answer."""
+    outcome = attempt("take-out", typed=lines)
+    assert (outcome.is_done, outcome.case) == (is_done, case)
 
 
 @pytest.mark.parametrize(
     ("lines", "is_done", "case"),
     [
-        ([CURL], False, "same"),
-        ([f"exec client -- curl 10.244.{node}.2:8080" for node in (2, 3)], False, "direct"),
-        (["kubectl exec client -- wget -qO- http://web.default"] * 4, True, ""),
+        (["grace 2s; sync_period 1s"], False, ""),
+        (["grace 3.5s; rollout"], False, "lost"),
+        (["sync_period 0s; rollout"], False, "lost"),
+        (["grace 7s; rollout"], False, "slow"),
+        (["rollout", "grace 1.5s; sync_period 0s", "rollout; rollout"], True, ""),
+        (["grace 3.5s; sync_period 2.5s", "rollout"], True, ""),
     ],
-    ids=["one request", "the Pods' addresses", "wget"],
+    ids=["no rollout", "only grace", "only syncs", "long grace", "second try", "slow syncs"],
 )
-def test_two_pods_must_answer_through_the_service(attempt, lines, is_done, case):
-    """Requests that bypass the Service do not count."""
-    outcome = attempt("two", typed=lines)
+def test_the_rollout_must_be_quick_and_lose_nothing(attempt, lines, is_done, case):
+    """Neither setting is enough alone."""
+    outcome = attempt("lossless", typed=lines)
     assert (outcome.is_done, outcome.case) == (is_done, case)
+
+
+def test_a_rollout_without_traffic_does_not_count(attempt):
+    """Python can use controls that the task does not offer."""
+    outcome = attempt("lossless", 'release.press("rate", value=0); release.press("rollout")')
+    assert (outcome.is_done, outcome.case) == (False, "other")
 
 
 @pytest.mark.parametrize(
@@ -116,7 +127,8 @@ def test_the_broken_service_does_not_name_its_fault(attempt):
 
 def test_the_lab_draws_and_counts_the_students_requests(attempt):
     """Each Pod's counter equals its answers in the terminal, and the last request travels."""
-    lab = attempt("two", typed=[CURL] * 4).names["cluster"]
+    lab = attempt("repair", typed=["set selector service web app=web", *[CURL] * 4]).names["broken"]
+    lab.show_parts()
     answers = Counter(step.detail.lines[0].split()[0] for step in lab.trace.where("answer")[-4:])
     *_, sending, last = lab.film.frames
     labels = said(last)

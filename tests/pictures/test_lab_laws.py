@@ -25,7 +25,6 @@ FIRST: dict[str, Act] = {
     "docker.lab": {"control": "run"},
     "protocol.lab": {"action": "timeout", "shape": "timer/p1/done"},
     "kube.practice": {"control": "on"},
-    "kube.proxy.lab": {"control": "open"},
     "kube.scheduler.lab": {"control": "place"},
 }
 """An action for each lab that opens before anything has happened."""
@@ -44,7 +43,7 @@ LATER: dict[str, Act] = {
     "kube.pod_lab": {"control": "command", "value": "kill app"},
     "kube.practice": {"control": "command", "value": "create namespace later"},
     "kube.replicas_lab": {"control": "replicas", "value": 5},
-    "kube.proxy.lab": {"control": "one"},
+    "kube.proxy.lab": {"control": "rate", "value": 20},
     "kube.scheduler.lab": {"control": "place"},
 }
 """An action that leaves a trace in the run of each lab."""
@@ -69,6 +68,7 @@ REVERSES = {
 }
 """An action of a menu → the names that its reverse has in the labs."""
 ONCE = {
+    "rollout",
     *("delete", "rm", "remove", "empty", "revoke_lease", "drop", "delay_message", "undo"),
     *("request", "timeout", "transfer", "snapshot", "delay", "from", "deliver", "duplicate"),
     *("why", "open", "follow", "walk", "routing", "scheduling"),

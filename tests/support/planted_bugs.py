@@ -133,7 +133,7 @@ BUGS = {
         "k8sedu/kube/proxy/views/service/steps.py",
         'rules=before.rules._replace(is_stale=is_stale), acting="slice"',
         'rules=after.rules, acting="slice"',
-        "tests/kube/proxy/lab/test_laboratory.py::test_a_probe_changes_the_pod_then_the_slice_then_the_rules",
+        "tests/kube/proxy/lab/older/test_laboratory.py::test_a_probe_changes_the_pod_then_the_slice_then_the_rules",
     ),
     "a rule has the wrong probability": Bug(
         "k8sedu/kube/proxy/views/service/words.py",

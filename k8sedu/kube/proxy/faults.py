@@ -59,7 +59,7 @@ class User(Protocol):
     ),
     also=("crash",),
     opposite="start {pod}",
-    menus=dict.fromkeys(("ready", "not ready", "terminating"), Words("crash", "崩溃（crash）")),
+    menus=dict.fromkeys(("ready", "not ready", "terminating"), Words("crash", "使其崩溃（crash）")),
     acts_on=("Pod",),
 ).does
 def kill(user: User, *, pod: str) -> Outcome | None:
@@ -234,6 +234,7 @@ REASONS = {
     "probe_fails": Words("{n} is already failing its probe", "{n} 的探针本来就失败"),
     "canceled": Words("the opposite line cancels it", "相反的一行抵消了它"),
     "same_size": Words("the number of Pods is already {size}", "Pod 数量已经是 {size}"),
+    "rolling": Words("another rollout is in progress", "另一次上线还在进行"),
     "no_pods": Words("there is no running Pod to replace", "没有可替换的运行中的 Pod"),
     "new_pod_unready": Words("the new Pod {pod} is not ready", "新 Pod {pod} 尚未就绪"),
     "new_pod_gone": Words(

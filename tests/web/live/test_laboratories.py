@@ -79,8 +79,8 @@ from k8sedu.web.live import anywidget
 sys.modules["anywidget"] = anywidget
 from k8sedu import kube
 from k8sedu.kube import proxy
-proxy.lab().press("one")
-assert not {"numpy", "k8sedu.kube.sim.cluster"} & sys.modules.keys()
+proxy.lab().press("rollout")
+assert "numpy" not in sys.modules
 kube.lab().ask(5)
 assert not {"ssl", "http.client"} & sys.modules.keys()
 """

@@ -1,14 +1,14 @@
-"""The live laboratory for Services.
+"""The lab for Services.
 
-- `lab_state`: a Service, its Pods, a node and a client
-- `chapters`: the film of the reader's actions
-- `actions`: what each action does
-- `chains`: the walk through the chains that a click on a rule opens
-- `laboratory`: the controls and menus; `lab` opens it
+- `opening`: `lab`, which opens it on a default run
+- `run_lab`: the lab on any run
+- `controls`: its menus, sliders and settings
+- `older`: the lab without time of earlier releases, whose class is `Laboratory`
 """
 
 from __future__ import annotations
 
-from k8sedu.kube.proxy.lab.laboratory import Laboratory, lab
+from k8sedu.kube.proxy.lab.older.laboratory import Laboratory
+from k8sedu.kube.proxy.lab.opening import lab
 
 __all__ = ["Laboratory", "lab"]

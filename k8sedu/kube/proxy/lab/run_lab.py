@@ -1,94 +1,210 @@
-"""The lab that continues a run: each action adds a line to its script at the time on screen."""
+"""The lab on a run of a Service: connections keep flowing while you change its Pods.
+
+Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. Only the packet's
+walk does not: it is another picture of the same moment.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
+from typing import cast
 
 from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.lab import controls
+from k8sedu.kube.proxy.setting_lines import SETTING_BY_KIND, find_setting
+from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS
+from k8sedu.kube.proxy.sim.sample_packet import send_sample_packet
 from k8sedu.kube.proxy.sim.scenario import scenario_of
-from k8sedu.kube.proxy.views.runs.film import film, map_addresses_to_pods
+from k8sedu.kube.proxy.views.live.film import SLOWDOWN, LiveFilm
+from k8sedu.kube.proxy.views.packet.in_lab import BACK, draw_walk
+from k8sedu.kube.proxy.views.runs.film import map_addresses_to_pods
+from k8sedu.kube.proxy.views.runs.routing import choose_node, require_steps_with_frames
 from k8sedu.kube.proxy.views.service.moment import address_of
-from k8sedu.kube.proxy.views.service.words import STATES
 from k8sedu.language import Words
-from k8sedu.stage.animation.document import Action, Button, Document, Slider
-from k8sedu.stage.widgets.explore import Event, Explorer
-from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
-from k8sedu.trace import Trace
+from k8sedu.limits import PROXY_DURATION
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.scenario import Scenario
+from k8sedu.stage.animation.document import Control, Document
+from k8sedu.stage.widgets.explore import Event
+from k8sedu.stage.widgets.on_screen import shown_part
+from k8sedu.stage.widgets.script_lab import AT_LIMIT, LabActionError
+from k8sedu.stage.widgets.successor_lab import SuccessorLab
+from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
-MENUS = {
-    state: tuple(Action(kind.name, kind.menus[state]) for kind in FAULTS if state in kind.menus)
-    for state in STATES
+AFTERMATH_US = 1_000_000
+"""How long a paused lab plays on after the last change, so that the traffic shows its effect."""
+MAX_FUTURE_US = 20_000_000
+CHANGED_PARTS = {
+    **dict.fromkeys(FAULTS.kinds, "pods endpoints rules"),
+    "rate": "connections counters",
+    "grace": "pods",
+    "sync_period": "rules",
 }
-ROLLOUT = Button("rollout", Words("Replace all Pods", "替换所有 Pod"))
-LONGER = Button("longer", Words("Run longer", "继续运行"))
 
 
 @takes("node", "language")
-class RunLaboratory(Explorer):
-    """A run of a Service whose Pods have menus. `node` chooses whose rules are drawn."""
+class RunLaboratory(SuccessorLab):
+    """A running Service. `trace` is the current run, and `node` chooses whose rules are drawn."""
+
+    package = "service"
+    view = "routing"
+    kinds = FAULTS
+    menus = controls.MENUS
+    future_us = 1_000 * MARGIN_MS
+    extension_us = 1_500_000
+    min_slowdown = SLOWDOWN
+    is_steady = True
+    changed_parts = CHANGED_PARTS
+    older_attributes = ("state", "bench", "chapters")
+    older_events = ("probe", "open", "one", "many", "tell")
 
     def __init__(
-        self, trace: Trace, *, node: str | None = None, language: str | None = None
+        self,
+        trace: Trace,
+        *,
+        node: str | None = None,
+        language: str | None = None,
+        is_story: bool = True,
     ) -> None:
-        """Open the lab at the end of a run."""
+        """Open the lab on a run: at its end if it `is_story`, and otherwise at its beginning."""
+        first_step = require_steps_with_frames(trace)[0]
         # The animation's own choice depends on the losses, so it would change with each action.
-        self.node = node or next(iter(frame_of(trace[0]).nodes))
+        self.node = choose_node(trace, node or next(iter(frame_of(first_step).nodes)))
         self.language = language
-        self.history = History(trace, self._draw_run)
-        super().__init__(self.history.run, self._apply_event, is_story=True)
+        super().__init__(trace, is_story=is_story)
 
     @property
-    def trace(self) -> Trace:
-        """The current run."""
-        return self.history.done
+    def scenario(self) -> Scenario:
+        """The run so far as a scenario."""
+        return scenario_of(self.trace)
 
-    def _draw_run(self, trace: Trace) -> Document:
-        pods = frame_of(trace[-1]).pods.values()
-        count = sum(pod.state in ("starting", "running") for pod in pods)
-        scale = Slider(
-            id="scale",
-            label=Words("Pods", "Pod 数"),
-            low=0,
-            high=max(8, count),
-            step=1,
-            value=count,
-        )
-        return film(
-            trace,
-            node=self.node,
-            language=self.language,
-            menus=MENUS,
-            controls=(scale, ROLLOUT, LONGER, UNDO),
-            source=scenario_of(trace).format(),
-        )
+    def draw_run(self, trace: Trace, title: Words | None) -> LiveFilm:
+        """Return the film of a whole run."""
+        nodes = frame_of(trace[0]).nodes
+        # A setting can remove the chosen node.
+        node = self.node if self.node in nodes else next(iter(nodes))
+        return LiveFilm.of(trace, node, title or Words("Service lab", "Service 实验"))
 
-    def _apply_event(self, event: Event) -> Document:
-        if event.control == UNDO.id:
-            self.history.undo()
-            return self.history.run
-        old_run = self.trace
-        end_ms = old_run.parameters.duration_ms
-        if event.control == LONGER.id:
-            self.history.change(RERUNS.fork_script(old_run, duration_ms=end_ms + MARGIN_MS))
-            return replace(self.history.run, plays=True)
-        # The step on screen belongs to the past, so the line runs just after it.
-        at_ms = event.time_us // 1_000 + 1
-        end_ms = max(end_ms, at_ms + MARGIN_MS)
-        new_run = RERUNS.fork_script(
-            old_run, self._to_script_line(event), at_ms=at_ms, duration_ms=end_ms
-        )
-        self.history.change(new_run)
-        dropped_count = len(old_run.parameters.plan) + 1 - len(new_run.parameters.plan)
-        return replace(
-            self.history.run, plays=True, notice=describe_replaced_actions(dropped_count)
-        )
+    def build_film(self) -> Document:
+        """Return the film of the current run with its menus, controls and script."""
+        self.examples = controls.list_examples(self.trace)
+        return replace(super().build_film(), language=self.language)
 
-    def _to_script_line(self, event: Event) -> str:
-        if event.control == "scale":
-            return f"scale {event.value}".removesuffix(".0")
-        target = (event.shape or "").removeprefix("pod/")
-        pod = map_addresses_to_pods(self.trace).get(address_of(target), target)
-        return f"{event.action or event.control} {pod}"
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add lines."""
+        return tuple(controls.list_controls(self.trace))
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the controls that start the run over."""
+        return tuple(controls.list_settings(self.trace))
+
+    def name_thing(self, shape: str) -> str:
+        """Return what `explain` calls a shape. A Pod goes by its address, which is not reused."""
+        if shape == "client":
+            return f"client-{list(frame_of(self.trace[0]).nodes).index(self._drawn_node) + 1}"
+        return self._drawn_node if shape == "rules" else super().name_thing(shape)
+
+    def make_faults(self, event: Event) -> Sequence[Fault]:
+        """Return the line that a menu item or a control stands for."""
+        line = event.action or event.control or ""
+        if line in controls.LINE_BY_SLIDER:
+            line = controls.LINE_BY_SLIDER[line].format(event.value).removesuffix(".0")
+        elif event.shape and event.shape != "service":
+            target = self.name_thing(event.shape)
+            line += " " + map_addresses_to_pods(self.trace).get(address_of(target), target)
+        return self.read_lines(line, event.time_us)
+
+    def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
+        """Parse lines. Those without a time run now, at a whole millisecond."""
+        # A line runs before the other events of its instant, but those on screen have happened.
+        if now_us % 1_000 or self.trace.between(now_us, now_us + 1):
+            now_us = (now_us // 1_000 + 1) * 1_000
+        return read_script(text, start_us=now_us)
+
+    def spell_line(self, line: LineRecord) -> str:
+        """Return a line in the words of its menu item."""
+        return line.text.replace("kill", "crash", 1) if line.kind == "kill" else line.text
+
+    def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return a time by which the rules have followed these lines."""
+        limit_us = 1_000 * PROXY_DURATION.most
+        if any(fault.at_us >= limit_us for fault in faults):
+            raise LabActionError(AT_LIMIT.in_())
+        ends_us = [super().choose_end_us(faults, now_us)]
+        # The stored actions of `run.lab()` need the margin with which they were recorded.
+        if self.opened:
+            ends_us += (fault.at_us + self._estimate_effect_us(fault) for fault in faults)
+        return min(max(ends_us), limit_us)
+
+    def _estimate_effect_us(self, fault: Fault) -> int:
+        if fault.kind in SETTING_BY_KIND:
+            return 0
+        trace = self.trace
+        effect_ms = find_setting(trace, "min_sync_ms", fault.at_us)
+        if fault.kind in ("delete", "scale", "rollout"):
+            effect_ms = max(effect_ms, find_setting(trace, "grace_ms", fault.at_us))
+        if fault.kind in ("start", "rollout"):
+            count = controls.count_desired_pods(trace) if fault.kind == "rollout" else 1
+            effect_ms += count * trace.parameters.start_ms
+        return min(round(1_000 * effect_ms) + 2 * AFTERMATH_US, MAX_FUTURE_US)
+
+    def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return the step of the film shortly after the last change that follows an action."""
+        last_us = now_us
+        if any(fault.kind not in SETTING_BY_KIND for fault in faults):
+            steps = self.trace.between(now_us, now_us + MAX_FUTURE_US)
+            changes = (step for step in steps if step.kind not in ("request", "end"))
+            last_us = max((step.time_us for step in changes), default=now_us)
+        return self.history.done.live.document.step_at(last_us + AFTERMATH_US)
+
+    def act(self, event: Event) -> None:
+        """Handle an event. A program that names a Pod's address in the older lab gets that lab."""
+        target = (event.shape or "").rpartition("/")[2]
+        is_unknown = ":" in target and address_of(target) not in map_addresses_to_pods(self.trace)
+        if is_unknown and not (self.is_watched or self._actions) and self._hand_over():
+            self.act(event._replace(time_us=self.now_us, step=self.step))
+        else:
+            super().act(event)
+
+    def handle_event(self, event: Event) -> Document | None:
+        """Carry out an event, and return the new film."""
+        if self._is_walking:
+            event = event._replace(time_us=self.film.time_of(0))
+        if event.action == controls.WALK.name:
+            return self._draw_walk(self.name_thing(event.shape or ""), event.time_us)
+        if BACK.id in (event.action, event.control):
+            film = self.build_film()
+            return replace(film, start=film.step_at(event.time_us))
+        if event.control in controls.SETTING_BY_CONTROL:
+            trace = controls.rerun_with_setting(self.trace, event.control, event.value)
+            film = self.start_over(trace)
+            return replace(film, plays=True, until=film.step_at(self.future_us))
+        return super().handle_event(event)
+
+    def trace_until(self, step: int) -> Trace:
+        """Return the run as far as the film has shown it. No time passes during a walk."""
+        film = self.history.done.live.document
+        run_step = film.step_at(self.film.time_of(0)) if self._is_walking else step
+        return shown_part(self.trace, film, run_step)
+
+    @property
+    def _is_walking(self) -> bool:
+        return self.film.script is None
+
+    @property
+    def _drawn_node(self) -> str:
+        return cast("LiveFilm", self.history.done.live).node
+
+    def _draw_walk(self, endpoint: str, now_us: int) -> Document:
+        parameters = RERUNS.parameters_of(self.trace)
+        sample = send_sample_packet(
+            parameters, self._drawn_node, endpoint, seed=self.trace.seed, at_us=now_us
+        )
+        names = map_addresses_to_pods(self.trace)
+        dead = frozenset(() if sample.is_pod_up else (endpoint,))
+        film = draw_walk(sample.walk, sample.node, names, dead, start_us=now_us)
+        return replace(film, language=self.language)

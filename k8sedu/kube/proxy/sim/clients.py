@@ -7,8 +7,9 @@ A client schedules calls instead of being a SimPy process, which a checkpoint co
 
 from __future__ import annotations
 
+from collections.abc import Generator
 from functools import partial
-from typing import Protocol
+from typing import Any, Protocol
 
 import simpy
 
@@ -20,6 +21,8 @@ from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
 
+Process = Generator[simpy.Event, Any, None]
+"""The type of a SimPy process, for programs that add their own clients."""
 HOST = 200
 """The client's host number in its node's Pod network."""
 SHORT_LIVED_PORTS = range(20_000, 40_000)

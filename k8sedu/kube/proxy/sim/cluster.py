@@ -75,7 +75,7 @@ class ServiceCluster(Cluster):
             objects = reduce_to_uncorrected(objects)
         default_policy = "Cluster" if given.outside_per_s else ""
         self.service = web_service(
-            self._protocol,
+            self.protocol,
             affinity_seconds=given.affinity_seconds,
             internal_policy=given.internal_policy,
             external_policy=given.external_policy or default_policy,
@@ -212,7 +212,8 @@ class ServiceCluster(Cluster):
         return self.kubelets.serves(endpoint.rpartition(":")[0])
 
     @property
-    def _protocol(self) -> Protocol:
+    def protocol(self) -> Protocol:
+        """The protocol of the Service's port."""
         return "UDP" if self.given.protocol == "UDP" else "TCP"
 
 

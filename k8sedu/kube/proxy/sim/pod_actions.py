@@ -29,6 +29,8 @@ class PodActions:
         self.cluster = cluster
         self.connection = cluster.connect("kubectl")
         self.awaited = cluster.recording.awaited
+        self._surplus_uids: set[str] = set()
+        """The Pods that `scale` has deleted, which a rollout must not replace."""
 
     def plan(self, events: Iterable[Fault | PlannedEvent]) -> None:
         """Schedule every line of the plan."""
@@ -177,11 +179,25 @@ class PodActions:
     def scale(self, count: int) -> Outcome | None:
         """Create or delete Pods until there are this many."""
         active_pods = [pod for pod in self.pods() if not pod.metadata.deletion_timestamp]
+        if count:  # the extra Pod of a rollout is about to take an old one's place
+            surge = self._list_surge()
+            active_pods = [pod for pod in active_pods if pod.name not in surge]
         for pod in reversed(active_pods[count:]):
             self.delete(pod)
+            if self.cluster.given.is_corrected:
+                self._surplus_uids.add(pod.metadata.uid)
         for _ in range(count - len(active_pods)):
             self.start(self.cluster.next_name())
         return no_effect("same_size") if count == len(active_pods) else None
+
+    def _list_surge(self) -> list[str]:
+        """Return the new Pods for which rollouts are waiting. Release 0.7.0 took no notice of
+        them, so overlapping lines left the wrong number of Pods.
+        """
+        lines = self.cluster.script.records if self.cluster.given.is_corrected else ()
+        return [
+            line.outcomes[-1][1].values.pod for line in lines if line.reason == "new_pod_unready"
+        ]
 
     def _replace_pods(self, line: RunningLine) -> None:
         """Replace every running Pod, one after another."""
@@ -190,7 +206,9 @@ class PodActions:
             for pod in self.pods()
             if pod.status.phase == "Running" and not pod.metadata.deletion_timestamp
         ]
-        if old_pods:
+        if self._list_surge():
+            line.settle(refuse("rolling"))
+        elif old_pods:
             self._start_replacement(line, old_pods)
         else:
             line.settle(no_effect("no_pods"))
@@ -212,7 +230,8 @@ class PodActions:
             poll = partial(self._await_replacement, line, old_pods, name)
             self.cluster.later(POLL_INTERVAL_US, poll)
             return
-        old_pod, *remaining_pods = old_pods
+        old_pod, *later_pods = old_pods
+        remaining_pods = [pod for pod in later_pods if pod.metadata.uid not in self._surplus_uids]
         if any(
             pod.metadata.uid == old_pod.metadata.uid and not pod.metadata.deletion_timestamp
             for pod in self.pods()

@@ -16,8 +16,9 @@ from k8sedu.kube.proxy.packet import Packet
 from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.scenario import read_plan_and_settings
-from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings
+from k8sedu.kube.proxy.sim.settings import READER, ProxyRunError, RunSettings, RunTooLongError
 from k8sedu.kube.sim.release_settings import find_unset_defaults, restore_original
+from k8sedu.limits import PROXY_DURATION
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable
@@ -58,6 +59,8 @@ class Parameters(NamedTuple):
         settings = self.settings.fill_in_defaults()
         if round(settings.duration_ms * 1_000) != self.duration_us:
             duration_ms = -(-self.duration_us // 1_000)  # rounded up
+            if duration_ms > PROXY_DURATION.most:
+                raise RunTooLongError(str(PROXY_DURATION.error(f"duration_ms is {duration_ms:,}")))
             settings = settings._replace(duration_ms=duration_ms)
         settings.check()
         faults = read_script(self.faults)

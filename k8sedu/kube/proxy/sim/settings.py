@@ -10,7 +10,7 @@ from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.settings import is_release_at_least
 from k8sedu.kube.proxy.sim.published import estimate_partial_sync_seconds, published_seconds
 from k8sedu.kube.sim.release_settings import find_unset_defaults, omit_original, read_release
-from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit
+from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, PROXY_REQUESTS, Limit, LimitError
 from k8sedu.loading.settings_classes import documents_fields
 from k8sedu.sim.settings import Reader, choice, number, span, switch, whole_number_rule
 
@@ -29,6 +29,10 @@ class ProxyRunError(K8sEduError, ValueError):
         error = cls(message)
         error.is_about_script = True
         return error
+
+
+class RunTooLongError(ProxyRunError, LimitError):
+    """Raised for a duration beyond the limit, at which a running lab stops."""
 
 
 READER = Reader(

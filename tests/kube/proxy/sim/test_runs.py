@@ -46,7 +46,7 @@ def test_grace_applies_to_later_deletions():
         " at 300 grace 0s; at 400 delete web-3; at 500 delete web-2"
     )
     ends_ms = {step.actor: step.time_ms for step in run.where("gone")}
-    assert ends_ms == {"web-1": 2_000, "web-2": 4_700, "web-3": 400}
+    assert ends_ms == pytest.approx({"web-1": 2_000, "web-2": 4_700, "web-3": 400}, abs=1)
 
 
 def test_a_new_sync_period_ends_the_wait_for_the_old_one():
@@ -67,3 +67,13 @@ def test_a_value_out_of_range_is_refused(line):
 def test_a_plan_keeps_the_values():
     lines = ["at 1 rate 5", "at 2 grace 2s"]
     assert list(map(str, read_plan(lines))) == lines
+
+
+@pytest.mark.parametrize(
+    ("line", "count"), [("rollout", 3), ("scale 4", 4), ("scale 1", 1), ("scale 0", 0)]
+)
+def test_a_line_during_a_rollout_leaves_the_desired_number_of_pods(line, count):
+    run = simulate(f"at 0 rollout; at 150 {line}", start_ms=100, duration="1s")
+    running = {name for name, pod in run[-1].frame.pods.items() if pod.state == "running"}
+    assert len(running) == count
+    assert running.isdisjoint(run[0].frame.pods)

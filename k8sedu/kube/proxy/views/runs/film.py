@@ -121,7 +121,7 @@ def _build_frames(
         step, routing = timeline[index]
         if step.kind == "end":
             text = key_points[index].caption
-        elif step.kind == "begin" or _is_routine(step):
+        elif step.kind == "begin" or is_routine(step):
             text = explanation(routing)
         else:
             text = caption(step, pods)
@@ -136,7 +136,8 @@ def _build_frames(
     return FramesOnDemand([moment.step.time_us for moment in timeline], partial(draw, form), redraw)
 
 
-def _is_routine(step: Step) -> bool:
+def is_routine(step: Step) -> bool:
+    """Return whether a step is a request that was answered at the first attempt."""
     return step.kind == "request" and not _is_lost(step) and step.detail.tries == 1
 
 
@@ -147,7 +148,7 @@ def map_addresses_to_pods(trace: Trace) -> dict[str, str]:
     """Return address → its current or former Pod."""
     return {
         pod.ip: name
-        for step in trace
+        for step in (*trace[:1], *trace.where("start"))
         if step.frame is not None
         for name, pod in frame_of(step).pods.items()
     }

@@ -21,8 +21,13 @@ READY_TOO_LATE = Words(
 
 def list_lines(trace: Trace) -> list[LineRecord]:
     """Return the lines as they began: a rollout that fails later has still started a Pod."""
-    beginnings = ((line.rewind_to(line.time_us), line) for line in trace.script)
-    return [start if start.outcome == WAITING else line for start, line in beginnings]
+    return [rewind_to_start(line) for line in trace.script]
+
+
+def rewind_to_start(line: LineRecord) -> LineRecord:
+    """Return a line without its later outcome, if it began by waiting."""
+    start = line.rewind_to(line.time_us)
+    return start if start.outcome == WAITING else line
 
 
 def is_unready_deletion(step: Step) -> bool:

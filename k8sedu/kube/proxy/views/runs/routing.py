@@ -13,12 +13,14 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from copy import copy
 from typing import NamedTuple
 
 from k8sedu.errors import choices
 from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE, addresses_on, number_node
 from k8sedu.kube.proxy.frames import PodFrame, ServiceFrame, frame_of
 from k8sedu.kube.proxy.run_objects import EXAMPLE, RunObjects, objects_of
+from k8sedu.kube.proxy.setting_lines import find_setting
 from k8sedu.kube.proxy.views.graph import service_facts
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.lines import describe_line, find_own_step, list_lines
@@ -82,7 +84,7 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
         WalkError: the trace is not a run of `kube.proxy.simulate` with frames, or has no such node.
     """
     steps = require_steps_with_frames(trace)
-    reader = _RunReader(trace, _choose_node(trace, node))
+    reader = RunReader(trace, choose_node(trace, node))
     timeline: list[Moment] = []
     for step in steps:
         routing = reader.read(step)
@@ -94,14 +96,14 @@ def moments(trace: Trace, node: str | None = None) -> list[Moment]:
     _insert_script_lines(timeline, trace)
     labels = label_moments([routing for _, routing in timeline])
     timeline = [Moment(step, routing._replace(labels=labels)) for step, routing in timeline]
-    return list(_add_flights(timeline, trace.parameters))
+    return list(_add_flights(timeline, trace))
 
 
 def read_routing(trace: Trace, node: str, last: Step) -> tuple[Routing, dict[int, Rules]]:
     """Return the picture after one step, and the rules that each sync so far has written, by the
     index of its step. Unlike `moments`, this builds no picture of the earlier steps.
     """
-    reader = _RunReader(trace, node)
+    reader = RunReader(trace, node)
     rules_by_sync = {}
     for step in trace[: last.index + 1]:
         if step.kind == "request":
@@ -166,7 +168,8 @@ def cut_moments(
     ]
 
 
-def _choose_node(trace: Trace, node: str | None) -> str:
+def choose_node(trace: Trace, node: str | None) -> str:
+    """Return this node if the run has it, or by default the one with the most losses."""
     nodes = list(frame_of(trace[-1]).nodes)
     if node is None:
         parameters = trace.parameters
@@ -202,7 +205,14 @@ def _read_service_facts(parameters: Frozen, objects: RunObjects) -> ServiceFacts
     )
 
 
-class _RunReader:
+def _list_silent_origins(trace: Trace) -> tuple[Origin, ...]:
+    """Return the origins that open no connections in a run."""
+    has_rate = trace.parameters.requests_per_s or any(line.kind == "rate" for line in trace.script)
+    silent: tuple[Origin, ...] = () if has_rate else ("client", "others")
+    return silent if trace.parameters.get("outside_per_s") else (*silent, "outside")
+
+
+class RunReader:
     """Follows a run step by step, and adds what its frames lack: counts and replaced Pods."""
 
     def __init__(self, trace: Trace, node: str) -> None:
@@ -215,10 +225,7 @@ class _RunReader:
         self.zones = read_zones(
             self.service, {host.name: host.labels for host in self.objects.nodes}
         )
-        self.silent: tuple[Origin, ...] = () if parameters.requests_per_s else ("client", "others")
-        """The origins that open no connections in this run."""
-        if not parameters.get("outside_per_s"):
-            self.silent += ("outside",)
+        self.silent = _list_silent_origins(trace)
         self.first_ips = {pod.ip for pod in frame_of(trace[0]).pods.values()}
         self.pods: dict[str, PodFacts] = {}
         """Endpoint → its Pod, for every Pod so far, including dead ones."""
@@ -231,6 +238,18 @@ class _RunReader:
         """Node → the detail of its last sync."""
         self.state: Routing | None = None
         """The latest picture, without its counts. Requests do not change it."""
+
+    def copy_for(self, trace: Trace) -> RunReader:
+        """Return an independent reader at the same step of a run with the same past."""
+        twin = copy(self)
+        twin.silent = _list_silent_origins(trace)
+        twin.state = self.state._replace(silent=twin.silent) if self.state else None
+        # A step replaces `pods` and `counts`, but changes these in place.
+        twin.sent = self.sent.copy()
+        twin.lost = self.lost.copy()
+        twin.ready_at_last_sync = self.ready_at_last_sync.copy()
+        twin.synced = self.synced.copy()
+        return twin
 
     def read(self, step: Step) -> Routing:
         """Return the picture after the next step."""
@@ -423,10 +442,10 @@ def connection_in(step: Step, node: str, objects: RunObjects = EXAMPLE) -> Conne
     )
 
 
-def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Moment]:
+def _add_flights(timeline: Sequence[Moment], trace: Trace) -> Iterator[Moment]:
     """Add to each moment the dots that move before the next one."""
     flights: list[list[Flight]] = [[] for _ in timeline]
-    objects = objects_of(parameters)
+    objects = objects_of(trace.parameters)
     last_sync_index = 0
     connection_counts: Counter[str] = Counter()
     for index, (step, routing) in enumerate(timeline):
@@ -438,12 +457,12 @@ def _add_flights(timeline: Sequence[Moment], parameters: Frozen) -> Iterator[Mom
         connection = connection_in(step, routing.node, objects)
         connection = connection._replace(number=connection_counts[routing.node])
         rate = (
-            parameters.outside_per_s
+            trace.parameters.outside_per_s
             if connection.origin == "outside"
-            else parameters.requests_per_s
+            else find_setting(trace, "requests_per_s", step.time_us)
         )
         # A dot travels for as long as its client takes to open DOTS_IN_FLIGHT connections.
-        flight_us = min(DOTS_IN_FLIGHT * 1_000_000 // rate, LONGEST_FLIGHT_US)
+        flight_us = min(int(DOTS_IN_FLIGHT * 1_000_000 // rate), LONGEST_FLIGHT_US)
         from_us = max(step.time_us - flight_us, timeline[last_sync_index].step.time_us)
         # Add the flight to each earlier moment that it overlaps.
         earlier = index

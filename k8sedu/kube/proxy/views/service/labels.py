@@ -81,6 +81,8 @@ def text(name: str, x: float, y: float, words: str | Words, room: float, **style
 
 def draw_mark(name: str, x: float, y: float, origin: Origin, *, r: float = 5, **more: Any) -> Shape:
     """Draw a connection: a dot from the client, a diamond from outside, a square from others."""
+    if origin == "all":  # the count includes more than the dots on screen
+        return Icon(name, x, y, "check", size=_DIAMOND_SIZE_PER_RADIUS * r, fill="green", **more)
     role = ROLES[origin]
     if origin == "outside":
         return Icon(name, x, y, "diamond", size=_DIAMOND_SIZE_PER_RADIUS * r, fill=role, **more)

@@ -83,6 +83,8 @@ class Layout(NamedTuple):
     others: Box | None
     most: int
     """The maximum number of rows in the EndpointSlice and in the rules."""
+    is_compact: bool = False
+    """Whether the Pods stand beside the API objects, whose lists then leave out the addresses."""
 
     @property
     def inbound(self) -> tuple[Point, ...]:
@@ -265,7 +267,12 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
         if relevant_count:
             count = min(count, relevant_count)
     # On a phone, each of three kinds of clients has its own line in a Pod.
-    is_tall = layout.form.name == "phone" and layout.outside and layout.others
+    is_tall = (
+        layout.form.name == "phone"
+        and layout.outside
+        and layout.others
+        and routing.depends_on_source
+    )
     min_height = MIN_POD_HEIGHT + (
         EXTRA_POD_LINE if is_tall or stacks_counts(routing, layout) else 0
     )
@@ -285,7 +292,8 @@ def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
 def stacks_counts(routing: Routing, layout: Layout) -> bool:
     """Return whether the counts of a Pod need a line of their own, below its name and state."""
     max_counts_beside_name = 0 if layout.form.name == "phone" else 2
-    is_tight = len(routing.origins) > max_counts_beside_name
+    count = len(routing.origins if routing.depends_on_source else routing.origins[:1])
+    is_tight = count > max_counts_beside_name
     return is_tight and any(
         pod.problem or text_width(routing.labels[pod.name]) > SHORT_NAME for pod in routing.pods
     )

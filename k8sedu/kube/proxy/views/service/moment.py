@@ -23,8 +23,10 @@ from k8sedu.stage.layout.labels import NO_LABELS, Labels
 
 SELECTOR = ",".join(f"{key}={value}" for key, value in APP.items())
 State: TypeAlias = Literal["ready", "not ready", "starting", "terminating", "dead"]
-Origin: TypeAlias = Literal["client", "outside", "others"]
-"""Where a connection comes from: the client Pod, outside the cluster, or a Pod on another node."""
+Origin: TypeAlias = Literal["client", "outside", "others", "all"]
+"""Where a connection comes from: the client Pod, outside the cluster, or a Pod on another node.
+A count that does not tell them apart has the origin `all`.
+"""
 
 
 class ServiceFacts(NamedTuple):
@@ -188,6 +190,14 @@ class Routing(NamedTuple):
         }
         origins = tuple(origin for origin in exists if exists[origin] and origin not in self.silent)
         return () if self.counts is None else origins
+
+    @property
+    def depends_on_source(self) -> bool:
+        """Whether the choice of a Pod depends on where a connection comes from."""
+        service = self.service
+        is_local = service.is_internal_local or service.is_external_local
+        is_hashed = self.rules.mode == "ipvs" and self.rules.scheduler in ("sh", "mh")
+        return bool(is_local or is_hashed or service.affinity_seconds or service.preference)
 
     def total(
         self, *, origin: str | None = None, endpoint: str | None = None, outcome: str | None = None

@@ -286,7 +286,7 @@ def _draw_connect_step(service: ServiceFacts, layout: Layout) -> Iterator[Shape]
             "step/2/text", x + _NOTE_INDENT, step_y, caption, INBOUND_TEXT_WIDTH, fill="muted"
         )
     else:
-        yield draw_step_number("step/2", (number_x, step_y), 2, caption)
+        yield draw_step_number("step/2", (number_x, step_y), 2 if layout.dns else 1, caption)
     if address:
         size = 16 if layout.form.name == "slide" else 13
         left = number_x - _NOTE_INDENT
@@ -346,7 +346,8 @@ def draw_rules_box(
         parts.append(bold_right("rules/note", note_x, _RULES_TITLE_Y, note, fill="text:bad"))
     if layout.form.name != "slide":
         step_text = choice_words(rules, service)
-        parts.append(draw_step_number("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), 3, step_text))
+        number = 3 if layout.dns else 2
+        parts.append(draw_step_number("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), number, step_text))
     if not rules.endpoints:
         caption = Words("no endpoint", "没有端点")
         y = box.h / 2 + _NO_RULES_BELOW_CENTER

@@ -35,6 +35,7 @@ PHONE_FIRST_ROW_Y = 33
 SINGLE_ROW_Y = 37
 """The middle of the only line below a title, as on a slide."""
 TABLE_ROWS = 5
+COMPACT_ROWS = 4
 VALUE_X = 86.0
 POD_X = 156
 POD_END = 248
@@ -80,6 +81,7 @@ _PROXY_ARROW_FROM_RIGHT = 36
 _PHONE_PROXY_ARROW_FROM_RIGHT = 12
 _PROXY_NOTE_PLACES = {
     "page": (-9, 30, 190),
+    "compact": (-9, 12, 190),
     "slide": (-9, 15, _LONG_NOTE_WIDTH),
     "phone": (7, 20, 186),
 }
@@ -121,7 +123,9 @@ def draw_service_box(service: ServiceFacts, layout: Layout) -> Group:
         )
     else:
         # A field without room is still among the details.
-        parts += _draw_table(fields[:TABLE_ROWS], box, is_wide=layout.form.name == "phone")
+        # The arrow beside a compact box has the selector.
+        rows = fields[1 : 1 + COMPACT_ROWS] if layout.is_compact else fields[:TABLE_ROWS]
+        parts += _draw_table(rows, box, is_wide=layout.form.name == "phone")
     return Group(
         "service", box.x, box.y, tuple(parts), label=f"Service {service.name}", details=fields
     )
@@ -243,6 +247,9 @@ def draw_slice_box(
     """Draw the EndpointSlice. `rest` counts its folded endpoints, and the ready ones among them."""
     box = layout.slice
     parts = list(_draw_frame("slice", box, "EndpointSlice"))
+    if layout.is_compact and entries:
+        parts += _draw_compact_entries(entries, rest[0], box)
+        return Group("slice", box.x, box.y, tuple(parts))
     is_slide = layout.form.name == "slide"
     # The positions of a slide's chips, and one more for the note about the folded endpoints.
     cells = [
@@ -267,6 +274,33 @@ def draw_slice_box(
     if count or not entries:
         parts.append(text("slice/more", x, y, note, box.w - x - _MORE_RIGHT_PADDING, fill="muted"))
     return Group("slice", box.x, box.y, tuple(parts))
+
+
+def _draw_compact_entries(
+    entries: tuple[Entry, ...], folded_count: int, box: Box
+) -> Iterator[Shape]:
+    """Draw the endpoints by name. If they need a second column, only signs show their states."""
+    pitch = (box.w - PADDING) / 2
+    names = label_names((entry.pod for entry in entries), pitch - _CHIP_NAME_X)
+    cells = [
+        (PADDING / 2 + pitch * column, FIRST_ROW_Y + ROW * row)
+        for column in range(2)
+        for row in range(COMPACT_ROWS)
+    ]
+    for entry, cell in zip(entries, cells, strict=False):
+        icon, role = SIGNS[entry.state]
+        name = f"slice/{entry.endpoint}"
+        state = STATES[entry.state]
+        parts: list[Shape] = [
+            Icon(f"{name}/sign", _CHIP_SIGN_X, 0, icon, size=14, fill=role, label=state),
+            name_text(f"{name}/pod", _CHIP_NAME_X, 0, entry.pod, names),
+        ]
+        if len(entries) + bool(folded_count) <= COMPACT_ROWS:
+            parts.append(muted_text(f"{name}/state", pitch + _CHIP_SIGN_X, 0, state))
+        yield Group(f"slice#{entry.endpoint}", *cell, tuple(parts))
+    if folded_count:
+        note = Words(f"+{folded_count} more", f"另 {folded_count} 个")
+        yield muted_text("slice/more", *cells[len(entries)], note)
 
 
 @lru_cache(maxsize=8)
@@ -400,7 +434,7 @@ def _draw_proxy_note(service: ServiceFacts, mode: str, layout: Layout) -> Iterat
     x = right(layout.rules) - inset
     if service.cluster_ip:
         yield _draw_arrow("arrow/rules", (x, top), (x, layout.rules.y - 1))
-    dx, dy, width = _PROXY_NOTE_PLACES[layout.form.name]
+    dx, dy, width = _PROXY_NOTE_PLACES["compact" if layout.is_compact else layout.form.name]
     style = {"anchor": "start" if is_phone else "end", "fill": "text:blue"}
     if layout.form.name == "slide":
         line = Words(f"kube-proxy {writes.en}", f"kube-proxy {writes.zh}")

@@ -37,6 +37,7 @@ ORIGIN_LABELS = {
     "client": Words("from the client Pod", "来自客户端 Pod"),
     "outside": Words("from outside", "来自集群外"),
     "others": Words("from other nodes", "来自其他节点"),
+    "all": Words("from all clients", "来自所有客户端"),
 }
 
 TEXT_X = 8
@@ -147,7 +148,7 @@ def _trace_node_outline(layout: Layout, local_pods: Box | None) -> list[Point]:
     start = node.x, node.level
     corners = [(right(node), node.y), (right(node), bottom(node))]
     if local_pods is not None:
-        if local_pods.y < node.y:
+        if local_pods.y < node.y and not layout.is_compact:
             upper_x = right(layout.rules) + _UPPER_STEP_AFTER_RULES
         else:
             upper_x = local_pods.x - _UPPER_STEP_BEFORE_PODS

@@ -47,6 +47,7 @@ def routing_scene(
     pod_menu: PodMenu | None = None,
     rule_menu: str | None = RULE_MENU,
     direct: str | None = None,
+    layout: Layout | None = None,
     **fields: Any,
 ) -> Scene:
     """Draw one moment of a Service.
@@ -57,9 +58,10 @@ def routing_scene(
         pod_menu: in a lab, the function from a Pod to the name of its menu.
         rule_menu: the menu that each rule then has.
         direct: a Pod to which the client also connects without the Service.
+        layout: the places of the parts, if they are not the usual ones of the form.
         fields: further fields of `Scene`, such as the caption.
     """
-    layout = layout_of(
+    layout = layout or layout_of(
         form, has_outside=bool(routing.service.node_port), has_others=bool(routing.others)
     )
     routing = routing._replace(labels=routing.labels or label_moments([routing]))
@@ -182,9 +184,11 @@ def _draw_rules(
         return
     rules = routing.rules
     yield routing_node.draw_rules_box(rules, routing.service, routing.count_refusals(), layout)
+    # As on a slide, a compact rule names its Pod instead of the address.
+    style = "slide" if layout.is_compact else layout.form.name
     for row in rule_rows:
         yield routing_node.draw_rule_row(
-            row, rules, routing.service, layout.form.name, menu, labels=routing.labels
+            row, rules, routing.service, style, menu, labels=routing.labels
         )
 
 
@@ -228,6 +232,8 @@ def _count_connections(routing: Routing, pods: Iterable[PodFacts]) -> routing_po
             answered[key.origin] = answered.get(key.origin, 0) + count
         elif key.endpoint in endpoints:
             lost += count
+    if len(answered) > 1 and not routing.depends_on_source:
+        answered = {"all": sum(answered.values())}
     long_lived = sum(endpoint in endpoints for endpoint in routing.long_lived)
     return routing_pods.Served(
         tuple(answered.items()), lost, long_lived if routing.long_lived else None

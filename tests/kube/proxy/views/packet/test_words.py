@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.kube.proxy import MODES
-from k8sedu.kube.proxy.lab.chains import walk_to
-from k8sedu.kube.proxy.lab.lab_state import LabState
+from k8sedu.kube.proxy.lab.older.chains import walk_to
+from k8sedu.kube.proxy.lab.older.lab_state import LabState
 from k8sedu.kube.proxy.views.packet.words import describe_departure
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.proxy.lab.lab_state import LabState
+from k8sedu.kube.proxy.lab.older.lab_state import LabState
 from k8sedu.kube.proxy.views.service.scene import routing_scene
 
 

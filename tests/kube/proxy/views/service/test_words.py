@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from k8sedu.kube.proxy.lab.lab_state import LabState
+from k8sedu.kube.proxy.lab.older.lab_state import LabState
 from k8sedu.kube.proxy.views.service.words import rule_lines
 
 

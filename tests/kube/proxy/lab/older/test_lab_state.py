@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
+from k8sedu.kube.proxy.lab.older.lab_state import LabError, LabState
 
 
 @pytest.mark.parametrize("mode", ["iptables", "ipvs", "nftables"])

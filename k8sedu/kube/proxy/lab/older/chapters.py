@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.lab.lab_state import LabState
+from k8sedu.kube.proxy.lab.older.lab_state import LabState
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.views.service.moment import Connection, PodFacts
 from k8sedu.kube.proxy.views.service.parts import PARTS

@@ -11,17 +11,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.lab.actions import LARGE_BATCH, apply_action
-from k8sedu.kube.proxy.lab.chains import BACK, chains_film
-from k8sedu.kube.proxy.lab.chapters import (
+from k8sedu.kube.proxy.lab.older.actions import LARGE_BATCH, apply_action
+from k8sedu.kube.proxy.lab.older.chains import chains_film
+from k8sedu.kube.proxy.lab.older.chapters import (
     CHAPTER_US,
     LAST_STEP_OFFSET_US,
     Chapter,
     draw_chapters,
     extend_session_film,
 )
-from k8sedu.kube.proxy.lab.lab_state import MAX_PODS, POLICIES, LabState
+from k8sedu.kube.proxy.lab.older.lab_state import MAX_PODS, POLICIES, LabState
 from k8sedu.kube.proxy.sim import MODES_IN_ORDER
+from k8sedu.kube.proxy.views.packet.in_lab import BACK
 from k8sedu.kube.proxy.views.service.words import explanation
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords

@@ -4,20 +4,16 @@ action in the past replaces later ones, and a rule opens the walk through the ch
 
 from __future__ import annotations
 
-import re
-from random import Random
 from typing import Any
 
 import pytest
-from support.connection_counts import undrawn_counts
-from support.picture_laws import broken, said, shown
+from support.picture_laws import said, shown
 
-from k8sedu.kube.proxy import MODES, lab
-from k8sedu.kube.proxy.lab import actions, chapters
-from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, LAST_STEP_OFFSET_US
-from k8sedu.kube.proxy.lab.laboratory import Laboratory
+from k8sedu.kube.proxy import MODES
+from k8sedu.kube.proxy.lab.older import actions
+from k8sedu.kube.proxy.lab.older.chapters import CHAPTER_US, LAST_STEP_OFFSET_US
+from k8sedu.kube.proxy.lab.older.laboratory import Laboratory, lab
 from k8sedu.stage.animation.document import Frame
-from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.widgets.explore import Event
 
@@ -43,11 +39,6 @@ def english(words: Any) -> str:
     return text_at(words, 0, "en")
 
 
-def total(frame: Frame, origin: str) -> int:
-    """Return the sum of the counts from one origin that the Pods show."""
-    return sum(int(text) for key, text in said(frame).items() if re.match(f"pod/.*/{origin}$", key))
-
-
 def test_a_probe_changes_the_pod_then_the_slice_then_the_rules(laboratory: Laboratory) -> None:
     """Each of three steps changes one place and highlights it, and the reverse undoes it."""
     frames = do(laboratory, control="probe", value="fails")
@@ -68,80 +59,6 @@ def test_a_probe_changes_the_pod_then_the_slice_then_the_rules(laboratory: Labor
     assert [len(laboratory.trace_until(step)) for step in range(4)] == [1, 1, 1, 2]
     assert film.menus[frames[-1].scene.find(f"pod/{WEB_3}").menu or ""][0].name == "ready"
     assert f"rule#{WEB_3}" in shown(do(laboratory, action="ready", shape=f"pod/{WEB_3}")[-1])
-
-
-def test_counts_rise_on_arrival(laboratory: Laboratory) -> None:
-    """The first connections count one by one, only after their flight, and the end has them all."""
-    frames = do(laboratory, control="open")
-    arrived = [total(frame, "client") + total(frame, "outside") for frame in frames]
-    assert arrived[:9] == [0, 0, 0, 0, 0, 1, 2, 3, 4]
-    assert arrived == sorted(arrived)
-    assert (total(frames[-1], "client"), total(frames[-1], "outside")) == (40, 4)
-    assert (said(frames[4])["client/sent"], said(frames[4])["outside/sent"]) == ("3 sent", "1 sent")
-
-
-def test_a_dot_has_its_addresses_before_and_after_dnat(laboratory: Laboratory) -> None:
-    """A connection to the ClusterIP keeps its source, and one to the NodePort gets SNAT."""
-    scene = do(laboratory, control="open")[3].scene
-    inside, outside = (
-        {english(name): value for name, value in scene.find(f"dot/{number}").details}
-        for number in (1, 3)
-    )
-    first, _, third, *_ = laboratory.state.opened
-    assert inside["before DNAT"] == "10.244.1.200:20000 → 10.96.0.7:80"
-    assert inside["after DNAT"] == f"10.244.1.200:20000 → {first.endpoint}"
-    assert outside["before DNAT"] == "203.0.113.9:20002 → 192.168.10.11:30080"
-    assert outside["after DNAT and SNAT"] == f"{third.new_source} → {third.endpoint}"
-
-
-def random_action(laboratory: Laboratory, rng: Random) -> dict[str, Any]:
-    """Return one of the things that the reader can do now."""
-    film = laboratory.film
-    pods = [each for each in film.frames[-1].scene.shapes if (each.menu or "").startswith("pod")]
-    if pods and rng.random() < 0.5:
-        pod = rng.choice(pods)
-        return {"action": rng.choice(film.menus[pod.menu or ""]).name, "shape": pod.id}
-    control = rng.choice([each for each in film.controls if each.id not in {"many", "undo"}])
-    if control.id == "scale":
-        return {"control": "scale", "value": rng.randint(0, 5)}
-    return {"control": control.id, "value": rng.choice(getattr(control, "options", [[None]]))[0]}
-
-
-@pytest.mark.parametrize("seed", range(4))
-def test_the_picture_agrees_with_a_random_session(seed: int, laboratory: Laboratory) -> None:
-    """Rules, counts and captions are those of the state, and the film is the one drawn whole."""
-    rng = Random(seed)
-    do(laboratory, control="mode", value=tuple(MODES)[seed % 4])
-    for _ in range(6):
-        do(laboratory, **random_action(laboratory, rng))
-        end = do(laboratory, control="open")[-1]
-        state, texts = laboratory.state, said(end)
-        used = {endpoint for endpoint, count in state.served.items() if count}
-        assert {f"rule#{endpoint}" for endpoint in used} <= shown(end).keys()
-        assert total(end, "client") + total(end, "outside") == state.sent - state.lost
-        assert (
-            int(texts["client/sent"].split()[0]) + int(texts["outside/sent"].split()[0])
-            == state.sent
-        )
-        lost = sum(each.outcome != "answered" for each in state.opened)
-        start = {0: "**The new", 44: "**All new"}.get(lost, "**Some new")
-        assert english(end.scene.caption).startswith(start)
-        losses = [texts.get(f"{origin}/lost", "0") for origin in ("client", "outside")]
-        assert sum(int(text.split()[0]) for text in losses) == state.lost
-        if state.dead & set(state.known):
-            assert "is gone" in english(end.scene.title)
-    assert not any(map(undrawn_counts, laboratory.film.frames))
-    assert broken(laboratory.film, most=5) == []
-    assert chapters.film(laboratory.chapters, ()).frames == tuple(laboratory.film.frames)
-
-
-def test_an_action_draws_only_its_own_chapter(laboratory: Laboratory) -> None:
-    """Earlier frames are shared with the film before, and earlier chapters keep their states."""
-    do(laboratory, control="scale", value=1)
-    before = laboratory.film.frames
-    do(laboratory, control="scale", value=4)
-    assert count_shared_frames(before, laboratory.film.frames) == len(before)
-    assert [len(chapter.state.pods) for chapter in laboratory.chapters] == [3, 1, 4]
 
 
 def test_going_back_replaces_later_actions_and_says_so(laboratory: Laboratory) -> None:

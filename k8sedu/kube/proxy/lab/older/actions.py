@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.kube.proxy.lab.chapters import Chapter
-from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
+from k8sedu.kube.proxy.lab.older.chapters import Chapter
+from k8sedu.kube.proxy.lab.older.lab_state import LabError, LabState
 from k8sedu.kube.proxy.views.service.steps import outcome_words
 from k8sedu.kube.proxy.views.service.words import STATES
 from k8sedu.language import Words, plural
