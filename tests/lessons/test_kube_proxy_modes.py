@@ -13,7 +13,7 @@ TYPE, LOCAL = "  type: NodePort\n", "  externalTrafficPolicy: Local\n"
         (["delete web-1"], False, ""),
         (["crash web-1"], False, "few"),
         (["crash web-1 web-2 web-3"], False, "down"),
-        (["sync_period 6s; unready web-3; at 2s crash web-1"], True, ""),
+        (["sync_period 6s; unready web-3", "crash web-1"], True, ""),
     ],
     ids=["graceful", "one crash", "no Pod left", "a slow sync"],
 )
@@ -66,7 +66,7 @@ def test_the_pod_must_answer_and_see_the_client(attempt, old, new, is_done, case
 @pytest.mark.parametrize(
     ("code", "is_done", "case"),
     [
-        ('shop.press("tell")', False, "sent"),
+        ('shop.press("mode", value="ipvs")', False, "sent"),
         ('shop.click("pod/web-1", "unready"); shop.click("pod/web-2", "unready")', False, "few"),
         ('shop.press("policy", value="Local")', False, "few"),
         ('shop.press("affinity", value="5")', True, ""),

@@ -179,7 +179,7 @@ def test_the_sale_needs_all_three_stations(attempt, name):
 CLAIMS = {
     "addresses": {
         "remembers": "web-2; 10.244.2.10; direct/text=10.244.2.10:8080",
-        "web-2 dies": "web-4; 10.244.1.11; gone, 3 lost",
+        "web-2 crashes": "web-4; 10.244.1.11; gone, 3 lost",
         "one fixed address": "ClusterIP; app=web",
         "lists these Pods": "10.244.1.11:8080",
         "know the name": "resolves to 10.96.0.7",

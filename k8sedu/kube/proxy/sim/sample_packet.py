@@ -46,7 +46,8 @@ def send_sample_packet(
     node_ip, client_ip = addresses_on(node, objects.node_names)
     packet = Packet(client_ip, 0, ADDRESS, objects.port, cluster.protocol)
     # Userspace mode ignores traffic policies, so its ClusterIP leads to every endpoint.
-    if proxy.mode != "userspace" and endpoint not in proxy.endpoints_by_side()["inside"]:
+    has_two_sides = cluster.given.external_policy and proxy.mode != "userspace"
+    if has_two_sides and endpoint not in proxy.endpoints_by_side()["inside"]:
         packet = Packet(OUTSIDE, 0, node_ip, objects.node_port, cluster.protocol)
     rng = stream(seed, node, "sample")
     for attempt in range(MAX_ATTEMPTS):

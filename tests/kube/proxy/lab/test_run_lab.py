@@ -14,7 +14,7 @@ SHOP = """
 apiVersion: v1
 kind: Service
 metadata: {name: checkout, namespace: prod}
-spec: {selector: {app: checkout}, ports: [{port: 443, targetPort: 8443}]}
+spec: {type: NodePort, selector: {app: checkout}, ports: [{port: 443, targetPort: 8443}]}
 ---
 apiVersion: v1
 kind: Pod
@@ -82,7 +82,7 @@ def test_a_pod_has_one_count_unless_the_source_matters(control, value, origins):
     for frame in (lab.film.frames[-1], lab.film.phone[-1]):
         counts = {name for name, text in said(frame).items() if WEB_1 in name and text.isdecimal()}
         assert counts == {f"pod/{WEB_1}/{origin}" for origin in origins}
-        assert not list(broken(frame))
+    assert broken(lab.film, most=3) == []
 
 
 @pytest.mark.parametrize("mode", service.MODES)

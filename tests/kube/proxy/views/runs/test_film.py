@@ -63,9 +63,12 @@ def check_counts(frame: Frame, past: list[Any], node: str) -> None:
     """Assert that each Pod shows the connections that it has answered so far."""
     texts, ids = said(frame), shown(frame)
     own = [each for each in past if each.node == node and each.client != "outside"]
-    answered = Counter(each.endpoint for each in own if each.outcome == "answered")
+    counted = past if any(key.endswith("/all") for key in texts) else own
+    answered = Counter(each.endpoint for each in counted if each.outcome == "answered")
     counts = {
-        key[4:-7]: int(text) for key, text in texts.items() if re.match("pod/.*/client$", key)
+        match[1]: int(text)
+        for key, text in texts.items()
+        if (match := re.fullmatch("pod/(.*)/(client|all)", key))
     }
     assert sum(counts.values()) == answered.total()
     assert all(answered[key] == count for key, count in counts.items() if key != "more")
@@ -144,7 +147,9 @@ def test_every_form_draws_its_counts(seed: int) -> None:
 
 def test_a_phone_counts_all_three_kinds_of_clients() -> None:
     """Dots, diamonds and squares at the Pods add up to all connections."""
-    trace = simulate(["at 300 unready web-4"], pods=4, outside_per_s=3, duration_ms=1_000)
+    trace = simulate(
+        ["at 300 unready web-4"], pods=4, outside_per_s=3, affinity_seconds=5, duration_ms=1_000
+    )
     phone = film(trace).phone
     assert phone
     texts = said(phone[-1]).items()
@@ -206,7 +211,7 @@ def test_the_slide_of_the_lecture_ends_with_its_answer() -> None:
     slides = film(run["iptables"]).lecture
     assert slides is not None
     captions = [english(frame.scene.caption) for frame in slides.frames]
-    assert captions[1] == "web-1 dies. No node knows yet."
+    assert captions[1] == "web-1 crashes. No node knows yet."
     assert {f"node-{number} has new rules." for number in (1, 2, 3)} < set(captions)
     assert captions[-1] == "Stale rules sent connections to web-1 after it was gone."
     texts = said(slides.frames[-1])
