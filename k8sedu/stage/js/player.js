@@ -365,7 +365,8 @@ export class Player {
     const { index, film, playing, told } = this.clock;
     this.indexShown = index;
     this.frameShown = film.frames[index];
-    const caption = this.say(film.frames[(playing || this.clock.oneByOne) && !film.is_walkthrough ? told[index] : index].caption); // what happens together has one caption
+    const isStale = this.lab?.hasNewTitle();
+    const caption = this.say(film.frames[(playing || this.clock.oneByOne) && !film.is_walkthrough && !isStale ? told[index] : index].caption); // what happens together has one caption
     if (caption !== this.captionShown) this.caption.replaceChildren(...sentence((this.captionShown = caption)));
     const title = this.say(this.frameShown.title) || this.say(film.title);
     if (title !== this.title.textContent) {

@@ -63,7 +63,7 @@ export class RunningLab {
     const { player } = this;
     const { clock } = player;
     const isHeld = this.unanswered.some(({ holds }) => holds) || player.boxes.element.querySelector("[data-holds]");
-    if (isHeld && clock.playing) return;
+    if ((isHeld && clock.playing) || (this.isRunning && this.box.isTyping)) return;
     const continues = this.isRunning && this.panel.can_continue;
     const left = (clock.length - 1 - clock.at) / (clock.speed * clock.hurry);
     clock.advance(continues ? Math.max(0, Math.min(passed, left)) : passed);
@@ -71,6 +71,13 @@ export class RunningLab {
     this.sinceReport += passed;
     if (continues && left < LEAD_MS) this.send({ control: "extend" });
     else if (player.task.isShown && this.sinceReport > REPORT_MS) this.reportStep();
+  }
+
+  /** Return whether the title has changed since the last caption, which could then contradict it. */
+  hasNewTitle() {
+    const { player } = this;
+    const { film, index, told } = player.clock;
+    return Boolean(this.panel) && player.say(film.frames[index].title) !== player.say(film.frames[told[index]].title);
   }
 
   reportStep() {

@@ -14,6 +14,7 @@ const SCRIPT_WORDS = {
   empty: ["Click something in the picture, or type a line.", "点击图中的对象，或输入一行命令。"],
   python: ["Copy as Python", "复制为 Python"],
   examples: ["Examples", "示例"],
+  waits: ["Time waits while you type", "输入时，时间暂停"],
   why: ["Why?", "为什么？"],
   more: ["More controls", "更多控件"],
   settings: ["Settings that start over", "需要重新开始的设置"],
@@ -91,6 +92,10 @@ export class ScriptBox {
     this.fold(player.isTelephone);
   }
 
+  get isTyping() {
+    return this.input.value !== "" && this.input.matches(":focus");
+  }
+
   /** @param {string[]} pair */
   pick(pair) {
     return pair[this.player.language === "zh" ? 1 : 0];
@@ -119,7 +124,7 @@ export class ScriptBox {
     const hidesSetup = player.task.isShown && !panel?.min_slowdown;
     this.lines = allLines.filter(([, , , , isSetup]) => !(hidesSetup && isSetup));
     this.examples = prompt?.known ?? [];
-    this.heading.textContent = this.word("heading") + (this.lines.length ? ` (${this.lines.length})` : "");
+    this.showHeading();
     this.undo.textContent = this.word("undo");
     this.undo.setAttribute("aria-disabled", !panel?.can_undo);
     this.copy.textContent = this.word("python");
@@ -135,6 +140,12 @@ export class ScriptBox {
     if (this.list.matches(":focus-within")) this.list.focus({ preventScroll: true });
     this.list.replaceChildren(...this.lines.map((line, place) => this.buildRow(line, place + 1, allLines.indexOf(line) + 1)));
     this.latest = -1;
+  }
+
+  showHeading() {
+    const count = this.lines.length ? ` (${this.lines.length})` : "";
+    const heading = this.isTyping && this.player.lab?.isRunning ? this.word("waits") : this.word("heading") + count;
+    if (heading !== this.heading.textContent) this.heading.textContent = heading;
   }
 
   /** An example could give away the solution of a task, or be a line that the task refuses. */
@@ -160,6 +171,7 @@ export class ScriptBox {
   /** Follow the clock: a line shows only what has become of it so far. */
   show() {
     const { clock, scrubber } = this.player;
+    this.showHeading();
     const outcomes = this.lines.map(([, , all]) => all.findLastIndex(([time]) => time <= clock.time));
     const marked = `${outcomes} ${scrubber.axis?.start} ${scrubber.axis?.end} ${scrubber.names.children.length}`;
     if (marked === this.marked) return;
