@@ -9,7 +9,7 @@ Read in this order:
 4. `master/`: the Borgmaster, its checkpoints and link shards, and the name service
 5. `sim/`: the whole system in simulated time, and the paper's experiments on a `synthetic` cell;
    `frames`: the fields that a run records
-6. `views/`, `lab`: animations, charts, and the lab, which opens on `small_cell`
+6. `views/`, `lab/`: animations, charts, and the lab
 7. `kubernetes`: what each part of Borg became in Kubernetes
 
     from k8sedu import borg

@@ -8,11 +8,14 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from k8sedu.borg import job_lines
 from k8sedu.borg.master.borgmaster import MASTER, MASTERS, REPLICAS, SCHEDULER
 from k8sedu.language import Words
 from k8sedu.sim import network_faults, shared_faults
 from k8sedu.sim.cluster_lines import KindsWithoutControllers
-from k8sedu.sim.kinds import Kinds
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.grammar import UNTIL, FaultError, Part
+from k8sedu.sim.kinds import Kind, Kinds
 from k8sedu.sim.outcomes import no_effect, refuse
 from k8sedu.sim.vocabulary import register
 from k8sedu.trace import Frozen
@@ -22,9 +25,29 @@ from k8sedu.workload.line_reasons import MACHINE_REASONS
 if TYPE_CHECKING:
     from k8sedu.borg.sim.world import World
 
+MACHINE_UP = "machine-up"
+MACHINE_CUT = "machine-cut"
+MACHINE_DOWN = "machine-down"
+REPLICA_UP = "replica-up"
+REPLICA_DOWN = "replica-down"
+PENDING = "pending"
+RUNNING = "running"
+"""The states of the things that have a menu in a lab."""
+
+JOB = Part("job", "text")
+PHRASES = {
+    **shared_faults.MACHINE_PHRASES,
+    "isolate NAME": "pause NAME",
+    "reconnect NAME": "resume NAME",
+}
 REASONS = {
     **MACHINE_REASONS,
     "no_master": Words("no replica is the master", "当前没有主控"),
+    "not_committed": Words("the replicas have not stored it yet", "副本还没有保存它"),
+    "over_quota": Words("the job exceeds its user's quota", "作业超出了用户的配额"),
+    "not_submitted": Words("{job} has not been submitted", "{job} 还没有提交"),
+    "has_ended": Words("{job} has no tasks left", "{job} 已经没有任务了"),
+    "no_reclamation": Words("reclamation is off", "资源回收没有开启"),
     "no_crashed_master": Words(
         "no “crash master” has stopped a replica", "没有副本因“crash master”而停止"
     ),
@@ -37,7 +60,11 @@ REASONS = {
 }
 
 
-@shared_faults.crash.on("machine", "replica", "scheduler").does
+@(
+    shared_faults.crash.on("machine", "replica", "scheduler")
+    .offer(Words("crash", "使其崩溃（crash）"), MACHINE_UP, MACHINE_CUT, REPLICA_UP)
+    .does
+)
 def crash(world: World, *, node: str) -> Outcome | None:
     """Stop a machine with its tasks, a replica, the `master`, all `masters` or the `scheduler`."""
     if node == MASTERS:
@@ -59,7 +86,11 @@ def crash(world: World, *, node: str) -> Outcome | None:
     return None if has_stopped else no_effect("already_down")
 
 
-@shared_faults.restart.on("machine", "replica", "scheduler").does
+@(
+    shared_faults.restart.on("machine", "replica", "scheduler")
+    .offer(Words("restart", "重启（restart）"), MACHINE_DOWN, REPLICA_DOWN)
+    .does
+)
 def restart(world: World, *, node: str) -> Outcome | None:
     """Start what has crashed. `master` is the replica that `crash master` stopped last."""
     if node == MASTERS:
@@ -86,7 +117,11 @@ def _record_target(world: World, replica: str) -> str:
     return replica
 
 
-@shared_faults.resume.on("machine").does
+@(
+    shared_faults.resume.on("machine")
+    .offer(Words("reconnect", "重新连接（reconnect）"), MACHINE_CUT)
+    .does
+)
 def resume(world: World, *, node: str) -> Outcome | None:
     """Reconnect a machine."""
     if world.machines.set_reachable(node, on=True):
@@ -94,7 +129,12 @@ def resume(world: World, *, node: str) -> Outcome | None:
     return no_effect("not_cut_off" if world.machines.working[node] else "crashed")
 
 
-@replace(shared_faults.pause, undo=resume).on("machine").does
+@(
+    replace(shared_faults.pause, undo=resume)
+    .on("machine")
+    .offer(Words("isolate", "隔离（isolate）"), MACHINE_UP)
+    .does
+)
 def pause(world: World, *, node: str) -> Outcome | None:
     """Cut a machine off from the master. Its tasks keep running."""
     return None if world.machines.set_reachable(node, on=False) else no_effect("already_cut_off")
@@ -123,8 +163,113 @@ def partition(world: World, *, groups: tuple[tuple[str, ...], ...]) -> Outcome |
     return no_effect("no_links" if groups[0][0] in REPLICAS else "not_a_replica")
 
 
-FAULTS = KindsWithoutControllers(
-    *Kinds.of(__name__), fallback="raft", phrases=shared_faults.MACHINE_PHRASES, reasons=REASONS
-)
+@Kind(
+    "submit",
+    (JOB, Part("settings", "words", optional=True)),
+    Words("job {job} is sent to the master", "作业 {job} 被发给主控"),
+    explanation=Words("**Job {job} is sent to the master.**", "**作业 {job} 被发给主控。**"),
+    acts_on=("job",),
+    syntax=job_lines.SUBMIT,
+).does
+def submit(world: World, *, job: str, settings: str) -> Outcome:
+    """Submit a job, as in `submit report tasks=3 cpu=2 memory=4Gi priority=110 duration=10s`. It
+    can also have `usage=40%`, `user=ann` and `needs=ssd:yes`. By default, it has one batch task that
+    uses a whole core and never ends.
+    """
+    world.script.line.update(targets=(job,))
+    world.jobs[job] = job_lines.read_job(job, settings, at_us=world.now_us)
+    return world.users.submit_job(world.jobs[job], world.script.line)
+
+
+@Kind(
+    "usage",
+    (JOB, Part("amount", "words"), UNTIL),
+    Words("usage of {job}: {amount}", "{job} 的用量：{amount}"),
+    menus={RUNNING: Words("raise its job's usage to the limit", "让它的作业用满上限（usage）")},
+    opposite="usage {job} normal",
+    acts_on=("job",),
+    syntax=job_lines.USAGE,
+).does
+def usage(world: World, *, job: str, amount: str) -> Outcome | None:
+    """Change what each task of a job uses: a share of its limit, as in `usage web 100%`, or amounts,
+    as in `usage web cpu=5 memory=2Gi`. A machine that runs short throttles or kills tasks.
+    """
+    world.script.line.update(targets=(job,))
+    jobs = world.find_jobs(job)
+    changed_jobs = [member for member in jobs if world.users.change_usage(member, amount)]
+    if not changed_jobs:
+        return no_effect("unchanged" if jobs else "not_submitted")
+    needs = Frozen(world.users.find_usage(jobs[0]).named)
+    world.note("usage", job, {"job": job, "usage": needs, "limit": Frozen(jobs[0].request.named)})
+    for machine in world.machines.borglets:
+        world.machines.share_resources(machine)
+    return None
+
+
+@Kind(
+    "cancel",
+    (JOB,),
+    Words("the master is asked to cancel {job}", "请求主控取消 {job}"),
+    explanation=Words("**The master is asked to cancel {job}.**", "**请求主控取消 {job}。**"),
+    menus=dict.fromkeys((PENDING, RUNNING), Words("cancel its job", "取消它的作业（cancel）")),
+    acts_on=("job",),
+).does
+def cancel(world: World, *, job: str) -> Outcome:
+    """End all running and pending tasks of a job."""
+    world.script.line.update(targets=(job,))
+    return world.users.cancel_jobs(world.find_jobs(job), world.script.line)
+
+
+@Kind(
+    "margin",
+    (Part("percent", "number"),),
+    Words("safety margin: {percent}%", "安全余量：{percent}%"),
+    explanation=Words(
+        "**The safety margin is now {percent}%.** Borg reserves that much more than a task uses,"
+        " up to its limit.",
+        "**安全余量改为 {percent}%。** Borg 在任务的用量之外多预留这么多，但不超过上限。",
+    ),
+    acts_on=("cell",),
+    syntax=job_lines.MARGIN,
+).does
+def margin(world: World, *, percent: int) -> Outcome | None:
+    """Set how much more than its usage a task reserves. A smaller margin reclaims more."""
+    if not world.settings.reclamation:
+        return no_effect("no_reclamation")
+    if percent == world.estimates.how.margin_percent:
+        return no_effect("unchanged")
+    world.estimates.how = world.estimates.how._replace(margin_percent=percent)
+    return None
+
+
+@Kind(
+    "scorer",
+    (Part("scorer", "name"),),
+    Words("the scorer changes to {scorer}", "打分规则改为 {scorer}"),
+    explanation=Words(
+        "**The scheduler now scores machines with {scorer}.** Running tasks stay where they are.",
+        "**从现在起用 {scorer} 规则给机器打分。** 运行中的任务不会移动。",
+    ),
+    acts_on=("cell",),
+).does
+def scorer(world: World, *, scorer: str) -> None:
+    """Score machines with `epvm`, `best_fit` or `hybrid` from now on."""
+    world.switch_scorer(scorer)
+
+
+class BorgKinds(KindsWithoutControllers):
+    """The lines of Borg."""
+
+    def split_until(self, fault: Fault) -> list[Fault]:
+        """Return a line and its end. The syntax of `usage` cannot check their order itself."""
+        until_us = fault.arguments.get("until_us")
+        if until_us is not None and until_us <= fault.at_us:
+            raise FaultError(
+                f"{self.write(fault)!r} ends before it begins; choose a later time for 'until'"
+            )
+        return super().split_until(fault)
+
+
+FAULTS = BorgKinds(*Kinds.of(__name__), fallback="raft", phrases=PHRASES, reasons=REASONS)
 
 register("borg", FAULTS)

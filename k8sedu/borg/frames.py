@@ -31,6 +31,16 @@ class ShardFrame(TypedDict):
     passed_lines: NotRequired[int]
 
 
+class LoadFrame(Protocol):
+    """A running task, as its Borglet sees it."""
+
+    usage: Mapping[str, int]
+    speed_percent: Annotated[int, "below 100 while it is throttled"]
+    since_us: Annotated[int, "when it started, or its speed last changed"]
+    work_us: Annotated[int | None, "the time that it still needed then, at full speed"]
+    due_us: Annotated[int | None, "when it finishes at this speed"]
+
+
 class BorgletFrame(Protocol):
     """The Borglet of a machine."""
 
@@ -38,6 +48,8 @@ class BorgletFrame(Protocol):
     answers: bool
     works: Annotated[bool, "False if the machine is switched off"]
     missed: Annotated[int, "the number of unanswered polls"]
+    loads: Annotated[Mapping[str, LoadFrame], "by task"]
+    killed: Annotated[tuple[str, ...], "the killed tasks that the master still has on record"]
 
 
 class SchedulerFrame(Protocol):
@@ -95,6 +107,16 @@ def penalties_of(frame: CellFrame) -> Mapping[str, PenaltiesFrame]:
 def estimates_of(frame: CellFrame) -> Mapping[str, EstimateFrame]:
     """Return the estimates in a frame. Runs that were saved up to 0.6.0 have none."""
     return getattr(frame.more, "estimates", {})
+
+
+def loads_of(borglet: BorgletFrame) -> Mapping[str, LoadFrame]:
+    """Return the loads on a machine. Runs that were saved up to 0.7.0 have none."""
+    return getattr(borglet, "loads", {})
+
+
+def list_killed_tasks(borglet: BorgletFrame) -> tuple[str, ...]:
+    """Return the killed tasks of a machine. Runs that were saved up to 0.7.0 have none."""
+    return getattr(borglet, "killed", ())
 
 
 def sides_of(frame: CellFrame) -> tuple[tuple[str, ...], ...]:

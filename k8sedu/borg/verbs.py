@@ -16,6 +16,10 @@ VERBS = Verbs(
         ),
         "scores": View(table="k8sedu.workload.views.placement_data:score_table"),
         "utilization": View(chart="k8sedu.workload.views.charts:utilization_chart"),
+        "usage": View(
+            chart="k8sedu.borg.views.usage.chart:usage_chart",
+            table="k8sedu.borg.views.usage.chart:usage_table",
+        ),
         "architecture": View(animation="k8sedu.borg.views:architecture_film"),
         "failovers": View(chart="k8sedu.borg.views.charts:failover_chart"),
     },

@@ -58,6 +58,8 @@ class Job(NamedTuple):
         duration_ms: How long a task runs after it is placed; None for a service that never ends.
         constraints: Attributes that a machine must have. A value such as `V100|A10` is satisfied by
             either.
+        usage: What each task really uses under Borg. By default, the seed chooses a share of the
+            request. The other managers look only at requests.
     """
 
     name: str
@@ -68,6 +70,7 @@ class Job(NamedTuple):
     arrival_ms: int = 0
     duration_ms: int | None = None
     constraints: Frozen = Frozen()
+    usage: Resources | None = None
 
     @property
     def task_names(self) -> tuple[str, ...]:
@@ -177,6 +180,12 @@ def _read_job(job: Job) -> Job:
     """Return a job with frozen constraints, and with its numbers as plain Python numbers."""
     if type(job.constraints) is not Frozen:
         job = job._replace(constraints=Frozen(job.constraints))
+    usage: object = job.usage
+    if usage is not None and not (isinstance(usage, Resources) and min(usage) >= 0):
+        raise WorkloadError(
+            f"the job {job.name!r} has the usage {usage!r}, expected amounts of 0 or more, as in"
+            " Resources.of(cpu='2')"
+        )
     # A real trace has a million jobs, whose numbers are plain already.
     numbers = (job.tasks, job.priority, job.arrival_ms, job.duration_ms or 0)
     if set(map(type, numbers)) == {int}:

@@ -21,7 +21,7 @@ from typing import Literal, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.workload.resources import Resources
 
-State: TypeAlias = Literal["running", "finished", "failed"]
+State: TypeAlias = Literal["running", "finished", "failed", "killed"]
 
 
 class BorgletError(K8sEduError, ValueError):
@@ -80,6 +80,11 @@ class Borglet:
         """The running tasks, in the order of their starts."""
         return tuple(task for task, status in self._tasks.items() if status.state == "running")
 
+    @property
+    def killed(self) -> tuple[str, ...]:
+        """The tasks that were killed here, until the master has recorded that."""
+        return tuple(task for task, status in self._tasks.items() if status.state == "killed")
+
     def start(self, task: str, used: Resources = Resources()) -> None:  # noqa: B008  # a NamedTuple never changes
         """Start a task. Starting a running task does nothing, because the master may repeat an
         order.
@@ -99,7 +104,7 @@ class Borglet:
         return status is not None and status.state == "running"
 
     def end(self, task: str, state: State) -> None:
-        """Record that a task has finished its work or crashed.
+        """Record that a task has finished its work, has crashed, or was killed.
 
         Raises:
             BorgletError: the task is not running here.

@@ -7,8 +7,7 @@ limit, then the others from the lowest priority up.
 
 Source: Verma et al., EuroSys 2015, sections 6.1 and 6.2. Here, tasks in the prod bands are
 latency-sensitive.
-Left out: cgroups, and how the kernel measures usage. `borg.simulate` has no load spikes and does
-not apply these rules; call them with your own demands.
+Left out: cgroups, and how the kernel measures usage.
 """
 
 from __future__ import annotations

@@ -37,6 +37,7 @@ MASTERS = "masters"
 SCHEDULER = "scheduler"
 REPLICAS = ("b1", "b2", "b3", "b4", "b5")
 """The five replicas of a Borgmaster."""
+SUBMITTED_FIELDS = tuple(field for field in Job._fields if field != "usage")
 
 # Why the master refuses an assignment.
 RUNS_ALREADY = "{task} runs on {machine} already"
@@ -212,12 +213,21 @@ class CellState:
     def _apply_fail(self, fields: Mapping[str, Any]) -> Outcome:
         task = fields["task"]
         machine = fields["machine"]
-        if self.avoids_crashed_pairs:
+        # A task that was killed for lack of memory has no reason to avoid the machine.
+        if self.avoids_crashed_pairs and not fields.get("is_killed"):
             self.crashed[task, machine] = None
         if self.books.where(task) == machine:
             self._stop_task(task, "fail")
             return Outcome(tasks=(task,))
         return Outcome()
+
+    def _apply_cancel(self, fields: Mapping[str, Any]) -> Outcome:
+        names = (task for job in fields["jobs"] for task in self.jobs[job].task_names)
+        live_tasks = tuple(task for task in names if task in self.books or task in self.pending)
+        for task in live_tasks:
+            self.pending.pop(task, None)
+            self._stop_task(task, "kill")
+        return Outcome(tasks=live_tasks)
 
     def _apply_lost(self, fields: Mapping[str, Any]) -> Outcome:
         """Handle tasks that a machine has lost because it was switched off and on between two
@@ -307,6 +317,7 @@ CHANGES: dict[str, Callable[[CellState, Mapping[str, Any]], Outcome]] = {
     "place": CellState._apply_place,
     "finish": CellState._apply_finish,
     "fail": CellState._apply_fail,
+    "cancel": CellState._apply_cancel,
     "lost": CellState._apply_lost,
     "down": CellState._apply_machine_down,
     "up": CellState._apply_machine_up,
@@ -315,8 +326,10 @@ CHANGES: dict[str, Callable[[CellState, Mapping[str, Any]], Outcome]] = {
 
 
 def job_as_json(job: Job) -> list[Any]:
-    """Return a job as plain values, in the order of its fields."""
-    return [_field_as_json(value) for value in job]
+    """Return a job as plain values, in the order of its fields. The usage is left out, because
+    the master has to measure it.
+    """
+    return [_field_as_json(getattr(job, field)) for field in SUBMITTED_FIELDS]
 
 
 def _field_as_json(value: object) -> object:
@@ -334,7 +347,7 @@ def job_from_json(values: list[Any]) -> Job:
     >>> job_from_json(job_as_json(job)) == job
     True
     """
-    fields = dict(zip(Job._fields, values, strict=True))
+    fields = dict(zip(SUBMITTED_FIELDS, values, strict=True))
     fields["request"] = Resources(*fields["request"])
     fields["constraints"] = Frozen(fields["constraints"])
     return Job(**fields)

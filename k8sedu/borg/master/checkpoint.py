@@ -86,7 +86,9 @@ def _to_log_lines(steps: Iterator[Step], parameters: Frozen) -> Iterator[str]:
         elif step.kind == "finish":
             yield encode_change("finish", tasks=[detail.task], machine=detail.machine)
         elif step.kind == "fail":
-            yield encode_change("fail", task=detail.task, machine=detail.machine)
+            yield encode_change("fail", **detail)
+        elif step.kind == "delete":
+            yield encode_change("cancel", jobs=[detail.task.rpartition("/")[0]])
         elif step.kind == "lost":
             yield encode_change("lost", tasks=[detail.task], machine=detail.machine)
         elif step.kind in {"machine_down", "machine_up"}:

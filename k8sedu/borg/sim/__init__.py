@@ -6,8 +6,9 @@ Read in this order:
 2. `settings`: what a run depends on
 3. `machines`, `polls`: the tasks that are actually running, and how the master finds out about them
 4. `masters`, `scheduling`: elections and the replicated log; the scheduler process
-5. `estimates`, `world`, `frames`: usage estimates; the whole cell; its frames
-6. `failover`, `plans`: how long a cell is without a master; runs that a reader changes step by step
+5. `users`, `estimates`: jobs and their usage; what the master expects them to use
+6. `world`, `frames`, `driver`: the whole cell; its frames; runs and their forks
+7. `failover`, `plans`: how long a cell is without a master; a run's inputs as a value
 
 Only committed changes take effect: a placement by the scheduler becomes a line of the log, and when
 a majority of the five replicas has stored it, a command to a borglet.
@@ -22,13 +23,16 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
+from operator import attrgetter
 from os import PathLike
 from pkgutil import resolve_name
 from typing import Any, cast
 
 from k8sedu.borg.cluster_state.quota import Grant
+from k8sedu.borg.job_lines import list_submitted_jobs
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.scheduling.scheduler import ALL_ON, Switches
+from k8sedu.borg.sim.driver import ACCESSES, drive
 from k8sedu.borg.sim.settings import (
     READER,
     BorgRunError,
@@ -37,16 +41,13 @@ from k8sedu.borg.sim.settings import (
     read_sorted_faults,
     rebuild_settings,
 )
-from k8sedu.borg.sim.world import World
-from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.sim.faults import OneOrMoreFaults
-from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.reruns import Fork, Reruns, Resumable, Resumption
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.scalars import Duration, Integer
 from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run, freeze_workload
-from k8sedu.workload.sim import parameters_of
 from k8sedu.workload.sim.reruns import (
     SETS_NODES,
     Call,
@@ -134,7 +135,8 @@ def simulate(
     A script has lines such as "at 9s crash m2" (a machine fails) or "at 9s pause m2" (it is
     unreachable, but its tasks keep running), with "restart" and "resume". You can also "crash" and
     "restart" a replica (b1 to b5), the `master` (the current leader), all `masters` or the
-    `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". The settings are those of
+    `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". Other lines change the work:
+    "submit report tasks=3 cpu=2", "usage web 100%" and "cancel web". The settings are those of
     `Settings`: the scoring (`scorer`, `protect_prod`), the order of pending tasks (`order`:
     "round robin", "fifo", "blocking"), `preemption`, `reclamation`, `quota`, `switches`, polling
     (`poll_every_ms`, `missed_max`, `drain_every_ms`), and the speed of the scheduler (`think_ms`,
@@ -163,7 +165,7 @@ def simulate(
     checked_settings = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
     rerun = partial(simulate, workload=cell, **settings)
     call = Call(rerun, plan, duration_ms * 1_000, read_script)
-    return call.attach_to(_record_run(cell, checked_settings, seed=seed, frames=frames))
+    return call.attach_to(drive(cell, checked_settings, seed=seed, frames=frames))
 
 
 def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[str, Any]:
@@ -175,24 +177,31 @@ def _add_owners(extras: Mapping[str, Any], owners: Mapping[str, str]) -> dict[st
     return all_extras
 
 
-def _record_run(workload: Workload, settings: Settings, *, seed: int, frames: bool) -> Trace:
-    recorder = Recorder(
-        "borg", seed=seed, parameters=parameters_of(workload, **settings.plain()), frames=frames
-    )
-    polls = round(settings.duration_ms / settings.poll_every_ms)
-    # Each round of polls is a step, unless a fault leaves the cell without a master.
-    if polls > recorder.step_limit.most and not settings.faults:
-        raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
-    with pause_gc():
-        world = World(workload, settings, recorder, seed=seed)
-        with recorder.running(settings.duration_ms * 1_000, lambda: world.env.now):
-            world.run()
-    return replace(recorder.trace(), script=world.planner.collect_script())
+def run_call(
+    call: Call, *, seed: int, frames: bool = True, fork: Fork | None = None, **_: Any
+) -> Trace:
+    """Simulate a call whose arguments `simulate` has already read."""
+    keywords = dict(call.keywords)
+    workload = keywords.pop("workload")
+    duration_ms = -(-call.duration_us // 1_000)  # rounded up
+    settings = Settings(duration_ms, read_sorted_faults(call.faults), **keywords).checked(workload)
+    return call.attach_to(drive(workload, settings, seed=seed, frames=frames, fork=fork))
 
 
 def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
     """Repeat a run with more lines in its script; this is `Trace.fork`."""
-    return call_of(run).fork(run, script, **times)
+    call = call_of(run)
+    reruns = Reruns(
+        "borg",
+        thaw=lambda _: call,
+        read=lambda _: (call, run.seed),
+        run=lambda parameters, **options: run_call(parameters, **options),
+        resumable=Resumable(run_call, ACCESSES, setup=attrgetter("simulate")),
+        margin_ms=call.margin_ms,
+    )
+    if isinstance(run.resumption, Call):
+        run = replace(run)  # only a fork has checkpoints; the copy carries nothing
+    return reruns.fork_script(run, script, **times)
 
 
 def repeat(run: Trace) -> Trace:
@@ -202,6 +211,8 @@ def repeat(run: Trace) -> Trace:
 
 def call_of(run: Trace) -> Call:
     """Return the call of `simulate` that gives a run."""
+    if isinstance(run.resumption, Resumption):
+        return _add_script(cast("partial[Trace]", run.resumption.setup), run.parameters)
     return find_call(run, _rebuild_call)
 
 
@@ -209,6 +220,12 @@ def _rebuild_call(run: Trace) -> Call:
     # A run without `protect_prod` does not store that setting.
     parameters = Frozen(protect_prod=False).evolve(**run.parameters)
     settings = {name: parameters[name] for name in SETTINGS} | rebuild_settings(parameters)
-    rerun = partial(simulate, workload=rebuild_workload(parameters), **settings)
+    submitted_jobs = list_submitted_jobs(read_script(parameters.faults))
+    own_jobs = parameters.jobs.without(*(job.name for job in submitted_jobs))
+    workload = rebuild_workload(parameters.evolve(jobs=own_jobs))
+    return _add_script(partial(simulate, workload=workload, **settings), parameters)
+
+
+def _add_script(rerun: partial[Trace], parameters: Frozen) -> Call:
     faults = read_sorted_faults(parameters.faults)
     return Call(rerun, faults, parameters.duration_ms * 1_000, read_script)

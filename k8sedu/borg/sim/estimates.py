@@ -2,9 +2,6 @@
 
 The estimates are based on the borglets' reports and are not in the log. So a new master starts with
 the limits of all tasks, and lends nothing until it has new reports.
-
-Left out: usage that changes while a task runs. Here, each job always uses the same share of its
-request.
 """
 
 from __future__ import annotations
@@ -37,6 +34,11 @@ class Estimates:
         self.reservations.clear()
         self._usage.clear()
 
+    def forget(self, task: str) -> None:
+        """Discard the estimate of a task that has stopped."""
+        for table in (self._first_seen_s, self.reservations, self._usage):
+            table.pop(task, None)
+
     def frame(self) -> Frozen:
         """Return an `EstimateFrame` for each task that has been measured."""
         return Frozen(
@@ -57,8 +59,7 @@ class Estimates:
         running = {placement.task: placement.job for placement in state.books.placed()}
         stopped_tasks = [task for task in self._first_seen_s if task not in running]
         for task in stopped_tasks:
-            for table in (self._first_seen_s, self.reservations, self._usage):
-                table.pop(task, None)
+            self.forget(task)
         for task, job in running.items():
             age_s = now_s - self._first_seen_s.setdefault(task, now_s)
             if task in self._usage:

@@ -67,4 +67,6 @@ def _freeze_borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
         answers=machines.answers(name),
         works=machines.working[name],
         missed=missed_polls,
+        loads=machines.freeze_loads(name),
+        killed=machines.borglets[name].killed,
     )

@@ -1,10 +1,6 @@
-"""A plan: all actions of a reader so far, and the run that they produce.
+"""A plan: the inputs of a run as a value, from which the lab starts.
 
-A laboratory adds each action at the displayed time and removes all *later* actions. So the history
-stays the same, and the run forks at this point. An action takes effect one microsecond after the
-displayed time, so the displayed state does not change.
-
-Left out: cutting links between replicas, which lesson 1 shows.
+Its methods add an action just after a time, and remove all later actions.
 """
 
 from __future__ import annotations
@@ -13,6 +9,7 @@ from typing import NamedTuple
 
 from k8sedu.borg import small_cell
 from k8sedu.borg.faults import FAULTS
+from k8sedu.borg.job_lines import USER
 from k8sedu.borg.master.borgmaster import MASTER, SCHEDULER
 from k8sedu.borg.sim import call_of, simulate
 from k8sedu.sim.faults import Fault
@@ -26,8 +23,6 @@ FUTURE_MS = 14_000
 """Minimum duration of the run after each action: long enough to elect a new master.
 """
 
-USER = "you"
-
 
 class Draft(NamedTuple):
     """The next job to submit; it is not part of the run yet. Each task has one GiB of memory per
@@ -37,6 +32,30 @@ class Draft(NamedTuple):
     priority: int = 200
     cores: int = 2
     tasks: int = 3
+
+    @classmethod
+    def of(cls, job: Job) -> Draft:
+        """Return the draft that describes a job."""
+        return cls(job.priority, max(job.request.cpu_millicores // 1_000, 1), job.tasks)
+
+    def make_job(self, number: int, template: Job | None = None) -> Job:
+        """Return the reader's job with this number. A template is scaled to the draft's cores."""
+        if template is None:
+            request = Resources(cpu_millicores=1_000 * self.cores, memory_bytes=self.cores * GIB)
+            return Job(f"mine-{number}", USER, request, self.tasks, self.priority)
+        template_cores = Draft.of(template).cores
+
+        def scale(amounts: Resources) -> Resources:
+            return Resources(*(amount * self.cores // template_cores for amount in amounts))
+
+        return template._replace(
+            name=template.name if number == 1 else f"{template.name}-{number}",
+            user=USER,
+            request=scale(template.request),
+            tasks=self.tasks,
+            priority=self.priority,
+            usage=None if template.usage is None else scale(template.usage),
+        )
 
 
 class Plan(NamedTuple):
@@ -56,7 +75,7 @@ class Plan(NamedTuple):
     order: str = "round robin"
     preemption: bool = True
     template: Job | None = None
-    """If given, submitted jobs take its name, its constraints and its memory per core."""
+    """If given, submitted jobs are like this one, apart from what a `Draft` says."""
     settings: Frozen = Frozen(think_ms=5)
     """Further arguments of `simulate`."""
 
@@ -99,10 +118,12 @@ class Plan(NamedTuple):
     @property
     def scorer(self) -> str:
         """The scorer at the end of the run."""
-        if not self.scorers:
-            return str(self.settings.get("scorer", "hybrid"))
-        _, last_scorer = self.scorers[-1]
-        return last_scorer
+        changes = {0: self.settings.get("scorer", "hybrid")}
+        changes |= {
+            line.at_us: line.arguments.scorer for line in self.faults if line.kind == "scorer"
+        }
+        changes |= {1_000 * at_ms: name for at_ms, name in self.scorers}
+        return str(changes[max(changes)])
 
     def until(self, now_us: int) -> Plan:
         """Return the plan without the actions after `now_us`, and with at least `FUTURE_MS` left to
@@ -138,26 +159,5 @@ class Plan(NamedTuple):
     def with_job(self, draft: Draft, *, now_us: int) -> Plan:
         """Submit the draft as `USER` in the next millisecond."""
         plan = self.until(now_us)
-        request = Resources(cpu_millicores=1_000 * draft.cores, memory_bytes=draft.cores * GIB)
-        number = len(plan.jobs) + 1
-        arrival_ms = now_us // 1_000 + 1
-        job = Job(
-            name=f"mine-{number}",
-            user=USER,
-            request=request,
-            tasks=draft.tasks,
-            priority=draft.priority,
-            arrival_ms=arrival_ms,
-        )
-        if (template := self.template) is not None:
-            memory = (
-                template.request.memory_bytes
-                * request.cpu_millicores
-                // template.request.cpu_millicores
-            )
-            job = job._replace(
-                name=template.name if number == 1 else f"{template.name}-{number}",
-                request=request._replace(memory_bytes=memory),
-                constraints=template.constraints,
-            )
-        return plan._replace(jobs=(*plan.jobs, job))
+        job = draft.make_job(len(plan.jobs) + 1, self.template)
+        return plan._replace(jobs=(*plan.jobs, job._replace(arrival_ms=now_us // 1_000 + 1)))

@@ -168,12 +168,15 @@ class Polls:
     ) -> None:
         if status.state == "failed":
             self.masters.propose(encode_change("fail", task=task, machine=machine))
+        elif status.state == "killed":
+            self.masters.propose(encode_change("fail", task=task, machine=machine, is_killed=True))
         elif status.state == "running" and state.books.where(task) != machine:
             assigned_machine = state.books.where(task)
             if self.machines.borglets[machine].stop(task):
                 self.told(
                     "kill_duplicate", machine, {"task": task, "runs_on": assigned_machine or ""}
                 )
+                self.machines.share_resources(machine)
 
     def _propose_lost_tasks(self, state: CellState, difference: Difference) -> None:
         """Propose to mark tasks as lost if their borglet no longer knows them. This happens if the

@@ -101,6 +101,7 @@ class SchedulerProcess:
         self.scorer = settings.scorer
         self.weights = DEFAULT if settings.protect_prod else UNPROTECTED
         self.works = True
+        self.is_in_pass = False
         self.fetched_us = 0
         self.examinations = 0
         self._reachability_changes: dict[str, str] = {}
@@ -150,10 +151,22 @@ class SchedulerProcess:
         """Repeat the cycle: fetch, update, decide, send."""
         while True:
             yield self.env.timeout(self.settings.pass_every_ms * 1_000)
-            state = self.listener.fresh_state()
-            if self.works and state is not None:
-                self._fetch_changes(state)
-                yield from self._run_pass()
+            # This loop has no variables, so a checkpoint can return to it.
+            yield from self._run_cycle()
+
+    def abandon_pass(self) -> None:
+        """End the current pass after the run, so that the cell can return to a checkpoint."""
+        self.works = False
+        while self.is_in_pass:
+            self.env.step()
+
+    def _run_cycle(self) -> Generator[simpy.Event, Any, None]:
+        state = self.listener.fresh_state()
+        if self.works and state is not None:
+            self._fetch_changes(state)
+            self.is_in_pass = True
+            yield from self._run_pass()
+            self.is_in_pass = False
 
     def _fetch_changes(self, state: CellState) -> None:
         """Create the copy of the cell, or update it if an update is due."""

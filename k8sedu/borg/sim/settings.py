@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint
 from k8sedu.borg.cluster_state.quota import Grant
+from k8sedu.borg.job_lines import list_submitted_jobs
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.master.borgmaster import MASTER, MASTERS, REPLICAS, SCHEDULER
 from k8sedu.borg.scheduling.scheduler import ALL_ON, Switches
@@ -14,6 +15,7 @@ from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.errors import K8sEduError
 from k8sedu.language import join_with_and, plural
 from k8sedu.loading.settings_classes import settings_class
+from k8sedu.loading.suggestions import expected
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.settings import (
     Reader,
@@ -27,7 +29,7 @@ from k8sedu.sim.settings import (
     whole_number_rule,
 )
 from k8sedu.trace import Frozen
-from k8sedu.workload.jobs import Workload
+from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim.line_planner import find_kinds
 
@@ -133,6 +135,7 @@ class Settings(NamedTuple):
         READER.read_group(self)
         _check_names(workload, self.extras, self.crashes)
         _check_faults(workload, self.faults, self.duration_ms)
+        _check_job_lines(workload, self)
         return self
 
     def borg_jobs(self, workload: Workload) -> dict[str, BorgJob]:
@@ -235,6 +238,25 @@ def _check_faults(workload: Workload, faults: tuple[Fault, ...], duration_ms: in
             )
         if fault.at_us > duration_ms * 1_000:
             raise BorgRunError(f"{line!r} is after the end of the run ({duration_ms} ms)")
+
+
+def _check_job_lines(workload: Workload, settings: Settings) -> None:
+    submitted_jobs = list_submitted_jobs(settings.faults)
+    check_run(
+        workload._replace(jobs=workload.jobs + submitted_jobs), duration_ms=settings.duration_ms
+    )
+    owners = (fields["owner"] for fields in settings.extras.values() if "owner" in fields)
+    names = dict.fromkeys([*owners, *(job.name for job in workload.jobs)])
+    for job in submitted_jobs:
+        if job.name in names:
+            raise BorgRunError(f"there is already a job {job.name!r}; choose another name")
+        names[job.name] = None
+    for fault in settings.faults:
+        if fault.kind == "scorer":
+            choice(SCORERS)("the scorer", fault.arguments.scorer)
+        elif "job" in fault.arguments and fault.arguments.job not in names:
+            advice = expected(fault.arguments.job, names)
+            raise BorgRunError(f"{fault.format('borg')!r} names an unknown job{advice}")
 
 
 def _list_kinds(*things: str) -> str:

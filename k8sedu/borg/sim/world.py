@@ -12,13 +12,14 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Generator, Mapping
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 import simpy
+from simpy.events import EventPriority
 
 from k8sedu.borg.cluster_state.jobs import BorgJob, Vector
 from k8sedu.borg.cluster_state.quota import Quota
-from k8sedu.borg.master.borgmaster import REPLICAS, SCHEDULER, CellState, encode_change, job_as_json
+from k8sedu.borg.master.borgmaster import REPLICAS, SCHEDULER, CellState
 from k8sedu.borg.master.reachability import Reachability
 from k8sedu.borg.sim.estimates import Estimates
 from k8sedu.borg.sim.frames import freeze_borg_parts
@@ -27,27 +28,25 @@ from k8sedu.borg.sim.masters import Applied, Masters
 from k8sedu.borg.sim.polls import Polls
 from k8sedu.borg.sim.scheduling import SchedulerProcess
 from k8sedu.borg.sim.settings import Settings
+from k8sedu.borg.sim.users import RETRY_US, Users
 from k8sedu.host.memory_guard import check_memory
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kinds
+from k8sedu.sim.outcomes import no_effect
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.script_runner import ScriptRunner
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
-from k8sedu.trace.script import DONE, Outcome
+from k8sedu.trace.script import DONE, Outcome, Script
 from k8sedu.workload.cluster import Cluster
 from k8sedu.workload.jobs import Job, Workload
-from k8sedu.workload.resources import Resources
 from k8sedu.workload.sim import Scribe
-from k8sedu.workload.sim.line_planner import LinePlanner
+from k8sedu.workload.sim.line_planner import LinePlanner, find_kinds
 
 BORGMASTER = "borgmaster"
 NO_PENALTIES = Frozen()
-RETRY_US = 500_000
-USED_PERCENT = (30, 90)
-"""Minimum and maximum usage of a task as a percentage of its request, chosen at random for each
-job.
-"""
+LINE_PRIORITY = cast("EventPriority", 0.5)
+"""Between SimPy's urgent and normal events: a line runs before anything else that is due then."""
 
 
 class World:
@@ -71,6 +70,7 @@ class World:
             [machine.name for machine in workload.machines],
             on_event=self._handle_machine_event,
             crashes=settings.crashes,
+            capacities={machine.name: machine.capacity for machine in workload.machines},
         )
         self.masters = Masters(
             self.env,
@@ -109,7 +109,8 @@ class World:
         self.crashed_master: str | None = None
         """The replica that "crash master" stopped, and that "restart master" starts."""
         self.script = ScriptRunner(recorder, lambda: self.now_us)
-        self.planner = LinePlanner(self, "borg", settings.faults)
+        self.planner = LinePlanner(self, "borg", ())
+        self.users = Users(self)
 
     @property
     def now_us(self) -> int:
@@ -118,6 +119,31 @@ class World:
 
     def run(self) -> None:
         """Run the simulation to the end."""
+        self.run_until(self.settings.duration_ms * 1_000)
+        self.note("end", "", {"examinations": self._count_examinations()})
+
+    def run_until(self, end_us: int) -> None:
+        """Simulate everything before a time. Later lines stay out, so a fork can replace them."""
+        if end_us <= self.now_us:
+            return
+        if not self.now_us:
+            self._start_components()
+        for fault in self.settings.faults:
+            if self.now_us <= fault.at_us < end_us:
+                self._schedule_line(fault)
+        self.env.run(until=end_us)
+
+    def collect_script(self) -> Script:
+        """Return what the lines have done."""
+        return self.script.collect_script(find_kinds("borg"), self.settings.faults)
+
+    def _schedule_line(self, fault: Fault) -> None:
+        event = self.env.event()
+        event._ok = True  # SimPy has no public way to trigger an event with a priority
+        event.callbacks.append(lambda _: self.planner.run_line(fault))
+        self.env.schedule(event, LINE_PRIORITY, fault.at_us - self.now_us)
+
+    def _start_components(self) -> None:
         self.polls.assign_shards()
         self.masters.start()
         for process in (
@@ -127,12 +153,9 @@ class World:
         ):
             self.env.process(process)
         for job in self.workload.jobs:
-            self.env.process(self._submit_job(job))
-        self.planner.schedule_lines()
+            self.users.submit_job(job)
         for at_ms, scorer in self.settings.scorers:
-            self.later(at_ms * 1_000, partial(self._switch_scorer, scorer))
-        self.env.run(until=self.settings.duration_ms * 1_000)
-        self.note("end", "", {"examinations": self._count_examinations()})
+            self.later(at_ms * 1_000, partial(self.switch_scorer, scorer))
 
     def note(self, kind: str, actor: str, detail: Mapping[str, Any]) -> None:
         """Record a step that is specific to Borg."""
@@ -148,25 +171,22 @@ class World:
             avoids_crashed_pairs=settings.avoid_crashed_pairs,
         )
 
-    # -- processes --------------------------------------------------------------------
+    def check_quota(self, job: Job) -> str:
+        """Return why a job exceeds its quota, or an empty text."""
+        if self.quota is None:
+            return ""
+        return self.quota.why_not(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
 
-    def _submit_job(self, job: Job) -> Generator[simpy.Event, Any, None]:
-        """Submit a user's job, and retry until a master has accepted the job."""
-        yield self.opened
-        yield self.env.timeout(max(0, job.arrival_ms * 1_000 - self.now_us))
-        if self.quota is not None:
-            refusal = self.quota.why_not(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
-            if refusal:
-                self.note("refuse_job", job.user, {"job": job.name, "why": refusal})
-                return
-        is_reported = False
-        # A proposal is not enough, because the master may fail before it is committed.
-        while job.name not in self.taken:
-            has_master = self.masters.propose(encode_change("submit", job=job_as_json(job)))
-            if not has_master and not is_reported:
-                is_reported = True
-                self.note("no_master", job.user, {"job": job.name})
-            yield self.env.timeout(RETRY_US)
+    def find_jobs(self, name: str) -> list[Job]:
+        """Return the job with a name, or all replicas of an owner from a manifest."""
+        extras = self.settings.extras
+        return [
+            job
+            for job in self.jobs.values()
+            if name in (job.name, extras.get(job.name, {}).get("owner"))
+        ]
+
+    # -- processes --------------------------------------------------------------------
 
     def _poll_periodically(self) -> Generator[simpy.Event, Any, None]:
         while True:
@@ -180,14 +200,19 @@ class World:
         state = self.masters.state
         if self.settings.reclamation and state is not None:
             self.estimates.record_usage(self.polls.news)
+            old_reservations = dict(self.estimates.reservations)
             self.estimates.update_reservations(state, now_s=self.now_us // 1_000_000)
+            # Other runs keep the steps of earlier releases, and show the change with the next one.
+            if self.machines.has_pressure and self.estimates.reservations != old_reservations:
+                self.note("reserve", BORGMASTER, {})
 
     def _checkpoint_periodically(self) -> Generator[simpy.Event, Any, None]:
         while True:
             yield self.env.timeout(self.settings.checkpoint_every_ms * 1_000)
             self.masters.compact()
 
-    def _switch_scorer(self, scorer: str) -> None:
+    def switch_scorer(self, scorer: str) -> None:
+        """Score machines with another rule from now on."""
         self.scheduler_process.use(scorer)
         self.note("scorer", SCHEDULER, {"scorer": scorer})
 
@@ -273,7 +298,22 @@ class World:
             is_late = self.now_us - arrival_us > RETRY_US
             detail = {"arrived_us": arrival_us} if is_late else {}
             self._update_frame()
-            self.scribe.submit(self.now_us, job, **detail)
+            line = self.users.close_request(commit.line)
+            line.act(self.scribe.submit, self.now_us, job, **detail)
+
+    def _commit_cancel(self, _fields: Mapping[str, Any], commit: Applied) -> None:
+        self.users.close_request(commit.line).act(self._delete_tasks, commit.outcome.tasks)
+
+    def _delete_tasks(self, tasks: tuple[str, ...]) -> Outcome | None:
+        self._update_frame()
+        for task in tasks:
+            if task in self.scribe.cluster:
+                self.machines.stop(task, self.scribe.delete(self.now_us, task).machine)
+            else:
+                self.scribe.withdraw(task)
+                self.scribe.note(self.now_us, "delete", BORGMASTER, {"task": task, "machine": ""})
+            self._count_finished_task(task.rpartition("/")[0])
+        return None if tasks else no_effect("has_ended")
 
     def _commit_place(self, fields: Mapping[str, Any], commit: Applied) -> None:
         task = fields["task"]
@@ -299,7 +339,7 @@ class World:
         self._update_frame(penalties)
         job = self.jobs[task.rpartition("/")[0]]
         self.scribe.place(self.now_us, task, job, machine, score=fields["score"])
-        self.machines.start(task, job, machine, self._draw_usage(job))
+        self.machines.start(task, job, machine, self.users.find_usage(job))
 
     def _commit_finish(self, fields: Mapping[str, Any], commit: Applied) -> None:
         for task in commit.outcome.tasks:
@@ -321,8 +361,12 @@ class World:
     def _commit_fail(self, fields: Mapping[str, Any], commit: Applied) -> None:
         self.machines.borglets[fields["machine"]].forget([fields["task"]])
         for task in commit.outcome.tasks:
+            cause = {}
+            if fields.get("is_killed"):
+                cause["is_killed"] = True
+                self.estimates.forget(task)  # it may run again before the next poll
             self._update_frame()
-            self.scribe.fail(self.now_us, task)
+            self.scribe.fail(self.now_us, task, **cause)
 
     def _commit_lost(self, fields: Mapping[str, Any], commit: Applied) -> None:
         for task in commit.outcome.tasks:
@@ -344,11 +388,6 @@ class World:
         if not self.scribe.cluster.is_up(machine):
             self._update_frame()
             self.scribe.machine_up(self.now_us, machine)
-
-    def _draw_usage(self, job: Job) -> Resources:
-        low, high = USED_PERCENT
-        percent = stream(self.seed, "usage", job.name).randint(low, high)
-        return Resources(*(amount * percent // 100 for amount in job.request))
 
     # -- events of other components ----------------------------------------------------------------
 
@@ -427,6 +466,7 @@ COMMIT_HANDLERS: dict[str, Callable[[World, Mapping[str, Any], Applied], None]] 
     "place": World._commit_place,
     "finish": World._commit_finish,
     "fail": World._commit_fail,
+    "cancel": World._commit_cancel,
     "lost": World._commit_lost,
     "down": World._commit_machine_down,
     "up": World._commit_machine_up,

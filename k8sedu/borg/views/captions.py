@@ -8,6 +8,7 @@ from collections.abc import Callable
 
 from k8sedu.borg.frames import frame_of, sides_of
 from k8sedu.borg.views.sides import describe_links
+from k8sedu.borg.views.usage.pressure import describe_kill, describe_throttling, describe_usage
 from k8sedu.borg.views.words import refusal_words, scorer_words, user_words
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step
@@ -22,6 +23,14 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "master_lost", "b1", Frozen(), None)).en
     '**The master b1 is gone.** Tasks keep running, but polling stops, and no new tasks start.'
     """
+    if "usage" in step.detail:
+        return describe_usage(step.detail, step.actor)  # it says more than the text of its line
+    if "is_killed" in step.detail:
+        return say(
+            "**{task} is pending again.** The master has learned that {machine} killed it.",
+            "**{task} 重新排队。** 主控得知它已被 {machine} 终止。",
+            **step.detail,
+        )
     if "caption" in step.detail:
         return Words(*step.detail.caption)  # from the record of the script
     if step.kind in {"partition", "heal"} and step.frame and sides_of(frame_of(step)):
@@ -198,6 +207,14 @@ SENTENCES: dict[str, CaptionBuilder] = {
     "machine_reconnected": _describe_reconnection,
     "unreachable": _describe_unreachable,
     "kill_duplicate": _describe_killed_duplicate,
+    "kill": describe_kill,
+    "throttle": describe_throttling,
+    "task_started": _use_template("**{actor} starts {task}.**", "**{actor} 启动 {task}。**"),
+    "reserve": _use_template("**The master updates the reservations.**", "**主控更新预留量。**"),
+    "delete": _use_template(
+        "**{task} is removed,** because its job was canceled.",
+        "**{task} 被移除，** 因为它的作业已取消。",
+    ),
     "task_ended": _describe_task_end,
     "election_timeout": _use_template(
         "**{actor} receives no messages from a leader** and starts a PreVote.",

@@ -14,8 +14,17 @@ from itertools import groupby
 from string import ascii_uppercase
 
 from k8sedu.borg.cluster_state.bands import BANDS, band_of
+from k8sedu.borg.faults import (
+    MACHINE_CUT,
+    MACHINE_DOWN,
+    MACHINE_UP,
+    PENDING,
+    REPLICA_DOWN,
+    REPLICA_UP,
+)
 from k8sedu.borg.frames import BorgletFrame, BorgParts, CellFrame, ReplicaFrame, estimates_of
 from k8sedu.borg.views.attributes import ABSENT, choose_attributes, read_constraints
+from k8sedu.borg.views.usage.totals import sum_usage
 from k8sedu.borg.views.words import user_words
 from k8sedu.language import Words, join_with_commas, plural
 from k8sedu.trace import Frozen
@@ -40,14 +49,6 @@ from k8sedu.workload.views.decision.board import (
 from k8sedu.workload.views.decision.key import RESERVATION, USAGE
 from k8sedu.workload.views.decision.queue import has_room_beside
 from k8sedu.workload.views.palette import Meaning
-
-MACHINE_UP = "machine-up"
-MACHINE_CUT = "machine-cut"
-MACHINE_DOWN = "machine-down"
-REPLICA_UP = "replica-up"
-REPLICA_DOWN = "replica-down"
-PENDING = "pending"
-"""The names of the menus in a lab."""
 
 PLACING = Terms(
     headings=(
@@ -110,13 +111,21 @@ class CellBoards:
     """Turns the frames of one run into boards. In a lab (`is_live`), the shapes have menus."""
 
     def __init__(
-        self, parameters: Frozen, *, colour: Meaning = "priority", is_live: bool = False
+        self,
+        parameters: Frozen,
+        *,
+        colour: Meaning = "priority",
+        is_live: bool = False,
+        has_usage_lines: bool = False,
     ) -> None:
         self.parameters = parameters
         ports = ["ports"] if parameters.ports else []
         self.resources = (*runs.resources_of(parameters), *ports)
         self._user_colors = runs.user_colors(parameters.jobs) if colour == "user" else {}
         self._is_live = is_live
+        self._has_own_usage = has_usage_lines or any(
+            "usage" in job for job in parameters.jobs.values()
+        )
         self._tasks: dict[str, Task] = {}
         self._queued_tasks: dict[tuple[str, State], Task] = {}
         self._owners = group_jobs(parameters)
@@ -218,6 +227,8 @@ class CellBoards:
             return row
         estimates = estimates_of(frame)
         usages = [estimates[task].usage for task in machine.tasks if task in estimates]
+        if self._is_live or self._has_own_usage:
+            usages = [sum_usage(frame, name)]  # the master hears of a change only at its next poll
         reservations = [self.reservation(frame, task) for task in machine.tasks]
         return row._replace(
             tasks=tuple(self._mark_loans(frame, row)),

@@ -5,7 +5,9 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Sequence
 
+from k8sedu.sim.faults import Fault
 from k8sedu.workload.views.decision.board import Moment
+from k8sedu.workload.views.line_steps import NO_EFFECT
 
 EFFECT_KINDS = {
     "master_lost": {"master_ready"},
@@ -16,6 +18,8 @@ EFFECT_KINDS = {
     "machine_restart": {"machine_up", "lost"},
     "machine_reconnected": {"machine_up", "kill_duplicate"},
     "scheduler_up": {"place", "refuse"},
+    "partition": {"master_ready"},
+    "heal": {"master_ready"},
     "scorer": {"place"},
 }
 """Kind of an action's first moment → the kinds of moments that can be its consequence."""
@@ -23,6 +27,20 @@ AFTERMATH = frozenset({"place", "refuse", "lost", "machine_down", "machine_up", 
 """The kinds of moments with which the consequence of a machine's loss or return can end."""
 SETTLING_US = 2_000_000
 """How long after a machine's loss or return a decision still counts as part of the consequence."""
+
+
+def find_line_consequence(moments: Sequence[Moment], first: int, fault: Fault) -> int:
+    """Return the number of the moment that shows the effect of a line, whose own is `first`."""
+    if moments[first].kind == NO_EFFECT or fault.kind == "scorer":
+        return first
+    if fault.kind == "submit":
+        return find_consequence(moments, first, job=fault.arguments.job)
+    for index in range(first, len(moments)):
+        moment = moments[index]
+        is_summary = moment.kind == "summary" and moment.actor == fault.arguments.get("node")
+        if is_summary or (fault.kind, moment.kind) == ("cancel", "delete"):
+            return index
+    return find_consequence(moments, first)
 
 
 def find_consequence(moments: Sequence[Moment], first: int, *, job: str = "") -> int:

@@ -228,6 +228,8 @@ def _name_machines(machines: Iterable[str]) -> Words:
 
 def _describe_departures(steps: Sequence[Step]) -> Words:
     machines = _name_machines(step.detail.machine for step in steps)
+    if "is_killed" in steps[0].detail:
+        return say("killed on {machine}", "在 {machine} 上被终止", machine=machines)
     return say(*DEPARTURES[steps[0].kind], machine=machines)
 
 

@@ -14,6 +14,7 @@ from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.decisions import Decision
 from k8sedu.borg.views.history import RunHistory
+from k8sedu.borg.views.usage.pressure import show_pressure
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Mark
 from k8sedu.stage.animation.excerpts import cut_film
@@ -36,6 +37,7 @@ Moments: TypeAlias = Sequence[Moment]
 
 HIDDEN_STEP_KINDS = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}
+    | {"reserve", "task_started"}
 )
 """Kinds of steps that the scheduling film does not show."""
 KINDS_WITHOUT_CHANGE = frozenset({"task_ended", "election_timeout"})
@@ -57,6 +59,7 @@ MARKS = {
     "replica_down": ("cross", Words("replica fails", "副本故障")),
     "partition": ("wall", Words("partition", "网络分区")),
     COMMAND: ("person", Words("a manual change", "有人操作")),
+    "kill": ("bolt", Words("task killed", "任务被终止")),
     "preempt": ("swap", Words("preemption", "抢占")),
 }
 JUMPS = {
@@ -115,7 +118,7 @@ def film(
         ScheduleError: the trace is not a Borg run, or it has no frames.
     """
     runs.expect_frames(trace, "borg")
-    boards = CellBoards(trace.parameters, colour=colour)
+    boards = CellBoards(trace.parameters, colour=colour, has_usage_lines=bool(trace.where("usage")))
     steps = shown_steps(trace)
     if trace.parameters.reclamation:
         steps = list(merge(steps, _find_reclaiming_polls(trace), key=lambda step: step.time_us))
@@ -161,7 +164,7 @@ def shown_steps(trace: Trace) -> list[Step]:
 def _find_reclaiming_polls(trace: Trace) -> Iterator[Step]:
     """Yield the polls at which the reserved cores have fallen noticeably, as "reclaim" steps."""
     last_shown: dict[str, int] = {}
-    for step in trace.where("poll"):
+    for step in merge(trace.where("poll"), trace.where("reserve"), key=lambda step: step.index):
         estimates = estimates_of(frame_of(step)).items()
         reserved = {task: estimate.reservation.get("cpu", 0) for task, estimate in estimates}
         # Compare the same tasks, each with its peak, so that a finished task is not a fall.
@@ -289,6 +292,7 @@ def _make_event_moment(step: Step, boards: CellBoards) -> Moment:
     board = boards.board(frame, step.time_us, (step.actor, detail.get("machine", "")))
     if not frame.more.ready:
         board = _show_borglets(board, frame)
+    board = show_pressure(board, frame)
     if step.kind == "submit":
         new_tasks = [f"{detail.job}/{index}" for index in range(detail.tasks)]
         board = board._replace(queue=boards.queue(frame.queue, acting=new_tasks))

@@ -41,13 +41,14 @@ class LinePlanner:
     def schedule_lines(self) -> None:
         """Schedule all lines, before any time has passed."""
         for fault in self._faults:
-            self._world.later(fault.at_us, partial(self._run_line, fault))
+            self._world.later(fault.at_us, partial(self.run_line, fault))
 
     def collect_script(self) -> Script:
         """Return what the lines have done."""
         return self._world.script.collect_script(self._kinds, self._faults)
 
-    def _run_line(self, fault: Fault) -> None:
+    def run_line(self, fault: Fault) -> None:
+        """Carry out a line now, and schedule its end."""
         line = self._world.script.begin(self._kinds, fault)
         line.act(self._world.carry_out, self._kinds, fault)
         if end := self._kinds.end(fault):

@@ -108,10 +108,10 @@ def rebuild_workload(parameters: Frozen) -> Workload:
         Machine(name, resources(machine.capacity), machine.attributes)
         for name, machine in parameters.machines.items()
     )
-    jobs = (
-        Job(name, **job.evolve(request=resources(job.request)))
-        for name, job in parameters.jobs.items()
-    )
+    jobs = []
+    for name, job in parameters.jobs.items():
+        amounts = {field: resources(job[field]) for field in ("request", "usage") if field in job}
+        jobs.append(Job(name, **job.evolve(**amounts)))
     return Workload(tuple(machines), tuple(jobs))
 
 

@@ -136,9 +136,9 @@ class Scribe:
         """Delete a running task without replacing it."""
         return self._end_task(time_us, task, "delete")
 
-    def fail(self, time_us: int, task: str) -> Placed:
+    def fail(self, time_us: int, task: str, **more: Any) -> Placed:
         """Record that a task crashed; the task becomes pending again."""
-        return self._requeue_task(time_us, task, "fail")
+        return self._requeue_task(time_us, task, "fail", **more)
 
     def lose(self, time_us: int, task: str, **more: Any) -> Placed:
         """Record that a single task was lost although its machine is up, because the machine failed
@@ -273,4 +273,5 @@ def _serialize_job(job: Job) -> dict[str, Any]:
         "arrival_ms": job.arrival_ms,
         "duration_ms": job.duration_ms,
         **({"constraints": dict(job.constraints)} if job.constraints else {}),
+        **({} if job.usage is None else {"usage": job.usage.named}),
     }

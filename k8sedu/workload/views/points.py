@@ -23,7 +23,7 @@ LINES = FAULTS | {NO_EFFECT, COMMAND, "submit", "node_join", "scale", "scorer"}
 LEADERS = frozenset({"become_leader", "master_elected", "master_ready", "manager_resigned"})
 OUTCOMES = frozenset(
     {"place", "refuse", "gate", "bind_failed", "reject_stale", "update_status"}
-    | {"nominate", "preempt", "lost", "fail", "delete", "kill_duplicate"}
+    | {"nominate", "preempt", "lost", "fail", "delete", "kill_duplicate", "kill", "throttle"}
     | {"refuse_job", "no_master", "no_answer", "order_refused", "node_down", "engine_lost"}
 )
 DETAILS = frozenset({"offer", "decline", "rescind", "poll", "fetch", "unreachable", "finish"})

@@ -14,10 +14,12 @@ from k8sedu.language import join_with_commas, say, sentences
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.explanation import Entry, Question
 from k8sedu.trace import Step
+from k8sedu.workload.placements import group_jobs
 from k8sedu.workload.reasons import DOWN, UNREACHABLE
 from k8sedu.workload.views.decision.board import Moment
 from k8sedu.workload.views.decision.film import decision_film
 from k8sedu.workload.views.decision.runs import describe_task_counts
+from k8sedu.workload.views.line_steps import COMMAND
 from k8sedu.workload.views.past import SEMICOLON, Past, quote_title, quote_verdicts
 from k8sedu.workload.views.points import TASK
 
@@ -70,6 +72,18 @@ class BorgPast(Past):
         *_, moment = decision.moments()
         verdicts = quote_verdicts(moment.board.rows, len(decision.verdicts))
         return [Entry(self.question.time_us, sentences(quote_title(moment), *verdicts))]
+
+    def explain_pressure(self, reaction: Step | None) -> list[Entry]:
+        """Return a step "kill" or "throttle", with the last change of usage on its machine."""
+        if reaction is None:
+            return []
+        frame = frame_of(reaction)
+        owners = group_jobs(self.run.parameters)
+        jobs = {frame.tasks[task].job for task in frame.machines[reaction.actor].tasks}
+        names = jobs | {owners[job] for job in jobs}
+        commands = self.list_steps(COMMAND, until=reaction)
+        changes = [step for step in commands if "usage" in step.detail and step.actor in names]
+        return self.cite(reaction, *changes[-1:])
 
     def explain_outage(self, machine: str, until: Step) -> list[Entry]:
         """Return the failure of a machine as of a step, and what the master has made of it."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from k8sedu.borg.frames import frame_of
+from k8sedu.borg.frames import frame_of, list_killed_tasks
 from k8sedu.borg.views.causes import explain_defeat
 from k8sedu.borg.views.explainer.history import BorgPast
+from k8sedu.borg.views.usage.pressure import find_slow_tasks
 from k8sedu.language import Words, say, sentences
 from k8sedu.stage.explanation import Answer, Entry
 from k8sedu.trace import Step
@@ -30,6 +31,10 @@ NO_DECISION = Words(
 def explain_machine(past: BorgPast, name: str) -> Answer:
     """Return a machine's state with its causes."""
     causes = past.explain_outage(name, past.question.step)
+    if find_slow_tasks(past.frame.more.borglets[name]):
+        causes += past.explain_pressure(past.find_last("throttle", actor=name))
+    if list_killed_tasks(past.frame.more.borglets[name]):
+        causes += past.explain_pressure(past.find_last("kill", actor=name))
     kinds = *REPAIRS, *REPAIRS.values(), "machine_down", "machine_up", "kill_duplicate", COMMAND
     moves = past.list_steps("place", "preempt", "finish", "fail", machine=name)
     history = past.cite(*past.list_steps(*kinds, actor=name), *moves[-MAX_DECISIONS:])

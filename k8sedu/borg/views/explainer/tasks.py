@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from k8sedu.borg.frames import frame_of
+from k8sedu.borg.frames import frame_of, list_killed_tasks
 from k8sedu.borg.views.explainer.history import BorgPast
 from k8sedu.borg.views.history import DEPARTURES
+from k8sedu.borg.views.usage.pressure import find_slow_tasks
 from k8sedu.language import Words, say, sentences
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.explanation import Answer, Entry
@@ -52,12 +53,23 @@ class TaskStory:
             return Words("not submitted yet", "尚未提交")
         if self._is_pending:
             return Words("pending", "等待中")
+        if self._past.find_last("delete", task=self._task):
+            return Words("canceled", "已取消")
         if not self._machine:
             return Words("finished", "已完成")
         borglet = self._past.frame.more.borglets[self._machine]
         if not borglet.works:
             return say(
                 "still on record on the crashed {x}", "仍记录在已崩溃的 {x} 上", x=self._machine
+            )
+        if self._task in list_killed_tasks(borglet):
+            return say("killed on {x}", "在 {x} 上被终止", x=self._machine)
+        if (speed := find_slow_tasks(borglet).get(self._task)) is not None:
+            return say(
+                "running on {x} at {n}% speed",
+                "在 {x} 上以 {n}% 的速度运行",
+                x=self._machine,
+                n=speed,
             )
         if self._task in borglet.tasks:
             return say("running on {x}", "在 {x} 上运行", x=self._machine)
@@ -81,6 +93,8 @@ class TaskStory:
         state = write_state(self._task, self.describe_state(), *self._describe_duplicates())
         if self._submission is None:
             return Answer(state, list(self._explain_submission()), draw=past.draw_cell)
+        if deletion := past.find_last("delete", task=self._task):
+            return Answer(state, past.cite(deletion), past.cite(self._submission), past.draw_cell)
         placement = self.find_placement()
         decision = past.explain_decision(placement) if placement else []
         wait = list(self._explain_wait(self._departure or self._submission, placement or now))
@@ -120,6 +134,13 @@ class TaskStory:
             *past.list_steps("task_ended", "finish", after=placement, task=self._task)
         )
         if self._machine:
+            yield from past.explain_pressure(
+                past.find_last("kill", after=placement, task=self._task)
+            )
+            if self._task in find_slow_tasks(past.frame.more.borglets[self._machine]):
+                changes = past.list_steps("throttle", actor=self._machine)
+                own_changes = [step for step in changes if self._task in step.detail.speed_percent]
+                yield from past.explain_pressure(own_changes[-1])
             yield from past.explain_outage(self._machine, past.question.step)
             yield from past.cite(
                 past.find_last("machine_crash", after=placement, actor=self._machine)
@@ -195,6 +216,10 @@ class TaskStory:
         departure = self._departure
         if departure is None:
             return
+        if "is_killed" in departure.detail:
+            yield from past.explain_pressure(
+                past.find_last("kill", task=self._task, until=departure)
+            )
         yield past.cite_with(departure, *self._explain_victim(departure))
         machine = departure.detail.machine
         if departure.kind == "preempt":

@@ -142,14 +142,17 @@ def draw_cell(
     title: str | Words = "",
     caption: str | Words = "",
     labels: Labels | None = None,
+    area: Area | None = None,
 ) -> Scene:
-    """Return the picture of a board in one form. An animation passes the labels of its run."""
+    """Return the picture of a board in one form. An animation passes the labels of its run, and a
+    lab its own `area` for the rows.
+    """
     if labels is None:
         labels = label_boards([board])
     board = board._replace(labels=labels)
     visible_rows, hidden = choose_visible_rows(board, form)
     visible_rows = settle_rows(board, visible_rows)
-    area = AREAS[form.name]
+    area = area or AREAS[form.name]
     description = describe_board(board, visible_rows, hidden)
     events: tuple[Shape, ...] = ()
     if board.history.events:

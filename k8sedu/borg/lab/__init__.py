@@ -1,0 +1,309 @@
+"""The scheduling lab: change a job's usage, submit jobs, and crash machines and masters.
+
+Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. `controls` has the
+menus and sliders, `shop_cell` the opening run, and `program` writes "Copy as Python".
+
+With the defaults of 0.7.0, the lab opens on `small_cell` and times its actions as that release did,
+so that saved sessions give the same runs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from typing import Any, cast
+
+from k8sedu.borg.faults import FAULTS
+from k8sedu.borg.frames import frame_of
+from k8sedu.borg.job_lines import list_submitted_jobs, write_job
+from k8sedu.borg.lab import controls, shop_cell
+from k8sedu.borg.lab.program import write_program
+from k8sedu.borg.machine.reclamation import Estimation
+from k8sedu.borg.sim import call_of, run_call
+from k8sedu.borg.sim.plans import FUTURE_MS, Draft, Plan
+from k8sedu.borg.views.cell_board import CellBoards
+from k8sedu.borg.views.consequences import find_line_consequence, find_next_placement
+from k8sedu.borg.views.decisions import Decision
+from k8sedu.borg.views.live.film import LiveFilm, count_shown_steps
+from k8sedu.defaults import get_defaults
+from k8sedu.language import Words
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.grammar import FORMS
+from k8sedu.stage.animation.document import Control, Document
+from k8sedu.stage.widgets.explore import Event, opens, records_call
+from k8sedu.stage.widgets.history import History
+from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
+from k8sedu.trace import LineRecord, Trace
+from k8sedu.trace.view_options import takes
+from k8sedu.workload.jobs import Job, Workload
+
+ROUND_US = 100_000
+"""An action runs at the next multiple of this time, so the moment on screen stays as it is."""
+SLIDER_KINDS = frozenset({"usage", "margin"})
+SETTINGS = {"order": str, "preemption": bool, "reclamation": bool}
+MENU_WORDS = {"pause": "isolate", "resume": "reconnect"}
+"""Borg's `pause` cuts a machine off while its tasks keep running, which other labs call isolating."""
+CHANGED_PARTS = {
+    **dict.fromkeys(("crash", "restart", "pause", "resume"), "nodes queue filter status"),
+    **dict.fromkeys(("partition", "heal"), "status"),
+    **dict.fromkeys(SLIDER_KINDS, "nodes queue filter usage"),
+    "submit": "nodes queue request filter",
+    "cancel": "nodes queue",
+    "scorer": "scores",
+}
+
+
+class Laboratory(ScriptLab):
+    """An interactive cell. `trace` is the current run, for charts and tables.
+
+    >>> laboratory = lab()
+    >>> laboratory.click("machine/m2", "crash")
+    >>> laboratory.trace.where("machine_crash")[0].actor
+    'm2'
+    """
+
+    package = "borg"
+    view = "scheduling"
+    kinds = FAULTS
+    menus = controls.MENUS
+    future_us = 1_000 * FUTURE_MS
+    extension_us = 3_000_000
+    changed_parts = CHANGED_PARTS
+
+    def __init__(
+        self, plan: Plan, *, language: str | None = None, opens_us: int | None = None
+    ) -> None:
+        """Open the lab on the run of a plan."""
+        self.language = language
+        self.draft = Draft.of(plan.template) if plan.template else Draft()
+        """The job that the controls describe, and that "Submit" will add."""
+        self._template = plan.template
+        self._main_job = controls.find_main_job(plan)
+        self._is_as_released = not get_defaults().is_corrected
+        trace = plan.run()
+        has_new_start = plan == Plan.small()
+        if has_new_start:
+            opens_us = max(step.time_us for step in trace if step.kind in {"place", "refuse"})
+        super().__init__(trace, opens_us=opens_us)
+        self.has_new_start = has_new_start
+
+    @records_call
+    def start_as_before(self) -> None:
+        """Replace the run by the generated one, on which release 0.3.0 opened."""
+        plan = Plan.new()
+        plan = plan._replace(settings=plan.settings.evolve(protect_prod=False))
+        self.draft = Draft()
+        self._template = None
+        self._main_job = controls.find_main_job(plan)
+        self._is_as_released = True
+        self.history = History(self.begin_run(plan.run()), lambda run: run.live)
+        self.show(replace(self.build_film(), start=0))
+
+    @property
+    def plan(self) -> Plan:
+        """The inputs and actions of the current run."""
+        plan = Plan.of_run(self.trace)
+        return plan._replace(
+            jobs=list_submitted_jobs(plan.faults),
+            faults=tuple(fault for fault in plan.faults if fault.kind != "submit"),
+            template=self._template,
+        )
+
+    # -- the film ----------------------------------------------------------------------------------
+
+    def draw_run(self, trace: Trace, title: Words | None) -> LiveFilm:  # noqa: ARG002  # no run has one
+        """Return the film of a whole run."""
+        return LiveFilm.of(trace)
+
+    def build_film(self) -> Document:
+        """Return the film of the current run with its menus, controls and script."""
+        self.examples = tuple(controls.suggest_lines(self.trace, self._make_job(), self._main_job))
+        return replace(super().build_film(), language=self.language)
+
+    def write_experiment(self) -> tuple[str, str]:
+        """Return no scenario, and the run as Python code."""
+        return "", write_program(self.trace)
+
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add lines, and those that describe the next job."""
+        return tuple(controls.build_controls(self.trace, self.draft, self._main_job))
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the controls that start the run over."""
+        return tuple(controls.build_settings(self.trace))
+
+    def name_thing(self, shape: str) -> str:
+        """Return the name of a machine, a replica or a task, such as "web/0"."""
+        return shape.partition("/")[2]
+
+    def spell_line(self, line: LineRecord) -> str:
+        """Return a line in the words of its menu item."""
+        return line.text.replace(line.kind, MENU_WORDS.get(line.kind, line.kind), 1)
+
+    def trace_until(self, step: int) -> Trace:
+        """Return the run as far as the film has shown it."""
+        moment = self._live.moments[step]
+        step_count = count_shown_steps(moment)
+        script = self.trace.script.rewind_to(moment.time_us, step_count=step_count)
+        return replace(self.trace, steps=self.trace.steps[:step_count], script=script)
+
+    def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return the step of the film that shows what has come of an action."""
+        if faults[0].kind in SLIDER_KINDS:
+            return self._live.count_before(now_us + self._reaction_us) - 1
+        return find_line_consequence(self._live.moments, self._live.count_before(now_us), faults[0])
+
+    @property
+    def _live(self) -> LiveFilm:
+        return cast("LiveFilm", self.history.done.live)
+
+    @property
+    def _reaction_us(self) -> int:
+        """The time in which the master measures a new usage, and the scheduler acts on it."""
+        return min(1_000 * int(self.trace.parameters.poll_every_ms) + 1_500_000, self.future_us)
+
+    # -- actions -----------------------------------------------------------------------------------
+
+    def handle_event(self, event: Event) -> Document | None:
+        """Carry out an event, and return the new film."""
+        if event.control in Draft._fields:
+            number = FORMS["number"].read(str(event.value or 0))
+            self.draft = self.draft._replace(**{event.control: number})
+            # A browser keeps its own playhead; a saved page needs the step to start at.
+            return replace(self.build_film(), start=None if self.is_watched else self.step)
+        if event.control in SETTINGS:
+            return self._change_setting(event.control, SETTINGS[event.control](event.value))
+        if event.action == "follow":
+            return self._follow_task(self.name_thing(event.shape or ""), event.time_us)
+        return super().handle_event(event)
+
+    def make_faults(self, event: Event) -> Sequence[Fault]:
+        """Return the line that a menu item or a control stands for."""
+        return self.read_lines(self._write_line(event), event.time_us)
+
+    def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
+        """Parse lines. Those without a time run just after the moment on screen."""
+        unit_us = ROUND_US
+        if self._is_as_released:
+            unit_us = 1_000 if text.startswith(("submit", "scorer")) else 1
+        return super().read_lines(text, (now_us // unit_us + 1) * unit_us)
+
+    def add_lines(self, faults: Sequence[Fault], now_us: int) -> Document:
+        """Fork the run with an action, and return the film that plays to its consequence."""
+        if not self._is_as_released:
+            return super().add_lines(faults, now_us)
+        # Then, a second action at the same moment replaced the first.
+        run = self.history.done
+        end_us = max(
+            run.end_us, now_us - now_us % 1_000 + self.future_us, *(fault.at_us for fault in faults)
+        )
+        self._change_run(
+            run.add_lines(faults, at_us=now_us, end_us=end_us, keeps=self.outlasts_action), faults
+        )
+        return replace(
+            self.build_film(), plays=True, until=self.find_consequence(faults, now_us + 1)
+        )
+
+    def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return how long the run lasts after these lines. A slider has to answer quickly."""
+        if any(fault.kind not in SLIDER_KINDS for fault in faults):
+            return super().choose_end_us(faults, now_us)
+        last_us = max(now_us, *(fault.at_us for fault in faults))
+        return max(self.history.done.end_us, last_us + self._reaction_us + self.extension_us)
+
+    def _write_line(self, event: Event) -> str:
+        name = self.name_thing(event.shape or "")
+        action = event.action or event.control
+        match action:
+            case "submit":
+                return write_job(self._make_job(event.time_us))
+            case "kill_master":
+                return "crash master"
+            case "kill_scheduler":
+                is_running = frame_of(self.trace.at(event.time_us)).more.scheduler.works
+                return "crash scheduler" if is_running else "restart scheduler"
+            case "scorer":
+                return f"scorer {event.value}"
+            case "margin":
+                return f"margin {event.value}%"
+            case "usage" if self._main_job and not name:
+                return (
+                    f"usage {controls.name_owner(self.trace, self._main_job.name)} {event.value}%"
+                )
+            case "usage" | "cancel":
+                job = controls.name_owner(self.trace, name.rpartition("/")[0])
+                return f"usage {job} 100%" if action == "usage" else f"cancel {job}"
+        return f"{action} {name}"
+
+    def _make_job(self, now_us: int | None = None) -> Job:
+        """Return the draft as a job whose name is still free."""
+        taken_names = set(self.trace.parameters.jobs)
+        if self._is_as_released and now_us is not None:
+            lines = (line for line in self.trace.script if line.kind == "submit")
+            taken_names -= {
+                line.arguments.job
+                for line in lines
+                if line.time_us > now_us and not self.outlasts_action(line)
+            }
+        jobs = (self.draft.make_job(number, self._template) for number in count(1))
+        job = next(job for job in jobs if job.name not in taken_names)
+        return job if self._is_as_released or self._template else job._replace(usage=job.request)
+
+    def _change_setting(self, name: str, value: object) -> Document:
+        call = call_of(self.trace)
+        changes = {name: value}
+        if name == "reclamation" and call.keywords["estimation"] == Estimation():
+            changes["estimation"] = shop_cell.QUICK_ESTIMATION
+        call = call._replace(simulate=partial(call.simulate, **changes))
+        return self.start_over(run_call(call, seed=self.trace.seed))
+
+    def _follow_task(self, task: str, now_us: int) -> Document:
+        """Play on until a pending task is placed. If it never is, show why it waits now."""
+        live = self._live
+        if outcome_steps := find_next_placement(live.moments, task, now_us):
+            start, until = outcome_steps
+            return replace(self.build_film(), start=start, until=until, plays=True)
+        step = self.trace.at(now_us)._replace(kind="follow", time_us=now_us)
+        if task not in frame_of(step).queue:
+            raise LabActionError(
+                f"got the task {task!r}, expected one of those in the pending queue"
+            )
+        boards = CellBoards(self.trace.parameters, is_live=True)
+        stages = list(Decision(boards, frame_of(step), task, [step]).moments(is_slow=True))
+        first = live.count_before(now_us + 1)
+        live = live.replace_moments(self.trace, first, [*stages, *live.moments[first:]])
+        self.history.amend(self.history.done._replace(live=live))
+        return replace(self.build_film(), start=first, until=first + len(stages) - 1, plays=True)
+
+
+@opens("borg.lab")
+def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
+    """Open the scheduling lab on a shop whose idle resources run batch work. With `seed`, the
+    workload is generated, and with `workload` it is your own.
+    """
+    if plan:
+        return Laboratory(Plan.new(**plan), language=language)
+    if not get_defaults().is_corrected:
+        return Laboratory(Plan.small(), language=language)
+    laboratory = Laboratory(shop_cell.plan_shop(), language=language, opens_us=shop_cell.OPENS_US)
+    laboratory.has_new_start = True
+    return laboratory
+
+
+@takes("language", "job")
+def continue_run(run: Trace, *, language: str | None = None, job: Job | None = None) -> Laboratory:
+    """Open the lab at the end of a run; this is `Trace.lab`. "Submit the job" submits `job`, with
+    the size and the priority of the controls.
+    """
+    plan = Plan.of_run(run)
+    if job is not None:
+        plan = plan._replace(template=_check_template(job, plan.workload))
+    return Laboratory(plan, language=language, opens_us=run.duration_us)
+
+
+def _check_template(job: object, workload: Workload) -> Job:
+    if not isinstance(job, Job):
+        raise LabActionError(f"job is {job!r}, expected a k8sedu.workload.Job")
+    return Workload.of(workload.machines, [job]).jobs[0]

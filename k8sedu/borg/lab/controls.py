@@ -1,0 +1,114 @@
+"""The menus, controls and suggested lines of the lab."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from k8sedu.borg import faults
+from k8sedu.borg.cluster_state.bands import is_prod
+from k8sedu.borg.frames import frame_of
+from k8sedu.borg.job_lines import write_job
+from k8sedu.borg.scheduling.scoring import SCORERS
+from k8sedu.borg.sim.plans import Draft, Plan
+from k8sedu.borg.sim.users import find_normal_usage
+from k8sedu.borg.views.words import scorer_words
+from k8sedu.language import Words, say
+from k8sedu.sim.grammar import quote
+from k8sedu.stage.animation.document import Button, Choice, Control, Slider, Toggle
+from k8sedu.stage.widgets.script_listing import build_menu
+from k8sedu.trace import Trace
+from k8sedu.workload.jobs import Job
+from k8sedu.workload.placements import group_jobs
+
+MENUS = {state: build_menu(faults.FAULTS, state) for kind in faults.FAULTS for state in kind.menus}
+BANDS = (
+    ("400", Words("monitoring 400", "监控 400")),
+    ("200", Words("prod 200", "生产 200")),
+    ("110", Words("batch 110", "批处理 110")),
+    ("0", Words("best effort 0", "尽力而为 0")),
+)
+ORDERS = (
+    ("round robin", Words("round robin", "轮转")),
+    ("fifo", Words("first come", "先到先得")),
+    ("blocking", Words("blocking", "队头阻塞")),
+)
+
+
+def find_main_job(plan: Plan) -> Job | None:
+    """Return the job whose usage has a slider: the largest prod service, if there is one."""
+
+    def rank(job: Job) -> tuple[bool, bool, int]:
+        return (
+            job.duration_ms is None,
+            is_prod(job.priority),
+            job.tasks * job.request.cpu_millicores,
+        )
+
+    return max(plan.workload.jobs, key=rank, default=None)
+
+
+def name_owner(run: Trace, job: str) -> str:
+    """Return a job as a word of a line. The replicas of a manifest go by their owner's name."""
+    return quote(group_jobs(run.parameters).get(job, job))
+
+
+def build_controls(run: Trace, draft: Draft, main_job: Job | None) -> Iterator[Control]:
+    """Yield the controls that add lines, and those that describe the next job."""
+    if main_job is not None:
+        yield _build_usage_slider(run, main_job)
+    priority = Choice("priority", Words("priority", "优先级"), BANDS, str(draft.priority))
+    submit = Button("submit", Words("Submit the job", "提交作业"))
+    if run.parameters.reclamation:
+        yield from (_build_margin_slider(run), submit, priority)
+    else:
+        yield from (priority, submit)
+    yield Slider(
+        "cores", Words("cores per task", "每个任务的核数"), low=1, high=8, step=1, value=draft.cores
+    )
+    yield Slider("tasks", Words("tasks", "任务数"), low=1, high=12, step=1, value=draft.tasks)
+    yield Button("kill_master", Words("Crash the master", "让主控崩溃"), is_harmful=True)
+    yield Button("kill_scheduler", Words("Crash or restart the scheduler", "让调度器崩溃或重启"))
+    scorers = tuple(
+        (name, Words(name.replace("_", " "), scorer_words(name).zh)) for name in SCORERS
+    )
+    scorer = frame_of(run[-1]).more.scheduler.scorer
+    yield Choice("scorer", Words("score machines by", "从现在起的打分方式"), scorers, scorer)
+
+
+def build_settings(run: Trace) -> Iterator[Control]:
+    """Yield the controls that start the run over."""
+    yield Toggle("reclamation", Words("reclamation", "资源回收"), run.parameters.reclamation)
+    yield Toggle("preemption", Words("preemption", "抢占"), run.parameters.preemption)
+    yield Choice("order", Words("queue", "队列"), ORDERS, run.parameters.order)
+
+
+def suggest_lines(run: Trace, next_job: Job, main_job: Job | None) -> Iterator[str]:
+    """Yield an example of each kind of line, with the names of the run."""
+    owner = name_owner(run, (main_job or next_job).name)
+    machine = next(iter(run.parameters.machines))
+    yield f"usage {owner} 100%"
+    if run.parameters.reclamation:
+        yield "margin 100%"
+    yield write_job(next_job)
+    yield f"cancel {owner}"
+    yield from (f"{verb} {machine}" for verb in ("crash", "restart", "isolate", "reconnect"))
+    yield from ("crash master", "partition b1 b2", "heal", "scorer best_fit")
+
+
+def _build_usage_slider(run: Trace, job: Job) -> Slider:
+    owner = group_jobs(run.parameters)[job.name]
+    millicores = find_normal_usage(job, run.seed).cpu_millicores
+    if changes := run.where("usage", job=owner):
+        millicores = changes[-1].detail.usage.get("cpu", 0)
+    percent = round(100 * millicores / max(job.request.cpu_millicores, 1))
+    label = say("usage of {job}", "{job} 的用量", job=owner)
+    return Slider("usage", label, low=0, high=max(percent, 100), step=1, value=percent, form="{}%")
+
+
+def _build_margin_slider(run: Trace) -> Slider:
+    margins = [line.arguments.percent for line in run.script if line.kind == "margin"]
+    percent = margins[-1] if margins else run.parameters.estimation.margin_percent
+    label = Words("safety margin", "安全余量")
+    return Slider(
+        "margin", label, low=0, high=max(percent, 400), step=25, value=percent, form="{}%"
+    )

@@ -1,0 +1,70 @@
+"""Run a cell from its start, or from a checkpoint of an earlier run (`k8sedu.sim.checkpoints`)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from k8sedu.borg.cluster_state.jobs import BorgJob, Requirement, Task
+from k8sedu.borg.job_lines import list_submitted_jobs
+from k8sedu.borg.sim.settings import Settings
+from k8sedu.borg.sim.world import World
+from k8sedu.host.gc_pauses import pause_gc
+from k8sedu.raft.algorithm.messages import Entry, Message
+from k8sedu.sim.kinds import Kinds
+from k8sedu.sim.network import Network
+from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.reruns import Fork
+from k8sedu.sim.saved_state import Accesses
+from k8sedu.trace import Trace
+from k8sedu.workload.jobs import Job, Machine, Workload
+from k8sedu.workload.resources import Resources
+from k8sedu.workload.sim import parameters_of
+
+ACCESSES = Accesses(
+    Entry, Message, Network, Kinds, Settings, Job, Machine, Resources, BorgJob, Requirement, Task
+)
+PASS_CHECK_US = 100_000
+"""How often a checkpoint that has to wait for the end of a pass tries again."""
+
+
+def drive(
+    workload: Workload, settings: Settings, *, seed: int, frames: bool, fork: Fork | None = None
+) -> Trace:
+    """Simulate a run. A fork resumes from a checkpoint, and takes one for the next fork."""
+    # Views look up every job in the parameters, including those of the script.
+    jobs = workload.jobs + list_submitted_jobs(settings.faults)
+    parameters = parameters_of(workload._replace(jobs=jobs), **settings.plain())
+    recorder = Recorder("borg", seed=seed, parameters=parameters, frames=frames)
+    polls = round(settings.duration_ms / settings.poll_every_ms)
+    # Each round of polls is a step, unless a fault leaves the cell without a master.
+    if polls > recorder.step_limit.most and not settings.faults:
+        raise recorder.step_limit.error(f"the run would have about {polls:,} polls, each a step")
+    with pause_gc():
+        resumed_world = None
+        if fork is not None:
+            resumed_world, _ = fork.checkpoints.resume(fork.at_us, faults=settings.faults)
+        world: World = resumed_world or World(workload, settings, recorder, seed=seed)
+        world.settings = settings
+        recorder = world.scribe.recorder
+        recorder.parameters = parameters
+        with recorder.running(settings.duration_ms * 1_000, lambda: world.env.now):
+            if fork is not None:
+                _take_checkpoint(world, fork)
+            world.run()
+    trace = replace(recorder.trace(), script=world.collect_script())
+    if fork is not None:
+        world.scheduler_process.abandon_pass()
+    return trace
+
+
+def _take_checkpoint(world: World, fork: Fork) -> None:
+    world.run_until(fork.at_us)
+    # A pass of the scheduler is a generator, to whose middle no checkpoint can return.
+    while world.scheduler_process.is_in_pass:
+        if world.now_us + PASS_CHECK_US >= world.settings.duration_ms * 1_000:
+            return
+        world.run_until(world.now_us + PASS_CHECK_US)
+    world.scribe.recorder.seal()
+    # SimPy's counter of events only has to increase.
+    counters = [world.env._eid]
+    fork.checkpoints.take(world, world.now_us, faults=world.settings.faults, without=counters)

@@ -1,0 +1,177 @@
+"""The moments of a running cell: its events, and between them a *tick* twice a second.
+
+A busy cell decides about the same job again and again. So only preemptions and the decisions about
+a job's first tasks go through all stages. "Why?" explains the others.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Sequence
+from heapq import merge
+from operator import attrgetter
+
+from k8sedu.borg.frames import CellFrame, frame_of
+from k8sedu.borg.views.aftermath import MACHINE_STATE_AFTER, Aftermath
+from k8sedu.borg.views.cell_board import CellBoards
+from k8sedu.borg.views.consequences import SETTLING_US
+from k8sedu.borg.views.schedule import make_idle_moment, moments, shown_steps
+from k8sedu.borg.views.usage.pressure import RESOURCES, find_slow_tasks, name_tasks, show_pressure
+from k8sedu.borg.views.usage.totals import format_total, sum_totals
+from k8sedu.language import Words, inflect, plural, say
+from k8sedu.trace import Step, Trace
+from k8sedu.workload.views.decision.board import Moment, replace_task_states
+from k8sedu.workload.views.line_steps import COMMAND
+
+TICK_US = 500_000
+TICK = "rest"
+EXPLAINED_TASKS = 2
+"""How many tasks of each job are placed stage by stage."""
+RECENT_US = 4_000_000
+"""How long the title reports a killed task."""
+DETECTIONS = frozenset({"machine_down", "machine_up", "lost", "kill_duplicate"})
+"""The kinds of steps in which the master reacts to the change of a machine."""
+TIME = attrgetter("time_us")
+
+
+class LiveMoments:
+    """Finds the moments of a run. Each depends only on the steps up to its own."""
+
+    def __init__(self, trace: Trace) -> None:
+        self._trace = trace
+        self._steps = shown_steps(trace)
+        self.boards = CellBoards(trace.parameters, is_live=True)
+
+    def list_since(self, start_us: int) -> list[Moment]:
+        """Return the moments from a time to the end of the run."""
+        steps = self._steps[bisect_left(self._steps, start_us, key=TIME) :]
+        end_us = self._trace.duration_us
+        first_us = max(start_us, self._steps[0].time_us)
+        tick_times_us = [*range(first_us + -first_us % TICK_US, end_us, TICK_US), end_us]
+        return list(merge(self._find_events(steps), map(self._make_tick, tick_times_us), key=TIME))
+
+    def _find_events(self, steps: Sequence[Step]) -> Iterator[Moment]:
+        preemptions: list[Step] = []
+        for step in filter(self._is_news, steps):
+            if step.kind == "preempt":
+                preemptions.append(step)
+                continue
+            event_moments = list(moments(self._trace, [*preemptions, step], self.boards))
+            if step.kind == "place" and not preemptions and _number_task(step) >= EXPLAINED_TASKS:
+                event_moments = [self._shorten_placement(event_moments[-1], step)]
+            yield from event_moments
+            preemptions = []
+
+    def _is_news(self, step: Step) -> bool:
+        if step.kind == "refuse":
+            job = _name_job(step)
+            refusals = (other for other in self._trace.where("refuse") if _name_job(other) == job)
+            return next(refusals).index == step.index
+        if step.kind == "delete":
+            return self._trace[step.index + 1].kind != "delete"  # all tasks go at once
+        if step.kind == COMMAND and step.detail.line.kind == "submit":
+            return False  # the master's answer follows
+        return step.kind != "end"
+
+    def _shorten_placement(self, moment: Moment, step: Step) -> Moment:
+        frame = frame_of(step)
+        board = show_pressure(self.boards.board(frame, step.time_us, [step.detail.machine]), frame)
+        rows = (
+            row._replace(tasks=replace_task_states(row.tasks, [step.detail.task], "acting"))
+            for row in board.rows
+        )
+        return moment._replace(board=board._replace(rows=tuple(rows)))
+
+    def _make_tick(self, time_us: int) -> Moment:
+        step = self._trace[max(bisect_right(self._trace.steps, time_us, key=TIME) - 1, 0)]
+        step = step._replace(time_us=time_us)
+        if summary := self._sum_up_outage(step):
+            return summary
+        frame = frame_of(step)
+        moment = make_idle_moment(step, self.boards)
+        # The notes on what each Borglet runs matter only while there is no master.
+        if frame.more.ready:
+            board = self.boards.board(frame, time_us)
+            moment = moment._replace(board=board, title=self._write_title(frame, time_us))
+        return moment._replace(
+            board=show_pressure(moment.board, frame), caption=self._count_tasks(step)
+        )
+
+    def _sum_up_outage(self, now: Step) -> Moment | None:
+        """Return the summary of a machine's loss or return, if the scheduler has just settled."""
+        settled_us = now.time_us - SETTLING_US
+        steps = _cut_period(self._steps, settled_us, settled_us + TICK_US)
+        machines = [step.actor for step in steps if step.kind in DETECTIONS]
+        if not machines:
+            return None
+        past = _cut_period(self._steps, -1, now.time_us)
+        causes = [
+            position
+            for position, step in enumerate(past)
+            if step.kind in MACHINE_STATE_AFTER and step.actor == machines[-1]
+        ]
+        if not causes:
+            return None
+        return Aftermath([*past[causes[-1] :], now._replace(kind=TICK)], self.boards).moment()
+
+    def _write_title(self, frame: CellFrame, time_us: int) -> Words:
+        borglets = frame.more.borglets
+        if not frame.more.scheduler.works:
+            return Words(
+                "The scheduler is down, so no task is placed", "调度器已崩溃，不会再放置任务"
+            )
+        for name, borglet in borglets.items():
+            if not borglet.answers and frame.machines[name].up:
+                return say(
+                    "{x} is silent, and the master keeps polling it",
+                    "{x} 没有响应，主控还在轮询它",
+                    x=name,
+                )
+        kills = _cut_period(self._trace.where("kill"), time_us - RECENT_US, time_us)
+        if victims := list(dict.fromkeys(step.detail.task for step in kills)):
+            return say(
+                "{x} {verb} just been killed for lack of {resource}",
+                "{x} 刚因{resource}不足被终止",
+                x=name_tasks(victims),
+                verb=inflect(len(victims), "has", "have"),
+                resource=RESOURCES[kills[-1].detail.resource],
+            )
+        if slow_tasks := [
+            task for borglet in borglets.values() for task in find_slow_tasks(borglet)
+        ]:
+            verb = inflect(len(slow_tasks), "is", "are")
+            return say(
+                "{x} {verb} slowed down for lack of CPU",
+                "{x} 因 CPU 不足被限速",
+                x=name_tasks(slow_tasks),
+                verb=verb,
+            )
+        totals = sum_totals(frame)
+        return say(
+            "Cores: {limit} promised, {reservation} reserved, {usage} in use",
+            "已承诺 {limit} 核，预留 {reservation} 核，实际使用 {usage} 核",
+            **{name: format_total(total, "cpu") for name, total in totals._asdict().items()},
+        )
+
+    def _count_tasks(self, now: Step) -> Words:
+        frame = frame_of(now)
+        running = sum(len(borglet.tasks) for borglet in frame.more.borglets.values())
+        finished = bisect_right(self._trace.where("finish"), now.time_us, key=TIME)
+        killed = bisect_right(self._trace.where("kill"), now.time_us, key=TIME)
+        return Words(
+            f"{plural(running, 'task')} running, {len(frame.queue)} pending."
+            f" So far: {finished} finished, {killed} killed.",
+            f"{running} 个任务在运行，{len(frame.queue)} 个在等待。累计完成 {finished} 个，终止 {killed} 个。",
+        )
+
+
+def _cut_period(steps: Sequence[Step], after_us: int, until_us: int) -> Sequence[Step]:
+    return steps[bisect_right(steps, after_us, key=TIME) : bisect_right(steps, until_us, key=TIME)]
+
+
+def _name_job(step: Step) -> str:
+    return str(step.detail.task.rpartition("/")[0])
+
+
+def _number_task(step: Step) -> int:
+    return int(step.detail.task.rpartition("/")[2])

@@ -1,0 +1,98 @@
+"""The words for a change of usage, and for the tasks that a machine throttles or kills."""
+
+from __future__ import annotations
+
+from k8sedu.borg.frames import BorgletFrame, CellFrame, list_killed_tasks, loads_of
+from k8sedu.language import Words, as_bilingual, inflect, join_with_and, say
+from k8sedu.trace import Frozen
+from k8sedu.workload.views.decision.amounts import amount
+from k8sedu.workload.views.decision.board import Board, Verdict, replace_task_states
+
+RESOURCES = {"memory": Words("memory", "内存"), "disk": Words("disk space", "磁盘空间")}
+
+
+def describe_usage(detail: Frozen, _: str) -> Words:
+    """Return the caption of a step "usage"."""
+    resources = dict.fromkeys(["cpu", *detail.limit, *detail.usage])
+    return say(
+        "**Each task of {job} now needs {usage}.** Its limit is {limit}.",
+        "**{job} 的每个任务现在需要 {usage}。** 它的上限是 {limit}。",
+        job=detail.job,
+        usage=join_with_and(amount(name, detail.usage.get(name, 0)) for name in resources),
+        limit=join_with_and(amount(name, detail.limit.get(name, 0)) for name in resources),
+    )
+
+
+def describe_kill(detail: Frozen, machine: str) -> Words:
+    """Return the caption of a step "kill"."""
+    templates = (
+        "**{machine} runs out of {resource} and kills {task}.** The lowest priority goes first, and"
+        " the task's work is lost.",
+        "**{machine} 的{resource}不够了，{task} 被终止。** 优先级最低的任务先被终止，已做的计算随之作废。",
+    )
+    if detail.is_over_limit:
+        templates = (
+            "**{machine} kills {task}.** It needs more {resource} than its limit allows.",
+            "**{machine} 终止了 {task}。** 它需要的{resource}超过了上限。",
+        )
+    return say(*templates, machine=machine, task=detail.task, resource=RESOURCES[detail.resource])
+
+
+def describe_throttling(detail: Frozen, machine: str) -> Words:
+    """Return the caption of a step "throttle"."""
+    speeds = {task: percent for task, percent in detail.speed_percent.items() if percent < 100}
+    if not speeds:
+        return say(
+            "**On {machine}, {tasks} {verb} at full speed again.**",
+            "**在 {machine} 上，{tasks} 恢复全速运行。**",
+            machine=machine,
+            tasks=name_tasks(list(detail.speed_percent)),
+            verb=inflect(len(detail.speed_percent), "runs", "run"),
+        )
+    return say(
+        "**{machine} slows {tasks} to {speed}.** Prod tasks get their cores first, and no task gets"
+        " more than its limit.",
+        "**{machine} 把 {tasks} 限速到 {speed}。** 生产任务优先得到 CPU，而任何任务都不能超过上限。",
+        machine=machine,
+        tasks=name_tasks(list(speeds)),
+        speed=_format_speeds(speeds),
+    )
+
+
+def find_slow_tasks(borglet: BorgletFrame) -> dict[str, int]:
+    """Return the speed of each throttled task, in percent."""
+    loads = loads_of(borglet).items()
+    return {task: load.speed_percent for task, load in loads if load.speed_percent < 100}
+
+
+def show_pressure(board: Board, frame: CellFrame) -> Board:
+    """Mark the killed tasks, and note on each row which tasks are killed or throttled."""
+    rows = []
+    for row in board.rows:
+        borglet = frame.more.borglets[row.name]
+        killed_tasks = list_killed_tasks(borglet)
+        notes = []
+        if killed_tasks:
+            notes.append(say("has killed {x}", "终止了 {x}", x=name_tasks(list(killed_tasks))))
+        if speeds := find_slow_tasks(borglet):
+            names = name_tasks(list(speeds))
+            notes.append(
+                say("slows {x} to {n}", "把 {x} 限速到 {n}", x=names, n=_format_speeds(speeds))
+            )
+        verdict = Verdict("alert", tuple(notes)) if notes and not row.is_down else row.verdict
+        tasks = replace_task_states(row.tasks, killed_tasks, "victim")
+        rows.append(row._replace(tasks=tasks, verdict=verdict))
+    return board._replace(rows=tuple(rows))
+
+
+def name_tasks(tasks: list[str]) -> Words:
+    """Return one task by name, and several by their number."""
+    if len(tasks) == 1:
+        return as_bilingual(tasks[0])
+    return say("{n} tasks", "{n} 个任务", n=len(tasks))
+
+
+def _format_speeds(speeds: dict[str, int]) -> str:
+    lowest = min(speeds.values())
+    highest = max(speeds.values())
+    return f"{lowest}%" if lowest == highest else f"{lowest}–{highest}%"
