@@ -173,8 +173,8 @@ def partition(world: World, *, groups: tuple[tuple[str, ...], ...]) -> Outcome |
 ).does
 def submit(world: World, *, job: str, settings: str) -> Outcome:
     """Submit a job, as in `submit report tasks=3 cpu=2 memory=4Gi priority=110 duration=10s`. It
-    can also have `usage=40%`, `user=ann` and `needs=ssd:yes`. By default, it has one batch task that
-    uses a whole core and never ends.
+    can also have `usage=40%`, `user=ann` and `needs=ssd:yes`. By default, it has one batch task
+    that uses a whole core and never ends.
     """
     world.script.line.update(targets=(job,))
     world.jobs[job] = job_lines.read_job(job, settings, at_us=world.now_us)
@@ -191,8 +191,8 @@ def submit(world: World, *, job: str, settings: str) -> Outcome:
     syntax=job_lines.USAGE,
 ).does
 def usage(world: World, *, job: str, amount: str) -> Outcome | None:
-    """Change what each task of a job uses: a share of its limit, as in `usage web 100%`, or amounts,
-    as in `usage web cpu=5 memory=2Gi`. A machine that runs short throttles or kills tasks.
+    """Change what each task of a job uses: a share of its limit, as in `usage web 100%`, or
+    amounts, as in `usage web cpu=5 memory=2Gi`. A full machine throttles or kills tasks.
     """
     world.script.line.update(targets=(job,))
     jobs = world.find_jobs(job)

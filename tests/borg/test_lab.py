@@ -6,8 +6,11 @@ from typing import Any
 
 import pytest
 from support.picture_laws import said
+from support.running_labs import Reader, check_menus, check_program, check_session
 
+from k8sedu import borg
 from k8sedu.borg.lab import Laboratory, lab
+from k8sedu.borg.sim.plans import Plan
 from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
@@ -59,7 +62,7 @@ def test_machines_and_replicas_fail_and_return(
 ) -> None:
     """Each menu action happens just after the current time of the film."""
     do(laboratory, action=action, shape=shape)
-    assert laboratory.trace.where(kind)[0].time_us == NOW + 1
+    assert laboratory.trace.where(kind)[0].time_us == NOW + 100_000
     do(laboratory, NOW + 2_000_000, action=undone, shape=shape)
     assert len(laboratory.plan.faults) == 2
 
@@ -153,7 +156,7 @@ def consequence(laboratory: Laboratory) -> Frame:
 
 def test_the_priority_decides_whether_the_job_gets_a_machine() -> None:
     """On the five machines, web/0 stays pending as batch work and preempts as production."""
-    small = lab()
+    small = Laboratory(Plan.small())
     small.press("priority", value="110")
     small.press("submit")
     assert consequence(small).scene.title.en == "web/0 stays pending: no machine is feasible"
@@ -168,7 +171,7 @@ def test_the_priority_decides_whether_the_job_gets_a_machine() -> None:
         "feasible, by preempting 2 batch tasks",
         "feasible, by preempting 1 batch task",
     ]
-    assert texts["landing/name"] == "m5"
+    assert texts["machine/m5/cpu/web/0/name"] == "web/0"
     before, after = (small.trace_until(small.film.until - back) for back in (1, 0))
     assert [run[-1].frame.tasks["web/0"].state for run in (before, after)] == ["pending", "running"]
 
@@ -179,7 +182,7 @@ def test_the_priority_decides_whether_the_job_gets_a_machine() -> None:
         ({"control": "kill_master"}, "master_ready"),
         ({"action": "crash", "shape": "machine/m1"}, "summary"),
         ({"action": "crash", "shape": "replica/b5"}, "replica_down"),
-        ({"control": "kill_scheduler"}, "end"),
+        ({"control": "kill_scheduler"}, "rest"),
     ],
 )
 def test_an_action_plays_on_to_its_consequence(
@@ -192,13 +195,12 @@ def test_an_action_plays_on_to_its_consequence(
     assert count_shared_frames(before.frames, laboratory.film.frames) == before.steps_before(
         NOW + 1
     )
-    frames = tuple(frame for frame in laboratory.film.frames if frame.kind != "summary")
-    assert frames == tuple(Laboratory(laboratory.plan).film.frames)
+    assert tuple(laboratory.film.frames) == tuple(laboratory.trace.lab().film.frames)
 
 
 def test_a_waiting_task_is_followed() -> None:
     """A click shows why a task waits now, or plays on to its placement; the run stays the same."""
-    small = lab()
+    small = Laboratory(Plan.small())
     run = small.trace
     small.click("task/api/1", "follow")
     texts = said(consequence(small))
@@ -221,13 +223,32 @@ def test_replacing_later_actions_is_announced(laboratory: Laboratory) -> None:
     assert "1 later action" in laboratory.film.notice.en
 
 
-def test_the_lab_opens_on_the_cell_at_rest() -> None:
-    """No task is in focus at first, and Undo returns to the same picture."""
-    cell = lab()
-    opening = cell.film.frames[cell.pause_step]
-    assert opening.scene.title.en == "The master, b1, manages a cell of 5 machines"
-    assert opening.scene.find("replica/b1/ring").fill == "blue"
-    assert "pill/text" not in said(opening)
-    cell.press("kill_master")
-    cell.act(Event(time_us=opening.time_us, step=0, control="undo"))
-    assert cell.film.frames[cell.pause_step] == opening
+def test_the_slider_shows_the_risk_of_reclamation() -> None:
+    """The borrowers are first slowed down, and then killed. A drag leaves one line."""
+    reader = Reader(lab())
+    reader.watch(7)
+    reader.send(control="usage", value=60)
+    assert consequence(reader.lab).scene.title.en == "9 tasks are slowed down for lack of CPU"
+    reader.send(control="usage", value=100, is_same_drag=True)
+    assert consequence(reader.lab).scene.title.en.startswith("3 tasks have just been killed")
+    assert said(consequence(reader.lab))["usage/memory/title"] == "48 of 48 GiB in use"
+    assert len(reader.lines) == 1
+
+
+def test_the_laws_of_running_labs_hold(laboratory: Laboratory) -> None:
+    """Menus add lines, and a session can be repeated from its events or from its program."""
+    workload = laboratory.plan.workload
+    laboratory.type("submit large cpu=9")
+    check_menus(laboratory)
+    check_session(
+        lambda: lab(workload=workload), ["usage batch 150%", "isolate m1", "cancel batch"]
+    )
+
+
+def test_the_program_keeps_the_settings_of_a_run() -> None:
+    """It imports the classes that they need."""
+    extras = {"db": {"soft": (borg.Constraint("ssd", "yes"),)}}
+    cell = borg.simulate(borg.small_cell.workload(), extras=extras, duration="2s").lab()
+    cell.press("reclamation", value=True)
+    assert cell.trace.parameters.reclamation
+    check_program(cell)

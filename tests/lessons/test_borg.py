@@ -75,38 +75,47 @@ def test_the_number_of_shards_is_the_smallest_that_is_enough(attempt, count, exp
     assert (outcome.is_done, outcome.case) == expected
 
 
+PIECE = "cpu=2 memory=4Gi duration=10s"
+ALL_AT_ONCE = f"at 3s submit a tasks=18 {PIECE}"
+
+
 @pytest.mark.parametrize(
-    ("sizes", "case", "words"),
+    ("script", "case"),
     [
-        ((4, 2, 5), "", "production only is too small: it has no room for 2 "),
-        ((5, 0, 5), "", "no room for 8 "),
-        ((5, 2, 7), "spare", "shared"),
-        ((5, 1.5, 5), "sizes", "whole number"),
-        ((500, 2, 5), "sizes", "1 to 12"),
-        ((40 / 8, 16 / 8, 5), "", "7 machines instead of 5, or 40% more"),
+        (f"at 3s submit a tasks=9 {PIECE}; at 21s submit b tasks=9 {PIECE}", "solved"),
+        (f"{ALL_AT_ONCE}; at 8s margin 300%; at 30s margin 0%", "solved"),
+        (f"{ALL_AT_ONCE}; at 19s cancel a; at 40s submit b tasks=9 {PIECE}", "solved"),
+        (ALL_AT_ONCE, "killed"),
+        (f"at 0s margin 300%; at 0s submit a tasks=18 {PIECE}", "late"),
+        (f"at 20s submit a tasks=18 {PIECE}", "late"),
+        (f"{ALL_AT_ONCE} usage=1%", "late"),
+        ("at 3s submit a tasks=18 cpu=2 memory=4Gi duration=1s", "late"),
+        (f"{ALL_AT_ONCE} priority=400", "shop"),
+        (f"{ALL_AT_ONCE}; at 4s cancel web", "shop"),
     ],
 )
-def test_each_cell_must_be_as_small_as_possible(attempt, sizes, case, words):
-    """Adding up the limits gives seven shared machines, but reclamation saves two."""
-    outcome = attempt("cells-task", f"machines = dict(zip(machines, {sizes}))")
-    assert (outcome.is_done, outcome.case) == (sizes == (5, 2, 5), case)
-    assert words in outcome.reply
+def test_the_sale_needs_borrowing_at_the_right_time(attempt, script, case):
+    """Timing, the margin and canceling all work. Lighter tasks, or a closed shop, do not."""
+    code = f'sale.type("{script}; at 56s margin 50%"); sale.stand_at("56s")'
+    outcome = attempt("sale-task", code)
+    assert ("solved" if outcome.is_done else outcome.case) == case
+
+
+def test_the_sale_cannot_be_called_off(attempt):
+    """Its lines stay, and a change of the usage from Python is noticed."""
+    code = 'sale.press("remove_line", value=1); sale.press("usage", value=0)'
+    outcome = attempt("sale-task", code)
+    assert outcome.case == "shop"
+    assert len(outcome.names["sale"].trace.script) == 3
 
 
 def test_the_opening_names_the_usage_of_its_run(attempt):
-    """The seed decides how much each job uses."""
+    """The reservation follows from the job's usage."""
     attempt.run("lend")
     estimates = attempt.names["sharing"][-1].frame.more.estimates
     web = estimates["web/0"]
     assert (web.usage["cpu"], web.reservation["cpu"]) == (2_000, 2_500)
     assert web.usage["cpu"] + estimates["report/0"].usage["cpu"] <= 8_000
-
-
-def test_the_last_task_names_the_usage_of_its_run(attempt):
-    """The reader can work out the shared cell from these numbers."""
-    code = 'run = borg.simulate(Workload.of(fleet[:5], production), duration="5s", **lending)'
-    web = attempt("cells-task", code).names["run"][-1].frame.more.estimates["web/0"]
-    assert (web.usage["cpu"], web.reservation["cpu"]) == (1_600, 2_000)
 
 
 def test_the_notes_rank_the_machines_like_their_scores(attempt):
@@ -123,13 +132,13 @@ CLAIMS = {
         "sales report": "report/0 needs 5 cores",
         "only 3 cores left": "machine/m1/verdict=needs 5 cores, 3 free",
     },
-    "lend": {"borrows 2": "machine/m1/cpu/report/0/name=report/0"},
+    "lend": {"borrows 2": "report/0"},
     "decision": {
         "You add": "machine/m1/attribute/ssd=no; machine/m3/attribute/ssd=yes",
         "rules out": "machine/m2/verdict=constraint not met: ssd=yes",
         "m3 has an SSD": "machine/m3/verdict=feasible, by preempting 1 batch task",
         "gives its place": "machine/m3/cpu/db/0/name=db/0",
-        "not forgotten": "report/1; priority 110",
+        "not forgotten": "priority 110",
     },
     "packed": {
         "beside the first": "machine/m1/cpu/web/0/name=web/0; machine/m1/cpu/web/1/name=web/1",

@@ -44,7 +44,7 @@ ROUND_US = 100_000
 SLIDER_KINDS = frozenset({"usage", "margin"})
 SETTINGS = {"order": str, "preemption": bool, "reclamation": bool}
 MENU_WORDS = {"pause": "isolate", "resume": "reconnect"}
-"""Borg's `pause` cuts a machine off while its tasks keep running, which other labs call isolating."""
+"""Borg's `pause` cuts a machine off while its tasks keep running. Labs call that isolating."""
 CHANGED_PARTS = {
     **dict.fromkeys(("crash", "restart", "pause", "resume"), "nodes queue filter status"),
     **dict.fromkeys(("partition", "heal"), "status"),
@@ -254,8 +254,12 @@ class Laboratory(ScriptLab):
     def _change_setting(self, name: str, value: object) -> Document:
         call = call_of(self.trace)
         changes = {name: value}
-        if name == "reclamation" and call.keywords["estimation"] == Estimation():
-            changes["estimation"] = shop_cell.QUICK_ESTIMATION
+        has_own_estimation = call.keywords["estimation"] not in (
+            Estimation(),
+            shop_cell.QUICK_ESTIMATION,
+        )
+        if name == "reclamation" and not has_own_estimation:
+            changes["estimation"] = shop_cell.QUICK_ESTIMATION if value else Estimation()
         call = call._replace(simulate=partial(call.simulate, **changes))
         return self.start_over(run_call(call, seed=self.trace.seed))
 

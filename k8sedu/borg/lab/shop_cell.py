@@ -27,6 +27,6 @@ def plan_shop() -> Plan:
     """Return the plan of the run."""
     machines = [Machine(name, MACHINE) for name in ("m1", "m2", "m3")]
     settings = Frozen(
-        reclamation=True, estimation=QUICK_ESTIMATION, poll_every_ms=1_000, think_ms=1
+        reclamation=True, estimation=QUICK_ESTIMATION, poll_every_ms=1_000, think_ms=4
     )
     return Plan(Workload.of(machines, JOBS), duration_ms=8_000, settings=settings)

@@ -195,7 +195,7 @@ def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
         "borg",
         thaw=lambda _: call,
         read=lambda _: (call, run.seed),
-        run=lambda parameters, **options: run_call(parameters, **options),
+        run=partial(run_call, fork=None),
         resumable=Resumable(run_call, ACCESSES, setup=attrgetter("simulate")),
         margin_ms=call.margin_ms,
     )

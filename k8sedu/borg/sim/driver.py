@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from array import array
+from copy import copy
 from dataclasses import replace
 
 from k8sedu.borg.cluster_state.jobs import BorgJob, Requirement, Task
@@ -14,7 +16,7 @@ from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.network import Network
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork
-from k8sedu.sim.saved_state import Accesses
+from k8sedu.sim.saved_state import Access, Accesses
 from k8sedu.trace import Trace
 from k8sedu.workload.jobs import Job, Machine, Workload
 from k8sedu.workload.resources import Resources
@@ -25,6 +27,13 @@ ACCESSES = Accesses(
 )
 PASS_CHECK_US = 100_000
 """How often a checkpoint that has to wait for the end of a pass tries again."""
+
+
+def _restore_array(numbers: array[int], saved_numbers: array[int]) -> None:
+    numbers[:] = saved_numbers
+
+
+ACCESSES[array] = (Access(copy, _restore_array, has_parts=False),)
 
 
 def drive(

@@ -175,7 +175,8 @@ class Machines:
                 loads[task] = loads[task].change_speed(speed, int(self.env.now))
                 changed_speeds[task] = int(100 * speed)
                 self._await_finish(task, machine)
-            borglet.use(task, loads[task].usage)
+            # Reporting only the throttled usage would make the master lend even more.
+            borglet.use(task, loads[task].needs)
         if changed_speeds:
             self.told("throttle", machine, {"speed_percent": Frozen(changed_speeds)})
 

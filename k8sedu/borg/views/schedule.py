@@ -76,6 +76,10 @@ SENTENCES = {
         "**Job {job} cannot be submitted:** no master answers, so the client keeps trying.",
         "**作业 {job} 无法提交：** 没有主控响应，客户端会不断重试。",
     ),
+    "finish": Words(
+        "**{task} has finished.** Its resources on {machine} are free.",
+        "**{task} 已完成，** {machine} 上的资源被释放。",
+    ),
     "machine_down": Words(
         "**The master gives up on {actor}:** it has been silent for too long, so its tasks are"
         " pending again.",

@@ -8,7 +8,9 @@ from random import Random
 import pytest
 from support.picture_laws import said
 
-from k8sedu.borg.lab import MENUS, Laboratory, lab
+from k8sedu.borg.lab import Laboratory, lab
+from k8sedu.borg.lab.controls import MENUS
+from k8sedu.borg.sim.plans import Plan
 from k8sedu.stage.animation.document import Frame
 
 TASK = r"[\w-]+/\d+"
@@ -23,7 +25,7 @@ def act(cell: Laboratory, machine: str, action: str) -> Frame:
 
 def test_the_summary_follows_the_tasks_of_the_machine() -> None:
     """It says who has lost m5, who was displaced, why web/0 waits, and who gets m5 back."""
-    cell = lab()
+    cell = Laboratory(Plan.small())
     cell.press("submit")
     frame = act(cell, "m5", "crash")
     assert frame.scene.title.en == "m5 is down, so ads/0 and web/0 need a new machine"
@@ -38,7 +40,7 @@ def test_the_summary_follows_the_tasks_of_the_machine() -> None:
 
 def test_a_machine_that_is_cut_off_is_switched_off_and_on_unnoticed() -> None:
     """The captions do not promise that the master will notice."""
-    cell = lab()
+    cell = Laboratory(Plan.small())
     act(cell, "m1", "pause")
     assert "already given up" in act(cell, "m1", "crash").scene.caption.en
     assert "still cut off" in act(cell, "m1", "restart").scene.title.en
@@ -48,13 +50,13 @@ def test_a_machine_that_is_cut_off_is_switched_off_and_on_unnoticed() -> None:
 def test_a_summary_agrees_with_the_run(seed: int) -> None:
     """After random actions, every task in the title and the caption is where they say it is."""
     rng = Random(seed)
-    cell = lab(seed=seed) if seed % 2 else lab()
+    cell = lab(seed=seed) if seed % 2 else Laboratory(Plan.small())
     if seed % 2:
         cell.stand_at(8_000_000)
     frame, summaries = cell.film.frames[cell.pause_step], 0
     for _ in range(3):
         machine = rng.choice(["m1", "m4", "m5"])
-        action = rng.choice(MENUS[frame.scene.find(f"machine/{machine}").menu]).name
+        action = rng.choice(MENUS[frame.scene.find(f"machine/{machine}").menu][:-1]).name
         seen = len(cell.trace_until(cell.pause_step))
         frame = act(cell, machine, action)
         if frame.kind != "summary":

@@ -250,18 +250,20 @@ def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -
     """An address and a session give the run of that release, also after one more action."""
     set_defaults("0.3.0")  # the digest includes the release of etcd
     actions, digest = EARLIER[name]
-    assert (
-        open_from_recipe(json.dumps([name, [], {}, "en", actions]))
-        .trace.digest()
-        .startswith(digest)
-    )
+
+    def has_digest(lab) -> bool:
+        # Borg's job is now a script line. The plan has it in the workload, as that release had.
+        run = lab.plan.run() if name == "borg.lab" else lab.trace
+        return run.digest().startswith(digest) and run.fork_point(lab.trace) == len(lab.trace)
+
+    assert has_digest(open_from_recipe(json.dumps([name, [], {}, "en", actions])))
     opened = {"borg.lab": borg.lab, "etcd.lease_lab": etcd.lease_lab}[name]
     key = shown(opened())._session.key
     Path(FILE).write_text(json.dumps({"format": 1, "sessions": {key: actions}}), encoding="utf-8")
     laboratory = shown(opened())
-    assert laboratory.trace.digest().startswith(digest)
+    assert has_digest(laboratory)
     click(laboratory, control="priority" if name == "borg.lab" else "ttl_s", value=10)
-    assert shown(opened()).trace.digest().startswith(digest)
+    assert has_digest(shown(opened()))
 
 
 def test_an_address_keeps_the_defaults_with_which_it_was_written() -> None:

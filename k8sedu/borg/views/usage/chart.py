@@ -16,7 +16,7 @@ from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.plots.legends import draw_legend_below
 from k8sedu.stage.plots.time_chart import TimeScale, choose_lanes, period_of
 from k8sedu.stage.scenes.theme import Theme, colour
-from k8sedu.stage.signatures import chart, table
+from k8sedu.stage.signatures import chart
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.decision.amounts import name_of
@@ -32,7 +32,6 @@ STYLES = {
 """Series → the color, style and width of its line."""
 
 
-@table
 @takes("resource", "only")
 def usage_table(
     trace: Trace, *, resource: str = "cpu", only: str | Iterable[str] | None = None

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from k8sedu.borg.frames import BorgletFrame, CellFrame, list_killed_tasks, loads_of
-from k8sedu.language import Words, as_bilingual, inflect, join_with_and, say
+from k8sedu.language import Words, as_bilingual, inflect, join_with_commas, say
 from k8sedu.trace import Frozen
 from k8sedu.workload.views.decision.amounts import amount
 from k8sedu.workload.views.decision.board import Board, Verdict, replace_task_states
 
+AND = Words(" and ", "、")
 RESOURCES = {"memory": Words("memory", "内存"), "disk": Words("disk space", "磁盘空间")}
 
 
@@ -18,8 +19,12 @@ def describe_usage(detail: Frozen, _: str) -> Words:
         "**Each task of {job} now needs {usage}.** Its limit is {limit}.",
         "**{job} 的每个任务现在需要 {usage}。** 它的上限是 {limit}。",
         job=detail.job,
-        usage=join_with_and(amount(name, detail.usage.get(name, 0)) for name in resources),
-        limit=join_with_and(amount(name, detail.limit.get(name, 0)) for name in resources),
+        usage=join_with_commas(
+            (amount(name, detail.usage.get(name, 0)) for name in resources), AND
+        ),
+        limit=join_with_commas(
+            (amount(name, detail.limit.get(name, 0)) for name in resources), AND
+        ),
     )
 
 
