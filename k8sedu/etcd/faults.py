@@ -62,20 +62,22 @@ _SENDER = re.compile(r"([^\W\d][\w.-]*)\s*[:：]\s*(.*)")
 """Splits `c2: get a` into the client's name and its command."""
 
 
-@shared.crash.on("server", "client").does
+@servers.crash.on("server", "client").does
 def crash(world: Cluster, *, node: str) -> Outcome:
     """Crash a member, which keeps its disk, or a client, which disappears silently."""
     if node not in world.people:
         world.members[node].write_database(now_us=world.now_us)
         return servers.crash.do(world, node=node)
-    if world.people[node].status != "up":
-        return shared.blame_status(world.people[node].status, wanted="stopped")
+    status = world.people[node].status
+    # Before its correction, the model could not crash a paused client.
+    if status == "stopped" or (status == "paused" and not world.is_corrected):
+        return shared.blame_status(status, wanted="stopped")
     world.people[node].crash()
     world.record("client_crash", node)
     return Outcome()
 
 
-@shared.restart.on("server", "client").does
+@servers.restart.on("server", "client").does
 def restart(world: Cluster, *, node: str) -> Outcome:
     """Restart a crashed member from its disk, or a client without any state."""
     if node not in world.people:
@@ -98,7 +100,7 @@ def change(world: Cluster, *, voters: tuple[str, ...], learners: tuple[str, ...]
     return orders.change.do(world, voters=voters, learners=learners)
 
 
-@shared.pause.on("server", "client").does
+@servers.pause.on("server", "client").does
 def pause(world: Cluster, *, node: str, until_us: int | None = None) -> Outcome:
     """Pause a member or a client: it keeps its memory, and messages to it wait."""
     if node not in world.people:
@@ -111,7 +113,7 @@ def pause(world: Cluster, *, node: str, until_us: int | None = None) -> Outcome:
     return Outcome()
 
 
-@shared.resume.on("server", "client").does
+@servers.resume.on("server", "client").does
 def resume(world: Cluster, *, node: str) -> Outcome:
     """Resume a paused member or client."""
     if node not in world.people:

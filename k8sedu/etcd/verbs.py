@@ -83,11 +83,15 @@ CLUSTER = Verbs(
             animation=f"{_VIEWS}.member.cluster_film:members_film", stills="", lab=_TERMS.lab
         ),
         "leases": _LEASES,
-        "trees": _TREES._replace(animation="k8sedu.etcd.lab.trees:tree_film"),
+        "trees": _TREES._replace(
+            animation="k8sedu.etcd.lab.trees:tree_film",
+            lab="k8sedu.etcd.lab.cluster_trees:Laboratory",
+        ),
         "requests": View(
             animation=f"{_VIEWS}.requests.film:request_film",
             chart=f"{_VIEWS}.requests.chart:request_chart",
             table=f"{_VIEWS}.run_tables:request_table",
+            lab="k8sedu.etcd.lab.requests:RequestLaboratory",
         ),
         "member": View(animation=f"{_VIEWS}.member.film:member_film"),
         "txn": _TXN,

@@ -2,9 +2,7 @@
 terminal.
 
 - `lab`: type a request or drag the revision of a read, and follow it through both trees
-- `term_lab`: stop, start and isolate members while a client writes, and watch term and revision
-- `lease_lab`: grant leases, attach keys, stop keep-alives, crash the leader; step back and try
-  something else
+- `term_lab`, `lease_lab`, `request_lab`: views of the lab on a running cluster; see `cluster`
 - `follow`: show live what happens when you send requests to a served model with `curl`
 """
 
@@ -19,6 +17,7 @@ if TYPE_CHECKING:
     from k8sedu.etcd.lab.leases import lease_lab as lease_lab
     from k8sedu.etcd.lab.live import Followed as Followed
     from k8sedu.etcd.lab.live import follow as follow
+    from k8sedu.etcd.lab.requests import request_lab as request_lab
     from k8sedu.etcd.lab.store import SCENES as SCENES
     from k8sedu.etcd.lab.store import Laboratory as Laboratory
     from k8sedu.etcd.lab.store import lab as lab

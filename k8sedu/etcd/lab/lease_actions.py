@@ -15,7 +15,6 @@ from itertools import count
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
 from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
 from k8sedu.etcd.views.lease.scene import Window
@@ -24,6 +23,7 @@ from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import Handle
+from k8sedu.stage.widgets.script_lab import LabActionError
 
 GRANT_MS = 300
 """The time that a client leaves for its grant before the first KeepAlive."""
@@ -39,7 +39,7 @@ _SNAP_SPAN_S = 36
 """A crash marker snaps to half seconds; the step grows with each such span of the time axis."""
 
 
-class LaboratoryError(K8sEduError, ValueError):
+class LaboratoryError(LabActionError):
     """The action is not possible at this time."""
 
 
@@ -109,8 +109,8 @@ class LeaseAction(NamedTuple):
         if self.is_stopped(client):
             raise LaboratoryError(
                 Words(
-                    f"{client} is stopped at {self.now_ms:g} ms; restart it first.",
-                    f"{self.now_ms:g} ms 时 {client} 已停止，请先重启它。",
+                    f"{client} is down at {self.now_ms:g} ms; restart it first.",
+                    f"{self.now_ms:g} ms 时 {client} 已崩溃，请先重启它。",
                 ).in_()
             )
         return client
@@ -146,8 +146,8 @@ def _restart_members(action: LeaseAction) -> list[Fault]:
     if not names:
         raise LaboratoryError(
             Words(
-                f"no member is stopped at {action.now_ms:g} ms; stop one first.",
-                f"{action.now_ms:g} ms 时没有已停止的成员，请先停止一个。",
+                f"no member is down at {action.now_ms:g} ms; crash one first.",
+                f"{action.now_ms:g} ms 时没有已崩溃的成员。",
             ).in_()
         )
     return [make.restart(name, at_ms=action.now_ms) for name in names]
@@ -164,8 +164,8 @@ def _restart_client(action: LeaseAction) -> list[Fault]:
     if not action.is_stopped(client):
         raise LaboratoryError(
             Words(
-                f"{client} is running at {now_ms:g} ms; kill it first.",
-                f"{now_ms:g} ms 时 {client} 正在运行，请先终止它。",
+                f"{client} is running at {now_ms:g} ms; crash it first.",
+                f"{now_ms:g} ms 时 {client} 正在运行，无需重启。",
             ).in_()
         )
     faults = [make.restart(client, at_ms=now_ms)]

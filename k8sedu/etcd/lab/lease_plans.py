@@ -1,5 +1,4 @@
-"""The options of the lease laboratory: predefined plans, menus for leases, clients and members, and
-the controls beside the picture.
+"""The predefined plans of the lease lab, and the controls beside its picture.
 
 This module contains only labels and client commands; the laboratory implements the actions.
 """
@@ -10,9 +9,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from k8sedu.etcd.commands import words_of
-from k8sedu.language import Words
-from k8sedu.stage.animation.document import Action, Button, Choice, Control, Slider
-from k8sedu.stage.widgets.history import UNDO
+from k8sedu.etcd.lab.menus import CRASH_LEADER, RESTART_MEMBERS
+from k8sedu.language import Words, say
+from k8sedu.stage.animation.document import Button, Choice, Control, Slider
 
 CLIENTS = ("c1", "c2")
 KEYS = ("/nodes/a", "/nodes/a/ip", "/nodes/b", "/svc/web", "/locks/cron")
@@ -80,27 +79,9 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
 }
 """Predefined plans by name."""
 
-_MEMBER_BUTTONS = (
-    Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
-    Button("restart_members", Words("Restart members", "重启成员")),
-)
-_CLIENT_BUTTONS = (
-    Button("kill_client", Words("Kill the client", "杀死客户端"), is_harmful=True),
-    Button("restart_client", Words("Restart the client", "重启客户端")),
-)
-_LEASE_BUTTONS = (
-    Button("grant_lease", Words("Grant a lease", "申请租约")),
-    Button("attach_key", Words("Attach a key", "绑定一个键")),
-    Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
-)
-_HISTORY_BUTTONS = (
-    Button("longer", Words("Run 8 s longer", "再运行 8 秒")),
-    UNDO._replace(label=Words("Undo", "撤销操作")),  # 撤销 alone means to revoke a lease
-)
-
 
 def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
-    """Return the controls with the current selection."""
+    """Return the controls with the current selection. The last one starts the run over."""
     clients = tuple((name, name) for name in picks.get("clients", CLIENTS))
     scenes = tuple((name, label) for name, (label, _) in SCENES.items())
     ttl_slider = Slider(
@@ -112,13 +93,21 @@ def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
         value=picks["ttl_s"],
         form="{} s",
     )
-    client_choice = Choice("client", Words("Client", "客户端"), clients, picks["client"])
-    client_controls = (client_choice, *_CLIENT_BUTTONS, ttl_slider, *_LEASE_BUTTONS)
+    scene_choice = Choice("scene", Words("scenario", "场景"), scenes, picks["scene"])
+    if not clients:
+        return CRASH_LEADER, RESTART_MEMBERS, scene_choice
+    client = picks["client"]
     return (
-        *_MEMBER_BUTTONS,
-        *(client_controls if clients else ()),
-        *_HISTORY_BUTTONS,
-        Choice("scene", Words("Scenario", "场景"), scenes, picks["scene"]),
+        Button("kill_client", say("Crash {c}", "使 {c} 崩溃", c=client), is_harmful=True),
+        Button("restart_client", say("Restart {c}", "重启 {c}", c=client)),
+        CRASH_LEADER,
+        RESTART_MEMBERS,
+        Choice("client", Words("client", "客户端"), clients, client),
+        ttl_slider,
+        Button("grant_lease", Words("Grant a lease", "申请租约")),
+        Button("attach_key", Words("Attach a key", "绑定一个键")),
+        Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
+        scene_choice,
     )
 
 
@@ -130,18 +119,3 @@ COMMANDS: dict[str, Callable[[str, dict[str, Any]], str]] = {
     "revoke": lambda lease, _: words_of("revoke", lease),
 }
 """Action → the single command that it sends. Stored sessions still contain these actions."""
-
-MENUS = {
-    "lease": (
-        Action("attach_key", Words("Attach a key", "绑定一个键")),
-        Action("detach_key", Words("Detach a key", "解绑一个键")),
-        Action("stop_renewing", Words("Stop KeepAlives", "停止续约")),
-        Action("start_renewing", Words("Send KeepAlives", "开始续约")),
-        Action("revoke_lease", Words("Revoke the lease", "撤销租约")),
-    ),
-    "client": (Action("kill_client", Words("Kill the client", "杀死客户端")),),
-    "stopped-client": (Action("restart_client", Words("Restart the client", "重启客户端")),),
-    "member": (Action("stop_member", Words("Stop the member", "停止成员")),),
-    "stopped-member": (Action("restart_members", Words("Restart the member", "重启成员")),),
-}
-"""Menu of a shape → its actions."""

@@ -1,30 +1,29 @@
-"""The live lease lab: kill a client, stop the leader, drag a crash, grant and revoke leases.
-
-Every action adds lines to the run's plan. The seed is the same, so nothing changes up to the
-current moment; only the future is replaced. The animation then plays on to the consequence.
+"""The lab of leases: pause a client, crash the leader, drag a crash, grant and revoke leases.
 
 You can do the same from a cell: `lab.grant(7, ttl_s=5)`, `lab.wait(2)`, `lab.crash("c1")`. Such a
 call does not move the time; only `wait` and `back` do.
 
-A *scene* is a predefined plan; the scene "own" stands for the user's own actions. `history.done` is
-the current trace, and `history.run` its `LiveFilm`.
-
-Left out: text input, so a lecturer needs no keyboard; `LeaseLaboratory.ask` accepts any command.
+A *scene* is a predefined plan; the scene "own" stands for the user's own actions.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, cast
+from operator import attrgetter
+from typing import Any, NamedTuple, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
+from k8sedu.etcd.lab.cluster import ClusterLab
 from k8sedu.etcd.lab.lease_actions import (
     ACTIONS,
+    CONSEQUENCES,
     MOVE,
     CrashMarkers,
     LaboratoryError,
+    LeaseAction,
     actions_in,
     consequence,
     horizon_us,
@@ -36,33 +35,42 @@ from k8sedu.etcd.lab.lease_plans import (
     EXAMPLE,
     KEYS,
     LEASES,
-    MENUS,
     SCENES,
     controls,
 )
 from k8sedu.etcd.lab.lease_stops import last_stop, next_stop
+from k8sedu.etcd.lab.menus import build_loss_slider
 from k8sedu.etcd.run_frames import ClusterFrame
-from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
+from k8sedu.etcd.sim import RERUNS, Clients, fork, simulate
 from k8sedu.etcd.views.lease.film import LiveFilm
 from k8sedu.etcd.views.lease.moments import find_primary_lessor
 from k8sedu.language import Words
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
-from k8sedu.sim.scenario import Scenario
-from k8sedu.stage.animation.document import Document
-from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer, opens, records_call
-from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
-from k8sedu.trace import Frozen, Trace
+from k8sedu.stage.animation.document import Control, Document
+from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, opens, records_call
+from k8sedu.stage.widgets.history import History, describe_replaced_actions
+from k8sedu.stage.widgets.lab_runs import key_of
+from k8sedu.stage.widgets.script_lab import EXTEND, LONGER, PROMPT, ScriptLab
+from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
 
 FUTURE_MS = 8_000
 """Minimum time that the run continues after an action."""
 ELECTION = "at 200 timeout n1"
 TITLE = Words("Lease lab", "租约实验")
+PICKS = ("client", "lease", "key", "ttl_s")
+"""The controls that only choose what the buttons act on."""
+KINDS_OF_ACTIONS = {
+    **ClusterLab.older_actions,
+    **dict.fromkeys(("kill_client", "stop_member"), "crash"),
+    **dict.fromkeys(("restart_client", "restart_members"), "restart"),
+    **dict.fromkeys(("attach_key", "detach_key", "start_renewing", "stop_renewing"), "request"),
+}
 
 
 @takes(unlisted=["scene", "is_example"])
-class LeaseLaboratory(Explorer):
+class LeaseLaboratory(ClusterLab):
     """An interactive cluster with leases. `trace` is the current run, for charts, tables and
     `etcd.fork`.
 
@@ -75,13 +83,20 @@ class LeaseLaboratory(Explorer):
     3
     """
 
+    view = "leases"
+    default_title = TITLE
+    min_slowdown = 0.6
+    extension_us = 6_000_000
+    older_actions = KINDS_OF_ACTIONS
+    client_parts = "clients keys keepalives"
+    refusal = LaboratoryError
+
     def __init__(self, trace: Trace, *, scene: str = "own", is_example: bool = False) -> None:
         """Open the laboratory on a run; `scene` is its predefined plan. An example is replaced by
         an empty cluster as soon as a script grants a lease.
         """
         # This raises an error for a run that cannot be forked.
         clients = tuple(RERUNS.parameters_of(trace).client_names)
-        self.history = History(trace, _IncrementalRenderer().film)
         self._position: tuple[int, int] | None = None
         """The current step and the exact time, which can be later than the start of that step."""
         self.has_new_start = is_example
@@ -89,20 +104,13 @@ class LeaseLaboratory(Explorer):
         """The end of the opening example, as long as a script can still replace it."""
         self.picks: dict[str, Any] = {
             "clients": clients,
-            "client": CLIENTS[0],
+            "client": (clients or CLIENTS)[0],
             "lease": str(LEASES[0]),
             "ttl_s": 5,
             "key": KEYS[0],
             "scene": scene,
         }
-        film = self._build_film()
-        start = _find_start_step(film) if scene == "own" else len(film.frames) - 1
-        super().__init__(replace(film, start=start), self._handle_lab_event)
-
-    @property
-    def trace(self) -> Trace:
-        """The current run."""
-        return self.history.done
+        super().__init__(trace, opens_us=_find_start_us(trace) if scene == "own" else None)
 
     @property
     def now_us(self) -> int:
@@ -117,11 +125,6 @@ class LeaseLaboratory(Explorer):
     def now_ms(self) -> float:
         """The current time of the player."""
         return self.now_us / 1000
-
-    @property
-    def scenario(self) -> Scenario:
-        """The run so far as a scenario, which "copy scenario" returns as text."""
-        return scenario_of(self.trace)
 
     # -- actions ---------------------------------------------------------------------------
 
@@ -165,7 +168,7 @@ class LeaseLaboratory(Explorer):
             LaboratoryError: there is no leader.
             FaultError: the name does not exist.
         """
-        self._fork_now([make.crash(name or self._find_leader(), at_ms=self.now_ms)])
+        self._fork_now([make.crash(name or leader_at(self.trace, self.now_ms), at_ms=self.now_ms)])
 
     @records_call
     def restart(self, name: str) -> None:
@@ -178,7 +181,7 @@ class LeaseLaboratory(Explorer):
         goal_ms = self.now_ms + seconds * 1000
         # Leave at least a second of the run after the new time.
         if goal_ms + 1_000 > self.trace.parameters["duration_us"] / 1000:
-            self.history.change(rerun(self.trace, duration_us=round((goal_ms + FUTURE_MS) * 1000)))
+            self.history.change(self.history.done.extend_to(round((goal_ms + FUTURE_MS) * 1000)))
         self._show_time(next_stop(self.trace, goal_ms * 1000))
 
     def back(self, seconds: float) -> None:
@@ -192,22 +195,107 @@ class LeaseLaboratory(Explorer):
         if self.history.undo():
             self.stand_at(now_us)
 
+    # -- the view ----------------------------------------------------------------------------------
+
+    def draw_view(self, trace: Trace) -> _FilmWithHandles:
+        """Return the picture of leases."""
+        return _FilmWithHandles(LiveFilm.of(trace, _mark_crashes(trace).handle))
+
+    def list_controls(self) -> Sequence[Control]:
+        """Return the controls that add lines."""
+        return (*controls(self.picks)[:-1], build_loss_slider(self.trace))
+
+    def list_settings(self) -> Sequence[Control]:
+        """Return the choice of a scenario."""
+        return controls(self.picks)[-1:]
+
+    def handle_event(self, event: Event) -> Document | None:
+        """Carry out an event, and return the new film."""
+        action = event.action or event.control or ""
+        if action in PICKS:
+            value = str(event.value)
+            self.picks[action] = int(float(value)) if action == "ttl_s" else value
+            return self.build_film()
+        if action == "scene":
+            return self._open_scene(str(event.value))
+        if action.startswith(MOVE):
+            return self._drag_crash(action, float(str(event.value)))
+        if action == "grant" and self._example_end_us is not None:
+            self._position = self.step, event.time_us
+            self._leave_example()
+            event = event._replace(time_us=self.now_us)
+        film = super().handle_event(event)
+        if action in ACTIONS or action == PROMPT:
+            self._example_end_us = None
+        if film and action in CONSEQUENCES:
+            return replace(film, until=consequence(film, action, event.time_us))
+        return replace(film, plays=True) if film and action == LONGER else film
+
+    def make_faults(self, event: Event) -> Sequence[Fault]:
+        """Return the lines that a menu item or a control stands for."""
+        action = event.action or event.control or ""
+        now_ms = event.time_us / 1000
+        name = self.name_thing(event.shape or "").removeprefix("lease/")
+        if action in ACTIONS:
+            return ACTIONS[action](self._read_action(event.time_us, name))
+        # Only the programs and stored sessions of earlier releases have the next four cases.
+        if action in COMMANDS:
+            lease = name or self.picks["lease"]
+            client = self.picks["client"]
+            if action == "leave":
+                client = _find_renewing_client(self.trace, lease, now_ms) or client
+            return [self._make_request(COMMANDS[action](lease, self.picks), client, now_ms)]
+        if action == "crash_leader":
+            return [make.crash(leader_at(self.trace, now_ms), at_ms=now_ms)]
+        if action == "restart_all":
+            return [make.restart(node, at_ms=now_ms) for node in stopped_at(self.trace, now_ms)]
+        if event.control in ("crash", "restart"):
+            event = event._replace(shape=f"client/{self.picks['client']}")
+        return super().make_faults(event)
+
+    def add_lines(self, faults: Sequence[Fault], now_us: int) -> Document:
+        """Fork the run with an action, and return the film that plays to its consequence."""
+        self.picks["scene"] = "own"  # so that the same plan can be selected again
+        self._position = self.step, now_us
+        return super().add_lines(faults, now_us)
+
+    def outlasts_action(self, line: LineRecord) -> bool:
+        """Up to release 0.7.0, an action in this view replaced the later requests, too."""
+        if self.trace.parameters.get("is_corrected"):
+            return super().outlasts_action(line)
+        return ScriptLab.outlasts_action(self, line)
+
+    def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
+        """Return an end by which the leases have expired, if these lines make them."""
+        now = self._read_action(now_us).now
+        ends_us = [self.history.done.end_us, now_us + self.future_us]
+        for fault in faults:
+            future_us = 0
+            if fault.kind in ("crash", "pause", "partition"):
+                is_client = fault.names("etcd")[0] in now.frame["clients"]
+                future_us = horizon_us("kill_client" if is_client else "crash", now)
+            elif fault.arguments.get("data", "").startswith("leave "):
+                future_us = horizon_us("leave", now)
+            ends_us.append(fault.at_us + future_us)
+        return max(ends_us)
+
     # -- implementation ----------------------------------------------------------------------------
+
+    def _read_action(self, time_us: int, name: str = "") -> LeaseAction:
+        moments = cast("_FilmWithHandles", self._view_film).film.reading.moments
+        return make_lease_action(time_us, moments, name, self.picks)
 
     def _pause_at(self, time_us: float) -> None:
         """Go to the last request, fault or whole second up to a time."""
         self._show_time(last_stop(self.trace, time_us))
-
-    def _find_leader(self) -> str:
-        return leader_at(self.trace, self.now_ms)
 
     def _make_request(self, command: str, client: str, now_ms: float) -> Fault:
         """Return the fault that lets a client run a command; the client must be running."""
         if client in stopped_at(self.trace, now_ms):
             raise LaboratoryError(
                 Words(
-                    f"{client} is stopped at {now_ms:g} ms; restart it first.",
-                    f"{now_ms:g} ms 时 {client} 已停止，请先重启它。",
+                    f"{client} is down at {now_ms:g} ms; restart it first.",
+                    f"{now_ms:g} ms 时 {client} 已崩溃，请先重启它。",
                 ).in_()
             )
         return make.request(command, node=client, at_ms=now_ms)
@@ -215,34 +303,30 @@ class LeaseLaboratory(Explorer):
     def _fork_now(self, faults: list[Fault]) -> None:
         """Fork the run with these faults now; the player stays at the current time."""
         now_us = self.now_us
-        notice = self._describe_dropped_actions(now_us)
-        self.history.change(fork_with_faults(self.trace, now_us, faults))
-        self._show_time(now_us, notice)
-
-    def _describe_dropped_actions(self, time_us: int) -> str | Words:
-        faults = RERUNS.parameters_of(self.trace).faults
-        return describe_replaced_actions(
-            actions_in(fault for fault in faults if fault.at_us > time_us)
-        )
+        old = self.history.done
+        end_us = max(old.end_us, now_us + self.future_us)
+        run = old.add_lines(faults, at_us=now_us, end_us=end_us, keeps=self.outlasts_action)
+        if faults[0].kind == "request":
+            self.history.change(run)  # a lesson prepares its leases without revealing any part
+        else:
+            self._change_run(run, faults)
+        dropped_count = len(old.trace.script) + len(faults) - len(run.trace.script)
+        self._show_time(now_us, describe_replaced_actions(dropped_count))
 
     def _show_time(self, time_us: int, notice: str | Words = "") -> None:
-        film = self._build_film()
+        film = self.build_film()
         self.show(replace(film, start=film.step_at(time_us), notice=notice))
         self._position = self.step, time_us
 
     def _replay_call(self, event: Event) -> Document | None:
-        """Repeat a call at its time: the number of a step depends on the release."""
-        self._position = min(event.step, len(self.film.frames) - 1), event.time_us
+        """Repeat a call at its exact time."""
+        self._position = self.film.step_at(event.time_us), event.time_us
         return super()._replay_call(event)
 
     @records_call
     def start_as_before(self) -> None:
         """Replace the opening example by the empty cluster, on which release 0.3.0 opened."""
         self._leave_example()
-
-    def draw_slides(self, start_us: int, end_us: int) -> Document:
-        """Return a period of the run, with its version for slides."""
-        return self._play_period("leases", start_us, end_us)
 
     def _leave_example(self) -> None:
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A
@@ -255,152 +339,64 @@ class LeaseLaboratory(Explorer):
         self._example_end_us = None
         self.picks["scene"] = "own"
         empty = simulate_lease_plan((), size=self.trace.parameters["size"], seed=self.trace.seed)
-        self.history = History(empty, _IncrementalRenderer().film)
-        start_step = _find_start_step(self._build_film())
-        self._show_time(self.history.run.document.frames[start_step].time_us)
+        self.history = History(self.begin_run(empty), attrgetter("live"))
+        self._show_time(_find_start_us(empty))
+        events = [event for event in self.events if event.control != EXTEND]
         # Calls that began at the end of the example follow each other; others have their own times.
-        first_call_us = self.events[0].time_us if self.events else original_us
-        is_consecutive = first_call_us == example_us
-        for event in self.events:
+        first_call_us = events[0].time_us if events else original_us
+        is_consecutive = first_call_us >= example_us
+        for event in events:
             time_us = self.now_us if is_consecutive else event.time_us
-            handle = self._replay_call if event.action == RECORDED_CALL else self._handle_lab_event
+            handle = self._replay_call if event.action == RECORDED_CALL else self.handle_event
             with suppress(K8sEduError):  # such as the crash of a leader that is not elected yet
                 handle(event._replace(time_us=time_us, step=self.step))
         self._show_time(self.now_us if is_consecutive else original_us)
 
-    def _handle_lab_event(self, event: Event) -> Document | None:
-        """Handle the user's event: a selection, an action, or a predefined plan."""
-        control = event.control or ""
-        if control in ("client", "lease", "key", "ttl_s"):
-            value = str(event.value)
-            self.picks[control] = int(float(value)) if control == "ttl_s" else value
-            return self._build_film()
-        if control == UNDO.id:
-            self.history.undo()
-            return self._build_film()
-        if control == "scene":
-            return self._open_scene(str(event.value))
-        if control == "longer":
-            duration_us = self.trace.parameters["duration_us"] + FUTURE_MS * 1000
-            self.history.change(rerun(self.trace, duration_us=duration_us))
-            return replace(self._build_film(), plays=True)
-        if control.startswith(MOVE):
-            return self._drag_crash(control, float(str(event.value)))
-        if control == "grant" and self._example_end_us is not None:
-            self._position = self.step, event.time_us
-            self._leave_example()
-            event = event._replace(time_us=self.now_us)
-        return self._perform_action(event)
-
     def _open_scene(self, scene: str) -> Document:
         notice = describe_replaced_actions(_count_user_actions(self.trace))
-        self.history.change(simulate_lease_plan(_look_up_plan(scene), seed=self.trace.seed))
+        trace = simulate_lease_plan(_look_up_plan(scene), seed=self.trace.seed)
+        self.history.change(self.begin_run(trace))
         self.picks |= {"scene": scene, "clients": CLIENTS}
+        if self.picks["client"] not in CLIENTS:
+            self.picks["client"] = CLIENTS[0]
         self._example_end_us = self._position = None
-        film = self._build_film()
-        return replace(film, start=_find_start_step(film), plays=True, notice=notice)
-
-    def _perform_action(self, event: Event) -> Document:
-        """Fork the run with an action, and play on to its consequence."""
-        action = event.action or event.control or ""
-        now_us = event.time_us
-        notice = self._describe_dropped_actions(now_us)
-        if action in ACTIONS:
-            shape_parts = (event.shape or "").split("/")  # such as lease/7
-            name = shape_parts[1] if len(shape_parts) > 1 else ""
-            lease_action = make_lease_action(
-                now_us, self.history.run.reading.moments, name, self.picks
-            )
-            future_us = max(horizon_us(action, lease_action.now), FUTURE_MS * 1000)
-            self.history.change(
-                _fork_and_extend(self.trace, now_us, ACTIONS[action](lease_action), future_us)
-            )
-            self._example_end_us = None
-        else:
-            self.history.change(
-                fork_with_faults(self.trace, now_us, self._faults_for_simple_action(event))
-            )
-        self.picks["scene"] = "own"  # so that the same plan can be selected again
-        self._position = self.step, now_us
-        film = self._build_film()
-        return replace(film, plays=True, until=consequence(film, action, now_us), notice=notice)
+        film = self.build_film()
+        return replace(film, start=film.step_at(_find_start_us(trace)), plays=True, notice=notice)
 
     def _drag_crash(self, control: str, to_ms: float) -> Document:
         """Move a crash, keep all other faults, and play from the crash."""
-        fork_us, faults = CrashMarkers(RERUNS.parameters_of(self.trace).faults).move_crash(
-            control, to_ms
-        )
+        fork_us, faults = _mark_crashes(self.trace).move_crash(control, to_ms)
         to_us = round(to_ms * 1000)
-        now = make_lease_action(to_us, self.history.run.reading.moments, "", self.picks).now
-        future_us = to_us - fork_us + horizon_us(MOVE, now)
-        self.history.change(_fork_and_extend(self.trace, fork_us, faults, future_us))
+        old = self.history.done
+        end_us = max(old.end_us, to_us + horizon_us(MOVE, self._read_action(to_us).now))
+        run = old.add_lines(faults, at_us=fork_us, end_us=end_us, keeps=lambda _: False)
+        if not old.fixed.issubset(map(key_of, run.trace.script)):
+            raise LaboratoryError(
+                Words("This crash belongs to the task.", "这次崩溃是任务的一部分。").in_()
+            )
+        self._change_run(run, ())
         self.picks["scene"] = "own"
         self._example_end_us = self._position = None
-        film = self._build_film()
+        film = self.build_film()
         until = consequence(film, MOVE, to_us)
         return replace(film, start=film.step_at(to_us), plays=True, until=until)
 
-    def _faults_for_simple_action(self, event: Event) -> list[Fault]:
-        """Return the faults of an action that is a single command or fault."""
-        action = event.action or event.control or ""
-        now_ms = event.time_us / 1000
-        name = (event.shape or "").partition("/")[2]
-        if action in COMMANDS:
-            lease = name or self.picks["lease"]
-            client = self.picks["client"]
-            if action == "leave":
-                client = _find_renewing_client(self.trace, lease, now_ms) or client
-            return [self._make_request(COMMANDS[action](lease, self.picks), client, now_ms)]
-        if action == "crash_leader":
-            return [make.crash(leader_at(self.trace, now_ms), at_ms=now_ms)]
-        if action == "restart_all":
-            return [make.restart(node, at_ms=now_ms) for node in stopped_at(self.trace, now_ms)]
-        if action not in ("crash", "restart"):
-            raise LaboratoryError(
-                f"unknown action {action!r}, expected one of {', '.join(ACTIONS)}."
-            )
-        make_fault = make.crash if action == "crash" else make.restart
-        return [make_fault(name or self.picks["client"], at_ms=now_ms)]
 
-    def _build_film(self) -> Document:
-        film = self.history.run.document
-        return replace(film, title=TITLE, menus=MENUS, controls=controls(self.picks))
+class _FilmWithHandles(NamedTuple):
+    """The film of leases, whose crashes can be dragged."""
+
+    film: LiveFilm
+
+    @property
+    def document(self) -> Document:
+        return self.film.document
+
+    def after(self, trace: Trace, fork_us: int) -> _FilmWithHandles:
+        return _FilmWithHandles(self.film.forked(trace, fork_us, _mark_crashes(trace).handle))
 
 
-class _IncrementalRenderer:
-    """Draws each run from the time at which it differs from the run that was drawn before."""
-
-    def __init__(self) -> None:
-        self._last: tuple[Trace, LiveFilm] | None = None
-
-    def film(self, trace: Trace) -> LiveFilm:
-        """Return the film of a run."""
-        handles = CrashMarkers(RERUNS.parameters_of(trace).faults).handle
-        if self._last is None:
-            film = LiveFilm.of(trace, handles)
-        else:
-            previous_trace, previous_film = self._last
-            film = previous_film.forked(trace, _find_divergence_us(previous_trace, trace), handles)
-        self._last = trace, film
-        return film
-
-
-def _find_divergence_us(old_trace: Trace, new_trace: Trace) -> int:
-    """Return a time before which two runs are the same."""
-    old = RERUNS.parameters_of(old_trace)
-    new = RERUNS.parameters_of(new_trace)
-    old_settings = old._replace(faults=(), duration_us=0)
-    new_settings = new._replace(faults=(), duration_us=0)
-    if old_trace.seed != new_trace.seed or old_settings != new_settings:
-        return 0
-    # The runs agree until the first fault that they do not share, or until one of them ends.
-    pairs = enumerate(zip(old.faults, new.faults, strict=False))
-    shortest = min(len(old.faults), len(new.faults))
-    common_count = next(
-        (index for index, (old_fault, new_fault) in pairs if old_fault != new_fault), shortest
-    )
-    times = (fault.at_us for fault in (*old.faults[common_count:], *new.faults[common_count:]))
-    return int(min(old_trace.duration_us, new_trace.duration_us, *times))
+def _mark_crashes(trace: Trace) -> CrashMarkers:
+    return CrashMarkers(RERUNS.parameters_of(trace).faults)
 
 
 @opens("etcd.lease_lab")
@@ -459,13 +455,8 @@ def simulate_lease_plan(faults: tuple[str, ...], *, size: int = 3, seed: int = 0
 
 def fork_with_faults(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
     """Fork a run at the given time, and add these faults."""
-    return _fork_and_extend(trace, here_us, faults, FUTURE_MS * 1000)
-
-
-def _fork_and_extend(trace: Trace, fork_us: int, faults: list[Fault], future_us: int) -> Trace:
-    """Fork a run, and let it continue for at least this long."""
-    fork_step = trace.at(fork_us)._replace(time_us=fork_us)
-    duration_ms = max(trace.parameters["duration_us"], fork_us + future_us) / 1000
+    fork_step = trace.at(here_us)._replace(time_us=here_us)
+    duration_ms = max(trace.parameters["duration_us"], here_us + FUTURE_MS * 1000) / 1000
     return fork(trace, fork_step, faults, duration_ms=duration_ms)
 
 
@@ -504,10 +495,6 @@ def _find_renewing_client(trace: Trace, lease: str, now_ms: float) -> str:
     return ""
 
 
-def _find_start_step(film: Document) -> int:
-    """Return the step at which the laboratory starts: the first leader, because no requests are
-    possible before there is a leader.
-    """
-    return next(
-        (index for index, frame in enumerate(film.frames) if frame.kind == "lessor_promoted"), 0
-    )
+def _find_start_us(trace: Trace) -> int:
+    """Return when the first leader takes over, because no request is possible before that."""
+    return next((step.time_us for step in trace if step.kind == "lessor_promoted"), 0)

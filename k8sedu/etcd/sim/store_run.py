@@ -15,7 +15,7 @@ from dataclasses import replace
 
 from k8sedu.etcd.errors import CompactedError, NoSpaceError
 from k8sedu.etcd.faults import FAULTS_BY_STEP
-from k8sedu.etcd.sim.replay import run_commands
+from k8sedu.etcd.sim.replay import Replay
 from k8sedu.sim.network_faults import list_sides
 from k8sedu.sim.scenario import SimulationError
 from k8sedu.trace import Frozen, Step, Trace
@@ -32,11 +32,27 @@ def store_run(trace: Trace) -> Trace:
     """
     if trace.system != "etcd":
         return trace
+    run, times_us = replay_requests(trace, build_replay(trace))
+    steps = [step._replace(time_us=time_us) for step, time_us in zip(run, times_us, strict=True)]
+    steps[0] = _note_faults(steps[0], trace)
+    return replace(run, steps=_add_restarts(steps, trace), script=Script(()))
+
+
+def build_replay(trace: Trace) -> Replay:
+    """Return an empty store with the settings of a cluster."""
+    return Replay(**{name: trace.parameters[name] for name in ("order", "page_records", "release")})
+
+
+def replay_requests(trace: Trace, replay: Replay) -> tuple[Trace, list[int]]:
+    """Run a cluster's requests on one store. Return that run, and each step's time in the cluster.
+
+    Raises:
+        SimulationError: the cluster has lost committed entries.
+    """
     requests = list(_extract_requests(trace))
-    settings = {name: trace.parameters[name] for name in ("order", "page_records", "release")}
-    run = run_commands([_escape_separators(command) for _, command in requests], **settings)
+    run = replay.run([_escape_separators(command) for _, command in requests])
     ends = [step for step in run if step.kind in ("answer", "refused")]
-    steps = [_note_faults(run[0], trace)]
+    times_us = [0]
     for (cluster_step, _), end in zip(requests, ends, strict=True):
         if end.expect_frame()["revision"] != cluster_step.detail["revision"]:
             raise SimulationError(
@@ -44,10 +60,9 @@ def store_run(trace: Trace) -> Trace:
                 " show this run; use the view 'member'."
             )
         # The steps of a request are one microsecond apart, and time never runs backward.
-        for step in run[len(steps) : end.index + 1]:
-            time_us = max(cluster_step.time_us - (end.index - step.index), steps[-1].time_us)
-            steps.append(step._replace(time_us=time_us))
-    return replace(run, steps=_add_restarts(steps, trace), script=Script(()))
+        for index in range(len(times_us), end.index + 1):
+            times_us.append(max(cluster_step.time_us - (end.index - index), times_us[-1]))
+    return run, times_us
 
 
 def _note_faults(start: Step, trace: Trace) -> Step:

@@ -32,6 +32,7 @@ LABORATORIES = (
     "protocol.lab",
     "etcd.lease_lab",
     "etcd.term_lab",
+    "etcd.request_lab",
     "docker.lab",
     "mesos.lab",
     "swarm.lab",

@@ -82,7 +82,7 @@ class LeaseRun(NamedTuple):
     tick_us: int
 
     @classmethod
-    def of(cls, trace: Trace) -> LeaseRun:
+    def of(cls, trace: Trace, tick_us: int = 0) -> LeaseRun:
         """Read a whole run.
 
         Raises:
@@ -92,7 +92,7 @@ class LeaseRun(NamedTuple):
             raise LeaseFilmError(
                 f"got a trace of {trace.system!r}, expected a trace from etcd.simulate with frames."
             )
-        tick_us = _choose_tick_us(trace)
+        tick_us = tick_us or _choose_tick_us(trace)
         return cls(moments(trace, tick_us=tick_us), Leadership.of(trace), tick_us)
 
     @classmethod
@@ -189,16 +189,15 @@ class LiveFilm(NamedTuple):
 
     @classmethod
     def of(cls, trace: Trace, handles: Handles) -> LiveFilm:
-        """Draw a whole run."""
-        reading = LeaseRun.of(trace)
+        """Draw a whole run. A long TTL widens the window only as far as the run fills it."""
+        filling_s = trace.duration_us // (TICKS_PER_WINDOW * SECOND_US)
+        reading = LeaseRun.of(trace, min(_choose_tick_us(trace), max(filling_s, 1) * SECOND_US))
         film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles)
         return cls(reading, film.document(trace))
 
     def forked(self, trace: Trace, fork_us: int, handles: Handles) -> LiveFilm:
         """Return the film of a run that is the same as this one before a time."""
         old = self.reading
-        if _choose_tick_us(trace) != old.tick_us:
-            return self.of(trace, handles)
         # Whether a KeepAlive is lost depends on what follows it.
         fork_us = min(fork_us, old.leaders.end_us, trace.duration_us) - ANSWER_US
         shared_moments = old.moments[: bisect_left(old.moments, fork_us, key=_TIME)]
@@ -254,8 +253,8 @@ class _Film:
         last = _find_window_number(end_us - start_us, half_us)
         for number in range(first, last + 1):
             window_start_us = start_us + number * half_us
-            # The axis of a single window ends with the run.
-            window_end_us = window_start_us + 2 * half_us if last else end_us
+            # The axis of a single window ends with the run, unless that keeps growing.
+            window_end_us = window_start_us + 2 * half_us if last or is_live else end_us
             self.periods.append(
                 (reading.between(window_start_us, min(window_end_us, end_us)), window_end_us)
             )

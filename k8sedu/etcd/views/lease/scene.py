@@ -26,15 +26,12 @@ from k8sedu.etcd.views.client_faults import (
 from k8sedu.etcd.views.fault_notes import draw_fault_notes, find_named
 from k8sedu.etcd.views.leader_band import leader_band
 from k8sedu.etcd.views.leadership import Incident, Leadership
-from k8sedu.etcd.views.lease.buttons import (
-    draw_button,
-    draw_member_buttons,
-)
 from k8sedu.etcd.views.lease.captions import key_count
 from k8sedu.etcd.views.lease.description import Describer, format_ttl
 from k8sedu.etcd.views.lease.lane import KEYS_GAP, Lane, Slot
 from k8sedu.etcd.views.lease.lives import choose_leases, collect_lives, count_attached_keys
 from k8sedu.etcd.views.lease.moments import SECOND_US, LeaseState, Moment
+from k8sedu.etcd.views.participants import Participant, draw_button
 from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.required_notes import NoteStrip
 from k8sedu.stage.layout.text_styles import body_right, bold_text, muted_right, muted_text
@@ -56,10 +53,6 @@ MARGIN = 8
 """The room to the right of the time axis."""
 FLATTEST = 6
 """A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
-CHIPS_Y = BAND + 12
-"""The position of the members' buttons in a lab."""
-CHIPS_ROOM = 6
-"""How far the lanes of a lab move down for the members' buttons."""
 LABEL_GAP = 6
 """The room between a plot and the labels to its left."""
 TICK_LENGTH = 3
@@ -188,8 +181,6 @@ class Window:
         shapes += self._draw_hidden_count(len(hidden))
         if self._has_client_row:
             shapes.append(self._draw_client_row_name(self.axis.left))
-        if self.is_live:
-            shapes += draw_member_buttons(m, CHIPS_Y)
         rows = self._describer.describe(m, leases, hidden)
         return self.form.scene(
             shapes, title=title, caption=caption, axis=self.axis, description=rows
@@ -268,8 +259,7 @@ class Window:
             KEYS_GAP + count * measures.pitch + footer
             for count, footer in zip(rows, footer_heights, strict=True)
         ]
-        top = measures.top + CHIPS_ROOM if self.is_live else measures.top
-        top += self._strip.height
+        top = measures.top + self._strip.height
         bottom = self.axis.bottom - ROW if self._has_client_row else self.axis.bottom
         plot_height = (bottom - top - sum(heights_below)) / len(chosen_lives) - measures.head
         for position, (count, height_below) in enumerate(zip(rows, heights_below, strict=True)):
@@ -406,8 +396,8 @@ class Window:
             if end is None:
                 return ()
             state = end.before[life.lease]
-        holder = moment.frame["clients"].get(state.client)
-        client_status = holder["status"] if holder else ""
+        has_button = self.is_live and state.client in moment.frame["clients"]
+        holder = Participant.read(moment.frame, state.client) if has_button else None
         is_repeated = state.client in drawn_clients
         drawn_clients.add(state.client)
         # Set if a line of the script asks about this lease right now.
@@ -415,14 +405,14 @@ class Window:
         cache_key = (
             state,
             end.step if end else None,
-            client_status == "stopped",
+            holder,
             is_repeated,
             query_us,
             count_attached_keys(life, moment.time_us, 0),
         )
         if cache_key not in self._heads:
             name = self._draw_lease_name(lane, state, is_alive=end is None)
-            client_shapes = self._draw_client(lane, state, client_status, is_repeated=is_repeated)
+            client_shapes = self._draw_client(lane, state, holder, is_repeated=is_repeated)
             ttl = self._draw_remaining_ttl(lane, state, end, query_us)
             self._heads[cache_key] = (
                 name,
@@ -448,26 +438,19 @@ class Window:
         return Group(shape_id, 0, y, parts, layer=NOTES, label=label, details=details, menu=menu)
 
     def _draw_client(
-        self, lane: Lane, state: LeaseState, status: str, *, is_repeated: bool
+        self, lane: Lane, state: LeaseState, holder: Participant | None, *, is_repeated: bool
     ) -> Iterator[Shape]:
         if not state.client:
             return
         name = state.client
-        is_stopped = status == "stopped"
         shape_id = f"client/{name}/{state.lease}" if is_repeated else f"client/{name}"
-        label = Words(f"client {name}", f"客户端 {name}")
-        if is_stopped:
-            label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
         text = Words(f"client {name}", f"客户端 {name}")
         if self.form.name == "phone":
             position = PHONE_CLIENT_X, lane.slot.top - PHONE_HEAD_RISE
         else:
             position = 0.0, lane.slot.peak + CLIENT_Y
-        if self.is_live:
-            menu = "stopped-client" if is_stopped else "client"
-            yield draw_button(
-                shape_id, position, text, label=label, menu=menu, is_stopped=is_stopped
-            )
+        if holder:
+            yield draw_button(shape_id, position, text, holder)
         else:
             text = Words(f"of {text.en}", text.zh)
             yield muted_text(shape_id, *position, text, halo=self._choose_halo(), layer=NOTES)

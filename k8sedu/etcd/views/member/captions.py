@@ -5,6 +5,7 @@ watches.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from k8sedu.etcd.views.member import request_captions
 from k8sedu.etcd.views.member.request_captions import describe_dropped_proposal
@@ -100,24 +101,10 @@ def _describe_keep_alive(actor: str, detail: Frozen) -> Words:
     )
 
 
-def _describe_proposed_revocation(actor: str, detail: Frozen) -> Words:
+def _describe_lease_proposal(proposal: Words, caption: Words, actor: str, detail: Frozen) -> Words:
     if "transferee" in detail:
-        proposal = say("the revocation of lease {lease}", "撤销租约 {lease} 的请求", **detail)
-        return describe_dropped_proposal(actor, detail, proposal)
-    return Words(
-        f"**{actor} proposes to revoke lease {detail['lease']}**, as a log entry.",
-        f"**{actor} 提出撤销租约 {detail['lease']}**，作为日志条目。",
-    )
-
-
-def _describe_proposed_checkpoint(actor: str, detail: Frozen) -> Words:
-    if "transferee" in detail:
-        proposal = say("the checkpoint of lease {lease}", "租约 {lease} 的检查点", **detail)
-        return describe_dropped_proposal(actor, detail, proposal)
-    return Words(
-        f"**{actor} stores the remaining time of lease {detail['lease']}**, as a log entry.",
-        f"**{actor} 保存租约 {detail['lease']} 的剩余时间**，作为日志条目。",
-    )
+        return describe_dropped_proposal(actor, detail, say(*proposal, lease=detail["lease"]))
+    return say(*caption, n=actor, lease=detail["lease"])
 
 
 def _describe_promotion(actor: str, detail: Frozen) -> Words:
@@ -221,10 +208,24 @@ SENTENCES: dict[str, CaptionWriter] = {
         f"**Lease {detail['lease']} has expired**; {actor} proposes to revoke it.",
         f"**租约 {detail['lease']} 到期**；{actor} 提出撤销。",
     ),
-    "propose_lease_end": _describe_proposed_revocation,
+    "propose_lease_end": partial(
+        _describe_lease_proposal,
+        Words("the revocation of lease {lease}", "撤销租约 {lease} 的请求"),
+        Words(
+            "**{n} proposes to revoke lease {lease}**, as a log entry.",
+            "**{n} 提出撤销租约 {lease}**，作为日志条目。",
+        ),
+    ),
     "alarm": _describe_alarm,
     "propose_waiting": _describe_pending_write,
-    "propose_checkpoint": _describe_proposed_checkpoint,
+    "propose_checkpoint": partial(
+        _describe_lease_proposal,
+        Words("the checkpoint of lease {lease}", "租约 {lease} 的检查点"),
+        Words(
+            "**{n} stores the remaining time of lease {lease}**, as a log entry.",
+            "**{n} 保存租约 {lease} 的剩余时间**，作为日志条目。",
+        ),
+    ),
     "member_change": lambda actor, detail: Words(
         f"**{actor} applies a membership change:** {detail['change']}.",
         f"**{actor} 应用成员变更：** {detail['change']}。",

@@ -156,7 +156,7 @@ def choose_beats(history: History, *, start_ms: float | None, end_ms: float | No
         start_us = first_us
     if end_ms is None and last_us > start_us:
         end_us = last_us
-    beats = [_fit_names(beat, history) for beat in beats if start_us <= beat.time_us <= end_us]
+    beats = [fit_names(beat, history) for beat in beats if start_us <= beat.time_us <= end_us]
     opening = Beat(
         time_us=start_us,
         kind="start",
@@ -167,7 +167,8 @@ def choose_beats(history: History, *, start_ms: float | None, end_ms: float | No
     return [opening, *beats, _make_ending(history, beats, (start_us, end_us))]
 
 
-def _fit_names(beat: Beat, history: History) -> Beat:
+def fit_names(beat: Beat, history: History) -> Beat:
+    """Return a step whose caption fits the picture."""
     headline = _shorten_names(beat.caption.headline, history, HEADLINE_WIDTH)
     sentence = _shorten_names(beat.caption.sentence, history, SENTENCE_WIDTH)
     return beat._replace(caption=Caption(headline, sentence))

@@ -217,6 +217,19 @@ class History:
         self.value_labels = label_values(commands)
         self.short_values = label_cut_values(commands)
 
+    def forget_before(self, time_us: int) -> None:
+        """Drop the requests and commits that no picture from this time on shows."""
+        self.commits = {
+            commit: exchange
+            for commit, exchange in self.commits.items()
+            if commit.step.time_us >= time_us
+        }
+        self.exchanges = [
+            exchange
+            for exchange in self.exchanges
+            if exchange.end_us >= time_us or exchange.needs_pointer
+        ]
+
     def list_lost_leases(self, client: str, period: Period) -> list[Step]:
         """Return the steps of a period in which a client gives up a lease."""
         notices = (step for step in self.notices if step.actor == client)
@@ -418,13 +431,15 @@ class History:
 
     def _begin_outage(self, step: Step) -> None:
         is_crash = step.kind == "client_crash"
+        self._end_outage(step)  # a crash ends a pause
         self.outages.append(Outage(start_us=step.time_us, client=step.actor, is_crash=is_crash))
         if is_crash and step.actor in self._waiting:
             self._waiting.pop(step.actor).end_us = step.time_us
 
     def _end_outage(self, step: Step) -> None:
-        outage = next(outage for outage in reversed(self.outages) if outage.client == step.actor)
-        outage.end_us = step.time_us
+        for outage in self.outages:
+            if outage.client == step.actor and outage.end_us == NEVER:
+                outage.end_us = step.time_us
 
     # -- the store ---------------------------------------------------------------------------------
 

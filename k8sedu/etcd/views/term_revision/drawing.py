@@ -20,6 +20,7 @@ from k8sedu.etcd.views.client_faults import ROW, draw_client_faults, is_of_clien
 from k8sedu.etcd.views.fault_notes import draw_fault_notes, find_named
 from k8sedu.etcd.views.leader_band import leader_band
 from k8sedu.etcd.views.leadership import Incident
+from k8sedu.etcd.views.participants import menu_of
 from k8sedu.etcd.views.term_revision.description import Describer
 from k8sedu.etcd.views.term_revision.history import NETWORK, Beat, TermHistory
 from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, axis_of, head_width
@@ -352,8 +353,3 @@ def _draw_member(member: MemberProgress, lane: Box, *, is_live: bool) -> Group:
     label = Words(f"{member.name} {state.en}", f"{member.name} {state.zh}")
     menu = menu_of(member.status, is_cut=member.is_cut) if is_live else None
     return Group(shape_id, x, lane.level, tuple(parts), layer=NOTES, label=label, menu=menu)
-
-
-def menu_of(status: str, *, is_cut: bool) -> str:
-    """Return the name of the menu of a member in this state."""
-    return f"{status}, cut" if is_cut else status

@@ -162,7 +162,12 @@ class LiveFilm(NamedTuple):
         windows = _list_windows(course, Window(start_us, start_us, start_us + span_us))
         return cls(course, tuple(windows), _build_film(course, windows, start_us, is_live=True))
 
-    def forked(self, trace: Trace, fork_us: int) -> LiveFilm:
+    @property
+    def document(self) -> Document:
+        """The animation."""
+        return self.film
+
+    def after(self, trace: Trace, fork_us: int) -> LiveFilm:
         """Draw a run that is the same as this one before a time, from that time's window on."""
         fork_us = min(fork_us, self.course.leaders.end_us)
         course = self.course.forked(trace, fork_us)

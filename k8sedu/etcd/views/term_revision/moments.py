@@ -16,8 +16,8 @@ from k8sedu.etcd.api import TxnRequest
 from k8sedu.etcd.errors import ProposalDroppedError
 from k8sedu.etcd.etcdserver.entry import KINDS
 from k8sedu.etcd.etcdserver.server import is_read_only
-from k8sedu.etcd.run_frames import ClusterFrame, cluster_frame_of
-from k8sedu.raft.algorithm.quorum import majority
+from k8sedu.etcd.run_frames import cluster_frame_of
+from k8sedu.etcd.views.participants import find_cut_off_members
 from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.moment import NO_PAST, reaches_quorum
 from k8sedu.trace import Frozen, Step
@@ -278,23 +278,10 @@ def _read_campaign(now: Moment, step: Step) -> Iterator[Moment]:
 
 def _read_network_change(now: Moment, step: Step) -> Iterator[Moment]:
     if step.frame is not None:
-        cut = _find_cut_off_members(cluster_frame_of(step))
+        cut = find_cut_off_members(cluster_frame_of(step))
         members = tuple(member._replace(is_cut=member.name in cut) for member in now.members)
         now = now._replace(members=members)
     yield _update_absences(now._replace(kind=step.kind))
-
-
-def _find_cut_off_members(frame: ClusterFrame) -> list[str]:
-    """Return the members that cannot exchange messages with a majority."""
-    blocked_links = {(sender, receiver) for sender, receiver in frame["blocked"]}
-    blocked_links |= {(receiver, sender) for sender, receiver in blocked_links}
-    cut_off = []
-    for name, node in frame["nodes"].items():
-        voters = node["voters"]
-        reachable = sum((name, voter) not in blocked_links for voter in voters)
-        if voters and reachable < majority(len(voters)):
-            cut_off.append(name)
-    return cut_off
 
 
 def _update_absences(now: Moment) -> Moment:
