@@ -307,6 +307,7 @@ MEMBERS = {
         "Watcher": {"kept": "unsent_response", "tells_progress": "needs_progress"}
     },
     "k8sedu.etcd.views.leadership": {"Leadership": {"recolored": "renumber_elections()"}},
+    "k8sedu.etcd.views.term_revision.film": {"LiveFilm": {"forked": "after()"}},
     "k8sedu.etcd.views.term_revision.layout": {"Sheet": {"shown": "opacity_from()"}},
     "k8sedu.etcd.views.trees.index": {"Node": {"moved": "move_to()"}},
     "k8sedu.homework.answers.places": {"Places": {"of_all": "locate_cells()"}},

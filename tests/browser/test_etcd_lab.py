@@ -23,6 +23,7 @@ LEASES = """
 from k8sedu import etcd
 
 laboratory = etcd.lease_lab(scene="renewed")
+laboratory.stand_at("10s")
 laboratory
 """
 
@@ -63,7 +64,7 @@ def test_the_store_reads_the_past_when_its_handle_moves(in_lab: InLab) -> None:
 
 
 def test_a_client_that_crashes_loses_its_lease(in_lab: InLab) -> None:
-    """The user kills a client in its menu, and the lab plays on until one revision deletes its
+    """The user crashes a client in its menu, and the lab plays on until one revision deletes its
     keys. The past does not change, and undo brings the client back.
     """
     watched = in_lab("lease-lab.ipynb", LEASES)
@@ -71,8 +72,8 @@ def test_a_client_that_crashes_loses_its_lease(in_lab: InLab) -> None:
     place = go_to(page, "put", 1)
     before = past(page, place)
     click(page, "client c1")
-    click(page, "Kill the client", role="menuitem")
-    until_said(page, "deletes the key of lease 1")
+    click(page, "crash", role="menuitem")
+    until_said(page, "keys of lease 1")
     page.get_by_role("button", name="client c1, crashed").first.wait_for()
     assert past(page, place) == before
     click(page, "Undo")

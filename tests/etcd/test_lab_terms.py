@@ -12,7 +12,6 @@ from support.term_labels import untrue
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.terms import START_US, WINDOW_US, TermLabError, TermLaboratory
-from k8sedu.etcd.views.term_revision.film import LiveFilm
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.motion import text_at
 from k8sedu.stage.widgets.explore import Event
@@ -26,7 +25,7 @@ def headline(lab: TermLaboratory) -> str:
 def offered(lab: TermLaboratory, member: str) -> list[str]:
     """Return the actions in a member's menu on screen."""
     menu = lab.film.frames[lab.step].scene.find(f"member/{member}").menu
-    return [action.name for action in lab.film.menus[str(menu)]]
+    return sorted(action.name for action in lab.film.menus[str(menu)] if action.name != "why")
 
 
 def test_stop_the_leader_and_start_it_again() -> None:
@@ -81,15 +80,15 @@ def test_every_action_has_its_reverse() -> None:
     isolated.
     """
     lab = etcd.term_lab(size=5)
-    assert offered(lab, "n2") == ["crash", "isolate"]
+    assert offered(lab, "n2") == ["crash", "partition", "pause"]
     for member, action in (("n2", "crash"), ("n2", "isolate"), ("n3", "isolate")):
         lab.click(f"member/{member}", action)
-    assert offered(lab, "n2") == ["restart", "reconnect"]
+    assert offered(lab, "n2") == ["reconnect", "restart"]
     lab.click("member/n3", "reconnect")
     assert headline(lab).startswith("n3 catches up")
     assert (offered(lab, "n2"), offered(lab, "n3")) == (
-        ["restart", "reconnect"],
-        ["crash", "isolate"],
+        ["reconnect", "restart"],
+        ["crash", "partition", "pause"],
     )
 
 
@@ -130,7 +129,7 @@ def test_the_continued_animation_equals_the_one_drawn_whole(seed: int) -> None:
         lab.click(f"member/{member}", random.choice(offered(lab, member)))
     before = lab.film
     lab.wait(12)
-    whole = LiveFilm.of(lab.trace, start_us=START_US, span_us=WINDOW_US).film
+    whole = lab.draw_run(lab.trace, None).document
     assert tuple(lab.film.frames) == tuple(whole.frames)
     assert tuple(lab.film.phone or ()) == tuple(whole.phone or ())
     assert lab.film.marks == whole.marks
@@ -170,7 +169,7 @@ def test_reconnecting_one_of_two_isolated_members() -> None:
     assert headline(lab) == "n1 steps down: there is no leader"
     before = lab.step
     lab.reconnect("n2")
-    assert (offered(lab, "n2")[-1], offered(lab, "n3")[-1]) == ("isolate", "reconnect")
+    assert ["reconnect" in offered(lab, name) for name in ("n2", "n3")] == [False, True]
     steps = [frame for frame in lab.film.frames[before:] if frame.kind in ("heal", "partition")]
     assert [text_at(each.scene.title, 0, "en") for each in steps] == ["n1, n2 are reconnected"]
 

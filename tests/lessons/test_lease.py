@@ -11,6 +11,8 @@ from support.picture_laws import said
     [
         ("alive.crash(); alive.wait(6)", False, ""),
         ("alive.crash('c1'); alive.wait(1)", False, "crashed"),
+        ("alive.type('crash n1 n2 c1'); alive.wait(6)", False, "leaderless"),
+        ("alive.type('pause c1')", False, "gone"),
         ("alive.crash('c1'); alive.wait(8)", True, ""),
     ],
 )
@@ -49,20 +51,51 @@ def test_the_task_take(attempt, answer, is_done, case):
     assert "The check stopped" not in outcome.reply
 
 
+TAKE = "c2: txn if create /lock = 0 then put /lock c2 lease 8"
+NEW = "c2: put /backup new"
+OLD = "c1: put /backup old"
+
+
+def type_lines(*lines):
+    """Return the code that types these lines into the puzzle's lab."""
+    return f"for line in {lines!r}: workers.type(line)"
+
+
 @pytest.mark.parametrize(
-    ("answer", "is_done", "case"),
+    ("lines", "is_done", "case"),
     [
-        ("txn if create /locks/backup > 0 then put /backup done", False, ""),
-        ("txn if create /locks/backup < 3 then put /backup done", False, "free"),
-        ("txn if create /locks/backup = 3 then put /backup done", False, "never"),
-        ("txn if value /locks/backup = c1 then put /backup done", False, "again"),
-        ('mod("/locks/backup") = "2"\n\nput /backup done', True, ""),
-        ("txn if lease /locks/backup = 7 then put /backup done", True, ""),
+        ((NEW, OLD), False, ""),
+        (("c2: revoke 7", TAKE, NEW, OLD), False, ""),
+        (("c1: leave 7",), False, "released"),
+        (("pause c1", NEW, "resume c1", OLD), False, "free"),
+        (("pause c1", TAKE, "resume c1", OLD), False, "empty"),
+        (("pause c1", TAKE, NEW, OLD), False, "late"),
+        (("pause c1", OLD, f"{TAKE} and put /backup 2", "c2: delete /lock", "resume c1"), True, ""),
     ],
 )
-def test_the_task_write(attempt, answer, is_done, case):
-    """The write must fail once the original lock is gone."""
-    outcome = attempt("write-task", f"write = {answer!r}")
+def test_the_task_overwrite(attempt, lines, is_done, case):
+    """The lock must expire during a pause, and the newer data must come from its next holder."""
+    outcome = attempt("overwrite", type_lines(*lines))
+    assert (outcome.is_done, outcome.case) == (is_done, case)
+    assert "The check stopped" not in outcome.reply
+
+
+@pytest.mark.parametrize(
+    ("command", "is_done", "case"),
+    [
+        ("get /lock", False, "late"),
+        ("put /backup old lease 7", False, "leased"),
+        ("txn if create /lock > 0 then put /backup old", False, "lost"),
+        ("txn if create /lock < 3 then put /backup old", False, "free"),
+        ("txn if create /lock = 3 then put /backup old", False, "never"),
+        ("txn if value /lock = c1 then put /backup old", False, "again"),
+        ("txn if lease /lock = 7 then put /backup old", True, ""),
+        ('txn if mod /backup = 0 then put "/backup" old', True, ""),
+    ],
+)
+def test_the_task_prevent(attempt, command, is_done, case):
+    """The write must work under the original lock, and never replace newer data."""
+    outcome = attempt("prevent", type_lines("pause c1", TAKE, NEW, "resume c1", f"c1: {command}"))
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
 

@@ -32,6 +32,7 @@ LATER: dict[str, Act] = {
     "raft.lab": {"control": "stop_leader"},
     "etcd.lab": {"control": "command", "value": "put /b 2"},
     "etcd.lease_lab": {"control": "stop_leader"},
+    "etcd.request_lab": {"control": "stop_leader"},
     "etcd.term_lab": {"control": "stop_leader"},
     "docker.lab": {"control": "host"},
     "protocol.lab": {"control": "deliver"},

@@ -143,7 +143,7 @@ class ClusterLab(ScriptLab):
         return listed._replace(outcomes=(*earlier, last._replace(text=reply)))
 
     def outlasts_action(self, line: LineRecord) -> bool:
-        """Later requests stay. Later faults may no longer make sense, so an action replaces them."""
+        """Later requests stay. Later faults are replaced, as they may no longer make sense."""
         return line.kind == "request" or super().outlasts_action(line)
 
     def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:

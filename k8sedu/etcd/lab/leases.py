@@ -16,7 +16,7 @@ from typing import Any, NamedTuple, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
-from k8sedu.etcd.lab.cluster import ClusterLab
+from k8sedu.etcd.lab.cluster import SETTLE_US, ClusterLab
 from k8sedu.etcd.lab.lease_actions import (
     ACTIONS,
     CONSEQUENCES,
@@ -90,6 +90,7 @@ class LeaseLaboratory(ClusterLab):
     older_actions = KINDS_OF_ACTIONS
     client_parts = "clients keys keepalives"
     refusal = LaboratoryError
+    _awaits_expiry = True
 
     def __init__(self, trace: Trace, *, scene: str = "own", is_example: bool = False) -> None:
         """Open the laboratory on a run; `scene` is its predefined plan. An example is replaced by
@@ -224,6 +225,8 @@ class LeaseLaboratory(ClusterLab):
             self._position = self.step, event.time_us
             self._leave_example()
             event = event._replace(time_us=self.now_us)
+        # Stored sessions need their runs to end where release 0.7.0 ended them.
+        self._awaits_expiry = self._is_corrected or action in ACTIONS
         film = super().handle_event(event)
         if action in ACTIONS or action == PROMPT:
             self._example_end_us = None
@@ -261,16 +264,18 @@ class LeaseLaboratory(ClusterLab):
 
     def outlasts_action(self, line: LineRecord) -> bool:
         """Up to release 0.7.0, an action in this view replaced the later requests, too."""
-        if self.trace.parameters.get("is_corrected"):
+        if self._is_corrected:
             return super().outlasts_action(line)
         return ScriptLab.outlasts_action(self, line)
 
     def choose_end_us(self, faults: Sequence[Fault], now_us: int) -> int:
         """Return an end by which the leases have expired, if these lines make them."""
+        if not self._awaits_expiry:
+            return super().choose_end_us(faults, now_us)
         now = self._read_action(now_us).now
         ends_us = [self.history.done.end_us, now_us + self.future_us]
         for fault in faults:
-            future_us = 0
+            future_us = SETTLE_US
             if fault.kind in ("crash", "pause", "partition"):
                 is_client = fault.names("etcd")[0] in now.frame["clients"]
                 future_us = horizon_us("kill_client" if is_client else "crash", now)
@@ -280,6 +285,10 @@ class LeaseLaboratory(ClusterLab):
         return max(ends_us)
 
     # -- implementation ----------------------------------------------------------------------------
+
+    @property
+    def _is_corrected(self) -> bool:
+        return bool(self.trace.parameters.get("is_corrected"))
 
     def _read_action(self, time_us: int, name: str = "") -> LeaseAction:
         moments = cast("_FilmWithHandles", self._view_film).film.reading.moments

@@ -36,7 +36,7 @@ def lab():
 
 def click(lab, at_ms, name=""):
     picks = {"client": "c2", "ttl_s": 9}
-    return make_lease_action(at_ms * 1000, lab.history.run.reading.moments, name, picks)
+    return make_lease_action(at_ms * 1000, lab.history.run.view.film.reading.moments, name, picks)
 
 
 def faults_of(lab, action, name, at_ms):
@@ -69,8 +69,8 @@ def test_an_action_applies_to_what_was_clicked_or_chosen(lab, action, name, at_m
     ("action", "name", "at_ms", "reason"),
     [
         ("stop_leader", "", 100, "no leader"),
-        ("restart_members", "n2", 4000, "no member is stopped"),
-        ("grant_lease", "c1", 2000, "c1 is stopped"),
+        ("restart_members", "n2", 4000, "no member is down"),
+        ("grant_lease", "c1", 2000, "c1 is down"),
         ("restart_client", "c2", 2000, "c2 is running"),
         ("stop_renewing", "1", 1200, "no client is renewing"),
         ("stop_renewing", "1", 2000, "no client is renewing"),

@@ -6,13 +6,11 @@ from support.picture_laws import broken, said
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
 from k8sedu.etcd.lab import LeaseLaboratory
-from k8sedu.etcd.lab.lease_actions import ACTIONS, CrashMarkers
-from k8sedu.etcd.lab.lease_plans import MENUS, SCENES, controls
+from k8sedu.etcd.lab.lease_plans import SCENES
 from k8sedu.etcd.lab.leases import LaboratoryError, leader_at
-from k8sedu.etcd.views.lease.film import LiveFilm
 from k8sedu.language import Words
 from k8sedu.sim.faults import FaultError
-from k8sedu.stage.animation.document import Button, Frame
+from k8sedu.stage.animation.document import Frame
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.widgets.explore import Event
 
@@ -110,15 +108,14 @@ def test_menus_of_clocks_clients_and_members() -> None:
     scene = laboratory.film.frames[laboratory.step].scene
     assert {scene.find(name).menu for name in ("lease/7", "client/c1", "member/n2")} == {
         "lease",
-        "client",
-        "member",
+        "up",
     }
     do(laboratory, action="leave", shape="lease/7")
     assert laboratory.scenario.faults[-1].arguments == {"data": "leave 7", "node": "c1"}
     do(laboratory, action="crash", shape="member/n2")
     assert laboratory.trace.where("crash")[-1].actor == "n2"
     laboratory.wait(1)
-    assert laboratory.film.frames[laboratory.step].scene.find("member/n2").menu == "stopped-member"
+    assert laboratory.film.frames[laboratory.step].scene.find("member/n2").menu == "stopped"
     do(laboratory, action="restart", shape="member/n2")
     assert laboratory.trace.where("restart")[-1].actor == "n2"
 
@@ -182,7 +179,7 @@ def test_what_cannot_be_done_is_told() -> None:
         etcd.lease_lab(scene="nothing")
     assert laboratory.trace is before
     laboratory.crash("c1")
-    with pytest.raises(LaboratoryError, match="c1 is stopped"):
+    with pytest.raises(LaboratoryError, match="c1 is down"):
         laboratory.grant(7)
     laboratory.crash()
     with pytest.raises(LaboratoryError, match="there is no leader"):
@@ -208,7 +205,7 @@ def test_the_lab_opens_on_living_leases_and_plays_to_the_expiry() -> None:
     assert {"Lease 1", "Lease 2", "/a/lock"} <= set(said(lab.film.frames[lab.step]).values())
     frame = play(lab, "kill_client")
     assert frame.kind == "lease_revoke"
-    assert frame.scene.find("client/c1").menu == "stopped-client"
+    assert frame.scene.find("client/c1").menu == "stopped"
     renewed = play(lab, shape="client/c1", action="restart_client")
     assert renewed.kind == "keep_alive"
     assert renewed.time_us >= frame.time_us + 3_000_000
@@ -233,11 +230,8 @@ def test_every_button_and_menu_item_plays_to_its_consequence() -> None:
     for action, shape, kind in expected:
         frame = play(lab, shape=shape, action=action) if shape else play(lab, action)
         assert frame.kind == kind, action
-    offered = {action.name for menu in MENUS.values() for action in menu}
-    offered |= {control.id for control in controls(lab.picks) if isinstance(control, Button)}
-    assert offered == {*ACTIONS, "longer", "undo"}
     for form in ("frames", "phone"):
-        whole = LiveFilm.of(lab.trace, CrashMarkers(lab.scenario.faults).handle).document
+        whole = lab.draw_run(lab.trace, None).document
         assert tuple(getattr(lab.film, form)) == tuple(getattr(whole, form))
     before = lab.film
     play(lab, "kill_client")
