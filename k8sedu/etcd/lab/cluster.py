@@ -16,7 +16,7 @@ from k8sedu.etcd.run_frames import ClusterFrame, cluster_frame_of
 from k8sedu.etcd.sim import RERUNS, scenario_of
 from k8sedu.etcd.views.lab_film import LabFilm, describe_reply
 from k8sedu.etcd.views.participants import Participant
-from k8sedu.language import Words
+from k8sedu.language import Words, say
 from k8sedu.raft.views.moment import leader_of
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
@@ -134,9 +134,13 @@ class ClusterLab(ScriptLab):
         return line.text.replace("partition", "isolate", 1) if is_isolation else line.text
 
     def list_line(self, line: LineRecord) -> ListedLine:
-        """Return a line for the panel. The outcome of a read is its result."""
+        """Return a line for the panel. A read has its result, and a write its revision."""
         listed = super().list_line(line)
         reply = None if line.reason else describe_reply(self.trace, line)
+        details = (self.trace[index].detail for index in line.steps)
+        revisions = [detail["revision"] for detail in details if detail.get("changed")]
+        if line.kind == "request" and revisions and not line.reason:
+            reply = say("done: revision {r}", "已完成：修订版本 {r}", r=revisions[0])
         if reply is None:
             return listed
         *earlier, last = listed.outcomes

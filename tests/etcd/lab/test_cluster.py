@@ -70,6 +70,7 @@ def test_a_read_shows_its_result(view):
     lab = open_lab(view)
     lab.type("bob: get n1")
     assert lab.film.frames[lab.step].scene.title.en == "“get n1” returns 2"
+    assert lab.film.script.lines[-2].outcomes[-1].text.en == "done: revision 3"
     assert lab.film.script.lines[-1].outcomes[-1].text.en == "“get n1” returns 2"
 
 
