@@ -85,7 +85,7 @@ CLUSTER = Verbs(
         "leases": _LEASES,
         "trees": _TREES._replace(
             animation="k8sedu.etcd.lab.trees:tree_film",
-            lab="k8sedu.etcd.lab.cluster_trees:Laboratory",
+            lab="k8sedu.etcd.lab.cluster_trees:TreeLaboratory",
         ),
         "requests": View(
             animation=f"{_VIEWS}.requests.film:request_film",

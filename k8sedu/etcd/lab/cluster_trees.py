@@ -56,13 +56,14 @@ class LiveFilm(NamedTuple):
         return LiveFilm(self.replay, story, times_us, document)
 
 
-class Laboratory(ClusterLab, SuccessorLab):
+class TreeLaboratory(ClusterLab, SuccessorLab):
     """The trees of a cluster that keeps running. `trace` is the current run.
 
     Releases up to 0.7.0 opened the lab of a single store here, and their programs still reach it.
     """
 
     view = "trees"
+    stored_name = "Laboratory"
     default_title = TITLE
     older_attributes = ("lines", "run", "sizes", "picks", "revision")
     older_events = (
