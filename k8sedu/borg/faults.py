@@ -185,7 +185,9 @@ def submit(world: World, *, job: str, settings: str) -> Outcome:
     "usage",
     (JOB, Part("amount", "words"), UNTIL),
     Words("usage of {job}: {amount}", "{job} 的用量：{amount}"),
-    menus={RUNNING: Words("raise its job's usage to the limit", "让它的作业用满上限（usage）")},
+    menus={
+        RUNNING: Words("switch between normal and peak usage", "在平时用量和峰值之间切换（usage）")
+    },
     opposite="usage {job} normal",
     acts_on=("job",),
     syntax=job_lines.USAGE,

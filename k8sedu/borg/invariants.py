@@ -101,9 +101,11 @@ def no_priority_inversion(cell: Cell, pending: Iterable[Task]) -> str:
     """Check for priority inversion: after a full pass, no pending task could run on any machine,
     even with evictions.
     """
+    checked_requirements = set()
     for task in pending:
-        if task.requirement.alloc_set:
+        if task.requirement.alloc_set or task.requirement in checked_requirements:
             continue
+        checked_requirements.add(task.requirement)
         feasible_machines = np.flatnonzero(
             check_feasibility(EquivalenceClass(cell, task.requirement))
         )

@@ -228,7 +228,7 @@ def test_the_slider_shows_the_risk_of_reclamation() -> None:
     reader = Reader(lab())
     reader.watch(7)
     reader.send(control="usage", value=60)
-    assert consequence(reader.lab).scene.title.en == "9 tasks are slowed down for lack of CPU"
+    assert consequence(reader.lab).scene.title.en == "9 tasks get less CPU than needed"
     reader.send(control="usage", value=100, is_same_drag=True)
     assert consequence(reader.lab).scene.title.en.startswith("3 tasks have just been killed")
     assert said(consequence(reader.lab))["usage/memory/title"] == "48 of 48 GiB in use"

@@ -59,6 +59,7 @@ REVERSES = {
     **dict.fromkeys(("cordon", "drain"), frozenset({"uncordon"})),
     "add_learner": {"add_voter"},
     "pause": {"resume"},
+    "usage": {"usage"},
     "lose-space": {"free disk"},
     "less": {"more"},
     "unready": {"ready"},
@@ -69,6 +70,7 @@ REVERSES = {
 }
 """An action of a menu → the names that its reverse has in the labs."""
 ONCE = {
+    "cancel",
     "rollout",
     *("delete", "rm", "remove", "empty", "revoke_lease", "drop", "delay_message", "undo"),
     *("request", "timeout", "transfer", "snapshot", "delay", "from", "deliver", "duplicate"),

@@ -194,7 +194,7 @@ class Laboratory(ScriptLab):
         """Fork the run with an action, and return the film that plays to its consequence."""
         if not self._is_as_released:
             return super().add_lines(faults, now_us)
-        # Then, a second action at the same moment replaced the first.
+        # In 0.7.0, a second action at the same moment replaced the first.
         run = self.history.done
         end_us = max(
             run.end_us, now_us - now_us % 1_000 + self.future_us, *(fault.at_us for fault in faults)
@@ -232,9 +232,12 @@ class Laboratory(ScriptLab):
                 return (
                     f"usage {controls.name_owner(self.trace, self._main_job.name)} {event.value}%"
                 )
-            case "usage" | "cancel":
-                job = controls.name_owner(self.trace, name.rpartition("/")[0])
-                return f"usage {job} 100%" if action == "usage" else f"cancel {job}"
+            case "usage":
+                return controls.write_usage_switch(
+                    self.trace, name.rpartition("/")[0], event.time_us
+                )
+            case "cancel":
+                return f"cancel {controls.name_owner(self.trace, name.rpartition('/')[0])}"
         return f"{action} {name}"
 
     def _make_job(self, now_us: int | None = None) -> Job:

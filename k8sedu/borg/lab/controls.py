@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from k8sedu.borg import faults
 from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.frames import frame_of
-from k8sedu.borg.job_lines import write_job
+from k8sedu.borg.job_lines import NORMAL, write_job
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.borg.sim.plans import Draft, Plan
 from k8sedu.borg.sim.users import find_normal_usage
@@ -50,6 +50,14 @@ def find_main_job(plan: Plan) -> Job | None:
 def name_owner(run: Trace, job: str) -> str:
     """Return a job as a word of a line. The replicas of a manifest go by their owner's name."""
     return quote(group_jobs(run.parameters).get(job, job))
+
+
+def write_usage_switch(run: Trace, job: str, now_us: int) -> str:
+    """Return the line that raises a job's usage to its limit, or takes it back from there."""
+    changes = run.where("usage", job=group_jobs(run.parameters).get(job, job))
+    details = [step.detail for step in changes if step.time_us <= now_us]
+    is_at_peak = details and details[-1].usage == details[-1].limit
+    return f"usage {name_owner(run, job)} {NORMAL if is_at_peak else '100%'}"
 
 
 def build_controls(run: Trace, draft: Draft, main_job: Job | None) -> Iterator[Control]:

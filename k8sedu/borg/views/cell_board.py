@@ -128,6 +128,8 @@ class CellBoards:
         )
         self._tasks: dict[str, Task] = {}
         self._queued_tasks: dict[tuple[str, State], Task] = {}
+        self._idle_queue: dict[tuple[str, ...], tuple[tuple[Section, ...], Words]] = {}
+        """The last queue with its sections and its note, since most steps leave it as it is."""
         self._owners = group_jobs(parameters)
         """Job → its owner: the job itself, unless it is a replica from a manifest."""
         owners = dict.fromkeys(self._owners.values())
@@ -199,14 +201,19 @@ class CellBoards:
         rows = tuple(self.row(frame, name) for name in names)
         replicas = tuple(self._build_replicas(frame.more))
         key = (*self._key, RECLAMATION_KEY) if self._has_estimates(frame) else self._key
+        if frame.queue not in self._idle_queue:
+            self._idle_queue = {
+                frame.queue: (self.queue(frame.queue), self._explain_order(frame.queue))
+            }
+        queue, queue_note = self._idle_queue[frame.queue]
         return Board(
             PLACING,
             self.resources,
             rows,
             hidden,
             first=important,
-            queue=self.queue(frame.queue),
-            queue_note=self._explain_order(frame.queue),
+            queue=queue,
+            queue_note=queue_note,
             clock_us=time_us,
             status=status,
             is_failing=is_failing,

@@ -28,7 +28,7 @@ PROGRESS = Legend(
     Words("the line above a task: its progress", "任务上方的细线：它的进度"), role="green"
 )
 ROUTINE_KINDS = frozenset(
-    {TICK, "scan", "check", "feasibility", "scoring", "finish", "fail", "lost"}
+    {TICK, "scan", "check", "feasibility", "scoring", "finish", "fail", "lost", "throttle", COMMAND}
 )
 """The kinds of moments at which a running lab does not stop."""
 DECISION_END_KINDS = frozenset({"place", "refuse", "follow", "summary"})
@@ -93,7 +93,7 @@ def _draw_moments(
         title=TITLE,
         frames=FramesOnDemand(times_us, partial(draw_frame, PAGE)),
         phone=FramesOnDemand(times_us, partial(draw_frame, PHONE)),
-        pace="step",
+        slowdown=1,
         spotlight=False,
         legend=(*LEGEND, PROGRESS),
         parts=PARTS,
@@ -117,4 +117,4 @@ def _is_stop(moments: Sequence[Moment], index: int) -> bool:
     if moment.kind in ROUTINE_KINDS or (moment.kind == "place" and moment.board.task is None):
         return False
     recent = moments[bisect_right(moments, moment.time_us - REPEAT_US, key=TIME) : index]
-    return moment.kind == COMMAND or all(other.kind != moment.kind for other in recent)
+    return all(other.kind != moment.kind for other in recent)

@@ -15,12 +15,18 @@ from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.aftermath import MACHINE_STATE_AFTER, Aftermath
 from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.consequences import SETTLING_US
-from k8sedu.borg.views.schedule import make_idle_moment, moments, shown_steps
-from k8sedu.borg.views.usage.pressure import RESOURCES, find_slow_tasks, name_tasks, show_pressure
+from k8sedu.borg.views.schedule import describe_step, make_idle_moment, moments, shown_steps
+from k8sedu.borg.views.usage.pressure import (
+    find_slow_tasks,
+    name_tasks,
+    show_pressure,
+    sum_up_kills,
+)
 from k8sedu.borg.views.usage.totals import format_total, sum_totals
 from k8sedu.language import Words, inflect, plural, say
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.views.decision.board import Moment, replace_task_states
+from k8sedu.workload.views.decision.runs import remove_bold
 from k8sedu.workload.views.line_steps import COMMAND
 
 TICK_US = 500_000
@@ -28,7 +34,7 @@ TICK = "rest"
 EXPLAINED_TASKS = 2
 """How many tasks of each job are placed stage by stage."""
 RECENT_US = 4_000_000
-"""How long the title reports a killed task."""
+"""How long a tick reports a killed task or a line."""
 DETECTIONS = frozenset({"machine_down", "machine_up", "lost", "kill_duplicate"})
 """The kinds of steps in which the master reacts to the change of a machine."""
 TIME = attrgetter("time_us")
@@ -88,14 +94,25 @@ class LiveMoments:
         if summary := self._sum_up_outage(step):
             return summary
         frame = frame_of(step)
-        moment = make_idle_moment(step, self.boards)
         # The notes on what each Borglet runs matter only while there is no master.
         if frame.more.ready:
             board = self.boards.board(frame, time_us)
-            moment = moment._replace(board=board, title=self._write_title(frame, time_us))
-        return moment._replace(
-            board=show_pressure(moment.board, frame), caption=self._count_tasks(step)
+            title = self._write_title(frame, time_us)
+        else:
+            idle_moment = make_idle_moment(step, self.boards)
+            board = idle_moment.board
+            title = idle_moment.title
+        caption = self._recall_line(time_us) or self._count_tasks(step)
+        return Moment(
+            time_us, TICK, "", show_pressure(board, frame), title, caption, step=step.index
         )
+
+    def _recall_line(self, time_us: int) -> Words | None:
+        """Return the caption of a recent change. The lab does not stop for it to be read."""
+        for step in reversed(_cut_period(self._steps, time_us - RECENT_US, time_us)):
+            if step.kind == COMMAND and step.detail.line.kind != "submit":
+                return remove_bold(describe_step(step))
+        return None
 
     def _sum_up_outage(self, now: Step) -> Moment | None:
         """Return the summary of a machine's loss or return, if the scheduler has just settled."""
@@ -127,22 +144,15 @@ class LiveMoments:
                     "{x} 没有响应，主控还在轮询它",
                     x=name,
                 )
-        kills = _cut_period(self._trace.where("kill"), time_us - RECENT_US, time_us)
-        if victims := list(dict.fromkeys(step.detail.task for step in kills)):
-            return say(
-                "{x} {verb} just been killed for lack of {resource}",
-                "{x} 刚因{resource}不足被终止",
-                x=name_tasks(victims),
-                verb=inflect(len(victims), "has", "have"),
-                resource=RESOURCES[kills[-1].detail.resource],
-            )
+        if kills := _cut_period(self._trace.where("kill"), time_us - RECENT_US, time_us):
+            return sum_up_kills(kills)
         if slow_tasks := [
             task for borglet in borglets.values() for task in find_slow_tasks(borglet)
         ]:
-            verb = inflect(len(slow_tasks), "is", "are")
+            verb = inflect(len(slow_tasks), "gets", "get")
             return say(
-                "{x} {verb} slowed down for lack of CPU",
-                "{x} 因 CPU 不足被限速",
+                "{x} {verb} less CPU than needed",
+                "{x} 得不到所需的 CPU，运行变慢",
                 x=name_tasks(slow_tasks),
                 verb=verb,
             )

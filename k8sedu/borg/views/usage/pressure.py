@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from k8sedu.borg.frames import BorgletFrame, CellFrame, list_killed_tasks, loads_of
 from k8sedu.language import Words, as_bilingual, inflect, join_with_commas, say
-from k8sedu.trace import Frozen
+from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.decision.amounts import amount
 from k8sedu.workload.views.decision.board import Board, Verdict, replace_task_states
 
@@ -41,6 +43,17 @@ def describe_kill(detail: Frozen, machine: str) -> Words:
             "**{machine} 终止了 {task}。** 它需要的{resource}超过了上限。",
         )
     return say(*templates, machine=machine, task=detail.task, resource=RESOURCES[detail.resource])
+
+
+def sum_up_kills(kills: Sequence[Step]) -> Words:
+    """Return a title for those of some recent kills that have the same cause as the last."""
+    cause = kills[-1].detail.without("task")
+    victims = sorted({step.detail.task for step in kills if step.detail.without("task") == cause})
+    templates = "{x} {verb} just been killed for lack of {resource}", "{x} 刚因{resource}不足被终止"
+    if cause.is_over_limit:
+        templates = "{x} {verb} been killed for exceeding a limit", "{x} 刚因超过上限被终止"
+    verb = inflect(len(victims), "has", "have")
+    return say(*templates, x=name_tasks(victims), verb=verb, resource=RESOURCES[cause.resource])
 
 
 def describe_throttling(detail: Frozen, machine: str) -> Words:

@@ -16,7 +16,7 @@ from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.workload.views.decision.amounts import name_of
 
 HEIGHT = 140
-WINDOW_US = 40_000_000
+WINDOW_US = 30_000_000
 PLOT_TOP = 22
 PLOT_BOTTOM = 104
 TIMES_Y = 114
@@ -103,8 +103,10 @@ def _draw_panel(panel: Panel, samples: Sequence[Sample]) -> Iterator[Shape]:
         unit=UNITS[resource][1],
     )
     yield bold_text(f"{shape_id}/title", 0, 10, heading)
+    # Of the samples at one position, the last one counts.
+    totals_by_x = {panel.x(sample.time_us): sample.totals for sample in samples}
     for name, style in STYLES.items():
-        yield Path(f"{shape_id}/{name}", _trace_series(panel, samples, name), **style)
+        yield Path(f"{shape_id}/{name}", _trace_series(panel, totals_by_x, name), **style)
     yield Line(f"{shape_id}/base", 0, PLOT_BOTTOM, panel.width, PLOT_BOTTOM, stroke="grey", width=1)
     start = say("{n} s ago", "{n} 秒前", n=WINDOW_US // 1_000_000)
     yield muted_text(f"{shape_id}/start", 0, TIMES_Y, start)
@@ -113,11 +115,10 @@ def _draw_panel(panel: Panel, samples: Sequence[Sample]) -> Iterator[Shape]:
         yield from _draw_kills(panel, samples)
 
 
-def _trace_series(panel: Panel, samples: Sequence[Sample], name: str) -> str:
-    """Return the outline of a staircase. Of the samples at one position, the last one counts."""
+def _trace_series(panel: Panel, totals_by_x: dict[float, Totals], name: str) -> str:
+    """Return the outline of a staircase."""
     heights = {
-        panel.x(sample.time_us): panel.y(getattr(sample.totals, name)[panel.resource])
-        for sample in samples
+        x: panel.y(getattr(totals, name)[panel.resource]) for x, totals in totals_by_x.items()
     }
     start_x, y = next(iter(heights.items()))
     outline = f"M{start_x:g},{y}"
@@ -144,7 +145,7 @@ def _draw_kills(panel: Panel, samples: Sequence[Sample]) -> Iterator[Shape]:
             f"{shape_id}/count", -8, 0, str(count), fill="text:vermillion", weight=700, halo="paper"
         )
         cross = Icon(f"{shape_id}/cross", 0, 0, "cross", size=13, fill="vermillion")
-        yield Group(shape_id, panel.x(time_us), PLOT_TOP + 8, (number, cross))
+        yield Group(shape_id, min(panel.x(time_us), panel.width - 6), PLOT_TOP + 5, (number, cross))
 
 
 @lru_cache(maxsize=8)
