@@ -178,12 +178,20 @@ class RunLaboratory(SuccessorLab):
             return self._draw_walk(self.name_thing(event.shape or ""), event.time_us)
         if BACK.id in (event.action, event.control):
             film = self.build_film()
-            return replace(film, start=film.step_at(event.time_us))
+            walks = (
+                earlier for earlier in reversed(self.events) if earlier.action == controls.WALK.name
+            )
+            was_playing = next(walks, event).is_playing
+            return replace(film, start=film.step_at(event.time_us), plays=was_playing)
         if event.control in controls.SETTING_BY_CONTROL:
             trace = controls.rerun_with_setting(self.trace, event.control, event.value)
             film = self.start_over(trace)
             return replace(film, plays=True, until=film.step_at(self.future_us))
-        return super().handle_event(event)
+        next_film = super().handle_event(event)
+        if next_film and next_film.until and event.is_playing:
+            # A task gives no verdict before this step, and a running lab does not pause there.
+            return replace(next_film, until=next_film.step_at(event.time_us + AFTERMATH_US))
+        return next_film
 
     def trace_until(self, step: int) -> Trace:
         """Return the run as far as the film has shown it. No time passes during a walk."""

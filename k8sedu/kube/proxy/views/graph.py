@@ -74,6 +74,7 @@ def balancing_scene(
         node=node.settings.node_name,
         node_ip=node.settings.node_ip,
         counts=tally_connections(connections),
+        compares_sources=True,
         resting=pick_latest_connections(connections),
     )
     return routing_scene(routing, form)

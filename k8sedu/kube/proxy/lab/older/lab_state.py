@@ -338,6 +338,7 @@ class LabState:
             node=settings.node_name,
             node_ip=settings.node_ip,
             counts=dict(self.counts),
+            compares_sources=True,
             resting=pick_latest_connections(self.opened),
         )
 

@@ -17,7 +17,7 @@ from k8sedu.kube.proxy.views.runs.lines import describe_line, find_own_step, rew
 from k8sedu.kube.proxy.views.runs.routing import RunReader, connection_in
 from k8sedu.kube.proxy.views.service.moment import Flight, PodFacts, Routing, address_of
 from k8sedu.kube.proxy.views.service.words import explanation
-from k8sedu.language import Words
+from k8sedu.language import Words, say
 from k8sedu.trace import LineRecord, Step, Trace
 
 TICK_US = 100_000
@@ -29,6 +29,9 @@ DEAD_POD_US = 6_000_000
 """How long a caption, a highlight and a dead Pod stay in the picture."""
 QUIET_KINDS = ("request", "sync_started", "end")
 """The kinds of steps that get no moment of their own."""
+GONE_WITHOUT_RULE = Words(
+    "**{n} is gone,** and no rule leads to it.", "**{n} 已消失，** 也没有规则通向它。"
+)
 
 
 class News(NamedTuple):
@@ -65,7 +68,7 @@ class MomentReader:
         self._bars: tuple[Bar, ...] = ()
         self._news: News | None = None
         self._alive_us: dict[str, int] = {}
-        """Endpoint → the last time at which its Pod was alive."""
+        """Endpoint → the last time at which its Pod was alive, listed or in the rules."""
 
     def copy_for(self, trace: Trace) -> MomentReader:
         """Return an independent reader at the same time of a run."""
@@ -130,6 +133,11 @@ class MomentReader:
         return self._news if self._news and time_us < self._news.time_us + CAPTION_US else None
 
     def _describe(self, step: Step) -> Words:
+        if step.kind == "gone":
+            nodes = frame_of(step).nodes.values()
+            addresses = {address_of(endpoint) for node in nodes for endpoint in node.known}
+            if step.detail.ip not in addresses:
+                return say(*GONE_WITHOUT_RULE, n=step.actor)
         return caption(step, {address_of(pod.endpoint): pod.name for pod in self._routing.pods})
 
     def _report_line(self, trace: Trace, line: LineRecord) -> None:
@@ -150,9 +158,9 @@ class MomentReader:
         routing = self._routing
         for pod in routing.pods:
             is_known = pod.endpoint in routing.listed or pod.endpoint in routing.rules.endpoints
-            if pod.state != "dead":
+            if is_known or pod.state != "dead":
                 self._alive_us[pod.endpoint] = time_us
-            if is_known or time_us < self._alive_us.get(pod.endpoint, 0) + DEAD_POD_US:
+            if time_us < self._alive_us.get(pod.endpoint, 0) + DEAD_POD_US:
                 yield pod
 
     def _list_flights(self, trace: Trace, period: range) -> Iterator[tuple[Step, Flight]]:

@@ -173,6 +173,8 @@ class Routing(NamedTuple):
     """Endpoint → what its rule shows instead of its share, if a question asks for the shares."""
     zones: Mapping[str, str] = MappingProxyType({})
     """Node → its zone, if the Service prefers nearby endpoints."""
+    compares_sources: bool = False
+    """Whether the picture is about the difference between its clients."""
 
     @property
     def locality(self) -> Locality:
@@ -193,11 +195,12 @@ class Routing(NamedTuple):
 
     @property
     def depends_on_source(self) -> bool:
-        """Whether the choice of a Pod depends on where a connection comes from."""
+        """Whether it matters where a connection comes from, as it does if that decides its Pod."""
         service = self.service
         is_local = service.is_internal_local or service.is_external_local
         is_hashed = self.rules.mode == "ipvs" and self.rules.scheduler in ("sh", "mh")
-        return bool(is_local or is_hashed or service.affinity_seconds or service.preference)
+        is_sticky = is_hashed or service.affinity_seconds
+        return bool(self.compares_sources or is_local or is_sticky or service.preference)
 
     def total(
         self, *, origin: str | None = None, endpoint: str | None = None, outcome: str | None = None
