@@ -97,7 +97,7 @@ def number_marks(frame: Frame) -> Frame:
 def test_generated_scripts(family: int, data: st.DataObject) -> None:
     """Every line is shown, labels are distinct, and counts, colors and lines agree with the run."""
     pods = PODS[family % 2][: 3 + family]
-    words = {"pod": pods, "size": ["0", "2", "6"]}
+    words = {"pod": pods, "size": ["0", "2", "6"], "per_s": ["0", "7"], "period_us": ["0s", "1.5s"]}
     script = data.draw(
         scripts(FAULTS, words, range(0, 1600, 200), including=list(FAULTS)[family::3])
     )

@@ -120,9 +120,12 @@ class RunLaboratory(SuccessorLab):
 
     def read_lines(self, text: str, now_us: int) -> Sequence[Fault]:
         """Parse lines. Those without a time run now, at a whole millisecond."""
+        next_us = (now_us // 1_000 + 1) * 1_000
         # A line runs before the other events of its instant, but those on screen have happened.
-        if now_us % 1_000 or self.trace.between(now_us, now_us + 1):
-            now_us = (now_us // 1_000 + 1) * 1_000
+        has_steps = self.trace.between(now_us, now_us + 1)
+        is_second_action = any(line.time_us == next_us for line in self.trace.script)
+        if now_us % 1_000 or has_steps or is_second_action:
+            now_us = next_us
         return read_script(text, start_us=now_us)
 
     def spell_line(self, line: LineRecord) -> str:

@@ -111,11 +111,11 @@ class ServiceCluster(Cluster):
         """SimPy's counter of events, which a checkpoint has to leave out."""
         self._line_number = float(next(self.event_numbers))
 
-    def call_next(self, action: Callable[[], object]) -> None:
+    def call_next(self, action: Callable[[], None]) -> None:
         """Call a function before the other events of this instant."""
         self.env.schedule(cast(simpy.Event, Moment(lambda _: action())), URGENT)
 
-    def schedule_line(self, at_us: int, action: Callable[[], object]) -> None:
+    def schedule_line(self, at_us: int, action: Callable[[], None]) -> None:
         """Schedule a line as if the run had not begun yet, so that a resumed run orders the events
         of an instant like a new one. SimPy has no public way to choose an event's number.
         """

@@ -24,12 +24,14 @@ spec: {nodeName: ip-10-0-1-21.ec2.internal, containers: [{name: app, image: app}
 
 
 def test_every_menu_item_works():
+    """There is a Pod in each state."""
     lab = service.lab("at 0.1s crash web-1; unready web-2; delete web-3; start web-5", pods=4)
     lab.stand_at("0.5s")
     check_menus(lab, skips=("walk",))
 
 
 def test_the_lab_uses_the_names_of_a_manifest():
+    """Menus, examples and the copied program have them."""
     lab = service.simulate(objects=SHOP, outside_per_s=3, requests_per_s=2, duration="1s").lab()
     check_menus(lab, skips=("walk",))
     lab.type(lab.examples[0])
@@ -38,10 +40,12 @@ def test_the_lab_uses_the_names_of_a_manifest():
 
 
 def test_a_session_can_be_repeated():
+    """Its events and its program give the same run."""
     check_session(service.lab, ["crash web-2", "rate 4", "scale 3", "grace 0s"])
 
 
 def test_the_service_heals_by_itself_and_keeps_its_counts():
+    """Every frame has moving dots, and the counts of the run."""
     lab = service.lab()
     lab.stand_at("2s")
     before = lab.film
@@ -60,6 +64,7 @@ def test_the_service_heals_by_itself_and_keeps_its_counts():
 
 
 def test_old_losses_and_dead_pods_leave_the_picture():
+    """The strip slides."""
     lab = service.lab("at 0 crash web-1; at 16s rate 5")
     labels = said(lab.film.frames[-1])
     assert lab.trace[-1].frame.counts.lost
@@ -76,6 +81,7 @@ def test_old_losses_and_dead_pods_leave_the_picture():
     ],
 )
 def test_a_pod_has_one_count_unless_the_source_matters(control, value, origins):
+    """This holds on a page and on a phone."""
     lab = service.lab(pods=8)
     lab.press("nodes", value="3")
     lab.press(control, value=value)
@@ -87,6 +93,7 @@ def test_a_pod_has_one_count_unless_the_source_matters(control, value, origins):
 
 @pytest.mark.parametrize("mode", service.MODES)
 def test_a_stale_rule_opens_a_walk_that_changes_nothing(mode):
+    """Only userspace mode finds another Pod."""
     lab = service.lab("at 1s crash web-1", mode=mode)
     lab.stand_at("1.2s")
     seen = lab.on_screen().trace
@@ -104,6 +111,7 @@ def test_a_stale_rule_opens_a_walk_that_changes_nothing(mode):
     [("script", "crash web-9"), ("script", "rate 5000"), ("mode", "ebpf"), ("scale", "many")],
 )
 def test_a_mistake_gets_one_sentence(control, value):
+    """The run stays as it was."""
     reader = Reader(service.lab())
     run = reader.lab.trace
     assert "\n" not in reader.send(control=control, value=value)
@@ -111,6 +119,7 @@ def test_a_mistake_gets_one_sentence(control, value):
 
 
 def test_the_lab_stops_at_the_limit_of_a_run(monkeypatch):
+    """It keeps its script."""
     monkeypatch.setattr(PROXY_DURATION, "most", 4_000)
     reader = Reader(service.lab())
     assert not reader.type("at 2s rollout")
@@ -121,6 +130,7 @@ def test_the_lab_stops_at_the_limit_of_a_run(monkeypatch):
 
 
 def test_an_older_program_reaches_the_lab_without_time():
+    """Only that lab has a Pod with this address."""
     lab = service.lab()
     lab.click("pod/10.244.2.10:8080", "kill")
     assert isinstance(lab, Laboratory)

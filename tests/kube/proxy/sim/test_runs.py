@@ -19,6 +19,7 @@ def simulate(script, **settings):
 
 @pytest.mark.parametrize(("seed", "mode"), list(enumerate(MODES_IN_ORDER)))
 def test_a_resumed_run_equals_a_new_one(seed, mode):
+    """Steps, frames and outcomes are the same."""
     rng = Random(seed)
     run = service.simulate("", mode=mode, nodes=2, outside_per_s=3, duration="1s")
     for number, line in enumerate(rng.sample(LINES, len(LINES))):
@@ -32,6 +33,7 @@ def test_a_resumed_run_equals_a_new_one(seed, mode):
 
 
 def test_rate_starts_and_stops_the_clients():
+    """The animation also counts a client that was silent at first."""
     run = simulate("at 1s rate 50; at 2s rate 0; at 2.5s rate 0", requests_per_s=0, duration="3s")
     times_ms = [step.time_ms for step in run.where("request")]
     assert 45 <= len(times_ms) <= 55
@@ -41,6 +43,7 @@ def test_rate_starts_and_stops_the_clients():
 
 
 def test_grace_applies_to_later_deletions():
+    """A terminating Pod keeps its time."""
     run = simulate(
         "at 0 delete web-1; at 100 grace 4.5s; at 200 delete web-2;"
         " at 300 grace 0s; at 400 delete web-3; at 500 delete web-2"
@@ -50,6 +53,7 @@ def test_grace_applies_to_later_deletions():
 
 
 def test_a_new_sync_period_ends_the_wait_for_the_old_one():
+    """The explanation names the period of the script."""
     script = "at 0 sync_period 4s; at 100 crash web-1; at 1s crash web-2"
     slow = simulate(script)
     assert slow.where("sync_started")[1].time_ms > 4_000
@@ -60,11 +64,13 @@ def test_a_new_sync_period_ends_the_wait_for_the_old_one():
 
 @pytest.mark.parametrize("line", ["rate 1001", "rate -1", "grace 61s", "grace 0.5", "sync_period"])
 def test_a_value_out_of_range_is_refused(line):
+    """The error says what is allowed."""
     with pytest.raises(PlanError, match="expected"):
         simulate(f"at 1s {line}")
 
 
 def test_a_plan_keeps_the_values():
+    """Its events print as their lines."""
     lines = ["at 1 rate 5", "at 2 grace 2s"]
     assert list(map(str, read_plan(lines))) == lines
 
@@ -73,6 +79,7 @@ def test_a_plan_keeps_the_values():
     ("line", "count"), [("rollout", 3), ("scale 4", 4), ("scale 1", 1), ("scale 0", 0)]
 )
 def test_a_line_during_a_rollout_leaves_the_desired_number_of_pods(line, count):
+    """All of them are new."""
     run = simulate(f"at 0 rollout; at 150 {line}", start_ms=100, duration="1s")
     running = {name for name, pod in run[-1].frame.pods.items() if pod.state == "running"}
     assert len(running) == count
