@@ -63,7 +63,7 @@ export interface Outline {
 }
 
 export interface Frame {
-  title: string | number;
+  title: Text;
   /** Whether this only holds the place of a frame that the kernel has not drawn yet. */
   isGap?: boolean;
   axis: number[];
