@@ -73,7 +73,7 @@ def test_a_client_that_crashes_loses_its_lease(in_lab: InLab) -> None:
     before = past(page, place)
     click(page, "client c1")
     click(page, "crash", role="menuitem")
-    until_said(page, "keys of lease 1")
+    until_said(page, "deletes the key of lease 1")
     page.get_by_role("button", name="client c1, crashed").first.wait_for()
     assert past(page, place) == before
     click(page, "Undo")

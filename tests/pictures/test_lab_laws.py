@@ -65,8 +65,6 @@ REVERSES = {
     "unready": {"ready"},
     "attach_key": {"detach_key"},
     "stop_renewing": {"start_renewing"},
-    "kill_client": {"restart_client"},
-    "stop_member": {"restart_members"},
 }
 """An action of a menu → the names that its reverse has in the labs."""
 ONCE = {

@@ -17,6 +17,7 @@ from k8sedu.etcd.sim import RERUNS, scenario_of
 from k8sedu.etcd.views.lab_film import LabFilm, describe_reply
 from k8sedu.etcd.views.participants import Participant
 from k8sedu.language import Words, say
+from k8sedu.raft.frames import frame_of
 from k8sedu.raft.views.moment import leader_of
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
@@ -152,7 +153,7 @@ class ClusterLab(ScriptLab):
 
     def find_consequence(self, faults: Sequence[Fault], now_us: int) -> int:
         """Return the step of the film that shows what has come of an action."""
-        return self.history.run.document.step_at(self.find_consequence_us(faults, now_us))
+        return self.history.done.live.document.step_at(self.find_consequence_us(faults, now_us))
 
     def find_consequence_us(self, faults: Sequence[Fault], now_us: int) -> int:
         """Return when the lines are settled, and any election or expiry that they cause is over."""
@@ -177,7 +178,7 @@ class ClusterLab(ScriptLab):
         return cluster_frame_of(self.trace.at(time_us))
 
     def _find_leader(self, now_us: int) -> str:
-        leader = leader_of(self._read_frame(now_us))
+        leader = leader_of(frame_of(self.trace.at(now_us)))
         if leader is None:
             raise self.refusal(NO_LEADER.in_())
         return leader["id"]

@@ -16,7 +16,7 @@ _LINKS = {False: "connected", True: "cut off"}
 _REVOKE = Action("revoke_lease", Words("revoke", "撤销租约（revoke）"))
 _KEY_ITEMS = (
     Action(OPEN, Words("get", "读取（get）")),
-    Action("delete_key", Words("delete", "删除（delete）")),
+    Action("delete", Words("delete", "删除（delete）")),
     WHY,
 )
 MENUS = {
@@ -38,7 +38,7 @@ MENUS = {
     ),
 }
 """Menu of a shape → its items. Members and clients have the same ones."""
-VERBS = {OPEN: "get", "delete_key": "delete", _REVOKE.name: "revoke"}
+VERBS = {OPEN: "get", "delete": "delete", _REVOKE.name: "revoke"}
 """A menu item → the command that it sends for its key or lease."""
 CRASH_LEADER = Button("stop_leader", Words("Crash the leader", "使领导者崩溃"), is_harmful=True)
 RESTART_MEMBERS = Button("restart_members", Words("Restart members", "重启成员"))

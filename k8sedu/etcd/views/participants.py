@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from k8sedu.etcd.run_frames import ClusterFrame
 from k8sedu.language import Words, join_with_commas, say
 from k8sedu.raft.algorithm.quorum import majority
+from k8sedu.raft.frames import GroupFrame
 from k8sedu.raft.views.moment import leader_of, reaches_quorum
 from k8sedu.stage.layout.labels import label_names
 from k8sedu.stage.scenes.axis import NOTES
@@ -50,7 +51,7 @@ class Participant(NamedTuple):
     def read(cls, frame: ClusterFrame, name: str) -> Participant:
         """Return the state of a member or a client in a frame."""
         if name in frame["nodes"]:
-            leader = leader_of(frame)
+            leader = leader_of(cast("GroupFrame", frame))
             return cls(
                 name,
                 frame["nodes"][name]["status"],
@@ -110,7 +111,9 @@ def find_cut_off_members(frame: ClusterFrame) -> list[str]:
 def is_quorum_lost(frame: ClusterFrame) -> bool:
     """Return whether no running voter can exchange messages with a majority."""
     return not any(
-        node["status"] == "up" and name in node["voters"] and reaches_quorum(frame, name)
+        node["status"] == "up"
+        and name in node["voters"]
+        and reaches_quorum(cast("GroupFrame", frame), name)
         for name, node in frame["nodes"].items()
     )
 
