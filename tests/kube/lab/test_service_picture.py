@@ -104,7 +104,7 @@ def test_the_last_picture_names_the_cause(name: str) -> None:
     def total(pattern: str) -> int:
         return sum(int(text.split()[0]) for key, text in texts.items() if re.match(pattern, key))
 
-    assert total("pod/.*/(client|others)$") == service.answered
+    assert total("pod/.*/(client|others|all)$") == service.answered
     assert total(".*/lost$") == service.lost
 
 
