@@ -1,7 +1,7 @@
 """The scheduling lab: change a job's usage, submit jobs, and crash machines and masters.
 
 Every action adds a line to the script; see `k8sedu.stage.widgets.script_lab`. `controls` has the
-menus and sliders, `shop_cell` the opening run, and `program` writes "Copy as Python".
+menus and sliders.
 
 With the defaults of 0.7.0, the lab opens on `small_cell` and times its actions as that release did,
 so that saved sessions give the same runs.
@@ -18,11 +18,11 @@ from typing import Any, cast
 from k8sedu.borg.faults import FAULTS
 from k8sedu.borg.frames import frame_of
 from k8sedu.borg.job_lines import list_submitted_jobs, write_job
-from k8sedu.borg.lab import controls, shop_cell
-from k8sedu.borg.lab.program import write_program
+from k8sedu.borg.lab import controls
 from k8sedu.borg.machine.reclamation import Estimation
-from k8sedu.borg.sim import call_of, run_call
+from k8sedu.borg.sim import call_of, run_call, shop_cell
 from k8sedu.borg.sim.plans import FUTURE_MS, Draft, Plan
+from k8sedu.borg.sim.program import write_program
 from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.consequences import find_line_consequence, find_next_placement
 from k8sedu.borg.views.decisions import Decision
@@ -37,7 +37,6 @@ from k8sedu.stage.widgets.history import History
 from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
 from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes
-from k8sedu.workload.jobs import Job, Workload
 
 ROUND_US = 100_000
 """An action runs at the next multiple of this time, so the moment on screen stays as it is."""
@@ -79,8 +78,7 @@ class Laboratory(ScriptLab):
         self.language = language
         self.draft = Draft.of(plan.template) if plan.template else Draft()
         """The job that the controls describe, and that "Submit" will add."""
-        self._template = plan.template
-        self._main_job = controls.find_main_job(plan)
+        self._opening = plan
         self._is_as_released = not get_defaults().is_corrected
         trace = plan.run()
         has_new_start = plan == Plan.small()
@@ -95,8 +93,7 @@ class Laboratory(ScriptLab):
         plan = Plan.new()
         plan = plan._replace(settings=plan.settings.evolve(protect_prod=False))
         self.draft = Draft()
-        self._template = None
-        self._main_job = controls.find_main_job(plan)
+        self._opening = plan
         self._is_as_released = True
         self.history = History(self.begin_run(plan.run()), lambda run: run.live)
         self.show(replace(self.build_film(), start=0))
@@ -108,7 +105,7 @@ class Laboratory(ScriptLab):
         return plan._replace(
             jobs=list_submitted_jobs(plan.faults),
             faults=tuple(fault for fault in plan.faults if fault.kind != "submit"),
-            template=self._template,
+            template=self._opening.template,
         )
 
     # -- the film ----------------------------------------------------------------------------------
@@ -119,7 +116,9 @@ class Laboratory(ScriptLab):
 
     def build_film(self) -> Document:
         """Return the film of the current run with its menus, controls and script."""
-        self.examples = tuple(controls.suggest_lines(self.trace, self._make_job(), self._main_job))
+        self.examples = tuple(
+            controls.suggest_lines(self.trace, self._write_submission(), self._opening)
+        )
         return replace(super().build_film(), language=self.language)
 
     def write_experiment(self) -> tuple[str, str]:
@@ -128,7 +127,7 @@ class Laboratory(ScriptLab):
 
     def list_controls(self) -> Sequence[Control]:
         """Return the controls that add lines, and those that describe the next job."""
-        return tuple(controls.build_controls(self.trace, self.draft, self._main_job))
+        return tuple(controls.build_controls(self.trace, self.draft, self._opening))
 
     def list_settings(self) -> Sequence[Control]:
         """Return the controls that start the run over."""
@@ -153,7 +152,8 @@ class Laboratory(ScriptLab):
         """Return the step of the film that shows what has come of an action."""
         if faults[0].kind in SLIDER_KINDS:
             return self._live.count_before(now_us + self._reaction_us) - 1
-        return find_line_consequence(self._live.moments, self._live.count_before(now_us), faults[0])
+        line = [line for line in self.trace.script if line.time_us == faults[0].at_us][-1]
+        return find_line_consequence(self._live.moments, self._live.count_before(now_us), line)
 
     @property
     def _live(self) -> LiveFilm:
@@ -218,7 +218,7 @@ class Laboratory(ScriptLab):
         action = event.action or event.control
         match action:
             case "submit":
-                return write_job(self._make_job(event.time_us))
+                return self._write_submission(event.time_us)
             case "kill_master":
                 return "crash master"
             case "kill_scheduler":
@@ -228,10 +228,8 @@ class Laboratory(ScriptLab):
                 return f"scorer {event.value}"
             case "margin":
                 return f"margin {event.value}%"
-            case "usage" if self._main_job and not name:
-                return (
-                    f"usage {controls.name_owner(self.trace, self._main_job.name)} {event.value}%"
-                )
+            case "usage" if not name and (main_job := self._opening.find_main_job()):
+                return f"usage {controls.name_owner(self.trace, main_job.name)} {event.value}%"
             case "usage":
                 return controls.write_usage_switch(
                     self.trace, name.rpartition("/")[0], event.time_us
@@ -240,8 +238,8 @@ class Laboratory(ScriptLab):
                 return f"cancel {controls.name_owner(self.trace, name.rpartition('/')[0])}"
         return f"{action} {name}"
 
-    def _make_job(self, now_us: int | None = None) -> Job:
-        """Return the draft as a job whose name is still free."""
+    def _write_submission(self, now_us: int | None = None) -> str:
+        """Return the line that submits the draft under a name that is still free."""
         taken_names = set(self.trace.parameters.jobs)
         if self._is_as_released and now_us is not None:
             lines = (line for line in self.trace.script if line.kind == "submit")
@@ -250,9 +248,11 @@ class Laboratory(ScriptLab):
                 for line in lines
                 if line.time_us > now_us and not self.outlasts_action(line)
             }
-        jobs = (self.draft.make_job(number, self._template) for number in count(1))
+        jobs = (self.draft.make_job(number, self._opening.template) for number in count(1))
         job = next(job for job in jobs if job.name not in taken_names)
-        return job if self._is_as_released or self._template else job._replace(usage=job.request)
+        if not self._is_as_released and self._opening.template is None:
+            job = job._replace(usage=job.request)
+        return write_job(job)
 
     def _change_setting(self, name: str, value: object) -> Document:
         call = call_of(self.trace)
@@ -300,17 +300,11 @@ def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
 
 
 @takes("language", "job")
-def continue_run(run: Trace, *, language: str | None = None, job: Job | None = None) -> Laboratory:
-    """Open the lab at the end of a run; this is `Trace.lab`. "Submit the job" submits `job`, with
-    the size and the priority of the controls.
+def continue_run(run: Trace, *, language: str | None = None, job: object = None) -> Laboratory:
+    """Open the lab at the end of a run; this is `Trace.lab`. "Submit the job" submits `job`, a
+    `Job`, with the size and the priority of the controls.
     """
     plan = Plan.of_run(run)
     if job is not None:
-        plan = plan._replace(template=_check_template(job, plan.workload))
+        plan = plan.with_template(job)
     return Laboratory(plan, language=language, opens_us=run.duration_us)
-
-
-def _check_template(job: object, workload: Workload) -> Job:
-    if not isinstance(job, Job):
-        raise LabActionError(f"job is {job!r}, expected a k8sedu.workload.Job")
-    return Workload.of(workload.machines, [job]).jobs[0]

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.borg import faults
-from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.frames import frame_of
-from k8sedu.borg.job_lines import NORMAL, write_job
+from k8sedu.borg.job_lines import NORMAL
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.borg.sim.plans import Draft, Plan
 from k8sedu.borg.sim.users import find_normal_usage
@@ -17,8 +16,6 @@ from k8sedu.sim.grammar import quote
 from k8sedu.stage.animation.document import Button, Choice, Control, Slider, Toggle
 from k8sedu.stage.widgets.script_listing import build_menu
 from k8sedu.trace import Trace
-from k8sedu.workload.jobs import Job
-from k8sedu.workload.placements import group_jobs
 
 MENUS = {state: build_menu(faults.FAULTS, state) for kind in faults.FAULTS for state in kind.menus}
 BANDS = (
@@ -34,36 +31,27 @@ ORDERS = (
 )
 
 
-def find_main_job(plan: Plan) -> Job | None:
-    """Return the job whose usage has a slider: the largest prod service, if there is one."""
-
-    def rank(job: Job) -> tuple[bool, bool, int]:
-        return (
-            job.duration_ms is None,
-            is_prod(job.priority),
-            job.tasks * job.request.cpu_millicores,
-        )
-
-    return max(plan.workload.jobs, key=rank, default=None)
+def find_owner(run: Trace, job: str) -> str:
+    """Return the name under which a lab changes a job: for a replica of a manifest, its owner's."""
+    return str(run.parameters.extras.get(job, {}).get("owner", job))
 
 
 def name_owner(run: Trace, job: str) -> str:
-    """Return a job as a word of a line. The replicas of a manifest go by their owner's name."""
-    return quote(group_jobs(run.parameters).get(job, job))
+    """Return the owner of a job as a word of a line."""
+    return quote(find_owner(run, job))
 
 
 def write_usage_switch(run: Trace, job: str, now_us: int) -> str:
     """Return the line that raises a job's usage to its limit, or takes it back from there."""
-    changes = run.where("usage", job=group_jobs(run.parameters).get(job, job))
+    changes = run.where("usage", job=find_owner(run, job))
     details = [step.detail for step in changes if step.time_us <= now_us]
     is_at_peak = details and details[-1].usage == details[-1].limit
     return f"usage {name_owner(run, job)} {NORMAL if is_at_peak else '100%'}"
 
 
-def build_controls(run: Trace, draft: Draft, main_job: Job | None) -> Iterator[Control]:
+def build_controls(run: Trace, draft: Draft, plan: Plan) -> Iterator[Control]:
     """Yield the controls that add lines, and those that describe the next job."""
-    if main_job is not None:
-        yield _build_usage_slider(run, main_job)
+    yield from _build_usage_slider(run, plan)
     priority = Choice("priority", Words("priority", "优先级"), BANDS, str(draft.priority))
     submit = Button("submit", Words("Submit the job", "提交作业"))
     if run.parameters.reclamation:
@@ -90,27 +78,31 @@ def build_settings(run: Trace) -> Iterator[Control]:
     yield Choice("order", Words("queue", "队列"), ORDERS, run.parameters.order)
 
 
-def suggest_lines(run: Trace, next_job: Job, main_job: Job | None) -> Iterator[str]:
+def suggest_lines(run: Trace, submission: str, plan: Plan) -> Iterator[str]:
     """Yield an example of each kind of line, with the names of the run."""
-    owner = name_owner(run, (main_job or next_job).name)
+    main_job = plan.find_main_job()
+    owner = name_owner(run, main_job.name if main_job else submission.split()[1])
     machine = next(iter(run.parameters.machines))
     yield f"usage {owner} 100%"
     if run.parameters.reclamation:
         yield "margin 100%"
-    yield write_job(next_job)
+    yield submission
     yield f"cancel {owner}"
     yield from (f"{verb} {machine}" for verb in ("crash", "restart", "isolate", "reconnect"))
     yield from ("crash master", "partition b1 b2", "heal", "scorer best_fit")
 
 
-def _build_usage_slider(run: Trace, job: Job) -> Slider:
-    owner = group_jobs(run.parameters)[job.name]
+def _build_usage_slider(run: Trace, plan: Plan) -> Iterator[Slider]:
+    job = plan.find_main_job()
+    if job is None:
+        return
+    owner = find_owner(run, job.name)
     millicores = find_normal_usage(job, run.seed).cpu_millicores
     if changes := run.where("usage", job=owner):
         millicores = changes[-1].detail.usage.get("cpu", 0)
     percent = round(100 * millicores / max(job.request.cpu_millicores, 1))
     label = say("usage of {job}", "{job} 的用量", job=owner)
-    return Slider("usage", label, low=0, high=max(percent, 100), step=1, value=percent, form="{}%")
+    yield Slider("usage", label, low=0, high=max(percent, 100), step=1, value=percent, form="{}%")
 
 
 def _build_margin_slider(run: Trace) -> Slider:

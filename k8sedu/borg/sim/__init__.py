@@ -9,6 +9,7 @@ Read in this order:
 5. `users`, `estimates`: jobs and their usage; what the master expects them to use
 6. `world`, `frames`, `driver`: the whole cell; its frames; runs and their forks
 7. `failover`, `plans`: how long a cell is without a master; a run's inputs as a value
+8. `shop_cell`, `program`: the run on which the lab opens; a run as Python code
 
 Only committed changes take effect: a placement by the scheduler becomes a line of the log, and when
 a majority of the five replicas has stored it, a command to a borglet.

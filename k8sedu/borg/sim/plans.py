@@ -8,10 +8,11 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from k8sedu.borg import small_cell
+from k8sedu.borg.cluster_state.bands import is_prod
 from k8sedu.borg.faults import FAULTS
 from k8sedu.borg.job_lines import USER
 from k8sedu.borg.master.borgmaster import MASTER, SCHEDULER
-from k8sedu.borg.sim import call_of, simulate
+from k8sedu.borg.sim import BorgRunError, call_of, simulate
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, Trace
@@ -124,6 +125,21 @@ class Plan(NamedTuple):
         }
         changes |= {1_000 * at_ms: name for at_ms, name in self.scorers}
         return str(changes[max(changes)])
+
+    def find_main_job(self) -> Job | None:
+        """Return the largest prod service, or else the job that comes closest to that."""
+
+        def rank(job: Job) -> tuple[bool, bool, int]:
+            millicores = job.tasks * job.request.cpu_millicores
+            return job.duration_ms is None, is_prod(job.priority), millicores
+
+        return max(self.workload.jobs, key=rank, default=None)
+
+    def with_template(self, job: object) -> Plan:
+        """Return the plan with a user's job as its template."""
+        if not isinstance(job, Job):
+            raise BorgRunError(f"job is {job!r}, expected a k8sedu.workload.Job")
+        return self._replace(template=Workload.of(self.workload.machines, [job]).jobs[0])
 
     def until(self, now_us: int) -> Plan:
         """Return the plan without the actions after `now_us`, and with at least `FUTURE_MS` left to

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Sequence
 
-from k8sedu.sim.faults import Fault
+from k8sedu.trace import LineRecord
 from k8sedu.workload.views.decision.board import Moment
 from k8sedu.workload.views.line_steps import NO_EFFECT
 
@@ -29,16 +29,16 @@ SETTLING_US = 2_000_000
 """How long after a machine's loss or return a decision still counts as part of the consequence."""
 
 
-def find_line_consequence(moments: Sequence[Moment], first: int, fault: Fault) -> int:
+def find_line_consequence(moments: Sequence[Moment], first: int, line: LineRecord) -> int:
     """Return the number of the moment that shows the effect of a line, whose own is `first`."""
-    if moments[first].kind == NO_EFFECT or fault.kind == "scorer":
+    if moments[first].kind == NO_EFFECT or line.kind == "scorer":
         return first
-    if fault.kind == "submit":
-        return find_consequence(moments, first, job=fault.arguments.job)
+    if line.kind == "submit":
+        return find_consequence(moments, first, job=line.arguments.job)
     for index in range(first, len(moments)):
         moment = moments[index]
-        is_summary = moment.kind == "summary" and moment.actor == fault.arguments.get("node")
-        if is_summary or (fault.kind, moment.kind) == ("cancel", "delete"):
+        is_summary = moment.kind == "summary" and moment.actor == line.arguments.get("node")
+        if is_summary or (line.kind, moment.kind) == ("cancel", "delete"):
             return index
     return find_consequence(moments, first)
 

@@ -9,7 +9,6 @@ from matplotlib.axes import Axes
 
 from k8sedu.borg.frames import frame_of
 from k8sedu.borg.views.usage.totals import KILLED, SERIES, UNITS, sample_steps
-from k8sedu.errors import choices
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
@@ -41,7 +40,9 @@ def usage_table(
     """
     expect_frames(trace, "borg")
     if resource not in UNITS:
-        raise charts.ChartError(f"there is no resource {resource!r}{choices(UNITS)}.")
+        raise charts.ChartError(
+            f"there is no resource {resource!r}, expected one of {', '.join(UNITS)}."
+        )
     if not all(hasattr(borglet, "loads") for borglet in frame_of(trace[-1]).more.borglets.values()):
         raise charts.ChartError(
             "this run was saved by a release that did not record the usage; simulate it again,"
