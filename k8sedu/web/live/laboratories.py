@@ -14,11 +14,12 @@ from __future__ import annotations
 import base64
 import json
 from collections.abc import Callable
+from contextlib import suppress
 from functools import cache
 from importlib import import_module
 from typing import Any, TypeAlias, cast
 
-from k8sedu.defaults import ORIGINAL, get_defaults, use_defaults
+from k8sedu.defaults import ORIGINAL, use_defaults
 from k8sedu.errors import K8sEduError
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.language import language
@@ -73,6 +74,24 @@ def open_from_recipe(recipe: str, task_setup: TaskSetup | None = None) -> Explor
     Raises:
         RecipeError: the table has no laboratory with this name.
     """
+    laboratory = _replay_recipe(recipe, task_setup)
+    if _has_run_of(laboratory, recipe):
+        return laboratory
+    # A recipe does not say with which default releases it was written.
+    with use_defaults(ORIGINAL.since), suppress(K8sEduError):
+        released = _replay_recipe(recipe, task_setup)
+        if _has_run_of(released, recipe):
+            return released
+    return laboratory
+
+
+def _has_run_of(laboratory: Explorer, recipe: str) -> bool:
+    """Recipes of release 0.3.0 have no digest, so only a failed event shows another run."""
+    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
+    return len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest])
+
+
+def _replay_recipe(recipe: str, task_setup: TaskSetup | None) -> Explorer:
     name, positional, keywords, page_language, events, *digest = json.loads(recipe)
     if name not in LABORATORIES and not (task_setup and name == FROM_LESSON):
         raise RecipeError(
@@ -103,19 +122,14 @@ def _open_from_lesson(task_setup: TaskSetup) -> Explorer:
 
 
 def _open_and_verify(recipe: str, task_setup: TaskSetup | None) -> Explorer:
-    """Open a laboratory from a recipe that an earlier release may have written. Recipes of release
-    0.3.0 have no digest, so only a failed event shows that their run has changed.
+    """Open a laboratory from a recipe that an earlier release may have written.
 
     Raises:
         RecipeError: the events no longer lead to the same run.
     """
-    events, *digest = json.loads(recipe)[_EVENTS_INDEX:]
-    # A recipe does not say with which default releases it was written.
-    for defaults in (get_defaults(), ORIGINAL):
-        with use_defaults(defaults.since):
-            laboratory = open_from_recipe(recipe, task_setup)
-        if len(laboratory.events) >= len(events) and digest in ([], [laboratory.run_digest]):
-            return laboratory
+    laboratory = open_from_recipe(recipe, task_setup)
+    if _has_run_of(laboratory, recipe):
+        return laboratory
     raise RecipeError("this release of k8sedu simulates the run in the address differently")
 
 
