@@ -17,8 +17,6 @@ from k8sedu.etcd.sim import RERUNS, scenario_of
 from k8sedu.etcd.views.lab_film import LabFilm, describe_reply
 from k8sedu.etcd.views.participants import Participant
 from k8sedu.language import Words, say
-from k8sedu.raft.frames import frame_of
-from k8sedu.raft.views.moment import leader_of
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
@@ -178,10 +176,11 @@ class ClusterLab(ScriptLab):
         return cluster_frame_of(self.trace.at(time_us))
 
     def _find_leader(self, now_us: int) -> str:
-        leader = leader_of(frame_of(self.trace.at(now_us)))
-        if leader is None:
-            raise self.refusal(NO_LEADER.in_())
-        return leader["id"]
+        frame = self._read_frame(now_us)
+        for name in frame["nodes"]:
+            if Participant.read(frame, name).is_leader:
+                return name
+        raise self.refusal(NO_LEADER.in_())
 
     def _list_crashed(self, now_us: int) -> list[str]:
         members = self._read_frame(now_us)["nodes"]
