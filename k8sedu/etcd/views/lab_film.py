@@ -28,6 +28,8 @@ from k8sedu.trace import LineRecord, Trace
 NEARBY_US = 60_000
 """A view's step that follows an event within this time counts as showing it."""
 IDLE_KINDS = frozenset({"tick", "window", "end"})
+TURNING_POINTS = frozenset({*KINDS, "lease_expired", "lease_revoke", "lessor_promoted"})
+"""The kinds of steps whose captions appear even if a lesson hides the marks on the scrubber."""
 
 
 class _Step(NamedTuple):
@@ -100,7 +102,7 @@ def _draw_step(
     state = cluster_frame_of(trace.at(time_us))
     scene = add_participants(frame.scene, state, has_members=has_members)
     if remark is None:
-        return frame._replace(scene=scene)
+        return frame._replace(scene=scene, is_key=frame.is_key or frame.kind in TURNING_POINTS)
     scene = replace(scene, title=remark.headline, caption=remark.sentence, stages=(), stage=0)
     return Frame(time_us, "line", "", scene, is_key=True)
 

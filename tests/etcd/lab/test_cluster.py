@@ -9,6 +9,7 @@ from support.running_labs import Reader, check_menus, check_session
 from k8sedu import etcd
 from k8sedu.defaults import use_defaults
 from k8sedu.etcd.views.requests.history import NEVER, History
+from k8sedu.stage.animation.pacing import stops
 
 SCRIPT = """
 at 0 timeout n1
@@ -81,6 +82,14 @@ def test_only_a_members_fault_reveals_the_members():
     assert "quorum" not in read_picture(lab)
     lab.type("pause n2")
     assert "quorum" in read_picture(lab)
+
+
+def test_an_expiry_replaces_the_caption():
+    """The player keeps the previous caption at a step where it does not stop."""
+    lab = open_lab("leases", parts="leases")
+    lab.type("crash alice")
+    assert lab.film.frames[lab.step].kind == "lease_revoke"
+    assert stops(lab.film)[lab.step].read_ms
 
 
 def test_a_paused_client_can_crash():
