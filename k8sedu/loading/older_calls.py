@@ -163,11 +163,11 @@ KEYWORDS = {
     },
     "k8sedu.kube.scheduler.explain.annotations": {"annotations_of": {"found": "results"}},
     "k8sedu.kube.scheduler.explain.text": {"text_of": {"found": "results"}},
-    "k8sedu.kube.scheduler.lab.chapters": {
+    "k8sedu.kube.scheduler.lab.older.chapters": {
         "Chapter": {"bench": "state"},
         "Chapter.of": {"bench": "state"},
     },
-    "k8sedu.kube.scheduler.lab.form_controls": {
+    "k8sedu.kube.scheduler.lab.older.form_controls": {
         "SpecDropdown.control": {"bench": "state"},
         "SpecDropdown.put": {"bench": "state"},
         "SpecDropdown.find_selected_option": {"bench": "state"},
@@ -479,11 +479,11 @@ MEMBERS = {
     "k8sedu.kube.rest.credentials": {"Credentials": {"with_token": "fill_token_secret()"}},
     "k8sedu.kube.rest.messages": {"Request": {"says": "has_flag()"}},
     "k8sedu.kube.rest.routes": {"Place": {"door": "subresource"}},
-    "k8sedu.kube.scheduler.lab.chapters": {"Chapter": {"bench": "state"}},
-    "k8sedu.kube.scheduler.lab.form_controls": {
+    "k8sedu.kube.scheduler.lab.older.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.scheduler.lab.older.form_controls": {
         "SpecDropdown": {"chosen": "find_selected_option()"}
     },
-    "k8sedu.kube.scheduler.lab.lab_state": {"LabState": {"decides": "active_profile()"}},
+    "k8sedu.kube.scheduler.lab.older.lab_state": {"LabState": {"decides": "active_profile()"}},
     "k8sedu.kube.scheduler.plugins.spread_constraints": {"Constraint": {"question": "query()"}},
     "k8sedu.kube.scheduler.preemption.evaluator": {
         "Preemption": {"was_looked_for": "was_eligible"}

@@ -384,7 +384,7 @@ PARAMETERS = {
         "there": "existing",
     },
     "k8sedu.kube.scheduler.dry_run.plan.default_and_validate": {"found": "api_object"},
-    "k8sedu.kube.scheduler.lab.form_controls.build_dropdowns": {"bench": "state"},
+    "k8sedu.kube.scheduler.lab.older.form_controls.build_dropdowns": {"bench": "state"},
     "k8sedu.kube.scheduler.plugins.own_plugins.validate_rejections": {"found": "result"},
     "k8sedu.kube.scheduler.plugins.own_plugins.validate_scores": {"found": "result"},
     "k8sedu.kube.scheduler.sim.scenarios.parse_line_fields": {"known": "allowed"},

@@ -1,14 +1,16 @@
-"""The live laboratory of the scheduler: change a cluster or a Pod, and see the decision change.
+"""The scheduler's lab: a running cluster, and a new Pod that you can edit before you create it.
 
-- `lab_state`: a cluster and a Pod, and the changes that you can make
-- `form_controls`: lists for tolerations, affinity and topology spread
-- `chapters`: the scheduler's decision for each state, as one film
-- `laboratory`: sliders, lists, a YAML editor and menus on nodes; `lab` opens it
-- `run_lab`: a run in simulated time that you continue by hand; `run.lab()` opens it
+- `opening`: the function `lab`, and its default cluster
+- `run_lab`: what each action does; `controls`, `settings`: the sliders and lists
+- `preview`: what the scheduler would do with the new Pod
+- `boards`, `moments`, `live_film`: the picture with its menus, the steps to show, and their film
+- `program`: the run as Python code
+- `older`: the lab of releases up to 0.7.0, whose class is `Laboratory`
 """
 
 from __future__ import annotations
 
-from k8sedu.kube.scheduler.lab.laboratory import Laboratory, lab
+from k8sedu.kube.scheduler.lab.older.laboratory import Laboratory
+from k8sedu.kube.scheduler.lab.opening import lab
 
 __all__ = ["Laboratory", "lab"]

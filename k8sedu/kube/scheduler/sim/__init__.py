@@ -9,11 +9,12 @@ Read in this order:
    `admission`: what the API server adds to a Pod; `ignored`: what a run warns about
 4. `cluster`: a variant of the cluster in `kube.sim`; `scheduler`: its scheduler, which records its
    loop (`kube.sim.scheduler_loop`); `replacements`: when an owner replaces a Pod
-5. `faults`, `drain`: the lines of a script; `recording`, `pod_step_writer`, `frames`, `sources`:
-   the content of the trace
+5. `faults`, `drain`, `creation`, `pod_lines`, `pod_fields`: the lines of a script; `recording`,
+   `pod_step_writer`, `frames`, `sources`, `results`: the content of the trace
 6. `scenarios`: nodes and Pods as lines of a file; the folder `scenarios` next to this one has
    examples
 7. `experiments`: how large can a cluster be?
+8. `live`: the simulation behind the lab, which resumes from checkpoints
 
 Source: kubernetes 1.35, pkg/scheduler.
 """
@@ -29,7 +30,6 @@ from typing import Any, cast
 
 from k8sedu.defaults import CURRENT, KUBERNETES, ORIGINAL, get_defaults, use_defaults
 from k8sedu.host.gc_pauses import pause_gc
-from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.reader import warn
 from k8sedu.kube.api.sources import Objects
 from k8sedu.kube.api.used_fields import Ignored, warn_about_ignored
@@ -38,35 +38,31 @@ from k8sedu.kube.scheduler.framework.sampling import MIN_FEASIBLE_NODES_TO_FIND
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
 from k8sedu.kube.scheduler.sim.ignored import find_ignored_by_scheduler, find_ignored_order
-from k8sedu.kube.scheduler.sim.inputs import Inputs, inputs_from_objects, inputs_from_workload
+from k8sedu.kube.scheduler.sim.inputs import Inputs, choose_inputs
 from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import SYSTEM, OrderError, read_script
+from k8sedu.kube.scheduler.sim.results import end_run, make_recorder
 from k8sedu.kube.scheduler.sim.scenarios import read_scenario_arguments
 from k8sedu.kube.scheduler.sim.settings import (
     READER,
-    Arrival,
     RunError,
     Settings,
     split_faults_and_orders,
 )
 from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.kube.sim.files import locate_manifests
-from k8sedu.limits import NODES, PODS
+from k8sedu.limits import NODES
 from k8sedu.loading.settings_classes import documents_settings
 from k8sedu.sim.faults import OneOrMoreFaults
-from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import DifferentPastError
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.settings import Need
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.scalars import Duration, Integer, Number
-from k8sedu.trace.script import LineRecord, Script
-from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.older_pods import is_older, name_pods
 from k8sedu.workload.pod_steps import merge_joins
-from k8sedu.workload.sim import parameters_of
 from k8sedu.workload.sim.line_planner import LinePlanner
 from k8sedu.workload.sim.reruns import (
     SETS_NODES,
@@ -80,8 +76,6 @@ from k8sedu.workload.sim.reruns import (
 __all__ = ["OrderError", "RunError", "Settings", "run_scenario", "simulate", "throughput"]
 
 SETTINGS = frozenset(Settings._fields) - {"duration_ms", "faults", "changes"}
-LAST_STEPS = frozenset({"order", "node_restart", "node_back"})
-"""The kinds of steps that are recorded after the effects of their line."""
 
 
 def _outlasts_toleration(run: Trace, arguments: Mapping[str, Any]) -> bool:
@@ -211,7 +205,7 @@ def simulate(  # noqa: D417 (the decorator adds the others)
     failures, orders = split_faults_and_orders(plan + read_script(faults), changes)
     run_settings = Settings(duration_ms=duration_ms, faults=failures, changes=orders, **settings)
     initial, arriving = read_inputs(objects, arrivals, nodes)
-    inputs = _choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
+    inputs = choose_inputs(cell, initial, arriving, run_settings, seed=seed, nodes=nodes)
     rerun = partial(
         _simulate_as,
         get_defaults().since,
@@ -233,48 +227,20 @@ def _simulate_as(version: str, /, **arguments: Any) -> Trace:
         return simulate(**arguments)
 
 
-def _choose_inputs(
-    workload: Workload | None,
-    objects: list[ApiObject],
-    arrivals: list[Arrival],
-    settings: Settings,
-    *,
-    seed: int,
-    nodes: int | None,
-) -> Inputs:
-    if objects or arrivals:
-        if workload is not None:
-            raise RunError("give either a workload or objects, not both")
-        return inputs_from_objects(objects, arrivals, toleration_s=settings.toleration_s)
-    workload = workload or make_default(seed, nodes)
-    # Here each machine is a node, and each task is a Pod.
-    NODES.check("the number of machines", len(workload.machines))
-    PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
-    return inputs_from_workload(workload, settings)
-
-
 def _record_run(
     inputs: Inputs, settings: Settings, call: Call, *, seed: int, frames: bool
 ) -> Trace:
     settings.checked(machine.name for machine in inputs.workload.machines)
-    recorder = Recorder(
-        "kube.scheduler",
-        seed=seed,
-        parameters=parameters_of(inputs.workload, **settings.plain(), pods=inputs.describe_pods()),
-        frames=frames,
-    )
+    recorder = make_recorder(inputs, settings, seed=seed, frames=frames)
     with pause_gc(), recorder.running(call.duration_us):
         cluster = ScheduleCluster(inputs, settings, recorder, seed=seed)
         planner = LinePlanner(cluster, SYSTEM, call.faults)
         planner.schedule_lines()
         cluster.run(until_ms=settings.duration_ms)
-        cluster.recording.frames.source = write_source(call) if frames else ""
-        cluster.recording.note("end", "", waiting=len(cluster.scheduler.loop.queue))
-    run = recorder.trace()
+        run = end_run(cluster, settings, write_source(call) if frames else "")
     if get_defaults().is_corrected:
         _warn_about_limits(run, cluster, call)
-    lines = (_put_own_step_first(run, line) for line in planner.collect_script())
-    return replace(run, script=Script(lines))
+    return run
 
 
 def _warn_about_limits(run: Trace, cluster: ScheduleCluster, call: Call) -> None:
@@ -293,12 +259,6 @@ def _warn_about_limits(run: Trace, cluster: ScheduleCluster, call: Call) -> None
             f"admission has changed the request or priority of {cluster.readmitted[0].name}, but"
             " this run shows those of the Pod that it replaces; use kube.simulate to see each Pod's own"
         )
-
-
-def _put_own_step_first(run: Trace, line: LineRecord) -> LineRecord:
-    """A line's own step is recorded after what the line does to Pods, but stands for the line."""
-    steps = sorted(line.steps, key=lambda index: run[index].kind not in LAST_STEPS)
-    return line._replace(steps=tuple(steps))
 
 
 def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Trace:

@@ -33,7 +33,13 @@ from k8sedu.kube.controllers.registry import CONTROLLERS
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.kubelet.admission import find_rejected
 from k8sedu.kube.scheduler.releases import has
-from k8sedu.kube.scheduler.sim.inputs import ArrivalBatch, Document, Inputs, PlannedPod
+from k8sedu.kube.scheduler.sim.inputs import (
+    ArrivalBatch,
+    Document,
+    Inputs,
+    PlannedPod,
+    plan_added_pod,
+)
 from k8sedu.kube.scheduler.sim.orders import is_command
 from k8sedu.kube.scheduler.sim.recording import Recording
 from k8sedu.kube.scheduler.sim.replacements import owner_kind
@@ -48,7 +54,11 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.outcomes import refuse
 from k8sedu.sim.recorder import Recorder
+from k8sedu.trace import Frozen
 from k8sedu.trace.script import Outcome
+from k8sedu.workload.jobs import Workload
+from k8sedu.workload.pod_templates import name_job
+from k8sedu.workload.sim import parameters_of
 
 if TYPE_CHECKING:
     from k8sedu.kube.kubectl import Kubectl
@@ -72,6 +82,11 @@ class ScheduleCluster(Cluster):
         """The replacements to which admission has given another request or priority."""
         self.inadmissible: list[tuple[Pod, str]] = []
         """The Pods that run from the start although a kubelet would reject them, and why."""
+        self.added_jobs: dict[str, Frozen] = {}
+        self.added_pods: dict[str, Frozen] = {}
+        """What the script has added to the parameters `jobs` and `pods`."""
+        self.jobs_line: int | None = None
+        """The number of the line `jobs` that is in effect."""
         settings = ClusterSettings(
             nodes=0,
             etcd_members=0,
@@ -243,6 +258,38 @@ class ScheduleCluster(Cluster):
             self._create_pod(document)
         else:
             self.later(RETRY_US, partial(self.create_pod, document))
+
+    def has_used_name(self, pod: Pod) -> bool:
+        """Return whether a Pod or a job of the run has had this name, which tables rely on."""
+        key = f"{pod.namespace or 'default'}/{pod.name}"
+        job = name_job(key)
+        has_job = job in self.recording.recorder.parameters.jobs or job in self.added_jobs
+        return has_job or self.recording.task_pods.has(key)
+
+    def add_pod(self, pod: Pod) -> None:
+        """Create a Pod that is not among the inputs.
+
+        Raises:
+            RunError: the API server rejects the Pod, or its node does not exist.
+        """
+        node = pod.spec.node_name
+        if node and node not in self.kubelets.on:
+            raise RunError(f"the Pod {pod.name} is assigned to the unknown node {node!r}")
+        task_pods = self.recording.task_pods
+        part = plan_added_pod(pod, at_ms=self.now_ms, toleration_s=self.given.toleration_s)
+        try:
+            stored = self._create_pod(task_pods.next_pod(part))
+        except RunError:
+            task_pods.forget(part.task)
+            raise
+        part = part.apply_admission(stored)
+        task_pods.parts[part.task] = part
+        task_pods.reserve(stored.key)
+        self.added_jobs |= parameters_of(Workload((), (part.job,))).jobs
+        self.added_pods[part.task] = part.describe()
+        self.recording.submit(part.job)
+        if node:
+            self.recording.place(stored, node, by="somebody else")
 
     def replace_pod(self, pod: Pod) -> bool:
         """Create the replacement of a Pod. Return whether the API server has responded."""

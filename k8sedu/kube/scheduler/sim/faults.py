@@ -12,7 +12,9 @@ from dataclasses import replace
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
+from k8sedu.kube.scheduler.sim.creation import CREATE, JOBS, create_pods, start_jobs
 from k8sedu.kube.scheduler.sim.orders import PHRASES, SchedulerKinds
+from k8sedu.kube.scheduler.sim.pod_lines import PodLine
 from k8sedu.kube.scheduler.sim.settings import APISERVER, SCHEDULER
 from k8sedu.kube.sim.faults import FAULTS as CLUSTER_FAULTS
 from k8sedu.language import Words
@@ -38,6 +40,9 @@ REASONS = {
     "no_label": Words("{n} has no such label", "{n} 没有这个标签"),
     "no_gates": Words("{n} has no scheduling gate", "{n} 没有调度门控"),
     "already_terminating": Words("{n} is already terminating", "{n} 已经在终止"),
+    "name_taken": Words(
+        "this run has already used the name {name}", "这次运行已经用过 {name} 这个名字"
+    ),
     "no_apiserver": Words("the API server does not respond", "API 服务器没有响应"),
     "budget": Words(
         "a PodDisruptionBudget does not allow evicting {pod}", "干扰预算不允许驱逐 {pod}"
@@ -49,7 +54,11 @@ REASONS = {
 # -- faults ----------------------------------------------------------------------------------------
 
 
-@shared_faults.crash.on("node", "scheduler", "API server").does
+@(
+    shared_faults.crash.on("node", "scheduler", "API server")
+    .offer(Words("crash", "使其崩溃（crash）"), "running")
+    .does
+)
 def crash(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """Switch off a node with its Pods, or stop the `scheduler` or the `apiserver`."""
     if node in SERVERS:
@@ -68,7 +77,11 @@ def crash(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     return None
 
 
-@shared_faults.restart.on("node", "scheduler", "API server").does
+@(
+    shared_faults.restart.on("node", "scheduler", "API server")
+    .offer(Words("restart", "重启（restart）"), "crashed")
+    .does
+)
 def restart(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """Start a node, the `scheduler` or the `apiserver` after a crash."""
     if node in SERVERS:
@@ -86,7 +99,11 @@ def restart(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     return None
 
 
-@shared_faults.resume.on("node").does
+@(
+    shared_faults.resume.on("node")
+    .offer(Words("reconnect", "重新连接（reconnect）"), "isolated")
+    .does
+)
 def resume(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """Reconnect a node."""
     if (kubelet := cluster.kubelets.on.get(node)) is None:
@@ -99,7 +116,12 @@ def resume(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     return no_effect("not_cut_off" if kubelet.has_power else "crashed")
 
 
-@replace(shared_faults.pause, undo=resume).on("node").does
+@(
+    replace(shared_faults.pause, undo=resume)
+    .on("node")
+    .offer(Words("isolate", "隔离（isolate）"), "connected")
+    .does
+)
 def pause(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """Cut a node off from the control plane. Its Pods keep running."""
     if (kubelet := cluster.kubelets.on.get(node)) is None:
@@ -134,27 +156,41 @@ def _repair_node(cluster: ScheduleCluster, kind: str, node: str) -> None:
 # -- commands for nodes ----------------------------------------------------------------------------
 
 
-@Kind("cordon", (NODE,), Words("{n} becomes unschedulable", "{n} 变为不可调度")).on("node").does
+@(
+    Kind("cordon", (NODE,), Words("{n} becomes unschedulable", "{n} 变为不可调度"))
+    .on("node")
+    .offer(Words("cordon", "标记为不可调度（cordon）"), "schedulable")
+    .does
+)
 def cordon(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """Keep new Pods off a node."""
     return _change_node(cluster, f"cordon {node}", node=node, otherwise="already_cordoned")
 
 
-@Kind("uncordon", (NODE,), Words("{n} is no longer cordoned", "{n} 恢复可调度")).on("node").does
+@(
+    Kind("uncordon", (NODE,), Words("{n} is no longer cordoned", "{n} 恢复可调度"))
+    .on("node")
+    .offer(Words("uncordon", "恢复可调度（uncordon）"), "cordoned")
+    .does
+)
 def uncordon(cluster: ScheduleCluster, *, node: str) -> Outcome | None:
     """End a cordon."""
     return _change_node(cluster, f"uncordon {node}", node=node, otherwise="not_cordoned")
 
 
-@Kind(
-    "drain",
-    (NODE,),
-    Words(
-        "kubectl cordons {n} and asks to evict its Pods",
-        "kubectl 把 {n} 标记为不可调度，并请求驱逐其 Pod",
-    ),
-    acts_on=("node",),
-).does
+@(
+    Kind(
+        "drain",
+        (NODE,),
+        Words(
+            "kubectl cordons {n} and asks to evict its Pods",
+            "kubectl 把 {n} 标记为不可调度，并请求驱逐其 Pod",
+        ),
+        acts_on=("node",),
+    )
+    .offer(Words("drain", "腾空（drain）"), "schedulable", "cordoned")
+    .does
+)
 def drain(cluster: ScheduleCluster, *, node: str) -> Outcome:
     """Cordon a node, and evict its Pods as PodDisruptionBudgets allow."""
     # Like kubectl itself, this loads on first use.
@@ -163,19 +199,28 @@ def drain(cluster: ScheduleCluster, *, node: str) -> Outcome:
     return Drain(cluster, node).start()
 
 
-@Kind(
-    "taint",
-    (NODE, Part("taint", "taint")),
-    Words("{n} gets the taint", "{n} 被打上该污点"),
-    acts_on=("node",),
-).does
+@(
+    Kind(
+        "taint",
+        (NODE, Part("taint", "taint")),
+        Words("{n} gets the taint", "{n} 被打上该污点"),
+        acts_on=("node",),
+    )
+    .offer(Words("add a taint", "添加污点（taint）"), "untainted")
+    .does
+)
 def taint(cluster: ScheduleCluster, *, node: str, taint: str) -> Outcome | None:
     """Add a taint to a node, or change its value."""
     command = f"taint node {node} {taint} --overwrite"
     return _change_node(cluster, command, node=node, otherwise="has_taint")
 
 
-@Kind("untaint", (NODE, KEY), Words("{n} loses the taint", "{n} 的该污点被移除")).on("node").does
+@(
+    Kind("untaint", (NODE, KEY), Words("{n} loses the taint", "{n} 的该污点被移除"))
+    .on("node")
+    .offer(Words("remove its taints", "移除污点（untaint）"), "tainted")
+    .does
+)
 def untaint(cluster: ScheduleCluster, *, node: str, key: str) -> Outcome | None:
     """Remove a node's taints with this key."""
     return _change_node(cluster, f"taint node {node} {key}-", node=node, otherwise="unchanged")
@@ -222,7 +267,44 @@ def _read_node(cluster: ScheduleCluster, name: str) -> object:
 # -- commands for Pods -----------------------------------------------------------------------------
 
 
-@Kind("delete", (POD,), Words("{n} is deleted", "{n} 被删除")).on("Pod").does
+@Kind(
+    "create",
+    (Part("pod", "words"),),
+    Words("{n} is created", "{n} 被创建"),
+    explanation=Words("**{n} is created.**", "**{n} 被创建。**"),
+    acts_on=("Pod",),
+    menus={"active": Words("create a copy", "再创建一个（create）")},
+    syntax=CREATE,
+).does
+def create(cluster: ScheduleCluster, *, pod: str) -> Outcome:
+    """Create a Pod, as in `create web cpu=1 apart=node`. With `replicas=3`, create a ReplicaSet."""
+    line = PodLine.parse(pod)
+    cluster.script.line.update(targets=(line.name,))
+    return create_pods(cluster, line)
+
+
+@Kind(
+    "jobs",
+    (Part("rate", "number"),),
+    Words("jobs per minute: {rate}", "每分钟 {rate} 个作业"),
+    explanation=Words(
+        "**Jobs now arrive at a rate of {rate} per minute.** Each is a Pod that runs for a short time.",
+        "**现在每分钟到达 {rate} 个作业。** 每个作业是一个只运行一小段时间的 Pod。",
+    ),
+    acts_on=("Pod",),
+    syntax=JOBS,
+).does
+def jobs(cluster: ScheduleCluster, *, rate: int) -> None:
+    """From now on, create Pods of random sizes that finish after 10 to 40 s. 0 stops them."""
+    start_jobs(cluster, rate)
+
+
+@(
+    Kind("delete", (POD,), Words("{n} is deleted", "{n} 被删除"))
+    .on("Pod")
+    .offer(Words("delete", "删除（delete）"), "active")
+    .does
+)
 def delete(cluster: ScheduleCluster, *, pod: str) -> Outcome | None:
     """Delete a Pod."""
     namespace, name = resolve_pod(cluster, pod)
@@ -236,7 +318,12 @@ def delete(cluster: ScheduleCluster, *, pod: str) -> Outcome | None:
     return None
 
 
-@Kind("ungate", (POD,), Words("{n} loses its gates", "{n} 的调度门控被移除")).on("Pod").does
+@(
+    Kind("ungate", (POD,), Words("{n} loses its gates", "{n} 的调度门控被移除"))
+    .on("Pod")
+    .offer(Words("remove its gates", "移除调度门控（ungate）"), "gated")
+    .does
+)
 def ungate(cluster: ScheduleCluster, *, pod: str) -> Outcome | None:
     """Remove all scheduling gates of a Pod."""
     namespace, name = resolve_pod(cluster, pod)

@@ -39,8 +39,10 @@ from k8sedu.kube.scheduler.state.cluster import FINISHED
 from k8sedu.kube.scheduler.state.pods import amounts_of
 from k8sedu.kube.sim.container_behavior import RUNS_MS
 from k8sedu.kube.sim.nodes import add_hostname_label
+from k8sedu.limits import NODES, PODS
 from k8sedu.sim.settings import SettingWarning
 from k8sedu.trace import Frozen
+from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Job, Machine, Workload, WorkloadError
 from k8sedu.workload.pod_templates import describe_pod, find_owner, key_of, name_job
 from k8sedu.workload.resources import Resources
@@ -82,6 +84,12 @@ class PlannedPod(NamedTuple):
         entry = describe_pod(key_of(document), find_owner(document), document)
         return entry.evolve(other_requests=Frozen(other_requests)) if other_requests else entry
 
+    def apply_admission(self, stored: Pod) -> PlannedPod:
+        """Return the plan with the request and the priority that the API server has stored."""
+        request = _to_resources(amounts_of(stored.spec).requests)
+        job = self.job._replace(request=request, priority=stored.spec.priority or 0)
+        return self._replace(job=job, stored=stored)
+
     def is_stored_as(self, pod: Pod) -> bool:
         """Return whether a created Pod has the planned request and priority."""
         if self.stored is None:
@@ -122,10 +130,31 @@ class Inputs(NamedTuple):
         return {part.task: part.describe() for part in self.parts}
 
 
+def choose_inputs(
+    workload: Workload | None,
+    objects: list[ApiObject],
+    arrivals: list[Arrival],
+    settings: Settings,
+    *,
+    seed: int,
+    nodes: int | None,
+) -> Inputs:
+    """Return the inputs of the objects, of the workload, or of a workload from the seed."""
+    if objects or arrivals:
+        if workload is not None:
+            raise RunError("give either a workload or objects, not both")
+        return inputs_from_objects(objects, arrivals, toleration_s=settings.toleration_s)
+    workload = workload or make_default(seed, nodes)
+    # Here each machine is a node, and each task is a Pod.
+    NODES.check("the number of machines", len(workload.machines))
+    PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
+    return inputs_from_workload(workload, settings)
+
+
 def inputs_from_workload(workload: Workload, settings: Settings) -> Inputs:
     """Return the inputs of a workload."""
     classes = {
-        job.priority: _name_priority_class(job.priority) for job in workload.jobs if job.priority
+        job.priority: name_priority_class(job.priority) for job in workload.jobs if job.priority
     }
     nodes = [_build_node(machine, settings) for machine in workload.machines]
     entrances = []
@@ -170,7 +199,7 @@ def inputs_from_objects(
         for expanded_item in watch_memory(expanded([item], nodes=nodes))
     ]
     pods = [item for _, item in timed_expansion if isinstance(item, Pod)]
-    classes = {value: _name_priority_class(value) for pod in pods if (value := _bare_priority(pod))}
+    classes = {value: name_priority_class(value) for pod in pods if (value := _bare_priority(pod))}
     machines = [
         _to_machine(node)
         for node in (*nodes, *(item for _, item in timed_expansion if isinstance(item, Node)))
@@ -259,7 +288,8 @@ def _bare_priority(pod: Pod) -> int:
     return 0 if pod.spec.priority_class_name else pod.spec.priority or 0
 
 
-def _name_priority_class(priority: int) -> str:
+def name_priority_class(priority: int) -> str:
+    """Return the name of the PriorityClass that a run adds for a bare priority."""
     return f"priority-{priority}".replace("--", "-minus-")
 
 
@@ -409,6 +439,14 @@ def _add_default_tolerations(pod: Pod, toleration_s: int) -> Pod:
         sentence = "toleration_s= has no effect on Pods with their own toleration for a lost node."
         warn_user(sentence, SettingWarning)
     return pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
+
+
+def plan_added_pod(pod: Pod, *, at_ms: int, toleration_s: int) -> PlannedPod:
+    """Return the plan for a Pod that a script creates, before admission."""
+    if toleration_s != DEFAULT_TOLERATION_S:
+        tolerations = add_default_tolerations(pod.spec.tolerations, toleration_s)
+        pod = pod.evolve(spec=pod.spec.evolve(tolerations=tolerations))
+    return _plan_pod(pod, at_ms, {}, None)
 
 
 def _plan_pod(

@@ -20,6 +20,8 @@ from k8sedu.trace import Frozen
 SYSTEM = "kube.scheduler"
 PHRASES = {
     **MACHINE_PHRASES,
+    "isolate NAME": "pause NAME",
+    "reconnect NAME": "resume NAME",
     "add taint TAINT to NAME": "taint NAME TAINT",
     "remove taint KEY from NAME": "untaint NAME KEY",
 }

@@ -68,6 +68,8 @@ class Recording(ClusterRecording):
         self.scribe = PodStepWriter(recorder, placements, self.task_pods)
         self.pods: dict[str, Pod] = {}
         self.nodes: dict[str, Node] = {}
+        self.objects: dict[tuple[str, str], ApiObject] = {}
+        """Kind and key → each stored object that can matter to the scheduler."""
         self.replacements = Replacements(cluster, self.pods, self.nodes)
         self.silent: dict[str, None] = {}
         """Nodes that are marked as unreachable."""
@@ -93,6 +95,10 @@ class Recording(ClusterRecording):
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
         """Record a stored or deleted object."""
         self.replacements.notice(found)
+        if is_gone or (isinstance(found, Pod) and found.status.phase in FINISHED):
+            self.objects.pop((found.KIND, found.key), None)
+        elif found.KIND not in {"Event", "Lease"}:
+            self.objects[found.KIND, found.key] = found
         if isinstance(found, Node):
             if self.has_begun and found.name not in self.nodes:
                 self._joining.add(found.name)

@@ -45,6 +45,20 @@ class TaskPods:
             spec.pop("nodeName", None)  # the scheduler chooses a node for the replacement
         return {**part.document, "metadata": {**meta, "name": name}, "spec": spec}
 
+    def has(self, key: str) -> bool:
+        """Return whether a Pod of the run has had this key, or is planned to have it."""
+        return key in self._reserved or key in self._task_of
+
+    def reserve(self, key: str) -> None:
+        """Keep replacements from taking the key of a Pod that a script has created."""
+        self._reserved.add(key)
+
+    def forget(self, task: str) -> None:
+        """Forget a task whose first Pod the API server has rejected."""
+        del self._task_of[self.pod_of.pop(task)]
+        del self.parts[task]
+        del self._pod_counts[task]
+
     def task_of(self, key: str) -> str:
         """Return the task of a Pod, even if the Pod was replaced; "" if it has none."""
         return self._task_of.get(key, "")

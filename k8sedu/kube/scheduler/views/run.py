@@ -142,7 +142,7 @@ def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
 
 
 def _build_moments(trace: Trace, boards: RunBoards) -> Iterator[Moment]:
-    last_initial = _find_last_initial_step(trace)
+    last_initial = find_last_initial_step(trace)
     if last_initial >= 0:
         yield _show_beginning(trace[last_initial], boards)
     steps = put_commands_first(add_new_pods(steps_with_lines(trace)))[last_initial + 1 :]
@@ -175,7 +175,7 @@ def _show_steps(trace: Trace, steps: Sequence[Step], boards: RunBoards) -> Itera
             refusals.pop(step.detail.pod, None)
             if cycle and not cycle.node:
                 refusals[cycle.key] = cycle
-        *stages, last = _show_step(step, cycle, boards, created_us)
+        *stages, last = show_step(step, cycle, boards, created_us)
         is_before_pause = following is None or following.time_us - step.time_us >= LONG_US
         # When a long wait ends, the reasons why another Pod is pending would distract from it.
         ends_long_wait = (
@@ -236,7 +236,7 @@ def _show_beginning(step: Step, boards: RunBoards) -> Moment:
     )
 
 
-def _find_last_initial_step(trace: Trace) -> int:
+def find_last_initial_step(trace: Trace) -> int:
     """Return the number of the last step that records a Pod as running from the start, or -1."""
     last = -1
     for step in trace:
@@ -280,7 +280,7 @@ def _find_seen_cordons(trace: Trace, pop: Step) -> set[str]:
     return then & now
 
 
-def _show_step(
+def show_step(
     step: Step, cycle: RunCycle | None, boards: RunBoards, created_us: dict[str, int]
 ) -> Iterator[Moment]:
     """Yield the moments of one step. `cycle` is the latest one, which may be another Pod's."""

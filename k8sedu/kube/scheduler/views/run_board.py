@@ -84,7 +84,7 @@ class RunBoards:
         self.labels = LabelsInUse(list(dict.fromkeys(self.infos.values())))
         self._spans_namespaces = spans_namespaces(self.infos.values())
         self._owners = group_tasks(parameters)
-        self._colors = color_owners(self._owners.values())
+        self._colors = self.choose_colors(self._owners.values())
         self._user_colors = runs.user_colors(parameters.jobs) if colour == "user" else {}
         self._priorities = {task: self.job(task).priority for task in self.infos}
         self._departures: dict[str, list[Step]] = {}
@@ -123,6 +123,10 @@ class RunBoards:
         return cls(
             run.parameters, colour=colour, steps=run.steps, script=run.script, is_lazy=is_lazy
         )
+
+    def choose_colors(self, owners: Iterable[str]) -> dict[str, str]:
+        """Return the color of each owner."""
+        return color_owners(owners)
 
     def _read_task(self, task: str, *, is_terminating: bool = False) -> PodInfo:
         pod = self.parameters.pods[task]

@@ -10,7 +10,8 @@ from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
-from k8sedu.kube.scheduler.lab.laboratory import Laboratory
+from k8sedu.kube.scheduler.lab.older import laboratory
+from k8sedu.kube.scheduler.lab.older.laboratory import Laboratory
 from k8sedu.kube.scheduler.views.node_rows import SHORT_PLUGIN_NAMES
 from k8sedu.stage.animation.document import Frame
 
@@ -43,14 +44,14 @@ def random_lab(seed: int) -> Laboratory:
         ]
     priority = rng.choice([0, 100, 1000, 1000])
     cpu = "3800m" if seed % 2 else "500m"
-    lab = scheduler.lab(objects, pod=builders.pod("new", cpu=cpu, priority=priority))
+    lab = laboratory.lab(objects, pod=builders.pod("new", cpu=cpu, priority=priority))
     lab.press("profile", value=rng.choice(["least", "most", "ratio"]))
     return lab
 
 
 def test_the_lab_opens_with_the_plugin_that_beats_the_runner_up() -> None:
     """Both nodes have 300 for their taints; only plugins that make a difference are listed."""
-    frame = stop(scheduler.lab())
+    frame = stop(laboratory.lab())
     assert frame.scene.caption.en == (
         "n4 beats n6 by 12, because it is emptier (n6: NodeResourcesFit −18, others +6)."
     )
@@ -61,7 +62,7 @@ def test_the_lab_opens_with_the_plugin_that_beats_the_runner_up() -> None:
 
 def test_each_loser_shows_the_plugin_that_costs_it_most() -> None:
     """n5 loses by its taint, although NodeResourcesFit decides between the best two."""
-    texts = said(stop(scheduler.lab()))
+    texts = said(stop(laboratory.lab()))
     assert texts["score/n5/term"] == "Taints 0 < 300"
     best, second = (
         int(texts[f"score/{n}/term"].removeprefix("ResourcesFit")) for n in ("n4", "n6")
@@ -74,7 +75,7 @@ def test_a_small_victim_is_named_and_the_deciding_starts_are_shown() -> None:
     objects = [builders.node("n1"), builders.node("n2")]
     objects.append(builders.pod("older-batch", node="n1", cpu="500m", started_ms=2_000))
     objects.append(builders.pod("newer-batch", node="n2", cpu="500m", started_ms=7_000))
-    lab = scheduler.lab(objects, pod=builders.pod("new", cpu="3800m", priority=1000))
+    lab = laboratory.lab(objects, pod=builders.pod("new", cpu="3800m", priority=1000))
     texts = said(stop(lab))
     assert texts["node/n2/pod/newer-batch/name"] == "newer-batch · 0"
     whole = " ".join(texts.values())
@@ -85,7 +86,7 @@ def test_a_small_victim_is_named_and_the_deciding_starts_are_shown() -> None:
 
 def test_a_priority_on_a_pod_is_explained() -> None:
     """Priorities appear only where preemption needs them, and then the heading names them."""
-    lab = scheduler.lab()
+    lab = laboratory.lab()
     assert not any(" · " in text for text in said(stop(lab)).values())
     lab.press("cpu", value=3700)
     assert {"db-1 · 500", "Pod · priority"} <= set(said(stop(lab)).values())
@@ -101,7 +102,7 @@ def test_the_scores_on_screen_are_those_of_the_plugins() -> None:
     """In every form and language, a node has its total and its points in one plugin."""
     plugins = {short: plugin for plugin, short in SHORT_PLUGIN_NAMES.items()}
     checked = 0
-    for lab in (scheduler.lab(), *map(random_lab, range(0, 24, 2))):
+    for lab in (laboratory.lab(), *map(random_lab, range(0, 24, 2))):
         explanation = lab.explanation
         slide = scheduler.views.cycle_film(explanation).lecture.frames[-1]
         for frame in (stop(lab), lab.film.phone[lab.pause_step], slide):

@@ -190,4 +190,6 @@ def draw_chip(own: str, chip: Chip, x: float, y: float) -> Group:
     if chip.has_key:
         parts.append(Icon(f"{own}/key", KEY_CENTER_X, 0, "key", size=KEY_SIZE))
     tooltip = first.about if len(chip.pods) == 1 else ""
-    return Group(own, x, y, tuple(parts), label=tooltip or names)
+    return Group(
+        own, x, y, tuple(parts), label=tooltip or names, menu=None if chip.is_rest else first.menu
+    )

@@ -114,11 +114,13 @@ class _Contents(NamedTuple):
         )
 
 
-def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) -> Grid | None:
+def plan_cards(
+    zones: Zones, rows: Collection[Row], area: Area, labels: Labels, *, is_uniform: bool = False
+) -> Grid | None:
     """Return the grid of cards for all states of the nodes in `rows`; None if it has no room.
 
     For each arrangement of the zones, shrink the contents of a card until they fit. The arrangement
-    that needs the least shrinking wins.
+    that needs the least shrinking wins. With `is_uniform`, the Pods and verdicts have no influence.
     """
     sizes = [len(names) for names in zones.values()]
     if not 0 < sum(sizes) <= MAX_CARDS:
@@ -135,7 +137,12 @@ def plan_cards(zones: Zones, rows: Collection[Row], area: Area, labels: Labels) 
         height = _divide_length(
             area.h - headings, max(rows_per_zone) if is_beside else sum(rows_per_zone)
         )
-        full_contents = _measure_contents(rows, width, labels)
+        if is_uniform:
+            full_contents = _Contents(
+                notes=1, pods=2, bars=max(len(row.capacity) for row in rows), verdict=2
+            )
+        else:
+            full_contents = _measure_contents(rows, width, labels)
         for shrink_steps, contents in enumerate(
             _shrink_contents(full_contents, has_scores=has_scores)
         ):

@@ -25,6 +25,7 @@ from k8sedu.workload.views.decision.board import Board, Demand, Row, Task, ZoneC
 from k8sedu.workload.views.decision.film import DrawBoard
 
 BANNER_LINES = {"page": 4, "slide": 2, "phone": 5}
+UNIFORM_BANNER_LINES = {"page": 2, "slide": 2, "phone": 3}
 MAX_PHONE_HEIGHT = 760.0
 MIN_COUNT_LABEL_WIDTH = 36.0
 """With less room than this, a zone shows its count without saying which Pods are counted."""
@@ -53,13 +54,20 @@ class Picture:
     """Draws these boards. A lab (`is_live`) has a fixed height, so its buttons do not move.
 
     Sketches, whose Pods are `pods`, are completed when they are drawn, or if the layout needs them.
+    With `is_uniform`, the layout suits boards that do not exist yet, as a running lab needs.
     """
 
     def __init__(
-        self, boards: Sequence[Board], *, is_live: bool = False, pods: Sequence[Task] = ()
+        self,
+        boards: Sequence[Board],
+        *,
+        is_live: bool = False,
+        is_uniform: bool = False,
+        pods: Sequence[Task] = (),
     ) -> None:
         self._boards = boards
         self._is_live = is_live
+        self._is_uniform = is_uniform
         self._plans: dict[str, Plan] = {}
         self._rows = _list_distinct_rows(boards)
         self._names = Names(boards, self._rows, pods)
@@ -119,6 +127,8 @@ class Picture:
         demands = {_select_essential_demands(board.demands) for board in boards}
         needed_lines = max(header.count_banner_lines(group, form, labels) for group in demands)
         banner_lines = min(max(needed_lines, 1), BANNER_LINES[form.name])
+        if self._is_uniform:
+            banner_lines = UNIFORM_BANNER_LINES[form.name]
         top = header.banner_top(form) + header.banner_height(banner_lines) + GAP
         footer_lines = footer.count_lines(
             (note for board in boards for note in board.footnotes), form
@@ -132,7 +142,7 @@ class Picture:
         area = Area(MARGIN, top, form.width - 2 * MARGIN, height - top - footer_height)
         grid = self._plan_grid(form, area)
         is_fixed = form.name == "slide" or (form.name == "page" and self._is_live)
-        if self._rows and not is_fixed:
+        if self._rows and not is_fixed and not self._is_uniform:
             height = min(height, grid.bottom + footer_height)
         titles = label_names(self._names.nodes, grid.slots.name.w - layout.PADDING, weight=600)
         return Plan(
@@ -155,13 +165,15 @@ class Picture:
         zone_count = len({zone for _, zone in node_zone_pairs})
         has_fixed_zones = len(dict(node_zone_pairs)) == len(node_zone_pairs)
         if zone_count <= layout.MAX_ZONES and has_fixed_zones:
-            grid = _place_rows(self._rows, form, area, self._names.labels)
+            grid = _place_rows(
+                self._rows, form, area, self._names.labels, is_uniform=self._is_uniform
+            )
             focus_count = max(len(_list_nodes_in_focus(board)) for board in self._boards)
             lines = min(zone_count + focus_count, len(node_zone_pairs))
             if grid.slots.is_card or lines <= _count_lines(area, grid.slots, zone_count):
                 return grid
         rows = [row for board in self._boards for row in _move_zones_to_notes(board.add_contents())]
-        return _place_rows(rows, form, area, self._names.labels)
+        return _place_rows(rows, form, area, self._names.labels, is_uniform=self._is_uniform)
 
 
 def _list_distinct_rows(boards: Iterable[Board]) -> list[Row]:
@@ -169,10 +181,12 @@ def _list_distinct_rows(boards: Iterable[Board]) -> list[Row]:
     return list({id(row): row for board in boards for row in board.rows}.values())
 
 
-def _place_rows(rows: Sequence[Row], form: Form, area: Area, labels: Labels) -> Grid:
+def _place_rows(
+    rows: Sequence[Row], form: Form, area: Area, labels: Labels, *, is_uniform: bool
+) -> Grid:
     """Return cards if they have room, or else a line for each node, before any folding."""
     zones = _list_zones(rows)
-    if cards := layout.plan_cards(zones, rows, area, labels):
+    if cards := layout.plan_cards(zones, rows, area, labels, is_uniform=is_uniform):
         return cards
     line = layout.plan_line(rows, form, labels, has_zones=any(zones))
     return layout.place_nodes(zones, area, line)

@@ -10,10 +10,10 @@ import pytest
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.api import manifest
-from k8sedu.kube.scheduler import builders, lab
-from k8sedu.kube.scheduler.lab.chapters import CHAPTER_US, OUTCOMES, outcome_step
-from k8sedu.kube.scheduler.lab.lab_state import LabError
-from k8sedu.kube.scheduler.lab.laboratory import Laboratory
+from k8sedu.kube.scheduler import builders
+from k8sedu.kube.scheduler.lab.older.chapters import CHAPTER_US, OUTCOMES, outcome_step
+from k8sedu.kube.scheduler.lab.older.lab_state import LabError
+from k8sedu.kube.scheduler.lab.older.laboratory import Laboratory, lab
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import TextBox
 from k8sedu.stage.widgets.explore import Event

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.kube.scheduler.builders import HOSTNAME, ZONE
-from k8sedu.kube.scheduler.lab.lab_state import LabState
+from k8sedu.kube.scheduler.lab.older.lab_state import LabState
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Choice
 

@@ -21,7 +21,7 @@ from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.config.profiles import Profile
-from k8sedu.kube.scheduler.lab.chapters import (
+from k8sedu.kube.scheduler.lab.older.chapters import (
     CHAPTER_US,
     EVICT,
     Chapter,
@@ -29,8 +29,14 @@ from k8sedu.kube.scheduler.lab.chapters import (
     film,
     outcome_step,
 )
-from k8sedu.kube.scheduler.lab.form_controls import build_dropdowns
-from k8sedu.kube.scheduler.lab.lab_state import EXAMPLE_POD, PROFILES, LabError, LabState, example
+from k8sedu.kube.scheduler.lab.older.form_controls import build_dropdowns
+from k8sedu.kube.scheduler.lab.older.lab_state import (
+    EXAMPLE_POD,
+    PROFILES,
+    LabError,
+    LabState,
+    example,
+)
 from k8sedu.kube.scheduler.state.pods import PodInfo
 from k8sedu.language import Words
 from k8sedu.loading.suggestions import suggests_keywords
@@ -153,7 +159,7 @@ class Laboratory(Explorer):
         return film(chapters, tuple(_build_controls(chapters[-1])), language=self.language)
 
 
-def _as_manifest(argument: object) -> object:
+def as_manifest(argument: object) -> object:
     """Return objects as text, for a page or a URL."""
     items = tuple(argument) if isinstance(argument, list | tuple) else (argument,)
     return (
@@ -163,7 +169,8 @@ def _as_manifest(argument: object) -> object:
     )
 
 
-def _parse_pod(text: str) -> Pod:
+def parse_pod(text: str) -> Pod:
+    """Return the only Pod of a manifest."""
     items = manifest.load(text)
     if len(items) != 1 or not isinstance(items[0], Pod):
         raise LabError(
@@ -174,7 +181,7 @@ def _parse_pod(text: str) -> Pod:
 
 
 @suggests_keywords
-@opens("kube.scheduler.lab", _as_manifest)
+@opens("kube.scheduler.lab", as_manifest)
 def lab(
     objects: Iterable[ApiObject] | str | None = None,
     *,
@@ -199,7 +206,7 @@ def lab(
         LabError: there is no node among the objects, or two profiles have the same name.
     """
     objects = manifest.load(objects) if isinstance(objects, str) else objects
-    pod = _parse_pod(pod) if isinstance(pod, str) else pod
+    pod = parse_pod(pod) if isinstance(pod, str) else pod
     if objects is None:
         items, default_pod = example()
     else:

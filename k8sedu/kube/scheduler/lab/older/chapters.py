@@ -14,7 +14,7 @@ from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
-from k8sedu.kube.scheduler.lab.lab_state import LabState
+from k8sedu.kube.scheduler.lab.older.lab_state import LabState
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.views.cycle import BoardMoment, cycle_moments, join_cycles, live_film
 from k8sedu.kube.scheduler.views.cycle_board import CycleBoards

@@ -1,0 +1,65 @@
+"""The controls that start the run over: the profile, the release, and how fast failover is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from k8sedu.kube.scheduler.config.profiles import Profile
+from k8sedu.kube.scheduler.lab.controls import check_option
+from k8sedu.kube.scheduler.lab.older.lab_state import PROFILES
+from k8sedu.kube.scheduler.lab.older.laboratory import PROFILE_LABELS, RELEASES
+from k8sedu.kube.scheduler.releases import minor
+from k8sedu.kube.scheduler.sim.settings import Settings
+from k8sedu.language import Words
+from k8sedu.stage.animation.document import Choice, Control, Toggle
+
+SETTINGS = frozenset({"profile", "release", "fast_failover"})
+FAST_FAILOVER = {
+    "heartbeat_ms": 2_000,
+    "monitor_ms": 1_000,
+    "grace_period_ms": 5_000,
+    "toleration_s": 5,
+}
+
+
+def list_settings(settings: Settings, own: Sequence[Profile]) -> Iterator[Control]:
+    """Yield the controls with their current values. `own` has the user's profiles."""
+    profiles = tuple(
+        (name, PROFILE_LABELS.get(name, name)) for name in _build_profiles(own, settings.release)
+    )
+    yield Choice(
+        "profile", Words("profile", "配置（profile）"), profiles, _name_profile(settings, own)
+    )
+    releases = tuple((name, name) for name in sorted({*RELEASES, settings.release}, key=minor))
+    yield Choice("release", "Kubernetes", releases, settings.release)
+    label = Words("evict a failed node's Pods after about 10 s", "节点故障约 10 秒后就驱逐其 Pod")
+    yield Toggle("fast_failover", label, FAST_FAILOVER.items() <= settings._asdict().items())
+
+
+def read_setting(
+    settings: Settings, own: Sequence[Profile], control: str, value: object
+) -> dict[str, Any]:
+    """Return the arguments of `simulate` that change when a control gets this value."""
+    if control == "fast_failover":
+        return (
+            FAST_FAILOVER if value else {name: getattr(Settings(), name) for name in FAST_FAILOVER}
+        )
+    release = str(value) if control == "release" else settings.release
+    name = str(value) if control == "profile" else _name_profile(settings, own)
+    profiles = _build_profiles(own, release)
+    check_option(name, list(profiles))
+    return {"release": release, "profile": profiles[name], "strategy": Settings().strategy}
+
+
+def _build_profiles(own: Sequence[Profile], release: str) -> dict[str, Profile]:
+    profiles = {name: build(release) for name, build in PROFILES.items()}
+    return profiles | {profile.name: profile._replace(release=release) for profile in own}
+
+
+def _name_profile(settings: Settings, own: Sequence[Profile]) -> str:
+    if settings.profile is None:
+        return "most" if settings.strategy == "MostAllocated" else "least"
+    active = settings.profile._replace(release=settings.release)
+    profiles = _build_profiles(own, settings.release)
+    return next(name for name in reversed(profiles) if profiles[name] == active)
