@@ -14,23 +14,54 @@ PREFERRED = (
 )
 REQUIRED = f"requiredDuringSchedulingIgnoredDuringExecution: {{nodeSelectorTerms: [{IN_C}]}}"
 
+WEB = "create web-2 cpu=1 apart=node"
+CART = "create cart-2 cpu=2 apart=node"
+
 
 @pytest.mark.parametrize(
-    ("cordoned", "result"),
-    [(["b1"], (False, "")), (["b1", "b2"], (False, "none")), (["a1", "b2"], (True, ""))],
+    ("lines", "result"),
+    [
+        (["create cart-2 cpu=2", "create web-2 cpu=1"], (False, "")),
+        ([WEB, CART], (False, "pending")),
+        ([WEB, "create cart-2 cpu=1 apart=node"], (False, "small")),
+        (["delete report-2", WEB, CART], (False, "reports")),
+        ([CART, "create cart-3 cpu=2 apart=node priority=9"], (False, "reports")),
+        (["crash big", CART, WEB], (False, "down")),
+        (["delete web-1"], (False, "gone")),
+        (["cordon big", "create cart-2 cpu=2", "create web-2 cpu=1"], (True, "")),
+        ([WEB, CART, "delete web-2", "create front app=web cpu=1 spread=node"], (True, "")),
+    ],
 )
-def test_web_has_to_go_to_another_node(attempt, cordoned, result):
-    """No node at all is not another node."""
-    code = "\n".join(f"lab.click('node/{name}', 'cordon')" for name in cordoned)
-    assert attempt("elsewhere", code)[:2] == result
+def test_the_shop_has_to_survive_any_node(attempt, lines, result):
+    """Replicas count if they run at full size on two nodes, however they have got there."""
+    assert attempt("online", typed=lines)[:2] == result
+
+
+def test_the_controls_solve_the_puzzle(attempt):
+    """Afterward, a crash of any node really leaves both applications running."""
+    code = """
+        for app in ("cart", "web"):
+            shop.press("template", value=app)
+            shop.press("pod_affinity", value="apart")
+            shop.press("place")
+            shop.step = shop.pause_step
+    """
+    outcome = attempt("online", code)
+    assert outcome.is_done
+    for name in ("big", "a1", "b1"):
+        (crash,) = outcome.names["shop"].trace.fork(f"crash {name}").where("node_crash")
+        survivors = [pod.task for pod in crash.frame.more.pods.values() if pod.node != name]
+        assert {task.partition("-")[0] for task in survivors} >= {"web", "cart"}
 
 
 @pytest.mark.parametrize(
     ("code", "result"),
     [
-        ("waiting.click('node/b1', 'empty')", (False, "other")),
-        ("waiting.click('node/a2', 'cordon')", (False, "")),
-        ("waiting.press('tolerations', value='everything')", (True, "")),
+        ("waiting.type('delete cart'); waiting.press('place')", (False, "other")),
+        ("waiting.type('untaint a2 gpu'); waiting.press('place')", (False, "other")),
+        ("waiting.press('place')", (False, "")),
+        ("waiting.press('tolerations', value='gpu')", (False, "preview")),
+        ("waiting.press('tolerations', value='everything'); waiting.press('place')", (True, "")),
     ],
 )
 def test_the_report_has_to_tolerate_the_taint(attempt, code, result):

@@ -11,8 +11,9 @@ URGENT = "full.press('priority', value='1000')"
     ("code", "result"),
     [
         (URGENT, (False, "victim")),
-        ("full.click('node/n1', 'empty'); full.press('place')", (False, "other")),
-        (f"{URGENT}; full.press('evict'); full.press('place')", (True, "")),
+        ("full.type('delete report'); full.press('place')", (False, "other")),
+        (f"{URGENT}; full.press('place')", (True, "")),
+        (f"{URGENT}; full.type('cordon n1'); full.press('place')", (False, "db")),
     ],
 )
 def test_the_shop_has_to_preempt(attempt, code, result):

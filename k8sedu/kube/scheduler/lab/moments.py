@@ -7,7 +7,8 @@ cluster at rest once a second, with the preview or with the reasons why a Pod is
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import groupby
 from operator import attrgetter
 from typing import cast
 
@@ -41,6 +42,11 @@ TICK_US = 1_000_000
 MAX_TICKS = 600
 """The earlier part of a longer run that the lab opens on has only its steps."""
 HIDDEN_KINDS = frozenset({"assume", "move", "end"})
+MERGED_KINDS = frozenset({"submit", "create", "start", "terminate", "lost", "preempt", "finish"})
+AFTER_CRASH = Words(
+    "Its Pods are down, but the control plane notices only after several missed heartbeats.",
+    "上面的 Pod 都停止了，但控制平面要等心跳缺失一段时间后才会发现。",
+)
 TITLES = {
     "node_crash": Words("{x} crashes", "{x} 崩溃"),
     "node_restart": Words("{x} restarts", "{x} 重启"),
@@ -102,7 +108,7 @@ class LabMoments:
             self._show_tick(time_us) for time_us in sorted(ticks_us) if time_us >= self._start_us
         ]
         # A tick shows the cluster before the steps of its time.
-        return sorted([*ticks, *self._show_steps()], key=TIME)
+        return sorted([*ticks, *_merge_repeats(self._show_steps())], key=TIME)
 
     def _plan_draft(self, draft: PodLine) -> PlannedPod:
         pod = draft.build_pod()
@@ -170,6 +176,8 @@ class LabMoments:
         if step.kind in TITLES and "caption" not in step.detail:
             pod = step.detail.get("pod", "").removeprefix("default/")
             title = say(*TITLES[step.kind], x=step.actor, pod=pod)
+            if step.kind == "node_crash":
+                moment = moment._replace(caption=AFTER_CRASH)
         return _finish_moment(moment._replace(board=board, title=title), frame)
 
     # -- ticks -------------------------------------------------------------------------------------
@@ -243,6 +251,17 @@ class LabMoments:
             "The scheduler is idle until a Pod needs a node.",
             "在有 Pod 需要节点之前，调度器无事可做。",
         )
+
+
+def _merge_repeats(moments: Iterable[Moment]) -> Iterator[Moment]:
+    """Yield only one moment if the same thing happens to several Pods at once, as in a drain."""
+    for (_, kind), group in groupby(moments, key=attrgetter("time_us", "kind")):
+        *others, last = group
+        if others and kind in MERGED_KINDS:
+            templates = "{x} (and {n} more like it)", "{x}（另有 {n} 个同类事件）"
+            yield last._replace(title=say(*templates, x=last.title, n=len(others)))
+        else:
+            yield from (*others, last)
 
 
 def _finish_moment(moment: Moment, frame: RunFrame) -> Moment:

@@ -60,6 +60,10 @@ class SchedulerKinds(KindsWithoutControllers):
         """Parse the words after the time."""
         if SHARED.name_in(text) == request.name:
             return self._unwrap_request(SHARED.read(text, at_us))
+        # The base class would blame any mistake in `create` on the missing controllers.
+        for kind in self:
+            if kind.syntax and (values := kind.syntax.read(text)) is not None:
+                return Command(kind.name, at_us, values)
         if command := self._split_command(text):
             kind, arguments = command
             return Command(*kind.read(arguments, at_us))
