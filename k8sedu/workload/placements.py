@@ -127,6 +127,8 @@ def _apply_step(placement: Placement, step: Step) -> None:
     detail = step.detail
     if step.kind == "refuse":
         placement.note_refusal(detail.reasons, detail.get("message"))
+    elif step.kind == "gate":
+        placement.note_refusal({}, "SchedulingGated")
     elif step.kind == "place":
         placement.machine = detail.machine
         placement.start_ms = step.time_ms

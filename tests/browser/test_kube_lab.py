@@ -17,6 +17,7 @@ SCHEDULER = """
 from k8sedu.kube import scheduler
 
 laboratory = scheduler.lab()
+laboratory.stand_at(0)
 laboratory
 """
 
@@ -28,50 +29,23 @@ def answered(page: Any) -> None:
     )
 
 
-def test_the_scheduler_answers_to_every_hand(in_lab: InLab) -> None:
-    """A list, a node's menu and the manifest change the verdicts at the current time; an error in
-    the manifest is shown; placing the Pod continues, and undo goes back.
-    """
+def test_a_preview_becomes_a_pod(in_lab: InLab) -> None:
+    """A list and a node's menu change the preview. The created Pod has a menu of its own."""
     watched = in_lab("scheduler-lab.ipynb", SCHEDULER)
     page = watched.page
     until_said(page, "n4 beats n6")
-    page.get_by_role("combobox", name="node affinity").select_option("must zone=b")
-    until_said(page, "Only n4 passes the filter")
-    click(page, "node n4")
-    click(page, "cordon it", role="menuitem")
-    until_said(page, "web-1 stays Pending")
-    box = page.locator(".player textarea")
-    box.fill(box.input_value().replace("- b\n", "- c\n"))
-    page.keyboard.press("Control+Enter")
-    until_said(page, "web-1 is bound to n6")
-    box.fill("apiVersion: v1\nkind: Pod\nspec:\n  priority: high\n")
-    click(page, "apply")
-    page.get_by_text('pod.yaml, line 4: spec.priority is "high"').wait_for()
-    page.keyboard.press("Escape")
-    click(page, "place it")
-    page.wait_for_function(f"() => {PLAYER}.film.bands.length === 2")
-    answered(page)
-    page.locator(".player .stage").get_by_text("web-2").first.wait_for()
-    click(page, "undo")
-    page.wait_for_function(f"() => {PLAYER}.film.bands.length === 1")
+    click(page, "More controls")
+    page.get_by_role("combobox", name="node affinity").select_option("must zone=c")
+    until_said(page, "web-1 would go to n6")
+    page.locator(".player [aria-label^='node n6']").press("Enter")
+    click(page, "cordon", role="menuitem")
+    until_said(page, "cordon n6")
+    click(page, "create the Pod")
+    until_said(page, "web-1 runs on n5")
+    page.locator(".player [role=button][aria-label^='web-1']").press("Enter")
+    click(page, "delete", role="menuitem")
+    until_said(page, "web-1 is gone from n5")
     watched.no_failed_requests()
-
-
-def test_a_preemption_leads_on_to_the_binding(in_lab: InLab) -> None:
-    """The button that the caption names is in sight without scrolling."""
-    cell = "from k8sedu import kube\nlab = kube.scheduler.lab(); lab.press('cpu', value=3700); lab"
-    page = in_lab("preemption-lab.ipynb", cell).page
-    before = page.viewport_size
-    page.set_viewport_size({"width": 1440, "height": 757})
-    click(page, "1000", role="radio")
-    until_said(page, "Press “evict the victims”")
-    card = page.locator(".player .side").bounding_box()
-    for name in ("evict", "undo", "spread"):
-        box = page.locator(f".player [data-control={name}]").bounding_box()
-        assert card["y"] <= box["y"] <= min(card["y"] + card["height"], 727) - box["height"]
-    click(page, "evict the victims")
-    until_said(page, "web-1 is bound to n5")
-    page.set_viewport_size(before)
 
 
 SERVICES = """

@@ -55,7 +55,7 @@ REVERSES = {
     ),
     **dict.fromkeys(("break liveness", "break readiness", "fill"), frozenset({"mend"})),
     **dict.fromkeys(("send 50", "send 200"), frozenset({"send 0"})),
-    **dict.fromkeys(("NoSchedule", "PreferNoSchedule"), frozenset({"untaint"})),
+    "taint": {"untaint"},
     **dict.fromkeys(("cordon", "drain"), frozenset({"uncordon"})),
     "add_learner": {"add_voter"},
     "pause": {"resume"},
@@ -70,7 +70,17 @@ REVERSES = {
 ONCE = {
     "cancel",
     "rollout",
-    *("delete", "rm", "remove", "empty", "revoke_lease", "drop", "delay_message", "undo"),
+    *(
+        "delete",
+        "rm",
+        "remove",
+        "create",
+        "ungate",
+        "revoke_lease",
+        "drop",
+        "delay_message",
+        "undo",
+    ),
     *("request", "timeout", "transfer", "snapshot", "delay", "from", "deliver", "duplicate"),
     *("why", "open", "follow", "walk", "routing", "scheduling"),
 }
@@ -217,10 +227,3 @@ def test_no_action_drops_a_later_one_silently(name: str, actions: str) -> None:
         elif story(lab) == alone != before:
             silent.append(act)
     assert silent == []
-
-
-def test_a_check_sees_the_pod_that_the_scheduler_shows() -> None:
-    """After a step back, the explanation is that of the earlier Pod."""
-    lab = opened("kube.scheduler.lab")
-    first, last = (lab.on_screen(step).explanation for step in (0, lab.step))
-    assert [first, last] == [chapter.explanation for chapter in lab.chapters]

@@ -6,6 +6,7 @@ VERBS = Verbs(
     {
         "scheduling": View(
             animation="k8sedu.kube.scheduler.views:film",
+            moment="k8sedu.kube.scheduler.views.run:draw_moment",
             chart="k8sedu.kube.scheduler.views.placement_chart:placement_timeline",
             graph="k8sedu.workload.views.placement_data:placement_graph",
             lab="k8sedu.kube.scheduler.lab.run_lab:RunLab",

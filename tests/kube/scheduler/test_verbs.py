@@ -225,3 +225,9 @@ def test_a_run_with_a_secret_is_private() -> None:
     """The saved run contains the Secret, so only its owner may read it."""
     secret = "{apiVersion: v1, kind: Secret, metadata: {name: key}}"
     assert scheduler.simulate(objects=[NODES, secret], duration="1s").is_private
+
+
+def test_a_still_shows_the_time_that_was_asked_for() -> None:
+    """Its last step can be much earlier."""
+    run = scheduler.simulate(objects=[node("n1"), pod("web")], duration="9s")
+    assert "t = 7.0 s" in [text.get_text() for text in run.plot(at="7s").texts]

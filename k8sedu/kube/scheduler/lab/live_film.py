@@ -10,7 +10,7 @@ from typing import NamedTuple
 from k8sedu.kube.scheduler.lab.moments import TICK, TICK_US, LabMoments
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
 from k8sedu.kube.scheduler.views.picture.film import LEGEND, PARTS
-from k8sedu.kube.scheduler.views.picture.scene import Picture
+from k8sedu.kube.scheduler.views.picture.scene import MAX_PHONE_HEIGHT, Picture
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Legend
 from k8sedu.stage.animation.splice import splice_films
@@ -19,6 +19,11 @@ from k8sedu.trace import Trace
 from k8sedu.workload.views.decision.board import Moment
 
 TITLE = Words("Scheduler lab", "调度器实验")
+MAX_PHONE_CARDS = 4
+PHONE_HEADER = 170
+PHONE_CARD = 165
+PHONE_LINE = 66
+"""The heights from which that of a phone's picture is chosen, once for the whole film."""
 PREVIEW = Legend(
     Words("dashed, and not created yet: a preview", "虚线且尚未创建：预览"),
     role="orange",
@@ -39,7 +44,7 @@ class LiveFilm(NamedTuple):
         """Return the film of a whole run."""
         draft = choose_free_name(draft, run)
         moments = LabMoments(run, 0, draft if is_edited else None, {})
-        document = _draw_film(moments.list_moments(), None)
+        document = _draw_film(moments.list_moments(), run)
         return cls(document, draft, is_edited, moments.boards.colors)
 
     def after(self, trace: Trace, fork_us: int, *, extra_tick_us: int | None = None) -> LiveFilm:
@@ -50,8 +55,7 @@ class LiveFilm(NamedTuple):
         draft = choose_free_name(self.draft, trace)
         moments = LabMoments(trace, start_us, draft if self.is_edited else None, self.colors)
         kept = self.document.steps_before(start_us)
-        previous = self.document.frames[kept - 1] if kept else None
-        rest = _draw_film(moments.list_moments(extra_tick_us), previous)
+        rest = _draw_film(moments.list_moments(extra_tick_us), trace)
         document = splice_films(self.document, rest, kept=kept)
         return LiveFilm(document, draft, self.is_edited, moments.boards.colors)
 
@@ -71,15 +75,16 @@ def choose_free_name(line: PodLine, run: Trace) -> PodLine:
     return line._replace(name=next(name for name in names if name not in taken))
 
 
-def _draw_film(moments: Sequence[Moment], previous: Frame | None) -> Document:
-    kinds = [previous.kind if previous else "", *(moment.kind for moment in moments)]
+def _draw_film(moments: Sequence[Moment], run: Trace) -> Document:
+    node_count = len(run.parameters.machines)
+    node_height = PHONE_CARD if node_count <= MAX_PHONE_CARDS else PHONE_LINE
+    phone = PHONE._replace(height=min(PHONE_HEADER + node_count * node_height, MAX_PHONE_HEIGHT))
 
     def draw(form: Form, index: int) -> Frame:
         moment = moments[index]
         picture = Picture([moment.board], is_live=True, is_uniform=True)
         scene = picture.draw(moment.board, form, title=moment.title, caption=moment.caption)
-        # The player replaces its caption only at a key frame, so the first tick of a pause is one.
-        is_key = kinds[index : index + 2] != [TICK, TICK]
+        is_key = moment.kind != TICK
         reached = max(moment.step + 1, 1)
         return Frame(moment.time_us, moment.kind, moment.actor, scene, reached, is_key=is_key)
 
@@ -87,9 +92,9 @@ def _draw_film(moments: Sequence[Moment], previous: Frame | None) -> Document:
     return Document(
         title=TITLE,
         frames=FramesOnDemand(times_us, partial(draw, PAGE)),
-        phone=FramesOnDemand(times_us, partial(draw, PHONE)),
+        phone=FramesOnDemand(times_us, partial(draw, phone)),
         legend=(*LEGEND, PREVIEW),
         parts=PARTS,
-        pace="step",
+        slowdown=1,
         spotlight=False,
     )

@@ -19,7 +19,7 @@ from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.settings import SettingWarning
 from k8sedu.stage.widgets.explore import opens
 
-EXAMPLE_SCRIPT = "at 0s jobs 6 per minute"
+EXAMPLE_SCRIPT = "at 0s jobs 10 per minute"
 
 
 @suggests_keywords

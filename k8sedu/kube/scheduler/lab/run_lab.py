@@ -243,6 +243,10 @@ class RunLab(SuccessorLab):
 
     def _edit_draft(self, control: str, event: Event) -> Document:
         draft = controls.edit_draft(self._live.draft, self.trace, control, event.value)
+        run = self.history.done
+        if event.is_playing and run.end_us - event.time_us < self.extension_us // 2:
+            # During a drag, the browser finds no gap in which to ask for more of the run.
+            self.history.amend(run.extend_to(run.end_us + self.extension_us))
         film = self._live.document
         frame = film.frame_at(event.time_us)
         # The tick on screen is drawn again, so that a drag adds no frames.

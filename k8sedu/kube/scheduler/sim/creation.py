@@ -101,7 +101,9 @@ def _build_owner(pod: Pod, replicas: int) -> ReplicaSet:
         "selector": {"matchLabels": dict(pod.labels)},
         "template": {"metadata": metadata, "spec": document["spec"]},
     }
-    return ReplicaSet.of({"apiVersion": "apps/v1", "kind": "ReplicaSet", "metadata": identity, "spec": spec})
+    return ReplicaSet.of(
+        {"apiVersion": "apps/v1", "kind": "ReplicaSet", "metadata": identity, "spec": spec}
+    )
 
 
 def start_jobs(cluster: ScheduleCluster, per_minute: int) -> None:

@@ -53,6 +53,11 @@ class _LatePlanner(LinePlanner):
         self.event_numbers = cluster.env._eid
         self._reserved_number = next(self.event_numbers)
 
+    def list_unsaved(self) -> list[object]:
+        """Return what a checkpoint leaves out: a counter that only has to grow, and constants."""
+        parts = self.cluster.recording.task_pods.parts.values()
+        return [self.event_numbers, self._kinds, self.cluster.inputs, *parts]
+
     def schedule_late(self, faults: Sequence[Fault]) -> None:
         env: Any = self.cluster.env
         env._eid = (self._reserved_number + index / len(faults) for index in range(len(faults)))
@@ -119,12 +124,7 @@ class LiveSimulation:
             for now_us in range(start_us, end_us, SAMPLE_US):
                 if now_us == checkpoint_us:
                     recorder.seal()
-                    constants = (
-                        planner.event_numbers,
-                        self.inputs,
-                        *cluster.recording.task_pods.parts.values(),
-                    )
-                    checkpoints.take(planner, now_us, faults=faults, without=constants)
+                    checkpoints.take(planner, now_us, faults=faults, without=planner.list_unsaved())
                 next_us = min(now_us + SAMPLE_US, end_us)
                 planner.schedule_late(
                     [fault for fault in faults if now_us <= fault.at_us < next_us]

@@ -10,7 +10,7 @@ Left out: the plugins one by one; `cycle` shows them for a single Pod.
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import zip_longest
@@ -70,7 +70,7 @@ POD = Words("Pod", " Pod")
 
 
 @animation
-@takes("only", "colour", unlisted=["is_live", *DOCUMENT_FIELDS])
+@takes("only", "colour", unlisted=["is_live", "still_us", *DOCUMENT_FIELDS])
 def film(
     trace: Trace,
     *,
@@ -105,12 +105,21 @@ def film(
     selected = list(_assign_roles(selected))
     if selected[-1].kind == "end":
         selected[-1] = explain_end(trace, selected, POD)
+    if (still_us := more.pop("still_us", None)) is not None:
+        index = max(bisect_right(selected, still_us, key=lambda moment: moment.time_us) - 1, 0)
+        board = selected[index].board._replace(clock_us=max(still_us, selected[index].time_us))
+        selected[index] = selected[index]._replace(board=board)
     pods = boards.list_pods(frame_of(trace[moment.step]) for moment in selected)
     objects = runs.count_mean_objects(trace, selected)
     full_film = film_of(
         selected, pods=pods, objects=objects, language=language, theme=theme, **more
     )
     return cut_film(full_film, start_ms=start_ms, end_ms=end_ms)
+
+
+def draw_moment(run: Trace, at: Step | int, **options: Any) -> Document:
+    """Return the film for `run.plot(at=)`, whose clock shows that time even between two steps."""
+    return film(run, still_us=None if isinstance(at, Step) else at, **options)
 
 
 def film_of(shown: Sequence[Moment], **more: Any) -> Document:

@@ -15,10 +15,16 @@ from k8sedu.stage.scenes.scene import walk
 from k8sedu.workload import Job, Machine, Resources, Workload
 
 CLUSTER = [node("b1"), node("b2"), pod("cart", cpu="2", node="b1")]
-WORKLOAD = Workload.of([Machine("m1", Resources.of(cpu="4"))], [Job("web", "ann", Resources.of(cpu="3"), tasks=2, priority=5)])
+WORKLOAD = Workload.of(
+    [Machine("m1", Resources.of(cpu="4"))],
+    [Job("web", "ann", Resources.of(cpu="3"), tasks=2, priority=5)],
+)
 RUNS = {
     "workload": {"workload": WORKLOAD, "strategy": "MostAllocated"},
-    "empty": {"objects": [node("only")], "profile": scheduler.most_allocated().without("NodePorts").with_weight("NodeAffinity", 7)},
+    "empty": {
+        "objects": [node("only")],
+        "profile": scheduler.most_allocated().without("NodePorts").with_weight("NodeAffinity", 7),
+    },
     "objects": {
         "script": "at 1s crash b2; at 1s pause b2; at 1s cordon b2; at 1s taint b2 a:NoSchedule",
         "objects": [*CLUSTER, budget("keep", {"app": "x"}, allowed=0)],
@@ -85,7 +91,16 @@ def test_an_edit_changes_only_the_preview():
     frame_count = len(lab.film.frames)
     assert not reader.send(control="cpu", value=3_000)
     assert not reader.send(control="cpu", value=5_000, is_same_drag=True)
-    for control in ("cpu", "priority", "manifest", "template", "spread", "profile", "release", "jobs"):
+    for control in (
+        "cpu",
+        "priority",
+        "manifest",
+        "template",
+        "spread",
+        "profile",
+        "release",
+        "jobs",
+    ):
         assert reader.send(control=control, value="nonsense"), control
     assert lab.title_at(lab.step) == "Preview: web would stay Pending"
     assert lab.trace is run
@@ -100,15 +115,23 @@ def test_the_preview_comes_true(seed):
     lab.press("jobs", value=0)
     for line in ("cordon n4", "uncordon n4", "crash n6"):
         lab.type(line)
-        for name in ("template", rng.choice(["node_affinity", "pod_affinity", "spread"]), "tolerations"):
+        for name in (
+            "template",
+            rng.choice(["node_affinity", "pod_affinity", "spread"]),
+            "tolerations",
+        ):
             (control,) = (control for control in lab.film.controls if control.id == name)
             lab.press(name, value=rng.choice(control.options)[0])
         preview = lab.preview
         lab.press("place")
         lab.step = len(lab.film.frames) - 1
-        steps = [step for step in lab.trace if step.detail.get("pod") == preview.explanation.pod.key]
+        steps = [
+            step for step in lab.trace if step.detail.get("pod") == preview.explanation.pod.key
+        ]
         verdicts = next(step.frame.verdicts for step in steps if step.frame.verdicts)
-        scores = {name: score for name, (_, score) in verdicts.machines.items() if score is not None}
+        scores = {
+            name: score for name, (_, score) in verdicts.machines.items() if score is not None
+        }
         assert verdicts.chosen == preview.node
         assert scores == (preview.explanation.totals if preview.explanation.was_scored else {})
         assert any(step.kind == "nominate" for step in steps) == bool(preview.victims)

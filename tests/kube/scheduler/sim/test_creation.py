@@ -55,7 +55,11 @@ def test_a_wrong_line_is_explained(line, message):
 
 @pytest.mark.parametrize(
     "script",
-    ["create db", "crash apiserver until 1s; at 0s create web", 'create web {"spec":{"priorityClassName":"x"}}'],
+    [
+        "create db",
+        "crash apiserver until 1s; at 0s create web",
+        'create web {"spec":{"priorityClassName":"x"}}',
+    ],
 )
 def test_a_refused_pod_leaves_nothing_behind(script):
     """Its name is still free."""
@@ -71,7 +75,10 @@ def test_created_pods_are_like_any_others(tmp_path):
     assert pods == {"default/web-1": "n1", "default/web-0-2": "n2"}
     assert "web is created" in [frame.scene.title.en for frame in run.play().film.frames]
     run.save(tmp_path / "run.jsonl")
-    assert Trace.load(tmp_path / "run.jsonl").fork("cordon n1").digest() == run.fork("cordon n1").digest()
+    assert (
+        Trace.load(tmp_path / "run.jsonl").fork("cordon n1").digest()
+        == run.fork("cordon n1").digest()
+    )
 
 
 def test_jobs_arrive_until_the_rate_is_zero():
@@ -79,3 +86,9 @@ def test_jobs_arrive_until_the_rate_is_zero():
     run = simulate("at 0s jobs 30 per minute; at 5s jobs 0", duration="50s")
     assert [step.time_ms for step in run.where("submit")] == [0, 2_000, 4_000]
     assert len(run.where("finish")) == 2
+
+
+def test_a_gated_pod_has_a_pending_reason():
+    """It is the status that kubectl shows."""
+    run = simulate('create web {"spec":{"schedulingGates":[{"name":"hold"}]}}')
+    assert run.to_dataframe("placements").pending_reason.iloc[-1] == "SchedulingGated"

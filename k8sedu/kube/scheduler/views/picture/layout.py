@@ -138,9 +138,9 @@ def plan_cards(
             area.h - headings, max(rows_per_zone) if is_beside else sum(rows_per_zone)
         )
         if is_uniform:
-            full_contents = _Contents(
-                notes=1, pods=2, bars=max(len(row.capacity) for row in rows), verdict=2
-            )
+            lines = 2 if sum(sizes) > MAX_COLUMNS else 4
+            bars = max(len(row.capacity) for row in rows)
+            full_contents = _Contents(notes=lines // 2, pods=lines, bars=bars, verdict=lines)
         else:
             full_contents = _measure_contents(rows, width, labels)
         for shrink_steps, contents in enumerate(

@@ -138,7 +138,7 @@ class Picture:
             footer_height += LINE
         if form.name == "page" and any(board.rules for board in boards):
             footer_height += header.STRIP
-        height = MAX_PHONE_HEIGHT if form.name == "phone" else form.height
+        height = MAX_PHONE_HEIGHT if form.name == "phone" and not self._is_uniform else form.height
         area = Area(MARGIN, top, form.width - 2 * MARGIN, height - top - footer_height)
         grid = self._plan_grid(form, area)
         is_fixed = form.name == "slide" or (form.name == "page" and self._is_live)
