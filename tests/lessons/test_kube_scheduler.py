@@ -25,7 +25,7 @@ CART = "create cart-2 cpu=2 apart=node"
         ([WEB, CART], (False, "pending")),
         ([WEB, "create cart-2 cpu=1 apart=node"], (False, "small")),
         (["delete report-2", WEB, CART], (False, "reports")),
-        ([CART, "create cart-3 cpu=2 apart=node priority=9"], (False, "reports")),
+        (["create cart-2 cpu=2 on=node=b1 priority=9"], (False, "reports")),
         (["crash big", CART, WEB], (False, "down")),
         (["delete web-1"], (False, "gone")),
         (["cordon big", "create cart-2 cpu=2", "create web-2 cpu=1"], (True, "")),

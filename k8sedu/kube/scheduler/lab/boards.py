@@ -60,7 +60,7 @@ class LabBoards(RunBoards):
     def list_current_demands(self, frame: RunFrame) -> tuple[Demand, ...]:
         """Return what the newest Pod of each owner demands, the newest first."""
         demands: dict[str, Demand] = {}
-        for key, pod in reversed(frame.more.pods.items()):
+        for key, pod in reversed(list(frame.more.pods.items())):
             task, clauses = self.demand(key, pod.task)
             demands.setdefault(task.owner, Demand(task._replace(state=""), clauses))
         return tuple(demands.values())

@@ -77,6 +77,7 @@ def lab(
         return cast("RunLab", older_lab)
     running_lab = RunLab(run, language=language, pod=pod, profiles=profiles)
     running_lab.open_older = open_older
+    running_lab.stored_name = older.Laboratory.__name__
     return running_lab
 
 

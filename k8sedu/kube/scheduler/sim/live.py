@@ -159,6 +159,9 @@ class LiveRecord:
 
 def repeat_live(call: Call, *, seed: int, **changes: Any) -> Trace:
     """Repeat a call of `simulate` in a new `LiveSimulation`, with changes to its settings."""
+    if "nodes" not in call.keywords:
+        # The call of a loaded run has only some arguments, and `simulate` completes them.
+        call = call.run(seed=seed, frames=False).resumption
     if isinstance(call.simulate, LiveRecord):
         version = call.simulate.simulation.version
     else:
