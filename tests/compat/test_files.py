@@ -178,8 +178,9 @@ def test_the_films_of_an_exported_page_can_be_read(file: Path, answers: Answers)
 
 
 @each("programs/*.py")
-def test_a_program_prints_what_it_printed(file: Path, answers: Answers) -> None:
+def test_a_program_prints_what_it_printed(file: Path, answers: Answers, monkeypatch) -> None:
     """An instructor's own program runs and prints the same lines."""
+    monkeypatch.setattr("k8sedu.defaults._chosen", None)  # as in a new process
     printed = io.StringIO()
     with contextlib.redirect_stdout(printed):
         runpy.run_path(str(file), run_name="__main__")

@@ -7,6 +7,7 @@ import { fitHeadline } from "./headline.js";
 
 const PICTURE = [752, 904]; // least and greatest width of a picture with its card, in units of --u
 const COLUMN = [266, 232]; // beside a picture of the least and of any greater width
+const SCRIPT_COLUMN = 420; // a column with a script takes the spare width, up to this
 const COLUMN_GAP = 18; // before the column
 const EDGES_BESIDE = 24;
 const EDGES_OF_SCREEN = 48;
@@ -70,6 +71,8 @@ export class Layout {
       if (readable >= unit) break;
       if (tries < 3) unit = Math.max(SMALLEST, readable, fitted(room));
     }
+    const spare = Math.floor((width - picture * unit) / textUnit) - COLUMN_GAP - edges;
+    if (this.player.lab?.panel) root.style.setProperty("--column", Math.max(column, Math.min(SCRIPT_COLUMN, spare)));
     root.style.setProperty("--log", isNarrow ? LOG[1] : Math.max(LOG[0], Math.min(LOG[1], Math.floor(LOG[0] + (visible - this.height(textUnit)) / textUnit) - 12)));
     camera.fit(this.player.picture.clientWidth);
     fitHeadline(this.player.title);

@@ -46,7 +46,11 @@ const SCRIPT_STYLE = `
 .line-number.planned { background: var(--paper); color: var(--muted); box-shadow: inset 0 0 0 1px var(--muted) }
 .line-marks > * { position: absolute; top: 50%; translate: -50% -50% }
 .side.has-script > .controls { flex: none }
-.side.has-script > .task { flex: 0 1 auto; min-height: min(16em, 50%) }
+.side.has-script > .task { flex: 0 1 auto; min-height: min(16em, 50%); gap: .5em; padding-block: .7em }
+.side.has-script .task-buttons button { height: auto; min-height: var(--touch, 1.9em) }
+.side.has-script .task-verdict:not(:empty) { flex: none; min-height: 0 }
+.side.has-script .task-reply { padding-block: .4em }
+.side.has-script .task .control:has(input[type="range"]) { flex-basis: 11em }
 .side.has-script .controls > h3 { flex: 1 0 100%; color: var(--muted); font-size: 1em }
 .side.has-script > .switch + .controls { padding-top: .3em }
 .side.has-script .action.harmful { flex-basis: auto }
