@@ -8,6 +8,9 @@ from typing import Annotated, Protocol, cast
 from k8sedu.trace import Step
 from k8sedu.workload.frames import ScheduleFrame
 
+JOB = "job"
+"""The Pods of the line `jobs` have this name, with a number."""
+
 
 class QueuedFrame(Protocol):
     """A Pod in the scheduling queue."""

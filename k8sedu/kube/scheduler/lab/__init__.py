@@ -3,7 +3,7 @@
 - `opening`: the function `lab`, and its default cluster
 - `run_lab`: what each action does; `controls`, `settings`: the sliders and lists
 - `preview`: what the scheduler would do with the new Pod
-- `boards`, `moments`, `live_film`: the picture with its menus, the steps to show, and their film
+- `live_film`: the film, which continues after each action; `views.live` draws it
 - `program`: the run as Python code
 - `older`: the lab of releases up to 0.7.0, whose class is `Laboratory`
 """

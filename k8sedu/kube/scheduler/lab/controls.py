@@ -10,13 +10,12 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.pod_resources import whole
 from k8sedu.kube.apiserver.admission_plugins.pods import NODE_FAILURE_TAINTS
 from k8sedu.kube.scheduler.builders import HOSTNAME
-from k8sedu.kube.scheduler.frames import frame_of
-from k8sedu.kube.scheduler.lab.boards import list_own_taints
-from k8sedu.kube.scheduler.sim.creation import JOB
+from k8sedu.kube.scheduler.frames import JOB, frame_of
 from k8sedu.kube.scheduler.sim.inputs import name_priority_class
 from k8sedu.kube.scheduler.sim.live import LiveRecord
 from k8sedu.kube.scheduler.sim.pod_fields import ANY_TAINT, SHORT_KEYS
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
+from k8sedu.kube.scheduler.views.live.boards import list_own_taints
 from k8sedu.language import Words, say
 from k8sedu.limits import MIB
 from k8sedu.stage.animation.document import Button, Choice, Control, Slider, TextBox

@@ -2,33 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from functools import partial
+from collections.abc import Mapping
 from itertools import count
 from typing import NamedTuple
 
-from k8sedu.kube.scheduler.lab.moments import TICK, TICK_US, LabMoments
+from k8sedu.kube.scheduler.lab.preview import plan_draft
+from k8sedu.kube.scheduler.samples import find_sample
+from k8sedu.kube.scheduler.sim.live import LiveRecord
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
-from k8sedu.kube.scheduler.views.picture.film import LEGEND, PARTS
-from k8sedu.kube.scheduler.views.picture.scene import MAX_PHONE_HEIGHT, Picture
-from k8sedu.language import Words
-from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Legend
+from k8sedu.kube.scheduler.views.live.film import draw_film
+from k8sedu.kube.scheduler.views.live.moments import TICK_US, LabMoments
+from k8sedu.stage.animation.document import Document
 from k8sedu.stage.animation.splice import splice_films
-from k8sedu.stage.scenes.forms import PAGE, PHONE, Form
 from k8sedu.trace import Trace
-from k8sedu.workload.views.decision.board import Moment
-
-TITLE = Words("Scheduler lab", "调度器实验")
-MAX_PHONE_CARDS = 4
-PHONE_HEADER = 170
-PHONE_CARD = 165
-PHONE_LINE = 66
-"""The heights from which that of a phone's picture is chosen, once for the whole film."""
-PREVIEW = Legend(
-    Words("dashed, and not created yet: a preview", "虚线且尚未创建：预览"),
-    role="orange",
-    hollow=True,
-)
 
 
 class LiveFilm(NamedTuple):
@@ -43,8 +29,8 @@ class LiveFilm(NamedTuple):
     def of(cls, run: Trace, draft: PodLine, *, is_edited: bool) -> LiveFilm:
         """Return the film of a whole run."""
         draft = choose_free_name(draft, run)
-        moments = LabMoments(run, 0, draft if is_edited else None, {})
-        document = _draw_film(moments.list_moments(), run)
+        moments = _prepare_moments(run, 0, draft if is_edited else None, {})
+        document = draw_film(moments.list_moments(), run)
         return cls(document, draft, is_edited, moments.boards.colors)
 
     def after(self, trace: Trace, fork_us: int, *, extra_tick_us: int | None = None) -> LiveFilm:
@@ -53,9 +39,9 @@ class LiveFilm(NamedTuple):
         recent_steps = trace.between(fork_us - TICK_US // 10, fork_us)
         start_us = min([fork_us, *(step.time_us for step in recent_steps if step.kind == "pop")])
         draft = choose_free_name(self.draft, trace)
-        moments = LabMoments(trace, start_us, draft if self.is_edited else None, self.colors)
+        moments = _prepare_moments(trace, start_us, draft if self.is_edited else None, self.colors)
         kept = self.document.steps_before(start_us)
-        rest = _draw_film(moments.list_moments(extra_tick_us), trace)
+        rest = draw_film(moments.list_moments(extra_tick_us), trace)
         document = splice_films(self.document, rest, kept=kept)
         return LiveFilm(document, draft, self.is_edited, moments.boards.colors)
 
@@ -75,26 +61,10 @@ def choose_free_name(line: PodLine, run: Trace) -> PodLine:
     return line._replace(name=next(name for name in names if name not in taken))
 
 
-def _draw_film(moments: Sequence[Moment], run: Trace) -> Document:
-    node_count = len(run.parameters.machines)
-    node_height = PHONE_CARD if node_count <= MAX_PHONE_CARDS else PHONE_LINE
-    phone = PHONE._replace(height=min(PHONE_HEADER + node_count * node_height, MAX_PHONE_HEIGHT))
-
-    def draw(form: Form, index: int) -> Frame:
-        moment = moments[index]
-        picture = Picture([moment.board], is_live=True, is_uniform=True)
-        scene = picture.draw(moment.board, form, title=moment.title, caption=moment.caption)
-        is_key = moment.kind != TICK
-        reached = max(moment.step + 1, 1)
-        return Frame(moment.time_us, moment.kind, moment.actor, scene, reached, is_key=is_key)
-
-    times_us = [moment.time_us for moment in moments]
-    return Document(
-        title=TITLE,
-        frames=FramesOnDemand(times_us, partial(draw, PAGE)),
-        phone=FramesOnDemand(times_us, partial(draw, phone)),
-        legend=(*LEGEND, PREVIEW),
-        parts=PARTS,
-        slowdown=1,
-        spotlight=False,
-    )
+def _prepare_moments(
+    run: Trace, start_us: int, line: PodLine | None, colors: Mapping[str, str]
+) -> LabMoments:
+    record = LiveRecord.of(run)
+    sample = find_sample(record.samples, start_us)
+    draft = plan_draft(line.build_pod(), sample, record.simulation.settings) if line else None
+    return LabMoments(run, record.samples, start_us, draft, colors)

@@ -14,11 +14,10 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler.config.profiles import Profile
 from k8sedu.kube.scheduler.frames import frame_of
 from k8sedu.kube.scheduler.lab import controls, settings
-from k8sedu.kube.scheduler.lab.boards import MENUS, list_own_taints
 from k8sedu.kube.scheduler.lab.live_film import LiveFilm, choose_free_name
-from k8sedu.kube.scheduler.lab.moments import TICK, TICK_US, find_sample, is_background
-from k8sedu.kube.scheduler.lab.preview import Preview, admit_pod, preview_pod
+from k8sedu.kube.scheduler.lab.preview import admit_pod, preview_pod
 from k8sedu.kube.scheduler.lab.program import write_program
+from k8sedu.kube.scheduler.samples import find_sample
 from k8sedu.kube.scheduler.sim import call_of
 from k8sedu.kube.scheduler.sim.creation import MAX_JOBS_PER_MINUTE
 from k8sedu.kube.scheduler.sim.faults import FAULTS
@@ -26,6 +25,9 @@ from k8sedu.kube.scheduler.sim.live import SAMPLE_US, LiveRecord, repeat_live
 from k8sedu.kube.scheduler.sim.orders import SYSTEM
 from k8sedu.kube.scheduler.sim.pod_lines import PodLine
 from k8sedu.kube.scheduler.sim.settings import Settings
+from k8sedu.kube.scheduler.views.live.boards import MENU_STATES, list_own_taints
+from k8sedu.kube.scheduler.views.live.moments import TICK, TICK_US, is_background
+from k8sedu.kube.scheduler.views.live.preview import Preview
 from k8sedu.language import Words, say
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
@@ -33,10 +35,10 @@ from k8sedu.stage.animation.document import Control, Document, Slider
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.lab_runs import key_of, list_keys
 from k8sedu.stage.widgets.script_lab import EXTEND, PROMPT, LabActionError
+from k8sedu.stage.widgets.script_listing import build_menu
 from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
-from k8sedu.workload.sim.reruns import MARGIN_MS
 
 NEW_POD = PodLine("new-1", Frozen(cpu="500m"))
 TAINT = "reserved=yes:NoSchedule"
@@ -62,7 +64,7 @@ class RunLab(SuccessorLab):
     package = "scheduler"
     view = "scheduling"
     kinds = FAULTS
-    menus = MENUS
+    menus = Frozen({" ".join(states): build_menu(FAULTS, *states) for states in MENU_STATES})
     future_us = 6_000_000
     extension_us = 4_000_000
     changed_parts = Frozen(
@@ -231,7 +233,7 @@ class RunLab(SuccessorLab):
         lines = [line for line in self.trace.script if key_of(line) not in list_keys(before)]
         if not lines:
             return
-        margin_ms = MARGIN_MS
+        margin_ms = call_of(before).margin_ms
         if any(
             line.kind in {"crash", "pause"} and line.targets[0] in before.parameters.machines
             for line in lines
@@ -269,14 +271,16 @@ class RunLab(SuccessorLab):
 
     def _list_taints(self, name: str, time_us: int) -> list[str]:
         step_count = len(self.trace.between(0, time_us + 1))
-        node = find_sample(self.trace, time_us, step_count).frame.more.nodes.get(name)
+        node = find_sample(
+            LiveRecord.of(self.trace).samples, time_us, step_count
+        ).frame.more.nodes.get(name)
         if node is None or not list_own_taints(node):
             raise LabActionError(say("{x} has no taint.", "{x} 没有污点。", x=name).in_())
         return list_own_taints(node)
 
     def _preview_at(self, step: int) -> Preview:
         frame = self.film.frames[min(step, len(self.film.frames) - 1)]
-        sample = find_sample(self.trace, frame.time_us, frame.reached or 0)
+        sample = find_sample(LiveRecord.of(self.trace).samples, frame.time_us, frame.reached or 0)
         return preview_pod(admit_pod(self._live.draft.build_pod(), sample), sample, self._settings)
 
     @property

@@ -56,9 +56,7 @@ from k8sedu.sim.outcomes import refuse
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Frozen
 from k8sedu.trace.script import Outcome
-from k8sedu.workload.jobs import Workload
 from k8sedu.workload.pod_templates import name_job
-from k8sedu.workload.sim import parameters_of
 
 if TYPE_CHECKING:
     from k8sedu.kube.kubectl import Kubectl
@@ -285,7 +283,7 @@ class ScheduleCluster(Cluster):
         part = part.apply_admission(stored)
         task_pods.parts[part.task] = part
         task_pods.reserve(stored.key)
-        self.added_jobs |= parameters_of(Workload((), (part.job,))).jobs
+        self.added_jobs |= part.describe_job()
         self.added_pods[part.task] = part.describe()
         self.recording.submit(part.job)
         if node:

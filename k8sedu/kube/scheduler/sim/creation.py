@@ -10,6 +10,7 @@ from itertools import count
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError
 from k8sedu.kube.api.objects import Namespace, Pod, PriorityClass, ReplicaSet
 from k8sedu.kube.scheduler.dry_run.expansion import pods_of
+from k8sedu.kube.scheduler.frames import JOB
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.inputs import document_of, name_priority_class
 from k8sedu.kube.scheduler.sim.pod_lines import REPLICAS, PodLine
@@ -22,7 +23,6 @@ from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 from k8sedu.trace.script import Outcome
 
-JOB = "job"
 MAX_JOBS_PER_MINUTE = 60
 FIRST_JOB_US = 3_000_000
 JOB_CORES = ("500m", "1", "1500m", "2")

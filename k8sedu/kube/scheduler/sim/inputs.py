@@ -46,6 +46,7 @@ from k8sedu.workload.arrivals import make_default
 from k8sedu.workload.jobs import Job, Machine, Workload, WorkloadError
 from k8sedu.workload.pod_templates import describe_pod, find_owner, key_of, name_job
 from k8sedu.workload.resources import Resources
+from k8sedu.workload.sim import parameters_of
 
 Document = dict[str, Any]
 ZONE = "topology.kubernetes.io/zone"
@@ -83,6 +84,11 @@ class PlannedPod(NamedTuple):
                 document = {**document, "spec": plain(spec)}
         entry = describe_pod(key_of(document), find_owner(document), document)
         return entry.evolve(other_requests=Frozen(other_requests)) if other_requests else entry
+
+    def describe_job(self) -> Frozen:
+        """Return the part of the parameter `jobs` that has the Pod's job."""
+        jobs: Frozen = parameters_of(Workload((), (self.job,))).jobs
+        return jobs
 
     def apply_admission(self, stored: Pod) -> PlannedPod:
         """Return the plan with the request and the priority that the API server has stored."""

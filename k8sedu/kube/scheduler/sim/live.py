@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, NamedTuple, cast
+from typing import Any, cast
 
 from k8sedu.defaults import use_defaults
 from k8sedu.host.gc_pauses import pause_gc
-from k8sedu.kube.api.objects import ApiObject
 from k8sedu.kube.scheduler.frames import RunFrame
+from k8sedu.kube.scheduler.samples import Sample
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.inputs import PlannedPod, choose_inputs
 from k8sedu.kube.scheduler.sim.orders import SYSTEM, read_script
@@ -32,15 +32,6 @@ from k8sedu.workload.sim.reruns import Call
 SAMPLE_US = 100_000
 CHECKPOINT_LEAD_US = 7_000_000
 """How long before the end of a run its checkpoint lies. The reader's playhead is usually later."""
-
-
-class Sample(NamedTuple):
-    """The cluster before anything happens at `time_us`. It holds until the next sample."""
-
-    time_us: int
-    step_count: int
-    frame: RunFrame
-    objects: tuple[ApiObject, ...]
 
 
 class _LatePlanner(LinePlanner):

@@ -7,33 +7,22 @@ cluster at rest once a second, with the preview or with the reasons why a Pod is
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from operator import attrgetter
 from typing import cast
 
-from k8sedu.kube.scheduler.frames import KubeParts, RunFrame, frame_of
-from k8sedu.kube.scheduler.lab.boards import LabBoards, add_menus
-from k8sedu.kube.scheduler.lab.preview import (
-    Preview,
-    admit_pod,
-    preview_pod,
-    write_caption,
-    write_title,
-)
-from k8sedu.kube.scheduler.sim.creation import JOB
-from k8sedu.kube.scheduler.sim.inputs import PlannedPod, plan_added_pod
-from k8sedu.kube.scheduler.sim.live import LiveRecord, Sample
-from k8sedu.kube.scheduler.sim.pod_lines import PodLine
+from k8sedu.kube.scheduler.frames import JOB, KubeParts, RunFrame, frame_of
+from k8sedu.kube.scheduler.samples import Sample, find_sample
 from k8sedu.kube.scheduler.views.footnotes import note_budgets
+from k8sedu.kube.scheduler.views.live.boards import LabBoards, add_menus
+from k8sedu.kube.scheduler.views.live.preview import Draft, Preview, write_caption, write_title
 from k8sedu.kube.scheduler.views.run import cycle_at, find_last_initial_step, show_step
 from k8sedu.kube.scheduler.views.run_cycle import RunCycle
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.moments import end_of
-from k8sedu.workload.jobs import Workload
 from k8sedu.workload.pod_steps import add_new_pods, is_stranding, put_commands_first
-from k8sedu.workload.sim import parameters_of
 from k8sedu.workload.views.decision.board import Moment
 from k8sedu.workload.views.points import steps_with_lines
 
@@ -58,14 +47,6 @@ TITLES = {
 TIME = attrgetter("time_us")
 
 
-def find_sample(run: Trace, time_us: int, step_count: int = 0) -> Sample:
-    """Return the cluster at a time, or as soon after it as this many steps have happened."""
-    samples = LiveRecord.of(run).samples
-    by_time = bisect_right(samples, time_us, key=TIME) - 1
-    by_steps = bisect_left(samples, step_count, key=attrgetter("step_count"))
-    return samples[min(max(by_time, by_steps), len(samples) - 1)]
-
-
 def is_background(step: Step) -> bool:
     """Return whether a step is about a Pod of the line `jobs`."""
     return str(step.detail.get("pod", "")).startswith(f"default/{JOB}-")
@@ -75,12 +56,17 @@ class LabMoments:
     """Builds the moments from `start_us` on. `draft` is the Pod to preview, if there is one."""
 
     def __init__(
-        self, run: Trace, start_us: int, draft: PodLine | None, colors: Mapping[str, str]
+        self,
+        run: Trace,
+        samples: Sequence[Sample],
+        start_us: int,
+        draft: Draft | None,
+        colors: Mapping[str, str],
     ) -> None:
         self._run = run
         self._start_us = start_us
-        self._settings = LiveRecord.of(run).simulation.settings
-        self._draft = self._plan_draft(draft) if draft else None
+        self._samples = samples
+        self._draft = draft
         self._previews: dict[int, Preview] = {}
         steps = steps_with_lines(run)
         # The last second decides about the first tick, and a command needs the step before it.
@@ -110,27 +96,18 @@ class LabMoments:
         # A tick shows the cluster before the steps of its time.
         return sorted([*ticks, *_merge_repeats(self._show_steps())], key=TIME)
 
-    def _plan_draft(self, draft: PodLine) -> PlannedPod:
-        pod = draft.build_pod()
-        stored = admit_pod(pod, find_sample(self._run, self._start_us))
-        # The plan takes its priority from the admitted Pod, and so needs no PriorityClass.
-        pod = pod.evolve(spec=pod.spec.without("priority"))
-        return plan_added_pod(
-            pod, at_ms=0, toleration_s=self._settings.toleration_s
-        ).apply_admission(stored)
-
     def _select_parameters(self) -> Frozen:
         """Return the parameters with the new Pod, and without the Pods that are long gone."""
         parameters = self._run.parameters
-        samples = LiveRecord.of(self._run).samples
+        samples = self._samples
         first = bisect_right(samples, self._start_us, key=TIME) - 1
         frames = [*map(frame_of, self._steps), *(sample.frame for sample in samples[first:])]
         tasks = {pod.task for frame in frames for pod in frame.more.pods.values()}
         pods = {task: pod for task, pod in parameters.pods.items() if task in tasks}
         jobs = dict(parameters.jobs)
         if self._draft:
-            pods[self._draft.task] = self._draft.describe()
-            jobs |= parameters_of(Workload((), (self._draft.job,))).jobs
+            pods[self._draft.task] = self._draft.pod
+            jobs |= self._draft.jobs
         return parameters.evolve(pods=Frozen(pods), jobs=Frozen(jobs))
 
     # -- steps -------------------------------------------------------------------------------------
@@ -160,7 +137,7 @@ class LabMoments:
         frame = frame_of(step)
         board = moment.board
         if board.task is None and not board.chosen:
-            sample = find_sample(self._run, step.time_us, step.index + 1)
+            sample = find_sample(self._samples, step.time_us, step.index + 1)
             # Unless this step is the sample's last, a preview would give the next ones away.
             is_settled = (
                 sample.step_count == step.index + 1
@@ -184,13 +161,12 @@ class LabMoments:
 
     def _preview(self, sample: Sample) -> Preview:
         assert self._draft
-        assert self._draft.stored
         if sample.time_us not in self._previews:
-            self._previews[sample.time_us] = preview_pod(self._draft.stored, sample, self._settings)
+            self._previews[sample.time_us] = self._draft.preview(sample)
         return self._previews[sample.time_us]
 
     def _show_tick(self, time_us: int) -> Moment:
-        sample = find_sample(self._run, time_us)
+        sample = find_sample(self._samples, time_us)
         frame = sample.frame
         if self._draft:
             preview = self._preview(sample)
@@ -233,14 +209,14 @@ class LabMoments:
                     "{x} is marked as unreachable. By default, its Pods tolerate that for {n} s.",
                     "{x} 已被标记为不可达。默认情况下，上面的 Pod 会容忍 {n} 秒。",
                     x=name,
-                    n=self._settings.toleration_s,
+                    n=self._run.parameters.toleration_s,
                 )
             if not (node.silent or (node.works and node.reachable)):
                 return say(
                     "{x} sends no heartbeats. The control plane reacts after about {n:g} s without one.",
                     "{x} 不再发送心跳。心跳缺失约 {n:g} 秒后，控制平面才会做出反应。",
                     x=name,
-                    n=self._settings.node_grace_ms / 1_000,
+                    n=self._run.parameters.node_grace_ms / 1_000,
                 )
         if kube.queue:
             return Words(

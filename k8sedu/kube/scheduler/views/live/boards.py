@@ -7,16 +7,14 @@ from itertools import product
 
 from k8sedu.kube.scheduler.builders import ZONE
 from k8sedu.kube.scheduler.frames import KubeParts, NodeFrame, RunFrame
-from k8sedu.kube.scheduler.lab.preview import Preview
-from k8sedu.kube.scheduler.sim.faults import FAULTS
 from k8sedu.kube.scheduler.views import node_rows
 from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
+from k8sedu.kube.scheduler.views.live.preview import Preview
 from k8sedu.kube.scheduler.views.moment import Moment
 from k8sedu.kube.scheduler.views.pod_rules import SYSTEM_TAINT_PREFIX
 from k8sedu.kube.scheduler.views.run_board import RunBoards
 from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, say
-from k8sedu.stage.widgets.script_listing import build_menu
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.views.decision.board import Board, Demand, Row, Task, replace_task_states
 from k8sedu.workload.views.owners import COLORS, SHOP_COLORS
@@ -30,7 +28,8 @@ NODE_STATES = product(
     ("untainted", "tainted"),
 )
 POD_STATES = (("active",), ("active", "gated"), ("terminating",))
-MENUS = {" ".join(states): build_menu(FAULTS, *states) for states in (*NODE_STATES, *POD_STATES)}
+MENU_STATES = (*NODE_STATES, *POD_STATES)
+"""The states that have a menu. Joined by spaces, they are its name."""
 NOTES = {
     NODE_LOOKS["off"].words: Words("crashed", "已崩溃"),
     NODE_LOOKS["cut off"].words: Words("isolated", "已隔离"),
@@ -75,7 +74,8 @@ class LabBoards(RunBoards):
         if preview.obstacle:
             return self.board(frame, time_us)._replace(demands=demands)
         cycle = CycleBoards(preview.explanation, preview.preemption)
-        kind = "select_host" if preview.node else "nominate" if preview.victims else "fit_error"
+        failure = "nominate" if preview.victims else "fit_error"
+        kind = "select_host" if preview.node else failure
         outcome = Moment(
             kind,
             len(cycle.filters),
