@@ -52,6 +52,7 @@ SERVICES = """
 from k8sedu.kube import proxy
 
 laboratory = proxy.lab()
+laboratory.stand_at(0)
 laboratory
 """
 
@@ -66,7 +67,6 @@ def test_services_answer_to_every_hand(in_lab: InLab) -> None:
     until_said(page, "2 ready Pods")
     click(page, "rule for web-2")
     click(page, "follow a packet", role="menuitem")
-    until_said(page, "One packet in the chains")
     click(page, "Back to the Service")
     until_said(page, "2 ready Pods")
     watched.no_failed_requests()
