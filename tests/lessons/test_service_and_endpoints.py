@@ -50,6 +50,24 @@ def test_the_rollout_must_be_quick_and_lose_nothing(attempt, lines, is_done, cas
     assert (outcome.is_done, outcome.case) == (is_done, case)
 
 
+@pytest.mark.parametrize(
+    ("script", "case"),
+    [
+        ("at 1s rollout; at 6s grace 8s; at 6s rollout", "earlier"),
+        (
+            "at 1s grace 60s; at 1s sync_period 60s; at 1s rollout; at 6s rollout;"
+            " at 11s grace 0s; at 11s rollout",
+            "running",
+        ),
+    ],
+    ids=["they lose connections", "they answer everything"],
+)
+def test_rules_that_lead_to_the_pods_of_an_earlier_rollout(attempt, script, case):
+    """The latest rollout gets neither the blame nor the credit."""
+    outcome = attempt("lossless", f'release.type("{script}"); release.stand_at("17s")')
+    assert (outcome.is_done, outcome.case) == (False, case)
+
+
 def test_a_rollout_without_traffic_does_not_count(attempt):
     """Python can use controls that the task does not offer."""
     outcome = attempt("lossless", 'release.press("rate", value=0); release.press("rollout")')
