@@ -149,7 +149,23 @@ class Past:
                 "kube-proxy on {nodes} has not finished a sync with the new EndpointSlice yet.",
                 "{nodes} 上的 kube-proxy 还没有按新的 EndpointSlice 完成同步。",
             )
-            yield Entry(self.question.time_us, say(*templates, nodes=join_names(late_nodes)))
+            text = say(*templates, nodes=join_names(late_nodes))
+            yield Entry(self.question.time_us, sentences(text, *self._describe_wait(late_nodes)))
+
+    def _describe_wait(self, nodes: Sequence[str]) -> Iterator[Words]:
+        """Yield the reason why nodes that have heard of a change are not syncing, if any."""
+        proxies = frame_of(self.question.step).nodes
+        waiting_nodes = [
+            node for node in nodes if proxies[node].is_stale and not proxies[node].is_syncing
+        ]
+        period_ms = find_setting(self.question.run, "min_sync_ms", self.question.time_us)
+        if waiting_nodes and period_ms:
+            yield say(
+                "On {nodes}, it is waiting for the minimum sync period of {time} to pass.",
+                "在 {nodes} 上，它正在等 {time} 的最小同步周期过去。",
+                nodes=join_names(waiting_nodes),
+                time=duration(round(1_000 * period_ms)),
+            )
 
 
 def _is_listed_ready(step: Step, pod: PodFacts) -> bool:

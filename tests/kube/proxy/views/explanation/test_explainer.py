@@ -59,6 +59,14 @@ def test_stories(line, settings, name, pattern):
     assert re.search(pattern, str(check_explanation(run, name)), re.DOTALL)
 
 
+def test_a_waiting_sync_names_the_period():
+    """The first change is synced at once, and only the second one waits."""
+    script = ["at 100 sync_period 5s", "at 200 unready web-1", "at 1000 kill web-2"]
+    run = simulate_service(script, nodes=1)
+    assert "sync period" not in str(run.explain("web-1", at="350ms"))
+    assert "waiting for the minimum sync period of 5 s" in str(run.explain("web-2", at="2s"))
+
+
 def test_names_that_do_not_exist():
     """A later Pod is not created yet, and a typo gets a suggestion."""
     run = simulate_service(["at 1s scale 4"], requests_per_s=0)
