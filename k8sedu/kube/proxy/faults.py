@@ -91,8 +91,8 @@ def delete(user: User, *, pod: str) -> Outcome | None:
     Words("{n} starts, and is not ready yet", "{n} 启动，尚未就绪"),
     icon="plus",
     explanation=Words(
-        "**{n} starts** with a new address, and gets no connections until it is ready.",
-        "**{n} 启动，** 有了新地址，就绪之前不会收到连接。",
+        "**{n} starts:** the EndpointSlice lists it once it reports its new address.",
+        "**{n} 启动：** 它上报新地址之后，EndpointSlice 才会列出它。",
     ),
     also=("restart",),
     menus={"dead": Words("replace it with a new Pod", "换上一个新的 Pod")},

@@ -39,6 +39,15 @@ def test_the_lab_uses_the_names_of_a_manifest():
     check_program(lab)
 
 
+@pytest.mark.parametrize(("line", "count"), [("scale 4", 4), ("start web-1", 3), ("scale 2", 3)])
+def test_the_service_selects_pods_in_any_state(line, count):
+    """A starting Pod is selected before it is listed. The Service's policy is legible, too."""
+    lab = service.simulate(f"at 0.1s {line}", internal_policy="Local", duration="1s").lab()
+    lab.stand_at("1s")
+    texts = {text.get_text() for axes in lab.figure().figure.axes for text in axes.texts}
+    assert {f"selects {count} Pods", "10.96.0.7, Local"} <= texts
+
+
 def test_a_session_can_be_repeated():
     """Its events and its program give the same run."""
     check_session(service.lab, ["crash web-2", "rate 4", "scale 3", "grace 0s"])

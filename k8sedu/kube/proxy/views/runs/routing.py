@@ -323,10 +323,14 @@ class RunReader:
         long_lived = {key: endpoint for key, endpoint in frame.open.items() if endpoint}
         kept_open = frame.open.get(f"{client}/0", "") if frame.open else None
         own_long_lived = sum(key.startswith(f"{client}/") for key in long_lived)
+        # The selector also matches a starting Pod, which has no address in the API to list yet.
+        live_endpoints = {pod.endpoint for pod in self.pods.values() if pod.state != "dead"}
+        selected_names = {self.pods[key].name for key in live_endpoints | slice_states.keys()}
         return Routing(
             self.service,
             pods=tuple(self.pods.values()),
             listed=slice_states,
+            selected=len(selected_names),
             rules=rules[self.node],
             node=self.node,
             node_ip=node_ip,

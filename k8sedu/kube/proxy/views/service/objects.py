@@ -187,6 +187,8 @@ def _draw_table(
     shift = 0.0  # how far a selector with several lines pushes the later fields down
     for (name, value), (name_x, value_x, value_end, y) in zip(fields, places, strict=True):
         weight = 600 if name in {"selector", "ClusterIP"} and not is_wide else 400
+        if name == "ClusterIP" and widest(value, weight=weight) > value_end - value_x:
+            weight = 400  # narrower, so that a policy after the address is not cut off
         yield muted_text(f"service/{name}/name", name_x, y + shift, name)
         value_text: str | Words = _strip_label_prefixes(value) if isinstance(value, str) else value
         if (
