@@ -7,7 +7,7 @@ from support.running_labs import Reader
 from timing.clocks import cpu_s, in_units
 from timing.goals import Target
 
-from k8sedu import raft
+from k8sedu import borg, etcd, raft, scheduler, service
 
 pytestmark = pytest.mark.bench
 
@@ -17,6 +17,13 @@ IN_SMALL = {"PLAYED_S": 2}
 
 LABS = {
     "raft.lab": (raft.lab, ["crash n2", "restart n2"]),
+    "etcd.term_lab": (etcd.term_lab, ["crash n2", "restart n2"]),
+    "etcd.lease_lab": (etcd.lease_lab, ["crash n2", "restart n2"]),
+    "etcd.request_lab": (etcd.request_lab, ["crash n2", "restart n2"]),
+    "a cluster's trees": (lambda: etcd.simulate("put a 1").lab("trees"), ["put b 1", "delete b"]),
+    "borg.lab": (borg.lab, ["usage web 100%", "usage web 20%"]),
+    "scheduler.lab": (scheduler.lab, ["cordon n1", "uncordon n1"]),
+    "service.lab": (service.lab, ["unready web-1", "ready web-1"]),
 }
 """A lab → how to open it, and lines that leave its system as healthy as it was."""
 

@@ -46,6 +46,7 @@ def find_hidden_effect(lab, untouched, line):
 
 @pytest.mark.parametrize(("lesson", "variable"), CORE_LABS)
 def test_each_action_shows_its_effect(lesson, variable):
+    """The picture gets a caption, differs from the untouched run, and hides no new part."""
     lab = open_core_lab(lesson, variable)
     lab.resume([])
     reader = Reader(lab)

@@ -18,6 +18,8 @@ def list_core_labs():
             cells.append(section.code)
             if "task" in section.calls and re.search(r"\bcontrols=", section.code):
                 variable = ast.unparse(task_arguments(section.code)["on"])
+                if any(f"{variable} = kube.lab(" in code for code in cells):
+                    continue  # the lab of a whole cluster has kubectl instead of a script
                 labs.setdefault((lesson.name, variable), [*cells])
     return labs
 

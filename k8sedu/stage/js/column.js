@@ -123,6 +123,17 @@ export class Column {
     });
   }
 
+  /**
+   * If a task stands above its picture, the script goes below, so that the controls stay close to their effect.
+   * @param {boolean} isBelow
+   */
+  placeScript(isBelow) {
+    const box = this.player.lab?.box.element;
+    if (!box?.parentElement || (box.parentElement === this.below) === isBelow) return;
+    if (isBelow) this.below.prepend(box);
+    else this.rest.after(box);
+  }
+
   /** Return the controls that are not in view yet, and name the switch that opens them. */
   listOthers() {
     const { lab, model } = this.player;

@@ -22,6 +22,7 @@ const SCRIPT_WORDS = {
 
 const SCRIPT_STYLE = `
 .script { position: relative; flex: 1 0 auto; display: flex; flex-direction: column; gap: .45em; padding: .6em 1.2em; border-top: 1px solid var(--line) }
+.below > .script { margin-top: .5em; padding-inline: 0 }
 .script-head { display: flex; justify-content: space-between }
 .script button { height: var(--touch, 1.85em); padding: 0; border: 0; background: none; color: var(--text-blue) }
 .script button[aria-disabled="true"], .script button[aria-expanded] { color: var(--muted) }
@@ -31,7 +32,7 @@ const SCRIPT_STYLE = `
 .script ol:empty::before { content: attr(data-hint); color: var(--muted) }
 .script li { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; column-gap: .6em; align-items: start; padding: .25em 0 }
 .script li button { grid-area: 1 / 3 / 3; width: var(--touch, 1.85em); margin: -.2em -.4em 0; color: var(--muted); outline-offset: -2px }
-.has-task .script .setup button { display: none }
+.player:has(.has-task) .script .setup button { display: none }
 .script code, .examples code, .script input { font: 1em/1.45 ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; overflow-wrap: anywhere; user-select: text }
 .script small { grid-column: 2; color: var(--muted); font-size: 1em; overflow-wrap: anywhere }
 .script .futile small, .script-error { color: var(--text-vermillion); overflow-wrap: anywhere }
@@ -94,6 +95,7 @@ export class ScriptBox {
     const foot = h("div", { class: "script-head" }, this.suggest, this.copy);
     this.element = h("div", { class: "script", hidden: true }, h("style", {}, SCRIPT_STYLE), head, this.list, this.input, this.error, foot);
     this.fold(player.isTelephone);
+    new ResizeObserver(() => this.scrollToLatest()).observe(this.list);
   }
 
   get isTyping() {
@@ -189,9 +191,16 @@ export class ScriptBox {
       outcome.textContent = this.pick(text);
       row.classList.toggle("futile", isFutile);
     });
-    if (latest !== this.latest && rows[latest]) this.list.scrollTop = rows[latest].offsetTop - (this.list.clientHeight - rows[latest].offsetHeight) / 2;
+    const isNew = latest !== this.latest;
     this.latest = latest;
+    if (isNew) this.scrollToLatest();
     this.showMarks(rows);
+  }
+
+  scrollToLatest() {
+    const { list } = this;
+    const row = list.children[this.latest];
+    if (row) list.scrollTop = row.offsetTop - Math.max(0, list.clientHeight - row.offsetHeight) / 2;
   }
 
   /** @param {HTMLElement[]} rows */

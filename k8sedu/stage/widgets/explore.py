@@ -26,7 +26,7 @@ from dataclasses import replace
 from functools import partial, wraps
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, Concatenate, NamedTuple, ParamSpec, Self, TypeAlias, TypeVar, Unpack
+from typing import Any, Concatenate, ParamSpec, Self, TypeAlias, TypeVar, Unpack
 
 import traitlets
 
@@ -40,6 +40,8 @@ from k8sedu.stage.animation.partial import mask_film
 from k8sedu.stage.animation.splice import beginning_of
 from k8sedu.stage.export.options import Choices
 from k8sedu.stage.scenes.parts import ALL, Names, Parts
+from k8sedu.stage.widgets.beginning import Beginning as Beginning  # noqa: PLC0414 (exported from here)
+from k8sedu.stage.widgets.beginning import copy_state
 from k8sedu.stage.widgets.history import UNDO, History
 from k8sedu.stage.widgets.on_screen import OnScreen, shown_part
 from k8sedu.stage.widgets.player import Player
@@ -49,17 +51,6 @@ from k8sedu.stage.widgets.recipes import is_json
 from k8sedu.stage.widgets.sessions import Session, cell_id
 from k8sedu.trace import Trace
 from k8sedu.trace.moments import read_time_us
-
-
-class Beginning(NamedTuple):
-    """A laboratory as the notebook's code opened it, before the reader's first action."""
-
-    state: dict[str, Any]
-    film: Document
-    step: int
-    events: int
-    """The number of events up to then."""
-
 
 OnAction: TypeAlias = Callable[[Event], Document | None]
 
@@ -402,7 +393,7 @@ class Explorer(Player):
     def start_afresh(self) -> None:
         """Undo everything since the laboratory was first shown, and delete the stored actions."""
         start = self._beginning
-        self.__dict__.update(_copy_state(start.state))
+        self.__dict__.update(copy_state(start.state))
         del self.events[start.events :]
         self.kept = 0
         self._actions = []
@@ -458,7 +449,7 @@ class Explorer(Player):
         self.show(film)
 
     def _capture_beginning(self) -> Beginning:
-        state = _copy_state({name: vars(self)[name] for name in self._own_attribute_names})
+        state = copy_state({name: vars(self)[name] for name in self._own_attribute_names})
         return Beginning(state, self.film, self.step, len(self.events))
 
     def _session_signature(self) -> str:
@@ -558,16 +549,6 @@ def records_call(
     # `Explorer._replay_call` calls only methods with this mark.
     wrapper.is_told = True  # type: ignore[attr-defined]  # a function accepts any attribute
     return wrapper
-
-
-def _copy_state(state: dict[str, Any]) -> dict[str, Any]:
-    """Copy a laboratory's attributes. Only dicts and the history are really copied, because all
-    other values are replaced and never modified.
-    """
-    return {
-        name: value.copy() if isinstance(value, dict | History) else value
-        for name, value in state.items()
-    }
 
 
 def _keep_unchanged(argument: object) -> object:

@@ -17,6 +17,7 @@ class Successor(SuccessorLab, Laboratory):
 
 
 def open_older():
+    """Return a lab with an attribute of its own."""
     lab = mesos.lab()
     lab.answer = 42
     return lab
@@ -24,6 +25,7 @@ def open_older():
 
 @explore.opens("example.lab")
 def open_lab():
+    """Open the lab as a subject's function does."""
     if not defaults.get_defaults().is_corrected:
         return open_older()
     lab = Successor(raft.simulate(size=3, duration="100ms"))
@@ -32,6 +34,7 @@ def open_lab():
 
 
 def test_an_older_control_reaches_the_older_lab_in_the_same_widget():
+    """The picture in the notebook keeps working after a later cell has used such a control."""
     lab = open_lab()
     older = open_older()
     key = lab.model_id
@@ -44,6 +47,7 @@ def test_an_older_control_reaches_the_older_lab_in_the_same_widget():
 
 
 def test_an_older_attribute_never_costs_a_script():
+    """The older lab could not repeat typed lines."""
     assert open_lab().answer == 42
     lab = open_lab()
     lab.type("crash n1")
@@ -55,6 +59,7 @@ def test_an_older_attribute_never_costs_a_script():
 def test_a_stored_session_gets_its_run_back_unless_the_notebook_chooses(
     chosen, tmp_path, monkeypatch, capsys
 ):
+    """A lesson's new edition chooses its defaults, because its tasks need the new lab."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(explore, "cell_id", lambda: "one")
     with defaults.use_defaults("0.7.0"):
