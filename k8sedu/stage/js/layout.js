@@ -38,7 +38,7 @@ export class Layout {
     root.classList.toggle("narrow", isNarrow);
     root.classList.toggle("beside", isBeside);
     this.player.task.surround(isBeside || isQuiet ? null : this.player.picture);
-    controls.placeScript?.(this.player.task.isShown && !isBeside && !isQuiet);
+    controls.placeScript(this.player.task.isShown && !isBeside && !isQuiet);
     root.classList.toggle("thumb", this.player.isTelephone);
     root.classList.toggle("phone", Boolean(film.isPhone));
     root.classList.toggle("bare", isBare);

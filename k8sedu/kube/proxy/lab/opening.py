@@ -8,7 +8,9 @@ from typing import cast
 from k8sedu.defaults import get_defaults
 from k8sedu.kube.proxy.faults import SYSTEM
 from k8sedu.kube.proxy.lab.older import laboratory as older
+from k8sedu.kube.proxy.lab.older.lab_state import LabError
 from k8sedu.kube.proxy.lab.run_lab import RunLaboratory
+from k8sedu.kube.proxy.sim import ProxyRunError
 from k8sedu.kube.proxy.sim.plan import read_script
 from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS
 from k8sedu.loading.suggestions import suggests_keywords
@@ -49,7 +51,7 @@ def lab(
         language: "en" or "zh".
 
     Raises:
-        PlanError, ProxyRunError: a line or a setting is not valid.
+        PlanError, LabError: a line or a setting is not valid.
     """
     open_older = partial(older.lab, pods=pods, mode=mode, seed=seed, language=language)
     if not get_defaults().is_corrected and not script:
@@ -59,7 +61,10 @@ def lab(
     settings = Frozen(
         SETTINGS, pods=pods, mode=mode, seed=read_seed("seed", seed), duration_ms=duration_ms
     )
-    trace = RERUNS.run_scenario(Scenario(SYSTEM, settings, faults))
+    try:
+        trace = RERUNS.run_scenario(Scenario(SYSTEM, settings, faults))
+    except ProxyRunError as error:
+        raise LabError(str(error)) from None  # which programs of earlier releases catch
     laboratory = RunLaboratory(trace, language=language, is_story=False)
     laboratory.open_older = None if script else open_older
     return laboratory

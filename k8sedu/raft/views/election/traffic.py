@@ -76,6 +76,8 @@ KEEP_RIGHT = 5
 CROWDED_RING = 7
 """With more servers, messages are smaller."""
 SMALL_MESSAGE_SCALE = 0.7
+LIVE_GROWTH = 3
+"""In a lab, a message's radius is this much larger, so that it is easy to follow and to click."""
 KEEP_RIGHT_ON_SLIDE = 6
 TEXT_TO_FLIGHT = 6
 MIN_FLIGHT_HEIGHT = 12
@@ -157,6 +159,8 @@ def draw_flight(
         # The step at which a leader wins belongs to the votes, not to its first messages.
         opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
     style = choose_token_style(message, has_logs=has_logs)
+    if is_live:
+        style = style | {"r": style["r"] + LIVE_GROWTH}
     if len(ring.places) > CROWDED_RING or ring.box.w < SMALL_RING:
         style = style | {"r": style["r"] * SMALL_MESSAGE_SCALE}
     x = Ramp(sent_us, due_us, start[0], end[0])

@@ -144,3 +144,16 @@ def test_an_older_program_reaches_the_lab_without_time():
     lab.click("pod/10.244.2.10:8080", "kill")
     assert isinstance(lab, Laboratory)
     assert lab.state.dead == {"10.244.2.10:8080"}
+
+
+def test_only_lost_connections_bounce():
+    """Each loss of the run has one red dot, and none is drawn before the crash."""
+    lab = service.lab("at 1s crash web-2")
+    first_times_us = {}
+    for frame in lab.film.frames:
+        for shape in frame.scene.shapes:
+            if shape.id.endswith("/landing") and shape.fill == "vermillion":
+                first_times_us.setdefault(shape.id, frame.time_us)
+    losses = [step for step in lab.trace.where("request") if step.detail.outcome != "answered"]
+    assert len(first_times_us) == len(losses) > 0
+    assert min(first_times_us.values()) >= losses[0].time_us

@@ -16,6 +16,7 @@ from k8sedu.kube.proxy.views.runs.film import caption, is_routine
 from k8sedu.kube.proxy.views.runs.lines import describe_line, find_own_step, rewind_to_start
 from k8sedu.kube.proxy.views.runs.routing import RunReader, connection_in
 from k8sedu.kube.proxy.views.service.moment import Flight, PodFacts, Routing, address_of
+from k8sedu.kube.proxy.views.service.traffic import LANDING_US
 from k8sedu.kube.proxy.views.service.words import explanation
 from k8sedu.language import Words, say
 from k8sedu.trace import LineRecord, Step, Trace
@@ -54,6 +55,8 @@ class LiveMoment(NamedTuple):
     caption: Words
     news_kind: str
     """What has just happened; empty at an ordinary tick."""
+    landed: tuple[Flight, ...]
+    """The dots that have just arrived."""
 
 
 class MomentReader:
@@ -116,7 +119,10 @@ class MomentReader:
             routing = routing._replace(acting=news.acting)
         text = news.caption if news else explanation(routing)
         kind = news.kind if news and news.time_us == time_us else ""
-        return LiveMoment(time_us, self._reached, routing, self._bars, text, kind)
+        landed = tuple(
+            flight for _, flight in flights if 0 <= time_us - flight.until_us < LANDING_US
+        )
+        return LiveMoment(time_us, self._reached, routing, self._bars, text, kind, landed)
 
     def _read_step(self, step: Step) -> None:
         self._routing = self.reader.read(step)
@@ -166,7 +172,7 @@ class MomentReader:
     def _list_flights(self, trace: Trace, period: range) -> Iterator[tuple[Step, Flight]]:
         """Yield the node's connections whose dots move during a period."""
         node = self.reader.node
-        first_us = period.start - period.start % TICK_US
+        first_us = max(period.start - period.start % TICK_US - LANDING_US, 0)
         for tick_us in range(first_us, period.stop + FLIGHT_US + TICK_US, TICK_US):
             steps = trace.between(tick_us, tick_us + TICK_US)
             own = [step for step in steps if step.kind == "request" and step.detail.node == node]

@@ -13,9 +13,11 @@ from k8sedu.kube.proxy.views.service.layout import (
     Layout,
     bottom,
     layout_of,
+    rows_of,
 )
 from k8sedu.kube.proxy.views.service.moment import PodFacts
 from k8sedu.kube.proxy.views.service.scene import routing_scene
+from k8sedu.kube.proxy.views.service.traffic import draw_landing
 from k8sedu.language import Words
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import Form
@@ -32,6 +34,7 @@ REPLACED = "replaced"
 """The menu of a dead Pod whose name a new Pod has taken."""
 STRIP_HEIGHT = 56
 STRIP_GAP = 4
+LINE_OPACITY = 0.45
 NODE_TOP = 140
 RULES_TOP = 147
 MARGIN_BELOW_RULES = 22
@@ -51,7 +54,10 @@ def draw_moment(moment: LiveMoment, form: Form) -> Scene:
         return REPLACED if pod.state == "dead" and pod != newest_pods[pod.name] else pod.state
 
     scene = routing_scene(routing, form, layout=layout, pod_menu=name_menu, caption=moment.caption)
-    shapes = (_add_menu(shape) if shape.id in BOXES_WITH_MENUS else shape for shape in scene.shapes)
+    shapes = list(map(_adapt_shape, scene.shapes))
+    rows = rows_of(routing, layout)
+    for flight in moment.landed:
+        shapes += draw_landing(flight, rows, layout)
     bars = place_in_window(moment.bars, moment.time_us)
     strip = Box(1, scene.height + STRIP_GAP, scene.width - 2, STRIP_HEIGHT)
     return replace(
@@ -60,6 +66,18 @@ def draw_moment(moment: LiveMoment, form: Form) -> Scene:
         height=bottom(strip),
         description=(*scene.description, describe_strip(bars)),
     )
+
+
+def _adapt_shape(shape: Shape) -> Shape:
+    if shape.id in BOXES_WITH_MENUS:
+        return _add_menu(shape)
+    return _fade_line(shape) if shape.id.startswith(("line#", "line/client")) else shape
+
+
+@lru_cache(maxsize=64)
+def _fade_line(line: Shape) -> Shape:
+    """A dot has the color of its line, and must stand out from it."""
+    return replace(line, opacity=LINE_OPACITY)
 
 
 @lru_cache(maxsize=16)
@@ -71,7 +89,7 @@ def _add_menu(shape: Shape) -> Shape:
 def _lay_out(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
     """Return the places above the strip. On a page, DNS makes way for a column of eight Pods."""
     form = form._replace(height=form.height - STRIP_HEIGHT - STRIP_GAP)
-    layout = layout_of(form, has_outside=has_outside, has_others=has_others)
+    layout = layout_of(form, has_outside=has_outside, has_others=has_others)._replace(is_live=True)
     if form.name == "phone":
         return layout
     node_port_room = 16 if has_outside else 0

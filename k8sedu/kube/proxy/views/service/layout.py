@@ -85,6 +85,8 @@ class Layout(NamedTuple):
     """The maximum number of rows in the EndpointSlice and in the rules."""
     is_compact: bool = False
     """Whether the Pods stand beside the API objects, whose lists then leave out the addresses."""
+    is_live: bool = False
+    """Whether traffic flows all the time. The dots are then larger."""
 
     @property
     def inbound(self) -> tuple[Point, ...]:

@@ -22,9 +22,14 @@ from k8sedu.language import Words
 from k8sedu.stage.layout.signs import Point, thread
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.motion import Ramp
-from k8sedu.stage.scenes.shapes import Group, Icon, Label, Shape
+from k8sedu.stage.scenes.shapes import Group, Icon, Label, Rect, Shape, Token
 
 DOT_RADIUS = 6.5
+LIVE_DOT_RADIUS = 9.5
+LANDING_US = 400_000
+"""How long a lab shows what has become of a dot."""
+BOUNCE = (-50, 34)
+"""How far a lost connection falls back."""
 HIDDEN_TIME_SHARE = 0.15
 """The share of its usual time that a dot needs for the distance that it covers below the rules."""
 Polyline = tuple[Point, ...]
@@ -106,12 +111,43 @@ def _draw_line(name: str, path: Polyline, role: str, width: float) -> Group:
 
 def draw_dots(routing: Routing, rows: Rows, layout: Layout) -> Iterator[Shape]:
     """Draw the connections that are on their way, or else the latest ones."""
+    radius = LIVE_DOT_RADIUS if layout.is_live else DOT_RADIUS
     for flight in routing.flights:
         to_rules, to_pod = _trace_paths(flight.connection, rows, layout)
-        yield _draw_moving_dot(flight, to_rules, to_pod, *_pod_and_mode(flight.connection, routing))
+        yield _draw_moving_dot(
+            flight, to_rules, to_pod, *_pod_and_mode(flight.connection, routing), radius=radius
+        )
     yield from _draw_resting_dots(routing, rows, layout)
     if routing.ended is not None and routing.ended.origin != "others":
         yield from _draw_cross(routing.ended, routing, rows, layout)
+
+
+def draw_landing(flight: Flight, rows: Rows, layout: Layout) -> Iterator[Shape]:
+    """Let a Pod light up when it answers, and let a lost connection bounce off."""
+    connection = flight.connection
+    to_rules, to_pod = _trace_paths(connection, rows, layout)
+    if connection.endpoint and not to_pod:
+        return  # its rule has just been removed
+    name = f"dot/{connection.number}/landing"
+    period_us = (flight.until_us, flight.until_us + LANDING_US)
+    if connection.outcome == "answered":
+        if any(pod.state == "dead" for pod in rows.shown if pod.endpoint == connection.endpoint):
+            return
+        box = rows.pods[rows.key(connection.endpoint)]
+        fading = Ramp(*period_us, 0.7, 0.0)
+        yield Rect(name, *box, r=8, stroke="green", width=7, opacity=fading, layer=2)
+        return
+    x, y = (to_pod or to_rules)[-1]
+    yield Token(
+        name,
+        Ramp(*period_us, x, max(x + BOUNCE[0], LIVE_DOT_RADIUS)),
+        Ramp(*period_us, y, y + BOUNCE[1]),
+        r=LIVE_DOT_RADIUS,
+        fill="vermillion",
+        icon="cross",
+        tail=0,
+        layer=6,
+    )
 
 
 def _pod_and_mode(connection: Connection, routing: Routing) -> tuple[str, str]:
@@ -128,18 +164,26 @@ def _trace_paths(connection: Connection, rows: Rows, layout: Layout) -> tuple[Po
     return to_rules, outbound(rows.rules[key], rows.pods[key], layout)
 
 
-def _draw_dot(name: str, position: Point, connection: Connection, pod: str, mode: str) -> Shape:
+def _draw_dot(
+    name: str,
+    position: Point,
+    connection: Connection,
+    pod: str,
+    mode: str,
+    *,
+    radius: float = DOT_RADIUS,
+) -> Shape:
     number = connection.number
     label = Words(f"connection {number}", f"第 {number} 个连接")
     details = connection_details(connection, pod, mode)
     return draw_mark(
-        name, *position, connection.origin, r=DOT_RADIUS, layer=2, label=label, details=details
+        name, *position, connection.origin, r=radius, layer=2, label=label, details=details
     )
 
 
 @lru_cache(maxsize=256)
 def _draw_moving_dot(
-    flight: Flight, to_rules: Polyline, to_pod: Polyline, pod: str, mode: str
+    flight: Flight, to_rules: Polyline, to_pod: Polyline, pod: str, mode: str, *, radius: float
 ) -> Group:
     """Draw a dot that follows a line with corners. A `Ramp` animates only a straight move, so the
     dot is wrapped in one group per stretch. The groups move in turn, and their offsets add up.
@@ -159,7 +203,7 @@ def _draw_moving_dot(
     span_us = flight.until_us - flight.from_us
     shares = (distance / sum(lengths) for distance in accumulate(lengths, initial=0))
     times_us = [flight.from_us + round(span_us * share) for share in shares]
-    shape = _draw_dot(name, path[0], flight.connection, pod, mode)
+    shape = _draw_dot(name, path[0], flight.connection, pod, mode, radius=radius)
     for number, ((x1, y1), (x2, y2)) in enumerate(pairwise(path)):
         x = _move_by(x2 - x1, times_us[number], times_us[number + 1])
         y = _move_by(y2 - y1, times_us[number], times_us[number + 1])
