@@ -378,3 +378,20 @@ def test_an_action_at_an_election_plays_on_to_its_own_consequence() -> None:
         reached.append(laboratory.trace.at(laboratory.now_us).frame)
     assert len(laboratory.on_screen().trace.where("become_leader")) == 3
     assert max(node.commit_index for node in reached[1].nodes.values()) == 3
+
+
+def test_an_action_at_a_commit_plays_past_that_commit() -> None:
+    """Otherwise the picture would still show the servers that the reader has crashed."""
+    laboratory = lab()
+    laboratory.stand_at("600ms")
+    laboratory.type("put x 1")
+    laboratory.type("crash n3 n4 n5")
+    assert len(laboratory.on_screen().trace.where("crash")) == 3
+
+
+def test_survivors_that_are_cut_apart_are_not_enough() -> None:
+    """A quorum has to be connected, too."""
+    laboratory = lab(size=3)
+    laboratory.type("at 500ms isolate n1; at 510ms crash n2")
+    explanation = str(laboratory.trace.explain("n2"))
+    assert "2 of 3 still run, but no 2 can reach each other" in explanation

@@ -52,7 +52,11 @@ def consequence(trace: Trace, now_us: int) -> Step:
     }
     if first_contacts:
         return max(first_contacts.values(), key=lambda step: step.index)
-    next_steps = trace.between(now_us, now_us + timeout_us)
+    # The step at which the lab has paused shares the action's instant, but comes before it.
+    first = max((line.position for line in trace.script if line.time_us == now_us), default=0)
+    next_steps = (
+        step for step in trace.between(now_us, now_us + timeout_us) if step.index >= first
+    )
     if settling_steps := [step for step in next_steps if step.kind in SETTLING]:
         return settling_steps[-1]
     end_us = now_us + round(NO_EFFECT_TIMEOUTS * timeout_us)

@@ -20,6 +20,7 @@ from k8sedu.raft.views.moment import (
     configuration,
     last_entry,
     leader_of,
+    reachable,
     reaches_quorum,
     running,
 )
@@ -209,6 +210,18 @@ def _describe_survivors(m: Moment) -> Words:
     voters = configuration(m.after)["voters"]
     running_count = sum(name in running(m.after) for name in voters)
     quorum = m.past.quorum(len(voters))
+    is_connected = any(
+        len(reachable(m.after, name).intersection(voters)) >= quorum
+        for name in running(m.after).intersection(voters)
+    )
+    if running_count >= quorum and not is_connected:
+        return say(
+            "{left} of {size} still run, but no {need} can reach each other.",
+            "还有 {left}/{size} 个在运行，但能互相通信的不足 {need} 个。",
+            left=running_count,
+            size=len(voters),
+            need=quorum,
+        )
     if running_count >= quorum:
         return say(
             "{left} of {size} are still running, and {need} are enough.",
