@@ -13,7 +13,7 @@ REASONS = {
         "客户端已不再等待，它到目前为止也没有生效",
     ),
     "late": Words("it committed after its client had given up", "它在客户端放弃之后才提交"),
-    "no_such_key": Words("there is no such key", "没有这样的键"),
+    "no_such_key": Words("no key matches", "没有匹配的键"),
     "no_such_lease": Words("there is no such lease", "没有这样的租约"),
     "comparison_failed": Words("its comparison is false", "它的比较条件不成立"),
     "else_branch": Words("it ran its else branch", "它执行了 else 分支"),

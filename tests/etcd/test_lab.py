@@ -205,3 +205,32 @@ def test_a_task_keeps_the_lines_that_set_it_up():
     reader = Reader(etcd.lab(["put a 1", "delete a"]))
     reader.lab.card = {"controls": ["at"]}
     assert "belongs to the task" in reader.send(control="remove_line", value=2)
+
+
+@pytest.mark.parametrize("branch", ["put b 1 and put b 2", "put b 1 lease 9"])
+def test_a_refused_transaction_runs_no_branch(branch: str) -> None:
+    """Neither a title nor a description may say that it does."""
+    laboratory = etcd.lab()
+    laboratory.type(f"txn if version b = 0 then {branch}")
+    pictures = "".join(map(laboratory.still, range(len(laboratory.film.frames))))
+    assert "etcd rejects the request" in pictures
+    assert "“then” runs" not in pictures
+    assert "“then” branch runs" not in pictures
+
+
+def test_a_refused_compaction_does_not_explain_a_key() -> None:
+    """It also must not hide the compaction that has succeeded."""
+    script = "put a 1; put a 2; compact 3; compact 99"
+    for run in (etcd.simulate(script), etcd.run_commands(script)):
+        explanation = str(run.explain("a"))
+        assert "compacted at revision 3" in explanation
+        assert "rejects" not in explanation
+
+
+def test_an_empty_range_does_not_deny_its_first_key() -> None:
+    """The end of a range is excluded, so this one is empty although its first key exists."""
+    laboratory = etcd.lab()
+    laboratory.type("put c 1")
+    laboratory.type("delete c to c")
+    assert laboratory.title_at() == "The range has no key to delete"
+    assert laboratory.film.script.lines[-1].outcomes[-1].text.en == "no effect: no key matches"

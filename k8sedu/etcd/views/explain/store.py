@@ -55,6 +55,8 @@ class StoreExplainer:
         latest = {}
         for step in self._answers:
             moment = self._moments[step.index]
+            if moment.is_refused:
+                continue
             has_tombstone = any(record.key == key for record in moment.records)
             if moment.verb in STORE_VERBS or (moment.verb == "delete" and has_tombstone):
                 latest[moment.verb] = step
@@ -68,7 +70,8 @@ class StoreExplainer:
             has_record = any(record.key == key for record in moment.records)
             if has_record and (moment.is_write or moment.verb == "compact"):
                 changes.append(step)
-            if has_record or moment.verb in STORE_VERBS or self._names_target(step, key):
+            concerns_all = moment.verb in STORE_VERBS and not moment.is_refused
+            if has_record or concerns_all or self._names_target(step, key):
                 history.append(step)
         # The last put, delete and compaction together explain the value and the generations.
         causes = sorted({self._moments[step.index].verb: step for step in changes}.values())

@@ -338,6 +338,13 @@ def _has_succeeded(moment: Moment) -> bool:
 
 
 def _describe_comparison(moment: Moment) -> StepCaption:
+    if moment.is_refused:
+        return StepCaption(
+            Words("etcd checks the transaction first", "etcd 先检查这个事务"),
+            Words(
+                "If it finds an error, neither branch runs.", "如果发现错误，两个分支都不会执行。"
+            ),
+        )
     if _has_succeeded(moment):
         title = Words("The condition is true, so “then” runs", "条件成立，执行 then 分支")
     else:
@@ -364,7 +371,9 @@ def _describe_answer(moment: Moment) -> StepCaption:
     revision = moment.frame["revision"]
     brief = Words(f"the revision stays {revision}", f"修订版本仍是 {revision}")
     title = Words(f"“{moment.verb}” changes no key", f"“{moment.verb}”不改动任何键")
-    if moment.verb == "delete":
+    if moment.verb == "delete" and moment.is_range:
+        title = Words("The range has no key to delete", "这个范围内没有可删除的键")
+    elif moment.verb == "delete":
         title = Words("There is nothing to delete", "没有可删除的键")
     elif moment.verb == "txn" and not _has_succeeded(moment):
         title = Words("The condition is false", "条件不成立")

@@ -45,7 +45,7 @@ def describe_request(moment: Moment) -> Iterator[StateRow]:
             state_fact(*templates, c=spell_out(compare_text(condition)), verdict=verdict, a=actual)
         )
     account = moment.frame.get("txn")
-    if account and account["txn"]["succeeded"] is not None:
+    if account and account["txn"]["succeeded"] is not None and not moment.is_refused:
         branch = "then" if account["txn"]["succeeded"] else "else"
         facts.append(state_fact("the “{b}” branch runs", "执行 {b} 分支", b=branch))
     yield StateRow(Words("Request", "请求"), tuple(facts), "request")

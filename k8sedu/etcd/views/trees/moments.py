@@ -107,6 +107,11 @@ class Moment(NamedTuple):
         return "pages_append" in self.stages
 
     @property
+    def is_refused(self) -> bool:
+        """Whether the request ends with an error."""
+        return "refused" in self.stages
+
+    @property
     def is_read(self) -> bool:
         """Whether the request is answered with keys and their values."""
         if self.verb == "txn":
