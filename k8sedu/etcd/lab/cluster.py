@@ -14,7 +14,7 @@ from k8sedu.etcd.faults import CLIENT, FAULTS
 from k8sedu.etcd.lab.menus import CRASH_LEADER, MENUS, RESTART_MEMBERS, VERBS, build_loss_slider
 from k8sedu.etcd.run_frames import ClusterFrame, cluster_frame_of
 from k8sedu.etcd.sim import RERUNS, scenario_of
-from k8sedu.etcd.views.lab_film import LabFilm, describe_reply
+from k8sedu.etcd.views.lab_film import LabFilm, describe_reply, is_step_down
 from k8sedu.etcd.views.participants import Participant
 from k8sedu.language import Words, say
 from k8sedu.sim import faults as make
@@ -161,7 +161,11 @@ class ClusterLab(ScriptLab):
         for fault in faults:
             awaited = _list_awaited_kinds(fault, clients)
             future = self.trace.between(now_us, self.trace.duration_us)
-            times_us += [step.time_us for step in future if step.kind in awaited][:1]
+            effects = [step for step in future if step.kind in awaited]
+            if not effects and "become_leader" in awaited:
+                # Without a quorum no one is elected, but the leader steps down.
+                effects = [step for step in future if is_step_down(self.trace, step)]
+            times_us += [step.time_us for step in effects[:1]]
         return max(times_us) + SETTLE_US
 
     @property

@@ -128,3 +128,20 @@ def test_older_programs_reach_the_trees_of_one_store():
     resumed = open_lab("trees")
     resumed.resume([list(event) for event in pressed.events])
     assert pressed.lines[-2:] == resumed.lines[-2:] == ("put n1 2", "put b 1")
+
+
+@in_every_view
+def test_losing_the_quorum_plays_until_the_leader_steps_down(view):
+    """No election follows, so that is the effect to wait for."""
+    lab = open_lab(view)
+    lab.type("crash n2 n3")
+    assert lab.trace.at(lab.now_us).frame.nodes.n1.role != "leader"
+
+
+@pytest.mark.parametrize("line", ["alice: put a 1", "bob: use n3"])
+def test_a_line_that_sends_nothing_has_a_title(line):
+    """The picture has no arrow for it, so only the title can respond."""
+    lab = open_lab("requests")
+    lab.type("pause alice")
+    lab.type(line)
+    assert line in lab.title_at()
