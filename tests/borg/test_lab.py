@@ -252,3 +252,16 @@ def test_the_program_keeps_the_settings_of_a_run() -> None:
     cell.press("reclamation", value=True)
     assert cell.trace.parameters.reclamation
     check_program(cell)
+
+
+def test_a_task_that_finishes_without_a_quorum_is_counted_and_marked() -> None:
+    """The master cannot record the end, so the task keeps its place."""
+    size = Resources.of(cpu="1")
+    cell = Workload.of([Machine("m1", size)], [Job("sum", "ann", size, duration_ms=4_000)])
+    script = [f"at 3s crash {replica}" for replica in ("b2", "b3", "b4")]
+    laboratory = borg.simulate(cell, script, seed=5, duration="7s").lab()
+    laboratory.stand_at("7s")
+    picture = str(laboratory.still())
+    assert "b1 has no quorum" in picture
+    assert "0 tasks running, 0 pending. So far: 1 finished" in picture
+    assert "sum/0 finished, but still on record" in picture

@@ -11,11 +11,12 @@ from collections.abc import Iterator, Sequence
 from heapq import merge
 from operator import attrgetter
 
-from k8sedu.borg.frames import CellFrame, frame_of
+from k8sedu.borg.frames import CellFrame, frame_of, sides_of
 from k8sedu.borg.views.aftermath import MACHINE_STATE_AFTER, Aftermath
 from k8sedu.borg.views.cell_board import CellBoards
 from k8sedu.borg.views.consequences import SETTLING_US
 from k8sedu.borg.views.schedule import describe_step, make_idle_moment, moments, shown_steps
+from k8sedu.borg.views.sides import find_majority
 from k8sedu.borg.views.usage.pressure import (
     find_slow_tasks,
     name_tasks,
@@ -25,7 +26,7 @@ from k8sedu.borg.views.usage.pressure import (
 from k8sedu.borg.views.usage.totals import format_total, sum_totals
 from k8sedu.language import Words, inflect, plural, say
 from k8sedu.trace import Step, Trace
-from k8sedu.workload.views.decision.board import Moment, replace_task_states
+from k8sedu.workload.views.decision.board import Board, Moment, Verdict, replace_task_states
 from k8sedu.workload.views.decision.runs import remove_bold
 from k8sedu.workload.views.line_steps import COMMAND
 
@@ -102,10 +103,29 @@ class LiveMoments:
             idle_moment = make_idle_moment(step, self.boards)
             board = idle_moment.board
             title = idle_moment.title
+        if not _can_record(frame):
+            board = _note_finished_tasks(board, self._find_unrecorded_ends(step))
         caption = self._recall_line(time_us) or self._count_tasks(step)
         return Moment(
             time_us, TICK, "", show_pressure(board, frame), title, caption, step=step.index
         )
+
+    def _find_unrecorded_ends(self, now: Step) -> set[str]:
+        """Return the tasks that have finished, but still have their place in the master's state."""
+        frame = frame_of(now)
+        idle_places = {
+            (name, task)
+            for name, machine in frame.machines.items()
+            for task in machine.tasks
+            if task not in frame.more.borglets[name].tasks
+        }
+        if not idle_places:
+            return set()
+        return {
+            step.detail.task
+            for step in _cut_period(self._trace.where("task_ended"), -1, now.time_us)
+            if step.detail.state == "finished" and (step.actor, step.detail.task) in idle_places
+        }
 
     def _recall_line(self, time_us: int) -> Words | None:
         """Return the caption of a recent change. The lab does not stop for it to be read."""
@@ -133,6 +153,12 @@ class LiveMoments:
 
     def _write_title(self, frame: CellFrame, time_us: int) -> Words:
         borglets = frame.more.borglets
+        if not _can_record(frame):
+            return say(
+                "{x} has no quorum, so it can record no change",
+                "{x} 达不到法定人数，无法记录任何变更",
+                x=frame.more.ready,
+            )
         if not frame.more.scheduler.works:
             return Words(
                 "The scheduler is down, so no task is placed", "调度器已崩溃，不会再放置任务"
@@ -167,12 +193,33 @@ class LiveMoments:
         frame = frame_of(now)
         running = sum(len(borglet.tasks) for borglet in frame.more.borglets.values())
         finished = bisect_right(self._trace.where("finish"), now.time_us, key=TIME)
+        finished += len(self._find_unrecorded_ends(now))
         killed = bisect_right(self._trace.where("kill"), now.time_us, key=TIME)
         return Words(
             f"{plural(running, 'task')} running, {len(frame.queue)} pending."
             f" So far: {finished} finished, {killed} killed.",
             f"{running} 个任务在运行，{len(frame.queue)} 个在等待。累计完成 {finished} 个，终止 {killed} 个。",
         )
+
+
+def _can_record(frame: CellFrame) -> bool:
+    """Return whether there is a master, and a majority of the replicas can store its changes."""
+    if not sides_of(frame):  # a run that was saved up to 0.7.0
+        return bool(frame.more.ready)
+    return frame.more.ready in find_majority(frame)
+
+
+def _note_finished_tasks(board: Board, finished: set[str]) -> Board:
+    rows = []
+    for row in board.rows:
+        verdict = row.verdict
+        names = [task.name for task in row.tasks if task.name in finished]
+        if names and not row.is_down:
+            templates = "{x} finished, but still on record", "{x} 已完成，但仍在记录中"
+            verdict = Verdict("dot", (say(*templates, x=name_tasks(names)),))
+        tasks = replace_task_states(row.tasks, names, "lifted")
+        rows.append(row._replace(tasks=tasks, verdict=verdict))
+    return board._replace(rows=tuple(rows))
 
 
 def _cut_period(steps: Sequence[Step], after_us: int, until_us: int) -> Sequence[Step]:
