@@ -13,11 +13,12 @@ Pods, and the network.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any, cast
 
+from k8sedu.defaults import get_defaults
 from k8sedu.kube.api import selectors, times
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.kinds import RESOURCES
@@ -164,8 +165,9 @@ class ScheduleCluster(Cluster):
         nodes = {item.name: item for item in created if isinstance(item, Node)}
         admitted: defaultdict[str, list[Pod]] = defaultdict(list)
         unchecked: defaultdict[str, list[Pod]] = defaultdict(list)
+        start_times_ms = _shift_start_times(self.inputs.running)
         for part in self.inputs.running:
-            pod = self._create_running_pod(part)
+            pod = self._create_running_pod(part, start_times_ms.get(part.task, 0))
             # A kubelet checks a Pod only before it starts, and the node may have changed since.
             has_started = part.document.get("status", {}).get("phase") == "Running"
             pods_by_node = admitted if has_started else unchecked
@@ -214,7 +216,7 @@ class ScheduleCluster(Cluster):
             )
         return created
 
-    def _create_running_pod(self, part: PlannedPod) -> Pod:
+    def _create_running_pod(self, part: PlannedPod, start_ms: int) -> Pod:
         """Create a Pod that is running from the start."""
         document = self.recording.task_pods.next_pod(part)
         pod = self._create_pod(document)
@@ -223,6 +225,10 @@ class ScheduleCluster(Cluster):
                 f"the Pod {pod.name} is assigned to the unknown node {pod.spec.node_name!r}"
             )
         started = document.get("status", {}).get("startTime") or times.to_text(0)
+        if get_defaults().is_corrected:
+            started = times.to_text(start_ms)
+            # Otherwise, the kubelet would report the present as the start time.
+            pod = pod.evolve(status=pod.status.evolve(start_time=started))
         status = {
             "status": {
                 "startTime": started,
@@ -369,3 +375,17 @@ def _force_image_pulls(spec: Document, *, runs_to_completion: bool) -> Document:
         **({"containers": containers} if containers else {}),
         **({"restartPolicy": "OnFailure"} if runs_to_completion else {}),
     }
+
+
+def _shift_start_times(running: Iterable[PlannedPod]) -> dict[str, int]:
+    """Return the start times that the manifests give, by task, shifted so that the latest is 0.
+
+    Preemption compares them, and a Pod that starts during the run must be the youngest.
+    """
+    times_ms = {
+        part.task: times.to_ms(text)
+        for part in running
+        if (text := part.document.get("status", {}).get("startTime"))
+    }
+    latest_ms = max(times_ms.values(), default=0)
+    return {task: time_ms - latest_ms for task, time_ms in times_ms.items()}
