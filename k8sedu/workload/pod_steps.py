@@ -7,6 +7,7 @@ of them come at the wrong moment:
   evicted, or keep running if the node returns first (`postpone_losses`).
 - `submit` is recorded just before the job's Pods are stored (`add_new_pods`).
 - `order` is recorded with its answer, after the deletions that it causes (`put_commands_first`).
+  Likewise, the repair of a node is recorded after its first heartbeat.
 
 Recording them differently would make stored runs impossible to fork, so views correct them here.
 Tables and charts need only the first correction. The animation reads the Pods from the frames,
@@ -22,6 +23,7 @@ from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.workload.older_pods import name_pods
 
 DELETIONS = frozenset({"terminate", "lost", "delete"})
+REPAIRS = frozenset({"node_restart", "node_back"})
 
 
 def is_stranding(step: Step) -> bool:
@@ -87,9 +89,15 @@ def merge_joins(steps: Sequence[Step]) -> list[Step]:
 
 
 def put_commands_first(steps: Sequence[Step]) -> list[Step]:
-    """Move each command before its deletions, and give it the frame from before them."""
+    """Move each command before its deletions, and give it the frame from before them.
+    Move the repair of a node before the heartbeat that it causes.
+    """
     corrected = list(steps)
     for index, step in enumerate(steps):
+        if step.kind in REPAIRS:
+            heartbeat = _find_heartbeat(steps, index)
+            effects = [effect._replace(frame=step.frame) for effect in corrected[heartbeat:index]]
+            corrected[heartbeat : index + 1] = [step, *effects]
         first_deletion = index
         # One step must remain before the deletions, to supply the frame.
         while first_deletion > 1 and _is_caused_by(steps[first_deletion - 1], step):
@@ -98,6 +106,18 @@ def put_commands_first(steps: Sequence[Step]) -> list[Step]:
             command = step._replace(frame=steps[first_deletion - 1].frame)
             corrected[first_deletion : index + 1] = [command, *steps[first_deletion:index]]
     return corrected
+
+
+def _find_heartbeat(steps: Sequence[Step], repair_index: int) -> int:
+    """Return the index of the step "machine_up" that a repair has caused, or else its own."""
+    repair = steps[repair_index]
+    for index in reversed(range(repair_index)):
+        step = steps[index]
+        if step.time_us < repair.time_us or step.kind in REPAIRS:
+            break
+        if step.kind == "machine_up" and step.actor == repair.actor:
+            return index
+    return repair_index
 
 
 def _is_caused_by(step: Step, command: Step) -> bool:

@@ -175,7 +175,9 @@ def _build_rule_lists(run: Trace) -> dict[str, RuleList]:
             Words("node affinity", "节点亲和性"), ("on", "prefer-on"), [*_list_node_rules(run)]
         ),
         "pod_affinity": RuleList(
-            Words("other Pods", "其他 Pod"), pod_fields, [*_list_pod_rules(run)]
+            Words("rule about other Pods", "关于其他 Pod 的规则"),
+            pod_fields,
+            [*_list_pod_rules(run)],
         ),
         "spread": RuleList(
             Words("spread", "分布"), ("spread", "prefer-spread"), [*_list_spread_rules()]

@@ -149,7 +149,7 @@ class RunCycle:
                 f"{self.name} waits for its victims to end", f"{self.name} 等待牺牲者终止"
             )
         else:
-            note = Words("no new victims", "没有新的牺牲者")
+            note = Words("no node is chosen", "没有选中节点")
             board = self.board.change_contents(self._add_preemption_failures)
             self.board = board._replace(stage=SCORE, outcome=note)
             title = Words(

@@ -343,8 +343,8 @@ SENTENCES: dict[str, Say] = {
         "**{actor} 太久没有心跳：** 打上 unreachable 污点，上面的 Pod 保留到容忍时间结束。",
     ),
     "machine_up": _make_describer(
-        "**{actor} sends heartbeats again,** so its taint is removed.",
-        "**{actor} 又有了心跳，** 污点去掉。",
+        "**{actor} sends heartbeats again.** The node controller will remove its taint.",
+        "**{actor} 又有了心跳。** 节点控制器随后会去掉它的污点。",
     ),
     "scheduler_down": _make_describer(
         "**The scheduler fails.** Running Pods keep running; new Pods stay pending.",

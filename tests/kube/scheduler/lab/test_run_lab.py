@@ -173,3 +173,25 @@ def test_older_uses_get_the_older_lab():
         assert isinstance(open_small(), Laboratory)
     with pytest.warns(SettingWarning, match="no clock"):
         assert isinstance(scheduler.lab([node("Not valid")]), Laboratory)
+
+
+@pytest.mark.parametrize(("started", "victim"), [("1s", "first"), ("9s", "second")])
+def test_the_youngest_of_equal_victims_is_preempted(started, victim):
+    """The start times in the manifests decide, in the preview and in the run."""
+    first = pod("first", cpu="3", node="b1", started_ms="5s")
+    second = pod("second", cpu="3", node="b2", started_ms=started)
+    urgent = pod("urgent", cpu="3", priority=100)
+    lab = scheduler.lab([node("b1"), node("b2"), first, second], pod=urgent)
+    assert lab.preview.victims == (victim,)
+    lab.press("place")
+    assert [step.detail.pod for step in lab.trace.where("terminate")] == [f"default/{victim}"]
+
+
+@pytest.mark.parametrize(
+    ("fault", "repair"), [("crash", "b1 restarts"), ("pause", "b1 is reachable again")]
+)
+def test_a_node_returns_before_it_sends_heartbeats(fault, repair):
+    """The run records these two steps in the opposite order."""
+    lab = scheduler.simulate(f"at 1s {fault} b1 until 60s", objects=CLUSTER, duration="62s").lab()
+    titles = [lab.title_at(step) for step in range(len(lab.film.frames))]
+    assert titles[titles.index(repair) + 1] == "b1 sends heartbeats again"

@@ -41,7 +41,7 @@ STAGE_PARTS = {FILTER: "filter", SCORE: "scores", OUTCOME: "placement"}
 FOOTNOTE_PARTS = {"script": "status", "budgets": "nodes", "labels": "nodes"}
 STATES = {
     "acting": Words("in focus", "当前关注"),
-    "planned": Words("only nominated", "仅被提名"),
+    "planned": Words("only planned here", "仅计划放在这里"),
     "exposed": Words("would be evicted", "可能被驱逐"),
     "victim": POD_LOOKS["Terminating"].words,
     "lifted": Words("removed in the dry run", "试算中被移走"),
