@@ -69,6 +69,7 @@ REVERSES = {
 """An action of a menu → the names that its reverse has in the labs."""
 ONCE = {
     "cancel",
+    "put",
     "rollout",
     *(
         "delete",

@@ -6,7 +6,6 @@ Each view is a subclass that draws the run; see `k8sedu.stage.widgets.script_lab
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import cast
 
 from k8sedu.etcd.commands import words_of
@@ -23,7 +22,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.animation.script_panel import ListedLine
 from k8sedu.stage.scenes.parts import ALL
-from k8sedu.stage.widgets.explore import Event, records_call
+from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.lab_runs import LiveDrawing
 from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
 from k8sedu.trace import LineRecord, Trace
@@ -73,15 +72,6 @@ class ClusterLab(ScriptLab):
     def scenario(self) -> Scenario:
         """The run so far as a scenario."""
         return scenario_of(self.trace)
-
-    @records_call
-    def wait(self, seconds: float) -> None:
-        """Go to the last step within this time, and extend the run if necessary."""
-        goal_us = self.now_us + round(seconds * 1_000_000)
-        if goal_us > self.trace.duration_us:
-            self.history.change(self.history.done.extend_to(goal_us + self.future_us))
-        film = self.build_film()
-        self.show(replace(film, start=film.step_at(goal_us)))
 
     def draw_view(self, trace: Trace) -> LiveDrawing:
         """Return the view's own film of a whole run."""

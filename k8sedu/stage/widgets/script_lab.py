@@ -197,6 +197,15 @@ class ScriptLab(Explorer):
         self._finish_event(event)
 
     @records_call
+    def wait(self, seconds: float) -> None:
+        """Go to the last step within this time, and extend the run if necessary."""
+        goal_us = self.now_us + round(seconds * 1_000_000)
+        if self.has_clock and goal_us > self.history.done.end_us:
+            self.history.change(self.history.done.extend_to(goal_us + self.future_us))
+        film = self.build_film()
+        self.show(replace(film, start=film.step_at(goal_us)))
+
+    @records_call
     def fix_script(self) -> None:
         """Make the lines so far a part of a task, which the reader cannot replace or remove."""
         self.history.amend(self.history.done._replace(fixed=list_keys(self.trace)))
