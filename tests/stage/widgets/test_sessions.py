@@ -17,7 +17,7 @@ from k8sedu import borg, docker, etcd, kube, mesos, raft, set_defaults, use_defa
 from k8sedu.stage import Explorer
 from k8sedu.stage.widgets import explore
 from k8sedu.stage.widgets.sessions import FILE, Session, cell_id
-from k8sedu.web.live.laboratories import _open_and_verify, open_from_recipe
+from k8sedu.web.live.laboratories import _open_and_verify, _replay_recipe, open_from_recipe
 
 Shown = Callable[[Explorer], Explorer]
 
@@ -271,5 +271,6 @@ def test_an_address_keeps_the_defaults_with_which_it_was_written() -> None:
     with use_defaults("0.7.0"):
         lab = kube.lab()
         lab.press("replicas", value=6)
-    assert open_from_recipe(lab.recipe).run_digest != lab.run_digest
+    assert _replay_recipe(lab.recipe, None).run_digest != lab.run_digest
+    assert open_from_recipe(lab.recipe).run_digest == lab.run_digest
     assert _open_and_verify(lab.recipe, None).run_digest == lab.run_digest

@@ -46,7 +46,7 @@ CHANGED_PARTS = {
 }
 
 
-@takes("node", "language")
+@takes("node", "language", unlisted=["is_story"])
 class RunLaboratory(SuccessorLab):
     """A running Service. `trace` is the current run, and `node` chooses whose rules are drawn."""
 

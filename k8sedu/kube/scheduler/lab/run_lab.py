@@ -46,7 +46,7 @@ MENU_WORDS = {"pause": "isolate", "resume": "reconnect"}
 DECISION_PARTS = "nodes, request, filter, placement, title"
 
 
-@takes("language")
+@takes("language", unlisted=["pod", "profiles"])
 class RunLab(SuccessorLab):
     """A cluster that you change while it runs. `trace` is the current run.
 
