@@ -124,6 +124,9 @@ class ScheduleCluster(Cluster):
             outcome = refuse("error", message=str(error))
         problem = outcome.values.get("message", "")
         self.recording.note("order", USER, order=kinds[fault.kind].words(fault), problem=problem)
+        if outcome.reason == "error" and not self.api_servers.running:
+            # The model's connections report an outage as a 503, which no server has sent.
+            return refuse("no_apiserver", message=problem)
         return outcome
 
     @property

@@ -76,3 +76,14 @@ def test_the_scheduler_may_send_only_so_many_requests_a_second() -> None:
     times = [step.time_us for step in trace.where("place")]
     assert times[-1] - times[0] > 1_400_000
     assert times[4] - times[0] < 10_000
+
+
+def test_a_crashed_api_server_sends_no_error() -> None:
+    """Every command is refused because nothing responds."""
+    commands = "cordon n1", "taint n1 a:NoSchedule", "label n1 a=b", "delete old", "create new"
+    trace = simulate(
+        objects=[node("n1"), pod("old", node="n1")],
+        script=["at 1s crash apiserver", *(f"at 2s {command}" for command in commands)],
+        duration="3s",
+    )
+    assert [line.reason for line in trace.script][1:] == ["no_apiserver"] * len(commands)
