@@ -198,6 +198,8 @@ def usage(world: World, *, job: str, amount: str) -> Outcome | None:
     """
     world.script.line.update(targets=(job,))
     jobs = world.find_jobs(job)
+    # The first usage of a run also makes overcommitted machines throttle and kill other tasks.
+    affects_others = world.settings.reclamation and not world.machines.has_pressure
     changed_jobs = [member for member in jobs if world.users.change_usage(member, amount)]
     if not changed_jobs:
         return no_effect("unchanged" if jobs else "not_submitted")
@@ -205,6 +207,8 @@ def usage(world: World, *, job: str, amount: str) -> Outcome | None:
     world.note("usage", job, {"job": job, "usage": needs, "limit": Frozen(jobs[0].request.named)})
     for machine in world.machines.borglets:
         world.machines.share_resources(machine)
+    if not affects_others and all(map(world.has_job_ended, jobs)):
+        return no_effect("has_ended")
     return None
 
 

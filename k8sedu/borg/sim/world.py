@@ -177,6 +177,16 @@ class World:
             return ""
         return self.quota.why_not(self._to_borg_job(job), now_s=self.now_us // 1_000_000)
 
+    def has_job_ended(self, job: Job) -> bool:
+        """Return whether a job was accepted, and none of its tasks is pending or running."""
+        # A machine that is cut off still runs the tasks of a canceled job.
+        running = [task for borglet in self.machines.borglets.values() for task in borglet.running]
+        alive = {*self.scribe.queue, *running}
+        tasks = (f"{job.name}/{number}" for number in range(job.tasks))
+        return job.name in self.taken and not any(
+            task in alive or task in self.scribe.cluster for task in tasks
+        )
+
     def find_jobs(self, name: str) -> list[Job]:
         """Return the job with a name, or all replicas of an owner from a manifest."""
         extras = self.settings.extras

@@ -13,6 +13,7 @@ from k8sedu.borg.views.words import refusal_words, scorer_words, user_words
 from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common_caption
+from k8sedu.workload.views.line_steps import NO_EFFECT
 
 CaptionBuilder = Callable[[Frozen, str], Words]
 
@@ -23,7 +24,7 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "master_lost", "b1", Frozen(), None)).en
     '**The master b1 is gone.** Tasks keep running, but polling stops, and no new tasks start.'
     """
-    if "usage" in step.detail:
+    if "usage" in step.detail and step.kind != NO_EFFECT:
         return describe_usage(step.detail, step.actor)  # it says more than the text of its line
     if "is_killed" in step.detail:
         return say(
@@ -35,8 +36,19 @@ def caption(step: Step) -> Words:
         return Words(*step.detail.caption)  # from the record of the script
     if step.kind in {"partition", "heal"} and step.frame and sides_of(frame_of(step)):
         return describe_links(frame_of(step))
+    if step.kind == "place" and step.frame and not _can_reach_machine(step):
+        return say(
+            "**{task} is assigned to {machine}, but does not start:** {machine} does not respond.",
+            "**{task} 被分配到 {machine}，但没有启动：** {machine} 没有响应。",
+            task=step.detail.task,
+            machine=step.detail.machine,
+        )
     describe = SENTENCES.get(step.kind)
     return describe(step.detail, step.actor) if describe else common_caption(step)
+
+
+def _can_reach_machine(step: Step) -> bool:
+    return frame_of(step).more.borglets[step.detail.machine].answers
 
 
 def _format_count(number: int, singular: str, plural_template: str) -> str:
