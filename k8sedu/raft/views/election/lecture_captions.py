@@ -36,6 +36,7 @@ from k8sedu.raft.views.moment import (
 from k8sedu.raft.views.narration.captions import caption
 from k8sedu.raft.views.narration.client_captions import explain_rejection
 from k8sedu.raft.views.narration.missing_rules import describe_rules_off
+from k8sedu.raft.views.narration.world_captions import describe_outdated_leader
 from k8sedu.raft.views.words import MAX_COMMAND_LENGTH, format_entry_command
 from k8sedu.stage.animation.lecture import shorten_to_bold_part
 from k8sedu.stage.layout.labels import label_name
@@ -99,6 +100,8 @@ def opening(event: Event, past: Past) -> Words:
 
 def _describe_leader(leader: NodeFrame, frame: GroupFrame) -> Words:
     """Say who leads, and whether the others follow."""
+    if claim := describe_outdated_leader(leader, frame):
+        return say("**No server leads:** {claim}.", "**没有领导者：**{claim}。", claim=claim)
     name = leader["id"]
     term = leader["term"]
     others = [node for node in frame["nodes"].values() if node["id"] != name]

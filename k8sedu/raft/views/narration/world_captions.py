@@ -12,7 +12,7 @@ from typing import cast
 from k8sedu.language import Words, inflect, join_with_and, join_with_commas, plural, say
 from k8sedu.raft.algorithm.rules import RULES
 from k8sedu.raft.faults import FAULTS
-from k8sedu.raft.frames import GroupFrame
+from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.raft.safety.invariants import INVARIANTS
 from k8sedu.raft.views.moment import (
     Moment,
@@ -116,7 +116,23 @@ def _describe_leader(frame: GroupFrame) -> Words:
     leader = leader_of(frame)
     if leader is None:
         return Words("there is no leader", "没有领导者")
+    if claim := describe_outdated_leader(leader, frame):
+        return claim
     return say("{l} leads term {t}", "{l} 是任期 {t} 的领导者", l=leader["id"], t=leader["term"])
+
+
+def describe_outdated_leader(leader: NodeFrame, frame: GroupFrame) -> Words | None:
+    """Describe a leader whose term a majority has left. Return None for any other leader."""
+    voters = configuration(frame)["voters"]
+    terms = [node["term"] for name, node in frame["nodes"].items() if name in voters]
+    if 2 * sum(term > leader["term"] for term in terms) <= len(voters):
+        return None
+    return say(
+        "{n} does not know that its term {t} is over",
+        "{n} 还不知道它的任期 {t} 已经结束",
+        n=leader["id"],
+        t=leader["term"],
+    )
 
 
 def violation(m: Moment) -> Words:

@@ -211,3 +211,11 @@ def test_dashes_are_explained_only_while_there_are_any() -> None:
     frames = film(run).frames
     assert said(frames[0])["logs/count"] == "dashed: not committed"
     assert "logs/count" not in said(frames[-1])
+
+
+@pytest.mark.parametrize("fault", ["pause", "isolate"])
+def test_a_replaced_leader_does_not_lead_when_its_successor_crashes(fault: str):
+    script = f"at 0 timeout n1; at 50ms {fault} n1; at 60ms timeout n2; at 120ms crash n2"
+    run = raft.simulate(script, size=3, seed=1, duration="200ms")
+    *_, last_caption = run.lab().captions().values()
+    assert "n1 does not know that its term 1 is over" in last_caption
