@@ -445,6 +445,10 @@ def _describe_member_start(beat: Beat) -> Narration:
     en, zh = beat.incident.text
     behind = beat.moment.entry.revision - member.revision
     headline = Words(f"{en} at revision {member.revision}", f"{zh}，修订版本是 {member.revision}")
+    if unsaved := beat.moment.unsaved_revision:
+        en = f"It had reached revision {unsaved} in memory, but its backend on disk had not."
+        zh = f"它在内存中已到达修订版本 {unsaved}，但磁盘上的后端还没有。"
+        return Narration(headline, Words(en, zh))
     if beat.reign.is_gap or beat.moment.has_quorum is False:
         return Narration(headline, _describe_quorum(beat.moment))
     if behind <= 0:

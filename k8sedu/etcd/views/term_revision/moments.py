@@ -121,6 +121,8 @@ class Moment(NamedTuple):
     """The write that the step is about."""
     missed: tuple[int, int] | None = None
     """The `left_at` of a member that has just caught up."""
+    unsaved_revision: int = 0
+    """The revision that a member had before its crash, if it has just restarted at a lower one."""
     fell_us: int = -1
     """When the revision last fell, or -1. Only a loss of committed entries can cause that."""
     ended: tuple[Write, ...] = ()
@@ -161,7 +163,9 @@ def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
             continue
         # Carry the state over, but clear the fields that describe only the previous step.
         at_step = now._replace(time_us=step.time_us, step=step.index, kind="", actor=step.actor)
-        moments = list(read(at_step._replace(write=None, missed=None, late=None), step))
+        moments = list(
+            read(at_step._replace(write=None, missed=None, late=None, unsaved_revision=0), step)
+        )
         now = moments[-1] if moments else now
         yield from moments
 
@@ -252,6 +256,9 @@ def _read_status_change(now: Moment, step: Step) -> Iterator[Moment]:
         revision = detail["revision"]
         applied = detail["consistent_index"]
         left_at = revision, applied
+        crashed = now.member(name)
+        if crashed is not None and crashed.revision > revision:
+            now = now._replace(unsaved_revision=crashed.revision)
         now = _update_member(
             now, name, revision=revision, applied=applied, left_at=left_at, source=0
         )

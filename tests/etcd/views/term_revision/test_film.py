@@ -271,3 +271,13 @@ def test_a_lost_campaign_does_not_deny_that_its_term_has_a_winner() -> None:
     description = " ".join(row.text.en for row in rows)
     assert "becomes the leader in term 2" in description
     assert "a member campaigns in vain in term 2" in description
+
+
+def test_a_restart_at_a_lower_revision_is_explained():
+    lab = etcd.term_lab()
+    lab.wait(2)
+    lab.type("crash n1 n2 n3")
+    lab.type("restart n1")
+    texts = [words_of(frame) for frame in term_film(lab.trace).frames]
+    (restart,) = [text for text in texts if "revision 7 in memory" in text]
+    assert "at revision 6" in restart
