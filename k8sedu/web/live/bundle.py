@@ -53,7 +53,7 @@ EXTRA_FILES = (
 """The files that a page needs in addition to the `LIBRARY`."""
 FOR_TASKS = re.compile(
     r"mistune/.*\.py|k8sedu/web/live/tasks\.py|k8sedu/course/(steps|sketch)/\w+\.(py|js|css)"
-    r"|k8sedu/course/(__init__|lessons|lesson_list|managers|reader/(__init__|copies|digests))\.py"
+    r"|k8sedu/course/(__init__|lessons|lesson_list|lock_puzzle|managers|reader/(__init__|copies|digests))\.py"
     r"|k8sedu/course/lesson_list\.txt"
     r"|k8sedu/markup/(bundles|formulas|notebook|notices)\.py"
     r"|k8sedu/cli/kube/route/(input_files|request)\.py"  # without their packages, which need click

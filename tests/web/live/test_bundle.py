@@ -24,6 +24,13 @@ said = []
 hear = connect(lambda text: said.append(json.loads(text)))
 for name in json.loads(sys.argv[2]):
     hear(json.dumps([name, json.dumps([name, [], {}, "en", []]), 0, {"control": "undo", "time_us": 0, "step": 0}]))
+from k8sedu.stage.scenes.scene import walk
+for lab in (lab for lab in hear.__self__.opened.values() if lab.film.script):
+    lab.tell = lambda kind, content: None
+    shapes = {shape.menu: shape.id for shape in walk(lab.film.frames[lab.step].scene.shapes)}
+    clicks = {item.name: shape for menu, shape in shapes.items() for item in lab.film.menus.get(menu, ())}
+    for action in sorted(clicks.keys() & {"why", "crash", "walk"}):
+        lab.click(clicks[action], action)
 if "kube.lab" in json.loads(sys.argv[2]):
     from k8sedu import kube
     commands = ["at 0s run web --image=web:1", "at 1s expose pod web --port=80"]

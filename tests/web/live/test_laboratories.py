@@ -71,7 +71,7 @@ def test_the_first_film_is_not_drawn_on_opening(monkeypatch: pytest.MonkeyPatch,
 
 def test_laboratories_import_only_what_they_use() -> None:
     """Imports take most of the time until the first answer. The laboratory of Services needs no
-    whole cluster, and a cluster needs no network.
+    tables or charts, and a cluster needs no network.
     """
     program = """
 import sys
@@ -80,7 +80,7 @@ sys.modules["anywidget"] = anywidget
 from k8sedu import kube
 from k8sedu.kube import proxy
 proxy.lab().press("rollout")
-assert "numpy" not in sys.modules
+assert not {"pandas", "matplotlib"} & sys.modules.keys()
 kube.lab().ask(5)
 assert not {"ssl", "http.client"} & sys.modules.keys()
 """

@@ -8,13 +8,11 @@ request. All data comes from the frames of a run: the rules of each node, and th
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple
 
 import pandas as pd
 from matplotlib.axes import Axes
 
-from k8sedu.kube.proxy.frames import ServiceFrame, frame_of
-from k8sedu.kube.proxy.packet import socket_of
+from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.description import (
     Period,
@@ -22,6 +20,9 @@ from k8sedu.kube.proxy.views.runs.description import (
     describe_markers,
 )
 from k8sedu.kube.proxy.views.runs.routing import list_lost_requests, require_steps_with_frames
+from k8sedu.kube.proxy.views.runs.stale_rules import ANSWERING as ANSWERING  # noqa: PLC0414 (exported from here)
+from k8sedu.kube.proxy.views.runs.stale_rules import Window, windows
+from k8sedu.kube.proxy.views.runs.stale_rules import stale_endpoints as stale_endpoints  # noqa: PLC0414 (exported from here)
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage.plots import charts, incidents
@@ -35,7 +36,6 @@ from k8sedu.stage.signatures import chart
 from k8sedu.trace import Step, Trace
 
 Traces = Trace | Mapping[str, Trace]
-ANSWERING = frozenset(("running", "terminating"))
 FRESH = Words("no dead Pod in the rules", "规则里没有死去的 Pod")
 STALE = Words("rules contain a dead Pod", "规则里还有死去的 Pod")
 EVENTS = {
@@ -52,46 +52,6 @@ _LANE_HEIGHT = 0.3
 _BAR_HEIGHT = 0.5
 """The share of a lane that its bar fills."""
 _MIN_MARGIN_US = 100_000
-
-
-class Window(NamedTuple):
-    """The time during which a node's rules contained a dead endpoint."""
-
-    node: str
-    endpoint: str
-    from_us: int
-    until_us: int
-
-
-def stale_endpoints(frame: ServiceFrame, node: str) -> tuple[str, ...]:
-    """Return the dead endpoints in a node's rules."""
-    alive = {pod.ip for pod in frame.pods.values() if pod.state in ANSWERING}
-    return tuple(
-        endpoint for endpoint in frame.nodes[node].known if socket_of(endpoint)[0] not in alive
-    )
-
-
-def windows(trace: Trace) -> Iterator[Window]:
-    """Yield every time span during which a node's rules contained a dead endpoint, sorted by its
-    end.
-    """
-    stale_since_us: dict[tuple[str, str], int] = {}
-    steps = require_steps_with_frames(trace)
-    for step in steps:
-        if step.kind == "request":  # most steps; it changes neither Pods nor rules
-            continue
-        frame = frame_of(step)
-        stale_now = {
-            (node, endpoint) for node in frame.nodes for endpoint in stale_endpoints(frame, node)
-        }
-        for key in [key for key in stale_since_us if key not in stale_now]:
-            yield Window(*key, stale_since_us.pop(key), step.time_us)
-        stale_since_us |= {
-            key: step.time_us for key in sorted(stale_now) if key not in stale_since_us
-        }
-    yield from (
-        Window(*key, start_us, steps[-1].time_us) for key, start_us in stale_since_us.items()
-    )
 
 
 def faults(trace: Trace) -> list[Step]:

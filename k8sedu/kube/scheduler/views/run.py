@@ -14,9 +14,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import zip_longest
-from typing import Any, Literal
-
-import pandas as pd
+from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.host.gc_pauses import pause_gc
 from k8sedu.kube.scheduler.frames import frame_of
@@ -46,6 +44,9 @@ from k8sedu.workload.views.decision.film import jumps
 from k8sedu.workload.views.line_steps import add_lines
 from k8sedu.workload.views.palette import Meaning
 from k8sedu.workload.views.points import steps_with_lines
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 MARKS = {
     "nominate": ("flag", Words("preemption", "抢占")),
@@ -401,6 +402,8 @@ def table(trace: Trace) -> pd.DataFrame:
     Columns: time_ms float64, kind str, actor str, pod str, node str, says str (the step's caption,
     in the chosen language), owner str.
     """
+    import pandas as pd  # imported here, because a live page has no pandas
+
     pods = RunPods(trace)
     rows = []
     for step in merge_joins(add_lines(pods.run)):

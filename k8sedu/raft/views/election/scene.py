@@ -569,7 +569,7 @@ def draw_lane_name(look: Look, grid: Lanes, *, is_live: bool, labels: Labels = N
         return Group(shape_id, 0, grid.y(look.name), tuple(parts))
     area = 1, -grid.high / 2, right + BUTTON_PADDING_RIGHT, grid.high
     button = Rect(f"{shape_id}/button", *area, r=5, fill="paper", stroke="line", width=1)
-    template = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
+    template = Words("Restart {n}", "重启 {n}") if is_down else Words("Crash {n}", "使 {n} 崩溃")
     menu = "start" if is_down else "stop"
     return Group(
         shape_id,

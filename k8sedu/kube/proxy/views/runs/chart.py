@@ -10,7 +10,6 @@ from matplotlib.axes import Axes
 from matplotlib.collections import PolyCollection
 
 from k8sedu.kube.proxy.frames import frame_of
-from k8sedu.kube.proxy.views.failover import windows
 from k8sedu.kube.proxy.views.runs.description import (
     Period,
     describe_band,
@@ -18,6 +17,7 @@ from k8sedu.kube.proxy.views.runs.description import (
 )
 from k8sedu.kube.proxy.views.runs.lines import list_lines
 from k8sedu.kube.proxy.views.runs.routing import LOST, pod_state
+from k8sedu.kube.proxy.views.runs.stale_rules import windows
 from k8sedu.kube.proxy.views.runs.tables import ConnectionRow, connections_of
 from k8sedu.kube.proxy.views.service.labels import label_pods_and_nodes
 from k8sedu.kube.proxy.views.service.words import STATES

@@ -8,18 +8,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import pairwise
 from operator import attrgetter
-from typing import Any, Literal
-
-import pandas as pd
+from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.packet import socket_of
-from k8sedu.kube.proxy.views.failover import windows
 from k8sedu.kube.proxy.views.packet.film import WalkError
 from k8sedu.kube.proxy.views.runs.lines import find_kind, list_lines, needs_own_caption
 from k8sedu.kube.proxy.views.runs.routing import Moment, cut_moments, moments
 from k8sedu.kube.proxy.views.runs.slides import choose_story, slides
+from k8sedu.kube.proxy.views.runs.stale_rules import windows
 from k8sedu.kube.proxy.views.service.layout import choose_paper
 from k8sedu.kube.proxy.views.service.parts import PARTS, PARTS_WITH_DIRECT
 from k8sedu.kube.proxy.views.service.scene import PodMenu, routing_scene
@@ -42,6 +40,9 @@ from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.frozen import short
 from k8sedu.trace.view_options import takes
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 
 @animation
@@ -302,6 +303,8 @@ def table(trace: Trace) -> pd.DataFrame:
 
     `endpoint` is the Pod of a request, and `says` is the caption in the chosen language.
     """
+    import pandas as pd  # imported here, because a live page has no pandas
+
     pods = map_addresses_to_pods(trace)
     rows = []
     for step in trace:

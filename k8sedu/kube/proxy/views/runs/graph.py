@@ -8,8 +8,8 @@ import networkx as nx
 
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.run_objects import objects_of
-from k8sedu.kube.proxy.views.failover import stale_endpoints
 from k8sedu.kube.proxy.views.runs.routing import pod_state
+from k8sedu.kube.proxy.views.runs.stale_rules import stale_endpoints
 from k8sedu.kube.proxy.views.runs.tables import connections_of
 from k8sedu.kube.proxy.views.service.moment import address_of
 from k8sedu.trace import Step, Trace
