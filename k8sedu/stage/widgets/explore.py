@@ -441,7 +441,7 @@ class Explorer(Player):
         self.kept = other.kept
         self._chosen_parts = None
         other.close()
-        vars(self).update(
+        self.__dict__.update(
             {name: vars(other)[name] for name in vars(other).keys() - other._widget_names}
         )
         self.__class__ = type(other)
