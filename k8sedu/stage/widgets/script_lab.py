@@ -28,7 +28,7 @@ from k8sedu.stage.animation.document import Action, Control, Document, Prompt
 from k8sedu.stage.animation.script_panel import ListedLine, ScriptPanel
 from k8sedu.stage.browser.encoding import Encoder
 from k8sedu.stage.scenes.parts import ALL, CAPTION
-from k8sedu.stage.widgets.explore import Event, Explorer, records_call
+from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer, records_call
 from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import LabRun, LiveDrawing, key_of, list_keys
 from k8sedu.stage.widgets.script_listing import WHY, list_outcomes, write_program
@@ -476,6 +476,8 @@ class ScriptLab(Explorer):
             self._store_action(event)
 
     def _check_limits(self, event: Event) -> None:
+        if event.action == RECORDED_CALL:
+            return  # it repeats a call from Python, such as `wait`, and is not a menu item
         limits = TaskLimits.of(self.card)
         if event.shape and event.action:
             limits.check_lines([self.older_actions.get(event.action, event.action)])
