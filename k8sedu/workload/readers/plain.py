@@ -15,6 +15,8 @@
 service that never ends. Any other word of a machine is an attribute, which jobs require with
 `needs.`. Lines that begin with `at` are failures, as in every scenario of this course.
 
+`usage.cpu=200m usage.memory=512Mi` says what each task of a job really uses under Borg.
+
 A typo could also look like an attribute: with `mem=8Gi`, the machine would have no memory. So an
 amount whose name is similar to a resource is rejected, and the error names the resource.
 
@@ -52,7 +54,8 @@ FORMS = {
     "at": "at 9000 crash m2",
 }
 """The keyword of each kind of line → an example for error messages."""
-JOB_WORDS = ("user", "tasks", "priority", "at", "for", *NAMES)
+_USAGE_WORDS = tuple(f"usage.{name}" for name in NAMES)
+JOB_WORDS = ("user", "tasks", "priority", "at", "for", *NAMES, *_USAGE_WORDS)
 PLAYED = ("system", "seed", "duration", "duration_ms", "title", "title.en", "title.zh")
 """The first words of lines that only `k8sedu play` uses."""
 SAID_OTHERWISE = {
@@ -163,8 +166,16 @@ def _format_job(job: Job) -> str:
     needs = _format_attributes(job.constraints, prefix="needs.")
     return (
         f"job {job.name} user={job.user} tasks={job.tasks}{sizes} priority={job.priority}"
-        f" at={job.arrival_ms}{duration}{needs}"
+        f" at={job.arrival_ms}{duration}{needs}{_format_usage(job.usage)}"
     )
+
+
+def _format_usage(usage: Resources | None) -> str:
+    if usage is None:
+        return ""
+    # An idle job differs from one without a usage, so it needs a word, too.
+    amounts = _format_resources(usage) or "cpu=0"
+    return "".join(f" usage.{amount}" for amount in amounts.split())
 
 
 def _format_resources(amounts: Resources) -> str:
@@ -258,12 +269,14 @@ def _parse_job(line: Line, unique_names: UniqueNames) -> Job:
         if key.startswith("needs.")
     }
     request = _parse_resources(line)
+    usage = _parse_resources(line, prefix="usage.") if pairs.keys() & _USAGE_WORDS else None
     tasks = read_integer(pairs, "tasks", minimum=1, empty=1)
     priority = read_integer(pairs, "priority", empty=0)
     arrival_ms = read_integer(pairs, "at", empty=0)
     duration_ms = read_integer(pairs, "for", minimum=1) if "for" in pairs else None
     return Job(
         request=request,
+        usage=usage,
         user=pairs.get("user", "somebody"),
         tasks=tasks,
         priority=priority,
@@ -281,13 +294,14 @@ def _check_name(word: str) -> str:
     return word
 
 
-def _parse_resources(line: Line) -> Resources:
+def _parse_resources(line: Line, *, prefix: str = "") -> Resources:
     sizes = {}
     for name in NAMES:
+        word = prefix + name
         try:
             sizes[name] = parse_amount(
-                line.pairs.get(name, "0"), name if name in {"cpu", "gpu"} else "bytes"
+                line.pairs.get(word, "0"), name if name in {"cpu", "gpu"} else "bytes"
             )
         except ResourcesError as error:
-            raise BadValueError(name, repr(line.pairs[name]), error.expected) from None
+            raise BadValueError(word, repr(line.pairs[word]), error.expected) from None
     return Resources(sizes["cpu"], sizes["memory"], sizes["disk"], sizes["gpu"])

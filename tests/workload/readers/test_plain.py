@@ -39,6 +39,7 @@ JOBS = st.builds(
     st.integers(0, 10**7),
     st.none() | st.integers(1, 10**7),
     WORDS,
+    st.none() | AMOUNTS,
 )
 MACHINES = st.builds(Machine, NAMES, AMOUNTS.filter(any), WORDS)
 
