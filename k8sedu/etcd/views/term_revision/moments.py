@@ -121,8 +121,6 @@ class Moment(NamedTuple):
     """The write that the step is about."""
     missed: tuple[int, int] | None = None
     """The `left_at` of a member that has just caught up."""
-    unsaved_revision: int = 0
-    """The revision that a member had before its crash, if it has just restarted at a lower one."""
     fell_us: int = -1
     """When the revision last fell, or -1. Only a loss of committed entries can cause that."""
     ended: tuple[Write, ...] = ()
@@ -133,6 +131,8 @@ class Moment(NamedTuple):
     """Whether the membership has changed, so that `members` may not be the voters."""
     futile_term: int = 0
     """The highest term of a candidate that could not reach a quorum."""
+    unsaved_revision: int = 0
+    """The revision that a member had before its crash, if it has just restarted at a lower one."""
 
     @property
     def has_quorum(self) -> bool | None:

@@ -274,6 +274,7 @@ def test_a_lost_campaign_does_not_deny_that_its_term_has_a_winner() -> None:
 
 
 def test_a_restart_at_a_lower_revision_is_explained():
+    """The backend had not saved the last write when the member crashed."""
     lab = etcd.term_lab()
     lab.wait(2)
     lab.type("crash n1 n2 n3")

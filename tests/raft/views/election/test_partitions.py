@@ -215,6 +215,7 @@ def test_dashes_are_explained_only_while_there_are_any() -> None:
 
 @pytest.mark.parametrize("fault", ["pause", "isolate"])
 def test_a_replaced_leader_does_not_lead_when_its_successor_crashes(fault: str):
+    """Its term is over, even though no other server leads."""
     script = f"at 0 timeout n1; at 50ms {fault} n1; at 60ms timeout n2; at 120ms crash n2"
     run = raft.simulate(script, size=3, seed=1, duration="200ms")
     *_, last_caption = run.lab().captions().values()
