@@ -81,7 +81,7 @@ class Borglet:
         return tuple(task for task, status in self._tasks.items() if status.state == "running")
 
     @property
-    def killed(self) -> tuple[str, ...]:
+    def killed_tasks(self) -> tuple[str, ...]:
         """The tasks that were killed here, until the master has recorded that."""
         return tuple(task for task, status in self._tasks.items() if status.state == "killed")
 

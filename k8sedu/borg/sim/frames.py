@@ -68,5 +68,5 @@ def _freeze_borglet(machines: Machines, polls: Polls, name: str) -> Frozen:
         works=machines.working[name],
         missed=missed_polls,
         loads=machines.freeze_loads(name),
-        killed=machines.borglets[name].killed,
+        killed=machines.borglets[name].killed_tasks,
     )
