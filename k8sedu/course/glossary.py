@@ -3,7 +3,7 @@
 The first use of a term in a lesson is a link. Its tooltip shows the meaning, and a click opens the
 glossary. `make notebooks` writes the links and the glossary in both languages.
 
-Left out: terms in code, headings, and the texts of questions and tasks.
+Left out: terms in code, headings, longer terms, and the texts of questions and tasks.
 """
 
 from __future__ import annotations
@@ -37,17 +37,34 @@ PROTECTED = re.compile(
 )
 """Matches text in which terms do not become links."""
 
-PARTS_OF_OTHER_WORDS = {"单元": ("", "(?!格|测试)"), "活性": ("(?<![灵存])", "")}
-"""A Chinese term → what must not precede and follow it: 单元格 is a notebook's cell, not Borg's."""
+PARTS_OF_OTHER_WORDS = {
+    "controller": ("admission controller",),
+    "CRI": ("CRI-O",),
+    "volume": ("Docker volume",),
+    "卷": ("Docker 的本地卷", "试卷", "问卷"),
+    "安全性": ("安全性标准",),
+    "控制器": ("准入控制器",),
+    "活性": ("灵活性", "存活性"),
+}
+"""A term's name → longer terms that contain it, mean something else, and have no entry."""
 
 OTHER_SENSES = {
     "a_real_etcd": ("label",),
+    "access_control": ("controller",),
     "broadcast": ("watch",),
     "clocks_and_snapshots": ("coordinator", "snapshot"),
     "consistency": ("conflict", "counter", "revision", "rollback"),
+    "mesos_offers": ("scheduler",),
     "observability": ("label",),
+    "one_host_many_ports": ("restart policy",),
+    "one_workload_many_managers": ("scheduler",),
+    "pod_network": ("Ingress",),
+    "raft_in_operation": ("compaction",),
+    "swarm": ("Service",),
     "two_phase_commit": ("transaction",),
     "two_trees": ("node",),
+    "watch_and_txn": ("actual state",),
+    "whole_map": ("compaction",),
 }
 """A lesson → the terms that it uses in another sense than the glossary, and does not link."""
 
@@ -60,6 +77,10 @@ class Term(NamedTuple):
     is_everyday: bool = False
     """True if its English name is also an everyday word, such as "watch". Such a term becomes a
     link only where it is bold.
+    """
+    is_everyday_in_chinese: bool = False
+    """The same for its Chinese name. Chinese has no spaces, so an everyday word such as 单元 also
+    occurs inside any number of longer terms.
     """
 
     def anchor(self, language: str) -> str:
@@ -83,9 +104,6 @@ class Term(NamedTuple):
         # Chinese has no spaces between words, so only a Latin end of the name has a boundary.
         before = "(?<![A-Za-z])" if name[0].isascii() else ""
         after = "(?![A-Za-z])" if name[-1].isascii() else ""
-        if language == "zh":
-            other_before, other_after = PARTS_OF_OTHER_WORDS.get(name, ("", ""))
-            return f"{other_before}{before}{word}{after}{other_after}"
         return f"{before}{word}{after}"
 
     def link(self, text: str, language: str) -> str:
@@ -104,9 +122,15 @@ def terms() -> tuple[Term, ...]:
     rows = (line.split(" | ") for line in text.splitlines() if line and not line.startswith("#"))
     entries = []
     for name_en, meaning_en, name_zh, meaning_zh in rows:
-        name = Words(name_en.strip("*"), name_zh)
+        name = Words(name_en.strip("*"), name_zh.strip("*"))
         meaning = Words(meaning_en, meaning_zh)
-        entries.append(Term(name, meaning, is_everyday=name_en.startswith("**")))
+        term = Term(
+            name,
+            meaning,
+            is_everyday=name_en.startswith("**"),
+            is_everyday_in_chinese=name_zh.startswith("**"),
+        )
+        entries.append(term)
     return tuple(entries)
 
 
@@ -135,8 +159,10 @@ def add_glossary_links(texts: list[str], language: str, *, lesson: str = "") -> 
 
 
 def _find_first_use(text: str, term: Term, language: str) -> tuple[int, int] | None:
-    """Return the position of the first use of a term outside code, links and headings."""
-    is_everyday = term.is_everyday and language == "en"
+    """Return the position of the first use of a term outside code, links, headings and longer
+    terms.
+    """
+    is_everyday = term.is_everyday if language == "en" else term.is_everyday_in_chinese
     # Markdown does not read an asterisk between a Chinese character and a bracket as emphasis.
     stars = r"\*\*?" if language == "zh" else r"\*\*"
     for match in re.finditer(rf"({stars})?{term.pattern(language)}({stars})?", text):
@@ -145,10 +171,25 @@ def _find_first_use(text: str, term: Term, language: str) -> tuple[int, int] | N
         # Unequal stars mean that the term is only one end of an emphasized phrase.
         if opening_stars != closing_stars or (is_everyday and not is_bold):
             continue
-        protected = (part.span() for part in PROTECTED.finditer(text))
+        patterns = (PROTECTED, *_compile_longer_terms(term, language))
+        protected = (part.span() for pattern in patterns for part in pattern.finditer(text))
         if not any(start < match.end() and match.start() < end for start, end in protected):
             return match.span()
     return None
+
+
+@cache
+def _compile_longer_terms(term: Term, language: str) -> tuple[re.Pattern[str], ...]:
+    """Return a pattern for each longer term that contains this one, such as "lease read"."""
+    others = PARTS_OF_OTHER_WORDS.get(term.name.in_(language), ())
+    candidates = (*terms(), *(Term(Words(name, name), Words("", "")) for name in others))
+    pattern = re.compile(term.pattern(language))
+    longer = []
+    for candidate in candidates:
+        name = candidate.name.in_(language)
+        if pattern.search(name) and not pattern.fullmatch(name):
+            longer.append(re.compile(candidate.pattern(language)))
+    return tuple(longer)
 
 
 def alphabetical() -> list[Term]:

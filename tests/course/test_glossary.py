@@ -6,7 +6,15 @@ import json
 import re
 from pathlib import Path
 
+import pytest
+
 from k8sedu.course import glossary
+
+
+def list_links(text: str, language: str) -> list[str]:
+    """Return the words of a text that become links."""
+    (linked,) = glossary.add_glossary_links([text], language)
+    return glossary.GLOSSARY_LINK.findall(linked)
 
 
 def test_a_link_is_written_once() -> None:
@@ -38,6 +46,52 @@ def test_a_term_inside_another_word_is_not_a_link() -> None:
     """DNAT is not NAT, and a notebook's cell is not a cell of Borg."""
     text = glossary.add_glossary_links(["DNAT 和 DNAT 的单元格很有灵活性"], "zh")[0]
     assert re.findall(r"\[(.*?)\]", text) == ["DNAT"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["Linux 命名空间", "**网络命名空间**", "最小的部署单元", "日志互相冲突", "页缓存", "仪表盘"],
+)
+def test_an_everyday_chinese_word_is_not_a_link_unless_it_is_bold(text: str) -> None:
+    """No list could have all longer terms that such a word is a part of."""
+    assert list_links(text, "zh") == []
+
+
+def test_each_language_has_its_own_everyday_words() -> None:
+    """任期 is only Raft's term, whereas 单元 is any unit."""
+    assert list_links("新的任期，部署单元，一个**单元**", "zh") == ["任期", "**单元**"]
+    assert list_links("a new term", "en") == []
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_no_use_of_a_longer_term_links_to_a_part_of_it(language: str) -> None:
+    """The second "lease read" is no more about etcd's leases than the first."""
+    for term in glossary.terms():
+        name = term.name.in_(language)
+        links = list_links(f"**{name}**, {name}, {name}", language)
+        assert links == [f"**{name}**"]
+
+
+@pytest.mark.parametrize(
+    ("language", "text", "links"),
+    [
+        ("en", "CRI-O implements the **CRI**.", ["**CRI**"]),
+        ("en", "Admission controllers differ from a controller.", ["Admission", "controller"]),
+        ("zh", "Pod 安全性标准", ["Pod"]),
+        ("zh", "准入控制器不是*控制器*", ["准入", "*控制器*"]),
+    ],
+)
+def test_a_longer_term_needs_no_entry(language: str, text: str, links: list[str]) -> None:
+    """The link goes to the next use of the shorter term."""
+    assert list_links(text, language) == links
+
+
+def test_each_longer_term_contains_the_name_of_an_entry() -> None:
+    """A row for a term that has been renamed would have no effect."""
+    names = {name for term in glossary.terms() for name in (term.name.en, term.name.zh)}
+    for name, longer_terms in glossary.PARTS_OF_OTHER_WORDS.items():
+        assert name in names
+        assert all(name in longer for longer in longer_terms)
 
 
 def test_each_term_has_one_entry() -> None:
