@@ -418,14 +418,14 @@ def test_rules_lead_to_a_dead_pod_until_each_node_has_synced():
         Service web: selector app=web, ClusterIP 10.96.0.7, TCP port 80 to target port 8080
         EndpointSlice: 2 endpoints
         kube-proxy’s rules on node-1: iptables mode, 3 endpoints
-        Rule for web-2 (10.244.2.10:8080): 1/3 of the new connections
+        Rule for web-2 (10.244.2.10:8080): share of new connections: 1/3
         web-1: gone
         """,
     )
     assert_state(
         film.frames[-1],
         """
-        Rule for web-2 (10.244.2.10:8080): 1/2 of the new connections
+        Rule for web-2 (10.244.2.10:8080): share of new connections: 1/2
         web-2: ready, address 10.244.2.10, on node-2
         node-2: in sync
         """,

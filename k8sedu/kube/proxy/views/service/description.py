@@ -178,7 +178,7 @@ def _describe_rule(rule: RuleRow, rules: Rules, service: ServiceFacts) -> StateR
     elif rule.key != FOLDED_KEY and rule.key not in rules.inside:
         facts.append(_make_fact("only for the NodePort", "只用于 NodePort"))
     elif share := share_of(rule, rules, service):
-        facts.append(_make_fact("{x} of the new connections", "分到新连接的 {x}", x=share))
+        facts.append(_make_fact("share of new connections: {x}", "分到的新连接比例：{x}", x=share))
     if has_local_node_port(rules, service) and rule.outside:
         templates = "{k} of {n} for the NodePort", "占 NodePort 的 {n} 个端点中的 {k} 个"
         facts.append(Fact(say(*templates, k=rule.outside, n=len(rules.outside))))

@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.proxy.views.service.labels import SHORT_NAME
 from k8sedu.kube.proxy.views.service.moment import PodFacts, Routing
+from k8sedu.kube.proxy.views.service.words import is_even
 from k8sedu.stage.layout.signs import Point
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.forms import SLIDE, Form, Staging
@@ -34,6 +35,8 @@ MAX_POD_HEIGHT = 56.0
 REST_HEIGHT = 22.0
 """The height of the row for the folded Pods."""
 RULES_HEAD = 48.0
+SHARES_HEAD = 16.0
+"""The room above the first rule for the heading of the shares."""
 STRIP_HEIGHT = 26.0
 """The height of the outside client, and of the row of other nodes."""
 
@@ -62,6 +65,7 @@ _PHONE_INBOUND_X = 16
 _NODE_PORT_FROM_RIGHT = 66
 _RULES_BOTTOM_PADDING = 3
 _MAX_RULE_GAP = 4
+_MIN_RULE_PITCH = 16
 _FREE_SPACE_ABOVE_PODS = 0.6
 """The share of the unused height that goes above the Pods."""
 _BEND_MARGIN = 12
@@ -118,6 +122,8 @@ class Rows(NamedTuple):
     nodes: tuple[tuple[str, Box], ...]
     pods: Mapping[str, Box]
     rules: Mapping[str, Box]
+    shares_heading: Box | None = None
+    """The line above the first rule, if the rules show shares and leave room for it."""
 
     def key(self, endpoint: str) -> str:
         """Return the key of the rows that show an endpoint."""
@@ -255,7 +261,20 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
     keys = [pod.endpoint for pod in visible if pod.endpoint in in_rules]
     if len(keys) < len(in_rules):
         keys.append(FOLDED_KEY)
-    return Rows(visible, folded, nodes, pods, rules=dict(_place_rules(keys, layout)))
+    room = _find_rules_area(layout).h - SHARES_HEAD
+    has_heading = _has_shares(routing) and room >= _MIN_RULE_PITCH * len(keys)
+    rules = dict(_place_rules(keys, layout, SHARES_HEAD if has_heading else 0))
+    if not has_heading:
+        return Rows(visible, folded, nodes, pods, rules)
+    first_rule = rules[keys[0]]
+    heading = first_rule._replace(y=first_rule.y - SHARES_HEAD, h=SHARES_HEAD)
+    return Rows(visible, folded, nodes, pods, rules, heading)
+
+
+def _has_shares(routing: Routing) -> bool:
+    """Return whether the rules begin with their shares, and not with notes or with nothing."""
+    rules = routing.rules
+    return bool(rules.inside) and is_even(rules, routing.service) and not routing.rule_notes
 
 
 def _choose_pods(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
@@ -392,16 +411,24 @@ def _place_pods(
     return tuple(nodes), boxes
 
 
-def _place_rules(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box]]:
+def _find_rules_area(layout: Layout) -> Box:
+    """Return the part of the box of rules that is below its title and its numbered step."""
     box = layout.rules
     head = RULES_HEAD - STEP_HEIGHT if layout.form.name == "slide" else RULES_HEAD
-    room = box.h - head - _RULES_BOTTOM_PADDING
-    pitch = min(MAX_RULE_PITCH, room / max(len(keys), 1))
+    height = box.h - head - _RULES_BOTTOM_PADDING
+    return Box(box.x + INSET, box.y + head, box.w - 2 * INSET, height)
+
+
+def _place_rules(
+    keys: Sequence[str], layout: Layout, heading_height: float
+) -> Iterator[tuple[str, Box]]:
+    area = _find_rules_area(layout)
+    pitch = min(MAX_RULE_PITCH, (area.h - heading_height) / max(len(keys), 1))
     gap = min(_MAX_RULE_GAP, pitch / 9)
-    unused_height = room - pitch * len(keys)
-    top = box.y + head + unused_height / 3
+    unused_height = area.h - pitch * len(keys)
+    top = area.y + max(unused_height / 3, heading_height)
     for row, key in enumerate(keys):
-        yield key, Box(box.x + INSET, top + pitch * row, box.w - 2 * INSET, pitch - gap)
+        yield key, Box(area.x, top + pitch * row, area.w, pitch - gap)
 
 
 def outbound(rule: Box, pod: Box, layout: Layout) -> tuple[Point, ...]:

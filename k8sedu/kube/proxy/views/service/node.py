@@ -43,6 +43,8 @@ from k8sedu.stage.scenes.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import BOLD, widest
 
 STALE = Words("stale", "已过期")
+SHARES_HEADING = Words("share of connections", "分到的连接比例")
+"""Without it, 1/3 would read as a rule's probability, which iptables sets to 1/3, 1/2 and 1."""
 MIN_CHIP_WIDTH = 172.0
 """The least width of another node in the row below the client's node."""
 
@@ -325,6 +327,7 @@ def draw_rules_box(
     service: ServiceFacts,
     refused: tuple[tuple[str, int], ...],
     layout: Layout,
+    shares_heading: Box | None = None,
 ) -> Group:
     """Draw the box of the rules. `refused` counts the connections that ended in it, by outcome."""
     box = layout.rules
@@ -348,6 +351,10 @@ def draw_rules_box(
         step_text = choice_words(rules, service)
         number = 3 if layout.dns else 2
         parts.append(draw_step_number("step/3", (_STEP_NUMBER_X, _RULES_STEP_Y), number, step_text))
+    if shares_heading is not None:
+        x = shares_heading.x - box.x + RULE_PADDING
+        y = shares_heading.level - box.y - 1
+        parts.append(muted_text("rules/shares", x, y, SHARES_HEADING))
     if not rules.endpoints:
         caption = Words("no endpoint", "没有端点")
         y = box.h / 2 + _NO_RULES_BELOW_CENTER

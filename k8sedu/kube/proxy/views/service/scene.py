@@ -82,7 +82,7 @@ def routing_scene(
     ]
     shapes += _draw_objects(routing, rows, layout)
     shapes += _draw_clients(routing, layout)
-    shapes += _draw_rules(routing, rule_rows, layout, rule_menu if pod_menu else None)
+    shapes += _draw_rules(routing, rows, rule_rows, layout, rule_menu if pod_menu else None)
     shapes += _draw_pods(routing, rows, counts_by_row, layout, pod_menu)
     shapes += routing_traffic.draw_lines(routing, rows, layout)
     if direct:
@@ -178,12 +178,18 @@ def _list_rules(routing: Routing, rows: Rows) -> Iterator[routing_node.RuleRow]:
 
 
 def _draw_rules(
-    routing: Routing, rule_rows: Iterable[routing_node.RuleRow], layout: Layout, menu: str | None
+    routing: Routing,
+    rows: Rows,
+    rule_rows: Iterable[routing_node.RuleRow],
+    layout: Layout,
+    menu: str | None,
 ) -> Iterator[Shape]:
     if not routing.service.cluster_ip:
         return
     rules = routing.rules
-    yield routing_node.draw_rules_box(rules, routing.service, routing.count_refusals(), layout)
+    yield routing_node.draw_rules_box(
+        rules, routing.service, routing.count_refusals(), layout, rows.shares_heading
+    )
     # As on a slide, a compact rule names its Pod instead of the address.
     style = "slide" if layout.is_compact else layout.form.name
     for row in rule_rows:
