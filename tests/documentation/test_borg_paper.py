@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.borg.sim import experiments
+from k8sedu.borg.synthetic import Assumptions
 
 PAGE = Path(__file__).parents[2] / "docs" / "reference" / "accuracy.md"
 
@@ -41,6 +42,27 @@ def test_separate_cells_need_what_the_table_says() -> None:
 def test_a_variant_needs_what_the_table_says(experiment, baseline, variants) -> None:
     """Results that differ from the paper's are held to the table, too."""
     assert read_results(experiment) == measure_changes(experiment, baseline, variants)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("cell", "seeds", "phrase"),
+    [
+        (Assumptions(), 10, "the fewest machines in"),
+        (Assumptions(machines=30, jobs=30, tasks=150), 20, "does so in only"),
+    ],
+    ids=["default", "small"],
+)
+def test_the_hybrid_wins_as_often_as_the_page_says(
+    cell: Assumptions, seeds: int, phrase: str
+) -> None:
+    """A tie is not a win."""
+    wins = 0
+    for seed in range(seeds):
+        epvm, best_fit, hybrid = experiments.compaction(seed=seed, assumptions=cell)
+        wins += hybrid.p90 < min(epvm.p90, best_fit.p90)
+    text = " ".join(PAGE.read_text(encoding="utf-8").split())
+    assert f"{phrase} {wins} of {seeds} cells" in text
 
 
 def test_the_switches_save_what_the_table_says() -> None:
