@@ -5,7 +5,7 @@ from k8sedu.trace.verbs import Verbs, View
 VERBS = Verbs(
     {
         "cluster": View(
-            animation="k8sedu.kube.views.films:film_with_lecture",
+            animation="k8sedu.kube.views.cluster.film:cluster_film",
             chart="k8sedu.kube.views:pod_timeline",
             table="k8sedu.kube.views:table",
             lab="k8sedu.kube.lab.laboratory:continue_run",

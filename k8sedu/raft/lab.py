@@ -43,7 +43,8 @@ from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.history import describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import list_keys
-from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
+from k8sedu.stage.widgets.running_lab import LabActionError
+from k8sedu.stage.widgets.script_lab import ScriptLab
 from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
 

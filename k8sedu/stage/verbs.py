@@ -17,7 +17,7 @@ from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.excerpts import frame_for, retitle_film
 from k8sedu.stage.animation.frame_memory import guard_memory
 from k8sedu.stage.animation.frame_progress import DRAWING
-from k8sedu.stage.animation.partial import crop_to_parts, mask_film
+from k8sedu.stage.animation.partial import arrange_film, crop_to_parts, mask_film
 from k8sedu.stage.signatures import animation_of, chart_of
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.moments import MomentError, end_of, time_in
@@ -105,7 +105,8 @@ def draw_film(run: Trace, view: ResolvedView, options: dict[str, Any]) -> Docume
     part_options = _pop_parts(options)
     film = animation_of(view.function)(run, **options)
     if part_options:
-        film = mask_film(film, film.parts.choose(**part_options))
+        visible = film.parts.choose(**part_options)
+        film = mask_film(arrange_film(film, visible, part_options.get("show", ())), visible)
     return film if title is None else retitle_film(film, title)
 
 
@@ -208,6 +209,8 @@ def _draw_moment(
     time_us = film.last_us if at_us is None else at_us
     moment = at if isinstance(at, Step) else time_us
     visible = film.parts.choose(**part_options)
+    if part_options:
+        film = arrange_film(film, visible, part_options.get("show", ()))
 
     def draw_still(frames: Sequence[Frame]) -> Frame:
         still = frame_for(replace(film, frames=frames), moment)

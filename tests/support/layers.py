@@ -98,6 +98,7 @@ values.
 EXPERIMENTS = {
     f"k8sedu.kube.sim.{name}"
     for name in (
+        "autoscaling_frames",
         "errors",
         "fault_targets",
         "faults",

@@ -34,7 +34,8 @@ from k8sedu.sim.grammar import FORMS
 from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.widgets.explore import Event, opens, records_call
 from k8sedu.stage.widgets.history import History
-from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
+from k8sedu.stage.widgets.running_lab import LabActionError
+from k8sedu.stage.widgets.script_lab import ScriptLab
 from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes
 

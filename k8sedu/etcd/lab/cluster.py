@@ -24,7 +24,8 @@ from k8sedu.stage.animation.script_panel import ListedLine
 from k8sedu.stage.scenes.parts import ALL
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.lab_runs import LiveDrawing
-from k8sedu.stage.widgets.script_lab import LabActionError, ScriptLab
+from k8sedu.stage.widgets.running_lab import LabActionError
+from k8sedu.stage.widgets.script_lab import ScriptLab
 from k8sedu.trace import LineRecord, Trace
 
 FUTURE_US = 8_000_000

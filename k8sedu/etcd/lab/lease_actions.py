@@ -23,7 +23,7 @@ from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.scene import Handle
-from k8sedu.stage.widgets.script_lab import LabActionError
+from k8sedu.stage.widgets.running_lab import LabActionError
 
 GRANT_MS = 300
 """The time that a client leaves for its grant before the first KeepAlive."""

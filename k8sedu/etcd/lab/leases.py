@@ -51,7 +51,8 @@ from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, opens, records_call
 from k8sedu.stage.widgets.history import History, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import key_of
-from k8sedu.stage.widgets.script_lab import EXTEND, LONGER, PROMPT, ScriptLab
+from k8sedu.stage.widgets.running_lab import EXTEND
+from k8sedu.stage.widgets.script_lab import LONGER, PROMPT, ScriptLab
 from k8sedu.trace import Frozen, LineRecord, Trace
 from k8sedu.trace.view_options import takes
 

@@ -40,7 +40,8 @@ from k8sedu.stage.scenes.parts import ALL
 from k8sedu.stage.widgets.explore import Event, opens, records_call
 from k8sedu.stage.widgets.history import UNDO, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import LabRun
-from k8sedu.stage.widgets.script_lab import PROMPT, REMOVE, STARTS_OVER, LabActionError, ScriptLab
+from k8sedu.stage.widgets.running_lab import REMOVE, LabActionError
+from k8sedu.stage.widgets.script_lab import PROMPT, STARTS_OVER, ScriptLab
 from k8sedu.stage.widgets.script_listing import WHY, list_outcomes
 from k8sedu.trace import Frozen, LineRecord, Trace
 

@@ -20,7 +20,8 @@ from k8sedu.sim.faults import Fault
 from k8sedu.stage.animation.document import Button, Control, Document
 from k8sedu.stage.widgets.explore import Event, opens, records_call
 from k8sedu.stage.widgets.history import UNDO
-from k8sedu.stage.widgets.script_lab import LONGER, LabActionError
+from k8sedu.stage.widgets.running_lab import LabActionError
+from k8sedu.stage.widgets.script_lab import LONGER
 from k8sedu.trace import Trace
 from k8sedu.trace.view_options import takes
 

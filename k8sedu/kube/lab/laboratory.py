@@ -14,48 +14,54 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Self
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.progress import doing
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.apiserver.object_history import SubjectError
 from k8sedu.kube.kubectl import Result
+from k8sedu.kube.lab import controls
 from k8sedu.kube.lab.menu_commands import (
     MENUS,
     OPEN,
     OUTAGES,
     VIEWS,
-    WHY,
+    Menus,
     command_for_click,
-    pod_of,
+    name_thing,
 )
-from k8sedu.kube.lab.pictures import (
-    Drawing,
-    drawing_of,
-    find_scalable_workload,
-    known_commands,
-    manifest_of,
-    replicas_of,
-)
-from k8sedu.kube.lab.plan import SECOND_US, Plan, Runs, check_wait
+from k8sedu.kube.lab.pictures import find_scalable_workload, manifest_of
+from k8sedu.kube.lab.plan import SECOND_US, Plan, Runs, check_wait, parse_line, plan_first_apply
 from k8sedu.kube.lab.session_export import program, scenario_of, scenario_text
 from k8sedu.kube.sim import ClusterError, Settings
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.run import STARTING
-from k8sedu.kube.views.cluster.film import Shows
-from k8sedu.kube.views.cluster.pods import explain
+from k8sedu.kube.views.cluster.film import Shows, film_period, wish_for
+from k8sedu.kube.views.cluster.picture.arrangement import Wishes
+from k8sedu.kube.views.cluster.picture.live import LiveFilm, draw_live_film
+from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS, PARTS
 from k8sedu.kube.views.scaling_run import ScalingError
-from k8sedu.language import LANGUAGES, Words, say, using_language
-from k8sedu.limits import LAB_NODES
+from k8sedu.language import LANGUAGES, Words, say
+from k8sedu.limits import LAB_NODES, LAB_STEPS
 from k8sedu.loading.suggestions import expected, keywords
-from k8sedu.sim.faults import Fault, read_faults
+from k8sedu.sim.faults import read_faults
 from k8sedu.sim.grammar import format_time
 from k8sedu.sim.scenario import Scenario
-from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
-from k8sedu.stage.animation.excerpts import cut_film
-from k8sedu.stage.widgets.explore import Event, Explorer, opens
+from k8sedu.stage.animation.document import Button, Control, Document
+from k8sedu.stage.animation.script_panel import ScriptPanel
+from k8sedu.stage.scenes.parts import ALL, Names
+from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
+from k8sedu.stage.widgets.running_lab import (
+    EXTEND,
+    REMOVE,
+    LabActionError,
+    RunningLab,
+    change_panel,
+    read_number,
+)
+from k8sedu.stage.widgets.script_listing import WHY
 from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.moments import end_of
 from k8sedu.trace.view_options import takes
@@ -66,8 +72,6 @@ OPENING_S = 10
 """How many seconds the film plays when the laboratory opens."""
 CATCHING_UP_S = 2
 """How many seconds the film takes to catch up with a command that was typed while it played."""
-MAX_SLIDER_PODS = 12
-"""The maximum number of Pods on the slider."""
 SWITCH = "switch_view"
 """The id of the button that leads back. The player offers it beside every task."""
 CLOSE_UP_S = 5
@@ -98,7 +102,7 @@ def _choose_picture(view: object, only: object) -> Picture:
     return Picture(view, only)
 
 
-class Laboratory(Explorer):
+class Laboratory(RunningLab):
     """An interactive cluster. `trace` is the current run, for charts, tables and `kube.why`.
 
     >>> laboratory = lab()
@@ -109,6 +113,9 @@ class Laboratory(Explorer):
     """
 
     picture_arguments = ("view", "only")
+    future_us = RUN_AFTER_ACTION_US
+    extension_us = 20 * SECOND_US
+    min_slowdown = 0.25  # a cluster waits for minutes, so its idle time passes faster
 
     def __init__(
         self,
@@ -130,7 +137,7 @@ class Laboratory(Explorer):
         LAB_NODES.check("nodes", settings.nodes)
         self.language = language
         self.shows: Shows = shows
-        """Whether the film shows all components, or only nodes and Pods."""
+        """Whether the picture always has the control plane, or only if the run involves it."""
         self.opens_with = opens_with
         self._first_picture = _choose_picture(view, only)
         self._picture = self._first_picture
@@ -143,22 +150,26 @@ class Laboratory(Explorer):
         """The simulated time that the last output describes, or None if that is the end of the
         run.
         """
-        self._drawing: Drawing | None = None
+        self._drawing: LiveFilm | None = None
+        self._wishes = Wishes(ALL_PARTS)
+        self._menus = Menus()
         self._runs = Runs(settings, seed=seed)
         plan, since_us = (
             self._plan_opening(manifest, prepared) if run is None else self._plan_replay(run)
         )
         self._since_us = since_us
         """The film leaves out everything before this time."""
-        self.history = History(plan, self._runs.run)
-        opening = replace(self._build_film(), lasts_s=OPENING_S)
+        self._opening = plan
+        self.history: History[Plan, Trace] = History(plan, self._runs.run)
+        opening = change_panel(replace(self._build_film(), lasts_s=OPENING_S), opens_running=True)
         super().__init__(opening, self._handle_lab_event, is_story=True)
+        self._is_story = False  # its first film gets longer; see `_handle_browser_message`
 
     def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
         """Return the plan of the opening run, and the time at which the film begins."""
-        plan = self._plan_first_apply(manifest)
+        plan = plan_first_apply(self._runs, manifest)
         for line in prepared:
-            plan = plan.then(_parse_line(line, plan.end_us), run_us=RUN_AFTER_ACTION_US)
+            plan = plan.then(parse_line(line, plan.end_us), run_us=RUN_AFTER_ACTION_US)
         return plan, plan.end_us if prepared else 0
 
     def _plan_replay(self, run: Trace) -> tuple[Plan, int]:
@@ -178,28 +189,17 @@ class Laboratory(Explorer):
             )
         return plan, 0
 
-    def _plan_first_apply(self, manifest: str) -> Plan:
-        """Return the plan of a run in which a user applies a manifest. With the default manifest,
-        the user also deletes one of the three Pods.
-        """
-        if not manifest:
-            return Plan()
-        wait = self._runs.ready if manifest == WEB else self._runs.quiet
-        apply_line = Fault.parse("at 0 apply web.yaml", SYSTEM)
-        plan = wait(Plan((apply_line,), Frozen({"web.yaml": manifest})))
-        pods = (self._runs.run(plan)[-1].frame or Frozen()).pods
-        if manifest != WEB or not pods:
-            return plan
-        name = next(iter(pods)).partition("/")[2]
-        delete_line = Fault.parse(f"at {plan.end_us // 1_000} delete pod {name}", SYSTEM)
-        return wait(plan.then(delete_line, run_us=0))
-
     # -- from Python -------------------------------------------------------------------------------
 
     @property
     def trace(self) -> Trace:
         """The current run."""
         return self.history.run
+
+    @property
+    def end_us(self) -> int:
+        """The time up to which the run was simulated."""
+        return self.history.done.end_us
 
     @property
     def scenario(self) -> Scenario:
@@ -223,7 +223,7 @@ class Laboratory(Explorer):
         self.act(self._make_event_at_end(action="delete", shape=shape))
 
     def show(self, document: Document | str, *, only: str | None = None) -> None:
-        """Show "all" components or only "pods" and nodes, a `view` of `lab`, or a film."""
+        """Show the control plane ("all") or hide it ("pods"), a `view` of `lab`, or a film."""
         if isinstance(document, Document):
             super().show(document)
         elif document in {"all", "pods"}:
@@ -233,26 +233,59 @@ class Laboratory(Explorer):
                 self._make_event_at_end(action=_choose_picture(document, only).view, shape=only)
             )
 
-    def draw_slides(self, start_us: int, end_us: int) -> Document:
+    def show_parts(self, parts: Names | None = None, *, hide: Names | None = None) -> Self:
+        """Show only some parts of the picture from now on, as in `Trace.play`. Return the lab."""
+        if self.film.parts is PARTS:
+            visible = PARTS.choose(show=ALL if parts is None else parts, hide=hide or ())
+            self._wishes = Wishes(visible, PARTS.find_named(parts or ()))
+            picture, _ = self._draw_picture()
+            self.film = replace(self.film, frames=picture.frames, phone=picture.phone)
+        return super().show_parts(parts, hide=hide)
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:  # noqa: ARG002 (an override)
         """Return the run from a time to its end, with its version for slides."""
         from k8sedu.kube.lab.close_ups import draw_close_up
-        from k8sedu.kube.views.cluster.lecture import cluster_lecture
 
         start_us = max(start_us, self._since_us - RUN_AFTER_ACTION_US // 2)
         if self._picture != _WHOLE_CLUSTER:
             with suppress(SubjectError, ScalingError):  # as on screen, the cluster is shown instead
                 plan = self.history.done
                 return draw_close_up(self._runs, plan, *self._picture, start_us, is_whole=True)
-        slides = self.film.lecture or cluster_lecture(self.trace, TITLE, start_s=start_us / 1e6)
-        return cut_film(slides, start_ms=start_us / 1000, end_ms=max(end_us, slides.last_us) / 1000)
+        filming = film_period(self.trace, start_s=start_us / 1e6, start_ms=None, end_ms=None)
+        return filming.make_film(self._choose_wishes(), title=TITLE)
 
     def _make_event_at_end(self, **fields: str | int | None) -> Event:
         return Event(time_us=self.history.done.end_us, step=len(self.film.frames) - 1, **fields)  # type: ignore[arg-type]  # names of its fields
 
     # -- actions of the reader ---------------------------------------------------------------------
 
+    def _handle_browser_message(
+        self, widget: object, content: dict[str, Any], buffers: object
+    ) -> None:
+        is_first = self.history.change_count == 0 and content.get("is_playing")
+        if is_first and content["time_us"] < self._opening.end_us:
+            # A first action during the opening applies to its end, and so keeps the story.
+            end_us = self._opening.end_us
+            content = content | {"time_us": end_us, "step": self.film.step_at(end_us)}
+        super()._handle_browser_message(widget, content, buffers)
+
+    def name_thing(self, shape: str) -> str:
+        """Return the name that `explain` uses for a shape."""
+        return name_thing(shape, self.trace[-1].expect_frame())
+
+    def asks_why(self, event: Event) -> bool:
+        """Without a box beside the shape, the explanation goes to the command prompt."""
+        return super().asks_why(event) and self.is_watched and self.film.script is not None
+
+    def continue_run(self, end_us: int) -> None:
+        """Simulate the run up to a later time, as a part of the last change."""
+        LAB_STEPS.check("the number of steps", len(self.film.frames))
+        self.history.amend(self.history.done._replace(end_us=max(end_us, self.end_us)))
+
     def _handle_lab_event(self, event: Event) -> Document:
         """Handle an action of the reader and return the new film."""
+        if event.control == EXTEND:
+            return self.extend_run(read_number(event.value))
         plan = self.history.done
         self.printed = Result()
         self._input_text = ""
@@ -266,6 +299,9 @@ class Laboratory(Explorer):
         if event.control == UNDO.id:
             self.history.undo()
             return self._build_film(now_us)
+        if event.control == REMOVE:
+            self._remove_line(read_number(event.value))
+            return self._build_film(now_us)
         if event.action == OPEN or event.control == "shows":
             self.shows = "pods" if event.value == "pods" else "all"
             self._picture = _WHOLE_CLUSTER
@@ -276,17 +312,28 @@ class Laboratory(Explorer):
                 if event.control == "on"
                 else self._runs.quiet(plan)
             )
-            return self._build_film(plan.end_us, plays=True)
+            # A running lab would take minutes to get there.
+            return self._build_film(self.end_us if event.is_playing else plan.end_us, plays=True)
         if event.control == "manifest":
             name = f"web-{len(plan.files) + 1}.yaml"
             files = plan.files.evolve(**{name: str(event.value)})
             return self._run_line(plan._replace(files=files), f"apply {name}", now_us)
-        if event.action == WHY:
-            return self._explain_pod(pod_of(event.shape or ""))
+        if event.action == WHY.name:
+            explanation = self.trace.explain(self.name_thing(event.shape or ""), at=f"{now_us}us")
+            texts = (str(replace(explanation, language=code)) for code in LANGUAGES)
+            self._explanation = Words(*texts)
+            return self._build_film()
         text = self._event_to_command(event, self.trace.at(now_us).frame or Frozen())
         if event.action in OUTAGES:
             return self._run_outage(plan, text, now_us)
         return self._run_line(plan, text, now_us, is_playing=event.is_playing)
+
+    def _remove_line(self, number: int) -> None:
+        lines = controls.list_visible_lines(self.trace, self._since_us)
+        if not 1 <= number <= len(lines):
+            forms = "The script has no line {n}.", "脚本没有第 {n} 行。"
+            raise LabActionError(say(*forms, n=number).in_())
+        self.history.change(controls.remove_line(self.history.done, self.trace, lines[number - 1]))
 
     def _picture_after(self, event: Event) -> Picture:
         """Return the picture that a menu action opens, or that the `SWITCH` button leads to."""
@@ -299,7 +346,7 @@ class Laboratory(Explorer):
         """Make a node fail, and run until the control plane has noticed it, which takes much longer
         than the consequences of other actions.
         """
-        line = _parse_line(text, now_us)
+        line = parse_line(text, now_us)
         new_plan = plan.then(line, run_us=RUN_AFTER_ACTION_US)
         self.history.change(self._runs.extend_until_noticed(new_plan, line.arguments.target))
         self.printed = Result((line.format(SYSTEM),))
@@ -330,9 +377,10 @@ class Laboratory(Explorer):
         if not text.strip():
             return self._build_film()
         try:
-            line = _parse_line(text, now_us)
+            line = parse_line(text, now_us)
             check_wait(line, since_us=plan.end_us)
-            # While the film plays, a query describes the end of the run, and the film catches up.
+            # While a film plays to its end, a query describes that end, and the film catches up.
+            is_playing = is_playing and self.film.script is None
             query_us = plan.end_us if is_playing else line.at_us
             answer = None
             if line.kind == "command":
@@ -369,17 +417,11 @@ class Laboratory(Explorer):
         ]
         return Result(answers[-1].lines, answers[-1].problem) if answers else None
 
-    def _explain_pod(self, key: str) -> Document:
-        """Return why a Pod exists: the steps from the user's command to its creation."""
-        creations = self.trace.where("create", object=f"Pod/{key}")
-        texts = []
-        for language in LANGUAGES if creations else ():
-            with using_language(language):
-                texts.append(explain(self.trace, creations[-1]))
-        self._explanation = Words(*texts) if texts else Words("", "")
-        return self._build_film()
-
     # -- the film ----------------------------------------------------------------------------------
+
+    def build_film(self) -> Document:
+        """Return the film of the current run with its menus, controls and script."""
+        return self._build_film()
 
     def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
         """Return the run as an interactive film that opens at `from_us`. If it is None, the film
@@ -402,12 +444,25 @@ class Laboratory(Explorer):
             film,
             language=self.language,
             controls=tuple(self._build_controls()),
+            script=self._build_panel() if film.parts is PARTS and self.has_clock else None,
             source=scenario_text(self.trace),
             program=program(self.trace),
             plays=plays,
             start=start,
             until=len(times) - 1 if plays else None,
         )
+
+    def _build_panel(self) -> ScriptPanel:
+        return ScriptPanel(
+            lines=controls.list_script(self.trace, self._since_us, self._opening),
+            settings=(),
+            can_undo=self.history.can_undo,
+            can_continue=self.trace[-1].kind != "violation",
+            min_slowdown=self.min_slowdown,
+        )
+
+    def _choose_wishes(self) -> Wishes:
+        return self._wishes._replace(named=self._wishes.named | wish_for(self.shows).named)
 
     def _draw_picture(self) -> tuple[Document, Sequence[int]]:
         """Return the chosen picture with the times of its frames, or the cluster while that picture
@@ -420,11 +475,15 @@ class Laboratory(Explorer):
                 return film, [frame.time_us for frame in film.frames]
             except (SubjectError, ScalingError) as error:
                 notice = say("Showing the cluster: {x}", "暂时显示整个集群：{x}", x=str(error))
-        self._drawing = drawing_of(
-            self.trace, shows=self.shows, since_us=self._since_us, before=self._drawing
+        self._drawing = draw_live_film(
+            self.trace,
+            self._choose_wishes(),
+            self._menus.add_to,
+            since_us=self._since_us,
+            before=self._drawing,
         )
-        film = replace(self._drawing.film, title=TITLE, menus=MENUS, notice=notice)
-        return film, self._drawing.times
+        film = replace(self._drawing.document, title=TITLE, menus=MENUS, notice=notice)
+        return film, self._drawing.times_us
 
     def _draw_close_up(self) -> Document:
         from k8sedu.kube.lab.close_ups import draw_close_up
@@ -439,71 +498,28 @@ class Laboratory(Explorer):
         return self._close_up.film
 
     def _build_controls(self) -> Iterator[Control]:
-        printed = self.printed
+        plan = self.history.done
         frame = self.trace[-1].frame or Frozen()
-        past_commands = dict.fromkeys(
-            line.arguments.text
-            for line in reversed(self.history.done.lines)
-            if line.kind == "command" and line.at_us >= self._since_us
-        )
-        text = "\n".join(filter(None, (*printed.lines, printed.problem)))
+        text = "\n".join(filter(None, (*self.printed.lines, self.printed.problem)))
         output: str | Words = text
         if self._output_time_us is not None:
-            when = format_time(self._output_time_us)
-            output = Words(
-                f"# at {when}, as in the picture\n{text}", f"# {when}，与画面一致\n{text}"
-            )
-        suggestions = tuple(dict.fromkeys((*known_commands(frame), *past_commands)))
-        yield Prompt(
-            id="command",
-            label="kubectl",
+            forms = "# at {t}, as in the picture\n{x}", "# {t}，与画面一致\n{x}"
+            time = format_time(self._output_time_us)
+            output = Words(*(form.format(t=time, x=text) for form in forms))
+        yield controls.build_prompt(plan, frame, self._since_us)._replace(
             value=self._input_text,
-            known=suggestions,
             printed=output or self._explanation,
-            failed=bool(printed.exit),
+            failed=bool(self.printed.exit),
         )
         other_picture = self._picture_after(Event(0, 0, control=SWITCH))
         if other_picture != self._picture:
             yield Button(SWITCH, VIEWS[other_picture.view])
-        yield Button("on", Words("run 10 s", "运行 10 秒"))
-        yield Button("quiet", Words("until it settles", "直到没有变化"))
-        yield UNDO
-        workload = find_scalable_workload(frame)
-        if workload:
-            replicas = replicas_of(frame, workload)
-            yield Slider(
-                id="replicas",
-                label=Words("desired Pods", "期望的 Pod 数"),
-                low=0,
-                high=max(MAX_SLIDER_PODS, replicas),
-                step=1,
-                value=replicas,
-            )
-        manifest = next(reversed(self.history.done.files.values()), WEB)
-        yield TextBox(
-            "manifest",
-            Words("a manifest (Ctrl+Enter applies it)", "清单（Ctrl+Enter 应用）"),
-            manifest,
-        )
+        yield from controls.list_controls(plan, frame)
+        if self.shows == "pods" and self._picture == _WHOLE_CLUSTER:
+            yield Button("shows", Words("show the control plane", "显示控制平面"))
 
 
 TITLE = Words("Your cluster", "你的集群")
-
-
-def _parse_line(text: str, now_us: int) -> Fault:
-    """Parse a typed line as a line of a scenario. It runs at `now_us`, unless the line contains a
-    time.
-
-    Raises:
-        ClusterError, FaultError: the time in the line has already passed, or the line is not valid.
-    """
-    has_time = text.lower().lstrip().startswith("at ")
-    line = Fault.parse(text if has_time else f"at {now_us // 1_000} {text}", SYSTEM)
-    if line.at_us < now_us:
-        raise ClusterError(
-            f"{text!r} is in the past; use {format_time(now_us)} or later, or leave the time out"
-        )
-    return line
 
 
 @takes("language", "shows")
@@ -545,8 +561,8 @@ def lab(
         nodes: the number of nodes.
         seed: the seed of all generated names and delays.
         language: "en" or "zh"; by default, the chosen language.
-        shows: "pods" shows only nodes and Pods. The control plane is a closed box until you click
-            it or call `laboratory.show("all")`.
+        shows: with "pods", the control plane appears only if the run involves it, or if you press
+            "show the control plane".
         opens_with: a prefix such as "scale"; a command that starts with it also opens the control
             plane.
         prepared: commands and faults before the laboratory opens. The film does not show them, and

@@ -2,7 +2,7 @@
 you can click.
 
 A shape's ID says what it shows: "pod/default/web-1", "node/node-1", "owner/Deployment/default/web"
-(a workload), "part/scheduler" (a component), or "plane" (the control plane as a closed box).
+(a workload), "scaler/…" (an autoscaler), or "part/scheduler" (a component).
 """
 
 from __future__ import annotations
@@ -18,13 +18,14 @@ from k8sedu.kube.views.cluster.custom_controllers import (
     list_custom_controllers,
 )
 from k8sedu.kube.views.cluster.names import find_in_frame, label_object
+from k8sedu.kube.views.cluster.picture.owners import read_owner
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
+from k8sedu.stage.widgets.script_listing import WHY
 from k8sedu.trace import Frozen, Trace
 
-WHY = "why"
 OPEN = "open"
 VIEWS = {
     "cluster": Words("← whole cluster", "← 整个集群"),
@@ -45,6 +46,18 @@ states that apply, as in "node-cut-cordoned".
 """
 _CORDON = Action("cordon", Words("cordon it", "标记为不可调度（cordon）"))
 _UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）"))
+_SCALE = (
+    Action("more", Words("one more Pod", "多一个 Pod")),
+    Action("less", Words("one fewer Pod", "少一个 Pod")),
+)
+_UNDO_ROLLOUT = Action("undo", Words("undo the last rollout", "回滚上次上线（undo）"))
+OWNER_MENUS = {
+    "Deployment": "owner",
+    "StatefulSet": "owner",
+    "ReplicaSet": "replicas",
+    "ReplicationController": "replicas",
+    "DaemonSet": "daemons",
+}
 _DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
 
 
@@ -80,24 +93,22 @@ def _build_node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
             if "cordoned" in states
             else (*fault_actions, _CORDON, _DRAIN)
         )
-        yield "-".join(("node", *states)), actions
+        yield "-".join(("node", *states)), (*actions, WHY)
 
 
 MENUS: Mapping[str, tuple[Action, ...]] = {
     "pod": (
         Action("delete", Words("delete it", "删除它")),
-        Action(WHY, Words("why does it exist?", "它为什么存在？")),
         Action("scheduling", Words("show its scheduling", "查看它的调度")),
+        WHY,
     ),
-    "service": (Action("routing", ""),),
+    "service": (Action("routing", Words("show its routing", "查看它的路由")), WHY),
     **dict(_build_node_menus()),
-    **{menu: _list_fault_actions(menu) for menu in ("node-off", "part", "part-stopped")},
-    "owner": (
-        Action("more", Words("one more Pod", "多一个 Pod")),
-        Action("less", Words("one fewer Pod", "少一个 Pod")),
-        Action("undo", Words("undo the last rollout", "回滚上次上线（undo）")),
-    ),
-    "plane": (Action(OPEN, ""),),
+    **{menu: (*_list_fault_actions(menu), WHY) for menu in ("node-off", "part", "part-stopped")},
+    "owner": (*_SCALE, _UNDO_ROLLOUT, WHY),
+    "replicas": (*_SCALE, WHY),
+    "daemons": (_UNDO_ROLLOUT, WHY),
+    "object": (WHY,),
 }
 """Name of a shape's menu → its actions."""
 
@@ -130,15 +141,13 @@ class Menus:
         """Start without any shapes."""
         self._cache: dict[str, _CachedShape] = {}
 
-    def add_to(self, scene: Scene, frame: Frozen, *, filled: Collection[str] = ()) -> Scene:
-        """Return the scene with menus for Pods, nodes, components and owners of Pods. `filled` are
-        the nodes whose disk was filled, which a frame shows only after the kubelet's next check.
-        """
-        shapes, card = (
-            tuple(self._attach_menu(shape, _choose_menu(shape, frame, filled)) for shape in part)
-            for part in (scene.shapes, scene.card)
-        )
-        return replace(scene, shapes=shapes, card=card)
+    def add_to(self, scene: Scene, trace: Trace, step: int) -> Scene:
+        """Return the scene of a step with menus for Pods, nodes, components and owners of Pods."""
+        frame = trace[step].expect_frame()
+        # A frame shows a filled disk only after the kubelet's next check.
+        filled = filled_disks(trace, step)
+        shapes = (self._attach_menu(s, _choose_menu(s, frame, filled)) for s in scene.shapes)
+        return replace(scene, shapes=tuple(shapes))
 
     def _attach_menu(self, shape: Shape, menu: Menu | None) -> Shape:
         key = (shape, menu)
@@ -169,16 +178,14 @@ def _choose_menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu |
     such as "/count", get none.
     """
     kind, _, name = shape.id.partition("/")
-    if shape.id == "plane" and shape.label:
-        return "plane", shape.label
-    if kind == "pod" and pod_of(name) in frame.pods and "/" not in name.partition("#")[2]:
+    if kind == "pod" and name in frame.pods:
         return "pod", shape.label
     if kind == "service" and name in frame.services:
         return "service", f"Service {label_object(name)}"
     if kind == "node" and name in frame.nodes:
         return _choose_node_menu(frame.nodes[name], is_filled=name in filled), name
-    if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
-        return "owner", label_object(name.partition("/")[2])
+    if kind in {"owner", "scaler"} and read_owner(frame, name) is not None:
+        return OWNER_MENUS.get(name.partition("/")[0], "object"), shape.label
     is_running = _is_component_running(shape.id, frame)
     if is_running is None:
         return None
@@ -235,6 +242,18 @@ def _find_component_name(shape: str, frame: Frozen) -> str:
     return "" if prefix is None else PARTS[prefix] + shape.removeprefix(prefix)
 
 
+def name_thing(shape: str, frame: Frozen) -> str:
+    """Return the name under which `explain` knows what a shape shows.
+
+    >>> name_thing("owner/Deployment/default/web", Frozen()), name_thing("node/node-1", Frozen())
+    ('Deployment/default/web', 'node-1')
+    """
+    prefix, _, name = shape.partition("/")
+    if prefix in {"pod", "service"}:
+        return shape.partition("#")[0]
+    return name if prefix in {"owner", "scaler"} else _find_component_name(shape, frame)
+
+
 def pod_of(shape: str) -> str:
     """Return the key of the Pod that a shape shows. If several Pods had the same name, the shape's
     ID tells them apart.
@@ -260,5 +279,7 @@ def _write_owner_command(action: str, owner: str, frame: Frozen) -> str:
     target = f"{kind.lower()}/{_format_name_arguments(key)}"
     if action == "undo":
         return f"rollout undo {target}"
-    replicas = find_in_frame(frame, kind, key).get("replicas", 1) + (1 if action == "more" else -1)
+    replicas = (read_owner(frame, f"{kind}/{key}") or Frozen()).get("replicas", 1) + (
+        1 if action == "more" else -1
+    )
     return f"scale {target} --replicas={max(0, replicas)}"

@@ -13,13 +13,16 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
+from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.apiserver.capacity import Capacity
-from k8sedu.kube.sim import LiveCluster, Settings
+from k8sedu.kube.sim import ClusterError, LiveCluster, Settings
+from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import ACCESSES
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.limits import LAB_REPLICAS, LAB_WAIT
 from k8sedu.sim.checkpoints import Checkpoints
 from k8sedu.sim.faults import Fault
+from k8sedu.sim.grammar import format_time
 from k8sedu.stage.widgets.history import fork
 from k8sedu.trace import Frozen, Trace
 
@@ -219,6 +222,39 @@ class Runs:
         ready = [pod for pod in frame.pods.values() if pod.ready and pod.phase == "Running"]
         is_complete = desired > 0 and len(ready) == len(frame.pods) == desired
         return extended_plan if is_complete else self.quiet(extended_plan)
+
+
+def plan_first_apply(runs: Runs, manifest: str) -> Plan:
+    """Return the plan of a run in which a user applies a manifest. With the default manifest,
+    the user also deletes one of the three Pods.
+    """
+    if not manifest:
+        return Plan()
+    wait = runs.ready if manifest == WEB else runs.quiet
+    apply_line = Fault.parse("at 0 apply web.yaml", SYSTEM)
+    plan = wait(Plan((apply_line,), Frozen({"web.yaml": manifest})))
+    pods = (runs.run(plan)[-1].frame or Frozen()).pods
+    if manifest != WEB or not pods:
+        return plan
+    name = next(iter(pods)).partition("/")[2]
+    delete_line = Fault.parse(f"at {plan.end_us // 1_000} delete pod {name}", SYSTEM)
+    return wait(plan.then(delete_line, run_us=0))
+
+
+def parse_line(text: str, now_us: int) -> Fault:
+    """Parse a typed line as a line of a scenario. It runs at `now_us`, unless the line contains a
+    time.
+
+    Raises:
+        ClusterError, FaultError: the time in the line has already passed, or the line is not valid.
+    """
+    has_time = text.lower().lstrip().startswith("at ")
+    line = Fault.parse(text if has_time else f"at {now_us // 1_000} {text}", SYSTEM)
+    if line.at_us < now_us:
+        raise ClusterError(
+            f"{text!r} is in the past; use {format_time(now_us)} or later, or leave the time out"
+        )
+    return line
 
 
 def _can_continue(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bool:

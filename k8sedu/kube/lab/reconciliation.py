@@ -93,7 +93,7 @@ class ReplicasLaboratory(Explorer):
         if event.control == "replicas" and isinstance(event.value, int | float):
             action = round(event.value)
         elif event.action == "delete" and event.shape:
-            action = event.shape.removeprefix("pod/")
+            action = event.shape.rpartition("/")[2]
         if action is None:
             return None
         kept_count = self._find_action_index(event.step) + 1

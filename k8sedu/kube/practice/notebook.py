@@ -55,6 +55,8 @@ class PracticeLaboratory(Laboratory):
     True
     """
 
+    has_clock = False  # a task is judged by the time of its commands
+
     def __init__(self, task: Task, *, seed: int, language: str | None = None) -> None:
         self.task = task
         self._hints_shown = 0

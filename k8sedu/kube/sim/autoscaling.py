@@ -6,7 +6,7 @@ no nodes, API servers or messages, so it is fast enough for a slider, or for com
 rules. A test checks that both simulations give the same numbers of Pods.
 
 The steps are the same as in a cluster: `traffic` every five seconds, and `status` after each sync
-of the autoscaler. There are no frames.
+of the autoscaler. Their frames have only the Deployment, its Pods and the autoscaler's decision.
 
 Left out: failing Pods and full nodes.
 """
@@ -32,7 +32,9 @@ from k8sedu.kube.controllers.autoscaling.behavior import Memory, record_scale_ev
 from k8sedu.kube.controllers.autoscaling.decision import Decision, decide_replicas, tolerance_of
 from k8sedu.kube.controllers.autoscaling.metrics import MetricsQuery, recommended_replicas
 from k8sedu.kube.controllers.autoscaling.replicas import Workload
+from k8sedu.kube.controllers.autoscaling.sync_decision import record_scaling_decision
 from k8sedu.kube.kubelet.metrics_server import MetricsServer, PodReadings, Reading
+from k8sedu.kube.sim.autoscaling_frames import build_frame, name_pod
 from k8sedu.kube.sim.errors import ClusterError
 from k8sedu.kube.sim.load import Backends, Load, Queue, read_load
 from k8sedu.kube.sim.metrics_server import READ_MS
@@ -198,7 +200,7 @@ def autoscale(
         read_load(load),
         spec,
         delays,
-        Recorder(SYSTEM, seed=0, parameters=parameters, frames=False),
+        Recorder(SYSTEM, seed=0, parameters=parameters),
     )
     with run.recorder.running(duration_s * 1_000_000):
         for now_ms in range(0, duration_s * 1_000 + 1, TICK_MS):
@@ -250,6 +252,8 @@ class Run:
         served requests since the run began.
         """
         self._created_count = 0
+        self._spec_document = Frozen(hpa.spec.document())
+        self._decision: Frozen | None = None
         self._starting: dict[str, int] = {}
         """Pod → the time when the Pod becomes ready."""
         self.cpu_milli = spec.containers[0].resources.limits["cpu"].milli_value
@@ -333,6 +337,7 @@ class Run:
             now_ms=now_ms,
         )
         self.memory = decision.memory
+        self._remember_decision(decision, now_ms)
         desired = replicas if decision.replicas is None else decision.replicas
         # a huge max_replicas only means "no maximum" until the load reaches it
         REPLICAS.check(f"the number of Pods that the load needs at {now_ms // 1_000} s", desired)
@@ -342,6 +347,19 @@ class Run:
             )
             self.resize(desired, now_ms)
         self._record_decision(decision, desired, now_ms)
+
+    def _remember_decision(self, decision: Decision, now_ms: int) -> None:
+        """Keep a decision for the frames, which name the Pods by their position."""
+        recorded = record_scaling_decision(self.hpa, len(self.members), decision).to_frame()
+        percents = recorded.get("percent_by_pod", {})
+        percent_by_pod = {
+            name_pod(position): percents[name]
+            for position, name in enumerate(self.members)
+            if name in percents
+        }
+        self._decision = recorded.evolve(
+            percent_by_pod=Frozen(percent_by_pod), time_us=1_000 * now_ms
+        )
 
     def _record_decision(self, decision: Decision, desired: int, now_ms: int) -> None:
         status = self.hpa.status.evolve(
@@ -357,4 +375,9 @@ class Run:
         self._record_step("status", "horizontal-pod-autoscaler", now_ms, detail)
 
     def _record_step(self, kind: str, actor: str, now_ms: int, detail: Mapping[str, Any]) -> None:
-        self.recorder.record(1_000 * now_ms, kind, actor, detail, None)
+        replicas = len(self.members)
+        ready = replicas - len(self._starting)
+        frame = build_frame(
+            self._spec_document, replicas=replicas, ready=ready, decision=self._decision
+        )
+        self.recorder.record(1_000 * now_ms, kind, actor, detail, frame)

@@ -54,6 +54,8 @@ class BriefRecording(Recording):
     show.
     """
 
+    records_decisions = False
+
     def __init__(self, *args: Any) -> None:
         super().__init__(*args)
         self._steps_taken = 0

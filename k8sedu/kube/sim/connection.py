@@ -36,6 +36,7 @@ from k8sedu.kube.apiserver.services.addresses import ServiceAddresses
 from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.apiserver.watching import Watch
 from k8sedu.kube.controllers.runtime.informers import Change
+from k8sedu.kube.sim.decision_record import DecisionRecord
 from k8sedu.kube.sim.observer import Observer
 from k8sedu.kube.sim.places import LateEvents, Moment, Places, StaleServer
 
@@ -70,6 +71,8 @@ class Journal(Protocol):
     observers: tuple[Observer, ...]
     written: int
     """The revision of etcd, counting only the writes of API servers."""
+    decisions: DecisionRecord | None
+    """The controllers' decisions, if the frames of this run have them."""
 
     @property
     def steps_taken(self) -> int:
@@ -163,6 +166,8 @@ class Connection:
         self._server_name = ""
         self.because = UNKNOWN_CAUSE
         """The step that caused the current action of this component."""
+        self.subject = ""
+        """The object about which a controller has decided in its current sync."""
         self.wants_latest = False
         """Whether reads are linearizable, which requires an etcd leader with a majority. This is
         the case for commands, while controllers read from their caches.
@@ -358,7 +363,10 @@ class Connection:
             raise
 
     def _note_refusal(self, verb: Verb, error: ApiError) -> None:
-        self.cluster.recording.refused(self, verb, error)
+        recording = self.cluster.recording
+        if recording.decisions is not None:
+            recording.decisions.refuse(self.subject, error)
+        recording.refused(self, verb, error)
 
     def _run_planned_actions(self, moment: Moment) -> None:
         """Run the faults and commands that are planned for this place.

@@ -118,6 +118,8 @@ class ControllerManager:
         self.cluster.forget(list(self._waiting.values()))
         self.workers = {}
         self._waiting = {}
+        if self.cluster.recording.decisions is not None:
+            self.cluster.recording.decisions.clear()
 
     def sync_caches(self) -> None:
         """Process the pending watch events of every controller."""

@@ -9,7 +9,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from k8sedu.kube.api import selectors
+from k8sedu.kube.api.conditions import condition_of
 from k8sedu.kube.api.objects import (
+    CronJob,
     DaemonSet,
     Deployment,
     EndpointSlice,
@@ -18,14 +21,15 @@ from k8sedu.kube.api.objects import (
     Node,
     Pod,
     ReplicaSet,
+    ReplicationController,
     Service,
     StatefulSet,
 )
 from k8sedu.kube.api.objects.meta import REVISION, ApiObject
 from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
-from k8sedu.kube.controllers.daemonsets.pods import node_of
-from k8sedu.kube.controllers.deployments.replicaset import is_active
+from k8sedu.kube.controllers.daemonsets.pods import format_node_rule, list_tested_labels, node_of
+from k8sedu.kube.controllers.deployments.replicaset import is_active, selector_of
 from k8sedu.kube.controllers.deployments.rolling import bounds_for, desired_replicas_of
 from k8sedu.kube.controllers.jobs.cronjob import SCHEDULED
 from k8sedu.kube.controllers.jobs.plan import COMPLETE, FAILED
@@ -97,7 +101,31 @@ def _summarize_pod(pod: Pod, now_us: int) -> Frozen:
         created_us=now_us,
         mounts=mounts,
         counts=is_active(pod),
+        labels=Frozen(pod.labels),
+        obstacle=_find_obstacle(pod),
         **daemon_fields,
+    )
+
+
+def _find_obstacle(pod: Pod) -> str:
+    """Return the message in a Pod's status that says why it does not run, if there is one."""
+    status = pod.status
+    if not pod.spec.node_name:
+        scheduled = condition_of(status.conditions, "PodScheduled")
+        return scheduled.message if scheduled is not None else ""
+    for container in (*status.init_container_statuses, *status.container_statuses):
+        waiting = container.state.waiting
+        if waiting is not None and waiting.message and waiting.reason != "CrashLoopBackOff":
+            return waiting.message
+    return status.message
+
+
+def _describe_selector(selector: selectors.Selector) -> tuple[tuple[str, str, Any], ...]:
+    """Return the key, operator and values of each requirement, without the template's hash."""
+    return tuple(
+        (key, operator, values)
+        for key, operator, values in selector.requirements
+        if key != HASH_LABEL
     )
 
 
@@ -130,6 +158,28 @@ def _summarize_replica_set(replica_set: ReplicaSet, _: int) -> Frozen:
         hash=template_hash,
         images=images_of(replica_set.spec.template.spec),
         is_observed=is_observed,
+        selector=_describe_selector(selector_of(replica_set)),
+    )
+
+
+def _summarize_replication_controller(controller: ReplicationController) -> Frozen:
+    template = controller.spec.template
+    return Frozen(
+        replicas=controller.spec.replicas or 0,
+        images=images_of(template.spec) if template else (),
+        selector=_describe_selector(selector_of(controller)),
+    )
+
+
+def _summarize_autoscaler(autoscaler: HorizontalPodAutoscaler) -> Frozen:
+    spec = autoscaler.spec
+    return Frozen(min_replicas=spec.min_replicas, max_replicas=spec.max_replicas)
+
+
+def _summarize_cron_job(cron_job: CronJob) -> Frozen:
+    spec = cron_job.spec
+    return Frozen(
+        schedule=spec.schedule, is_suspended=bool(spec.suspend), policy=spec.concurrency_policy
     )
 
 
@@ -173,6 +223,9 @@ def _summarize_daemon_set(daemon_set: DaemonSet, _: int) -> Frozen:
         updated=status.updated_number_scheduled,
         available=status.number_available,
         images=images_of(daemon_set.spec.template.spec),
+        selector=_describe_selector(selectors.of(daemon_set.spec.selector)),
+        node_rule=format_node_rule(daemon_set.spec.template.spec),
+        node_labels=list_tested_labels(daemon_set.spec.template.spec),
     )
 
 
@@ -214,7 +267,11 @@ def _summarize_node(node: Node, _: int) -> Frozen:
         if condition.type.endswith("Pressure") and condition.status == "True"
     )
     return Frozen(
-        ready=ready, unschedulable=node.spec.unschedulable, taints=taints, pressure=pressure
+        ready=ready,
+        unschedulable=node.spec.unschedulable,
+        taints=taints,
+        pressure=pressure,
+        labels=Frozen(node.labels),
     )
 
 
@@ -231,6 +288,7 @@ def _summarize_stateful_set(stateful_set: StatefulSet, _: int) -> Frozen:
         update=status.update_revision,
         images=images_of(stateful_set.spec.template.spec),
         claims=claims,
+        selector=_describe_selector(selectors.of(stateful_set.spec.selector)),
     )
 
 
@@ -304,6 +362,12 @@ PICTURES: dict[type[ApiObject], Callable[[Any, int], Frozen]] = {
 """Kind → the function that creates the picture of an object. A frame contains the picture in the
 group of this kind.
 """
+MORE_OWNERS: dict[type[ApiObject], Callable[[Any], Frozen]] = {
+    ReplicationController: _summarize_replication_controller,
+    HorizontalPodAutoscaler: _summarize_autoscaler,
+    CronJob: _summarize_cron_job,
+}
+"""The same for the kinds that share the group `more_owners`."""
 
 
 class Pictures:
@@ -316,6 +380,7 @@ class Pictures:
         """An ordered set of the kinds and keys of the objects that belong to no group."""
         self.custom = Frozen()
         """Custom resource, such as `Shop/default/web` → its picture."""
+        self.more_owners = Frozen()
         self.slots: dict[str, tuple[str, ...]] = {}
         """Node → the Pods on this node, each in a fixed slot. A free slot is an empty string."""
         self._endpoints: dict[str, dict[str, tuple[str, ...]]] = {}
@@ -360,6 +425,8 @@ class Pictures:
             if found.IS_CUSTOM:
                 name = f"{found.KIND}/{found.key}"
                 self.custom = Frozen({**self.custom, name: _summarize_custom_resource(found)})
+            if type(found) in MORE_OWNERS:
+                self._put_owner(f"{found.KIND}/{found.key}", MORE_OWNERS[type(found)](found))
             self.disks.put(found)
             if isinstance(found, HorizontalPodAutoscaler):
                 target = found.spec.scale_target_ref
@@ -393,8 +460,14 @@ class Pictures:
                     name: item for name, item in self.custom.items() if name != removed_name
                 }
                 self.custom = Frozen(remaining)
+            if removed_name in self.more_owners:
+                self.more_owners = self.more_owners.without(removed_name)
             self.disks.drop(found)
             self.scaled.pop(f"{found.KIND}/{found.key}", None)
+
+    def _put_owner(self, name: str, picture: Frozen) -> None:
+        if self.more_owners.get(name) != picture:
+            self.more_owners = Frozen({**self.more_owners, name: picture})
 
     def _assign_slot(self, pod: Pod) -> None:
         """Assign a Pod permanently to the first free slot on its node."""
@@ -441,6 +514,7 @@ class Pictures:
             **other_groups,
             "others": tuple(self.others),
             "disks": self.disks.frame(),
+            "more_owners": self.more_owners,
             "scaled": tuple(self.scaled.items()),
         }
         if self.custom:

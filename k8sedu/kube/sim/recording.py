@@ -33,14 +33,15 @@ Frames, all of them `Frozen`, objects by `namespace/name`:
                   at a binding, the scheduler has `choice` (`scheduler.summarize_choice`)
     etcd          members (name → works), leader, term, foreign (changes not made by an API server)
     nodes         name → ready, unschedulable, taints, pressure (conditions such as DiskPressure),
-                  has_power, is_reachable, kubelet, proxy, slots (keys of the Pods bound to it, ""
+                  labels, has_power, is_reachable, kubelet, proxy,
+                  slots (keys of the Pods bound to it, ""
                   for a free one), runs (keys of the Pods whose containers actually run there)
     deployments   replicas, updated, ready, available, most, least, revision, paused, hash, images,
                   condition
     sets          ReplicaSets: owner, replicas, there, ready, available, revision, hash, images,
                   is_observed (has their controller seen the latest spec?)
     pods          owner, node, phase (as kubectl shows it), ready, restarts, images, hash, ip,
-                  created_us, mounts,
+                  created_us, mounts, labels, obstacle (the message of a Pod that cannot start),
                   counts (does its ReplicaSet still count it?)
     services      selector, endpoints (keys of ready Pods), answered, lost
     stateful      StatefulSets: replicas, start, service, ready, updated, current, update, images,
@@ -50,6 +51,9 @@ Frames, all of them `Frozen`, objects by `namespace/name`:
     others        (kind, key) of all other user-created objects
     custom        custom resources by kind/namespace/name, if there are any: fields (name, value),
                   is_leaving
+    more_owners   ReplicationControllers, CronJobs and autoscalers by kind/namespace/name
+    decisions     object → what its controller has last decided (`decision_record`): stance, reason,
+                  wanted, counted, time_us, and further facts
     events        the last twelve: (object, type, reason, message, count)
 """
 
@@ -68,6 +72,7 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.sim.clients import ClientContext, Clients
 from k8sedu.kube.sim.component import Component
 from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, Verb, format_object_name
+from k8sedu.kube.sim.decision_record import DecisionRecord
 from k8sedu.kube.sim.etcd import Etcd
 from k8sedu.kube.sim.invariants import Violation, broken_by
 from k8sedu.kube.sim.observer import Observer
@@ -135,11 +140,14 @@ class Recording:
     """Records one run."""
 
     observers: tuple[Observer, ...] = ()
+    records_decisions = True
+    """False for a subclass with frames of its own."""
 
     def __init__(self, cluster: RecordingContext, recorder: Recorder) -> None:
         self.cluster = cluster
         self.recorder = recorder
         self.pictures = Pictures()
+        self.decisions = DecisionRecord() if recorder.frames and self.records_decisions else None
         self._events: deque[tuple[str, str, str, str, int]] = deque(maxlen=12)
         """The latest Events, as frames show them."""
         self._steps: dict[str, int] = {}
@@ -206,6 +214,8 @@ class Recording:
                 self.pictures.drop(found)
             else:
                 self.pictures.put(found, self.cluster.now_us)
+        if is_gone and self.decisions is not None:
+            self.decisions.drop(format_object_name(found))
         if self.has_begun:
             self._record_write(connection, verb, found, is_gone=is_gone)
 
@@ -336,6 +346,7 @@ class Recording:
             components=Frozen(components),
             etcd=Frozen(etcd, foreign=foreign_writes),
             **groups,
+            decisions=self.decisions.frame() if self.decisions else Frozen(),
             events=tuple(self._events),
         )
 

@@ -12,10 +12,12 @@ from functools import partial
 from typing import Any, Protocol
 
 from k8sedu.kube.api.errors import ApiError, InternalError
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.informers import Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.sim.component import ComponentContext, Listener
-from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection
+from k8sedu.kube.sim.connection import UNKNOWN_CAUSE, Connection, format_object_name
 from k8sedu.sim.seeds import stream
 
 THINK_US = 500
@@ -58,6 +60,8 @@ class Worker:
         self._sync = loop.sync
         loop.sync = self._sync_with_cause
         loop.queue.noticed = self._remember_cause
+        if cluster.recording.decisions is not None:
+            loop.on_decision = self._record_decision
         self._listeners: list[Listener] = []
         self._rng = stream(cluster.seed, connection.name)
         for informer in loop.informers:
@@ -105,7 +109,14 @@ class Worker:
     def _remember_cause(self, key: str) -> None:
         self._causes[key] = self.connection.because
 
+    def _record_decision(self, subject: ApiObject, decision: SyncDecision) -> None:
+        decisions = self.cluster.recording.decisions
+        assert decisions is not None, "otherwise the loop has no listener"
+        self.connection.subject = format_object_name(subject)
+        decisions.put(self.connection.subject, decision, self.cluster.now_us)
+
     def _sync_with_cause(self, key: str, now_ms: int) -> Iterator[str]:
+        self.connection.subject = ""
         self.connection.because = self._causes.pop(key, UNKNOWN_CAUSE)
         try:
             yield from self._sync(key, now_ms)

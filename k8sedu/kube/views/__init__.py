@@ -36,11 +36,11 @@ if TYPE_CHECKING:
     from k8sedu.kube.views.architecture import architecture_film as architecture_film
     from k8sedu.kube.views.architecture import architecture_scene as architecture_scene
     from k8sedu.kube.views.cluster.captions import sentence as sentence
+    from k8sedu.kube.views.cluster.causes import explain as explain
     from k8sedu.kube.views.cluster.charts import pod_timeline as pod_timeline
     from k8sedu.kube.views.cluster.charts import rollout_timeline as rollout_timeline
+    from k8sedu.kube.views.cluster.film import cluster_scene as cluster_scene
     from k8sedu.kube.views.cluster.film import film as film
-    from k8sedu.kube.views.cluster.pods import explain as explain
-    from k8sedu.kube.views.cluster.scene import cluster_scene as cluster_scene
     from k8sedu.kube.views.cluster.traffic import lost_requests as lost_requests
     from k8sedu.kube.views.films import play as play
     from k8sedu.kube.views.graphs import causes as causes

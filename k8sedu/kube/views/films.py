@@ -4,40 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Literal, TypeAlias, cast
 
 from k8sedu.kube.views.cluster.film import FilmError, film
-from k8sedu.kube.views.cluster.lecture import cluster_lecture
-from k8sedu.kube.views.lecture_points import pause_at_slides
+from k8sedu.kube.views.cluster.traffic import estimate_requests
 from k8sedu.kube.views.ordinals import ordinals_film
 from k8sedu.kube.views.scaling_film import scaling_film
 from k8sedu.stage.animation.document import Document
-from k8sedu.stage.signatures import whole_animation
 from k8sedu.stage.widgets.player import Player
 from k8sedu.stage.widgets.sentence import NO_RUN, Sentence
 from k8sedu.trace import Frozen, Step, Trace
-from k8sedu.trace.view_options import takes
 
 View: TypeAlias = Literal["cluster", "scaling", "ordinals"]
-
-
-@whole_animation
-@takes("start_s")
-def film_with_lecture(
-    trace: Trace,
-    *,
-    start_s: float = 0,
-    language: str | None = None,
-    theme: Literal["auto", "light", "dark"] = "auto",
-) -> Document:
-    """Return the film of the cluster, with its short version for slides."""
-    document = film(trace, start_s=start_s, language=language, theme=theme)
-    slides = cluster_lecture(trace, document.title, start_s=start_s)
-    return pause_at_slides(replace(document, lecture=slides))
-
-
 FILMS: dict[str, Callable[..., Document]] = {
-    "cluster": film_with_lecture,
+    "cluster": partial(film, shows="pods"),
     "scaling": scaling_film,
     "ordinals": ordinals_film,
 }
@@ -57,8 +38,8 @@ def play(
     Args:
         trace: a run of `kube.simulate` with frames, of `kube.autoscale` or `kube.find_violation`.
             If the search has found nothing, a sentence says so.
-        view: "cluster", the components, nodes and Pods; "scaling", load, Pods and latency, which is
-            the default for `kube.autoscale`; "ordinals", the Pods of a StatefulSet.
+        view: "cluster", all workloads; "scaling", those with an autoscaler, which is the default
+            for `kube.autoscale`; "ordinals", a StatefulSet.
         start_s: the time at which the film opens, and from which requests are counted. You can
             still go back to earlier steps with the arrow keys.
         end_s: the time at which the film ends; by default, the end of the run.
@@ -91,32 +72,14 @@ def until(trace: Trace, end_us: int) -> Trace:
         return trace
     last = trace.at(end_us - 1)
     after = trace[last.index + 1]
-    share = (end_us - last.time_us) / (after.time_us - last.time_us)
+    has_requests = "services" in (last.frame or ()) and after.frame is not None
     end = Step(
         index=last.index + 1,
         time_us=end_us,
         kind="end",
         actor="",
         detail=Frozen(because=-1),
-        frame=_interpolate_request_counts(last, after, share),
+        frame=estimate_requests(last, after, end_us) if has_requests else last.frame,
     )
     script = trace.script.rewind_to(end_us - 1, step_count=end.index)
     return replace(trace, steps=(*trace.steps[: end.index], end), script=script)
-
-
-def _interpolate_request_counts(last: Step, after: Step, share: float) -> Frozen | None:
-    """Return the frame of a step, plus a share of the requests that are answered or lost before the
-    next step.
-    """
-    if last.frame is None or after.frame is None or "services" not in last.frame:
-        return last.frame
-    next_services = after.frame.services
-    services = {}
-    for key, service in last.frame.services.items():
-        if key in next_services:
-            answered = service.answered + round(
-                (next_services[key].answered - service.answered) * share
-            )
-            lost = service.lost + round((next_services[key].lost - service.lost) * share)
-            services[key] = service.evolve(answered=answered, lost=lost)
-    return last.frame.evolve(services=Frozen(last.frame.services | services))

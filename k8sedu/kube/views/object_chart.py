@@ -16,7 +16,7 @@ import networkx as nx
 from matplotlib.axes import Axes
 from matplotlib.patches import FancyBboxPatch
 
-from k8sedu.kube.views.cluster.layout import Layout, layout_of
+from k8sedu.kube.views.cluster.colors import Colors, color_pods
 from k8sedu.kube.views.cluster.names import label_object
 from k8sedu.kube.views.graphs import object_graph
 from k8sedu.kube.views.looks import POD_LOOKS, pod_state
@@ -95,11 +95,11 @@ def object_map(
             f"found no related objects at {step.time_us / 1e6:g} s; choose a time when a"
             " Deployment or a Service exists"
         )
-    layout = layout_of(trace)
-    spots, rows = _lay_out_objects(graph, layout)
+    colors = color_pods(trace)
+    spots, rows = _lay_out_objects(graph, colors)
     # A Pod and its owner get the color of the Pod's version, unless the Pod's state has its own.
     for key, pod in step.frame.pods.items():
-        version = layout.colour(pod)
+        version = colors.find(pod.owner, pod.images)
         roles = {f"Pod/{key}": POD_LOOKS[pod_state(pod)].choose_color(version), pod.owner: version}
         spots |= {name: spots[name]._replace(role=roles[name]) for name in roles if name in spots}
     title = Words(
@@ -117,7 +117,7 @@ def object_map(
     return ax
 
 
-def _lay_out_objects(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, Spot], float]:
+def _lay_out_objects(graph: nx.DiGraph[str], colors: Colors) -> tuple[dict[str, Spot], float]:
     """Return the places of all objects and the number of rows. Islands are below each other, and
     the objects of an island are arranged by kind.
     """
@@ -130,7 +130,7 @@ def _lay_out_objects(graph: nx.DiGraph[str], layout: Layout) -> tuple[dict[str, 
         for name in sorted(island, key=_rank_in_column):
             columns[COLUMN_OF_KIND[_parse_kind(name)]].append(name)
         rows = max(map(len, columns.values()))
-        role = next((layout.colour_of(name) for name in layout.colours if name in island), "ink")
+        role = next((colors.find(name) for name in colors.by_owner if name in island), "ink")
         for column, names in columns.items():
             first_row = top + (rows - len(names)) / 2
             spots |= {

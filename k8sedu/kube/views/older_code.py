@@ -5,40 +5,16 @@ Only older programs use them, through the table in `k8sedu/loading/older_paths.p
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import NamedTuple
-
 from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.node_lecture import DETAILS, OUTCOMES
 from k8sedu.kube.views.cluster.names import label_objects
-from k8sedu.kube.views.lecture_moments import Moment, Names
-from k8sedu.kube.views.lecture_points import find_news
-from k8sedu.language import Words
 from k8sedu.stage.scenes.theme import VERSION_COLORS
-from k8sedu.trace import Trace
 
 COLOR_COUNT = len(VERSION_COLORS)
 REPLICA_RANKS = {"ask": 0, "delete": 0, "create": 0, "remove": 0, "run": 1, "bind": 2}
 STORY_RANKS = {"conflict": 0, "expired": 0, "compact": 0, "told": 1, "away": 1, "watch": 1}
 NODE_MOST_OF = {"pause container": 1, "start container": 1, "ready": 1, "stop container": 2}
 NODE_RANKS = dict.fromkeys((*FAULTS.kinds, *OUTCOMES), 0) | dict.fromkeys(DETAILS, 1)
-
-
-class Told(NamedTuple):
-    """A moment with its sentence. Moments with lower ranks matter more."""
-
-    moment: Moment
-    caption: Words
-    subject: tuple[str, ...]
-    rank: int
-
-
-def tell(trace: Trace, shown: Sequence[Moment], names: Names) -> list[Told]:
-    """Return the moments that have a sentence."""
-    return [
-        Told(news.moment, news.caption, tuple(news.subject), int(news.role == "detail"))
-        for news in find_news(trace, shown, names)
-    ]
 
 
 def short_label(key: str, template: str, room: float) -> str:

@@ -8,8 +8,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.traffic import traffic
-from k8sedu.kube.views.scaling_film import CURVES, path_through, step_curve
-from k8sedu.kube.views.scaling_run import scaling_run
+from k8sedu.kube.views.scaling_run import Moment, duration_text, scaling_run
 from k8sedu.language import Words, say
 from k8sedu.stage.animation.document import Document, Frame, LazyFrames
 from k8sedu.stage.layout.labels import label_names
@@ -25,6 +24,17 @@ LEFT = 70.0
 RIGHT_MARGIN = 100.0
 FLOOR = 300.0
 MAX_LANES = 5
+CURVES: dict[str, tuple[str, Words, Callable[[Moment], int], Callable[[int], str]]] = {
+    "load": ("green", Words("requests", "请求"), lambda moment: moment.per_s, "{:,}/s".format),
+    "pods": ("blue", Words("Pods", "Pod"), lambda moment: moment.pods, str),
+    "latency": (
+        "orange",
+        Words("latency", "延迟"),
+        lambda moment: moment.latency_us,
+        duration_text,
+    ),
+}
+"""Curve → its color, its name, the function that returns its value, and its number format."""
 
 
 class Lane(NamedTuple):
@@ -172,3 +182,16 @@ def _draw_ticks(axis: Ramp) -> Iterator[Shape]:
         if time_s % step_s == 0 and time_s * 10**6 >= axis.start_us:
             x = axis.at(time_s * 10**6)
             yield Label(f"clock/{time_s}", x, FLOOR + 15, f"{time_s} s", size=13, fill="muted")
+
+
+def path_through(points: Sequence[tuple[float, float]]) -> str:
+    """Return the SVG path that joins the points."""
+    return "M" + "L".join(f"{x:.1f} {y:.1f}" for x, y in points)
+
+
+def step_curve(points: Sequence[tuple[float, float]]) -> list[tuple[float, float]]:
+    """Return the points of a step curve, because a count is constant until it changes."""
+    corners = [
+        corner for (x, y), (next_x, _) in pairwise(points) for corner in ((x, y), (next_x, y))
+    ]
+    return [*corners, points[-1]]

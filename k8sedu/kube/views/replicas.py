@@ -1,155 +1,106 @@
-"""The picture of reconciliation, with the desired number of Pods, the actual number, the controller
-between them, and the Pods.
-
-Each Pod keeps the same shape after its creation. So you see the Pod move from "no node yet" to its
-node, and you can see that its replacement is a new Pod.
-
-Left out: the messages. `architecture` shows that they all go through the API server.
-"""
+"""The picture of a cluster for the smallest example of reconciliation: one ReplicaSet, no time."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Sequence
+from dataclasses import replace
 
-from k8sedu.kube.sim.reconciliation import NODES, Moment, ReplicaState
-from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.kube.views.pod_box import pod_box
-from k8sedu.kube.views.replicas_lecture import replicas_lecture
+from k8sedu.kube.controllers.deployments.replicaset import record_count_decision
+from k8sedu.kube.sim.autoscaling_frames import EMPTY_CLUSTER, STARTING_POD
+from k8sedu.kube.sim.reconciliation import NAME, NODES, Moment
+from k8sedu.kube.views.cluster.picture import moments as picture
+from k8sedu.kube.views.cluster.picture.arrangement import Wishes
+from k8sedu.kube.views.cluster.picture.filming import Filming
+from k8sedu.kube.views.cluster.picture.parts import PARTS
 from k8sedu.language import Words, inflect
-from k8sedu.stage.animation.document import Action, Document, Frame, Legend
-from k8sedu.stage.layout.named_box import TextRow, named_box
-from k8sedu.stage.scenes.box import Box
+from k8sedu.stage.animation.document import Action, Document
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Line, Rect, Shape
+from k8sedu.trace import Frozen, Step, Trace
 
-WIDTH = 904.0
-HEIGHT = 330.0
 STEP_US = 1_000_000
 TITLE = Words("You set a number, Kubernetes maintains it", "你指定数量，Kubernetes 负责维持")
 MENUS = {"pod": (Action("delete", Words("delete", "删除")),)}
-BANDS = {
-    "": Words("no node yet", "还没有节点"),
-    **{node: Words(f"node {node}", f"节点 {node}") for node in NODES},
-}
-PER_ROW = 4
-_BAND_PITCH = 112
-_POD_PITCH_X = 116
-_POD_PITCH_Y = 39
-STATES = {
+KEY = f"default/{NAME}"
+OWNER = f"ReplicaSet/{KEY}"
+PHASES = {
     "pending": "Pending",
     "bound": "ContainerCreating",
-    "running": "Ready",
+    "running": "Running",
     "ending": "Terminating",
 }
-"""State of a Pod in this film → its name in `looks`."""
-
-LEGEND = tuple(
-    Legend(look.words, icon=look.icon, role=look.role, hollow=look.fill == "empty")
-    for look in (POD_LOOKS[state] for state in STATES.values())
+"""The state of a Pod in this example → its STATUS in `kubectl get pods`."""
+READY_NODE = Frozen(
+    ready="True",
+    unschedulable=False,
+    taints=(),
+    has_power=True,
+    is_reachable=True,
+    kubelet=True,
+    proxy=True,
+    slots=(),
+    runs=(),
 )
+WISHES = Wishes(PARTS.choose(show="nodes, pods, counts, reasons, title, caption"))
 
 
 def replicas_film(moments: Sequence[Moment], *, language: str | None = None) -> Document:
     """Return the film of these steps."""
-    frames = tuple(
-        Frame(number * STEP_US, moment.kind, "", replicas_scene(moment), reached=number + 1)
+    steps = tuple(
+        Step(number, number * STEP_US, moment.kind, "", Frozen(because=-1), _build_frame(moment))
         for number, moment in enumerate(moments)
     )
-    return Document(
-        title=TITLE,
-        frames=frames,
-        legend=LEGEND,
-        menus=MENUS,
-        pace="step",
-        end_us=len(frames) * STEP_US,
-        language=language,
-        lecture=replicas_lecture(moments, TITLE) if moments else None,
+    pictures = [_choose_picture(step, moment) for step, moment in zip(steps, moments, strict=True)]
+    filming = Filming(Trace("kube", 0, Frozen(), steps), pictures, decorate=_add_menus)
+    return filming.make_film(
+        WISHES, title=TITLE, menus=MENUS, pace="step", jumps=(), language=language
     )
 
 
 def replicas_scene(moment: Moment) -> Scene:
     """Return a single picture of the film."""
-    shapes = (
-        *_draw_counts(moment),
-        *_draw_controller(moment),
-        *_draw_node_bands(),
-        *_draw_pods(moment.pods),
-    )
-    return Scene(shapes=shapes, caption=caption(moment), width=WIDTH, height=HEIGHT, card_width=0)
+    return replicas_film([moment]).frames[0].scene
 
 
-def _draw_counts(moment: Moment) -> Iterator[Shape]:
-    """Draw the desired and the actual number at the same size, so that they are easy to compare."""
-    actual_color = "green" if moment.there == moment.wanted else "orange"
-    rows = (
-        ("wanted", 20, Words("desired", "期望"), moment.wanted, "blue"),
-        ("there", 180, Words("actual", "现有"), moment.there, actual_color),
-    )
-    for name, y, title, count, role in rows:
-        rect = Rect(name, 0, y, 150, 130, r=10, fill=f"tint:{role}", stroke=role, width=2)
-        yield from named_box(
-            rect,
-            TextRow("words", title, 26, size=18),
-            TextRow("count", str(count), 82, size=58, weight=600),
+def _build_frame(moment: Moment) -> Frozen:
+    pods = {
+        f"default/{pod.name}": STARTING_POD.evolve(
+            owner=OWNER,
+            node=pod.node,
+            phase=PHASES[pod.state],
+            ready=pod.state == "running",
+            counts=pod.state != "ending",
         )
-        ends = 152, y + 65, 206, 165 + (-22 if name == "wanted" else 22)
-        yield Line(f"{name}/line", *ends, stroke="muted", width=2, arrow=True)
-
-
-def _draw_controller(moment: Moment) -> Iterator[Shape]:
-    actions = {
-        "create": Words("creates {}", "创建 {} 个"),
-        "remove": Words("deletes {}", "删除 {} 个"),
+        for pod in moment.pods
     }
-    is_acting = moment.kind in actions
-    if is_acting:
-        activity = Words(*(text.format(len(moment.names)) for text in actions[moment.kind]))
-    elif moment.wanted != moment.there:
-        activity = Words("compares", "比较")
-    else:
-        activity = Words("nothing to do", "无事可做")
-    stroke, width = ("accent", 3) if is_acting else ("muted", 1.5)
-    rect = Rect("controller", 210, 110, 170, 110, r=10, fill="paper", stroke=stroke, width=width)
-    yield from named_box(
-        rect,
-        TextRow("name", Words("controller", "控制器"), 32, weight=600),
-        TextRow("does", activity, 72, fill="ink" if is_acting else "muted"),
-        size=18,
+    replica_set = Frozen(owner="", replicas=moment.wanted, images=STARTING_POD.images)
+    return EMPTY_CLUSTER.evolve(
+        nodes=Frozen(dict.fromkeys(NODES, READY_NODE)),
+        sets=Frozen({KEY: replica_set}),
+        pods=Frozen(pods),
+        services=Frozen(),
+        others=(),
+        scaled=(),
     )
-    yield Line("controller/line", 382, 165, 424, 165, stroke=stroke, width=2, arrow=True)
 
 
-def _draw_node_bands() -> Iterator[Shape]:
-    for number, (node, title) in enumerate(BANDS.items()):
-        bounds = (430, _BAND_PITCH * number, 474, 106)
-        fill = "card" if node else None
-        yield from named_box(
-            Rect(f"band/{number}", *bounds, r=10, fill=fill, stroke="line", dashed=not node),
-            TextRow("name", title, 14, left=12, fill="muted"),
-            size=14,
-        )
+def _choose_picture(step: Step, moment: Moment) -> picture.Moment:
+    shown = picture.Moment(step.time_us, moment.kind, step.index, Frozen(), caption=caption(moment))
+    if moment.kind not in {"create", "remove"}:
+        return shown
+    count = len(moment.names)
+    is_creating = moment.kind == "create"
+    decision = record_count_decision(
+        moment.wanted, moment.before, missing=count * is_creating, surplus=count * (not is_creating)
+    )
+    recorded = decision.to_frame().evolve(time_us=step.time_us)
+    return shown._replace(decisions=Frozen({OWNER: recorded}), decider=OWNER)
 
 
-def _draw_pods(pods: Iterable[ReplicaState]) -> Iterator[Shape]:
-    """Draw each Pod in the next free place of its node."""
-    next_slot = dict.fromkeys(BANDS, 0)
-    for pod in pods:
-        row, column = divmod(next_slot[pod.node], PER_ROW)
-        band = [*BANDS].index(pod.node)
-        next_slot[pod.node] += 1
-        x = 438 + _POD_PITCH_X * column
-        y = _BAND_PITCH * band + 26 + _POD_PITCH_Y * row
-        box = Box(x, y, 111, 36)
-        yield pod_box(
-            f"pod/{pod.name}",
-            box,
-            pod.name,
-            STATES[pod.state],
-            size=15,
-            layer=1,
-            label=pod.name,
-            menu=None if pod.state == "ending" else "pod",
-        )
+def _add_menus(scene: Scene, trace: Trace, step: int) -> Scene:
+    pods = trace[step].expect_frame().pods
+    active_ids = {f"pod/{key}" for key, pod in pods.items() if pod.counts}
+    shapes = (replace(s, menu="pod") if s.id in active_ids else s for s in scene.shapes)
+    return replace(scene, shapes=tuple(shapes))
 
 
 def caption(moment: Moment) -> Words:

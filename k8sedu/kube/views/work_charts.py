@@ -15,7 +15,7 @@ from matplotlib.axes import Axes
 from matplotlib.path import Path
 
 from k8sedu.kube.views.cluster.charts import ChartTimeRange, choose_time_range, draw_color_legend
-from k8sedu.kube.views.cluster.layout import layout_of
+from k8sedu.kube.views.cluster.colors import color_pods
 from k8sedu.kube.views.cluster.names import label_object, label_objects, label_pods
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import FAILED, pod_bar
@@ -225,11 +225,11 @@ def job_timeline(
         theme=theme,
         size=(7.6, max(2.0, POD_LANE * len(attempts) + 1.1)),
     )
-    layout = layout_of(trace)
+    colors = color_pods(trace)
     with charts.style(theme):
         for lane, attempt in enumerate(attempts):
             _draw_attempt(
-                ax, lane, attempt, colour(layout.colour_of(f"Job/{attempt.job}"), theme), theme
+                ax, lane, attempt, colour(colors.find(f"Job/{attempt.job}"), theme), theme
             )
             _draw_back_off(ax, lane, attempt, attempts[:lane], theme)
         _label_results(ax, trace, attempts, window, theme=theme, language=language)

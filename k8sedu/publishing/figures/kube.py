@@ -8,7 +8,7 @@ from k8sedu import kube
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.views import cycle_film, preemption_film
-from k8sedu.kube.views.cluster.scene import cluster_scene
+from k8sedu.kube.views.cluster.film import cluster_scene
 from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.rendering.svg import still

@@ -57,6 +57,8 @@ class Frame(NamedTuple):
 
 Redraw: TypeAlias = Callable[[Staging, int], Frame]
 """Draws the step with a number again, for a walkthrough."""
+Arrange: TypeAlias = "Callable[[frozenset[str], frozenset[str]], Document]"
+"""Lays a film out again, given its visible parts, and those of them that a user has named."""
 
 
 class Band(NamedTuple):
@@ -365,6 +367,7 @@ class FramesOnDemand(CheckedFrames):
         draw: returns the frame with a number. The result must not depend on earlier calls.
         redraw: returns the same step in any form, for a walkthrough.
         objects: how many things, such as nodes and Pods, a frame shows on average.
+        arrange: for a view with parts that appear only if the run or the user asks for them.
     """
 
     def __init__(
@@ -374,11 +377,13 @@ class FramesOnDemand(CheckedFrames):
         redraw: Redraw | None = None,
         *,
         objects: float = 0,
+        arrange: Arrange | None = None,
     ) -> None:
         """Store the function without calling it."""
         self.times_us = times_us
         self.redraw = redraw
         self.objects = objects
+        self.arrange = arrange
         self.drawn: dict[int, Frame] = {}
         self._draw = draw
 

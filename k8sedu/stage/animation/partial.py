@@ -11,13 +11,22 @@ from k8sedu.stage.animation.long_runs import find_key_steps, is_long
 from k8sedu.stage.animation.splice import Piece, Spliced, pieces_of
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.masks import Mask
-from k8sedu.stage.scenes.parts import CAPTION, TITLE, Parts
+from k8sedu.stage.scenes.parts import CAPTION, TITLE, Names, Parts
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
 from k8sedu.stage.scenes.zoom import find_viewport, is_inside, needed_height
 
 SAMPLE = 30
 """The viewport of a long film is measured from its key steps and this many others."""
+
+
+def arrange_film(film: Document, visible: frozenset[str], named: Names) -> Document:
+    """Return a film that is laid out for these parts, if its view can do that."""
+    arrange = film.frames.arrange if isinstance(film.frames, FramesOnDemand) else None
+    if arrange is None:
+        return film
+    arranged = arrange(visible, film.parts.find_named(named))
+    return replace(film, frames=arranged.frames, phone=arranged.phone, lecture=arranged.lecture)
 
 
 def mask_film(film: Document, visible: frozenset[str], before: Document | None = None) -> Document:

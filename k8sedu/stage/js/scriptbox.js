@@ -99,7 +99,7 @@ export class ScriptBox {
   }
 
   get isTyping() {
-    return this.input.value !== "" && this.input.matches(":focus");
+    return [this.input, this.player.terminal.input].some((input) => input.value !== "" && input.matches(":focus"));
   }
 
   /** @param {string[]} pair */
@@ -130,6 +130,8 @@ export class ScriptBox {
     const hidesSetup = player.task.isShown && !panel?.min_slowdown;
     this.lines = allLines.filter(([, , , , isSetup]) => !(hidesSetup && isSetup));
     this.examples = prompt?.known ?? [];
+    // A lab with kubectl has its prompt under the picture, where the output has room.
+    this.input.hidden = this.suggest.hidden = !prompt;
     this.showHeading();
     this.undo.textContent = this.word("undo");
     this.undo.setAttribute("aria-disabled", !panel?.can_undo);

@@ -112,6 +112,11 @@ class Parts:
                 )
         return frozenset(self.names if ALL in names else names)
 
+    def find_named(self, given: Names) -> frozenset[str]:
+        """Return the parts among some names. Labels and "all" name none."""
+        words = (word for name in split_names(given) for word in name.lower().split())
+        return frozenset(self.names).intersection(words)
+
     def choose(self, *, show: Names = ALL, hide: Names = ()) -> frozenset[str]:
         """Return the parts in `show` with those that they need, except the parts in `hide` and
         those that need them.

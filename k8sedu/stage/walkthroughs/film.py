@@ -11,8 +11,9 @@ from functools import cache, partial
 
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, find_redraw
+from k8sedu.stage.animation.partial import arrange_film
 from k8sedu.stage.scenes.forms import FULL_SLIDE, PAGE, PHONE, Form, Staging
-from k8sedu.stage.scenes.parts import CAPTION, TITLE, Parts
+from k8sedu.stage.scenes.parts import CAPTION, TITLE, Parts, split_names
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.walkthroughs.drawing import Drawing, draw_slide, fill_slide, stage_frames
 from k8sedu.stage.walkthroughs.framing import choose_period
@@ -56,8 +57,10 @@ def walk_through(
             f"got a {type(argument).__name__}, expected a Document; stage.walkthrough(picture,"
             " sentences) takes any picture"
         )
-    playhead = Playhead(film, run, start_us=start_us or 0, end_us=end_us)
     parsed_sentences = read_sentences(sentences)
+    named = [name for sentence in parsed_sentences for name in split_names(sentence.show)]
+    film = arrange_film(film, film.parts.choose(), named)
+    playhead = Playhead(film, run, start_us=start_us or 0, end_us=end_us)
     places = list(find_places(parsed_sentences, playhead))
     period = choose_period(film, places, start_us=start_us, end_us=end_us)
     arrange = cache(partial(stage_frames, film))

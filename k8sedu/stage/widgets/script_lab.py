@@ -1,8 +1,7 @@
 """A lab on a simulation: a run, its picture and its script.
 
-A click, a slider and a typed line all add lines to the script, and fork the run. While the reader
-watches, the browser asks for a little more of the run at a time (`js/running.js`). So a lab needs
-no thread, and a cell waits for at most one such *extension*.
+A click, a slider and a typed line all add lines to the script, and fork the run. `running_lab` lets
+its time pass.
 
 A subject says how to draw its run and which lines its controls stand for. `k8sedu.raft.lab` is an
 example.
@@ -14,11 +13,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from operator import attrgetter
-from typing import Any, Self
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import LANGUAGES, Words, say
-from k8sedu.limits import LimitError
+from k8sedu.language import Words, say
 from k8sedu.sim.faults import Fault, read_faults, script_lines
 from k8sedu.sim.grammar import has_time, write_line
 from k8sedu.sim.kinds import Kinds
@@ -26,11 +23,18 @@ from k8sedu.sim.outcomes import describe_outcome
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Action, Control, Document, Prompt
 from k8sedu.stage.animation.script_panel import ListedLine, ScriptPanel
-from k8sedu.stage.browser.encoding import Encoder
 from k8sedu.stage.scenes.parts import ALL, CAPTION
-from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer, records_call
+from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, records_call
 from k8sedu.stage.widgets.history import UNDO, History, describe_replaced_actions
 from k8sedu.stage.widgets.lab_runs import LabRun, LiveDrawing, key_of, list_keys
+from k8sedu.stage.widgets.running_lab import (
+    EXTEND,
+    REMOVE,
+    LabActionError,
+    RunningLab,
+    change_panel,
+    read_number,
+)
 from k8sedu.stage.widgets.script_listing import WHY, list_outcomes, write_program
 from k8sedu.stage.widgets.task_limits import MENU, TaskLimits
 from k8sedu.trace import Frozen, LineRecord, Trace
@@ -38,10 +42,6 @@ from k8sedu.trace.moments import format_exact_time
 from k8sedu.trace.violations import warn_of_violation
 
 PROMPT = "script"
-REMOVE = "remove_line"
-"""The control whose value is the number of a line, from 1."""
-EXTEND = "extend"
-"""The control whose value is the new end of the run, in microseconds."""
 EXAMPLES = "examples"
 """The browser's request for lines that the reader could type now."""
 LONGER = "longer"
@@ -52,17 +52,9 @@ STARTS_OVER = Words(
     "This setting applies from the beginning, so the run has started over with your script.",
     "这项设置从一开始就生效，所以运行已按你的脚本重新开始。",
 )
-AT_LIMIT = Words(
-    "The run has reached its limit and stops here, but you can still rewind it or copy its script.",
-    "运行已达到上限，到此为止；你仍然可以回退，或复制脚本。",
-)
 
 
-class LabActionError(K8sEduError, ValueError):
-    """An action of a lab is unknown, or not possible at this moment."""
-
-
-class ScriptLab(Explorer):
+class ScriptLab(RunningLab):
     """A simulation that you change while it runs. `trace` is the current run."""
 
     package: str
@@ -73,22 +65,11 @@ class ScriptLab(Explorer):
     """The `menu` of a shape → its items, from `build_menu`."""
     examples: tuple[str, ...] = ()
     """The lines that the prompt suggests."""
-    future_us: int
-    """How long the run lasts after an action, at least."""
-    extension_us: int
-    """How much of the run the browser gets at a time. It should play for a few seconds."""
-    min_slowdown: float = 1
-    is_steady = False
-    """For these two, see `ScriptPanel`."""
-    has_clock = True
-    """False for a system in which nothing happens between two lines, such as a single store."""
     changed_parts: Mapping[str, str] = Frozen()
     """A kind of line → the parts of the picture that it reveals; by default, all of them."""
     older_actions: Mapping[str, str] = Frozen()
     """The name of a menu item in an earlier release → its kind of line."""
     occasional: tuple[str, ...] = (LONGER,)
-    _last_change: Event | None = None
-    """The last event that undo can take back. A slider that only edits a preview makes none."""
 
     def __init__(
         self,
@@ -99,9 +80,11 @@ class ScriptLab(Explorer):
         is_story: bool = False,
     ) -> None:
         """Open the lab on a run, with the playhead at `opens_us`; see `Explorer` for `is_story`."""
-        self.history = History(self.begin_run(trace, title), attrgetter("live"))
+        self.history: History[LabRun, LiveDrawing] = History(
+            self.begin_run(trace, title), attrgetter("live")
+        )
         self._chosen_parts = None  # "start afresh" hides again what the actions have revealed
-        film = _change_panel(self.build_film(), opens_running=self.has_clock)
+        film = change_panel(self.build_film(), opens_running=self.has_clock)
         if opens_us is not None:
             film = replace(film, start=film.step_at(opens_us))
         super().__init__(film, self.handle_event, is_story=is_story)
@@ -130,10 +113,6 @@ class ScriptLab(Explorer):
     def list_settings(self) -> Sequence[Control]:
         """Return the controls that start the run over; see `start_over`."""
         return ()
-
-    def name_thing(self, shape: str) -> str:
-        """Return the name that a script and `explain` use for a shape."""
-        return shape.rpartition("/")[2]
 
     def make_faults(self, event: Event) -> Sequence[Fault]:
         """Return the lines that a menu item or a control stands for."""
@@ -180,6 +159,11 @@ class ScriptLab(Explorer):
         return self.history.done.trace
 
     @property
+    def end_us(self) -> int:
+        """The time up to which the run was simulated."""
+        return self.history.done.end_us
+
+    @property
     def program(self) -> str:
         """Python code that produces the current run, as "Copy as Python" gives it."""
         return self.film.program
@@ -209,12 +193,7 @@ class ScriptLab(Explorer):
     def fix_script(self) -> None:
         """Make the lines so far a part of a task, which the reader cannot replace or remove."""
         self.history.amend(self.history.done._replace(fixed=list_keys(self.trace)))
-        self.show(_change_panel(self.film, lines=self._list_lines()))
-
-    def open_running(self) -> Self:
-        """Let the lab run as soon as the reader sees it, even after `stand_at`. Return the lab."""
-        self.show(_change_panel(replace(self.film, start=self.step), opens_running=True))
-        return self
+        self.show(change_panel(self.film, lines=self._list_lines()))
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:
         """Return a period of the run, with its version for slides."""
@@ -228,28 +207,17 @@ class ScriptLab(Explorer):
         }
 
     def act(self, event: Event) -> None:
-        """Handle an event as if the reader had caused it. "Why?" changes and records nothing."""
+        """Handle an event as if the reader had caused it, if the current task allows it."""
         try:
-            if event.action == WHY.name:
-                self.send({"why": self._explain_shape(event), "done": True})
-                return
             if event.control == EXAMPLES:
                 self.send({"examples": self._list_examples(event.time_us), "done": True})
                 return
-            if self.is_watched:
+            if self.is_watched and event.action != WHY.name:
                 self._check_limits(event)
         except K8sEduError as error:
             self.send({"error": str(error)})
             return
-        change_count = self.history.change_count
-        try:
-            super().act(event)
-        except BaseException as error:
-            # After a bug or an interrupt, the browser would otherwise wait forever.
-            self.send({"error": f"{type(error).__name__}: {error}"})
-            raise
-        if self.history.change_count > change_count:
-            self._last_change = event
+        super().act(event)
 
     def handle_event(self, event: Event) -> Document | None:
         """Carry out an event, and return the new film. A subject handles its settings first."""
@@ -258,12 +226,12 @@ class ScriptLab(Explorer):
             self.history.undo()
             return self.build_film()
         if event.control == EXTEND:
-            return self._extend_run(_read_number(event.value))
+            return self.extend_run(read_number(event.value))
         if event.control == LONGER:
             self.history.change(run.extend_to(run.end_us + self.future_us))
             return self.build_film()
         if event.control == REMOVE:
-            return self._remove_line(_read_number(event.value))
+            return self._remove_line(read_number(event.value))
         if event.control == PROMPT:
             return self._add_typed_lines(str(event.value or ""), event.time_us)
         return self.add_lines(self.make_faults(event), event.time_us)
@@ -342,14 +310,9 @@ class ScriptLab(Explorer):
         self._change_run(self.history.done.remove_line(line), ())
         return replace(self.build_film(), notice=_describe_new_past(line.time_us, now_us + 1))
 
-    def _extend_run(self, end_us: int) -> Document:
-        try:
-            self.history.amend(self.history.done.extend_to(end_us))
-        except LimitError:
-            film = _change_panel(replace(self.build_film(), notice=AT_LIMIT), can_continue=False)
-        else:
-            film = replace(self.build_film(), notice=self.film.notice)
-        return _change_panel(film, is_extension=True)
+    def continue_run(self, end_us: int) -> None:
+        """Simulate the run up to a later time, as a part of the last change."""
+        self.history.amend(self.history.done.extend_to(end_us))
 
     def _change_run(self, run: LabRun, faults: Iterable[Fault]) -> None:
         """Continue with another run, and reveal the parts that its new lines change."""
@@ -362,10 +325,6 @@ class ScriptLab(Explorer):
         if self._chosen_parts is not None:
             parts, visible = self._chosen_parts
             self._chosen_parts = parts, visible | parts.choose(show=",".join([CAPTION, *names]))
-
-    def _pause_at(self, time_us: float) -> None:
-        self.film = _change_panel(self.film, opens_running=False, is_extension=False)
-        super()._pause_at(time_us)
 
     # -- the film ----------------------------------------------------------------------------------
 
@@ -418,63 +377,6 @@ class ScriptLab(Explorer):
             describe_outcome(self.trace.system, lines[-1]) if lines and lines[-1].is_futile else ""
         )
 
-    def _explain_shape(self, event: Event) -> dict[str, list[tuple[str, str]]]:
-        """Return the explanation of a shape in each language."""
-        last_step = self.trace_until(min(event.step, len(self.film.frames) - 1))[-1]
-        # Several steps can share an instant, and the later ones are not on screen yet.
-        at = last_step if last_step.time_us == event.time_us else f"{event.time_us}us"
-        explanation = self.trace.explain(self.name_thing(event.shape or ""), at=at)
-        return {code: replace(explanation, language=code).list_rows() for code in LANGUAGES}
-
-    def _encode_output(self) -> dict[str, Any]:
-        """A notebook saves only the opening film, because a reader's run can be very long."""
-        return Encoder().film(self._beginning.film) if self._actions else super()._encode_output()
-
-    # -- the browser -------------------------------------------------------------------------------
-
-    def _handle_browser_message(
-        self, widget: object, content: dict[str, Any], buffers: object
-    ) -> None:
-        if content.get("control") == EXTEND:
-            content = content | {"value": self.history.done.end_us + self.extension_us}
-        if not content.get("is_same_drag"):
-            super()._handle_browser_message(widget, content, buffers)
-            return
-        film = self.film
-        before = self.history.copy(), [*self.events], [*self._actions]
-        if first := self._take_back_drag(content["control"]):
-            if self.has_clock:
-                self._keep_up_with(first, content["time_us"])
-            content = content | {"time_us": first.time_us, "step": first.step}
-        super()._handle_browser_message(widget, content, buffers)
-        if self.film is film:  # the new value was refused, so the previous one stays
-            self.history, self.events, self._actions = before
-
-    def _take_back_drag(self, control: str) -> Event | None:
-        """Undo and return the last action if it has moved this slider. A drag leaves one line,
-        which has the time of its first movement and the value of its last.
-        """
-        actions = (
-            (position, event)
-            for position, event in reversed(list(enumerate(self.events)))
-            if event.control != EXTEND
-        )
-        position, event = next(actions, (0, None))
-        if event is None or event.control != control or event is not self._last_change:
-            return None
-        self.history.undo()
-        self._forget_events(len(self.events) - position)
-        return event
-
-    def _keep_up_with(self, first: Event, now_us: int) -> None:
-        """Extend the run if a drag has lasted longer than the future of its line."""
-        end_us = now_us + self.extension_us
-        if end_us > max(self.history.done.end_us, first.time_us + self.future_us):
-            self._extend_run(end_us)
-            event = first._replace(control=EXTEND, value=end_us)
-            self._finish_event(event)
-            self._store_action(event)
-
     def _check_limits(self, event: Event) -> None:
         if event.action == RECORDED_CALL:
             return  # it repeats a call from Python, such as `wait`, and is not a menu item
@@ -484,40 +386,9 @@ class ScriptLab(Explorer):
         elif event.control not in (None, PROMPT, REMOVE, EXTEND, UNDO.id):
             limits.check_control(str(event.control))
 
-    def _finish_event(self, event: Event) -> None:
-        """Record an event. Consecutive extensions are merged, and do not trigger task checks."""
-        if event.control != EXTEND:
-            super()._finish_event(event)
-            return
-        if len(self.events) > self._beginning.events and self.events[-1].control == EXTEND:
-            self._forget_events(1)
-        self.events.append(event)
-
-    def _forget_events(self, count: int) -> None:
-        for _ in range(count):
-            event = self.events.pop()
-            if self._actions and self._actions[-1] is event:
-                self._actions.pop()
-
-    def _store_action(self, event: Event) -> None:
-        if event.control == EXTEND:
-            self._actions.append(event)  # it is written with the next action
-        else:
-            super()._store_action(event)
-
     def _would_undo_preparation(self) -> bool:
         start: History[LabRun, LiveDrawing] = self._beginning.state["history"]
         return start.can_undo and self.history.change_count <= start.change_count
-
-
-def _change_panel(film: Document, **changes: Any) -> Document:
-    return replace(film, script=film.script._replace(**changes)) if film.script else film
-
-
-def _read_number(value: object) -> int:
-    if isinstance(value, bool) or not isinstance(value, int):
-        raise LabActionError(f"got {value!r:.60}, expected a whole number.")
-    return value
 
 
 def _check_reach(time_us: int, latest_us: int) -> None:

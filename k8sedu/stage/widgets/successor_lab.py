@@ -10,7 +10,8 @@ from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.stage.widgets.explore import RECORDED_CALL, Event, Explorer
-from k8sedu.stage.widgets.script_lab import EXTEND, PROMPT, REMOVE, ScriptLab
+from k8sedu.stage.widgets.running_lab import EXTEND, REMOVE
+from k8sedu.stage.widgets.script_lab import PROMPT, ScriptLab
 
 
 class SuccessorLab(ScriptLab):

@@ -15,7 +15,7 @@ from k8sedu.homework.judges.workloads.clusters import (
     parse_scenario_lines,
     run_within_limits,
 )
-from k8sedu.kube.views.cluster.scene import cluster_scene
+from k8sedu.kube.views.cluster.film import cluster_scene
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.layout.named_box import TextRow, named_box

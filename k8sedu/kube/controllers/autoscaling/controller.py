@@ -11,6 +11,7 @@ Source: kubernetes 1.35, pkg/controller/podautoscaler/horizontal.go.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
@@ -36,11 +37,14 @@ from k8sedu.kube.controllers.autoscaling.metrics import (
     recommended_replicas,
 )
 from k8sedu.kube.controllers.autoscaling.replicas import CPUInitialization, Workload
+from k8sedu.kube.controllers.autoscaling.sync_decision import record_scaling_decision
+from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.metrics import MetricsClient
 from k8sedu.kube.controllers.services.selected_pods import namespace_index
+from k8sedu.trace import Frozen
 
 REPLICAS = "f:replicas"
 """The name of the field `replicas` in the list of fields that a client manages."""
@@ -124,6 +128,8 @@ class HorizontalPodAutoscalerController:
         try:
             scale = self._read_scale(autoscaler)
         except ApiError as error:
+            facts = Frozen(message=str(error))
+            self.loop.report(autoscaler, partial(SyncDecision, "waits", "no_target", 0, 0, facts))
             self._record_event(autoscaler, "FailedGetScale", str(error), now_ms)
             message = f"the HPA controller was unable to get the target's current scale: {error}"
             conditions = with_autoscaler_condition(
@@ -144,6 +150,9 @@ class HorizontalPodAutoscalerController:
             now_ms=now_ms,
         )
         self.memories[key] = decision.memory
+        self.loop.report(
+            autoscaler, partial(record_scaling_decision, autoscaler, scale.replicas, decision)
+        )
         for event in decision.recommendation.events:
             self._record_event(autoscaler, *event, now_ms)
         yield from self._apply_decision(autoscaler, scale, decision, now_ms)

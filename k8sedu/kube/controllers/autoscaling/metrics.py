@@ -25,6 +25,7 @@ from k8sedu.kube.controllers.autoscaling.replicas import (
     propose_by_utilization,
 )
 from k8sedu.kube.controllers.runtime.metrics import MetricsClient, MetricsError, Sample
+from k8sedu.trace import Frozen
 
 
 class MetricsQuery(NamedTuple):
@@ -47,6 +48,7 @@ class Measured(NamedTuple):
     """The reason and message of the event about an error."""
     error: str = ""
     """The error as quoted in the message about all metrics, or an empty string."""
+    calculation: Frozen | None = None
 
 
 class MetricsRecommendation(NamedTuple):
@@ -63,6 +65,8 @@ class MetricsRecommendation(NamedTuple):
     """Events about individual metrics that failed."""
     error: str = ""
     """The error about all metrics."""
+    calculation: Frozen | None = None
+    """The numbers behind the highest recommendation; see `_describe_calculation`."""
 
 
 def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> MetricsRecommendation:
@@ -80,6 +84,7 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
         name=highest.name,
         status=tuple(measurement.status for measurement in measurements),
         events=tuple(measurement.event for measurement in failed),
+        calculation=highest.calculation,
     )
     if not failed:
         return recommendation
@@ -110,6 +115,29 @@ def evaluate_metric(metric: Metric, query: MetricsQuery) -> Measured:
         proposal.replicas,
         reader.name(source),
         Metric(type=metric.type, **{SOURCES[metric.type]: _build_metric_status(source, proposal)}),
+        calculation=_describe_calculation(source, proposal),
+    )
+
+
+def _describe_calculation(metric: MetricSource, proposal: Proposal) -> Frozen | None:
+    """Return the formula of a proposal. `value` and `target` are percentages or plain amounts."""
+    formula = proposal.formula
+    if formula is None:
+        return None
+    amount = metric.target.average_value or metric.target.value or Quantity(0)
+    is_percent = proposal.utilization is not None
+    target = (metric.target.average_utilization or 0) if is_percent else amount.milli_value / 1000
+    return Frozen(
+        metric=metric.name or metric.metric.name,
+        is_percent=is_percent,
+        measured=proposal.utilization if is_percent else proposal.value / 1000,
+        value=round(formula.ratio * target, 3),
+        target=target,
+        pods=formula.pods,
+        product=round(formula.pods * formula.ratio, 2),
+        rule=formula.rule,
+        assumed=formula.assumed,
+        percent_by_pod=formula.percent_by_pod,
     )
 
 

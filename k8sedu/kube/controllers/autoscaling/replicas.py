@@ -22,6 +22,7 @@ from k8sedu.kube.api.pod_resources import is_pod_level, is_sidecar
 from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.controllers.runtime.metrics import MetricsError, Sample
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
+from k8sedu.trace import Frozen
 
 MAX_REPLICA_COUNT = 2**31 - 1
 LONG_AGO = "0001-01-01T00:00:00Z"
@@ -65,6 +66,20 @@ class Workload(NamedTuple):
     cpu_initialization: CPUInitialization = CPUInitialization()
 
 
+class Formula(NamedTuple):
+    """How a metric arrives at its number of Pods: `pods` × `ratio`, rounded up."""
+
+    pods: int
+    ratio: float
+    """The metric's value, divided by its target."""
+    rule: str = "metric"
+    """With "tolerance" or "cautious", the current number of Pods stays instead."""
+    assumed: int = 0
+    """The number of Pods that count with a guessed value."""
+    percent_by_pod: Frozen = Frozen()
+    """The utilization of each Pod whose sample counts."""
+
+
 class Proposal(NamedTuple):
     """The number of Pods that a metric recommends, and the metric's value."""
 
@@ -73,6 +88,7 @@ class Proposal(NamedTuple):
     """The metric's value in thousandths: the average per Pod, unless the target is a total."""
     utilization: int | None = None
     """The usage as a percentage of the Pods' requests."""
+    formula: Formula | None = None
 
 
 class Groups(NamedTuple):
@@ -156,7 +172,11 @@ def propose_by_utilization(
     """
     groups, usage = _select_usable_samples(workload, samples, resource)
     requests = {pod.name: request_of(pod, resource, container) for pod in workload.pods}
-    return _propose_replicas(workload, groups, usage, UtilizationTarget(requests, target))
+    percents = {
+        pod: used * 100 // requests[pod] for pod, used in usage.items() if requests.get(pod)
+    }
+    calculator = UtilizationTarget(requests, target)
+    return _propose_replicas(workload, groups, usage, calculator, Frozen(percents))
 
 
 def propose_by_average(
@@ -173,14 +193,14 @@ def propose_by_average(
     ...     "b": Sample(10_000, 0, 0),
     ...     "c": Sample(30_000, 0, 0),
     ... }
-    >>> propose_by_average(Workload(pods, replicas=3, counted=3, now_ms=0), requests_per_s, 15_000)
-    Proposal(replicas=4, value=20000, utilization=None)
+    >>> propose_by_average(Workload(pods, 3, 3, now_ms=0), requests_per_s, 15_000)[:2]
+    (4, 20000)
 
     Raises:
         MetricsError: no Pod has a sample that counts.
     """
     return _propose_replicas(
-        workload, *_select_usable_samples(workload, samples, resource), Average(target)
+        workload, *_select_usable_samples(workload, samples, resource), Average(target), Frozen()
     )
 
 
@@ -191,16 +211,18 @@ def propose_by_total(workload: Workload, value: int, target: int) -> Proposal:
     ratio = value / target
     if not workload.replicas:
         # There is no Pod to multiply the ratio by, so assume that one Pod handles the target.
-        return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio)), value)
+        return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio)), value, formula=Formula(1, ratio))
     if workload.tolerance.covers(ratio):
-        return Proposal(workload.replicas, value)
+        formula = Formula(workload.replicas, ratio, "tolerance")
+        return Proposal(workload.replicas, value, formula=formula)
     if not workload.pods:
         raise MetricsError(
             "unable to calculate ready pods: no pods returned by selector while calculating replica"
             " count"
         )
     ready = sum(pod.status.phase == "Running" and is_ready(pod) for pod in workload.pods)
-    return Proposal(min(MAX_REPLICA_COUNT, ceil(ratio * ready)), value)
+    count = min(MAX_REPLICA_COUNT, ceil(ratio * ready))
+    return Proposal(count, value, formula=Formula(ready, ratio))
 
 
 def propose_by_share_per_pod(workload: Workload, value: int, target: int) -> Proposal:
@@ -209,13 +231,12 @@ def propose_by_share_per_pod(workload: Workload, value: int, target: int) -> Pro
     """
     pod_count = workload.counted
     ratio = value / (target * pod_count) if pod_count else inf
-    replicas = (
-        pod_count
-        if workload.tolerance.covers(ratio)
-        else min(MAX_REPLICA_COUNT, ceil(value / target))
-    )
+    is_within_tolerance = workload.tolerance.covers(ratio)
+    replicas = pod_count if is_within_tolerance else min(MAX_REPLICA_COUNT, ceil(value / target))
     average = -(-value // pod_count) if pod_count else 0  # integer division, rounded up
-    return Proposal(replicas, average)
+    rule = "tolerance" if is_within_tolerance else "metric"
+    formula = Formula(pod_count, ratio, rule) if pod_count else Formula(1, value / target)
+    return Proposal(replicas, average, formula=formula)
 
 
 # -- Pods without usable samples -------------------------------------------------------------------
@@ -287,7 +308,11 @@ def _read_readiness(status: PodStatus) -> tuple[bool, int, int] | None:
 
 
 def _propose_replicas(
-    workload: Workload, groups: Groups, usage: dict[str, int], calculator: ReplicaCalculator
+    workload: Workload,
+    groups: Groups,
+    usage: dict[str, int],
+    calculator: ReplicaCalculator,
+    percent_by_pod: Frozen,
 ) -> Proposal:
     """Return the recommended count. Pods without a sample can only make the change smaller."""
     current = workload.replicas
@@ -295,12 +320,11 @@ def _propose_replicas(
     # A ratio above 1 asks for more Pods. Unready ones will soon take a part of that load.
     counts_unready = bool(groups.unready) and ratio > 1.0
     if not counts_unready and not groups.missing:
-        is_within_tolerance = workload.tolerance.covers(ratio)
-        return proposal._replace(
-            replicas=current
-            if is_within_tolerance
-            else min(MAX_REPLICA_COUNT, ceil(ratio * groups.ready))
-        )
+        formula = Formula(groups.ready, ratio, percent_by_pod=percent_by_pod)
+        if workload.tolerance.covers(ratio):
+            return proposal._replace(replicas=current, formula=formula._replace(rule="tolerance"))
+        count = min(MAX_REPLICA_COUNT, ceil(ratio * groups.ready))
+        return proposal._replace(replicas=count, formula=formula)
     # Compute again, with the most cautious guess for each Pod that was left out.
     if ratio != 1.0:
         usage = usage | {pod: calculator.busy(pod) if ratio < 1.0 else 0 for pod in groups.missing}
@@ -313,9 +337,11 @@ def _propose_replicas(
     contradicts_ratio = (adjusted_ratio < 1.0 and count > current) or (
         adjusted_ratio > 1.0 and count < current
     )
+    assumed = max(len(usage) - groups.ready, 0)
+    formula = Formula(len(usage), adjusted_ratio, assumed=assumed, percent_by_pod=percent_by_pod)
     if workload.tolerance.covers(adjusted_ratio) or is_reversed or contradicts_ratio:
-        return proposal._replace(replicas=current)
-    return proposal._replace(replicas=count)
+        return proposal._replace(replicas=current, formula=formula._replace(rule="cautious"))
+    return proposal._replace(replicas=count, formula=formula)
 
 
 # -- requests --------------------------------------------------------------------------------------

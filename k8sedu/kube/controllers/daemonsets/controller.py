@@ -16,6 +16,7 @@ Source: kubernetes 1.35, pkg/controller/daemon/daemon_controller.go.
 from __future__ import annotations
 
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from typing import TypeVar
 
 from k8sedu.kube.api import selectors
@@ -25,6 +26,7 @@ from k8sedu.kube.api.objects.meta import ApiObject, LabelSelector
 from k8sedu.kube.api.objects.pod import Pod, PodTemplateSpec
 from k8sedu.kube.api.objects.workloads import ControllerRevision, DaemonSet, DaemonSetStatus
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.controllers.daemonsets.decision import record_daemon_decision
 from k8sedu.kube.controllers.daemonsets.plan import (
     Placement,
     Plan,
@@ -36,6 +38,7 @@ from k8sedu.kube.controllers.daemonsets.plan import (
 from k8sedu.kube.controllers.daemonsets.pods import (
     Fit,
     build_unassigned_daemon,
+    find_mismatch,
     fit,
     new_pod,
     node_of,
@@ -48,6 +51,7 @@ from k8sedu.kube.controllers.runtime.controller_revisions import (
     sort_revisions,
     update_revision,
 )
+from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.label_index import index_key, index_keys
@@ -60,6 +64,7 @@ from k8sedu.kube.controllers.runtime.ownership import (
 )
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
+from k8sedu.trace import Frozen
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 MAX_DAEMONS_PER_SYNC = 250
@@ -127,6 +132,7 @@ class DaemonSetController:
         self.revisions.handlers.append(self._on_revision)
         self._fits: dict[str, tuple[PodTemplateSpec, Mapping[str, Fit]]] = {}
         """The key of a DaemonSet → a template, and the fit of each node for that template."""
+        self._decisions: dict[str, SyncDecision] = {}
         self._backoff = Backoff(first_ms=FIRST_MS, most_ms=LONGEST_MS)
 
     def run(self, *, now_ms: int) -> list[str]:
@@ -161,6 +167,9 @@ class DaemonSetController:
                 needs_sync = node_fit.runs
             if needs_sync:
                 self.loop.queue.add(daemon_set.key)
+            elif daemon_set.key in self._decisions:
+                # To leave this node alone is a decision, too.
+                self.loop.report(daemon_set, partial(self._revise_decision, daemon_set, new))
 
     def _on_revision(self, change: Change[ControllerRevision]) -> None:
         """Queue the DaemonSet of a deleted revision, which it may have to create again."""
@@ -199,6 +208,7 @@ class DaemonSetController:
         daemon_set = self.sets.cache.get(key)
         if daemon_set is None:
             self.control.expectations.forget(key)
+            self._decisions.pop(key, None)
         if daemon_set is None or daemon_set.metadata.deletion_timestamp:
             return
         if daemon_set.spec.selector == LabelSelector():
@@ -265,15 +275,44 @@ class DaemonSetController:
         daemon_set = placement.daemon_set
         refusal = None
         try:
-            yield from self._apply_plan(placement, self._plan_with_backoff(placement))
+            changes = self._plan_with_backoff(placement)
+            if changes != Plan():
+                self.loop.report(daemon_set, partial(self._decide, placement, changes))
+            yield from self._apply_plan(placement, changes)
             # Continue the update only if that plan was empty: otherwise `placement` is out of date.
             if self.control.expectations.are_met(daemon_set.key, now_ms=placement.now_ms):
-                yield from self._apply_plan(placement, plan_daemon_update(placement))
+                update = plan_daemon_update(placement)
+                if changes == Plan():
+                    decide = partial(self._decide, placement, update, is_update=True)
+                    self.loop.report(daemon_set, decide)
+                yield from self._apply_plan(placement, update)
         except ApiError as error:
             refusal = error
         self._update_status(placement, daemon_set.metadata.generation)
         if refusal is not None:
             raise refusal
+
+    def _decide(
+        self, placement: Placement, changes: Plan, *, is_update: bool = False
+    ) -> SyncDecision:
+        daemon_set = placement.daemon_set
+        sample_pod = build_unassigned_daemon(daemon_set)
+        nodes = (node for node in self.nodes.cache if not placement.fits[node.name].runs)
+        skipped = Frozen({node.name: find_mismatch(sample_pod, node) for node in nodes})
+        decision = record_daemon_decision(placement, changes, skipped, is_update=is_update)
+        self._decisions[daemon_set.key] = decision
+        return decision
+
+    def _revise_decision(self, daemon_set: DaemonSet, node: Node) -> SyncDecision:
+        """Return the last decision, with the current cause for skipping a node."""
+        decision = self._decisions[daemon_set.key]
+        cause = find_mismatch(build_unassigned_daemon(daemon_set), node)
+        skipped = decision.facts.skipped.without(node.name)
+        if cause is not None:
+            skipped = Frozen({**skipped, node.name: cause})
+        decision = decision._replace(facts=decision.facts.evolve(skipped=skipped))
+        self._decisions[daemon_set.key] = decision
+        return decision
 
     def _prune_revisions(
         self, old: Sequence[ControllerRevision], pods: Iterable[Pod], limit: int | None, now_ms: int

@@ -25,6 +25,7 @@ from k8sedu.kube.api.objects.workloads import DaemonSet
 from k8sedu.kube.apiserver.strategy import TEMPLATE_GENERATION
 from k8sedu.kube.controllers.runtime.claiming import controller_reference
 from k8sedu.kube.controllers.runtime.controller_revisions import POD_REVISION
+from k8sedu.trace import Frozen
 
 NEEDS_NO_NETWORK = Toleration(
     key="node.kubernetes.io/network-unavailable", operator="Exists", effect="NoSchedule"
@@ -99,14 +100,52 @@ def fit(pattern: Pod, node: Node) -> Fit:
     >>> fit(Pod(), node), fit(Pod.of({"spec": {"nodeSelector": {"disk": "ssd"}}}), node)
     (Fit(runs=False, stays=True), Fit(runs=False, stays=False))
     """
-    if pattern.spec.node_name not in {"", node.name} or not matches_node(pattern, node):
-        return Fit(runs=False, stays=False)
-    taints = node.spec.taints
-    tolerations = pattern.spec.tolerations
-    if first_untolerated(tolerations, taints) is None:
+    cause = find_mismatch(pattern, node)
+    if cause is None:
         return Fit(runs=True, stays=True)
-    evicting_taints = [taint for taint in taints if taint.effect == "NoExecute"]
-    return Fit(runs=False, stays=first_untolerated(tolerations, evicting_taints) is None)
+    return Fit(runs=False, stays=cause.is_taint and not cause.is_evicting)
+
+
+def find_mismatch(pattern: Pod, node: Node) -> Frozen | None:
+    """Return why a node gets no Pod: a taint, or the rule that the node does not match.
+
+    >>> find_mismatch(Pod.of({"spec": {"nodeSelector": {"disk": "ssd"}}}), Node())
+    Frozen(is_taint=False, rule='disk=ssd')
+    """
+    if pattern.spec.node_name not in {"", node.name}:
+        return Frozen(is_taint=False, rule=f"nodeName={pattern.spec.node_name}")
+    if not matches_node(pattern, node):
+        return Frozen(is_taint=False, rule=format_node_rule(pattern.spec))
+    tolerations = pattern.spec.tolerations
+    evicting_taints = [taint for taint in node.spec.taints if taint.effect == "NoExecute"]
+    evicting_taint = first_untolerated(tolerations, evicting_taints)
+    taint = evicting_taint or first_untolerated(tolerations, node.spec.taints)
+    if taint is None:
+        return None
+    rule = f"{taint.key}:{taint.effect}"
+    return Frozen(is_taint=True, rule=rule, is_evicting=evicting_taint is not None)
+
+
+def format_node_rule(spec: PodSpec) -> str:
+    """Return a Pod's node selector and required node affinity as one short text."""
+    required = required_terms(spec)
+    terms = (
+        ",".join(
+            f"{requirement.key} {requirement.operator} {'|'.join(requirement.values)}".strip()
+            for requirement in (*term.match_expressions, *term.match_fields)
+        )
+        for term in (required.node_selector_terms if required else ())
+    )
+    labels = (f"{key}={value}" for key, value in spec.node_selector.items())
+    return ",".join(filter(None, (*labels, " or ".join(terms))))
+
+
+def list_tested_labels(spec: PodSpec) -> tuple[str, ...]:
+    """Return the keys of the node labels on which a Pod's node selector and affinity depend."""
+    required = required_terms(spec)
+    terms = required.node_selector_terms if required else ()
+    keys = (requirement.key for term in terms for requirement in term.match_expressions)
+    return tuple(dict.fromkeys((*spec.node_selector, *keys)))
 
 
 def node_of(pod: Pod) -> str:

@@ -13,6 +13,7 @@ Left out: the rollback field of `extensions/v1beta1`.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import NamedTuple
 
 from k8sedu.kube.api import selectors
@@ -26,6 +27,10 @@ from k8sedu.kube.api.objects.workloads import (
     ReplicaSetSpec,
 )
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.controllers.deployments.decision import (
+    count_available_pods,
+    record_rollout_decision,
+)
 from k8sedu.kube.controllers.deployments.deployment_status import (
     CREATED,
     PROGRESSING,
@@ -49,6 +54,7 @@ from k8sedu.kube.controllers.deployments.revisions import (
 from k8sedu.kube.controllers.deployments.rolling import (
     Resize,
     bounds_for,
+    count_required_pods,
     desired_replicas_of,
     is_scaled,
     next_size_of_new_set,
@@ -80,6 +86,14 @@ class Plan(NamedTuple):
     """The new ReplicaSet with updated annotations."""
     resize: tuple[Resize, ...] = ()
     delete: tuple[ReplicaSet, ...] = ()
+    reason: str = ""
+    """See `decision.py`. It is empty for bookkeeping, and while a status is out of date."""
+
+    @property
+    def change(self) -> int:
+        """The number of Pods that this step adds to the ReplicaSets, or takes away."""
+        created = size_of(self.create) if self.create is not None else 0
+        return created + sum(resize.after - resize.before for resize in self.resize)
 
 
 def plan(
@@ -100,16 +114,20 @@ def plan(
     if replica_sets.new is not None:
         renewed = _refresh_replica_set(deployment, replica_sets, replica_sets.new)
         if renewed != replica_sets.new:
-            return Plan(renew=renewed)
+            is_rollback = revision_of(renewed) != revision_of(replica_sets.new)
+            return Plan(renew=renewed, reason="old_template" if is_rollback else "")
     if deployment.spec.paused:
         # Pausing stops the rollout, but not scaling.
+        resize = tuple(rescale_replica_sets(deployment, replica_sets))
+        is_rescaled = any(change.before != change.after for change in resize)
         return Plan(
-            resize=tuple(rescale_replica_sets(deployment, replica_sets)),
+            resize=resize,
             delete=obsolete(deployment, replica_sets),
+            reason="rescale" if is_rescaled else "paused",
         )
     if is_scaled(deployment, replica_sets):
         # `replicas` has changed: spread the difference over the ReplicaSets before rolling on.
-        return Plan(resize=tuple(rescale_replica_sets(deployment, replica_sets)))
+        return Plan(resize=tuple(rescale_replica_sets(deployment, replica_sets)), reason="rescale")
     if deployment.spec.strategy.type == "Recreate":
         scale_downs = tuple(
             Resize(replica_set, size_of(replica_set), 0)
@@ -117,7 +135,7 @@ def plan(
             if size_of(replica_set)
         )
         if scale_downs or old_pods_run:
-            return Plan(resize=scale_downs)
+            return Plan(resize=scale_downs, reason="recreate" if scale_downs else "old_pods_run")
     return _plan_rollout_step(deployment, replica_sets)
 
 
@@ -125,14 +143,26 @@ def _plan_rollout_step(deployment: Deployment, replica_sets: ReplicaSetHistory) 
     """Return the next step of a rollout."""
     new = replica_sets.new
     if new is None:
-        return Plan(create=new_replica_set(deployment, replica_sets))
+        return Plan(create=new_replica_set(deployment, replica_sets), reason="new_template")
+    has_old_pods = any(map(size_of, replica_sets.old))
     size = next_size_of_new_set(deployment, replica_sets)
     if size != size_of(new):
-        return Plan(resize=(Resize(new, size_of(new), size),))
-    resize = scale_down_old_sets(deployment, replica_sets)
-    if resize or not is_complete(deployment, deployment.status):
-        return Plan(resize=tuple(resize))
-    return Plan(delete=obsolete(deployment, replica_sets))
+        is_surge = has_old_pods and size > size_of(new)
+        return Plan(
+            resize=(Resize(new, size_of(new), size),), reason="surge" if is_surge else "rescale"
+        )
+    if resize := scale_down_old_sets(deployment, replica_sets):
+        return Plan(resize=tuple(resize), reason="spare")
+    if is_complete(deployment, deployment.status) and (
+        delete := obsolete(deployment, replica_sets)
+    ):
+        return Plan(delete=delete, reason="history_limit")
+    if has_old_pods:
+        # With more available Pods than that, a ReplicaSet has not reported its last deletion yet.
+        is_at_limit = count_available_pods(replica_sets.all) <= count_required_pods(deployment)
+        return Plan(reason="max_unavailable" if is_at_limit else "")
+    is_short = new.status.available_replicas < desired_replicas_of(deployment)
+    return Plan(reason="unavailable" if is_short else "complete")
 
 
 def new_replica_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> ReplicaSet:
@@ -334,6 +364,13 @@ class DeploymentController:
             replica_sets,
             old_pods_run=self._has_running_old_pods(deployment, replica_sets),
         )
+        if step.reason:
+            self.loop.report(
+                stored,
+                partial(
+                    record_rollout_decision, deployment, replica_sets, step.reason, step.change
+                ),
+            )
         if step.create is not None:
             created = self._create_replica_set(deployment, step.create, now_ms)
             yield f"create {created.name} {size_of(created)}"

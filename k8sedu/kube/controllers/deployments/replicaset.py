@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.kube.api import selectors
@@ -43,11 +44,13 @@ from k8sedu.kube.controllers.runtime.claiming import (
     controller_reference,
     write_claims,
 )
+from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.runtime.ownership import FINISHED, orphan_index, owner_index
 from k8sedu.kube.controllers.runtime.pod_control import PodControl
+from k8sedu.trace import Frozen
 
 Replicated: TypeAlias = ReplicaSet | ReplicationController
 MAX_PODS_PER_SYNC = 500
@@ -81,6 +84,18 @@ def difference(
     surplus_count = min(len(pods) - wanted, MAX_PODS_PER_SYNC)
     ordered = sort_for_deletion(pods, siblings=siblings, now_ms=now_ms)
     return Difference(surplus=tuple(ordered[:surplus_count]))
+
+
+def record_count_decision(wanted: int, counted: int, *, missing: int, surplus: int) -> SyncDecision:
+    """Return the decision to create or to delete this many Pods.
+
+    >>> record_count_decision(3, 2, missing=1, surplus=0)[:2]
+    ('acts', 'too_few')
+    """
+    if not missing and not surplus:
+        return SyncDecision("rests", "satisfied", wanted, counted)
+    reason = "too_few" if missing else "too_many"
+    return SyncDecision("acts", reason, wanted, counted, Frozen(change=missing or surplus))
 
 
 class ReplicaSetController:
@@ -240,6 +255,12 @@ class ReplicaSetController:
         missing, surplus = difference(desired, pods, siblings=siblings, now_ms=now_ms)
         missing = self.control.within_burst(missing)
         surplus = surplus[: self.control.burst]
+        self.loop.report(
+            replicated,
+            partial(
+                record_count_decision, desired, len(pods), missing=missing, surplus=len(surplus)
+            ),
+        )
         self.expectations.expect(
             replicated.key,
             creations=missing,

@@ -59,6 +59,11 @@ def bounds_for(deployment: Deployment) -> Bounds:
     return Bounds(surge, min(unavailable, desired))
 
 
+def count_required_pods(deployment: Deployment) -> int:
+    """Return how many Pods a rolling update keeps available."""
+    return desired_replicas_of(deployment) - bounds_for(deployment).unavailable
+
+
 def next_size_of_new_set(deployment: Deployment, replica_sets: ReplicaSetHistory) -> int:
     """Return the number of Pods that the new ReplicaSet may have now."""
     desired = desired_replicas_of(deployment)
@@ -78,7 +83,7 @@ def scale_down_old_sets(deployment: Deployment, replica_sets: ReplicaSetHistory)
     new = replica_sets.new
     old = [replica_set for replica_set in replica_sets.old if size_of(replica_set)]
     assert new is not None, "an update has a new ReplicaSet"
-    min_available = desired_replicas_of(deployment) - bounds_for(deployment).unavailable
+    min_available = count_required_pods(deployment)
     new_unavailable = size_of(new) - new.status.available_replicas
     budget = sum(map(size_of, replica_sets.all)) - min_available - new_unavailable
     sizes = {replica_set.name: size_of(replica_set) for replica_set in old}

@@ -16,6 +16,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from k8sedu.kube.api.errors import ApiError
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.controllers.runtime.decisions import SyncDecision
 from k8sedu.kube.controllers.runtime.informers import Informer
 from k8sedu.kube.controllers.runtime.workqueue import WorkQueue
 
@@ -35,6 +37,13 @@ class Loop:
         self.queue: WorkQueue[str] = WorkQueue()
         self.now_ms = 0
         """The time of the last call, for handlers that queue a key with a delay."""
+        self.on_decision: Callable[[ApiObject, SyncDecision], None] | None = None
+        """Is called with each decision of a controller that reports its decisions."""
+
+    def report(self, subject: ApiObject, decide: Callable[[], SyncDecision]) -> None:
+        """Pass the decision about an object on. It is only built if there is a listener."""
+        if self.on_decision is not None:
+            self.on_decision(subject, decide())
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return the actions taken."""

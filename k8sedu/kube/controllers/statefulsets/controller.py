@@ -14,6 +14,7 @@ stateful_pod_control.go).
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
+from functools import partial
 
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import AlreadyExistsError, ApiError, ConflictError
@@ -41,7 +42,8 @@ from k8sedu.kube.controllers.statefulsets.claims import (
     has_other_controller,
     has_right_owner,
 )
-from k8sedu.kube.controllers.statefulsets.plan import Members, Step, members_of, steps
+from k8sedu.kube.controllers.statefulsets.decision import record_member_decision
+from k8sedu.kube.controllers.statefulsets.plan import Members, Step, members_of, plan_steps
 from k8sedu.kube.controllers.statefulsets.pods import (
     claim_name,
     claims_of,
@@ -232,9 +234,11 @@ class StatefulSetController:
         """Carry out the steps. With `Parallel`, Pods with the same kind of step do not wait for
         each other.
         """
+        steps, wait = plan_steps(members)
+        self.loop.report(members.found, partial(record_member_decision, members, steps, wait))
         refusal: ApiError | None = None
         pod_writes = 0
-        for step in steps(members):
+        for step in steps:
             if refusal is not None and step.act != attempted[-1].act:
                 break
             if step.act in {"create", "delete"}:

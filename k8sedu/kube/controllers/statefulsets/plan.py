@@ -18,7 +18,7 @@ processReplica, processCondemned).
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.objects.pod import Pod
@@ -52,6 +52,18 @@ class Step(NamedTuple):
 
     act: Act
     pod: Pod
+
+
+class Wait(NamedTuple):
+    """The Pod that keeps the controller from its next action."""
+
+    reason: Literal["not_available", "terminating", "stale_claim"]
+    pod: Pod
+
+    @classmethod
+    def on(cls, pod: Pod) -> Wait:
+        """Return the wait for a Pod that exists, but is not available."""
+        return cls("terminating" if pod.metadata.deletion_timestamp else "not_available", pod)
 
 
 class Members(NamedTuple):
@@ -154,7 +166,7 @@ def partition_of(stateful_set: StatefulSet) -> int:
 
 
 def steps(members: Members) -> Iterator[Step]:
-    """Yield the next steps in order. Later syncs return the rest.
+    """Return the next steps in order. Later syncs return the rest.
 
     >>> from k8sedu.kube.controllers.runtime.controller_revisions import new_revision
     >>> db = StatefulSet.of({"metadata": {"name": "db"}, "spec": {"replicas": 3}})
@@ -162,13 +174,20 @@ def steps(members: Members) -> Iterator[Step]:
     >>> [(step.act, step.pod.name) for step in steps(members_of(db, (first, first), [], {}))]
     [('create', 'db-0')]
     """
+    return iter(plan_steps(members)[0])
+
+
+def plan_steps(members: Members) -> tuple[list[Step], Wait | None]:
+    """Return the next steps, and what the controller then waits for."""
+    planned: list[Step] = []
     # Phase 1: create or repair the desired Pods.
     for pod in members.replicas:
-        may_continue = yield from _plan_replica(members, pod)
+        replica_steps, may_continue = _plan_replica(members, pod)
+        planned += replica_steps
         if members.is_ordered and not may_continue:
-            return
+            return planned, _wait_for(members, pod)
     # Phase 2: delete the surplus Pods. Their claims get the right owners first.
-    yield from (
+    planned += (
         Step("own", pod) for pod in members.condemned if not _has_right_claims(members, pod)
     )
     first_unavailable = _find_first_unavailable(members)
@@ -177,35 +196,41 @@ def steps(members: Members) -> Iterator[Step]:
         if members.is_ordered:
             # Delete one Pod at a time. An unavailable one may go only if all before it are healthy.
             if not is_terminating and (members.is_available(pod) or pod is first_unavailable):
-                yield Step("delete", pod)
-            return
+                planned.append(Step("delete", pod))
+            return planned, Wait.on(pod if is_terminating else first_unavailable or pod)
         if not is_terminating:
-            yield Step("delete", pod)
+            planned.append(Step("delete", pod))
     # Phase 3: update the remaining Pods.
     if members.found.spec.update_strategy.type != "OnDelete":
-        yield from (Step("replace", pod) for pod in choose_pods_to_replace(members))
+        planned += (Step("replace", pod) for pod in choose_pods_to_replace(members))
+    # An update begins with the highest ordinal.
+    blocker = next(filter(members.is_lost, reversed(members.replicas)), None)
+    return planned, None if blocker is None else _wait_for(members, blocker)
 
 
-def _plan_replica(members: Members, pod: Pod) -> Generator[Step, None, bool]:
-    """Yield the steps for one desired Pod. Return whether to continue with the next ordinal."""
-    is_terminating = bool(pod.metadata.deletion_timestamp)
+def _wait_for(members: Members, pod: Pod) -> Wait:
+    is_draft = not pod.status.phase
+    return (
+        Wait("stale_claim", pod) if is_draft and _waits_for_claims(members, pod) else Wait.on(pod)
+    )
+
+
+def _plan_replica(members: Members, pod: Pod) -> tuple[list[Step], bool]:
+    """Return the steps for one desired Pod, and whether to continue with the next ordinal."""
     phase = pod.status.phase
     if phase in FINISHED:
         # A finished Pod never restarts, and its replacement needs the same name.
-        if not is_terminating:
-            yield Step("delete", pod)
-        return False
+        return [] if pod.metadata.deletion_timestamp else [Step("delete", pod)], False
     if not phase:  # a draft: the Pod does not exist yet
-        if not _waits_for_claims(members, pod):
-            yield Step("create", pod)
-        return False
+        return [] if _waits_for_claims(members, pod) else [Step("create", pod)], False
+    planned = []
     if phase == "Pending" and members.found.spec.volume_claim_templates:
-        yield Step("claim", pod)
+        planned.append(Step("claim", pod))
     if members.is_ordered and (members.is_lost(pod) or phase != "Running"):
-        return False
+        return planned, False
     if not has_identity(members.found, pod) or not _has_right_claims(members, pod):
-        yield Step("repair", pod)
-    return True
+        planned.append(Step("repair", pod))
+    return planned, True
 
 
 def _find_first_unavailable(members: Members) -> Pod | None:

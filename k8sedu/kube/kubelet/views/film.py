@@ -7,7 +7,9 @@ at user actions and at important events, such as the first crash, OOM kill or ev
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Literal, SupportsIndex
 
 from k8sedu.errors import K8sEduError
@@ -17,7 +19,6 @@ from k8sedu.kube.kubelet.views.layout import layout_of
 from k8sedu.kube.kubelet.views.node_lecture import node_lecture
 from k8sedu.kube.kubelet.views.room import Span
 from k8sedu.kube.kubelet.views.scene import View, draw
-from k8sedu.kube.views.lecture_points import pause_at_slides
 from k8sedu.kube.views.looks import NODE_LOOKS
 from k8sedu.language import Words, plural
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend, Mark
@@ -210,3 +211,12 @@ LEGEND = (
     ),
 )
 """The key to the picture."""
+
+
+def pause_at_slides(film: Document) -> Document:
+    """Return a film whose page pauses wherever its short version has a slide."""
+    times = [frame.time_us for frame in film.frames]
+    slides = film.lecture.frames if film.lecture else ()
+    keys = {bisect_left(times, slide.time_us) for slide in slides} | {len(times) - 1}
+    frames = (frame._replace(is_key=number in keys) for number, frame in enumerate(film.frames))
+    return replace(film, frames=tuple(frames))

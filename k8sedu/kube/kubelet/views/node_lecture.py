@@ -16,8 +16,7 @@ from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.beats import Beat
 from k8sedu.kube.kubelet.views.captions import describe_beat
 from k8sedu.kube.kubelet.views.layout import layout_of
-from k8sedu.kube.views.lecture_moments import describe_losses
-from k8sedu.language import Words, plural, say
+from k8sedu.language import Words, inflect, plural, say
 from k8sedu.stage.animation.document import Document, Frame
 from k8sedu.stage.animation.lecture import (
     SMALLEST,
@@ -296,3 +295,11 @@ def _draw_container(
     elif last_bytes and not container.reason:
         status = f"{last_bytes // MIB} / {container.request // MIB} MiB"
     return block(shape_id, box, container_name, None, below=status, size=28)
+
+
+def describe_losses(count: int) -> Words:
+    """Say how many requests were lost."""
+    if not count:
+        return Words("No requests were lost.", "没有丢失请求。")
+    were = inflect(count, "request was", "requests were")
+    return Words(f"{count:,} {were} lost.", f"丢失了 {count:,} 个请求。")

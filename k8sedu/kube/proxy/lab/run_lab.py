@@ -30,7 +30,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Control, Document
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.on_screen import shown_part
-from k8sedu.stage.widgets.script_lab import AT_LIMIT, LabActionError
+from k8sedu.stage.widgets.running_lab import AT_LIMIT, LabActionError
 from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import LineRecord, Trace
 from k8sedu.trace.view_options import takes

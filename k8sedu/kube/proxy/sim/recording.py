@@ -44,6 +44,7 @@ class Recording(ClusterRecording):
     """Records the trace of one run."""
 
     cluster: ServiceContext
+    records_decisions = False
 
     def __init__(self, cluster: ServiceContext, recorder: Recorder) -> None:
         super().__init__(cluster, recorder)

@@ -19,7 +19,7 @@ from k8sedu.kube.scheduler.views.live.boards import list_own_taints
 from k8sedu.language import Words, say
 from k8sedu.limits import MIB
 from k8sedu.stage.animation.document import Button, Choice, Control, Slider, TextBox
-from k8sedu.stage.widgets.script_lab import LabActionError
+from k8sedu.stage.widgets.running_lab import LabActionError
 from k8sedu.trace import Trace
 
 CREATE = Button("place", Words("create the Pod", "创建 Pod"))

@@ -34,7 +34,8 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.animation.document import Control, Document, Slider
 from k8sedu.stage.widgets.explore import Event
 from k8sedu.stage.widgets.lab_runs import key_of, list_keys
-from k8sedu.stage.widgets.script_lab import EXTEND, PROMPT, LabActionError
+from k8sedu.stage.widgets.running_lab import EXTEND, LabActionError
+from k8sedu.stage.widgets.script_lab import PROMPT
 from k8sedu.stage.widgets.script_listing import build_menu
 from k8sedu.stage.widgets.successor_lab import SuccessorLab
 from k8sedu.trace import Frozen, LineRecord, Trace

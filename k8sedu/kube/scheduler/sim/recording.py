@@ -59,6 +59,7 @@ class Recording(ClusterRecording):
     """Observes the writes to the API server, and adds the steps to the trace."""
 
     cluster: ScheduleContext
+    records_decisions = False
 
     def __init__(self, cluster: ScheduleContext, recorder: Recorder) -> None:
         super().__init__(cluster, recorder)

@@ -1,16 +1,7 @@
-"""The beats of a run, which are groups of related steps with one caption. For example, a single
-sentence describes the creation of four Pods.
-
-Steps form one beat if the same component does the same thing to the same kind of object within 10
-ms, and none of them is caused by a later beat. Status updates that only change numbers are not
-beats, because the picture shows the numbers.
-
-A step's detail names its cause in `because`: the index of an earlier step, or -1 if there is none.
-"""
+"""What a step of a cluster does, and one caption for several steps that do the same."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.captions import is_complete, sentence
@@ -33,13 +24,11 @@ from k8sedu.kube.views.cluster.work import classify_job_status
 from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
-MOMENT_US = 10_000
-"""The maximum time between the repeated actions of one beat."""
-MAX_OPEN_BEATS = 8
-"""The number of recent beats that a step can still join."""
 EXTERNAL_CHANGE_KINDS = ("command", "fault", "elected")
 """The kinds of steps after which a failed action may succeed when it is repeated."""
 
+QUIET_POD_FIELDS = ("counts", "ip", "obstacle")
+"""A status that changes only these fields gets no caption of its own."""
 HIDDEN_CONTROLLERS = ("serviceaccount-controller", "root-ca-certificate-publisher-controller")
 """Controllers that create default objects in each namespace. Their steps are not shown."""
 
@@ -56,84 +45,6 @@ class Beat(NamedTuple):
     def step(self) -> Step:
         """The first step of the beat."""
         return self.steps[0]
-
-
-def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
-    """Return the beats of a run in order; O(steps). With `start`, return those from this step
-    on, which must follow a pause of more than `MOMENT_US`.
-
-    >>> pods = ("web-a", "web-b")
-    >>> writes = [
-    ...     Step(i, 0, "create", "replicaset-controller", Frozen(object=f"Pod/default/{pod}"), None)
-    ...     for i, pod in enumerate(pods)
-    ... ]
-    >>> [len(beat.steps) for beat in beats(Trace("kube", 0, Frozen(), tuple(writes)))]
-    [2]
-    """
-    groups: list[list[Step]] = []
-    kinds: list[str] = []
-    # Step → the beat that contains it. A hidden step takes the beat of its cause, or -1.
-    beat_of_step: dict[int, int] = {}
-    # A component retries after an error. Show each error only once per change from outside.
-    shown_problems = _problems_before(trace, start)
-    for step in trace[start:]:
-        cause_beat = beat_of_step.get(step.detail.get("because", -1), -1)
-        kind = kind_of(trace, step)
-        message = step.detail.get("message", "")
-        problem = (step.kind, message)
-        if step.kind in EXTERNAL_CHANGE_KINDS:
-            shown_problems.clear()
-        if not kind or problem in shown_problems:
-            beat_of_step[step.index] = cause_beat
-            continue
-        # A step can join only a beat that comes after the beat of its cause.
-        recent = range(max(cause_beat + 1, len(groups) - MAX_OPEN_BEATS), len(groups))
-        joinable = (
-            index
-            for index in recent
-            if kinds[index] == kind and _is_continuation(step, groups[index][-1])
-        )
-        beat_index = next(joinable, len(groups))
-        if beat_index == len(groups):
-            groups.append([])
-            kinds.append(kind)
-        groups[beat_index].append(step)
-        beat_of_step[step.index] = beat_index
-        if message:
-            shown_problems.add(problem)
-    return tuple(_build_beats(kinds, groups))
-
-
-def _problems_before(trace: Trace, start: int) -> set[tuple[str, str]]:
-    """Return the problems that were shown between the last change from outside and a step."""
-    problems = set()
-    for step in reversed(trace[:start]):
-        if step.detail.get("message") and kind_of(trace, step):
-            problems.add((step.kind, step.detail.message))
-        if step.kind in EXTERNAL_CHANGE_KINDS:
-            break
-    return problems
-
-
-def _is_continuation(step: Step, previous: Step) -> bool:
-    """Return whether a write continues the previous action of the same component. A command or a
-    fault is always a separate beat.
-    """
-    # "kubelet/node-1" and "kubelet/node-2" count as the same component.
-    is_same_component = step.actor.partition("/")[0] == previous.actor.partition("/")[0]
-    return (
-        is_same_component
-        and ("object" in step.detail or step.kind == "synced")
-        and step.time_us - previous.time_us <= MOMENT_US
-    )
-
-
-def _build_beats(kinds: list[str], groups: list[list[Step]]) -> Iterator[Beat]:
-    """Set each beat's last step, so that no picture goes back to an earlier step."""
-    last = 0
-    for kind, steps in zip(kinds, groups, strict=True):
-        last = max(last, steps[-1].index)
-        yield Beat(kind, tuple(steps), last)
 
 
 def kind_of(trace: Trace, step: Step) -> str:
@@ -203,8 +114,8 @@ def _classify_non_write(trace: Trace, step: Step) -> str:
 
 def _classify_pod_status(step: Step, before: Frozen, after: Frozen) -> str:
     """Return the kind of beat for a Pod's new status, such as "Pod ready kubelet"."""
-    if before and after and before.evolve(counts=after.counts, ip=after.ip) == after:
-        return ""  # at most the Pod's counts and IP address have changed
+    if before and after and before.without(*QUIET_POD_FIELDS) == after.without(*QUIET_POD_FIELDS):
+        return ""
     if after.get("phase") == "Terminating":
         return ""  # the last report is about the deletion
     state = "ready" if after.get("ready") else after.get("phase", "")

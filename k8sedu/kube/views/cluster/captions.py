@@ -67,7 +67,7 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
     if shown_step.actor == PLACEHOLDERS and object_kind == "Secret":
         return _describe_placeholder(shown_step)
     is_removal = shown_step.kind == "update" and shown_step.detail.get("gone")
-    if is_removal and object_kind in {"Deployment", "ReplicaSet", "Node"}:
+    if is_removal and object_kind != "Pod" and (object_kind, "update") in WRITES:
         # The update has dropped the last finalizer, so there is no new state to describe.
         return describe_any_write(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
     describe = WRITES.get((object_kind, shown_step.kind)) or NON_WRITE_CAPTIONS.get(shown_step.kind)

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from matplotlib.axes import Axes
 
-from k8sedu.kube.views.cluster.layout import layout_of
+from k8sedu.kube.views.cluster.colors import color_pods
 from k8sedu.kube.views.cluster.names import find_in_frame, label_object, label_pods
 from k8sedu.kube.views.cluster.traffic import add_traffic_counts
 from k8sedu.kube.views.incidents import incidents_of
@@ -132,10 +132,10 @@ def _draw_layers(
     ax: Axes, trace: Trace, pod_counts: list[Count], time_range: ChartTimeRange, theme: Theme
 ) -> None:
     """Draw a layer for the ready Pods of each version, and the other Pods above them."""
-    layout = layout_of(trace)
+    colors = color_pods(trace)
     owners = [
         owner
-        for owner in layout.colours
+        for owner in colors.by_owner
         if any(count.ready[owner] or count.others[owner] for count in pod_counts)
     ]
     # The last count lasts until the end of the chart, so its value is repeated there.
@@ -150,7 +150,7 @@ def _draw_layers(
                 below,
                 above,
                 step="post",
-                color=colour(layout.colour_of(owner), theme),
+                color=colour(colors.find(owner), theme),
                 alpha=alpha,
                 linewidth=0,
             )
@@ -158,7 +158,7 @@ def _draw_layers(
         if name == "ready":
             ax.step(times, below, where="post", color=colour("ink", theme), linewidth=2.4)
     entries = [
-        (versions(trace).get(owner, owner), colour(f"text:{layout.colour_of(owner)}", theme))
+        (versions(trace).get(owner, owner), colour(f"text:{colors.find(owner)}", theme))
         for owner in owners
     ]
     legend_top = 0.22 + 0.24 * len(owners) / 3.8  # above the lost requests and below the limits
@@ -300,7 +300,7 @@ def pod_timeline(
         if span.end_us > time_range.start_us and span.start_us < time_range.end_us
     )
     keys = list(dict.fromkeys(span.key for span in visible_spans))
-    layout = layout_of(trace)
+    colors = color_pods(trace)
     title = Words(
         "Each Pod: starting (pale), ready, terminating (hatched)",
         "每个 Pod：启动（浅色）、就绪、终止（斜线）",
@@ -313,7 +313,7 @@ def pod_timeline(
             if span.key not in keys or span.state in {"Completed", "Evicted"}:
                 continue
             lane = keys.index(span.key)
-            role = layout.colour_of(span.owner, _images_of(trace, span))
+            role = colors.find(span.owner, _images_of(trace, span))
             _draw_span(ax, span, lane, time_range, role=role, theme=theme)
         _mark_lost_requests(ax, trace, keys, time_range, theme)
         _mark_evictions(ax, all_spans, keys, theme, language)
@@ -324,7 +324,7 @@ def pod_timeline(
         legend_entries = [
             (
                 images[0] if owner else unowned,
-                colour(f"text:{layout.colour_of(owner, images)}", theme),
+                colour(f"text:{colors.find(owner, images)}", theme),
             )
             for owner, images in owners_and_images
             if images

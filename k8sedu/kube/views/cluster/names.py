@@ -12,6 +12,7 @@ from k8sedu.kube.controllers.registry import CONTROLLERS, controller_display_nam
 from k8sedu.kube.sim.frame_groups import GROUPS
 from k8sedu.language import Words, inflect
 from k8sedu.stage.layout.labels import Labels, label_name, label_names
+from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.trace import Frozen, Step, Trace
 
 POD_ROOM = 77.0
@@ -120,6 +121,31 @@ def label_pods(trace: Trace, width: float = POD_ROOM) -> Labels:
         key for step in (trace[0], trace[-1]) for key in step.expect_frame().pods
     )
     return label_objects((*keys, *first_and_last_keys), width)
+
+
+def label_image(image: str) -> str:
+    """Return an image without its registry and its digest.
+
+    >>> label_image("registry.example/shop/web:2@sha256:0f1e")
+    'web:2'
+    """
+    return label_name(image.partition("@")[0].rpartition("/")[2], 150)
+
+
+@lru_cache(maxsize=64)
+def label_nodes(names: tuple[str, ...], width: float) -> Labels:
+    """Return the labels of nodes. If there is little room, only their last numbers remain.
+
+    >>> [list(label_nodes(("node-9", "node-10"), width).values()) for width in (60, 20)]
+    [['node-10', 'node-9'], ['9', '10']]
+    """
+    labels = label_names(names, width)
+    if all("…" not in label and text_width(label) <= width for label in labels.values()):
+        return labels
+    numbers = {name: re.findall(r"\d+", name)[-1] for name in names if re.search(r"\d", name)}
+    are_distinct = len(set(numbers.values())) == len(names)
+    has_room = all(text_width(number) <= width for number in numbers.values())
+    return Labels(numbers) if are_distinct and has_room and width < POD_ROOM / 2 else labels
 
 
 def label_long_names(text: str) -> str:

@@ -75,6 +75,24 @@ def count_requests_since(frame: Frozen, baseline: Frozen) -> Frozen:
     return frame.evolve(services=Frozen(frame.services | services)) if services else frame
 
 
+def estimate_requests(last: Step, following: Step, time_us: int) -> Frozen:
+    """Return the frame of a step, plus a share of the requests that are answered or lost before the
+    next step. The clients on the nodes send at a steady rate, and only steps record their counts.
+    """
+    frame = last.expect_frame()
+    next_services = following.expect_frame().services
+    share = (time_us - last.time_us) / max(following.time_us - last.time_us, 1)
+    services = {}
+    for key, service in frame.services.items():
+        if key in next_services and "per_s" not in next_services[key]:
+            answered = round((next_services[key].answered - service.answered) * share)
+            lost = round((next_services[key].lost - service.lost) * share)
+            services[key] = service.evolve(
+                answered=service.answered + answered, lost=service.lost + lost
+            )
+    return frame.evolve(services=Frozen(frame.services | services))
+
+
 def _apply_reports(frame: Frozen | None, reports: dict[str, Frozen]) -> Frozen | None:
     if frame is None or not reports:
         return frame

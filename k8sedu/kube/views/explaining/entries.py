@@ -7,11 +7,10 @@ from collections.abc import Iterable
 from k8sedu.kube.apiserver.admission_plugins.pods import DEFAULT_TOLERATION_S
 from k8sedu.kube.views.cluster.beats import kind_of
 from k8sedu.kube.views.cluster.captions import sentence
+from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, read_decisions
 from k8sedu.kube.views.cluster.names import label_object
 from k8sedu.kube.views.explaining.causes import trace_back
 from k8sedu.kube.views.explaining.past import SCHEDULER, Event, Past, read_state, strip_name
-from k8sedu.kube.views.scaling_run import Decision
-from k8sedu.kube.views.scaling_words import describe_decision
 from k8sedu.kube.views.script_steps import find_kind
 from k8sedu.language import Words, join_with_commas, say, sentences
 from k8sedu.sim.kinds import fill_caption
@@ -83,15 +82,10 @@ def _describe_reason(past: Past, write: Step) -> Words | None:
         return say(*forms, x=events[-1].message) if events else None
     before = past.read_before(write, name)
     if write.actor == AUTOSCALER and past.has_changed(write, "replicas"):
-        # The autoscaler writes its own status right after it has scaled.
-        reports = (step for step in list_scaling_reports(past, name) if step > write)
-        report = next(reports, None)
-        is_about_write = report and report.detail.wanted == read_state(write, name).replicas
-        return (
-            describe_decision(Decision(report, before.replicas))
-            if report and is_about_write
-            else None
-        )
+        frame = write.expect_frame()
+        scaler = next((scaler for scaler, target in frame.scaled if target == name), "")
+        decision = read_decisions(frame).get(scaler)
+        return describe_decision(scaler, decision, frame).sentence if decision else None
     if write.kind == "status" and name.startswith("Pod/"):
         return _describe_restarts(before, read_state(write, name))
     is_tainted = UNREACHABLE in read_state(write, name).get("taints", ())

@@ -8,7 +8,7 @@ from functools import partial
 
 from k8sedu.kube.api.kinds import KINDS_BY_ALIAS
 from k8sedu.kube.sim.frame_groups import GROUPS
-from k8sedu.kube.views.cluster.scene import cluster_scene
+from k8sedu.kube.views.cluster.film import cluster_scene
 from k8sedu.kube.views.explaining.entries import (
     describe_chain,
     describe_history,

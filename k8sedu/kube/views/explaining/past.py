@@ -12,6 +12,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import NamedTuple
 
+from k8sedu.kube.views.cluster.decisions.recorded import find_decisions
 from k8sedu.kube.views.cluster.names import find_in_frame
 from k8sedu.kube.views.script_steps import read_script_step
 from k8sedu.language import Words
@@ -58,6 +59,7 @@ class Past:
         self.time_us = question.time_us
         self.now = question.step
         self.frame = self.now.expect_frame()
+        self.decisions = find_decisions(self.run, self.time_us, self.now.index)
         self.find_obstacle = find_obstacle
         self.steps = self.run.steps[: self.now.index + 1]
         self.writes: defaultdict[str, list[Step]] = defaultdict(list)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.sim.frame_groups import GROUPS
+from k8sedu.kube.views.cluster.decisions.recorded import describe_decision
 from k8sedu.kube.views.explaining.causes import list_spec_changes
 from k8sedu.kube.views.explaining.entries import (
     describe_chain,
@@ -18,21 +19,11 @@ from k8sedu.kube.views.explaining.entries import (
 from k8sedu.kube.views.explaining.past import MANAGER, Past, read_state
 from k8sedu.kube.views.explaining.pods import describe_pod, is_troubled, list_troubles
 from k8sedu.kube.views.looks import FAILED, pod_state
-from k8sedu.kube.views.scaling_run import Decision
-from k8sedu.kube.views.scaling_words import describe_decision
 from k8sedu.language import Words, plural, say
 from k8sedu.stage.explanation import Answer, Entry
 from k8sedu.trace import Frozen
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet")
-IN_ORDER = Words(
-    "By default, a StatefulSet proceeds to its next Pod only when this one is ready.",
-    "默认情况下，StatefulSet 要等这个 Pod 就绪，才会处理下一个 Pod。",
-)
-SAME_NAME = Words(
-    "A StatefulSet replaces a Pod only after it is gone, because the new one has the same name.",
-    "新 Pod 与旧 Pod 同名，所以 StatefulSet 要等旧 Pod 消失后才会替换它。",
-)
 
 
 def explain_workload(past: Past, name: str) -> Answer:
@@ -45,7 +36,7 @@ def explain_workload(past: Past, name: str) -> Answer:
     change = max(specs or changes[:1], default=None)
     pause = past.find_change(name, "paused") if state.get("paused") else None
     end = past.find_change(name, "end") if state.get("end") else None
-    problems = _explain_missing_pods(past, owners, pods) + _explain_worst_pod(past, name, pods)
+    problems = _explain_missing_pods(past, owners, pods) + _explain_worst_pod(past, pods)
     # The number of a DaemonSet's Pods is a result, and not what its user has asked for.
     is_scaled_to_zero = state.get("replicas") == 0 and not name.startswith("DaemonSet/")
     if not (pods or problems or end or is_scaled_to_zero):
@@ -62,9 +53,12 @@ def explain_workload(past: Past, name: str) -> Answer:
             past.list_events(name, "JobAlreadyActive", "MissSchedule", since=changes[0])
         )
     facts = list(_list_facts(past, state, owners, pods))
-    if name.startswith("DaemonSet/"):
-        facts += _list_skipped_nodes(past, pods)[:3]
-    return Answer(write_state(title_object(name), *facts), causes + problems, history, targets=pods)
+    return Answer(
+        write_state(title_object(name), *facts),
+        causes + problems + explain_decision(past, name),
+        history,
+        targets=pods,
+    )
 
 
 def _list_owned(past: Past, owners: list[str], *kinds: str) -> list[str]:
@@ -76,33 +70,20 @@ def _list_owned(past: Past, owners: list[str], *kinds: str) -> list[str]:
     ]
 
 
-def _list_skipped_nodes(past: Past, pods: list[str]) -> list[Words]:
-    """Name the nodes that have no Pod of a DaemonSet, with their taints."""
-    covered = {read_state(past.now, pod).only_for for pod in pods}
-    facts = []
-    for name, node in past.frame.nodes.items():
-        if name not in covered:
-            forms = "no Pod for {n}", "{n} 上没有 Pod"
-            if node.taints:
-                forms = "no Pod for {n} (tainted with {x})", "{n} 上没有 Pod（有污点 {x}）"
-            facts.append(say(*forms, n=name, x=", ".join(node.taints)))
-    return facts
-
-
-def _explain_worst_pod(past: Past, workload: str, pods: list[str]) -> list[Entry]:
+def _explain_worst_pod(past: Past, pods: list[str]) -> list[Entry]:
     troubled = [pod for pod in pods if is_troubled(past, pod)]
     if not troubled:
         return []
     name = max(troubled, key=lambda pod: _rank_trouble(read_state(past.now, pod)))
-    texts = [describe_pod(past, name)]
-    if workload.startswith("StatefulSet/"):
-        pod = read_state(past.now, name)
-        state = read_state(past.now, workload)
-        if pod.phase == "Terminating":
-            texts.append(SAME_NAME)
-        elif not pod.ready and state.updated < state.replicas:
-            texts.append(IN_ORDER)
-    return [*list_troubles(past, name), *(Entry(past.time_us, text) for text in texts)]
+    return [*list_troubles(past, name), Entry(past.time_us, describe_pod(past, name))]
+
+
+def explain_decision(past: Past, name: str) -> list[Entry]:
+    """Return the latest decision about an object, in the words of the picture."""
+    decision = past.decisions.get(name)
+    if decision is None:
+        return []
+    return [Entry(decision.time_us, describe_decision(name, decision, past.frame).text)]
 
 
 def _rank_trouble(pod: Frozen) -> tuple[bool, bool, bool, int]:
@@ -186,25 +167,11 @@ def explain_autoscaler(past: Past, name: str) -> Answer:
 
 
 def _explain_autoscaling(past: Past, workload: str) -> list[Entry]:
-    """Return what an autoscaler has last measured, and what keeps it from scaling."""
-    reports = list_scaling_reports(past, workload)
-    if not reports:
-        return []
-    report = reports[-1]
-    detail = report.detail
-    if failures := [reason for reason in detail.reasons if reason.startswith("Failed")]:
-        events = past.list_events(detail.object, *failures, since=reports[0])
-        text = say("The autoscaler reports {x}.", "自动扩缩器报告 {x}。", x=failures[0])
-        return describe_events(events[-1:]) or [Entry.of(report, text)]
-    has_scaled = len(reports) > 1 and reports[-2].detail.wanted != detail.wanted
-    if has_scaled or detail.utilization is None or not detail.target:
-        return []
-    forms = (
-        "The Pods use {utilization} % of their request; the autoscaler's target is {target} %.",
-        "Pod 用了请求量的 {utilization}%，自动扩缩器的目标是 {target}%。",
-    )
+    """Return what a workload's autoscalers have last decided, unless they have just scaled it."""
+    scalers = [name for name, target in past.frame.scaled if target == workload]
     return [
-        Entry.of(
-            report, describe_decision(Decision(report, detail.wanted)) or say(*forms, **detail)
-        )
+        entry
+        for name in scalers
+        if past.decisions.get(name, Frozen()).get("stance") != "acts"
+        for entry in explain_decision(past, name)
     ]

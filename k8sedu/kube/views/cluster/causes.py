@@ -1,10 +1,7 @@
-"""The Pods in the picture of a cluster, with short names that fit and the reason for each Pod's
-state.
-"""
+"""Why a step of a cluster has happened, or why a Pod exists, as a chain of sentences."""
 
 from __future__ import annotations
 
-import re
 from typing import NamedTuple, SupportsIndex
 
 from k8sedu.kube.views.cluster.beats import kind_of
@@ -13,105 +10,16 @@ from k8sedu.kube.views.cluster.custom_controllers import (
     is_custom_resource_write,
     summarize_controller_call,
 )
-from k8sedu.kube.views.cluster.layout import FONT_SIZE, Layout
 from k8sedu.kube.views.cluster.names import (
-    POD_ROOM,
     label_long_names,
-    label_pods,
-    object_of,
 )
 from k8sedu.kube.views.graphs import why
-from k8sedu.kube.views.looks import pod_state
-from k8sedu.kube.views.pod_box import TALL, name_room, pod_box
 from k8sedu.language import Words, plural
-from k8sedu.stage.layout.labels import Labels
-from k8sedu.stage.scenes.box import Box
-from k8sedu.stage.scenes.shapes import Detail, Shape
+from k8sedu.stage.scenes.shapes import Detail
 from k8sedu.stage.scenes.text_metrics import text_width
-from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.trace import Step, Trace
 from k8sedu.trace.run import TraceStepError
-from k8sedu.trace.sharing import Shared
 from k8sedu.trace.verbs import VerbError
-
-
-def _label_pods(trace: Trace, layout: Layout) -> Labels:
-    """Return labels that fit both in a slot and among the Pods that wait for a node."""
-    slot = layout.slot(0, 0)
-    room = slot.w - 7 if slot.h >= TALL else name_room(slot, FONT_SIZE)
-    labels = label_pods(trace, min(room, POD_ROOM))
-    # On a crowded node, only a letter or two of the workload's name would be left.
-    suffixes = Labels({key: re.sub(r"^\w{1,2}…(?=.)", "…", text) for key, text in labels.items()})
-    return suffixes if slot.h < TALL and len({*suffixes.values()}) == len(labels) else labels
-
-
-class PodBoxes:
-    """The boxes of a run's Pods. A film shows a Pod in hundreds of pictures, so its box is redrawn
-    only after a change.
-
-    Args:
-        trace: the run.
-        layout: the layout of the film.
-        unknown: the step that explains a Pod if no recorded step has written this Pod.
-    """
-
-    def __init__(self, trace: Trace, layout: Layout, *, unknown: int = 0) -> None:
-        self.trace = trace
-        self.layout = layout
-        self.unknown = unknown
-        self._last_writes: dict[str, int] = {}
-        """Pod → the last step that wrote it."""
-        self._next_step = 0
-        self._labels = _label_pods(trace, layout)
-        self._links: dict[int, Link] = {}
-        self._cards = Shared(self._build_card)
-        self._boxes = Shared(_draw_box)
-
-    def follow(self, step: int) -> None:
-        """Record which Pods were written up to a step."""
-        for new_step in self.trace[self._next_step : step + 1]:
-            kind, key = object_of(new_step)
-            if kind == "Pod":
-                self._last_writes[key] = new_step.index
-        self._next_step = step + 1
-
-    def skip_to(self, step: int, written: dict[str, int]) -> None:
-        """Continue at a step, given Pod → the last earlier step that wrote it."""
-        self._last_writes = written
-        self._next_step = step
-
-    def draw(self, key: str, pod: Frozen, node: Frozen | None, place: Box) -> Shape:
-        """Return the box of a Pod at its place."""
-        # `Shared.get` takes the cache key first, and then the arguments of its function.
-        card = self._cards.get(key, key, pod.images, self._last_writes.get(key, self.unknown))
-        state = pod_state(pod, node)
-        color = self.layout.colour(pod)
-        return self._boxes.get(key, key, self._labels[key], state, color, place, card)
-
-    def list_reasons(self, step: int) -> tuple[Detail, ...]:
-        """Return the causal chain of any step. It shares most sentences with the Pods' cards."""
-        return reasons(self.trace, step, self._links)
-
-    def _build_card(self, key: str, images: tuple[str, ...], last: int) -> tuple[Detail, ...]:
-        return pod_details(self.trace, key, images, last, self._links)
-
-
-def _draw_box(  # noqa: PLR0917 (the values of `Shared.get`)
-    key: str, label: str, state: str, color: str, place: Box, card: tuple[Detail, ...]
-) -> Shape:
-    return pod_box(
-        f"pod/{key}",
-        place,
-        label,
-        state,
-        owner=color,
-        is_narrow=True,
-        layer=6,
-        label=key.removeprefix("default/"),
-        details=card,
-    )
-
-
-# -- why -------------------------------------------------------------------------------------------
 
 
 def explain(trace: Trace, step: SupportsIndex | Step) -> str:
@@ -169,7 +77,7 @@ def pod_details(
     """
     name = key.rpartition("/")[2]
     image = ", ".join(images)
-    has_room = text_width(name + image, FONT_SIZE) < ONE_LINE
+    has_room = text_width(name + image) < ONE_LINE
     heading = (name, image) if has_room else ("", f"{name}, {image}")
     return (heading, *reasons(trace, last, known))
 

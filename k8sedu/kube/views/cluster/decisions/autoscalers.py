@@ -1,0 +1,102 @@
+"""The decisions of autoscalers in words."""
+
+from __future__ import annotations
+
+from k8sedu.kube.views.cluster.decisions.reason import (
+    NO_WORDS,
+    Reason,
+    count_pods,
+)
+from k8sedu.language import Words, say
+from k8sedu.trace import Frozen
+
+AUTOSCALER_LIMITS = {
+    "metric": NO_WORDS,
+    "tolerance": Words("close enough to the target", "与目标的差距在容差之内"),
+    "cautious": Words(
+        "too uncertain, while some Pods have no sample", "有些 Pod 还没有样本，结果不够确定"
+    ),
+    "down_window": Words(
+        "the highest result of the last {window_s} s counts", "以最近 {window_s} 秒内的最高值为准"
+    ),
+    "up_window": Words(
+        "the lowest result of the last {window_s} s counts", "以最近 {window_s} 秒内的最低值为准"
+    ),
+    "rate_limit": Words("its scaling policy limits each step", "扩缩策略限制了每一步的幅度"),
+    "max_replicas": Words("maxReplicas is {max_replicas}", "maxReplicas 是 {max_replicas}"),
+    "min_replicas": Words("minReplicas is {min_replicas}", "minReplicas 是 {min_replicas}"),
+}
+AUTOSCALER_FAILURES = {
+    "no_metrics": Words("The autoscaler cannot read its metric", "自动扩缩器读不到它的指标"),
+    "no_target": Words("The autoscaler cannot find its target", "自动扩缩器找不到它的目标"),
+    "disabled": Words(
+        "The autoscaler leaves 0 replicas alone", "副本数为 0 时，自动扩缩器不起作用"
+    ),
+}
+
+
+def describe_scaling(decision: Frozen, values: dict[str, object]) -> Reason:
+    """Return the decision of an autoscaler in words."""
+    if decision.reason in AUTOSCALER_FAILURES:
+        message = shorten_metric_error(decision.get("message", ""))
+        sentence = say("It reports: {x}", "它报告：{x}", x=message) if message else NO_WORDS
+        return Reason(AUTOSCALER_FAILURES[decision.reason], sentence, Words(message, message))
+    forms = "The autoscaler keeps {pods}", "自动扩缩器保持 {wanted} 个 Pod"
+    if decision.stance == "acts":
+        forms = (
+            "The autoscaler scales from {counted} to {pods}",
+            "自动扩缩器把 Pod 从 {counted} 个调整为 {wanted} 个",
+        )
+    headline = say(*forms, **values | {"pods": count_pods(decision.wanted)})
+    note = say(*AUTOSCALER_LIMITS[decision.reason], **decision)
+    if not note.en and decision.get("assumed"):
+        note = say(
+            "it guesses for {x} without a sample",
+            "其中 {x} 没有样本，按保守值计算",
+            x=count_pods(decision.assumed),
+        )
+    formula = write_formula(decision)
+    if formula.en and note.en:
+        return Reason(headline, say("{a}; {b}.", "{a}；{b}。", a=formula, b=note), note)
+    only_text = formula if formula.en else note
+    sentence = say("{x}.", "{x}。", x=only_text) if only_text.en else NO_WORDS
+    return Reason(headline, sentence, note)
+
+
+def shorten_metric_error(message: str) -> str:
+    """Return the last cause in an autoscaler's error.
+
+    >>> shorten_metric_error(
+    ...     "failed to get cpu utilization: missing request for cpu in container c"
+    ... )
+    'missing request for cpu in container c'
+    """
+    return message.rpartition(": ")[2]
+
+
+def write_formula(decision: Frozen) -> Words:
+    """Return an autoscaler's calculation, or no words if it has made none."""
+    if "target" not in decision:
+        return NO_WORDS
+    unit = " %" if decision.is_percent else ""
+    result = f"{decision.product:g}"
+    if decision.rule == "metric" and decision.product != decision.recommended:
+        result += f" → {decision.recommended}"
+    return say(
+        "{pods} × {value} {metric} ÷ {target} target = {result}",
+        "{pods} × {metric} {value} ÷ 目标 {target} = {result}",
+        pods=count_pods(decision.pods),
+        value=_write_amount(decision.value) + unit,
+        metric=name_metric(decision),
+        target=_write_amount(decision.target) + unit,
+        result=result,
+    )
+
+
+def name_metric(decision: Frozen) -> str:
+    """Return the metric that decides."""
+    return "CPU" if decision.metric == "cpu" else str(decision.metric)
+
+
+def _write_amount(amount: float) -> str:
+    return f"{amount / 2**20:.0f}Mi" if amount >= 2**20 else f"{amount:g}"

@@ -1,0 +1,117 @@
+"""The decisions of StatefulSets in words."""
+
+from __future__ import annotations
+
+from k8sedu.kube.views.cluster.decisions.reason import (
+    NO_WORDS,
+    Reason,
+    count_pods,
+    describe_goal,
+    fill_reason,
+)
+from k8sedu.language import Words, say
+from k8sedu.trace import Frozen
+
+STATEFUL_SET_FORMS = {
+    "missing": (
+        "StatefulSet {name} lacks {pod}, so it creates that Pod",
+        "StatefulSet {name} 缺少 {pod}，于是创建它",
+        "It creates its Pods one at a time, starting with the lowest missing ordinal.",
+        "它从缺少的最小序号开始，逐个创建 Pod。",
+    ),
+    "missing_in_parallel": (
+        "StatefulSet {name} lacks {changed}, and does not wait",
+        "StatefulSet {name} 缺少 {change} 个 Pod，立即创建",
+        "With the policy Parallel, no Pod waits for the one before it.",
+        "使用 Parallel 策略时，Pod 不必等待前一个。",
+    ),
+    "surplus": (
+        "StatefulSet {name} wants {pods}, so it deletes {pod}",
+        "StatefulSet {name} 期望 {wanted} 个 Pod，于是删除 {pod}",
+        "It scales down from the highest ordinal.",
+        "它从最大的序号开始缩容。",
+    ),
+    "outdated": (
+        "{pod} has an old template, so it is replaced",
+        "{pod} 的模板是旧的，于是被替换",
+        "A StatefulSet updates its Pods from the highest ordinal down.",
+        "StatefulSet 从最大的序号开始，依次更新 Pod。",
+    ),
+    "finished": (
+        "{pod} has finished, so it is replaced",
+        "{pod} 已运行结束，于是被替换",
+        "A finished Pod never restarts, and its replacement needs the same name.",
+        "运行结束的 Pod 不会重启，而替换它的 Pod 需要同一个名字。",
+    ),
+    "not_available": (
+        "StatefulSet {name} waits for {pod} to become {goal}",
+        "StatefulSet {name} 在等待 {pod} {goal}",
+        "{order}{delay}",
+        "{order}{delay}",
+        "{waiter} until {pod} is {goal}",
+        "{waiter} {pod} {goal}",
+    ),
+    "terminating": (
+        "StatefulSet {name} waits until {pod} is gone",
+        "StatefulSet {name} 在等待 {pod} 消失",
+        "It never runs two Pods with the same name, and waits for proof that this one has stopped.",
+        "它从不同时运行两个同名的 Pod，所以要等到确认这个 Pod 已经停止。",
+        "{waiter} until {pod} is gone",
+        "{waiter} {pod} 消失",
+    ),
+    "stale_claim": (
+        "StatefulSet {name} waits until the old claim of {pod} is gone",
+        "StatefulSet {name} 在等待 {pod} 的旧申领被删除",
+        "The retention policy deletes that claim, so a new Pod must not use it.",
+        "保留策略会删除这个申领，所以新的 Pod 不能使用它。",
+        "{pod} waits for a new claim",
+        "{pod} 等待新的申领",
+    ),
+    "partition": (
+        "The partition leaves {outdated_pods} of {name} on the old template",
+        "分区使 {name} 的 {outdated} 个 Pod 保留旧模板",
+        "Only ordinals from {partition} upward are updated.",
+        "只有序号不小于 {partition} 的 Pod 才会更新。",
+        "partition {partition}: lower ordinals stay old",
+        "分区 {partition}：更小的序号不更新",
+    ),
+    "on_delete": (
+        "{name} leaves {outdated_pods} on the old template",
+        "{name} 的 {outdated} 个 Pod 仍使用旧模板",
+        "With the strategy OnDelete, a Pod gets the new template only when you delete it.",
+        "使用 OnDelete 策略时，只有你删除 Pod，它才会换成新模板。",
+        "OnDelete: waits for you to delete old Pods",
+        "OnDelete：等你删除旧 Pod",
+    ),
+    "satisfied": (
+        "StatefulSet {name} wants {pods} and has {counted}",
+        "StatefulSet {name} 期望 {wanted} 个 Pod，现有 {counted} 个",
+    ),
+}
+
+
+def describe_ordinals(decision: Frozen, values: dict[str, object]) -> Reason:
+    """Return the decision of a StatefulSet in words."""
+    reason = decision.reason
+    if reason == "missing" and not decision.is_ordered:
+        reason = "missing_in_parallel"
+    next_pod = decision.get("next_pod", "")
+    if decision.get("is_outdated") and decision.is_ordered:
+        order = say(
+            "{pod} has an old template, but is not replaced while it is unavailable.",
+            "{pod} 的模板是旧的，但只要它不可用，就不会被替换。",
+            **decision,
+        )
+    elif next_pod:
+        order = say("Only then is it {x}'s turn.", "在那之后才轮到 {x}。", x=next_pod)
+    else:
+        order = NO_WORDS
+    words = {
+        "pods": count_pods(decision.wanted),
+        "changed": count_pods(decision.get("change", 0)),
+        "outdated_pods": count_pods(decision.outdated),
+        "order": order,
+        "waiter": Words(f"{next_pod} waits".strip(), f"{next_pod} 等待".strip()),
+        **describe_goal(decision, is_warming_up=decision.get("is_ready", False)),
+    }
+    return fill_reason(STATEFUL_SET_FORMS[reason], values | words)

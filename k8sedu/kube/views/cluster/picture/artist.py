@@ -1,0 +1,141 @@
+"""Draw any moment of one run in any form. All moments share a layout and a chart."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cache
+from typing import NamedTuple, TypeAlias
+
+from k8sedu.kube.views.cluster.causes import Link, pod_details
+from k8sedu.kube.views.cluster.names import sender_of
+from k8sedu.kube.views.cluster.picture.arrangement import Arrangement, Wishes
+from k8sedu.kube.views.cluster.picture.board import MISSING, STRAY, Board, Pod
+from k8sedu.kube.views.cluster.picture.headlines import Headline, write_headline
+from k8sedu.kube.views.cluster.picture.moments import TICK, Moment
+from k8sedu.kube.views.cluster.picture.scene import Action, Drawing
+from k8sedu.kube.views.cluster.picture.survey import Survey
+from k8sedu.kube.views.cluster.picture.timeline import Timeline
+from k8sedu.kube.views.cluster.traffic import count_requests_since, estimate_requests
+from k8sedu.stage.scenes.forms import Form, Period
+from k8sedu.stage.scenes.scene import Scene
+from k8sedu.stage.scenes.shapes import Detail
+from k8sedu.trace import Frozen, Trace
+
+PASSIVE_KINDS = ("fault", "failed", "start", "end")
+"""The kinds of steps whose actor does not do anything."""
+Decorate: TypeAlias = Callable[[Scene, Trace, int], Scene]
+"""Changes the scene of a step of a run."""
+
+
+class Window(NamedTuple):
+    """The period on the chart's axis, and the time up to which the chart is drawn."""
+
+    period: Period
+    until_us: int
+
+
+class Artist:
+    """Draws the moments of a run.
+
+    Args:
+        trace: the run, with its traffic in the frames.
+        survey: what its film needs room for.
+        counted_from: the step from whose Services requests are counted, if that is not the first.
+        decorate: adds a lab's menus.
+    """
+
+    def __init__(
+        self,
+        trace: Trace,
+        survey: Survey,
+        *,
+        counted_from: int = 0,
+        decorate: Decorate | None = None,
+    ) -> None:
+        """Draw nothing yet."""
+        self.trace = trace
+        self.survey = survey
+        self.arrange = cache(self._arrange)
+        self._counted_from = counted_from
+        self._decorate = decorate
+        self._draw_timeline = cache(self._make_timeline)
+        self._explain_creation = cache(self._make_details)
+        self._links: dict[int, Link] = {}
+
+    def _arrange(self, form: Form, wishes: Wishes) -> Arrangement:
+        return Arrangement(self.survey, form, wishes)
+
+    def _make_timeline(self, layout: Arrangement, window: Window) -> Timeline:
+        return Timeline(self.trace, layout, *window)
+
+    def read_board(self, moment: Moment, *, shows_labels: bool = False) -> Board:
+        """Return what the picture shows at a moment."""
+        frame = self.trace[moment.last].expect_frame()
+        if moment.kind == TICK and moment.last + 1 < len(self.trace):
+            last, following = self.trace.steps[moment.last : moment.last + 2]
+            frame = estimate_requests(last, following, moment.time_us)
+        if 0 < self._counted_from <= moment.last:
+            frame = count_requests_since(frame, self._baseline)
+        return Board(frame, moment.decisions, self.survey, moment.last, shows_labels=shows_labels)
+
+    @property
+    def _baseline(self) -> Frozen:
+        services: Frozen = self.trace[self._counted_from].expect_frame().services
+        return services
+
+    def write_headline(self, moment: Moment, board: Board | None = None) -> Headline:
+        """Return the title and the caption of a moment."""
+        if 0 < self._counted_from <= moment.last:
+            steps = tuple(
+                step._replace(frame=count_requests_since(step.expect_frame(), self._baseline))
+                for step in moment.steps
+            )
+            moment = moment._replace(steps=steps)
+        headline = write_headline(self.trace, moment, board or self.read_board(moment))
+        return headline if moment.caption is None else headline._replace(caption=moment.caption)
+
+    def draw(self, moment: Moment, form: Form, wishes: Wishes, window: Window) -> Scene:
+        """Return the picture of a moment."""
+        layout = self.arrange(form, wishes)
+        board = self.read_board(moment, shows_labels=layout.has_labels)
+        drawing = Drawing(board, layout, self._find_action(moment, board.frame), self._describe_pod)
+        axis = None
+        if layout.detail.has_chart:
+            timeline = self._draw_timeline(layout, window)
+            drawing.shapes += timeline.draw(moment.time_us)
+            axis = timeline.axis
+        title, caption = self.write_headline(moment, board)
+        scene = form._replace(height=layout.height).scene(
+            drawing.shapes,
+            title=title,
+            caption=caption if caption.en else "",
+            axis=axis,
+            description=tuple(drawing.description),
+        )
+        return self._decorate(scene, self.trace, moment.last) if self._decorate else scene
+
+    def _find_action(self, moment: Moment, frame: Frozen) -> Action:
+        is_acting = moment.decider and moment.decisions[moment.decider].stance == "acts"
+        actors = [step.actor for step in moment.steps if step.kind not in PASSIVE_KINDS]
+        if not moment.steps and moment.decider:
+            actors = [moment.actor]
+        client = sender_of(self.trace, moment.steps[0]) if "kubectl" in actors[:1] else "kubectl"
+        return Action.of(actors, frame, owner=moment.decider if is_acting else "", client=client)
+
+    def _describe_pod(self, pod: Pod) -> tuple[Detail, ...]:
+        if pod.state in {MISSING, STRAY}:
+            return ()
+        return self._explain_creation(pod.key, self.survey.creations[pod.key, pod.created_us])
+
+    def _make_details(self, key: str, first_step: int) -> tuple[Detail, ...]:
+        """Return a Pod's name and images, and the steps that have led to it."""
+        images = self.trace[first_step].expect_frame().pods[key].images
+        creation = find_creation(self.trace, key, first_step)
+        return pod_details(self.trace, key, images, creation, self._links)
+
+
+def find_creation(trace: Trace, key: str, step: int) -> int:
+    """Return the step that has created the Pod which a later step has, or 0 if there is none."""
+    while step and key in trace[step - 1].expect_frame().pods:
+        step -= 1
+    return step if trace[step].detail.get("object") == f"Pod/{key}" else 0

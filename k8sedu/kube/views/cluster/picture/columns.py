@@ -1,0 +1,156 @@
+"""Draw the columns: the nodes with their state, and the place for Pods without a node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from k8sedu.kube.views.cluster.names import label_nodes
+from k8sedu.kube.views.cluster.picture.arrangement import (
+    GAP,
+    LINE,
+    NARROW_COLUMN,
+    STRIP,
+    Arrangement,
+    Column,
+    measure_node_label,
+)
+from k8sedu.kube.views.cluster.picture.control_plane import draw_component
+from k8sedu.kube.views.cluster.picture.heads import write_label
+from k8sedu.kube.views.cluster.picture.survey import SYSTEM_TAINTS
+from k8sedu.kube.views.looks import NODE_LOOKS, Look, node_state
+from k8sedu.language import Words, as_bilingual, join_with_commas, say
+from k8sedu.stage.layout.text_styles import body_right, body_text, bold_text
+from k8sedu.stage.scenes.box import Box
+from k8sedu.stage.scenes.shapes import Icon, Label, Rect, Shape
+from k8sedu.stage.scenes.text_metrics import fit, widest
+from k8sedu.trace import Frozen
+
+NO_NODE = Words("no node", "没有节点")
+NO_KUBELET = Look(Words("kubelet down", "kubelet 已停止"), "alert", "vermillion")
+TAINTED = Look(Words("tainted", "有污点"), "flag", "orange")
+NAME_Y = LINE / 2 + 4
+
+
+def find_node_look(node: Frozen) -> Look | None:
+    """Return what is special about a node, if anything is."""
+    state = node_state(node)
+    if state != "Ready":
+        return NODE_LOOKS[state]
+    if not node.kubelet:
+        return NO_KUBELET
+    return TAINTED if list_own_taints(node) else None
+
+
+def list_own_taints(node: Frozen) -> list[str]:
+    """Return the taints that do not merely repeat a node's conditions."""
+    return [taint for taint in node.taints if not taint.startswith(SYSTEM_TAINTS)]
+
+
+def write_node_note(node: Frozen, label_keys: list[str]) -> Words:
+    """Return the taints of a node, and its labels that a DaemonSet tests."""
+    labels = [write_label(key, node.labels.get(key)) for key in label_keys if "labels" in node]
+    return join_with_commas(
+        [*labels, *(taint.rpartition("/")[2] for taint in list_own_taints(node))]
+    )
+
+
+def draw_columns(
+    frame: Frozen, layout: Arrangement, top: float, bottom: float, acting: frozenset[str]
+) -> Iterator[Shape]:
+    """Draw all columns from `top` to `bottom`. `acting` are the components that act now."""
+    if len(layout.columns) == 1:
+        return
+    waiting, *columns = layout.columns
+    yield Label("node/none", waiting.x + waiting.width / 2, top + NAME_Y, NO_NODE, fill="muted")
+    singles = tuple(column.nodes[0] for column in columns if len(column.nodes) == 1)
+    labels = label_nodes(singles, measure_node_label(columns[0].width))
+    for column in columns:
+        box = Box(column.x, top, column.width, bottom - top)
+        if len(column.nodes) > 1:
+            yield from _draw_folded_nodes(frame, column, box)
+        elif (name := column.nodes[0]) in frame.nodes:
+            yield from _draw_node(name, labels[name], frame.nodes[name], box)
+            yield from _draw_node_details(name, frame.nodes[name], box, layout, acting)
+
+
+def _draw_node(name: str, label: str, node: Frozen, box: Box) -> Iterator[Shape]:
+    shape_id = f"node/{name}"
+    look = find_node_look(node)
+    has_failed = look is not None and look.role == "vermillion"
+    yield Rect(
+        shape_id,
+        *box,
+        r=6,
+        fill="wash:vermillion" if has_failed else "card",
+        stroke="vermillion" if has_failed else "line",
+        width=1,
+        dashed=look is not None and look.dashed,
+        label=join_with_commas([name, look.words]) if look else name,
+    )
+    y = box.y + NAME_Y
+    if box.w < NARROW_COLUMN:
+        weight = 600 if widest(label, weight=600) <= box.w else 400
+        yield Label(f"{shape_id}/name", box.middle, y, label, weight=weight, label=name)
+        if look is not None:
+            yield Icon(
+                f"{shape_id}/icon",
+                box.middle,
+                box.y + box.h,
+                look.icon,
+                size=10,
+                fill=look.role,
+                layer=4,
+            )
+        return
+    yield bold_text(f"{shape_id}/name", box.x + GAP + 2, y, label, label=name)
+    if look is None:
+        return
+    room = box.w - 3 * GAP - 6 - widest(label, weight=600)
+    ink = "muted" if look.role == "muted" else f"text:{look.role}"
+    # "off, NotReady" says the same as its second half, once the node is drawn as failed.
+    short_words = Words(*(text.replace("，", ", ").rpartition(", ")[2] for text in look.words))
+    for words in (look.words, short_words):
+        if widest(words) <= room:
+            yield body_right(f"{shape_id}/state", box.x + box.w - GAP - 2, y, words, fill=ink)
+            return
+    icon_y = y if room >= 10 else box.y + box.h
+    yield Icon(
+        f"{shape_id}/icon", box.x + box.w - 10, icon_y, look.icon, size=11, fill=look.role, layer=4
+    )
+
+
+def _draw_node_details(
+    name: str, node: Frozen, box: Box, layout: Arrangement, acting: frozenset[str]
+) -> Iterator[Shape]:
+    y = box.y + NAME_Y + LINE
+    if layout.has_node_notes:
+        note = write_node_note(node, layout.node_labels)
+        if note.en and box.w >= NARROW_COLUMN:
+            text = fit(note, box.w - 2 * GAP - 2)
+            yield body_text(f"node/{name}/labels", box.x + GAP + 2, y, text, label=note)
+        y += LINE
+    if layout.has_agents:
+        kubelet_box = Box(box.x + GAP, y - LINE / 2 + 2, 56, STRIP - 2)
+        proxy_box = kubelet_box._replace(x=box.x + 60 + GAP, w=min(box.w - 60 - 2 * GAP, 84))
+        proxy_label = "kube-proxy" if proxy_box.w >= 76 else "proxy"
+        for part, label, part_box in (
+            ("kubelet", "kubelet", kubelet_box),
+            ("proxy", proxy_label, proxy_box),
+        ):
+            yield draw_component(
+                f"{part}/{name}",
+                as_bilingual(label),
+                part_box,
+                works=node[part] and node.has_power,
+                is_acting=f"{part}/{name}" in acting,
+            )
+
+
+def _draw_folded_nodes(frame: Frozen, column: Column, box: Box) -> Iterator[Shape]:
+    nodes = [frame.nodes[name] for name in column.nodes if name in frame.nodes]
+    troubled = sum(node_state(node) != "Ready" for node in nodes)
+    text = say("{n} more nodes", "另外 {n} 个节点", n=len(nodes))
+    if troubled:
+        text = say("{n} more, {k} in trouble", "另 {n} 个，{k} 个异常", n=len(nodes), k=troubled)
+    yield Rect("node/more", *box, r=6, fill="card", stroke="line", width=1)
+    yield body_text("node/more/count", box.x + GAP + 2, box.y + NAME_Y, fit(text, box.w - 2 * GAP))

@@ -1,0 +1,88 @@
+"""What keeps a Pod from running, in one line below its row."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from k8sedu.kube.views.cluster.decisions.recorded import shorten_refusal
+from k8sedu.kube.views.cluster.names import label_object
+from k8sedu.kube.views.cluster.picture.owners import NOTHING, is_silent
+from k8sedu.language import Words, say
+from k8sedu.trace import Frozen
+
+CRASHED = ("CrashLoopBackOff", "Error", "OOMKilled")
+LOST_NODE_FORMS = {
+    "Terminating": (
+        "{node} cannot confirm that {pod} has stopped, so it stays Terminating",
+        "{node} 无法确认 {pod} 已停止，所以它一直处于终止中",
+    ),
+    "ready": (
+        "{node} has stopped reporting, but the API server still lists {pod} as ready",
+        "{node} 已停止上报，但 API 服务器仍认为 {pod} 就绪",
+    ),
+    "counted": (
+        "{node} has stopped reporting, and {pod} still counts until it is deleted",
+        "{node} 已停止上报；{pod} 在被删除之前仍被计入",
+    ),
+}
+WARNINGS = ("Unhealthy", "FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox")
+"""The reasons of events that say why a Pod is not ready, where its status does not."""
+
+
+class Problem(NamedTuple):
+    """A problem. Those with a lower rank explain more."""
+
+    rank: int
+    text: Words
+
+
+def describe_refusal(decision: Frozen | None) -> Problem | None:
+    """Return the API server's refusal of a decision, if there is one."""
+    if decision is None or "refusal" not in decision:
+        return None
+    return Problem(0, say("refused: {x}", "被拒绝：{x}", x=shorten_refusal(decision.refusal)))
+
+
+def find_pod_problem(key: str, pod: Frozen, node: Frozen | None) -> Problem | None:
+    """Return what is wrong with a Pod or its node."""
+    phase = pod["phase"]
+    if node is not None and is_silent(node) and (pod["counts"] or phase == "Terminating"):
+        state = "ready" if pod["ready"] else "counted"
+        forms = LOST_NODE_FORMS.get(phase, LOST_NODE_FORMS[state])
+        return Problem(2, say(*forms, node=label_object(pod.node), pod=label_object(key)))
+    if pod["ready"] or phase == "Terminating":
+        return None
+    if obstacle := pod.get("obstacle"):
+        text = say("{pod}: {x}", "{pod}：{x}", pod=label_object(key), x=_shorten_obstacle(obstacle))
+        return Problem(1 if pod["counts"] else 3, text)
+    if pod["counts"] and phase.removeprefix("Init:") in CRASHED:
+        text = say(
+            "{pod}: {phase}; the kubelet restarts the container in the same Pod",
+            "{pod}：{phase}；kubelet 在同一个 Pod 中重启容器",
+            pod=label_object(key),
+            phase=phase,
+        )
+        return Problem(1, text)
+    return None
+
+
+def find_warning(frame: Frozen, keys: Iterable[str]) -> Words | None:
+    """Return the latest recent warning about one of these Pods, such as a failed probe."""
+    key_by_subject = {f"Pod/{key.rpartition('/')[2]}": key for key in keys}
+    for subject, _, reason, message, _ in reversed(frame.get("events", NOTHING)):
+        if reason in WARNINGS and subject in key_by_subject:
+            name = label_object(key_by_subject[subject])
+            return say("{pod}: {x}", "{pod}：{x}", pod=name, x=message.strip().partition("\n")[0])
+    return None
+
+
+def _shorten_obstacle(message: str) -> str:
+    """Drop what the scheduler says about its attempts to make room.
+
+    >>> _shorten_obstacle("0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes")
+    '0/1 nodes are available: 1 Insufficient cpu'
+    """
+    cause = re.split(r"\.? (?:no new claims to deallocate|preemption:)", message)[0]
+    return " ".join(cause.split()).rstrip(".")
