@@ -69,17 +69,17 @@ def pod_details(
     trace: Trace,
     key: str,
     images: tuple[str, ...],
-    last: int,
+    last: int | None,
     known: dict[int, Link] | None = None,
 ) -> tuple[Detail, ...]:
-    """Return the card of a Pod: its full name, its images, and the reason for its state. `known` is
-    as in `reasons`.
+    """Return the card of a Pod: its full name, its images, and the causes of the step `last`.
+    `known` is as in `reasons`.
     """
     name = key.rpartition("/")[2]
     image = ", ".join(images)
     has_room = text_width(name + image) < ONE_LINE
     heading = (name, image) if has_room else ("", f"{name}, {image}")
-    return (heading, *reasons(trace, last, known))
+    return (heading,) if last is None else (heading, *reasons(trace, last, known))
 
 
 def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tuple[Detail, ...]:

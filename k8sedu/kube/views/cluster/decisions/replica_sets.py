@@ -17,14 +17,14 @@ from k8sedu.trace import Frozen
 
 REPLICA_SET_FORMS = {
     "too_few": (
-        "{name} has {counted} of {pods}, so it creates {change}",
-        "{name} 期望 {wanted} 个 Pod，现有 {counted} 个，于是创建 {change} 个",
+        "{name} counted {counted} of {pods}, so it creates {change}",
+        "{name} 期望 {wanted} 个 Pod，只数到 {counted} 个，于是创建 {change} 个",
         "It counts the Pods that match its selector and are neither terminating nor finished.",
         "它统计的是匹配选择算符、既不在终止中也没有运行结束的 Pod。",
     ),
     "too_many": (
-        "{name} wants {wanted} and has {counted}, so it deletes {change}",
-        "{name} 期望 {wanted} 个 Pod，现有 {counted} 个，于是删除 {change} 个",
+        "{name} wants {wanted} but counted {counted}, so it deletes {change}",
+        "{name} 期望 {wanted} 个 Pod，却数到 {counted} 个，于是删除 {change} 个",
         "It first deletes Pods that are not ready, then those on crowded nodes, then newer ones.",
         "它先删除未就绪的 Pod，其次是副本较多的节点上的，再次是较新的。",
     ),

@@ -134,8 +134,8 @@ class Artist:
         return pod_details(self.trace, key, images, creation, self._links)
 
 
-def find_creation(trace: Trace, key: str, step: int) -> int:
-    """Return the step that has created the Pod which a later step has, or 0 if there is none."""
+def find_creation(trace: Trace, key: str, step: int) -> int | None:
+    """Return the step that has created the Pod which a later step has, if the run has that step."""
     while step and key in trace[step - 1].expect_frame().pods:
         step -= 1
-    return step if trace[step].detail.get("object") == f"Pod/{key}" else 0
+    return step if trace[step].detail.get("object") == f"Pod/{key}" else None

@@ -69,6 +69,8 @@ LEGEND = (
     Legend(Words("the controller that acts now", "正在行动的控制器"), icon="box", role="orange"),
     Legend(Words("the leader of etcd", "etcd 的领导者（leader）"), icon="crown", role="ink"),
 )
+MOMENT_NAMES = {"Pod ready": "ready", "end Pod": "gone", "scale ": "scale"}
+"""The beginning of a moment's kind → its name in a walkthrough."""
 SLOWDOWN = 2
 PAUSE_US = 500_000
 """How long the caption of an event stays before the reason for a wait returns."""
@@ -228,9 +230,17 @@ def make_tick(trace: Trace, time_us: int, *, last: int) -> Moment:
 
 def make_frame(moment: Moment, scene: Scene, *, is_key: bool) -> Frame:
     """Return the frame of a moment."""
-    # The kind of a scaling moment is "scale KEY", with the key of its ReplicaSet.
-    kind = "scale" if moment.kind.startswith("scale ") else moment.kind
+    kind = _name_moment(moment)
     return Frame(moment.time_us, kind, moment.actor, scene, reached=moment.last + 1, is_key=is_key)
+
+
+def _name_moment(moment: Moment) -> str:
+    """Return the word by which a walkthrough's `at` finds a moment."""
+    is_single_word = " " not in moment.kind
+    if moment.decider and (moment.kind == DECISION or not is_single_word):
+        return str(moment.decisions[moment.decider].reason)
+    names = (name for prefix, name in MOMENT_NAMES.items() if moment.kind.startswith(prefix))
+    return next(names, moment.kind)
 
 
 def mark_chapters(script: Script, moments: Sequence[Moment]) -> tuple[tuple[Mark, ...], Jump]:
