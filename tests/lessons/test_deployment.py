@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 IMAGE = "kubectl set image deployment/web"
+UNDO = "rollout undo deployment/web"
 
 
 def limits(surge: object, unavailable: object) -> str:
@@ -15,18 +16,27 @@ def limits(surge: object, unavailable: object) -> str:
 
 
 @pytest.mark.parametrize(
-    ("task", "line", "case"),
+    ("task", "typed", "case"),
     [
-        ("roll", f"{IMAGE} web=web:22", "other"),
-        ("roll", "rollout restart deployment/web", ""),
-        ("undo-task", "rollout undo deployment/web --to-revision=1", "old"),
-        ("undo-task", "scale deployment/web --replicas=5", "template"),
+        ("roll", [f"{IMAGE} web=web:22"], "template"),
+        ("roll", ["rollout restart deployment/web"], "template"),
+        ("roll", ["scale deployment/web --replicas=0", f"{IMAGE} web=web:2"], "lost"),
+        ("roll", ["rollout pause deployment/web", f"{IMAGE} web=web:2"], ""),
+        ("undo-task", [UNDO], "previous"),
+        ("undo-task", [UNDO, UNDO], "template"),
+        ("undo-task", [f"{UNDO} --to-revision=1"], "old"),
+        ("undo-task", ["scale deployment/web --replicas=5"], "template"),
     ],
 )
-def test_a_wrong_command_gets_its_reply(attempt, task, line, case):
+def test_a_wrong_command_gets_its_reply(attempt, task, typed, case):
     """New Pods, or more old ones, are not yet the version that the task asks for."""
-    outcome = attempt(task, typed=[line])
+    outcome = attempt(task, typed=typed)
     assert (outcome.is_done, outcome.case) == (False, case)
+
+
+def test_a_rollback_may_follow_a_wrong_one(attempt):
+    """A plain undo renumbers the broken ReplicaSet, and leaves revision 2 as it is."""
+    assert attempt("undo-task", typed=[UNDO, f"{UNDO} --to-revision=2"]).is_done
 
 
 @pytest.mark.parametrize("task", ["roll", "undo-task"])
@@ -49,3 +59,74 @@ def test_a_wrong_strategy_gets_its_reply(attempt, surge, unavailable, case):
 def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
     """Of ten replicas, 5% is one extra Pod, and 25% is two unavailable ones."""
     assert attempt("write", limits("5%", "25%")).is_done
+
+
+@pytest.mark.parametrize(
+    ("step", "claims"),
+    [
+        (
+            "by-hand",
+            {
+                "nothing happens": "wants 4, has 4; web:1",
+                "delete all four": "wants 4, has 0",
+                "get no answer": "selects app=web, 0 ready endpoints; not ready",
+                "The shop is back": "4 ready endpoints",
+            },
+        ),
+        (
+            "rolling",
+            {
+                "This starts": "wants 4 Pods of web:2; wants 4, has 4 · rev. 1",
+                "a second ReplicaSet": "ReplicaSet for web:2; wants 1, has 0 · rev. 2",
+                "so it creates one": "wants 1, has 1 · rev. 2",
+                "from four Pods to three": "wants 3, has 4 · rev. 1",
+                "so it deletes one": "wants 3, has 3 · rev. 1",
+                "is kept": "wants 0, has 0 · rev. 1; wants 4, has 4 · rev. 2",
+                "no request was lost": "377 answered, 0 lost",
+            },
+        ),
+        (
+            "pace",
+            {
+                "one extra Pod": "4 Pods, at most 5; 4 + maxSurge 1",
+                "one Pod short": "4 available, at least 3; 4 − maxUnavailable 1",
+                "makes five": "5 Pods, at most 5",
+                "needs only three": "4 available, at least 3",
+                "second new Pod": "wants 2, has 2 · rev. 2; wants 3, has 3 · rev. 1",
+                "both limits": "5 Pods, at most 5; 3 available, at least 3; waits",
+                "available again": "4 available, at least 3; wants 2, has 3 · rev. 1",
+            },
+        ),
+        (
+            "rollback",
+            {
+                "keeps the template": "wants 4 Pods of web:3; wants 3, has 3 · rev. 2",
+                "copies the template": "wants 4 Pods of web:2",
+                "renumbers it": "wants 3, has 3 · rev. 4",
+                "both go": "wants 0, has 0 · rev. 3; 3 available, at least 3",
+                "a fourth": "wants 4, has 4 · rev. 4; pending",
+                "is complete": "4 available, at least 3",
+            },
+        ),
+    ],
+)
+def test_the_walkthroughs_show_what_they_say(attempt, step, claims):
+    """The counts, limits and revisions in the sentences are those in their pictures."""
+    assert attempt.find_missing(step, claims) == []
+
+
+def test_the_stuck_rollout_reports_its_deadline(attempt):
+    """The report comes after ten minutes, and the template stays as it is."""
+    attempt.run("lunch-situation")
+    hour = attempt.names["hour"]
+    early, late = (hour.at(time).frame.deployments["default/web"] for time in ("610s", "640s"))
+    assert early.condition != late.condition == "ProgressDeadlineExceeded"
+    assert late.images == ("web:3",)
+
+
+@pytest.mark.parametrize(("seconds", "old_pods"), [(0, 0), (30, 3)])
+def test_min_ready_seconds_catches_a_late_crash(attempt, seconds, old_pods):
+    """Without the field, the broken version replaces every Pod."""
+    attempt.run("late-crash", "minReadySeconds: 0", f"minReadySeconds: {seconds}")
+    pods = attempt.names["late"][-1].frame.pods.values()
+    assert sum(pod.images == ("web:1",) for pod in pods) == old_pods

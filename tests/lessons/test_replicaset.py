@@ -4,25 +4,29 @@ from __future__ import annotations
 
 import pytest
 
-REMOVE = "label pod web-mgmwk app-"
+REMOVE = "label pod web-w8kfz app-"
+RELEASE = "label pod trial track-"
 FIVE = 'manifest = manifest.replace("replicas: 3", "replicas: 5")'
 
 
 @pytest.mark.parametrize(
     ("task", "typed", "case"),
     [
-        pytest.param("take", ["delete pod web-7xs6b"], "deleted", marks=pytest.mark.nightly),
-        ("take", ["label pods --all app-"], "many"),
-        ("take", ["run fourth --image=web:1"], ""),
-        pytest.param(
-            "give", [REMOVE, "label pod web-mgmwk app=shop"], "", marks=pytest.mark.nightly
-        ),
-        ("give", [REMOVE, "delete pod web-mgmwk"], "none"),
+        ("take", ["delete pod web-w8kfz"], "deleted"),
+        ("take", ["label pod web-7xs6b app-"], "other"),
+        ("take", ["label pod web-w8kfz debug=yes"], ""),
+        ("take", ["scale rs/web --replicas=2", "label pods --all app-"], "waits"),
+        ("give", [REMOVE, "label pod web-w8kfz app=shop"], ""),
+        ("give", [REMOVE, "delete pod web-w8kfz"], "none"),
         ("give", ["scale rs/web --replicas=4", "scale rs/web --replicas=3"], "none"),
+        ("trial-task", ["label pod trial app-"], "idle"),
+        ("trial-task", ["scale rs/web --replicas=4"], ""),
+        ("trial-task", ["delete pod trial"], "deleted"),
+        ("trial-task", ["scale rs/web --replicas=4", RELEASE], "count"),
     ],
 )
 def test_a_wrong_command_gets_its_reply(attempt, task, typed, case):
-    """The right number of Pods is not enough: a Pod must leave the ReplicaSet, or join it."""
+    """The right number of Pods is not enough: the right Pod must leave or join the ReplicaSet."""
     outcome = attempt(task, typed=typed)
     assert (outcome.is_done, outcome.case) == (False, case)
 
@@ -30,13 +34,25 @@ def test_a_wrong_command_gets_its_reply(attempt, task, typed, case):
 @pytest.mark.parametrize(
     ("task", "typed"),
     [
-        ("take", ["kubectl label pod web-mgmwk app=debug --overwrite"]),
+        ("take", ["kubectl label pod web-w8kfz app=debug --overwrite"]),
+        ("take", ["label pods --all app-"]),
         ("give", [REMOVE, "kubectl label pods --all app=web --overwrite"]),
+        ("trial-task", ["label pod trial track=canary --overwrite"]),
+        ("trial-task", ["delete pod trial", "run trial --image=web:2 --labels=app=web"]),
     ],
 )
 def test_another_right_command_is_accepted(attempt, task, typed):
-    """Any Pod and any way of changing its label will do."""
+    """Any way of changing which selectors match will do."""
     assert attempt(task, typed=typed).is_done
+
+
+def test_the_labs_open_as_their_tasks_say(attempt):
+    """The slow Pod is on node-2, and the ReplicaSet counts the colleague's Pod among its three."""
+    assert attempt.run("cluster").trace[-1].frame.pods["default/web-w8kfz"].node == "node-2"
+    pods = attempt.run("trial-lab").trace[-1].frame.pods
+    assert [bool(pod.owner) for pod in pods.values()] == [True] * 3
+    assert pods["default/trial"].images == ("web:2",)
+    assert dict(pods["default/trial"].labels) == {"app": "web", "track": "stable"}
 
 
 @pytest.mark.parametrize(
@@ -49,7 +65,7 @@ def test_another_right_command_is_accepted(attempt, task, typed):
     ids=["only the number", "the selector instead of the template", "only the label"],
 )
 def test_the_manifest_needs_both_corrections(attempt, code, case):
-    """The check runs the manifest, and lists its Pods by their label."""
+    """The check runs the manifest, and reads the labels of its Pods."""
     outcome = attempt("write", code)
     assert (outcome.is_done, outcome.case) == (False, case)
 
@@ -57,3 +73,60 @@ def test_the_manifest_needs_both_corrections(attempt, code, case):
 def test_the_pods_may_have_more_labels(attempt):
     """A template may have labels that the selector does not name."""
     assert attempt("write", FIVE + r'.replace("app: web", "app: api\n        tier: back")').is_done
+
+
+@pytest.mark.parametrize(
+    ("step", "claims"),
+    [
+        (
+            "counting",
+            {
+                "has one job": "wants 3, has 3",
+                "finds them by": "selects app=web; app=web",
+                "its own selector": "selects app=web, 3 ready endpoints",
+            },
+        ),
+        (
+            "released",
+            {
+                "You remove": "no app label; wants 3, has 3",
+                "only two endpoints": "selects app=web, 2 ready endpoints",
+                "counts only two": "No owner; wants 3, has 2",
+                "creates a Pod": "pending; wants 3, has 3",
+                "examine the fourth": "selects app=web, 3 ready endpoints; no app label",
+            },
+        ),
+        (
+            "cases",
+            {
+                "by mistake": "No owner; blog; app=web",
+                "adopts the blog": "wants 3, has 1; blog:1; template: web:1",
+                "The count is right": "wants 3, has 3; blog",
+                "no longer counts": "wants 3, has 2; terminating",
+                "shows four Pods": "wants 3, has 3; blog; ljccm; 6dkmf; dj89h",
+                "but still counts": "wants 3, has 3; error",
+            },
+        ),
+        (
+            "outage",
+            {
+                "still listed as ready": "ready; off",
+                "After 50 seconds": "NotReady; not ready",
+                "waits five minutes": "wants 1, has 1; not ready",
+                "count drop": "wants 1, has 0; terminating",
+                "the shop is back": "1 ready endpoint",
+            },
+        ),
+    ],
+)
+def test_the_walkthroughs_show_what_they_say(attempt, step, claims):
+    """The counts, labels and states in the sentences are those in their pictures."""
+    assert attempt.find_missing(step, claims) == []
+
+
+def test_a_second_replica_ends_the_losses_early(attempt):
+    """Requests are lost only until the nodes learn that node-1 is NotReady."""
+    attempt.run("experiment-run")
+    requests = attempt.names["pair"].to_dataframe("requests")
+    lost = requests[requests.outcome != "answered"]
+    assert 55_000 < lost.time_ms.max() < 66_000
