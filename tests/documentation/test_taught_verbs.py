@@ -32,7 +32,6 @@ WITHOUT_A_VERB = {
     "break_controller.md": ["kube.views.play(run)  # says that the search found nothing"],
     "objects_and_api.md": ["else kube.views.play(wrong)"],
     # With `end_s`, the last step sums up the run until then. The verb's `end` only cuts.
-    "one_cluster.md": ["kube.views.play(off, start_s=10, end_s=60)"],
     "scaling.ipynb": [
         "kube.views.play(updated, start_s=9, end_s=12)",
         "kube.views.play(calm, end_s=134)",

@@ -1,10 +1,13 @@
-"""The tasks of the first Kubernetes lesson reject wrong answers and accept other right ones."""
+"""The first Kubernetes lesson judges answers correctly, and its runs do what its text says."""
 
 from __future__ import annotations
 
 import pytest
 
-CONTROLLERS, SCHEDULER = "start kube-controller-manager", "start kube-scheduler"
+from k8sedu.kube.views.stairs import climbs
+
+CONTROLLERS = "start kube-controller-manager"
+SCHEDULER = "start kube-scheduler"
 
 
 @pytest.mark.parametrize(
@@ -13,6 +16,9 @@ CONTROLLERS, SCHEDULER = "start kube-controller-manager", "start kube-scheduler"
         ("delete", ["scale deployment/web --replicas=2"], ""),
         pytest.param("delete", ["delete deployment web"], "", marks=pytest.mark.nightly),
         ("delete", ["stop kube-controller-manager", "delete pod -l app=web"], "starts"),
+        ("delete", ["run other --image=web:1", "delete pod other"], ""),
+        ("scale", ["delete deployment web"], ""),
+        ("repair", ["delete deployment web"], "deleted"),
         ("scale", ["run fourth --image=web:1"], ""),
         ("scale", ["scale deployment/web --replicas=5"], ""),
         ("repair", [CONTROLLERS], "created"),
@@ -51,3 +57,80 @@ def test_a_wrong_answer_gets_its_reply(attempt, task, typed, case):
 def test_another_right_answer_is_accepted(attempt, task, typed):
     """The checks look at the result, not at the command."""
     assert attempt(task, typed=typed).is_done
+
+
+@pytest.mark.parametrize(
+    ("step", "claims"),
+    [
+        ("single", {"has three": "node-3", "one endpoint": "1 ready endpoint"}),
+        (
+            "healing",
+            {
+                "desired state": "wants 3, has 3",
+                "key-value pair": "app=web; selects app=web",
+                "only 2": "wants 3, has 2; terminating",
+                "creates a new one": "h87rj; pending",
+                "match again": "h87rj; wants 3, has 3",
+            },
+        ),
+        (
+            "components",
+            {
+                "sends your command": "kubectl; API server; wants 4, has 3",
+                "three servers": "etcd",
+                "notifies them": "controller manager",
+                "no node yet": "pending",
+                "chooses one": "scheduler; starting",
+                "starts the container": "kubelet",
+                "network rules": "kube-proxy",
+            },
+        ),
+    ],
+)
+def test_the_walkthroughs_show_what_they_say(attempt, step, claims):
+    """The components and counts in the sentences are in the picture."""
+    assert attempt.find_missing(step, claims) == []
+
+
+def test_each_component_holds_up_its_own_stage(attempt):
+    """The five runs reach the stages that the question's rows name."""
+    attempt.run("staircase")
+    runs = attempt.names["runs"]
+    assert {name: len(climbs(run, since_s=15)) for name, run in runs.items()} == {
+        "API server": 0,
+        "controller manager": 1,
+        "scheduler": 2,
+        "kubelet": 3,
+        "kube-proxy": 4,
+    }
+
+
+def test_a_kubelet_restarts_a_container_without_the_control_plane(attempt):
+    """The Pod answers again during the outage, and later reports exactly one restart."""
+    attempt.run("restart")
+    run = attempt.names["unattended"]
+    requests = run.to_dataframe("requests")
+    assert "answered" not in set(requests.query("22_000 < time_ms < 23_000").outcome)
+    assert set(requests.query("28_000 < time_ms < 40_000").outcome) == {"answered"}
+    assert not run.at("39s").frame.components["kube-apiserver"].works
+    recovery = [f"at 30s start {component}" for component in attempt.names["plane"]]
+    (pod,) = run.fork(recovery).at("39s").frame.pods.values()
+    assert pod.restarts == 1
+
+
+def test_nothing_replaces_a_pod_without_the_control_plane(attempt):
+    """No request is answered in the ten minutes after the node's crash."""
+    attempt.run("restart")
+    run = attempt.names["unattended"]
+    assert run.duration_us - run.where("fault")[-1].time_us == 600_000_000
+    assert "answered" not in set(run.to_dataframe("requests").query("time_ms > 40_000").outcome)
+    assert list(run[-1].frame.pods) == list(run.at("9s").frame.pods)
+
+
+@pytest.mark.parametrize(
+    ("script", "holds"),
+    [("outage", True), ("[]", False), ("[*outage, 'at 20s crash node-1']", False)],
+)
+def test_the_answer_about_the_outage_follows_its_run(attempt, script, holds):
+    """It needs a stopped control plane, and no lost request."""
+    assert attempt.rerun("off", "web, outage,", f"web, {script},").holds == holds
