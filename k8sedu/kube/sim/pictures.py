@@ -270,6 +270,7 @@ def _summarize_node(node: Node, _: int) -> Frozen:
         ready=ready,
         unschedulable=node.spec.unschedulable,
         taints=taints,
+        full_taints=tuple(taint.format_as_argument() for taint in node.spec.taints),
         pressure=pressure,
         labels=Frozen(node.labels),
     )

@@ -33,7 +33,7 @@ Frames, all of them `Frozen`, objects by `namespace/name`:
                   at a binding, the scheduler has `choice` (`scheduler.summarize_choice`)
     etcd          members (name → works), leader, term, foreign (changes not made by an API server)
     nodes         name → ready, unschedulable, taints, pressure (conditions such as DiskPressure),
-                  labels, has_power, is_reachable, kubelet, proxy,
+                  labels, full_taints (with their values), has_power, is_reachable, kubelet, proxy,
                   slots (keys of the Pods bound to it, ""
                   for a free one), runs (keys of the Pods whose containers actually run there)
     deployments   replicas, updated, ready, available, most, least, revision, paused, hash, images,

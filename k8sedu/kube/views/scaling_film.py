@@ -4,8 +4,8 @@ calculation, and the Pods that it asks for.
 
 from __future__ import annotations
 
-from k8sedu.kube.views.cluster.film import film_period, open_at
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
+from k8sedu.kube.views.cluster.picture.filming import Filming, cut_moments, prepare_run
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS
 from k8sedu.kube.views.scaling_run import scaling_run
 from k8sedu.language import Words
@@ -35,11 +35,13 @@ def scaling_film(
         ScalingError: the run has no such requests.
     """
     scaling_run(trace)
-    filming = film_period(trace, start_s=0, start_ms=start_ms, end_ms=end_ms)
+    trace = prepare_run(trace)
+    end_us = None if end_ms is None else round(1e3 * end_ms)
+    moments = cut_moments(trace, round(1e3 * (start_ms or 0)), end_us)
+    filming = Filming(trace, moments, opens_at_us=round(start_s * 1e6))
     scaled = tuple(filming.artist.survey.list_names("scaled"))
     wishes = Wishes(ALL_PARTS, frozenset({"traffic", "timeline"}), only=scaled)
-    document = filming.make_film(wishes, title=TITLE, language=language, theme=theme)
-    return open_at(document, round(start_s * 1e6))
+    return filming.make_film(wishes, title=TITLE, language=language, theme=theme)
 
 
 scaling = player_of(scaling_film, "scaling")

@@ -187,6 +187,12 @@ def milliseconds(time_us: float) -> str:
     return f"{time_us / 1_000:,.0f}".replace(",", "\u202f")
 
 
+def _format_clock(time_us: float) -> str:
+    if time_us < 10_000_000:
+        return f"{milliseconds(time_us)} ms"
+    return f"{time_us / 1e6:.3f}".rstrip("0").rstrip(".") + " s"
+
+
 def _write_document(parts: list[str], width: float, height: float, pen: Pen, name: str) -> str:
     view_box = f"0 0 {format_svg_number(width)} {format_svg_number(height)}"
     size = f'width="{format_svg_number(width)}" height="{format_svg_number(height)}"'
@@ -204,7 +210,7 @@ def beside_title(scene: Scene, pen: Pen) -> str:
     headline, an axis or named steps.
     """
     omits_time = scene.title or scene.axis or scene.stages
-    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not omits_time else ""
+    time = _format_clock(pen.time_us) if pen.time_us and not omits_time else ""
     return " · ".join(filter(None, (text_at(scene.subtitle, pen.time_us, pen.language), time)))
 
 

@@ -14,7 +14,7 @@ from k8sedu.language import LANGUAGES, Words
 from k8sedu.limits import LimitError
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.browser.encoding import Encoder
-from k8sedu.stage.widgets.explore import Event, Explorer
+from k8sedu.stage.widgets.explore import Event, Explorer, records_call
 from k8sedu.stage.widgets.history import History
 from k8sedu.stage.widgets.script_listing import WHY
 
@@ -73,6 +73,19 @@ class RunningLab(Explorer):
         """Let the lab run as soon as the reader sees it, even after `stand_at`. Return the lab."""
         self.show(change_panel(replace(self.film, start=self.step), opens_running=True))
         return self
+
+    @records_call
+    def wait(self, seconds: float) -> None:
+        """Go to the last step within this time, and extend the run if necessary."""
+        goal_us = self.now_us + round(seconds * 1_000_000)
+        if self.has_clock and goal_us > self.end_us:
+            self.make_room_to_wait(goal_us + self.future_us)
+        film = self.build_film()
+        self.show(replace(film, start=film.step_at(goal_us)))
+
+    def make_room_to_wait(self, end_us: int) -> None:
+        """Extend the run for `wait`."""
+        self.continue_run(end_us)
 
     def act(self, event: Event) -> None:
         """Handle an event as if the reader had caused it. "Why?" changes and records nothing."""

@@ -180,14 +180,9 @@ class ScriptLab(RunningLab):
                 self.show(replace(film, start=film.until, plays=False, until=None))
         self._finish_event(event)
 
-    @records_call
-    def wait(self, seconds: float) -> None:
-        """Go to the last step within this time, and extend the run if necessary."""
-        goal_us = self.now_us + round(seconds * 1_000_000)
-        if self.has_clock and goal_us > self.history.done.end_us:
-            self.history.change(self.history.done.extend_to(goal_us + self.future_us))
-        film = self.build_film()
-        self.show(replace(film, start=film.step_at(goal_us)))
+    def make_room_to_wait(self, end_us: int) -> None:
+        """Extend the run as a change of its own, which "undo" takes back."""
+        self.history.change(self.history.done.extend_to(end_us))
 
     @records_call
     def fix_script(self) -> None:

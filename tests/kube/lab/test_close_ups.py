@@ -43,7 +43,7 @@ def test_a_picture_changes_neither_the_run_nor_the_session(view: str) -> None:
 def test_a_click_opens_a_service_and_a_button_leads_back() -> None:
     """The picture names a wrong selector as soon as a command sets it."""
     lab = kube.lab()
-    (service,) = (each for each in lab.film.frames[-1].scene.card if each.menu == "service")
+    (service,) = (shape for shape in lab.film.frames[-1].scene.shapes if shape.menu == "service")
     lab.click(service.id, "routing")
     lab.type(BREAK)
     assert "wbe" in str(lab.film.frames[-1].scene.caption)

@@ -129,17 +129,15 @@ def test_a_question_changes_nothing(laboratory: Laboratory) -> None:
     assert laboratory.trace == before
 
 
-def test_a_question_while_the_film_plays_is_about_its_end(laboratory: Laboratory) -> None:
-    """Who asks right after `scale` sees the new Pods, and the film catches up."""
+def test_a_question_while_time_passes_describes_the_picture(laboratory: Laboratory) -> None:
+    """Right after `scale`, the new Pods do not run yet."""
     laboratory.type("scale deployment/web --replicas=5")
     do(laboratory, at_ms=10_003, control="command", value="get pods", is_playing=True)
-    assert str(prompt(laboratory).printed).count("Running") == 5
-    assert laboratory.film.plays
-    assert laboratory.film.lasts_s
+    assert prompt(laboratory).printed.en.count("Running") == 3
 
 
 def test_it_can_begin_with_pods_only() -> None:
-    """The control plane is one box until it is clicked, or until the chosen command."""
+    """The control plane is hidden until you ask for it, or until the chosen command."""
     laboratory = kube.lab(shows="pods", opens_with="scale", requests_per_s=0)
     assert not parts(laboratory)
     laboratory.type("get pods")
@@ -164,9 +162,7 @@ def test_it_opens_in_prepared_trouble() -> None:
     """
     trouble = ("stop kube-controller-manager", "scale deployment/web --replicas=5")
     laboratory = kube.lab(prepared=trouble, requests_per_s=0)
-    caption = laboratory.film.frames[-1].scene.caption
-    assert isinstance(caption, Words)
-    assert "3 of 5 Pods are ready" in caption.en
+    assert "wants 5 Pods" in str(laboratory.film.frames[-1].scene.description)
     assert len(laboratory.film.frames) == 1
     do(laboratory, control="undo")
     assert ready(laboratory) == 3
@@ -319,8 +315,8 @@ def test_why_is_this_pod_here(opened: Laboratory) -> None:
     assert frame is not None
     do(opened, action="why", shape=f"pod/{next(iter(frame.pods))}")
     printed = prompt(opened).printed
-    assert "kubectl apply -f web.yaml" in printed[0]
-    assert "用户输入" in printed[1]
+    assert "(script: at 0s apply web.yaml)" in printed.en
+    assert "调度器" in printed.zh
 
 
 def test_an_unknown_setting_is_refused() -> None:
@@ -379,11 +375,9 @@ def test_three_daemons_follow_the_nodes() -> None:
     }
 
 
-def test_a_cluster_without_running_pods_only_asks_what_to_do() -> None:
+def test_an_empty_cluster_says_so() -> None:
     """Otherwise the caption would say that none of 0 Pods is ready."""
-    caption = kube.lab("").film.frames[-1].scene.caption
-    assert isinstance(caption, Words)
-    assert caption.en.startswith("**What next?**")
+    assert kube.lab("").film.frames[-1].scene.title.en == "A cluster of 3 nodes without Pods"
 
 
 def test_the_suggestions_name_the_deployment_that_is_there() -> None:

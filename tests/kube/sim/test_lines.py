@@ -17,7 +17,6 @@ from k8sedu.kube.sim.serving import upkeep
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.views.cluster.captions import sentence
 from k8sedu.kube.views.cluster.film import film
-from k8sedu.kube.views.cluster.lecture import cluster_lecture
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.script_steps import read_script_step
 from k8sedu.language import Words
@@ -131,7 +130,7 @@ def test_no_picture_repairs_a_dead_node():
     """Neither a pointless line, nor one that matters only once the machine is on again."""
     script = ["at 3s stop kubelet/node-1", "at 3s crash node-1", "at 4s resume node-1"]
     run = run_cluster([*script, "at 5s start kubelet/node-1"], "6s")
-    for document in (film(run), cluster_lecture(run, ""), run.play("routing").film):
+    for document in (film(run), film(run).lecture, run.play("routing").film):
         text = str([document.marks, *(frame.scene.caption for frame in document.frames)])
         assert "“reconnect node-1” has no effect" in text
         assert not any(claim in text for claim in ("is back", "reconnected", "reachable again"))

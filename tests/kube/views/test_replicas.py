@@ -9,9 +9,8 @@ from random import Random
 from support.legibility import unreadable
 
 from k8sedu.kube.sim.reconciliation import MAX_REPLICAS, tell
-from k8sedu.kube.views.replicas import HEIGHT, WIDTH, caption, replicas_film, replicas_scene
+from k8sedu.kube.views.replicas import caption, replicas_film, replicas_scene
 from k8sedu.stage import Group
-from k8sedu.stage.scenes.scene import walk
 
 
 def test_each_pod_has_a_place_and_no_two_share_one() -> None:
@@ -25,13 +24,14 @@ def test_each_pod_has_a_place_and_no_two_share_one() -> None:
         scene.check()
         places = [
             (shape.x, shape.y)
-            for shape in walk(scene.shapes)
+            for shape in scene.shapes
             if isinstance(shape, Group) and shape.id.startswith("pod/")
         ]
-        assert len(places) == len(set(places)) == len(moment.pods)
-        assert all(x + 110 <= WIDTH and y + 36 <= HEIGHT for x, y in places)  # type: ignore[operator]  # nothing moves within a step
-        assert scene.find("wanted/count").text == str(moment.wanted)  # type: ignore[attr-defined]
-        assert scene.find("there/count").text == str(moment.there)  # type: ignore[attr-defined]
+        crowds = [shape.label.en for shape in scene.shapes if shape.id.startswith("crowd/")]
+        counted = sum(int(text.split()[0]) for text in crowds)
+        assert len(places) == len(set(places)) == len(moment.pods) - counted
+        counts = scene.find("owner/ReplicaSet/default/web/counts").text.en
+        assert counts == f"wants {moment.wanted}, has {moment.there}"
 
 
 def test_every_step_says_why() -> None:

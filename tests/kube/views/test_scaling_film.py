@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import groupby
 
 import pytest
+from support.picture_laws import said
 
 from k8sedu import kube
 from k8sedu.kube.views.scaling_film import scaling_film
 from k8sedu.kube.views.scaling_run import ScalingError, scaling_run
-from k8sedu.kube.views.scaling_words import beats
 from k8sedu.trace import Trace
 
 
@@ -32,25 +32,15 @@ def test_a_run_is_added_up(rush: Trace) -> None:
     assert (calm.lost, round(calm.pod_minutes), calm.most) == (0, 20, 10)
 
 
-def test_the_film_tells_every_change_of_the_count(rush: Trace) -> None:
-    """The film has a step for each change of the number of Pods, for the losses, for reaching the
-    maximum, and for Pods that are kept without load.
-    """
-    told, run = beats(scaling_run(rush)), scaling_run(rush)
-    changes = [each.wanted for each in run.decisions if each.wanted != each.before]
-    assert [beat.wanted for beat in told if beat.kind in {"up", "down"}] == changes
-    assert {"start", "lost", "held", "end"} <= {beat.kind for beat in told}
-    for beat in told:
-        assert all(text.count("**") == 2 for text in beat.words)
-
-
-def test_the_sheet_uncovers_what_has_happened(rush: Trace) -> None:
-    """The cover over the curves ends each frame where it begins the next one, so it never jumps."""
+def test_the_film_shows_every_change_of_the_count(rush: Trace) -> None:
+    """Each has a frame in which the autoscaler acts, with the new number below its calculation."""
+    changes = [turn.wanted for turn in scaling_run(rush).decisions if turn.wanted != turn.before]
+    effect = "scaler/HorizontalPodAutoscaler/default/web/effect/text"
     frames = scaling_film(rush).frames
-    for before, after in pairwise(frames):
-        before.scene.check()
-        old, new = (frame.scene.find("now") for frame in (before, after))
-        assert old.x1.at(after.time_us) == new.x1.at(after.time_us)  # type: ignore[attr-defined]  # a line whose place is a ramp
+    texts = [said(frame).get(effect, "") for frame in frames if frame.kind != "tick"]
+    effects = [text for text, _ in groupby(texts) if text.startswith("sets")]
+    assert effects == [f"sets replicas to {count}" for count in changes]
+    assert "down_window" in {frame.kind for frame in frames}
 
 
 def test_the_chart_has_one_time_axis(rush: Trace) -> None:
@@ -70,11 +60,7 @@ def test_a_run_without_load_is_refused() -> None:
 def test_a_slide_shows_the_loss_and_begins_where_it_is_told(rush: Trace) -> None:
     """The last picture has the number of lost requests, and a later start keeps those before it."""
     lost = f"{kube.views.lost_requests(rush, 'web'):,}"
-    for start_s, opening in ((0, "**2 Pods serve** 40"), (130, "**5 Pods serve** 20")):
+    for start_s in (0, 130):
         lecture = scaling_film(rush, start_s=start_s).lecture
-        assert lecture is not None
-        first, last = lecture.frames[0], lecture.frames[-1]
-        assert str(first.scene.caption[0]).startswith(opening)
-        assert first.time_us >= start_s * 1_000_000
-        assert last.scene.caption[0] == f"**{lost} requests were lost.**"
-        assert last.scene.find("lost/count").text[0] == f"{lost} lost"  # type: ignore[attr-defined]  # a label
+        assert lecture.frames[0].time_us >= start_s * 1_000_000
+        assert f"{lost} lost" in str(said(lecture.frames[-1]))

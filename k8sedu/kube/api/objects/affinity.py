@@ -107,6 +107,11 @@ class Taint(Value):
     effect: Literal["NoSchedule", "PreferNoSchedule", "NoExecute"] = "NoSchedule"
     time_added: str | None = None
 
+    def format_as_argument(self) -> str:
+        """Return the taint as `kubectl taint` takes it, such as `gpu=yes:NoSchedule`."""
+        value = f"={self.value}" if self.value else ""
+        return f"{self.key}{value}:{self.effect}"
+
 
 class TopologySpreadConstraint(Value):
     """How unevenly the selected Pods may be distributed over the values of a topology key."""

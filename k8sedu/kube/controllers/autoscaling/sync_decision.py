@@ -64,11 +64,11 @@ def _find_reason(replicas: int, decision: Decision) -> str:
     if decision.replicas == recommendation.replicas:
         return str((recommendation.calculation or Frozen()).get("rule", "metric"))
     conditions = (condition_of(decision.conditions, kind) for kind in (LIMITED, ABLE))
-    return next(
-        LIMITS[condition.reason]
-        for condition in conditions
-        if condition is not None and condition.reason in LIMITS
-    )
+    limits = [LIMITS.get(condition.reason) for condition in conditions if condition is not None]
+    # A window can hold an earlier result beyond a bound. Only one of the two explains this number.
+    is_raised = decision.replicas > recommendation.replicas
+    opposite_limit = "max_replicas" if is_raised else "min_replicas"
+    return next(limit for limit in limits if limit and limit != opposite_limit)
 
 
 def _read_window_s(autoscaler: HorizontalPodAutoscaler, *, is_down: bool) -> int:

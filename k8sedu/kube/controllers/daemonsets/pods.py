@@ -122,7 +122,7 @@ def find_mismatch(pattern: Pod, node: Node) -> Frozen | None:
     taint = evicting_taint or first_untolerated(tolerations, node.spec.taints)
     if taint is None:
         return None
-    rule = f"{taint.key}:{taint.effect}"
+    rule = taint.format_as_argument()
     return Frozen(is_taint=True, rule=rule, is_evicting=evicting_taint is not None)
 
 

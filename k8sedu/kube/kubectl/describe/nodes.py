@@ -47,7 +47,7 @@ def describe_node(node: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: 
     yield from describe_labels("Labels", node.labels)
     yield from describe_annotations(node.metadata.annotations)
     yield f"CreationTimestamp:\t{format_timestamp(node.metadata.creation_timestamp)}"
-    yield from describe_values("Taints", map(_format_taint, node.spec.taints))
+    yield from describe_values("Taints", map(Taint.format_as_argument, node.spec.taints))
     yield f"Unschedulable:\t{str(node.spec.unschedulable).lower()}"
     yield from _describe_lease(lease)
     yield from _describe_conditions(node)
@@ -71,11 +71,6 @@ def describe_node(node: Node, lease: Lease | None, pods: Sequence[Pod], now_ms: 
     yield from _describe_allocation(
         node, [pod for pod in pods if pod.status.phase not in {"Succeeded", "Failed"}], now_ms
     )
-
-
-def _format_taint(taint: Taint) -> str:
-    value = f"={taint.value}" if taint.value else ""
-    return f"{taint.key}{value}:{taint.effect}"
 
 
 def _describe_conditions(node: Node) -> Lines:

@@ -268,8 +268,4 @@ def taint_text(taint: Taint) -> str:
     >>> taint_text(Taint(key="gpu", value="yes")), taint_text(Taint(key="gpu", effect="NoExecute"))
     ('gpu=yes:NoSchedule', 'gpu:NoExecute')
     """
-    return (
-        f"{taint.key}={taint.value}:{taint.effect}"
-        if taint.value
-        else f"{taint.key}:{taint.effect}"
-    )
+    return taint.format_as_argument()

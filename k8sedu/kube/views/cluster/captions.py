@@ -146,8 +146,10 @@ def is_complete(trace: Trace, step: Step) -> bool:
     if step.kind != "status" or object_of(step)[0] not in ROLLED_OUT:
         return False
     is_rolled_out = ROLLED_OUT[object_of(step)[0]]
-    was_done, is_done = map(is_rolled_out, before_and_after(trace, step))
-    return is_done and not was_done
+    before, after = before_and_after(trace, step)
+    # A Deployment keeps this condition while it merely scales.
+    was_done = is_rolled_out(before) or before.get("condition") == "NewReplicaSetAvailable"
+    return is_rolled_out(after) and not was_done
 
 
 def _is_rolled_out(deployment: Frozen) -> bool:

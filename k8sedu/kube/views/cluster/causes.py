@@ -47,6 +47,7 @@ def explain(trace: Trace, step: SupportsIndex | Step) -> str:
 def format_step_time(step: Step) -> str:
     """Return the time of a step in seconds.
 
+    >>> from k8sedu.trace import Frozen
     >>> format_step_time(Step(0, 20_003_417, "start", "", Frozen(), None))
     '20.003 s'
     """

@@ -39,6 +39,10 @@ class Colors:
             color = color_versions(history)[history[-1]]
             self._by_version.setdefault((owner, image), color)
             self.by_owner.setdefault(owner, color)
+        # A Pod keeps its color when it is released or adopted.
+        for (owner, image), color in reversed(list(self._by_version.items())):
+            if owner:
+                self._by_version["", image] = color
 
     def find(self, owner: str, images: tuple[str, ...] = ()) -> str:
         """Return the color of an owner's Pods with these images, or else of its first Pods."""

@@ -100,21 +100,13 @@ def film(
     start_us = round(start_s * 1e6)
     trace = prepare_run(trace)
     moments = cut_moments(trace, round(since_s * 1e6), shows_rules=shows == "all")
-    filming = Filming(trace, moments, counted_from_us=start_us)
-    document = filming.make_film(wish_for(shows), language=language, theme=theme)
-    return open_at(document, start_us)
+    filming = Filming(trace, moments, counted_from_us=start_us, opens_at_us=start_us)
+    return filming.make_film(wish_for(shows), language=language, theme=theme)
 
 
 def wish_for(shows: Shows) -> Wishes:
     """Return the parts behind the argument `shows`."""
     return Wishes(ALL_PARTS, frozenset({"control_plane"} if shows == "all" else ()))
-
-
-def open_at(document: Document, start_us: int) -> Document:
-    """Return a film that opens with its first frame at or after a time."""
-    if not start_us:
-        return document
-    return replace(document, start=min(document.steps_before(start_us), len(document.frames) - 1))
 
 
 def draw_state(frame: Frozen, *, only: tuple[str, ...] = ()) -> Scene:

@@ -13,7 +13,7 @@ from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.views.cluster.captions import sentence
-from k8sedu.kube.views.cluster.connections import part_of
+from k8sedu.kube.views.cluster.picture.control_plane import find_part
 
 SETTINGS = Settings(nodes=1, etcd_members=0, requests_per_s=0, system_objects=True)
 RBAC = "rbac.authorization.k8s.io"
@@ -299,7 +299,7 @@ def test_a_secret_that_a_running_controller_names_is_shown_as_a_guess() -> None:
     trace = served.live.trace()
     [step] = [each for each in trace.steps if each.detail.get("object") == "Secret/default/peers"]
     assert sentence(trace, step.index).en.startswith("**This simulation guesses**")
-    assert part_of(step) != "manager"
+    assert find_part(step.actor, step.frame) != "manager"
 
 
 def test_a_load_balancer_controller_that_does_not_run_is_named(served: Served) -> None:

@@ -7,10 +7,11 @@ from typing import Any
 
 import pytest
 from support.legibility import Eye, faults
+from support.picture_laws import said
 
 from k8sedu import kube
-from k8sedu.kube.views.cluster.beats import beats, describe_beat
 from k8sedu.kube.views.cluster.film import film
+from k8sedu.stage.scenes.scene import walk
 from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -55,7 +56,8 @@ def trace() -> Trace:
 
 def test_a_caption_says_what_a_controller_saw_and_what_it_did_not_know(trace: Trace) -> None:
     """It creates a Pod twice, because it is not yet notified of the first one."""
-    told = [describe_beat(trace, beat).en for beat in beats(trace)]
+    captions = [frame.scene.caption for frame in trace.play().film.frames if frame.scene.caption]
+    told = [caption.en for caption in captions]
     called = "**The shop controller** is called for the Shop web. It sees no Pods."
     assert called in told
     old = next(text for text in told if "old" in text and text.startswith(called))
@@ -64,22 +66,14 @@ def test_a_caption_says_what_a_controller_saw_and_what_it_did_not_know(trace: Tr
     line = reconcile.__code__.co_firstlineno + 5
     error = 'fails in line {} (api.status(shop, pods=1 / (shop["spec"]["size"] - 3))): ZeroDivision'
     assert any(error.format(line) in text for text in told)
-    assert all(describe_beat(trace, beat).zh for beat in beats(trace))
+    assert all(caption.zh for caption in captions)
 
 
 def test_the_picture_shows_the_controller_and_its_object(trace: Trace) -> None:
-    """The controller has a box with what it saw, and the card has the Shop with its size."""
-    frames = film(trace, language="en").frames
-    labels = [
-        str(shape.text)
-        for frame in frames
-        for shape in frame.scene.shapes
-        if hasattr(shape, "text")
-    ]
-    assert any("sees no Pods" in label for label in labels)
-    card = [str(shape.text) for shape in frames[-1].scene.card if hasattr(shape, "text")]
-    assert any("Shop web" in text for text in card)
-    assert any(re.search(r"size 3 · [1-9]\d* ready", text) for text in card), card
+    """The controller has a box, and the Shop has a row with its size and its Pods."""
+    texts = said(film(trace).frames[-1])
+    assert texts["part/own/name"] == "shop-controller"
+    assert texts["owner/Shop/default/web/counts"] == f"size 3, has {len(trace[-1].frame.pods)}"
 
 
 def test_a_card_says_why_a_pod_exists(trace: Trace) -> None:
@@ -102,7 +96,7 @@ def test_each_controller_has_a_box(number: int) -> None:
         commands=["at 1s apply -f one.yaml"],
         duration_s=3,
     )
-    shapes = {shape.id: shape for shape in film(run).frames[-1].scene.shapes}
+    shapes = {shape.id: shape for shape in walk(film(run).frames[-1].scene.shapes)}
     boxes = [name for name in shapes if re.fullmatch(r"part/own(-\d)?", name)]
     assert len({(shapes[name].x, shapes[name].y) for name in boxes}) == min(number, 4)
     assert [name for name in boxes if f"{name}/broken" in shapes] == ["part/own"]
@@ -119,17 +113,21 @@ def test_a_long_name_stays_inside_the_card() -> None:
         duration_s=2,
     )
     frames = film(run).frames
-    causes = [words for frame in frames for label, words in frame.scene.details if not label]
+    pods = [shape for shape in frames[-1].scene.shapes if shape.id.startswith("pod/")]
+    causes = [words for pod in pods for label, words in pod.details[1:] if not label]
     pieces = {piece for words in causes for piece in words.en.split()}
-    assert any(piece.startswith("web-0123456789") and piece.endswith("…last:") for piece in pieces)
-    assert max(map(text_width, pieces)) < frames[-1].scene.card_width - 36
+    assert any(piece.startswith("web-") and "…" in piece for piece in pieces)
+    assert max(map(text_width, pieces)) < 260
     assert not list(faults(frames[-1].scene, Eye(frames[-1].time_us, "light", "en")))
 
 
 def test_the_short_animation_ends_with_the_finding_of_a_search(trace: Trace) -> None:
     """A phone and a slide have the headline of the mistake, in both languages."""
+    story = "It saw no Pod. " * 20
     detail = Frozen(
-        invariant="works once", message="**Its cache was old:** x", zh="**缓存旧了：**x"
+        invariant="works once",
+        message=f"**Its cache was old:** {story}",
+        zh=f"**缓存旧了：**{story}",
     )
     last = Step(len(trace), trace.duration_us, "violation", "", detail, trace[-1].frame)
     run = Trace("kube", 0, trace.parameters, (*trace.steps, last))

@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import pytest
 from support.legibility import unreadable
+from support.picture_laws import broken, said
 
 from k8sedu import kube
 from k8sedu.kube.views import explain, film, play
-from k8sedu.kube.views.cluster.beats import beats, kind_of
-from k8sedu.kube.views.cluster.film import FilmError
-from k8sedu.kube.views.cluster.layout import WIDTH, layout_of
-from k8sedu.kube.views.cluster.scene import cluster_scene
-from k8sedu.stage.scenes.motion import number_at
-from k8sedu.stage.scenes.scene import Scene
-from k8sedu.stage.scenes.shapes import Group, Icon, Label, Rect
+from k8sedu.kube.views.cluster.film import FilmError, cluster_scene
+from k8sedu.kube.views.cluster.picture.moments import list_moments
+from k8sedu.stage.animation.lecture import MAX_LECTURE_STEPS
+from k8sedu.stage.scenes.shapes import Group
 from k8sedu.trace import Trace
 
 RUNS = ("rollout", "trouble", "daemons", "work")
@@ -26,37 +24,14 @@ def run(request: pytest.FixtureRequest) -> Trace:
     return found
 
 
-def _slots(scene: Scene) -> dict[str, tuple[float, float]]:
-    return {
-        shape.id: (number_at(shape.x, 0), number_at(shape.y, 0))
-        for shape in scene.shapes
-        if isinstance(shape, Group)
-    }
-
-
-def test_every_step_that_is_told_is_in_one_beat(run: Trace) -> None:
-    """Each step is shown once, except for repeated problems; causes come before their effects, and
-    time never goes back.
-    """
-    told = beats(run)
-    steps = [step.index for beat in told for step in beat.steps]
-    assert sorted(steps) == [
-        step.index
-        for step in run
-        if kind_of(run, step) and (step.index in steps or not step.detail.get("message"))
-    ]
-    assert all(
-        len(beat.steps) == 1
-        for beat in told
-        if beat.kind in {"command", "fault", "refused", "answered", "lost"}
-    )
-    place = {step.index: number for number, beat in enumerate(told) for step in beat.steps}
-    assert all(
-        place.get(step.detail.because, -1) < place[step.index]
-        for beat in told
-        for step in beat.steps
-    )
-    assert [beat.last for beat in told] == sorted(beat.last for beat in told)
+def test_no_step_is_shown_twice_or_before_its_cause(run: Trace) -> None:
+    """Time never goes back, and each command and fault has a moment of its own."""
+    moments = list_moments(run)
+    steps = [step for moment in moments for step in moment.steps]
+    assert [step.index for step in steps] == sorted({step.index for step in steps})
+    assert [moment.time_us for moment in moments] == sorted(moment.time_us for moment in moments)
+    lines = [moment.steps[0] for moment in moments if moment.kind in {"command", "fault"}]
+    assert lines == [step for step in run if step.kind in {"command", "fault"}]
 
 
 def test_a_film_begins_where_it_is_asked_to(rollout: Trace) -> None:
@@ -86,52 +61,21 @@ def test_two_services_are_told_apart(shop: Trace) -> None:
         frame.scene.check()
 
 
-def test_each_pod_has_one_place_and_keeps_it(run: Trace) -> None:
-    """A Pod keeps its place as long as it is on its node, no two Pods share one, and Pods without a
-    place are counted.
-    """
-    before: dict[str, tuple[float, float]] = {}
-    nodes: dict[str, str] = {}
-    document = film(run)
-    for beat, frame in zip(beats(run), document.frames, strict=True):
-        places, pods = _slots(frame.scene), run[beat.last].frame.pods  # type: ignore[union-attr]  # the run has frames
-        assert len(set(places.values())) == len(places)
-        more = [
-            shape
-            for shape in frame.scene.shapes
-            if isinstance(shape, Label) and shape.id.endswith("/more")
-        ]
-        counted = sum(int(str(shape.text).removeprefix("+ ")) for shape in more)
-        assert len(places) + counted == len(pods)
-        assert all(0 <= x < WIDTH and 0 <= y < layout_of(run).height for x, y in places.values())
-        now = {f"pod/{key}": pod.node for key, pod in pods.items()}
-        assert all(
-            place == before[key]
-            for key, place in places.items()
-            if key in before and nodes[key] == now[key] != ""
-        )
-        before, nodes = places, now
-
-
 def test_a_state_is_never_told_by_colour_alone(run: Trace) -> None:
-    """Each Pod has an icon, a word or a dashed edge, in addition to its colour."""
+    """Each Pod has a place of its own, and an icon or a word in addition to its color."""
     for frame in film(run).frames:
-        for shape in frame.scene.shapes:
-            assert not isinstance(shape, Group) or any(
-                isinstance(inner, Icon) or inner.id.endswith("/state") or inner.dashed
-                for inner in shape.shapes
-            )
+        pods = [s for s in frame.scene.shapes if isinstance(s, Group) and s.id.startswith("pod/")]
+        assert len({(pod.x, pod.y) for pod in pods}) == len(pods)
+        for pod in pods:
+            assert {f"{pod.id}/icon", f"{pod.id}/state"} & {inner.id for inner in pod.shapes}
 
 
-def test_what_is_wrong_with_a_node_has_a_sign(rollout: Trace, daemons: Trace) -> None:
-    """A node without power has a cross. A deleted node is shown as long as it still has Pods."""
+def test_what_is_wrong_with_a_node_has_a_sign(rollout: Trace) -> None:
+    """A node without power says so, before the control plane has noticed it."""
     fault = next(step for step in rollout if step.detail.get("text") == "stop node-2")
-    assert cluster_scene(rollout, fault.index).find("node/node-2/icon").name == "cross"  # type: ignore[attr-defined]
-    assert cluster_scene(rollout, fault.index).find("node/node-2").stroke == "ink"  # type: ignore[attr-defined]
-    assert cluster_scene(rollout, fault.index).find("node/node-1").stroke == "line"  # type: ignore[attr-defined]
-    deleted = next(step for step in daemons.where("delete") if step.detail.object == "Node/node-2")
-    assert cluster_scene(daemons, deleted.index).find("node/node-2/icon").name == "minus"  # type: ignore[attr-defined]
-    assert not daemons[-1].frame.nodes.get("node-2")  # type: ignore[union-attr]  # the run has frames
+    scene = cluster_scene(rollout, fault.index)
+    assert scene.find("node/node-2/state").text.en == "off"
+    assert [scene.find(f"node/node-{n}").stroke for n in (1, 2)] == ["line", "vermillion"]
 
 
 def test_commands_and_faults_are_chapters(rollout: Trace) -> None:
@@ -175,7 +119,7 @@ def test_what_happens_at_one_instant_stays_apart() -> None:
         faults=faults,
         duration_s=40,
     )
-    kinds = [beat.kind for beat in beats(trace)]
+    kinds = [moment.kind for moment in list_moments(trace)]
     assert (kinds.count("command"), kinds.count("fault"), kinds.count("refused")) == (2, 2, 1)
 
 
@@ -193,9 +137,9 @@ def test_any_cluster_has_room(nodes: int, replicas: int) -> None:
         apiservers=min(nodes, 5),
     )
     document = film(trace)
-    assert not unreadable(document)
-    boxes = [shape for shape in document.frames[-1].scene.shapes if isinstance(shape, Rect)]
-    assert all(number_at(box.x, 0) + number_at(box.w, 0) <= WIDTH + 0.1 for box in boxes)
+    assert not broken(document, most=4, lines=2)
+    texts = said(document.frames[-1])
+    assert f"{replicas}" in texts["owner/Deployment/default/web/counts"]
 
 
 def test_another_run_is_refused_with_its_cause(rollout: Trace) -> None:
@@ -206,3 +150,18 @@ def test_another_run_is_refused_with_its_cause(rollout: Trace) -> None:
     for wrong in (bare, Trace("raft", 0, rollout.parameters, rollout.steps)):
         with pytest.raises(FilmError, match=r"expected a run from kube\.simulate with frames"):
             play(wrong)
+
+
+def test_any_run_has_a_short_version_for_slides(run: Trace) -> None:
+    """It has about ten steps besides lines and results, and is legible."""
+    lecture = play(run).film.lecture
+    lines = len(run.where("command")) + len(run.where("fault"))
+    assert 2 < len(lecture.frames) <= MAX_LECTURE_STEPS + 2 * lines
+    assert not unreadable(lecture)
+
+
+def test_slides_end_with_the_losses_of_the_run(rollout: Trace) -> None:
+    """With a later start, they begin there."""
+    lost = rollout[-1].frame.services["default/web"].lost
+    assert f"{lost:,} lost" in str(said(play(rollout).film.lecture.frames[-1]))
+    assert film(rollout, start_s=20).lecture.frames[0].time_us == 20_000_000

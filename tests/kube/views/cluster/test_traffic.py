@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import broken, said
 
 from k8sedu import kube
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.views.cluster.traffic import classify_traffic_report, traffic
 from k8sedu.kube.views.scaling_run import scaling_run
-from k8sedu.language import Words
-from k8sedu.stage.scenes.shapes import Label
-from k8sedu.stage.scenes.text_metrics import text_width
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -82,14 +80,10 @@ def test_every_picture_counts_the_same_lost_requests(shop: Trace, service: str, 
     assert scaling_run(shop, service).lost == lost
     film = kube.views.play(shop, start_s=355).film
     assert film.lecture is not None
-    told = [str(frame.scene.caption[0]) for frame in film.frames]
-    assert f"**All requests to {service} are answered again.** {lost} were lost." in told
-    said = [str(frame.scene.caption[0]) for frame in film.lecture.frames]
-    assert f"**{service} responds again.** {lost:,} requests were lost." in said
-    panel, slide = film.frames[-1].scene.card, film.lecture.frames[-1].scene.shapes
-    labels = {shape.id: shape.text for shape in (*panel, *slide) if isinstance(shape, Label)}
-    assert str(labels[f"service/default/{service}/requests"][0]).endswith(f" {lost} lost")
-    assert labels[f"service/default/{service}/lost"][0] == f"{lost:,} lost"
+    captions = [frame.scene.caption.en for frame in film.frames if frame.scene.caption]
+    assert f"**All requests to {service} are answered again.** {lost} were lost." in captions
+    for frame in (film.frames[-1], film.lecture.frames[-1]):
+        assert said(frame)[f"service/default/{service}/requests"].endswith(f" {lost:,} lost")
 
 
 def test_the_film_has_the_numbers_of_the_table() -> None:
@@ -100,12 +94,10 @@ def test_the_film_has_the_numbers_of_the_table() -> None:
     run = kube.simulate(WEB, nodes=1, faults=scenario, duration_s=60)
     last = run.where("traffic")[-1].detail
     assert last.lost > 100_000
-    shown = kube.views.film(run).frames
-    card = {shape.id: shape for shape in shown[-1].scene.card if isinstance(shape, Label)}
-    name, count = card["service/default/web"], card["service/default/web/requests"]
-    assert isinstance(count.text, Words)
-    assert count.text.en == f"{last.answered} answered, {last.lost} lost"
-    assert name.x + text_width(str(name.text), 13) < count.x - text_width(count.text.en, 13)
+    film = kube.views.film(run)
+    count = said(film.frames[-1])["service/default/web/requests"]
+    assert count.startswith(f"{last.answered:,} answered, {last.lost:,} lost")
+    assert not broken(film, most=3, lines=2)
 
 
 def test_a_film_that_begins_later_counts_from_there() -> None:
@@ -118,9 +110,7 @@ def test_a_film_that_begins_later_counts_from_there() -> None:
     assert 0 < lost < kube.views.lost_requests(run, "web")
     film = kube.views.play(run, start_s=35).film
     assert film.lecture is not None
-    told = [str(frame.scene.caption[0]) for frame in film.frames]
-    assert f"**All requests to web are answered again.** {lost} were lost." in told
-    panel, slide = film.frames[-1].scene.card, film.lecture.frames[-1].scene.shapes
-    labels = {shape.id: shape.text for shape in (*panel, *slide) if isinstance(shape, Label)}
-    assert str(labels["service/default/web/requests"][0]).endswith(f" {lost} lost")
-    assert labels["service/default/web/lost"][0] == f"{lost:,} lost"
+    captions = [frame.scene.caption.en for frame in film.frames if frame.scene.caption]
+    assert f"**All requests to web are answered again.** {lost} were lost." in captions
+    for frame in (film.frames[-1], film.lecture.frames[-1]):
+        assert said(frame)["service/default/web/requests"].endswith(f" {lost:,} lost")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, plural, say, sentences
 from k8sedu.trace import Frozen
 
@@ -40,7 +41,7 @@ def fill_reason(forms: tuple[str, ...], values: dict[str, object]) -> Reason:
 def describe_goal(decision: Frozen, *, is_warming_up: bool) -> dict[str, Words]:
     """Return the state for which a controller waits, and why being ready is not enough."""
     if not is_warming_up:
-        return {"goal": Words("ready", "就绪"), "delay": NO_WORDS}
+        return {"goal": POD_LOOKS["Ready"].words, "delay": NO_WORDS}
     delay = say(
         " A Pod is available only after it has been ready for {min_ready_s} s (minReadySeconds).",
         "Pod 持续就绪 {min_ready_s} 秒（minReadySeconds）之后才算可用。",

@@ -61,7 +61,7 @@ def describe_decision(name: str, decision: Frozen, frame: Frozen) -> Reason:
 
     >>> decision = Frozen(stance="acts", reason="too_few", wanted=3, counted=2, change=1)
     >>> describe_decision("ReplicaSet/default/web", decision, Frozen()).headline.en
-    'ReplicaSet web has 2 of 3 Pods, so it creates 1'
+    'ReplicaSet web counted 2 of 3 Pods, so it creates 1'
     """
     kind, _, key = name.partition("/")
     subject = name_owner(frame, name) if kind in COUNTING_KINDS else label_object(key)

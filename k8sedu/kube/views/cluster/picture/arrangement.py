@@ -40,6 +40,8 @@ MAX_CELL_HEIGHT = 132.0
 MAX_PHONE_HEIGHT = 640.0
 MIN_COLUMN = 21.5
 NARROW_COLUMN = 44.0
+WIDE_COLUMN = 152.0
+"""The room for the full names of kubelet and kube-proxy, or for a taint."""
 FOLDED_COLUMN = 110.0
 SYSTEM_NAMESPACE = "/kube-system/"
 
@@ -106,6 +108,8 @@ class Room(NamedTuple):
     has_tags: bool
     has_claims: bool
     has_bounds: bool
+    has_template: bool = False
+    """Whether its Pods can differ from its template, so that its head names that template."""
 
 
 class Detail(NamedTuple):
@@ -150,10 +154,7 @@ class Arrangement:
         self._all_workloads = self._rank_workloads()
         self.head_width, self.columns = self._lay_out_columns()
         self.node_labels = survey.list_names("node label") if "labels" in wishes.visible else []
-        self.has_node_notes = bool(self.node_labels) or (
-            wishes.includes("labels", if_involved=survey.measure("taints"))
-            and bool(survey.measure("taints"))
-        )
+        self.has_taints = "labels" in wishes.visible and bool(survey.measure("taints"))
         self.has_agents = self.has_plane and any(self.fits_agents(c) for c in self.columns)
         self.services = self._choose_services()
         self.height = 0.0
@@ -173,7 +174,9 @@ class Arrangement:
         crowd = max(
             (self.survey.measure("crowd", *need) for need in self._list_crowds()), default=1
         )
-        wanted_width = len(nodes) * (min(crowd, 3) * (FULL.max_width - 8) + 3 * GAP)
+        node_width = min(crowd, 3) * (FULL.max_width - 8) + 3 * GAP
+        has_long_words = self.has_plane or bool(self.survey.measure("taints"))
+        wanted_width = len(nodes) * max(node_width, WIDE_COLUMN * has_long_words)
         spare_width = self.form.width - paper.waiting - wanted_width - 2 * GAP
         head_width = min(max(spare_width, paper.min_head), paper.max_head)
         left = head_width + GAP if head_width else 0.0
@@ -221,7 +224,8 @@ class Arrangement:
         """The room for the names of the nodes, and what stands below them."""
         if len(self.columns) == 1:
             return 0.0
-        return LINE + 7 + LINE * self.has_node_notes + (STRIP + 2) * self.has_agents
+        lines = 1 + bool(self.node_labels) + self.has_taints
+        return lines * LINE + 7 + (STRIP + 2) * self.has_agents
 
     # -- detail ------------------------------------------------------------------------------------
 
@@ -303,10 +307,12 @@ class Arrangement:
             and not detail.has_short_heads
             and (has_rolled or (detail.expands_all and not is_scaled))
         )
+        has_template = kind_of_owner(name) not in PARENTS and self._count_versions(name) > 1
         has_tags = detail.style is FULL and (
             self.has_labels
             or ("autoscaler" in visible and bool(survey.measure("usage", name)))
-            or (kind_of_owner(name) not in PARENTS and self._count_versions(name) > 1)
+            or has_template
+            or (bool(survey.measure("mishaps", name)) and not has_rolled)
         )
         has_claims = "disks" in visible and bool(survey.measure("claims", name))
         has_notes = any(need[0] == name for need in survey.list_needs("note"))
@@ -316,12 +322,13 @@ class Arrangement:
             note_lines = (1 if self.is_stacked else 2) if has_notes else int(self.has_plane)
         room = Room(
             is_expanded,
-            self._measure_head(name, note_lines),
+            self._measure_head(name, note_lines + has_template),
             0.0,
             note_lines,
             has_tags,
             has_claims,
             has_bounds=self.wishes.includes("bounds", if_involved=has_rolled),
+            has_template=has_template,
         )
         return room._replace(cell_height=self._measure_cells(name, room))
 
@@ -329,13 +336,13 @@ class Arrangement:
         count = sum(need[0] == name for need in self.survey.list_needs("version"))
         return 1 if name == NO_OWNER else count
 
-    def _measure_head(self, name: str, note_lines: int) -> float:
+    def _measure_head(self, name: str, further_lines: int) -> float:
         if self.detail.has_short_heads:
             return IDLE_ROW
         lines = 1 if self.is_stacked else 2
         lines += self.has_labels and name != NO_OWNER
         lines += kind_of_owner(name) == "DaemonSet"
-        return (lines + note_lines) * LINE + 8
+        return (lines + further_lines) * LINE + 8
 
     def _measure_cells(self, name: str, room: Room) -> float:
         style = self.detail.style

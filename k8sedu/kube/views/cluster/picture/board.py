@@ -29,22 +29,27 @@ from k8sedu.kube.views.cluster.picture.owners import (
 from k8sedu.kube.views.cluster.picture.problems import Problem, describe_refusal, find_pod_problem
 from k8sedu.kube.views.cluster.picture.survey import Survey, is_idle
 from k8sedu.kube.views.looks import pod_state
-from k8sedu.language import Words
+from k8sedu.language import Words, plural, say
 from k8sedu.trace import Frozen
 
 MISSING = "Missing"
 STRAY = "Stray"
 """The states of a Pod that does not exist yet, and of containers whose Pod no longer exists."""
 MAX_NAMED_SLOTS = 12
+STILL_RUNS = Words("still runs", "仍在运行")
 
 
 class Tag(NamedTuple):
-    """The third line of a Pod: its usage, a label that a selector tests, or its old image."""
+    """The third line of a Pod, such as its usage, its old image, or a label that is tested."""
 
     topic: str
     text: str | Words
     is_alarming: bool = False
     short_text: str | Words = ""
+
+
+NOT_RUNNING = Tag("fate", Words("not running", "没在运行"), short_text=Words("dead", "已停止"))
+"""What the API server cannot know about a Pod on a node that has stopped reporting."""
 
 
 class Pod(NamedTuple):
@@ -85,6 +90,7 @@ class Row(NamedTuple):
     selector: Words | None = None
     rule: Words | None = None
     """The nodes that a DaemonSet asks for."""
+    template: Words | None = None
     note: Words | None = None
     skipped: Frozen = NOTHING
     """A node that gets no Pod of a DaemonSet → the cause."""
@@ -178,6 +184,7 @@ class Board:
             pods=(*pods, *self._strays.get(name, ()), *slots),
             selector=heads.write_selector(state),
             rule=heads.write_node_rule(state),
+            template=heads.write_template(state),
             note=heads.write_note(self.frame, self.decisions, name),
             skipped=(decision or NOTHING).get("skipped", NOTHING),
             problem=min(filter(None, problems), default=None),
@@ -233,14 +240,18 @@ class Board:
         percent = decision.get("percent_by_pod", NOTHING).get(key.rpartition("/")[2])
         if percent is not None:
             return Tag("usage", f"{percent} %", is_alarming=percent > decision.target)
+        node = self.frame.nodes.get(pod["node"])
+        if node is not None and is_silent(node):
+            is_running = node["has_power"] and key in node.runs
+            return Tag("fate", STILL_RUNS) if is_running else NOT_RUNNING
+        if owner.get("images", pod["images"]) != pod["images"]:
+            image = pod["images"][0]
+            return Tag("image", label_image(image), short_text=":" + image.rpartition(":")[2])
         if self._shows_labels and "labels" in pod:
             return self._choose_label(pod.labels, owner)
-        if owner.get("images", pod["images"]) != pod["images"]:
-            return Tag(
-                "image",
-                label_image(pod["images"][0]),
-                short_text=":" + pod["images"][0].rpartition(":")[2],
-            )
+        if count := pod.get("restarts"):
+            text = Words(plural(count, "restart"), f"重启 {count} 次")
+            return Tag("restarts", text, short_text=f"{count}×")
         return None
 
     def _choose_label(self, labels: Frozen, owner: Frozen) -> Tag | None:
@@ -260,7 +271,8 @@ class Board:
                 -len({pod.labels.get(key) for pod in self.frame.pods.values()}) if keys[1:] else 0,
             ),
         )
-        short_text = f"…={labels[key]}" if key in labels else Words("no label", "没有标签")
+        name = key.rpartition("/")[2]
+        short_text = f"…={labels[key]}" if key in labels else say("no {x}", "没有 {x}", x=name)
         return Tag("label", heads.write_label(key, labels.get(key)), short_text=short_text)
 
     def _list_slots(

@@ -20,7 +20,7 @@ from k8sedu.kube.views.cluster.picture.arrangement import (
     Style,
     measure_slot,
 )
-from k8sedu.kube.views.cluster.picture.board import MISSING, STRAY, Claim, Pod
+from k8sedu.kube.views.cluster.picture.board import MISSING, STILL_RUNS, STRAY, Claim, Pod
 from k8sedu.kube.views.cluster.picture.owners import kind_of_owner
 from k8sedu.kube.views.looks import POD_LOOKS, Look, Paint
 from k8sedu.language import Words, say
@@ -34,7 +34,7 @@ MIN_COUNT_WIDTH = 19.0
 LOOKS = {
     **POD_LOOKS,
     MISSING: Look(Words("missing", "缺少"), "plus", "orange"),
-    STRAY: Look(Words("still runs", "仍在运行"), "alert", "vermillion"),
+    STRAY: Look(STILL_RUNS, "alert", "vermillion"),
 }
 SHORT_WORDS = {"terminating": "stopping", "completed": "done", "OOMKilled": "OOM"}
 GENERATED_SUFFIX = re.compile(r"-([bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$")

@@ -43,15 +43,17 @@ def find_node_look(node: Frozen) -> Look | None:
 
 def list_own_taints(node: Frozen) -> list[str]:
     """Return the taints that do not merely repeat a node's conditions."""
-    return [taint for taint in node.taints if not taint.startswith(SYSTEM_TAINTS)]
+    taints = node.get("full_taints", node.taints)
+    return [taint for taint in taints if not taint.startswith(SYSTEM_TAINTS)]
 
 
-def write_node_note(node: Frozen, label_keys: list[str]) -> Words:
-    """Return the taints of a node, and its labels that a DaemonSet tests."""
-    labels = [write_label(key, node.labels.get(key)) for key in label_keys if "labels" in node]
-    return join_with_commas(
-        [*labels, *(taint.rpartition("/")[2] for taint in list_own_taints(node))]
-    )
+def write_node_notes(node: Frozen, layout: Arrangement) -> Iterator[Words]:
+    """Yield a line with a node's labels that a DaemonSet tests, and one with its taints."""
+    if layout.node_labels:
+        keys = layout.node_labels if "labels" in node else []
+        yield join_with_commas(write_label(key, node.labels.get(key)) for key in keys)
+    if layout.has_taints:
+        yield join_with_commas(taint.rpartition("/")[2] for taint in list_own_taints(node))
 
 
 def draw_columns(
@@ -123,11 +125,10 @@ def _draw_node_details(
     name: str, node: Frozen, box: Box, layout: Arrangement, acting: frozenset[str]
 ) -> Iterator[Shape]:
     y = box.y + NAME_Y + LINE
-    if layout.has_node_notes:
-        note = write_node_note(node, layout.node_labels)
+    for number, note in enumerate(write_node_notes(node, layout)):
         if note.en and box.w >= NARROW_COLUMN:
             text = fit(note, box.w - 2 * GAP - 2)
-            yield body_text(f"node/{name}/labels", box.x + GAP + 2, y, text, label=note)
+            yield body_text(f"node/{name}/labels/{number}", box.x + GAP + 2, y, text, label=note)
         y += LINE
     if layout.has_agents:
         kubelet_box = Box(box.x + GAP, y - LINE / 2 + 2, 56, STRIP - 2)

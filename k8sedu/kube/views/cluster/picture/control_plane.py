@@ -21,7 +21,7 @@ from k8sedu.kube.views.cluster.custom_controllers import (
     list_custom_controllers,
 )
 from k8sedu.kube.views.cluster.picture.arrangement import GAP, STRIP
-from k8sedu.language import Words, as_bilingual
+from k8sedu.language import Words, as_bilingual, say
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.scenes.text_metrics import fit, widest
@@ -67,15 +67,17 @@ def list_components(frame: Frozen, acting_controller: str = "") -> list[Componen
     states = frame.components
     manager_names: tuple[Words, ...] = MANAGER_NAMES
     if acting_controller:
-        manager_names = (controller_display_name(acting_controller), *MANAGER_NAMES)
+        name = controller_display_name(acting_controller)
+        job = Words(name.en.removesuffix(" controller"), name.zh.removesuffix("控制器").strip())
+        manager_names = (say("{a}: {b}", "{a}：{b}", a=MANAGER_NAMES[0], b=job), *MANAGER_NAMES)
     has_leader = bool(frame.etcd.leader) or not frame.etcd.members
     components = [Component("etcd", (Words("etcd", "etcd"),), has_leader, 1.0)]
-    for part, name, names, share in (
+    for part, process, names, share in (
         ("scheduler", "kube-scheduler", (Words("scheduler", "调度器"),), 0.8),
         ("manager", "kube-controller-manager", manager_names, 1.5),
     ):
-        if name in states:
-            components.append(Component(part, names, states[name].works, share))
+        if process in states:
+            components.append(Component(part, names, states[process].works, share))
     for part, own in group_controllers_by_box(list_custom_controllers(frame)).items():
         labels = (as_bilingual(own[0]), as_bilingual(own[0].replace("-controller", "")))
         components.append(Component(part, labels, all(states[name].works for name in own), 1.1))

@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
-from k8sedu.kube.views.cluster.picture.arrangement import Arrangement
+from k8sedu.kube.views.cluster.picture.arrangement import Arrangement, Room
 from k8sedu.kube.views.cluster.picture.board import MISSING, Claim, Pod, Row
 from k8sedu.kube.views.cluster.picture.chips import LOOKS
-from k8sedu.kube.views.cluster.picture.columns import NO_NODE, find_node_look, write_node_note
+from k8sedu.kube.views.cluster.picture.columns import NO_NODE, find_node_look, write_node_notes
 from k8sedu.kube.views.cluster.picture.control_plane import list_api_servers, list_components
 from k8sedu.kube.views.cluster.picture.heads import VERBS, Band, Block
 from k8sedu.kube.views.cluster.picture.services import Traffic
@@ -19,7 +19,10 @@ from k8sedu.trace import Frozen
 
 MAX_LISTED_PODS = 24
 """A row with more Pods is described by its counts for each node."""
-TAG_PARTS = {"usage": "autoscaler", "label": "labels", "image": ""}
+TAG_PARTS = {
+    "usage": "autoscaler",
+    "label": "labels",
+}
 RUNNING = Words("running", "运行中")
 STOPPED = Words("stopped", "已停止")
 
@@ -29,8 +32,7 @@ def describe_nodes(frame: Frozen, layout: Arrangement) -> Iterator[StateRow]:
     for name, node in frame.nodes.items():
         look = find_node_look(node)
         facts = [Fact(look.words if look else Words("Ready", "就绪"))]
-        if layout.has_node_notes and (note := write_node_note(node, layout.node_labels)).en:
-            facts.append(Fact(note, "labels"))
+        facts += (Fact(note, "labels") for note in write_node_notes(node, layout) if note.en)
         if layout.has_agents and node.has_power and not node.proxy:
             facts.append(Fact(Words("kube-proxy stopped", "kube-proxy 已停止"), "control_plane"))
         yield StateRow(name, tuple(facts), "nodes")
@@ -60,12 +62,13 @@ def describe_band(band: Band, blocks: Sequence[Block], part: str) -> StateRow:
     return StateRow(band.title, tuple(fact for fact in facts if any(fact.text)), part)
 
 
-def describe_row(row: Row, layout: Arrangement) -> Iterator[StateRow]:
+def describe_row(row: Row, room: Room, layout: Arrangement) -> Iterator[StateRow]:
     """Yield the rows of an owner, of its Pods and of its claims."""
     facts = [Fact(row.counts[0], "counts")]
     for text, part in (
         (row.selector if layout.has_labels else None, "labels"),
         (row.rule, ""),
+        (row.template if room.has_template else None, ""),
         (row.note, "reasons"),
         (row.problem.text if row.problem else None, "reasons"),
     ):
@@ -91,7 +94,7 @@ def describe_row(row: Row, layout: Arrangement) -> Iterator[StateRow]:
 def _describe_pod(pod: Pod) -> StateRow:
     facts = [Fact(LOOKS[pod.state].words), Fact(_name_place(pod.node), "nodes")]
     if pod.tag is not None:
-        facts.append(Fact(pod.tag.text, TAG_PARTS[pod.tag.topic]))
+        facts.append(Fact(pod.tag.text, TAG_PARTS.get(pod.tag.topic, "")))
     if pod.is_unconfirmed:
         facts.append(Fact(Words("not confirmed by its node", "未经节点确认")))
     return StateRow(f"Pod {pod.key.removeprefix('default/')}", tuple(facts), "pods")

@@ -10,11 +10,17 @@ from operator import attrgetter
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.cluster.decisions.recorded import find_decisions, is_blocked
-from k8sedu.kube.views.cluster.names import label_object, object_of
+from k8sedu.kube.views.cluster.names import find_in_frame, label_object, object_of
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
 from k8sedu.kube.views.cluster.picture.artist import Artist, Decorate, Window
 from k8sedu.kube.views.cluster.picture.chips import LOOKS
-from k8sedu.kube.views.cluster.picture.moments import DECISION, TICK, Moment, list_moments
+from k8sedu.kube.views.cluster.picture.moments import (
+    CONTROLLERS,
+    DECISION,
+    TICK,
+    Moment,
+    list_moments,
+)
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS, PARTS
 from k8sedu.kube.views.cluster.picture.slides import choose_story, write_slide_caption
 from k8sedu.kube.views.cluster.picture.survey import Survey
@@ -27,7 +33,7 @@ from k8sedu.stage.animation.lecture import defer_lecture
 from k8sedu.stage.animation.story import Point
 from k8sedu.stage.scenes.forms import PAGE, PHONE, SLIDE, Form, Period, Staging
 from k8sedu.stage.scenes.scene import Scene
-from k8sedu.trace import Trace
+from k8sedu.trace import Step, Trace
 from k8sedu.trace.script import Script
 
 TITLE = Words("A Kubernetes cluster at work", "运行中的 Kubernetes 集群")
@@ -74,6 +80,12 @@ MOMENT_NAMES = {"Pod ready": "ready", "end Pod": "gone", "scale ": "scale"}
 SLOWDOWN = 2
 PAUSE_US = 500_000
 """How long the caption of an event stays before the reason for a wait returns."""
+CALM_US = 3_000_000
+"""If nothing happens for this long, the picture stops showing who has acted last."""
+TICK_INTERVALS_S = (1, 2, 5, 10, 30, 60, 300, 1_800, 3_600)
+MAX_TICKS = 60
+"""How often at most the Services' counts move on while nothing else happens."""
+COLLECTOR = "garbage-collector-controller"
 _TIME = attrgetter("time_us")
 
 
@@ -88,6 +100,7 @@ class Filming:
         trace: a result of `prepare_run`.
         moments: those to show, at least one.
         counted_from_us: the time from which requests are counted.
+        opens_at_us: the time at which the film opens, and its slides begin.
         decorate: adds a lab's menus.
     """
 
@@ -97,6 +110,7 @@ class Filming:
         moments: list[Moment],
         *,
         counted_from_us: int = 0,
+        opens_at_us: int = 0,
         decorate: Decorate | None = None,
     ) -> None:
         """Survey the moments, and choose those for slides."""
@@ -105,7 +119,9 @@ class Filming:
         survey = Survey.of(trace, moments[0].last, moments[-1].last)
         counted_from = trace.at(counted_from_us).index if counted_from_us > trace[0].time_us else 0
         self.artist = Artist(trace, survey, counted_from=counted_from, decorate=decorate)
-        self.story = choose_story(trace, moments)
+        self._start = min(bisect_left(moments, opens_at_us, key=_TIME), len(moments) - 1)
+        story = choose_story(trace, moments[self._start :])
+        self.story = [point._replace(place=self._start + point.place) for point in story]
 
     def make_film(self, wishes: Wishes, **fields: object) -> Document:
         """Return the film, with further fields of its `Document`. No frame is drawn yet."""
@@ -145,6 +161,7 @@ class Filming:
                 times_us, partial(draw, PHONE, wishes, self.period), objects=objects
             ),
             lecture=defer_lecture(TITLE, len(self.story), draw_slides),
+            start=self._start or None,
             key_steps=key_steps,
             marks=marks,
             jumps=(next_chapter,),
@@ -203,24 +220,38 @@ def cut_moments(
     first = bisect_left(trace.steps, start_us, key=_TIME)
     moments = list_moments(trace, first, end_us=end_us, shows_rules=shows_rules)
     moments = [moment for moment in moments if moment.time_us >= start_us]
-    moments = list(add_pauses(trace, moments, end_us))
     if first or not moments:
         moments.insert(0, make_tick(trace, start_us, last=max(first - 1, 0)))
+    moments = list(add_ticks(trace, moments, end_us))
     if moments[-1].kind not in {"end", "violation"}:
         last = max(bisect_right(trace.steps, end_us, key=_TIME) - 1, 0)
         moments.append(make_tick(trace, max(end_us, moments[-1].time_us), last=last))
     return moments
 
 
-def add_pauses(trace: Trace, moments: list[Moment], end_us: int) -> Iterator[Moment]:
-    """Yield moments, and a tick where a controller still waits after them. It says why."""
+def add_ticks(trace: Trace, moments: list[Moment], end_us: int) -> Iterator[Moment]:
+    """Yield moments, and ticks in the gaps: one that says how things stand, and regular ones while
+    requests are counted.
+    """
     times_us = [*(moment.time_us for moment in moments), end_us]
+    span_s = (end_us - times_us[0]) / 1e6
+    interval_s = next((s for s in TICK_INTERVALS_S if span_s <= s * MAX_TICKS), round(span_s))
+    interval_us = interval_s * 1_000_000
     for moment, next_us in zip(moments, times_us[1:], strict=True):
         yield moment
-        is_pause = next_us - moment.time_us > 2 * PAUSE_US and moment.kind != DECISION
-        if is_pause and any(map(is_blocked, moment.decisions.values())):
-            time_us = moment.time_us + PAUSE_US
+        pause_us = moment.time_us + PAUSE_US
+        is_waiting = any(map(is_blocked, moment.decisions.values()))
+        is_pause = next_us - moment.time_us > (2 * PAUSE_US if is_waiting else CALM_US)
+        ticks_us = [pause_us] if is_pause and moment.kind not in {DECISION, TICK} else []
+        if _count_requests(trace[moment.last]) != _count_requests(trace.at(next_us)):
+            first_us = (pause_us // interval_us + 1) * interval_us
+            ticks_us += range(first_us, next_us - PAUSE_US, interval_us)
+        for time_us in ticks_us:
             yield make_tick(trace, time_us, last=bisect_right(trace.steps, time_us, key=_TIME) - 1)
+
+
+def _count_requests(step: Step) -> int:
+    return sum(service.answered + service.lost for service in step.expect_frame().services.values())
 
 
 def make_tick(trace: Trace, time_us: int, *, last: int) -> Moment:
@@ -239,6 +270,9 @@ def _name_moment(moment: Moment) -> str:
     is_single_word = " " not in moment.kind
     if moment.decider and (moment.kind == DECISION or not is_single_word):
         return str(moment.decisions[moment.decider].reason)
+    if moment.kind == "update Pod" and moment.actor in {*CONTROLLERS.values(), COLLECTOR}:
+        step = moment.steps[-1]
+        return "adopted" if find_in_frame(step.frame, *object_of(step)).get("owner") else "released"
     names = (name for prefix, name in MOMENT_NAMES.items() if moment.kind.startswith(prefix))
     return next(names, moment.kind)
 

@@ -12,7 +12,12 @@ from typing import NamedTuple
 from k8sedu.kube.views.cluster.beats import Beat, describe_beat
 from k8sedu.kube.views.cluster.captions import sentence
 from k8sedu.kube.views.cluster.decisions.reason import NO_WORDS, count_pods
-from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, is_blocked, name_owner
+from k8sedu.kube.views.cluster.decisions.recorded import (
+    COUNTING_KINDS,
+    describe_decision,
+    is_blocked,
+    name_owner,
+)
 from k8sedu.kube.views.cluster.names import before_and_after, label_object, object_of
 from k8sedu.kube.views.cluster.picture.board import MISSING, Board, Row, Workload
 from k8sedu.kube.views.cluster.picture.heads import is_manager_stopped
@@ -21,6 +26,7 @@ from k8sedu.kube.views.cluster.picture.owners import (
     NO_OWNER,
     NOTHING,
     find_pod_owner,
+    kind_of_owner,
     read_owner,
 )
 from k8sedu.kube.views.cluster.picture.problems import find_warning
@@ -243,6 +249,12 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
     decision = board.decisions.get(workload.name)
     if not cause.en and decision is not None and decision.stance != "acts":
         cause = describe_decision(workload.name, decision, frame).sentence
+    is_outdated = any(pod.tag and pod.tag.topic == "image" for pod in counted)
+    if is_calm and is_outdated and kind_of_owner(workload.name) in COUNTING_KINDS:
+        cause = Words(
+            "It only counts Pods, so it does not replace those that differ from its template.",
+            "它只统计 Pod 的数量，所以不会替换与模板不同的 Pod。",
+        )
     if is_calm and (spare_claims := [claim for claim in row.claims if not claim.pod]):
         cause = _describe_spare_claims(len(spare_claims))
     rank = CALM if is_calm else PROGRESS

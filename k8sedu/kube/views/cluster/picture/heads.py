@@ -16,12 +16,13 @@ from k8sedu.kube.views.cluster.picture.owners import (
     kind_of_owner,
     read_owner,
 )
+from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words, as_bilingual, join_with_commas, say
 from k8sedu.trace import Frozen
 
 MANAGER = "kube-controller-manager"
 STOPPED = Words("its controller is stopped", "它的控制器已停止")
-DELETED = Words("deleted", "已删除")
+DELETED = POD_LOOKS["Gone"].words
 ABSENT = Words("does not exist", "不存在")
 TITLES = {
     NO_OWNER: Words("No owner", "没有属主"),
@@ -151,6 +152,12 @@ def write_label(key: str, value: str | None) -> Words:
 
 def _shorten_key(key: str) -> str:
     return key.rpartition("/")[2]
+
+
+def write_template(state: Frozen | None) -> Words | None:
+    """Return the line with the image that an owner gives its new Pods."""
+    images = (state or NOTHING).get("images")
+    return say("template: {x}", "模板：{x}", x=label_image(images[0])) if images else None
 
 
 def write_node_rule(state: Frozen | None) -> Words | None:

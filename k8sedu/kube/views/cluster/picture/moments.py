@@ -28,7 +28,7 @@ CHANGE = "change"
 TICK = "tick"
 DRAWN_FIELDS = {
     "Pod": ("owner", "node", "phase", "ready", "labels", "obstacle", "images", "restarts"),
-    "ReplicaSet": ("owner", "replicas", "revision"),
+    "ReplicaSet": ("owner", "replicas", "revision", "images"),
     "Deployment": ("replicas", "images", "paused", "most", "least", "condition"),
     "StatefulSet": ("replicas", "images", "start"),
     "DaemonSet": ("replicas", "images", "node_rule"),

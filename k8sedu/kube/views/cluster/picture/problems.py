@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.decisions.recorded import shorten_refusal
 from k8sedu.kube.views.cluster.names import label_object
-from k8sedu.kube.views.cluster.picture.owners import NOTHING, is_silent
+from k8sedu.kube.views.cluster.picture.owners import NOTHING, is_silent, list_claims
 from k8sedu.language import Words, say
 from k8sedu.trace import Frozen
 
@@ -73,9 +73,17 @@ def find_warning(frame: Frozen, keys: Iterable[str]) -> Words | None:
     key_by_subject = {f"Pod/{key.rpartition('/')[2]}": key for key in keys}
     for subject, _, reason, message, _ in reversed(frame.get("events", NOTHING)):
         if reason in WARNINGS and subject in key_by_subject:
+            pod = frame.pods[key_by_subject[subject]]
+            if message.startswith("Multi-Attach") and not _has_disk_elsewhere(frame, pod):
+                continue  # the event outlives its cause
             name = label_object(key_by_subject[subject])
             return say("{pod}: {x}", "{pod}：{x}", pod=name, x=message.strip().partition("\n")[0])
     return None
+
+
+def _has_disk_elsewhere(frame: Frozen, pod: Frozen) -> bool:
+    disks = frame.get("disks", NOTHING)
+    return any(disks[key].node not in {"", pod.node} for key in list_claims(pod) if key in disks)
 
 
 def _shorten_obstacle(message: str) -> str:

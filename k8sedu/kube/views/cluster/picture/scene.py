@@ -184,7 +184,7 @@ class Drawing:
                 rows.draw_problem(row.name, row.problem.text, box.x, self._y - 1, box.w, lines)
             )
             self._y += lines * LINE + GAP
-        self.description += description.describe_row(row, layout)
+        self.description += description.describe_row(row, room, layout)
 
     def _is_acting(self, row: Row, room: Room) -> bool:
         owner = self._action.owner
@@ -195,6 +195,8 @@ class Drawing:
     def _list_head_lines(self, row: Row, room: Room, width: float) -> Iterator[tuple[str, Words]]:
         if row.rule is not None:
             yield "rule", row.rule
+        if row.template is not None and room.has_template:
+            yield "template", row.template
         if row.selector is not None and self._layout.has_labels:
             yield "selector", row.selector
         if row.note is not None:

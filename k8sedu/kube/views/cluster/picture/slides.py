@@ -33,7 +33,19 @@ DETAILS = (
 
 def choose_story(trace: Trace, moments: Sequence[Moment]) -> list[Point]:
     """Return the chosen moments by their position. Their captions are still empty."""
-    return choose_steps(list(_list_points(trace, moments)))
+    return choose_steps(list(_demote_repeats(_list_points(trace, moments))))
+
+
+def _demote_repeats(points: Iterator[Point]) -> Iterator[Point]:
+    """A rollout goes round the same decisions. After each line, only the first round is needed."""
+    shown_topics: set[str] = set()
+    for point in points:
+        if point.role == "line":
+            shown_topics.clear()
+        is_repeat = point.role == "outcome" and point.topic in shown_topics
+        yield point._replace(role="detail") if is_repeat else point
+        if point.role == "outcome":
+            shown_topics.add(point.topic)
 
 
 def _list_points(trace: Trace, moments: Sequence[Moment]) -> Iterator[Point]:
@@ -105,9 +117,11 @@ def _follows_rollout(trace: Trace, moment: Moment) -> bool:
 def write_slide_caption(moment: Moment, headline: Headline) -> Words:
     """Return a slide's one caption: a decision with its reason if that fits, or else an event."""
     title, sentence = headline
-    is_event = moment.steps and not moment.decider and moment.kind not in {*SCRIPT_STEPS, "end"}
+    is_event = moment.steps and not moment.decider and moment.kind not in {"command", "end"}
     if is_event and widest(sentence) <= SLIDE_WIDTH:
         return sentence
+    if moment.kind == "violation" and all(text.startswith("**") for text in sentence):
+        title = Words(*(text.split("**")[1].rstrip(":.：。") for text in sentence))
     plain = Words(*(text.replace("**", "") for text in sentence))
     bold_title = say("**{x}.**", "**{x}。**", x=fit(title, SLIDE_WIDTH - 40))
     caption = say("{a} {b}", "{a}{b}", a=bold_title, b=plain)

@@ -189,6 +189,8 @@ class _Surveyor:
         for claim in list_claims(new):
             self._raise("claims", workload)
             self._raise("claim", claim, workload)
+        if new.get("restarts"):
+            self._raise("mishaps", workload)
         is_relabeled = old is not None and old.get("labels") != new.get("labels")
         if is_relabeled or (old is not None and old["owner"] != new["owner"]):
             self._raise("labels")
@@ -221,7 +223,9 @@ class _Surveyor:
             if is_silent(node):
                 for key in filter(frame.pods.__contains__, node.slots):
                     owner = find_pod_owner(frame.pods[key])
-                    self._raise("problem", self._workloads.get(owner, owner), to=LOST_NODE_WIDTH)
+                    workload = self._workloads.get(owner, owner)
+                    self._raise("problem", workload, to=LOST_NODE_WIDTH)
+                    self._raise("mishaps", workload)
 
     def _read_decisions(self, frame: Frozen, previous: Frozen) -> None:
         for name, decision in read_decisions(frame).items():
