@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 EIGHT = "scale deployment/web --replicas=8"
 NO_NUMBER = 'manifest = manifest.replace("replicas: 2", "# replicas: set by the HPA")'
+REQUEST = "set resources deployment/web -c logger --requests=cpu=50m"
+RAISE_MAXIMUM = """patch hpa web -p '{"spec": {"maxReplicas": 10}}'"""
+AUTOSCALE = "autoscale deployment web --min=2 --max=12 --cpu=80%"
 
 
 def with_resources(kind: str, amount: str) -> str:
@@ -19,6 +23,7 @@ def with_resources(kind: str, amount: str) -> str:
     [
         ("noon", ["rollout restart deployment/web"], False, ""),
         ("noon", ["join node-4"], False, ""),
+        ("noon", ["scale deployment/web --replicas=3"], False, ""),
         ("noon", ["""kubectl patch deploy web -p '{"spec": {"replicas": 10}}'"""], True, ""),
         ("pending-task", [EIGHT], False, "waits"),
         (
@@ -49,3 +54,98 @@ def test_the_manifest_is_tried_with_an_autoscaler(attempt, lines, is_done, case)
     """The HPA must report a utilization, and a second `apply` must keep the replica count."""
     outcome = attempt("write-task", "\n".join(lines))
     assert (outcome.is_done, outcome.case) == (is_done, case)
+
+
+@pytest.mark.parametrize(
+    ("typed", "result"),
+    [
+        ([RAISE_MAXIMUM], (False, "")),
+        ([RAISE_MAXIMUM, "scale deployment/web --replicas=8"], (False, "")),
+        ([RAISE_MAXIMUM, "set resources deployment/web -c web --requests=cpu=300m"], (False, "")),
+        ([REQUEST], (False, "maximum")),
+        ([REQUEST, "scale deployment/web --replicas=8"], (False, "maximum")),
+        ([REQUEST, RAISE_MAXIMUM.replace("10", "5")], (True, "")),
+        (["delete hpa web", "scale deployment/web --replicas=8"], (False, "absent")),
+        ([REQUEST, "requests to web: 20/s"], (False, "load")),
+        ([RAISE_MAXIMUM, REQUEST.replace("50m", "1")], (False, "content")),
+        (["delete hpa web", AUTOSCALE, REQUEST.replace("requests", "limits")], (True, "")),
+    ],
+)
+def test_the_autoscaler_has_to_do_the_scaling(attempt, typed, result):
+    """It needs a request in every container, and a maximum that allows enough Pods."""
+    lines = [f"stuck.type({line!r})" for line in typed]
+    code = "\n".join([*lines, "stuck.wait(100)"])
+    assert attempt("stuck-task", code)[:2] == result
+
+
+@pytest.mark.parametrize(
+    ("step", "claims"),
+    [
+        ("morning", {"40 requests": "2 ready endpoints, 40 requests/s"}),
+        (
+            "rising",
+            {
+                "between 2 and 10": "2 to 10 Pods",
+                "63% is below": "63 %; leaves replicas at 2",
+                "107%": "107 %; sets replicas to 3",
+                "average 129%": "129 %",
+            },
+        ),
+        (
+            "limits",
+            {
+                "just below": "76 %; wants 5, has 5",
+                "rises to 86%": "5 Pods × 86 % CPU ÷ 80 % target = 5.38; leaves replicas at 5",
+                "72% to 88%": "close enough to the target",
+                "A sale begins": "maxReplicas is 10; sets replicas to 10",
+                "stay above": "100 %; wants 10, has 10",
+            },
+        ),
+        (
+            "calm-situation",
+            {
+                "At the peak": "wants 10, has 10",
+                "almost idle": "10 Pods × 4 % CPU ÷ 80 % target = 0.5 → 1",
+            },
+        ),
+    ],
+)
+def test_the_walkthroughs_show_what_they_say(attempt, step, claims):
+    """The usage, the calculation and its limits are in the picture."""
+    assert attempt.find_missing(step, claims) == []
+
+
+@pytest.mark.parametrize(
+    ("step", "answers"),
+    [
+        ("rising", ["÷", "wants 5", "replicas to 5", "web-5"]),
+        ("calm-situation", ["300 s"]),
+    ],
+)
+def test_a_situation_does_not_give_the_answer_away(attempt, step, answers):
+    """The picture beside a question lacks the result that the question asks for."""
+    labels = " ".join(said(attempt.run(step).film.frames[-1]).values())
+    assert [answer for answer in answers if answer in labels] == []
+
+
+@pytest.mark.parametrize(
+    ("cell", "old", "new"),
+    [
+        ("overload-run", "300/s", "100/s"),
+        ("rush-run", "cpu=80", "cpu=50"),
+        ("room-run", "1800/s", "100/s"),
+    ],
+)
+def test_an_edited_experiment_withdraws_the_answer(attempt, cell, old, new):
+    """An explanation is shown only for a run of which it is true."""
+    assert not attempt.rerun(cell, old, new).holds
+
+
+def test_the_window_trades_cost_for_lost_requests(attempt):
+    """Without a window, the shop pays for fewer Pods and loses far more requests."""
+    attempt.run("window-costs")
+    names = attempt.names
+    patient = names["windows"][300]
+    hasty = names["windows"][0]
+    assert names["count_pod_minutes"](hasty) < names["count_pod_minutes"](patient)
+    assert names["count_lost"](hasty) > 3 * names["count_lost"](patient)
