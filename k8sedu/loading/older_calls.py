@@ -560,7 +560,6 @@ MEMBERS = {
     "k8sedu.kube.sim.serving.broadcast": {"Listener": {"look": "check_disconnected()"}},
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
     "k8sedu.kube.sim.static_pods": {"Runner": {"say": "resend_status()"}},
-    "k8sedu.kube.views.lecture_moments": {"Names": {"some": "describe_pods()"}},
     "k8sedu.markup.browser": {"Visit": {"opened": "open_offline()"}},
     "k8sedu.markup.embedding": {"Files": {"embedded": "embed_files()"}},
     "k8sedu.markup.notebook": {"Cell": {"says": "is_marked_as()"}},

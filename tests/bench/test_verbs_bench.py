@@ -12,6 +12,7 @@ import pytest
 from IPython.core.formatters import DisplayFormatter
 from support.applications import SHOP
 from support.subjects import SUBJECTS
+from support.workload_stories import build_workload, simulate_story
 from timing.clocks import cpu_s
 from timing.goals import Expect, Target
 from timing.line_chart import draw_line_chart, render_png
@@ -66,6 +67,8 @@ QUESTIONS: dict[str, tuple[Callable[[], Trace], str]] = {
 }
 EXPLAIN_TARGETS = {"a wrong selector": Target(goal=1, bound=3.5)}
 """A cluster records no labels, so this explanation repeats the run."""
+
+ROLLOUT = ["at 0s image shop:2 serves after 4s", "at 10s set image deployment/web app=shop:2"]
 
 IN_SMALL: dict[str, Any] = {
     "WARM_UPS": 0,
@@ -151,6 +154,24 @@ def test_a_run_and_its_player(expect: Expect, name: str) -> None:
     for _ in range(WARM_UPS):
         measure()
     expect(measure, targets, turns=3)
+
+
+def test_showing_a_rollout_costs_at_most_ten_line_charts(expect: Expect) -> None:
+    """The run is recorded already: four Pods are replaced by ones that take 4 s to start."""
+
+    def measure() -> float:
+        run = simulate_story(
+            build_workload("Deployment", "web", replicas=4), script=ROLLOUT, duration="24s"
+        )
+        with redirect_stdout(io.StringIO()):
+            show_s = cpu_s(lambda: DisplayFormatter().format(run.play()))
+        return show_s / cpu_s(draw_line_chart)
+
+    for _ in range(WARM_UPS):
+        measure()
+    expect(
+        measure, {"showing a recorded rollout / a line chart": Target(goal=10, bound=10)}, turns=5
+    )
 
 
 @pytest.mark.parametrize("name", ["fencing", "a busy run"])

@@ -73,29 +73,35 @@ def test_services_answer_to_every_hand(in_lab: InLab) -> None:
 
 
 def test_a_cluster_does_what_is_typed(in_lab: InLab) -> None:
-    """A command creates Pods, and the input is ready for the next one; an error is shown below it;
-    a click on a node crashes it.
+    """A command creates Pods while time goes on, and an error is shown below the input. A click on
+    a node crashes it, "Why?" explains that, and its line can be removed again.
     """
     watched = in_lab(
         "cluster-lab.ipynb", "from k8sedu import kube\nlaboratory = kube.lab()\nlaboratory"
     )
     page = watched.page
-    until_said(page, "3 of 3 Pods are ready")
+    page.locator(".player").scroll_into_view_if_needed()
+    page.evaluate(f"({PLAYER}).clock.speed = 5")
+    page.wait_for_function(f"() => {PLAYER}.clock.time > 11e6")  # beyond its first film
     line = page.locator(".player input[name=command]")
     line.fill("scale deployment/web --replicas=5")
     line.press("Enter")
     page.get_by_text("deployment.apps/web scaled").wait_for()
-    page.wait_for_function(f"() => {PLAYER}.clock.playing")
     page.keyboard.type("get podz")  # the input still has the focus
     page.keyboard.press("Enter")
     page.get_by_text('the server doesn\'t have a resource type "podz"').wait_for()
-    page.locator(".player").focus()
-    page.keyboard.press("End")
-    until_said(page, "5 of 5 Pods are ready")
-    assert page.locator(".player [aria-label^='web-'][aria-label*=': ready']").count() == 5
-    page.locator(".player [aria-label^='node-2']").first.press("Enter")
-    click(page, "crash it", role="menuitem")
-    page.get_by_text("node-2 crashes").wait_for()
+    line.fill("")
+    page.get_by_role("heading", name="Deployment web has 5 Pods ready").wait_for()
+    lines = page.locator(".script li code")
+    for item in ("crash it", "Why?"):
+        page.locator(".player [role=button][aria-label^='node-2']").first.press("Enter")
+        click(page, item, role="menuitem")
+        lines.filter(has_text="node-2").wait_for()
+        page.get_by_role("button", name="node-2").first.wait_for()
+    page.locator(".why", has_text="node-2 crashes").wait_for()
+    page.keyboard.press("Escape")
+    page.get_by_role("button", name="Remove line").last.click()
+    lines.filter(has_text="node-2").wait_for(state="detached")
     watched.no_failed_requests()
 
 

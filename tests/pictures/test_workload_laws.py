@@ -118,6 +118,8 @@ def check_agreement(frame, items):
             wanted = item["spec"]["replicas"]
             expected = [counts[name], wanted] if " of " in text else [wanted, counts[name]]
             assert numbers == ([wanted] if " Pod" in text else expected), (name, text)
+        if text := texts.get(f"owner/{name}/bound/upper"):
+            assert int(text.split()[0]) == counts[name], (name, text)
     claims = {item["metadata"]["name"] for item in items if item["kind"] == "PersistentVolumeClaim"}
     assert {name.split("/")[2] for name in shapes if name.startswith("claim/")} <= claims
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.api.examples import WEB
+from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.pictures import find_scalable_workload, known_commands, replicas_of
 from k8sedu.kube.lab.plan import Plan
 from k8sedu.kube.sim.lines import SYSTEM
@@ -29,6 +30,22 @@ def build_prompt(plan: Plan, frame: Frozen, since_us: int) -> Prompt:
     )
     suggestions = tuple(dict.fromkeys((*known_commands(frame), *past_commands)))
     return Prompt(id="command", label="kubectl", known=suggestions)
+
+
+def find_output(trace: Trace, now_us: int) -> Result | None:
+    """Return the output of the last command that was run at this time. Earlier commands that are
+    still printing, such as `rollout status`, do not count.
+    """
+    steps = trace.between(now_us, now_us + 1)
+    commands = [step.index for step in steps if step.kind == "command"]
+    if not commands:
+        return None
+    answers = [
+        step.detail
+        for step in steps
+        if step.kind == "answer" and step.detail.because == commands[-1]
+    ]
+    return Result(answers[-1].lines, answers[-1].problem) if answers else None
 
 
 def list_controls(plan: Plan, frame: Frozen) -> Iterator[Control]:

@@ -269,6 +269,12 @@ class Laboratory(RunningLab):
             content = content | {"time_us": end_us, "step": self.film.step_at(end_us)}
         super()._handle_browser_message(widget, content, buffers)
 
+    def _replay_call(self, event: Event) -> Document | None:
+        # `wait` starts from a step of the film, which is otherwise not drawn while a lab resumes.
+        self.is_resuming = False
+        self.film = self._build_film()
+        return super()._replay_call(event)
+
     def name_thing(self, shape: str) -> str:
         """Return the name that `explain` uses for a shape."""
         return name_thing(shape, self.trace[-1].expect_frame())
@@ -399,23 +405,9 @@ class Laboratory(RunningLab):
             return self._build_film()
         if self.opens_with and text.removeprefix("kubectl ").startswith(self.opens_with):
             self.shows = "all"
-        self.printed = self._find_output(line.at_us) or Result((line.format(SYSTEM),))
+        output = controls.find_output(self.trace, line.at_us)
+        self.printed = output or Result((line.format(SYSTEM),))
         return self._play_new_line(plan, now_us)
-
-    def _find_output(self, now_us: int) -> Result | None:
-        """Return the output of the last command that was run at this time. Earlier commands that
-        are still printing, such as `rollout status`, do not count.
-        """
-        steps = self.trace.between(now_us, now_us + 1)
-        commands = [step.index for step in steps if step.kind == "command"]
-        if not commands:
-            return None
-        answers = [
-            step.detail
-            for step in steps
-            if step.kind == "answer" and step.detail.because == commands[-1]
-        ]
-        return Result(answers[-1].lines, answers[-1].problem) if answers else None
 
     # -- the film ----------------------------------------------------------------------------------
 

@@ -23,7 +23,7 @@ from k8sedu.language import Words
 from k8sedu.stage.animation.document import Action
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
-from k8sedu.stage.widgets.script_listing import WHY
+from k8sedu.stage.widgets import script_listing
 from k8sedu.trace import Frozen, Trace
 
 OPEN = "open"
@@ -44,6 +44,7 @@ NODE_STATES = ("cut", "short", "cordoned")
 """A running node can be cut off, short of disk space, and cordoned. The name of its menu lists the
 states that apply, as in "node-cut-cordoned".
 """
+_WHY = script_listing.WHY
 _CORDON = Action("cordon", Words("cordon it", "标记为不可调度（cordon）"))
 _UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）"))
 _SCALE = (
@@ -93,22 +94,22 @@ def _build_node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
             if "cordoned" in states
             else (*fault_actions, _CORDON, _DRAIN)
         )
-        yield "-".join(("node", *states)), (*actions, WHY)
+        yield "-".join(("node", *states)), (*actions, _WHY)
 
 
 MENUS: Mapping[str, tuple[Action, ...]] = {
     "pod": (
         Action("delete", Words("delete it", "删除它")),
         Action("scheduling", Words("show its scheduling", "查看它的调度")),
-        WHY,
+        _WHY,
     ),
-    "service": (Action("routing", Words("show its routing", "查看它的路由")), WHY),
+    "service": (Action("routing", Words("show its routing", "查看它的路由")), _WHY),
     **dict(_build_node_menus()),
-    **{menu: (*_list_fault_actions(menu), WHY) for menu in ("node-off", "part", "part-stopped")},
-    "owner": (*_SCALE, _UNDO_ROLLOUT, WHY),
-    "replicas": (*_SCALE, WHY),
-    "daemons": (_UNDO_ROLLOUT, WHY),
-    "object": (WHY,),
+    **{menu: (*_list_fault_actions(menu), _WHY) for menu in ("node-off", "part", "part-stopped")},
+    "owner": (*_SCALE, _UNDO_ROLLOUT, _WHY),
+    "replicas": (*_SCALE, _WHY),
+    "daemons": (_UNDO_ROLLOUT, _WHY),
+    "object": (_WHY,),
 }
 """Name of a shape's menu → its actions."""
 

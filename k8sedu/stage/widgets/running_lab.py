@@ -67,6 +67,11 @@ class RunningLab(Explorer):
         """Return the name that a script and `explain` use for a shape."""
         return shape.rpartition("/")[2]
 
+    @property
+    def program(self) -> str:
+        """Python code that produces the current run, as "Copy as Python" gives it."""
+        return self.film.program
+
     # -- what a reader does ------------------------------------------------------------------------
 
     def open_running(self) -> Self:

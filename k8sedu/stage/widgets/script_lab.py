@@ -163,11 +163,6 @@ class ScriptLab(RunningLab):
         """The time up to which the run was simulated."""
         return self.history.done.end_us
 
-    @property
-    def program(self) -> str:
-        """Python code that produces the current run, as "Copy as Python" gives it."""
-        return self.film.program
-
     def type(self, line: str) -> None:
         """Type a line at the prompt, and go to its consequence.
 

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.decisions.recorded import find_decisions
 from k8sedu.kube.views.cluster.names import find_in_frame
+from k8sedu.kube.views.cluster.picture.owners import read_owner
 from k8sedu.kube.views.script_steps import read_script_step
 from k8sedu.language import Words
 from k8sedu.stage.explanation import Question
@@ -41,6 +42,8 @@ def strip_name(name: str) -> str:
 def read_state(step: Step, name: str) -> Frozen:
     """Return an object after a step. The result is empty if the frame does not describe it."""
     kind, _, key = name.partition("/")
+    if kind == "ReplicationController":
+        return read_owner(step.expect_frame(), name) or Frozen()
     return find_in_frame(step.frame, kind, key)
 
 

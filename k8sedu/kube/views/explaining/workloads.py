@@ -23,7 +23,10 @@ from k8sedu.language import Words, plural, say
 from k8sedu.stage.explanation import Answer, Entry
 from k8sedu.trace import Frozen
 
-WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet")
+WORKLOADS = (
+    *("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job"),
+    *("ReplicaSet", "ReplicationController"),
+)
 
 
 def explain_workload(past: Past, name: str) -> Answer:
@@ -94,8 +97,9 @@ def _rank_trouble(pod: Frozen) -> tuple[bool, bool, bool, int]:
 def _list_facts(
     past: Past, state: Frozen, owners: list[str], pods: list[str]
 ) -> Iterator[str | Words]:
-    if not state:
+    if owners[0].startswith("CronJob/"):
         yield Words(plural(len(owners) - 1, "Job"), f"{len(owners) - 1} 个 Job")
+    if not state:
         return
     if "completions" in state:
         yield state.end

@@ -134,8 +134,8 @@ DEPLOYMENT_FORMS = {
     "complete": (
         "Deployment {name} has {available} of {pods} available",
         "Deployment {name} 期望 {wanted} 个 Pod，{available} 个可用",
-        "Its newest ReplicaSet matches its template, so there is nothing to roll out.",
-        "最新的 ReplicaSet 与它的模板一致，所以没有需要上线的内容。",
+        "Its Pods match its template, so its controller has nothing to do.",
+        "它的 Pod 与模板一致，所以控制器无事可做。",
     ),
 }
 

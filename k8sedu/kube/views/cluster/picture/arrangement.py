@@ -7,6 +7,7 @@ the words on the Pods, their names, the lines of the heads, and then the calmest
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import product
 from math import ceil
 from typing import NamedTuple
 
@@ -273,11 +274,12 @@ class Arrangement:
         if not may_chart or "timeline" not in self.wishes.named:
             charts.append((False, False))
         expansions = [True] if "replicasets" in self.wishes.named else [True, False]
-        for styles in ((FULL,), (COMPACT,), (ICON, DOT)):
-            for has_chart, has_lanes in charts:
-                for style in styles:
-                    for expands_all in expansions:
-                        yield Detail(style, expands_all, has_chart, has_lanes)
+        groups: list[tuple[Style, ...]] = [(FULL,), (COMPACT,), (ICON, DOT)]
+        if {"timeline", "traffic"} <= self.wishes.named:
+            groups = [(FULL, COMPACT, ICON), (DOT,)]  # the curves matter more than the Pods' names
+        for styles, (has_chart, has_lanes) in product(groups, charts):
+            for style, expands_all in product(styles, expansions):
+                yield Detail(style, expands_all, has_chart, has_lanes)
         for style in (COMPACT, ICON, DOT):
             yield Detail(style, has_chart=charts[-1][0], has_short_heads=True)
 

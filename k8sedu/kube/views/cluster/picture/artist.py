@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import cache
+from functools import cache, cached_property
 from typing import NamedTuple, TypeAlias
 
 from k8sedu.kube.views.cluster.causes import Link, pod_details
@@ -40,7 +40,7 @@ class Artist:
     Args:
         trace: the run, with its traffic in the frames.
         survey: what its film needs room for.
-        counted_from: the step from whose Services requests are counted, if that is not the first.
+        counted_from_us: the time from which requests are counted.
         decorate: adds a lab's menus.
     """
 
@@ -49,14 +49,14 @@ class Artist:
         trace: Trace,
         survey: Survey,
         *,
-        counted_from: int = 0,
+        counted_from_us: int = 0,
         decorate: Decorate | None = None,
     ) -> None:
         """Draw nothing yet."""
         self.trace = trace
         self.survey = survey
         self.arrange = cache(self._arrange)
-        self._counted_from = counted_from
+        self._counted_from_us = counted_from_us
         self._decorate = decorate
         self._draw_timeline = cache(self._make_timeline)
         self._explain_creation = cache(self._make_details)
@@ -71,21 +71,27 @@ class Artist:
     def read_board(self, moment: Moment, *, shows_labels: bool = False) -> Board:
         """Return what the picture shows at a moment."""
         frame = self.trace[moment.last].expect_frame()
-        if moment.kind == TICK and moment.last + 1 < len(self.trace):
-            last, following = self.trace.steps[moment.last : moment.last + 2]
-            frame = estimate_requests(last, following, moment.time_us)
-        if 0 < self._counted_from <= moment.last:
+        if moment.kind == TICK:
+            frame = self._estimate_frame(moment.last, moment.time_us)
+        if 0 < self._counted_from_us <= moment.time_us:
             frame = count_requests_since(frame, self._baseline)
         return Board(frame, moment.decisions, self.survey, moment.last, shows_labels=shows_labels)
 
-    @property
+    def _estimate_frame(self, last: int, time_us: int) -> Frozen:
+        """Return the frame of a step, with the requests up to a time before the next step."""
+        if last + 1 == len(self.trace):
+            return self.trace[last].expect_frame()
+        return estimate_requests(self.trace[last], self.trace[last + 1], time_us)
+
+    @cached_property
     def _baseline(self) -> Frozen:
-        services: Frozen = self.trace[self._counted_from].expect_frame().services
+        last = self.trace.at(self._counted_from_us - 1).index
+        services: Frozen = self._estimate_frame(last, self._counted_from_us).services
         return services
 
     def write_headline(self, moment: Moment, board: Board | None = None) -> Headline:
         """Return the title and the caption of a moment."""
-        if 0 < self._counted_from <= moment.last:
+        if 0 < self._counted_from_us <= moment.time_us:
             steps = tuple(
                 step._replace(frame=count_requests_since(step.expect_frame(), self._baseline))
                 for step in moment.steps

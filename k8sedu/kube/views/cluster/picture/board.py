@@ -157,8 +157,10 @@ class Board:
             is_last = position == len(rows) - 1
             own = [claim for claim in claims if claim.pod in users or (is_last and not claim.pod)]
             rows[position] = row._replace(claims=tuple(own), is_idle=row.is_idle and not own)
-        band = heads.read_band(self.frame, self.decisions, name)
-        merged = self._merge_rows(name, rows)._replace(claims=claims)
+        pods = [pod for row in rows for pod in self._pods.get(row.name, {}).values()]
+        counted = [pod for pod in pods if pod["counts"]]
+        band = heads.read_band(self.frame, self.decisions, name, counted)
+        merged = self._merge_rows(name, rows, len(counted))._replace(claims=claims)
         return Workload(name, merged, tuple(rows), band, autoscaler)
 
     def _read_row(self, name: str, workload: str) -> Row:
@@ -191,13 +193,10 @@ class Board:
             is_idle=name != workload and not pods and is_idle(state or NOTHING),
         )
 
-    def _merge_rows(self, name: str, rows: list[Row]) -> Row:
+    def _merge_rows(self, name: str, rows: list[Row], counted: int) -> Row:
         state = self._states.get(name)
         pods = [pod for row in rows for pod in row.pods if pod.state != MISSING]
         missing = sum(pod.number for row in rows for pod in row.pods if pod.state == MISSING)
-        counted = sum(
-            pod["counts"] for row in rows for pod in self._pods.get(row.name, {}).values()
-        )
         wanted = heads.count_wanted_pods(name, state, None)
         missing = max(missing, (wanted or 0) - counted)
         images = (state or NOTHING).get("images")

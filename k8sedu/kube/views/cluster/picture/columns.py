@@ -109,8 +109,8 @@ def _draw_node(name: str, label: str, node: Frozen, box: Box) -> Iterator[Shape]
         return
     room = box.w - 3 * GAP - 6 - widest(label, weight=600)
     ink = "muted" if look.role == "muted" else f"text:{look.role}"
-    # "off, NotReady" says the same as its second half, once the node is drawn as failed.
-    short_words = Words(*(text.replace("，", ", ").rpartition(", ")[2] for text in look.words))
+    # Of "off, NotReady", the first half tells this node from one that is only cut off.
+    short_words = Words(*(text.replace("，", ", ").partition(", ")[0] for text in look.words))
     for words in (look.words, short_words):
         if widest(words) <= room:
             yield body_right(f"{shape_id}/state", box.x + box.w - GAP - 2, y, words, fill=ink)

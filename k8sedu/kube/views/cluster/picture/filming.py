@@ -117,8 +117,9 @@ class Filming:
         self.moments = moments
         self.period = moments[0].time_us, max(moments[-1].time_us, moments[0].time_us + 1)
         survey = Survey.of(trace, moments[0].last, moments[-1].last)
-        counted_from = trace.at(counted_from_us).index if counted_from_us > trace[0].time_us else 0
-        self.artist = Artist(trace, survey, counted_from=counted_from, decorate=decorate)
+        if not trace[0].time_us < counted_from_us <= trace.duration_us:
+            counted_from_us = 0
+        self.artist = Artist(trace, survey, counted_from_us=counted_from_us, decorate=decorate)
         self._start = min(bisect_left(moments, opens_at_us, key=_TIME), len(moments) - 1)
         story = choose_story(trace, moments[self._start :])
         self.story = [point._replace(place=self._start + point.place) for point in story]

@@ -79,7 +79,8 @@ def write_headline(trace: Trace, moment: Moment, board: Board) -> Headline:
     if moment.kind in {DECISION, TICK} or not moment.steps:
         return situation.headline
     caption = describe_beat(trace, Beat(moment.kind, moment.steps, moment.last))
-    if moment.kind == "end" and situation.rank < BYSTANDER and explanation.en:
+    is_explained = explanation.en or situation.rank == CALM
+    if moment.kind == "end" and situation.rank < BYSTANDER and is_explained:
         return situation.headline
     for kind, reasons in AWAITED.items():
         if moment.kind.startswith(kind) and situation.reason in reasons:

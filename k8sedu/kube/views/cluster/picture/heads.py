@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple, TypeAlias
 
 from k8sedu.kube.views.cluster.decisions.autoscalers import write_formula
@@ -183,8 +184,8 @@ def write_note(frame: Frozen, decisions: Frozen, name: str) -> Words | None:
 # -- bands -----------------------------------------------------------------------------------------
 
 
-def read_band(frame: Frozen, decisions: Frozen, name: str) -> Band:
-    """Return the band of a Deployment or a CronJob."""
+def read_band(frame: Frozen, decisions: Frozen, name: str, pods: Sequence[Frozen]) -> Band:
+    """Return the band of a Deployment or a CronJob, which has these Pods that count."""
     state = read_owner(frame, name)
     title = name_owner(frame, name)
     if not state:
@@ -203,13 +204,13 @@ def read_band(frame: Frozen, decisions: Frozen, name: str) -> Band:
     decision = decisions.get(name)
     if decision is None:
         return _add_missing_decision(Band(name, title, counts), frame)
-    note = write_note(frame, decisions, name) or say(
-        "{available} available", "{available} 个可用", **decision
-    )
+    # The limits are the controller's. The counts beside them follow the Pods, as a reader does.
+    available = decision.available if decision.min_ready_s else sum(pod["ready"] for pod in pods)
+    note = write_note(frame, decisions, name) or say("{n} available", "{n} 个可用", n=available)
     is_overdue = state.condition == "ProgressDeadlineExceeded"
     block = Block("note", note, as_bilingual(state.condition) if is_overdue else NO_WORDS)
     has_bounds = decision.is_rolling and decision.reason != "paused"
-    bounds = _list_bounds(decision) if has_bounds else ()
+    bounds = _list_bounds(decision.evolve(available=available), len(pods)) if has_bounds else ()
     return Band(name, title, counts, decision.stance, block, bounds)
 
 
@@ -219,13 +220,13 @@ def _add_missing_decision(band: Band, frame: Frozen) -> Band:
     return band
 
 
-def _list_bounds(decision: Frozen) -> tuple[Block, Block]:
+def _list_bounds(decision: Frozen, pod_count: int) -> tuple[Block, Block]:
     upper = Block(
         "bound/upper",
         say(
             "{x}, at most {max_pods}",
             "{x}，最多 {max_pods}",
-            x=count_pods(decision.planned),
+            x=count_pods(pod_count),
             **decision,
         ),
         say("{wanted} + maxSurge {surge}", "{wanted} + maxSurge {surge}", **decision),

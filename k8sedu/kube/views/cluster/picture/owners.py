@@ -45,7 +45,9 @@ def list_owners(frame: Frozen) -> Iterator[tuple[str, Frozen]]:
     for name, state in frame.get("more_owners", NOTHING).items():
         if kind_of_owner(name) != AUTOSCALER:
             yield name, state
-    yield from frame.get("custom", NOTHING).items()
+    # Without a controller of the user's, a custom resource is only data, as a Gateway is.
+    if "custom" in frame and any(state.get("is_custom") for state in frame.components.values()):
+        yield from frame.custom.items()
 
 
 def find_pod_owner(pod: Frozen) -> str:

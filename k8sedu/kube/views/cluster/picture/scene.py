@@ -30,7 +30,7 @@ from k8sedu.kube.views.cluster.picture.columns import draw_columns
 from k8sedu.kube.views.cluster.picture.control_plane import draw_control_plane, find_part
 from k8sedu.kube.views.cluster.picture.heads import Band, Block
 from k8sedu.kube.views.cluster.picture.services import draw_traffic, read_traffic
-from k8sedu.language import Words, plural, say
+from k8sedu.language import Words, say
 from k8sedu.stage.layout.text_styles import muted_text
 from k8sedu.stage.scenes.box import Box
 from k8sedu.stage.scenes.descriptions import StateRow
@@ -230,7 +230,7 @@ class Drawing:
     def _draw_folded_row(self) -> None:
         workloads = [w for w in self._board.workloads if w.name not in self._layout.rooms]
         pods = tuple(pod for workload in workloads for pod in workload.merged.pods)
-        title = Words(plural(len(workloads), "more workload"), f"另外 {len(workloads)} 个工作负载")
+        title = say("{n} more", "另外 {n} 个", n=len(workloads))
         self._draw_row(
             Row(rows.FOLDED, title, (count_pods(len(pods)),), "grey", pods), FOLDED_ROOM, indent=0
         )

@@ -24,6 +24,7 @@ OUTCOMES = (
     *("lost", "traffic lost", "Job ended", "evict Pod", "delete Pod", "create Pod", "update Pod"),
 )
 """The kinds of moments that a slide shows although no controller has recorded a decision."""
+FAILURES = ("Pod Error", "Pod OOMKilled", "Pod ErrImagePull")
 DETAILS = (
     *("Pod ready", "Pod CrashLoopBackOff", "Pod ImagePullBackOff", "bind Pod", "end Pod"),
     *("rollout complete", "call", "answered", "traffic", "elected", "Job counts"),
@@ -86,6 +87,8 @@ def _classify_moment(trace: Trace, moment: Moment, next_us: int | None) -> tuple
         return "line", read_script_step(trace.script, moment.steps[0]).topic
     if moment.caption is not None:
         return "outcome", moment.kind
+    if moment.kind.startswith(FAILURES):
+        return "outcome", "failure"
     if not moment.decider:
         role: Role | None = "detail" if moment.kind.startswith(DETAILS) else None
         return "outcome" if moment.kind in OUTCOMES else role, moment.kind
@@ -118,12 +121,17 @@ def write_slide_caption(moment: Moment, headline: Headline) -> Words:
     """Return a slide's one caption: a decision with its reason if that fits, or else an event."""
     title, sentence = headline
     is_event = moment.steps and not moment.decider and moment.kind not in {"command", "end"}
-    if is_event and widest(sentence) <= SLIDE_WIDTH:
+    if (is_event or moment.caption) and widest(sentence) <= SLIDE_WIDTH:
         return sentence
     if moment.kind == "violation" and all(text.startswith("**") for text in sentence):
         title = Words(*(text.split("**")[1].rstrip(":.：。") for text in sentence))
     plain = Words(*(text.replace("**", "") for text in sentence))
     bold_title = say("**{x}.**", "**{x}。**", x=fit(title, SLIDE_WIDTH - 40))
     caption = say("{a} {b}", "{a}{b}", a=bold_title, b=plain)
-    repeats_line = moment.kind == "command" and len(moment.steps) == 1
-    return caption if widest(caption) <= SLIDE_WIDTH and not repeats_line else bold_title
+    if title.en.rstrip("…") in sentence.en:
+        return bold_title
+    if widest(caption) <= SLIDE_WIDTH:
+        return caption
+    # The caption of a command without any write is its output, which is the reason to run it.
+    is_output = moment.kind == "command" and len(moment.steps) == 1
+    return sentence if is_output and widest(sentence) <= SLIDE_WIDTH else bold_title

@@ -1,0 +1,70 @@
+"""The lab of a cluster keeps running, and obeys the laws of the other running labs."""
+
+from support.picture_laws import said
+from support.running_labs import Reader, check_program, list_past
+
+from k8sedu import kube
+
+SECOND_US = 1_000_000
+
+
+def test_time_goes_on_without_changing_the_past():
+    """An extension adds no line, and the next command takes effect at the step on screen."""
+    reader = Reader(kube.lab())
+    lab = reader.lab
+    opening = lab.trace
+    lines = reader.lines
+    assert not reader.send(control="extend")
+    assert lab.end_us > opening.duration_us
+    assert list_past(lab.trace, opening.duration_us) == list_past(opening, opening.duration_us)
+    assert reader.lines == lines
+    lab.step = lab.film.step_at(20 * SECOND_US)
+    assert not reader.send(control="command", value="scale deployment/web --replicas=1")
+    assert reader.lines == [*lines, "at 20s scale deployment/web --replicas=1"]
+    check_program(lab)
+
+
+def test_a_line_in_the_middle_can_be_removed():
+    """The later lines stay, and the run is the one without that line."""
+    reader = Reader(kube.lab("shop"))
+    lab = reader.lab
+    lab.type("cordon node-1")
+    lab.type("cordon node-2")
+    assert not reader.send(control="remove_line", value=len(reader.lines) - 1)
+    nodes = lab.trace[-1].frame.nodes
+    assert [name for name, node in nodes.items() if node.unschedulable] == ["node-2"]
+    assert reader.send(control="remove_line", value=99) == "The script has no line 99."
+
+
+def test_every_menu_can_answer_why():
+    """Each kind of shape has an explanation in both languages."""
+    reader = Reader(kube.lab())
+    reader.lab.type("autoscale deployment web --min=2 --max=5 --cpu-percent=50")
+    reader.lab.step = len(reader.lab.film.frames) - 1
+    questions = [click for click in reader.list_clicks() if click["action"] == "why"]
+    kinds = {click["shape"].partition("/")[0] for click in questions}
+    assert kinds >= {"pod", "node", "owner", "scaler", "service", "part"}
+    for click in questions:
+        assert not reader.send(**click), click
+        assert reader.replies[-1]["why"]["zh"] != reader.replies[-1]["why"]["en"]
+
+
+def test_waiting_is_repeated_when_a_lab_resumes():
+    """A command after `wait` comes at the same time as in the first session."""
+    lab = kube.lab()
+    lab.type("scale deployment/web --replicas=2")
+    lab.wait(70)
+    lab.type("scale deployment/web --replicas=4")
+    resumed = kube.lab()
+    resumed.resume([list(event) for event in lab.events])
+    assert resumed.trace.digest() == lab.trace.digest()
+    assert lab.trace.duration_us > 70 * SECOND_US
+
+
+def test_hidden_parts_stay_hidden_after_an_action():
+    """A named part appears although the run does not involve it."""
+    lab = kube.lab(shows="pods", parts="pods, owners, labels")
+    lab.type("scale deployment/web --replicas=2")
+    texts = said(lab.film.frames[-1])
+    assert texts["owner/Deployment/default/web/selector"] == "selects app=web"
+    assert not [name for name in texts if name.startswith(("chart", "node", "service"))]
