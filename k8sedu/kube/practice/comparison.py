@@ -14,6 +14,7 @@ from k8sedu.kube.practice.sheet import html_of, solution_commands
 from k8sedu.kube.practice.task import Task
 from k8sedu.kube.views.cluster.film import film
 from k8sedu.language import Words, language
+from k8sedu.stage.animation.excerpts import retitle_film
 from k8sedu.stage.browser.embedding import page_part
 from k8sedu.stage.widgets.player import PAGE
 from k8sedu.trace import Trace
@@ -62,7 +63,7 @@ def _render_solution_script(task: Task, seed: int) -> str:
 def _render_film(title: Words, trace: Trace, task: Task) -> str:
     """Return the film of a session as a part of a page. It begins when the student takes over."""
     document = film(trace, since_s=task.begin_s, start_s=task.begin_s, language=language())
-    return page_part(replace(document, title=title, start=0))
+    return page_part(replace(retitle_film(document, title), start=0))
 
 
 YOURS = Words("Your session", "你的操作")

@@ -30,6 +30,7 @@ from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.player import show_html
+from k8sedu.stage.widgets.script_listing import WHY
 from k8sedu.trace import Frozen
 
 CHECK = "check"
@@ -41,6 +42,8 @@ BUTTONS = (
     Button(HINT, Words("hint", "提示")),
     Button(SOLUTION, Words("solution", "解法")),
 )
+TELLING_PARTS = "reasons, labels, bounds, autoscaler, title, caption"
+"""The parts of the picture that name causes. The student has to find those with kubectl."""
 
 
 class PracticeLaboratory(Laboratory):
@@ -62,6 +65,7 @@ class PracticeLaboratory(Laboratory):
         self._hints_shown = 0
         self._needs_manifest = bool(task.hidden_files and solution_files(task, seed=seed))
         super().__init__(settings=settings_of(task), seed=seed, language=language, shows="pods")
+        self.show_parts(hide=TELLING_PARTS)
 
     def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:  # noqa: ARG002 (the task has both)
         begin_us = self.task.begin_s * SECOND_US
@@ -116,13 +120,13 @@ class PracticeLaboratory(Laboratory):
         return self._run_line(plan, text, now_us)
 
     def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
-        """Return the film. Its menus offer no faults, only actions that a kubectl command can
-        perform.
+        """Return the film. Its menus offer only actions that a kubectl command can perform: no
+        faults, and no explanation, which would name the cause.
         """
         document = super()._build_film(from_us, plays=plays)
-        faults = {kind.name for kind in FAULTS} | OUTAGES.keys()
+        left_out = {WHY.name, *OUTAGES, *(kind.name for kind in FAULTS)}
         menus = {
-            name: tuple(action for action in actions if action.name not in faults)
+            name: tuple(action for action in actions if action.name not in left_out)
             for name, actions in document.menus.items()
         }
         return replace(document, menus=menus)

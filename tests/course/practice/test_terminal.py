@@ -15,9 +15,10 @@ from k8sedu.course.practice import progress
 from k8sedu.course.practice.exam import WEIGHTS, select_exam_tasks, weighted_group
 from k8sedu.course.practice.terminal import TaskTerminal
 from k8sedu.kube.practice.catalog import find, names, summary_of
-from k8sedu.kube.practice.comparison import comparison_page
+from k8sedu.kube.practice.comparison import GOOD, YOURS, comparison_page
 from k8sedu.kube.practice.judge import draw, judge, session_of
 from k8sedu.kube.practice.task import TaskError
+from k8sedu.stage.browser.embedding import read_page_part
 
 
 def typed(lines: Iterator[str]) -> str:
@@ -118,12 +119,18 @@ def test_a_student_has_only_kubectl(line: str) -> None:
 
 
 def test_both_films_are_on_one_page() -> None:
-    """The page has the student's session, a good one, and the sentence to remember."""
+    """The page has the student's session, a good one, and the sentence to remember. Every step says
+    whose session it is.
+    """
     task = draw(find("undo"), 1)
     verdict = judge(task, session_of(task, task.mistakes[0].session, seed=1), seed=1)
     page = comparison_page(task, verdict, seed=1)
     assert page.count('class="k8sedu-film"') == 2
     assert "minReadySeconds" in page
+    for part, title in zip(page.split("<section>")[1:], (YOURS, GOOD), strict=True):
+        film = read_page_part(part)
+        headlines = {film["words"][frame["h"]][0] for frame in film["frames"] if "h" in frame}
+        assert headlines == {title.en}
 
 
 @pytest.mark.parametrize("exam", WEIGHTS)
