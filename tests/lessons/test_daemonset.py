@@ -76,7 +76,7 @@ def test_a_deployment_does_not_cover_new_nodes(attempt):
 @pytest.mark.parametrize(
     ("step", "claims"),
     [
-        ("maintenance", {"so you run three": "Deployment logs", "closed to new Pods": "cordoned"}),
+        ("maintenance", {"so you run three": "Deployment logs", "drain": "cordoned; terminating"}),
         (
             "growing",
             {
@@ -119,3 +119,11 @@ def test_a_surge_closes_the_gap(attempt):
     attempt.run("surge-run")
     for step in attempt.names["surging"].between(10_000_000, 25_000_000):
         assert len({pod.node for pod in step.frame.pods.values() if pod.ready}) == 3
+
+
+def test_the_update_is_shown_during_a_gap(attempt):
+    """The answer opens while node-2 lacks a ready collector, and node-3 still has its old one."""
+    film = attempt.run("update-chart").film
+    frame = attempt.names["update"].at(film.frames[film.start].time_us).frame
+    ready = {pod.node: pod.images for pod in frame.pods.values() if pod.ready}
+    assert ready == {"node-1": ("logs:2",), "node-3": ("logs:1",)}

@@ -23,6 +23,7 @@ def with_resources(kind: str, amount: str) -> str:
     [
         ("noon", ["rollout restart deployment/web"], False, ""),
         ("noon", ["join node-4"], False, ""),
+        ("noon", ["requests to web: 10/s", "scale deployment/web --replicas=3"], False, "early"),
         ("noon", ["scale deployment/web --replicas=3"], False, ""),
         ("noon", ["""kubectl patch deploy web -p '{"spec": {"replicas": 10}}'"""], True, ""),
         ("pending-task", [EIGHT], False, "waits"),
@@ -85,7 +86,7 @@ def test_the_autoscaler_has_to_do_the_scaling(attempt, typed, result):
         (
             "rising",
             {
-                "between 2 and 10": "2 to 10 Pods",
+                "from 2 to 10": "2 to 10 Pods",
                 "63% is below": "63 %; leaves replicas at 2",
                 "107%": "107 %; sets replicas to 3",
                 "average 129%": "129 %",
@@ -148,4 +149,4 @@ def test_the_window_trades_cost_for_lost_requests(attempt):
     patient = names["windows"][300]
     hasty = names["windows"][0]
     assert names["count_pod_minutes"](hasty) < names["count_pod_minutes"](patient)
-    assert names["count_lost"](hasty) > 3 * names["count_lost"](patient)
+    assert hasty.where("traffic")[-1].detail.lost > 3 * patient.where("traffic")[-1].detail.lost
