@@ -3,7 +3,8 @@
 - `plan`: the commands so far, the length of the run, and the resulting runs
 - `menu_commands`: the menus for Pods, nodes and components, and the command for each click
 - `session_export`: the session as a scenario and as Python
-- `laboratory`: the film, the command line and the controls; `lab` opens it
+- `controls`: the command prompt, the buttons and the script beside the picture
+- `laboratory`: what each action does to the run and its film; `lab` opens it
 - `close_ups`: the pictures that the lab can show instead of the whole cluster
 - `reconciliation`: a single controller; `replicas_lab` opens it
 - `pods`: Pods on one node; `pod_lab` opens it

@@ -4,9 +4,9 @@
   containers
 - `architecture_film`, `architecture_scene`: the same film as a document, and a single picture of it
 - `replicas_film`, `replicas_scene`: a controller that maintains a number of Pods
-- `play`, `film`: a run of `kube.simulate` as an animation; `cluster_scene`: a single picture of it
-- `play_ordinals`, `ordinals_film`, `ordinals_scene`: the Pods of a StatefulSet with their disks,
-  with a row for each name
+- `play`, `film`: what the controllers in a run of `kube.simulate` want, see and do;
+  `cluster_scene`: a single picture of it
+- `play_ordinals`, `ordinals_film`, `ordinals_scene`: the same picture for one StatefulSet
 - `explain`: why a step of a run happened, with one line per cause
 - `sentence`: a description of a step, for readers who are new to Kubernetes
 - `causes`, `why`, `object_graph`: the causes of each step of a run, and the relations between

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from typing import NamedTuple
 
 from matplotlib.axes import Axes
@@ -18,11 +19,13 @@ from k8sedu.stage.plots import charts
 from k8sedu.stage.plots.incidents import mark
 from k8sedu.stage.scenes.theme import VERSION_COLORS, Theme, colour
 from k8sedu.stage.signatures import cluster_chart
-from k8sedu.trace import Trace
+from k8sedu.trace import Frozen, Trace
 from k8sedu.trace.view_options import takes
 
 LANE = 0.55
 """The height of an ordinal's lane in inches."""
+UNUSED = "no node"
+"""The place of a disk that has no Pod. Its bar is gray."""
 _POD_OFFSET = 0.14
 _DISK_OFFSET = 0.27
 """How far a Pod's bar is above the middle of its lane, and a disk's bar below it."""
@@ -103,7 +106,8 @@ def ordinal_timeline(
                 **{**bar_style, "height": bar_style["height"] * 0.66},
             )
         for lane, ordinal in enumerate(plan.ordinals):
-            for stay in list_attachment_periods(trace, plan, ordinal):
+            stays = list(list_attachment_periods(trace, plan, ordinal))
+            for stay in stays or _list_periods(trace, partial(_find_mount, plan, ordinal)):
                 shade = shades.get(stay.node, colour("grey", theme))
                 ax.barh(
                     lane + _DISK_OFFSET,
@@ -125,11 +129,22 @@ def ordinal_timeline(
 
 def list_attachment_periods(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
     """Yield the periods in which the disk of an ordinal was attached to a node; O(steps)."""
+    return _list_periods(trace, lambda frame: (disk_of(frame, plan, ordinal) or {}).get("node", ""))
+
+
+def _find_mount(plan: Plan, ordinal: int, frame: Frozen) -> str:
+    """Return where a disk is that needs no attachment: with its Pod, or else on no known node."""
+    disk = disk_of(frame, plan, ordinal)
+    if disk is None or disk.phase != "Bound":
+        return ""
+    return frame.pods.get(f"{plan.key}-{ordinal}", Frozen()).get("node") or UNUSED
+
+
+def _list_periods(trace: Trace, find_node: Callable[[Frozen], str]) -> Iterator[Stay]:
     node = ""
     since_us = 0
     for step in trace:
-        disk = disk_of(step.frame, plan, ordinal) if step.frame is not None else None
-        current_node = disk.node if disk is not None else ""
+        current_node = find_node(step.frame) if step.frame is not None else ""
         if current_node != node:
             if node:
                 yield Stay(node, since_us, step.time_us)

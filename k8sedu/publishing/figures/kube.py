@@ -8,26 +8,19 @@ from k8sedu import kube
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.views import cycle_film, preemption_film
-from k8sedu.kube.views.cluster.film import cluster_scene
 from k8sedu.language import Words
 from k8sedu.publishing.figures import Draw, add_svg_title
 from k8sedu.stage.rendering.svg import still
 
 
 def architecture(language: str) -> str:
-    """Draw a cluster in which a Deployment has just started, and why its first Pod exists."""
+    """Draw a cluster in which a Deployment has just got its first ready Pod."""
     run = kube.simulate(
         commands=["at 1s create deployment web --image=web:1 --replicas=4"], duration_s=5
     )
-    ready = next(
-        step
-        for step in run
-        if step.kind == "status"
-        and step.frame
-        and any(pod.ready for pod in step.frame.pods.values())
-    )
+    ready = next(frame for frame in kube.views.film(run).frames if frame.kind == "ready")
     title = Words("How a Deployment starts", "一个 Deployment 如何运行起来")
-    return still(cluster_scene(run, ready.index), title=title, language=language)
+    return still(ready.scene, ready.time_us, title=title, language=language)
 
 
 def cell() -> scheduler.Cluster:

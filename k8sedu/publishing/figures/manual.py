@@ -122,11 +122,10 @@ def situation() -> str:
 def rollout() -> str:
     """Draw a cluster during a rolling update."""
     commands = [
-        "at 1s create deployment web --image=web:1 --replicas=4",
-        "at 20s set image deployment/web web=web:2",
+        "at 0s create deployment web --image=web:1 --replicas=4",
+        "at 10s set image deployment/web web=web:2",
     ]
-    run = kube.simulate(commands=commands, duration_s=22)
-    return _draw_last_step(kube.views.play(run, start_s=20))
+    return kube.simulate(commands, duration="15s").play().still("11s", language="en")
 
 
 def _reconcile(shop: Any, api: Any) -> None:

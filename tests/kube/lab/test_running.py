@@ -1,7 +1,7 @@
 """The lab of a cluster keeps running, and obeys the laws of the other running labs."""
 
 from support.picture_laws import said
-from support.running_labs import Reader, check_program, list_past
+from support.running_labs import Reader, list_past
 
 from k8sedu import kube
 
@@ -21,7 +21,9 @@ def test_time_goes_on_without_changing_the_past():
     lab.step = lab.film.step_at(20 * SECOND_US)
     assert not reader.send(control="command", value="scale deployment/web --replicas=1")
     assert reader.lines == [*lines, "at 20s scale deployment/web --replicas=1"]
-    check_program(lab)
+    names = {}
+    exec(lab.program, names)
+    assert names["trace"].digest() == lab.trace.digest()
 
 
 def test_a_line_in_the_middle_can_be_removed():

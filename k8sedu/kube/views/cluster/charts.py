@@ -236,7 +236,7 @@ def _draw_losses(
     """
     lost = 0
     red = colour("vermillion", theme)
-    totals = ((step.time_us, _count_lost_requests(step.frame, key)) for step in trace)
+    totals = ((step.time_us, _count_requests(step.frame, key, "lost")) for step in trace)
     for (before_us, lost_before), (time_us, lost_now) in pairwise(totals):
         if lost_now > lost_before and time_range.has(time_us):
             lost += lost_now - lost_before
@@ -249,11 +249,11 @@ def _draw_losses(
                 edgecolor=red,
                 linewidth=1.5,
             )
-    label = (
-        Words(f"{plural(lost, 'request')} lost", f"丢失 {lost} 个请求")
-        if lost
-        else Words("no requests lost", "没有丢失请求")
-    )
+    label = Words("no requests sent", "没有发送请求")
+    if lost:
+        label = Words(f"{plural(lost, 'request')} lost", f"丢失 {lost} 个请求")
+    elif any(_count_requests(step.frame, key, "answered") for step in reversed(trace.steps)):
+        label = Words("no requests lost", "没有丢失请求")
     ax.axhline(0, color=colour("muted", theme), linewidth=0.8)
     ax.text(
         1.015,
@@ -265,11 +265,11 @@ def _draw_losses(
     )
 
 
-def _count_lost_requests(frame: Frozen | None, key: str) -> int:
-    """Return how many requests to Services in the Deployment's namespace have been lost so far."""
+def _count_requests(frame: Frozen | None, key: str, outcome: str) -> int:
+    """Return how many requests to Services in the Deployment's namespace have had this outcome."""
     namespace = key.partition("/")[0]
     return sum(
-        service.lost
+        service[outcome]
         for name, service in (frame or Frozen()).services.items()
         if name.startswith(f"{namespace}/")
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 import pytest
+from support.workload_stories import build_workload, simulate_story
 
 from k8sedu import kube, raft
 from k8sedu.kube.api.examples import WEB
@@ -132,3 +133,21 @@ def test_what_cannot_be_drawn_is_refused_with_the_reason(rollout: Trace) -> None
         kube.views.rollout_timeline(rollout, deployment="shop")
     with pytest.raises(RunError, match="without a Deployment"):
         kube.views.rollout_timeline(kube.simulate(duration_s=1))
+
+
+def test_a_disk_without_an_attachment_has_a_bar() -> None:
+    """It stays while its Pod is replaced."""
+    workload = build_workload("StatefulSet", "db", replicas=1)
+    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    workload["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": "data"}, "spec": claim}]
+    run = simulate_story(workload, script=["at 10s delete pod db-0"], duration="20s")
+    disks = [bar for bar in run.plot("ordinals").patches if round(bar.get_height(), 2) == 0.16]
+    assert sum(bar.get_width() for bar in disks) > 0.8 * max(
+        bar.get_x() + bar.get_width() for bar in disks
+    )
+
+
+def test_a_rollout_without_clients_claims_no_success() -> None:
+    """An outage loses no request if nobody sends one."""
+    run = simulate_story(build_workload("Deployment", "web"), script=[], duration="5s")
+    assert "no requests sent" in [text.get_text() for text in run.plot("rollout").texts]
