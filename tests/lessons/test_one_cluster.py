@@ -73,6 +73,7 @@ def test_another_right_answer_is_accepted(attempt, task, typed):
                 "match again": "h87rj; wants 3, has 3",
             },
         ),
+        ("restart", {"still down": "off; not running"}),
         (
             "components",
             {

@@ -106,13 +106,16 @@ def test_a_message_survives_its_pod(attempt, old, new, result):
         ),
         (
             "updating",
-            {"deletes db-2": "terminating", "keeps waiting": "db-1 waits until db-2 is ready"},
+            {
+                "deletes db-2": "terminating; template: db:3",
+                "keeps waiting": "db-1 waits until db-2 is ready",
+            },
         ),
         (
             "partitioned",
             {
                 "After 50 seconds": "not ready",
-                "Five minutes later": "terminating",
+                "Five minutes later": "terminating; still runs",
                 "so it waits": "waits until db-0 is gone",
                 "network heals": "missing",
             },
