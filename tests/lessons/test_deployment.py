@@ -92,6 +92,7 @@ def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
                 "one Pod short": "4 available, at least 3; 4 − maxUnavailable 1",
                 "makes five": "5 Pods, at most 5",
                 "needs only three": "4 available, at least 3",
+                "no longer counts": "4 Pods, at most 5; 3 available, at least 3",
                 "second new Pod": "wants 2, has 2 · rev. 2; wants 3, has 3 · rev. 1",
                 "both limits": "5 Pods, at most 5; 3 available, at least 3; waits",
                 "available again": "4 available, at least 3; wants 2, has 3 · rev. 1",
@@ -130,3 +131,11 @@ def test_min_ready_seconds_catches_a_late_crash(attempt, seconds, old_pods):
     attempt.run("late-crash", "minReadySeconds: 0", f"minReadySeconds: {seconds}")
     pods = attempt.names["late"][-1].frame.pods.values()
     assert sum(pod.images == ("web:1",) for pod in pods) == old_pods
+
+
+def test_each_strategy_is_drawn_at_its_worst_moment(attempt):
+    """The three titles count the ready Pods that the answers imply."""
+    revealed = attempt.rerun("strategies", "Recreate", "Recreate")
+    titles = [picture.film.frames[-1].scene.title for picture in revealed.pictures]
+    assert revealed.holds
+    assert [str(title)[-1] for title in titles] == ["4", "3", "0"]

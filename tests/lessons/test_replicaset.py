@@ -111,7 +111,7 @@ def test_the_pods_may_have_more_labels(attempt):
             "outage",
             {
                 "still listed as ready": "ready; off",
-                "After 50 seconds": "NotReady; not ready",
+                "After 50 seconds": "not ready; wants 1, has 1",
                 "waits five minutes": "wants 1, has 1; not ready",
                 "count drop": "wants 1, has 0; terminating",
                 "the shop is back": "1 ready endpoint",
@@ -125,7 +125,7 @@ def test_the_walkthroughs_show_what_they_say(attempt, step, claims):
 
 
 def test_a_second_replica_ends_the_losses_early(attempt):
-    """Requests are lost only until the nodes learn that node-1 is NotReady."""
+    """Requests are lost only until the nodes learn that the Pod on node-1 is not ready."""
     attempt.run("experiment-run")
     requests = attempt.names["pair"].to_dataframe("requests")
     lost = requests[requests.outcome != "answered"]
