@@ -72,13 +72,13 @@ def test_a_cluster_shows_every_line_with_distinct_labels(script):
     run = kube.simulate(nodes=2, commands=commands, faults=[*joins, *lines], duration_s=22)
     film = kube.views.play(run).film
     check_lines(film, [(step.time_us, "") for step in run.where("fault")])
-    check_total(film, "^kubectl (?!fails)", len(commands))
+    check_total(film, "^kubectl (?!reports)", len(commands))
     check_total(film, "leads etcd", len(run.where("elected")))
-    page = replace(film, lecture=film)  # a slide names a Pod by its version
+    page = replace(film, lecture=film, phone=None)  # a narrow form may shorten a suffix
     check_labels(page, r"node/(.+)/name")
     labels = {(key, shape.text) for _, key, shape in find_shapes(page, r"pod/(.+)/name")}
     assert len(labels) == len(dict(labels)) == len({text for _, text in labels})
-    assert all(text.startswith("c") and text.endswith(key[-5:]) for key, text in labels)
+    assert all(key[-5:].startswith(text.rstrip("…")) for key, text in labels)
     assert broken(film, most=3, lines=2) == []
 
 
@@ -124,15 +124,15 @@ def test_a_version_keeps_its_color_unless_it_fails(first):
         }
         assert colors == {("shop:2", "purple"), ("shop:3", "vermillion")}
     assert not {box.stroke for _, _, box in find_shapes(film, "pod/(.+)/box")} & {"green", "orange"}
-    assert slides_of(film)[-1][1] == "In the end, 3 Pods are ready. v3 keeps failing."
+    assert slides_of(film)[-1][1].startswith("The rollout waits for a new Pod")
 
 
 @pytest.mark.parametrize(
     ("line", "words"),
     [
         ("at 5s stop kube-scheduler", "scheduler is down"),
-        ("at 5s stop kube-apiserver", "kubectl fails"),
-        ("at 5s crash node-1", "node-1 does not report"),
+        ("at 5s stop kube-apiserver", "API server is down"),
+        ("at 5s crash node-1", "node-1 has stopped reporting"),
     ],
 )
 def test_the_slides_say_why_a_command_has_not_worked(line, words):
@@ -142,13 +142,14 @@ def test_the_slides_say_why_a_command_has_not_worked(line, words):
     assert words in str(slides_of(film)[-2:])
 
 
-def test_a_queue_is_shown_on_the_card_and_in_the_chart():
+def test_a_queue_is_shown_in_the_picture_and_in_the_chart():
     """Both have the numbers of the run's reports."""
     load = "at 5s requests to checkout: 9000/s, each takes 5ms"
     run = kube.simulate(commands=[*SHOP, load], duration_s=20)
     waiting = run.where("traffic")[-1].detail.waiting
     assert waiting
-    assert said(kube.views.play(run).film.frames[-1])["load/waiting"] == f"{waiting:,} waiting"
+    texts = said(kube.views.play(run).film.frames[-1])
+    assert texts["service/default/checkout/requests"].endswith(f"{waiting:,} waiting")
     burst = kube.autoscale("40/s for 1 min, then 600/s, each takes 5ms", duration_s=200)
     texts = kube.views.scaling_timeline(burst).texts
     assert "requests queue for 55 s" in [text.get_text() for text in texts]

@@ -1,4 +1,4 @@
-"""The six pictures can be shown in any choice of their parts."""
+"""The main pictures can be shown in any choice of their parts."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from support.part_laws import check_parts, find_orphans
 from support.picture_laws import shown
 from support.subjects import SUBJECTS
 
-from k8sedu import borg, etcd, raft, scheduler, service
+from k8sedu import borg, etcd, kube, raft, scheduler, service
 from k8sedu.stage.animation.splice import count_shared_frames
 from k8sedu.stage.scenes.parts import PartError
 
@@ -33,6 +33,10 @@ RUNS = {
     "borg": lambda: borg.simulate(
         borg.small_cell.workload(web_priority=200), seed=borg.small_cell.SEED, duration="6s"
     ).play(only="web"),
+    "cluster": lambda: kube.simulate(
+        "create deployment web --image=web:1; at 3s set image deployment/web web=web:2",
+        duration="6s",
+    ).play(),
     "scheduler": lambda: scheduler.simulate(duration="500ms").play(),
     "service": lambda: service.simulate(
         "at 500 kill web-1", outside_per_s=3, duration="1.5s"
@@ -43,6 +47,7 @@ LABS = {
     "terms": (etcd.term_lab, "terms", "band/", "stairs"),
     "trees": (etcd.lab, "index", "index", "backend"),
     "leases": (etcd.lease_lab, "leases", "lease/", "band/"),
+    "cluster": (kube.lab, "pods", "pod/", "node/"),
     "borg": (borg.lab, "nodes", "machine/", "queue/"),
     "scheduler": (scheduler.lab, "nodes", "node/", "queue/"),
     "service": (service.lab, "pods", "pod/", "rules"),

@@ -24,6 +24,7 @@ from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab import controls
 from k8sedu.kube.lab.menu_commands import (
     MENUS,
+    MENUS_WITHOUT_WHY,
     OPEN,
     OUTAGES,
     VIEWS,
@@ -152,6 +153,7 @@ class Laboratory(RunningLab):
         """
         self._drawing: LiveFilm | None = None
         self._wishes = Wishes(ALL_PARTS)
+        self._offers_why = True
         self._menus = Menus()
         self._runs = Runs(settings, seed=seed)
         plan, since_us = (
@@ -238,8 +240,13 @@ class Laboratory(RunningLab):
         if self.film.parts is PARTS:
             visible = PARTS.choose(show=ALL if parts is None else parts, hide=hide or ())
             self._wishes = Wishes(visible, PARTS.find_named(parts or ()))
-            picture, _ = self._draw_picture()
-            self.film = replace(self.film, frames=picture.frames, phone=picture.phone)
+            # Whoever hides the reasons does not want "Why?" to give them away.
+            self._offers_why = "reasons" not in PARTS.find_named(hide or ())
+            picture = self._build_film()
+            changes = {
+                name: getattr(picture, name) for name in ("frames", "phone", "menus", "controls")
+            }
+            self.film = replace(self.film, **changes)
         return super().show_parts(parts, hide=hide)
 
     def draw_slides(self, start_us: int, end_us: int) -> Document:  # noqa: ARG002 (an override)
@@ -251,7 +258,7 @@ class Laboratory(RunningLab):
             with suppress(SubjectError, ScalingError):  # as on screen, the cluster is shown instead
                 plan = self.history.done
                 return draw_close_up(self._runs, plan, *self._picture, start_us, is_whole=True)
-        filming = film_period(self.trace, start_s=start_us / 1e6, start_ms=None, end_ms=None)
+        filming = film_period(self.trace, start_s=0, start_ms=start_us / 1e3, end_ms=None)
         return filming.make_film(self._choose_wishes(), title=TITLE)
 
     def _make_event_at_end(self, **fields: str | int | None) -> Event:
@@ -278,6 +285,12 @@ class Laboratory(RunningLab):
     def name_thing(self, shape: str) -> str:
         """Return the name that `explain` uses for a shape."""
         return name_thing(shape, self.trace[-1].expect_frame())
+
+    def act(self, event: Event) -> None:
+        """Handle an event. A "Why?" is listed in `events`, because a task can ask for it."""
+        super().act(event)
+        if self.asks_why(event):
+            self._finish_event(event)
 
     def asks_why(self, event: Event) -> bool:
         """Without a box beside the shape, the explanation goes to the command prompt."""
@@ -474,7 +487,8 @@ class Laboratory(RunningLab):
             since_us=self._since_us,
             before=self._drawing,
         )
-        film = replace(self._drawing.document, title=TITLE, menus=MENUS, notice=notice)
+        menus = MENUS if self._offers_why else MENUS_WITHOUT_WHY
+        film = replace(self._drawing.document, title=TITLE, menus=menus, notice=notice)
         return film, self._drawing.times_us
 
     def _draw_close_up(self) -> Document:
@@ -507,7 +521,8 @@ class Laboratory(RunningLab):
         if other_picture != self._picture:
             yield Button(SWITCH, VIEWS[other_picture.view])
         yield from controls.list_controls(plan, frame)
-        if self.shows == "pods" and self._picture == _WHOLE_CLUSTER:
+        may_show_plane = self._picture == _WHOLE_CLUSTER and "control_plane" in self._wishes.visible
+        if self.shows == "pods" and may_show_plane:
             yield Button("shows", Words("show the control plane", "显示控制平面"))
 
 

@@ -112,6 +112,9 @@ MENUS: Mapping[str, tuple[Action, ...]] = {
     "object": (_WHY,),
 }
 """Name of a shape's menu → its actions."""
+MENUS_WITHOUT_WHY = {
+    name: tuple(action for action in actions if action != _WHY) for name, actions in MENUS.items()
+}
 
 PARTS = {
     "part/scheduler": "kube-scheduler",

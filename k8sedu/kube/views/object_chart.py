@@ -193,7 +193,7 @@ def _draw_box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> N
         ha="center",
         va="center",
         color=ink,
-        fontsize=8,
+        fontsize=9,
     )
     ax.text(
         spot.x,
@@ -202,6 +202,6 @@ def _draw_box(ax: Axes, name: str, spot: Spot, frame: Frozen, theme: Theme) -> N
         ha="center",
         va="center",
         color=ink,
-        fontsize=8,
+        fontsize=9,
         fontweight="normal" if is_pod else "bold",
     )

@@ -6,9 +6,10 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError, choices
-from k8sedu.kube.views.cluster.film import draw_state, film_period
+from k8sedu.kube.views.cluster.film import draw_state
 from k8sedu.kube.views.cluster.names import label_object
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
+from k8sedu.kube.views.cluster.picture.filming import Filming, cut_moments, prepare_run
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS
 from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document
@@ -76,9 +77,12 @@ def ordinals_film(
     Raises:
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
-    wishes = Wishes(ALL_PARTS, only=(f"StatefulSet/{plan_of(trace, name).key}",))
-    filming = film_period(trace, start_s=start_s, start_ms=start_ms, end_ms=end_ms)
-    return filming.make_film(wishes, title=TITLE, language=language, theme=theme)
+    only = (f"StatefulSet/{plan_of(trace, name).key}",)
+    trace = prepare_run(trace)
+    start_us = round(1e6 * start_s if start_ms is None else 1e3 * start_ms)
+    moments = cut_moments(trace, start_us, None if end_ms is None else round(1e3 * end_ms))
+    filming = Filming(trace, moments, choose=lambda _: only, counted_from_us=round(1e6 * start_s))
+    return filming.make_film(Wishes(ALL_PARTS), title=TITLE, language=language, theme=theme)
 
 
 play_ordinals = player_of(ordinals_film, "play_ordinals")

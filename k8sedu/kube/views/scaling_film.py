@@ -38,9 +38,13 @@ def scaling_film(
     trace = prepare_run(trace)
     end_us = None if end_ms is None else round(1e3 * end_ms)
     moments = cut_moments(trace, round(1e3 * (start_ms or 0)), end_us)
-    filming = Filming(trace, moments, opens_at_us=round(start_s * 1e6))
-    scaled = tuple(filming.artist.survey.list_names("scaled"))
-    wishes = Wishes(ALL_PARTS, frozenset({"traffic", "timeline"}), only=scaled)
+    filming = Filming(
+        trace,
+        moments,
+        choose=lambda survey: tuple(survey.list_names("scaled")),
+        opens_at_us=round(start_s * 1e6),
+    )
+    wishes = Wishes(ALL_PARTS, frozenset({"traffic", "timeline"}))
     return filming.make_film(wishes, title=TITLE, language=language, theme=theme)
 
 

@@ -70,3 +70,12 @@ def test_hidden_parts_stay_hidden_after_an_action():
     texts = said(lab.film.frames[-1])
     assert texts["owner/Deployment/default/web/selector"] == "selects app=web"
     assert not [name for name in texts if name.startswith(("chart", "node", "service"))]
+
+
+def test_a_task_can_ask_for_why_unless_the_reasons_are_hidden():
+    """With a browser, the answer comes in a box and changes nothing, but a check sees the click."""
+    reader = Reader(kube.lab())
+    assert not reader.send(action="why", shape="node/node-1")
+    assert reader.lab.events[-1].action == "why"
+    puzzle = Reader(kube.lab(hide="reasons"))
+    assert "why" not in {click["action"] for click in puzzle.list_clicks()}

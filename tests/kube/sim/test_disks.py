@@ -12,7 +12,6 @@ import k8sedu
 from k8sedu.kube.sim import run_scenario
 from k8sedu.kube.views import ordinal_timeline, ordinals_film
 from k8sedu.kube.views.ordinals import OrdinalsError
-from k8sedu.stage.scenes.shapes import Label, Rect
 from k8sedu.trace import Trace
 
 SCENARIO = Path(k8sedu.__file__).parent / "kube" / "scenarios" / "database.scenario"
@@ -47,17 +46,10 @@ def test_the_next_pod_finds_the_old_data(run: Trace) -> None:
 
 
 def test_it_is_seen(run: Trace) -> None:
-    """There is a row for each name; while the new Pod waits, its disk is shown on the old node. The
-    chart has a lane for each name.
-    """
+    """The claim of db-0 stands in the columns of two nodes. The chart has a lane for each name."""
     scenes = [frame.scene for frame in ordinals_film(run, language="en").frames]
     shapes = [shape for scene in scenes for shape in scene.shapes]
-    assert (
-        len({shape.x for shape in shapes if isinstance(shape, Rect) and shape.id == "disk/0"}) >= 2
-    )
-    assert (
-        len({shape.y for shape in shapes if isinstance(shape, Label) and shape.id == "name/0"}) == 1
-    )
+    assert len({shape.x for shape in shapes if shape.id == "claim/default/data-db-0"}) >= 2
     labels = ordinal_timeline(run).get_yticklabels()
     assert [label.get_text() for label in labels] == ["db-0", "db-1", "db-2"]
     with pytest.raises(OrdinalsError, match="no StatefulSet 'web'"):
@@ -68,12 +60,10 @@ def test_on_a_slide_the_disk_follows_its_pod(run: Trace) -> None:
     """The new Pod starts first. Its disk comes later, and the last picture has both on one node."""
     lecture = ordinals_film(run, start_s=20).lecture
     assert lecture is not None
-    captions = " ".join(str(frame.scene.caption[0]) for frame in lecture.frames)
-    behind, follows = (
-        captions.index("disk is on node-1"),
-        captions.index("follows db-0** to node-2"),
-    )
-    assert behind < follows
-    ends = {shape.id: shape for shape in lecture.frames[-1].scene.shapes}
-    pod = next(shape for name, shape in ends.items() if name.startswith("pod/db-0"))
-    assert pod.x == ends["disk/0"].x  # type: ignore[attr-defined]  # both are groups
+    places = [
+        [frame.scene.find(name).x for name in ("pod/default/db-0", "claim/default/data-db-0")]
+        for frame in lecture.frames
+        if any(shape.id == "pod/default/db-0" for shape in frame.scene.shapes)
+    ]
+    assert any(pod_x != claim_x for pod_x, claim_x in places)
+    assert places[-1][0] == places[-1][1] != places[0][0]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from dataclasses import replace
+from functools import partial
 from operator import attrgetter
 from typing import Literal, SupportsIndex, TypeAlias
 
@@ -56,20 +57,25 @@ def cluster_film(
     Raises:
         FilmError: the run has no frames, or no workload with a name in `only`.
     """
-    filming = film_period(trace, start_s=start_s, start_ms=start_ms, end_ms=end_ms)
-    wishes = Wishes(ALL_PARTS, only=find_workloads(filming.artist.survey, only))
-    return filming.make_film(wishes, language=language, theme=theme)
+    filming = film_period(trace, only=only, start_s=start_s, start_ms=start_ms, end_ms=end_ms)
+    return filming.make_film(Wishes(ALL_PARTS), language=language, theme=theme)
 
 
 def film_period(
-    trace: Trace, *, start_s: float, start_ms: float | None, end_ms: float | None
+    trace: Trace,
+    *,
+    only: Names | None = None,
+    start_s: float,
+    start_ms: float | None,
+    end_ms: float | None,
 ) -> Filming:
     """Return a period of a run. With `start_s`, requests are counted only from then on."""
     start_us = round(1e6 * start_s if start_ms is None else 1e3 * start_ms)
     end_us = None if end_ms is None else round(1e3 * end_ms)
     trace = prepare_run(trace)
     moments = cut_moments(trace, start_us, end_us)
-    return Filming(trace, moments, counted_from_us=round(start_s * 1e6))
+    choose = partial(find_workloads, only=only)
+    return Filming(trace, moments, choose=choose, counted_from_us=round(start_s * 1e6))
 
 
 def film(
@@ -116,8 +122,8 @@ def draw_state(frame: Frozen, *, only: tuple[str, ...] = ()) -> Scene:
 
 
 def _draw_still(trace: Trace, moment: Moment, only: tuple[str, ...] = ()) -> Scene:
-    artist = Artist(trace, Survey.of(trace, moment.last, moment.last))
-    wishes = Wishes(ALL_PARTS - {"timeline"}, only=only)
+    artist = Artist(trace, Survey.of(trace, moment.last, moment.last), only=only)
+    wishes = Wishes(ALL_PARTS - {"timeline"})
     return artist.draw(moment, PAGE, wishes, Window((0, 0), 0))
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from k8sedu.kube.views.cluster.decisions.reason import (
-    NO_WORDS,
     Reason,
     count_pods,
     describe_goal,
@@ -105,7 +104,7 @@ def describe_ordinals(decision: Frozen, values: dict[str, object]) -> Reason:
     elif next_pod:
         order = say("Only then is it {x}'s turn.", "在那之后才轮到 {x}。", x=next_pod)
     else:
-        order = NO_WORDS
+        order = Words("It does nothing else until then.", "在那之前，它不会做别的事。")
     words = {
         "pods": count_pods(decision.wanted),
         "changed": count_pods(decision.get("change", 0)),

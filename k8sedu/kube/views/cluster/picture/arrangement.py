@@ -41,6 +41,8 @@ MAX_CELL_HEIGHT = 132.0
 MAX_PHONE_HEIGHT = 640.0
 MIN_COLUMN = 21.5
 NARROW_COLUMN = 44.0
+KUBELET_WIDTH = 52.0
+PROXY_WIDTH = 79.0
 WIDE_COLUMN = 152.0
 """The room for the full names of kubelet and kube-proxy, or for a taint."""
 FOLDED_COLUMN = 110.0
@@ -129,8 +131,6 @@ class Wishes(NamedTuple):
     visible: frozenset[str]
     named: frozenset[str] = frozenset()
     """The parts to show even if the run does not involve them."""
-    only: tuple[str, ...] = ()
-    """The workloads to show; by default, all."""
 
     def includes(self, part: str, *, if_involved: object) -> bool:
         """Return whether a part that comes and goes with the run is shown."""
@@ -140,8 +140,11 @@ class Wishes(NamedTuple):
 class Arrangement:
     """The layout of a film."""
 
-    def __init__(self, survey: Survey, form: Form, wishes: Wishes) -> None:
-        """Choose the most detail that fits the form."""
+    def __init__(
+        self, survey: Survey, form: Form, wishes: Wishes, only: tuple[str, ...] = ()
+    ) -> None:
+        """Choose the most detail that fits the form, for some workloads or else for all."""
+        self._only = only
         self.survey = survey
         self.form = form
         self.wishes = wishes
@@ -154,9 +157,15 @@ class Arrangement:
         )
         self._all_workloads = self._rank_workloads()
         self.head_width, self.columns = self._lay_out_columns()
-        self.node_labels = survey.list_names("node label") if "labels" in wishes.visible else []
+        tested_labels = (
+            label
+            for label, workload in survey.list_needs("node label")
+            if "labels" in wishes.visible and workload in self._all_workloads
+        )
+        self.node_labels = list(dict.fromkeys(tested_labels))
         self.has_taints = "labels" in wishes.visible and bool(survey.measure("taints"))
-        self.has_agents = self.has_plane and any(self.fits_agents(c) for c in self.columns)
+        self.has_conditions = bool(survey.measure("NotReady"))
+        self.agent_lines = self._count_agent_lines()
         self.services = self._choose_services()
         self.height = 0.0
         self.pods_height = self.paper.chart
@@ -199,7 +208,8 @@ class Arrangement:
         return head_width, tuple(columns)
 
     def _list_crowds(self) -> list[tuple[str, str]]:
-        return [(workload, node) for workload, node in self.survey.list_needs("crowd") if node]
+        crowds = self.survey.list_needs("crowd")
+        return [(name, node) for name, node in crowds if node and name in self._all_workloads]
 
     def _fold_nodes(self, nodes: list[str], area: float) -> tuple[list[str], tuple[str, ...]]:
         """Return the nodes with a column of their own, and those that share one."""
@@ -216,23 +226,28 @@ class Arrangement:
         folded = tuple(node for node in nodes if node not in chosen)
         return [node for node in nodes if node in chosen], folded
 
-    def fits_agents(self, column: Column) -> bool:
-        """Return whether a column has room for the boxes of its kubelet and its kube-proxy."""
-        return len(column.nodes) == 1 and column.width >= 118
+    def _count_agent_lines(self) -> int:
+        """Return on how many lines a node's kubelet and kube-proxy stand, if they fit."""
+        if not self.has_plane or len(self.columns) == 1:
+            return 0
+        width = self.columns[1].width
+        if width >= KUBELET_WIDTH + PROXY_WIDTH + 6:
+            return 1
+        return 2 if width >= PROXY_WIDTH + 2 * GAP and self.form.name != "slide" else 0
 
     @property
     def header_height(self) -> float:
         """The room for the names of the nodes, and what stands below them."""
         if len(self.columns) == 1:
             return 0.0
-        lines = 1 + bool(self.node_labels) + self.has_taints
-        return lines * LINE + 7 + (STRIP + 2) * self.has_agents
+        lines = 1 + self.has_conditions + bool(self.node_labels) + self.has_taints
+        return lines * LINE + 7 + (STRIP + 2) * self.agent_lines
 
     # -- detail ------------------------------------------------------------------------------------
 
     def _rank_workloads(self) -> list[str]:
         """Return the workloads, those that matter most first."""
-        names = self.wishes.only or self.survey.list_names("workload")
+        names = self._only or self.survey.list_names("workload")
         return sorted(
             names,
             key=lambda name: (-self.survey.measure("attention", name), SYSTEM_NAMESPACE in name),
@@ -256,7 +271,7 @@ class Arrangement:
             for name in names
             if SYSTEM_NAMESPACE not in name or self.survey.measure("attention", name)
         ]
-        names = list(self.wishes.only) or own_names or names
+        names = list(self._only) or own_names or names
         for detail in self._list_details(len(names)):
             if self._try_detail(detail, names):
                 return
@@ -409,7 +424,8 @@ class Arrangement:
         visible = self.wishes.visible
         has_load = "traffic" in visible and self.survey.list_needs("load")
         has_usage = "autoscaler" in visible and self.survey.measure("usage", self.subject)
-        return [name for name, is_shown in (("load", has_load), ("usage", has_usage)) if is_shown]
+        lanes = [name for name, is_shown in (("load", has_load), ("usage", has_usage)) if is_shown]
+        return lanes[:1] if self.form.name == "slide" else lanes
 
     @property
     def subject(self) -> str:

@@ -40,6 +40,7 @@ class Artist:
     Args:
         trace: the run, with its traffic in the frames.
         survey: what its film needs room for.
+        only: the workloads to show; by default, all.
         counted_from_us: the time from which requests are counted.
         decorate: adds a lab's menus.
     """
@@ -49,12 +50,14 @@ class Artist:
         trace: Trace,
         survey: Survey,
         *,
+        only: tuple[str, ...] = (),
         counted_from_us: int = 0,
         decorate: Decorate | None = None,
     ) -> None:
         """Draw nothing yet."""
         self.trace = trace
         self.survey = survey
+        self.only = only
         self.arrange = cache(self._arrange)
         self._counted_from_us = counted_from_us
         self._decorate = decorate
@@ -63,7 +66,7 @@ class Artist:
         self._links: dict[int, Link] = {}
 
     def _arrange(self, form: Form, wishes: Wishes) -> Arrangement:
-        return Arrangement(self.survey, form, wishes)
+        return Arrangement(self.survey, form, wishes, self.only)
 
     def _make_timeline(self, layout: Arrangement, window: Window) -> Timeline:
         return Timeline(self.trace, layout, *window)
@@ -75,7 +78,10 @@ class Artist:
             frame = self._estimate_frame(moment.last, moment.time_us)
         if 0 < self._counted_from_us <= moment.time_us:
             frame = count_requests_since(frame, self._baseline)
-        return Board(frame, moment.decisions, self.survey, moment.last, shows_labels=shows_labels)
+        board = Board(frame, moment.decisions, self.survey, moment.last, shows_labels=shows_labels)
+        if self.only:
+            board.workloads = [item for item in board.workloads if item.name in self.only]
+        return board
 
     def _estimate_frame(self, last: int, time_us: int) -> Frozen:
         """Return the frame of a step, with the requests up to a time before the next step."""

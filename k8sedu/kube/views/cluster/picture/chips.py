@@ -145,8 +145,10 @@ def _draw_pod(pod: Pod, box: Box, style: Style, details: tuple[Detail, ...]) -> 
     shapes: list[Shape] = [_draw_box(f"{shape_id}/box", box, pod.state, paint)]
     if style is FULL:
         shapes += _write_lines(pod, box, paint.ink)
+    elif style is COMPACT and not full_name:
+        shapes.append(Label(f"{shape_id}/state", box.w / 2, box.h / 2, look.words, fill=paint.ink))
     elif style is COMPACT:
-        name = fit(shorten_pod_name(pod, box.w - 20) if full_name else look.words, box.w - 20)
+        name = fit(shorten_pod_name(pod, box.w - 20), box.w - 20)
         shapes.append(Icon(f"{shape_id}/icon", 10, box.h / 2, look.icon, size=10, fill=paint.ink))
         shapes.append(
             Label(
@@ -156,7 +158,7 @@ def _draw_pod(pod: Pod, box: Box, style: Style, details: tuple[Detail, ...]) -> 
                 name,
                 anchor="start",
                 fill=paint.ink,
-                label=full_name or None,
+                label=full_name,
             )
         )
     elif box.w > 12:
@@ -324,7 +326,7 @@ def _draw_counts(cell: Cell) -> Iterator[Shape]:
         shape_id = f"{prefix}/{cell.id}/count-{number}"
         box = Box(left, top + number * pitch, width, COMPACT.height)
         paint = paint_pod(state, color)
-        full_text = say("{n} {x}", "{n} {x}", n=count, x=word)
+        full_text = say("{n} {x}", "缺 {n} 个" if state == MISSING else "{n} {x}", n=count, x=word)
         text = full_text if widest(full_text) <= width + 2 else str(count)
         shapes = (
             _draw_box(f"{shape_id}/box", box, state, paint),

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from k8sedu.kube.views.cluster.names import label_nodes
 from k8sedu.kube.views.cluster.picture.arrangement import (
     GAP,
+    KUBELET_WIDTH,
     LINE,
     NARROW_COLUMN,
+    PROXY_WIDTH,
     STRIP,
     Arrangement,
     Column,
@@ -109,12 +112,10 @@ def _draw_node(name: str, label: str, node: Frozen, box: Box) -> Iterator[Shape]
         return
     room = box.w - 3 * GAP - 6 - widest(label, weight=600)
     ink = "muted" if look.role == "muted" else f"text:{look.role}"
-    # Of "off, NotReady", the first half tells this node from one that is only cut off.
-    short_words = Words(*(text.replace("，", ", ").partition(", ")[0] for text in look.words))
-    for words in (look.words, short_words):
-        if widest(words) <= room:
-            yield body_right(f"{shape_id}/state", box.x + box.w - GAP - 2, y, words, fill=ink)
-            return
+    words = NODE_LOOKS["off"].words if look is NODE_LOOKS["off, NotReady"] else look.words
+    if widest(words) <= room:
+        yield body_right(f"{shape_id}/state", box.x + box.w - GAP - 2, y, words, fill=ink)
+        return
     icon_y = y if room >= 10 else box.y + box.h
     yield Icon(
         f"{shape_id}/icon", box.x + box.w - 10, icon_y, look.icon, size=11, fill=look.role, layer=4
@@ -125,18 +126,27 @@ def _draw_node_details(
     name: str, node: Frozen, box: Box, layout: Arrangement, acting: frozenset[str]
 ) -> Iterator[Shape]:
     y = box.y + NAME_Y + LINE
+    room = box.w - 2 * GAP - 2
+    if layout.has_conditions:
+        # The first line has what is true of the machine. This is what the API server says.
+        if node.ready != "True" and node_state(node) != "NotReady" and widest("NotReady") <= room:
+            ink = "text:vermillion"
+            yield body_text(f"node/{name}/condition", box.x + GAP + 2, y, "NotReady", fill=ink)
+        y += LINE
     for number, note in enumerate(write_node_notes(node, layout)):
         if note.en and box.w >= NARROW_COLUMN:
-            text = fit(note, box.w - 2 * GAP - 2)
+            is_long_taint = widest(note) > room and ":" in note.en
+            text = fit(re.sub("=[^:,]*:", ":", note.en) if is_long_taint else note, room)
             yield body_text(f"node/{name}/labels/{number}", box.x + GAP + 2, y, text, label=note)
         y += LINE
-    if layout.has_agents:
-        kubelet_box = Box(box.x + GAP, y - LINE / 2 + 2, 56, STRIP - 2)
-        proxy_box = kubelet_box._replace(x=box.x + 60 + GAP, w=min(box.w - 60 - 2 * GAP, 84))
-        proxy_label = "kube-proxy" if proxy_box.w >= 76 else "proxy"
+    if layout.agent_lines:
+        kubelet_box = Box(box.x + 3, y - LINE / 2 + 2, KUBELET_WIDTH, STRIP - 2)
+        proxy_box = kubelet_box._replace(x=box.x + KUBELET_WIDTH + 5, w=PROXY_WIDTH)
+        if layout.agent_lines == 2:
+            proxy_box = proxy_box._replace(x=kubelet_box.x, y=kubelet_box.y + STRIP + 2)
         for part, label, part_box in (
             ("kubelet", "kubelet", kubelet_box),
-            ("proxy", proxy_label, proxy_box),
+            ("proxy", "kube-proxy", proxy_box),
         ):
             yield draw_component(
                 f"{part}/{name}",

@@ -181,7 +181,7 @@ def draw_component(
             width=2.5 if color == "orange" else 1,
             dashed=not works,
         ),
-        Label(f"{shape_id}/name", (box.w - indent) / 2, box.h / 2, fit(label, box.w - indent - 4)),
+        Label(f"{shape_id}/name", (box.w - indent) / 2, box.h / 2, fit(label, box.w - indent - 3)),
     ]
     if not works:
         shapes.append(Circle(f"{shape_id}/broken", 3, 4, 5, fill="paper", stroke=color, width=1))

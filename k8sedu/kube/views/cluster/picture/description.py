@@ -32,8 +32,10 @@ def describe_nodes(frame: Frozen, layout: Arrangement) -> Iterator[StateRow]:
     for name, node in frame.nodes.items():
         look = find_node_look(node)
         facts = [Fact(look.words if look else Words("Ready", "就绪"))]
+        if node.ready != "True" and not node.is_reachable and node.has_power:
+            facts.append(Fact("NotReady"))
         facts += (Fact(note, "labels") for note in write_node_notes(node, layout) if note.en)
-        if layout.has_agents and node.has_power and not node.proxy:
+        if layout.agent_lines and node.has_power and not node.proxy:
             facts.append(Fact(Words("kube-proxy stopped", "kube-proxy 已停止"), "control_plane"))
         yield StateRow(name, tuple(facts), "nodes")
 

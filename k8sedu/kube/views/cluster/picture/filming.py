@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from operator import attrgetter
@@ -14,6 +14,7 @@ from k8sedu.kube.views.cluster.names import find_in_frame, label_object, object_
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
 from k8sedu.kube.views.cluster.picture.artist import Artist, Decorate, Window
 from k8sedu.kube.views.cluster.picture.chips import LOOKS
+from k8sedu.kube.views.cluster.picture.headlines import find_subject
 from k8sedu.kube.views.cluster.picture.moments import (
     CONTROLLERS,
     DECISION,
@@ -21,6 +22,7 @@ from k8sedu.kube.views.cluster.picture.moments import (
     Moment,
     list_moments,
 )
+from k8sedu.kube.views.cluster.picture.owners import NO_OWNER
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS, PARTS
 from k8sedu.kube.views.cluster.picture.slides import choose_story, write_slide_caption
 from k8sedu.kube.views.cluster.picture.survey import Survey
@@ -99,6 +101,7 @@ class Filming:
     Args:
         trace: a result of `prepare_run`.
         moments: those to show, at least one.
+        choose: returns the only workloads to show. If it returns none, all are shown.
         counted_from_us: the time from which requests are counted.
         opens_at_us: the time at which the film opens, and its slides begin.
         decorate: adds a lab's menus.
@@ -109,20 +112,35 @@ class Filming:
         trace: Trace,
         moments: list[Moment],
         *,
+        choose: Callable[[Survey], tuple[str, ...]] | None = None,
         counted_from_us: int = 0,
         opens_at_us: int = 0,
         decorate: Decorate | None = None,
     ) -> None:
         """Survey the moments, and choose those for slides."""
-        self.moments = moments
         self.period = moments[0].time_us, max(moments[-1].time_us, moments[0].time_us + 1)
         survey = Survey.of(trace, moments[0].last, moments[-1].last)
+        self.only = choose(survey) if choose else ()
+        if self.only:
+            middle = [m for m in moments[1:-1] if not self._is_elsewhere(trace, survey, m)]
+            moments = [*moments[:1], *middle, *moments[1:][-1:]]
+        self.moments = moments
         if not trace[0].time_us < counted_from_us <= trace.duration_us:
             counted_from_us = 0
-        self.artist = Artist(trace, survey, counted_from_us=counted_from_us, decorate=decorate)
+        self.artist = Artist(
+            trace, survey, only=self.only, counted_from_us=counted_from_us, decorate=decorate
+        )
         self._start = min(bisect_left(moments, opens_at_us, key=_TIME), len(moments) - 1)
         story = choose_story(trace, moments[self._start :])
         self.story = [point._replace(place=self._start + point.place) for point in story]
+
+    def _is_elsewhere(self, trace: Trace, survey: Survey, moment: Moment) -> bool:
+        """Return whether a controller or a kubelet works on a workload that is not shown."""
+        owner = find_subject(trace, moment)
+        if owner is None or moment.kind in SCRIPT_STEPS:
+            return False
+        is_workload = owner in survey.workload_by_owner or owner == NO_OWNER
+        return is_workload and survey.workload_by_owner.get(owner, owner) not in self.only
 
     def make_film(self, wishes: Wishes, **fields: object) -> Document:
         """Return the film, with further fields of its `Document`. No frame is drawn yet."""
@@ -180,7 +198,8 @@ class Filming:
     def _draw_slide(self, point: Point, wishes: Wishes) -> Frame:
         moment = self.moments[point.place]
         scene = self.artist.draw(moment, SLIDE, wishes, Window(self.period, self.period[1]))
-        caption = write_slide_caption(moment, self.artist.write_headline(moment))
+        headline = self.artist.write_headline(moment)
+        caption = write_slide_caption(moment, headline, is_last=point is self.story[-1])
         scene = replace(
             scene,
             title="",
@@ -263,7 +282,8 @@ def make_tick(trace: Trace, time_us: int, *, last: int) -> Moment:
 def make_frame(moment: Moment, scene: Scene, *, is_key: bool) -> Frame:
     """Return the frame of a moment."""
     kind = _name_moment(moment)
-    return Frame(moment.time_us, kind, moment.actor, scene, reached=moment.last + 1, is_key=is_key)
+    actor = "" if moment.caption else moment.actor  # such a moment has no step with an actor
+    return Frame(moment.time_us, kind, actor, scene, reached=moment.last + 1, is_key=is_key)
 
 
 def _name_moment(moment: Moment) -> str:

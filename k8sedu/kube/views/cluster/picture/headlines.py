@@ -74,13 +74,13 @@ def write_headline(trace: Trace, moment: Moment, board: Board) -> Headline:
     if decision is not None and decision.stance == "acts":
         reason = describe_decision(moment.decider, decision, board.frame)
         return Headline(reason.headline, reason.sentence)
-    situation = find_situation(board, _find_subject(trace, moment, board))
-    title, explanation = situation.headline
+    subject = find_subject(trace, moment)
+    situation = find_situation(board, subject and board.find_workload(subject))
+    title = situation.headline.title
     if moment.kind in {DECISION, TICK} or not moment.steps:
         return situation.headline
     caption = describe_beat(trace, Beat(moment.kind, moment.steps, moment.last))
-    is_explained = explanation.en or situation.rank == CALM
-    if moment.kind == "end" and situation.rank < BYSTANDER and is_explained:
+    if moment.kind == "end" and situation.rank < BYSTANDER:
         return situation.headline
     for kind, reasons in AWAITED.items():
         if moment.kind.startswith(kind) and situation.reason in reasons:
@@ -106,16 +106,16 @@ def _describe_line(trace: Trace, moment: Moment) -> Headline:
     return Headline(script_step.fit_label(LINE_WIDTH), sentence(trace, described_step))
 
 
-def _find_subject(trace: Trace, moment: Moment, board: Board) -> str | None:
-    """Return the workload that a moment is about, if it is about one."""
+def find_subject(trace: Trace, moment: Moment) -> str | None:
+    """Return the object that a moment is about, with a Pod's owner in place of the Pod."""
     if moment.decider:
-        target = dict(board.frame.get("scaled", ())).get(moment.decider, moment.decider)
-        return board.find_workload(target)
+        targets = dict(trace[moment.last].expect_frame().get("scaled", ()))
+        return str(targets.get(moment.decider, moment.decider))
     kind, key = object_of(moment.steps[-1]) if moment.steps else ("", "")
     if kind == "Pod":
         before, after = before_and_after(trace, moment.steps[-1])
-        return board.find_workload(find_pod_owner(after or before)) if after or before else None
-    return board.find_workload(f"{kind}/{key}") if kind else None
+        return find_pod_owner(after or before) if after or before else None
+    return f"{kind}/{key}" if kind else None
 
 
 def find_situation(board: Board, subject: str | None = None) -> Situation:
@@ -259,7 +259,17 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
     if is_calm and (spare_claims := [claim for claim in row.claims if not claim.pod]):
         cause = _describe_spare_claims(len(spare_claims))
     rank = CALM if is_calm else PROGRESS
-    return Situation(PROBLEM if row.problem else rank, Headline(title, cause))
+    caption = cause if cause.en else _describe_progress(len(counted) - ready, is_calm=is_calm)
+    return Situation(PROBLEM if row.problem else rank, Headline(title, caption))
+
+
+def _describe_progress(unready: int, *, is_calm: bool) -> Words:
+    if unready:
+        subject = plural(unready, "Pod is", "Pods are")
+        return Words(f"{subject} not ready yet.", f"{unready} 个 Pod 尚未就绪。")
+    if is_calm:
+        return Words("Its controller has nothing to do.", "它的控制器无事可做。")
+    return Words("Not all of its Pods exist yet.", "它的 Pod 还没有全部创建出来。")
 
 
 def _describe_remains(frame: Frozen, workload: Workload) -> Headline:
@@ -271,7 +281,8 @@ def _describe_remains(frame: Frozen, workload: Workload) -> Headline:
         )
         return Headline(title, caption)
     claim_count = len(workload.merged.claims)
-    return Headline(title, _describe_spare_claims(claim_count) if claim_count else NO_WORDS)
+    caption = Words("Nothing of it is in the cluster.", "集群中没有任何属于它的对象。")
+    return Headline(title, _describe_spare_claims(claim_count) if claim_count else caption)
 
 
 def _describe_spare_claims(count: int) -> Words:

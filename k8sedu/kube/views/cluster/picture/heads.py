@@ -109,7 +109,9 @@ def write_counts(
         say("{b} of {a}", "{b} / {a}", a=wanted, b=counted),
     )
     if is_member and state.get("revision"):
-        return say("{x} · rev. {n}", "{x} · 修订 {n}", x=counts[0], n=state.revision), *counts
+        forms = ("{x} · rev. {n}", "{x} · 修订 {n}"), ("{x}, rev. {n}", "{x}，修订 {n}")
+        with_revision = (say(*form, x=text, n=state.revision) for text in counts for form in forms)
+        return *with_revision, counts[-1]
     return counts
 
 
@@ -167,7 +169,7 @@ def write_node_rule(state: Frozen | None) -> Words | None:
     if rule is None:
         return None
     if not rule:
-        return Words("one on each eligible node", "每个符合条件的节点一个")
+        return Words("one per eligible node", "每个符合条件的节点一个")
     return say("one per node with {x}", "每个 {x} 节点一个", x=rule)
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from math import inf
+from operator import attrgetter
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.beats import EXTERNAL_CHANGE_KINDS, kind_of
@@ -18,7 +19,7 @@ from k8sedu.kube.views.cluster.decisions.recorded import (
 )
 from k8sedu.kube.views.cluster.names import before_and_after, find_in_frame, frame_before, object_of
 from k8sedu.kube.views.cluster.picture.owners import kind_of_owner
-from k8sedu.language import Words
+from k8sedu.language import Words, say
 from k8sedu.trace import Frozen, Step, Trace
 
 DECISION = "decision"
@@ -26,6 +27,8 @@ DECISION = "decision"
 CHANGE = "change"
 """The kind of a moment whose steps matter only because they change the picture."""
 TICK = "tick"
+RULE = "rule"
+"""The kind of a moment whose line changes only how things behave from now on."""
 DRAWN_FIELDS = {
     "Pod": ("owner", "node", "phase", "ready", "labels", "obstacle", "images", "restarts"),
     "ReplicaSet": ("owner", "replicas", "revision", "images"),
@@ -100,7 +103,22 @@ def list_moments(
             shown_problems.add(problem)
         if moment := _make_moment(trace, step, kind, news):
             _add_moment(moments, moment)
-    return moments
+    rules = [rule for rule in _list_rules(trace, start) if rule.time_us <= end_us]
+    return sorted([*moments, *rules], key=attrgetter("time_us", "last")) if rules else moments
+
+
+def _list_rules(trace: Trace, start: int) -> Iterator[Moment]:
+    """Yield the lines that leave no step, such as how an image behaves."""
+    for line in trace.script:
+        if line.has_run and not line.steps and start <= line.position < len(trace):
+            forms = "**From now on:** {x}", "**从现在起：** {x}"
+            if line.outcome == "waiting":
+                forms = "**Never triggered:** {x}", "**从未触发：** {x}"
+            elif line.outcome != "done":
+                continue
+            last = max(line.position - 1, 0)
+            decisions = read_decisions(trace[last].frame)
+            yield Moment(line.time_us, RULE, last, decisions, caption=say(*forms, x=line.text))
 
 
 def _make_moment(trace: Trace, step: Step, kind: str, news: list[str]) -> Moment | None:

@@ -239,7 +239,12 @@ class Drawing:
         layout = self._layout
         services = self._board.frame.services
         for key in filter(services.__contains__, layout.services):
-            traffic = read_traffic(key, services[key], shows_labels=layout.has_labels)
+            traffic = read_traffic(
+                key,
+                services[key],
+                shows_labels=layout.has_labels,
+                shows_reasons="reasons" in layout.wishes.visible,
+            )
             box = Box(1, self._y + GAP, self._width - 2, layout.service_height - GAP)
             self.shapes.append(draw_traffic(traffic, box))
             self.description.append(description.describe_traffic(traffic))

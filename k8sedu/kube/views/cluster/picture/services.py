@@ -28,11 +28,11 @@ class Traffic(NamedTuple):
     has_losses: bool
 
 
-def read_traffic(key: str, service: Frozen, *, shows_labels: bool) -> Traffic:
+def read_traffic(key: str, service: Frozen, *, shows_labels: bool, shows_reasons: bool) -> Traffic:
     """Return the words about a Service. Without endpoints, its selector is the first suspect."""
     count = len(service.endpoints)
     facts = [Words(plural(count, "ready endpoint"), f"{count} 个就绪端点")]
-    if service.selector and (shows_labels or not count):
+    if service.selector and (shows_labels or (shows_reasons and not count)):
         labels = join_with_commas(write_label(*label) for label in service.selector.items())
         facts.insert(0, say("selects {x}", "选择 {x}", x=labels))
     requests = [

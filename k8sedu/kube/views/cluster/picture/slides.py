@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
+from textwrap import shorten
 
 from k8sedu.kube.views.cluster.decisions.recorded import COUNTING_KINDS, is_blocked
 from k8sedu.kube.views.cluster.names import find_in_frame
 from k8sedu.kube.views.cluster.picture.headlines import Headline
-from k8sedu.kube.views.cluster.picture.moments import TICK, Moment
+from k8sedu.kube.views.cluster.picture.moments import RULE, TICK, Moment
 from k8sedu.kube.views.cluster.picture.owners import kind_of_owner
 from k8sedu.kube.views.script_steps import SCRIPT_STEPS, read_script_step
 from k8sedu.language import Words, say
+from k8sedu.stage.animation.lecture import shorten_to_bold_part
 from k8sedu.stage.animation.story import Point, Role, choose_steps
-from k8sedu.stage.scenes.text_metrics import fit, widest
+from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Trace
 
 SHORTEST_WAIT_US = 500_000
 """A controller that decides again sooner has only waited for its own write."""
-SLIDE_WIDTH = 820
-"""The width of a slide's caption, at a font size of 13 px."""
+MAX_CAPTION = 66
+"""The letters in one line of a slide's caption. Only the last caption may have two lines."""
+LETTER_WIDTH = 7.5
 OUTCOMES = (
     *("node state", "unschedulable", "refused", "failed", "violation", "answer", "loop"),
     *("lost", "traffic lost", "Job ended", "evict Pod", "delete Pod", "create Pod", "update Pod"),
@@ -85,6 +89,8 @@ def _classify_moment(trace: Trace, moment: Moment, next_us: int | None) -> tuple
     """Return a moment's role and topic. `next_us` is the time of its controller's next decision."""
     if moment.kind in SCRIPT_STEPS:
         return "line", read_script_step(trace.script, moment.steps[0]).topic
+    if moment.kind == RULE:
+        return "line", str(moment.caption)
     if moment.caption is not None:
         return "outcome", moment.kind
     if moment.kind.startswith(FAILURES):
@@ -117,21 +123,34 @@ def _follows_rollout(trace: Trace, moment: Moment) -> bool:
     )
 
 
-def write_slide_caption(moment: Moment, headline: Headline) -> Words:
+def write_slide_caption(moment: Moment, headline: Headline, *, is_last: bool) -> Words:
     """Return a slide's one caption: a decision with its reason if that fits, or else an event."""
     title, sentence = headline
-    is_event = moment.steps and not moment.decider and moment.kind not in {"command", "end"}
-    if (is_event or moment.caption) and widest(sentence) <= SLIDE_WIDTH:
-        return sentence
-    if moment.kind == "violation" and all(text.startswith("**") for text in sentence):
-        title = Words(*(text.split("**")[1].rstrip(":.：。") for text in sentence))
+    limit = MAX_CAPTION * (2 if is_last else 1)
+    bold_title = say("**{x}.**", "**{x}。**", x=title)
     plain = Words(*(text.replace("**", "") for text in sentence))
-    bold_title = say("**{x}.**", "**{x}。**", x=fit(title, SLIDE_WIDTH - 40))
-    caption = say("{a} {b}", "{a}{b}", a=bold_title, b=plain)
-    if title.en.rstrip("…") in sentence.en:
-        return bold_title
-    if widest(caption) <= SLIDE_WIDTH:
-        return caption
-    # The caption of a command without any write is its output, which is the reason to run it.
-    is_output = moment.kind == "command" and len(moment.steps) == 1
-    return sentence if is_output and widest(sentence) <= SLIDE_WIDTH else bold_title
+    candidates = [say("{a} {b}", "{a}{b}", a=bold_title, b=plain), bold_title]
+    is_event = bool(moment.steps) and not moment.decider and moment.kind not in {"command", "end"}
+    if moment.kind == "violation":
+        candidates = [sentence, shorten_to_bold_part(sentence)]
+    elif is_event or moment.caption:
+        candidates = [sentence, _keep_first_sentence(sentence)]
+    elif not sentence.en or title.en.rstrip("…") in sentence.en:
+        candidates = [bold_title]
+    elif moment.kind == "command" and len(moment.steps) == 1:
+        # The caption of a command without any write is its output, which is the reason to run it.
+        candidates.insert(1, sentence)
+    fitting = (text for text in candidates if len(text.en.replace("**", "")) <= limit)
+    return next(fitting, None) or _cut_caption(candidates[-1], limit)
+
+
+def _keep_first_sentence(caption: Words) -> Words:
+    en = re.match(r".*?\.(\*\*)?(?= |$)", caption.en)
+    zh = re.match(r".*?。(\*\*)?", caption.zh)
+    return Words(en[0], zh[0]) if en and zh else caption
+
+
+def _cut_caption(caption: Words, limit: int) -> Words:
+    """Cut the English caption at a word, and the Chinese one at the same width."""
+    en, zh = (text.replace("**", "") for text in caption)
+    return Words(shorten(en, limit, placeholder=" …"), fit(zh, limit * LETTER_WIDTH))

@@ -30,6 +30,7 @@ from k8sedu.kube.views.cluster.picture.owners import (
     read_owner,
 )
 from k8sedu.kube.views.cluster.picture.problems import Problem, describe_refusal, find_pod_problem
+from k8sedu.kube.views.looks import node_state
 from k8sedu.stage.scenes.text_metrics import widest
 from k8sedu.trace import Frozen, Step, Trace
 
@@ -154,7 +155,7 @@ class _Surveyor:
             if state.get("node_rule"):
                 self._raise("node rule", workload)
             for label in state.get("node_labels", ()):
-                self._raise("node label", label)
+                self._raise("node label", label, workload)
             if state.get("claims"):
                 self._raise("claims", workload)
             if workload == name and kind_of_owner(name) in {"ReplicaSet", "ReplicationController"}:
@@ -218,6 +219,8 @@ class _Surveyor:
                 self._raise("taints")
             if has_own_taint or is_silent(node) or node.unschedulable or node.get("pressure"):
                 self._raise("notable node", name)
+            if node.ready != "True" and node_state(node) in {"off, NotReady", "cut off"}:
+                self._raise("NotReady")
             if node.has_power and not (node.kubelet and node.proxy):
                 self._raise("control plane")
             if is_silent(node):

@@ -32,7 +32,7 @@ from k8sedu.stage.scenes.text_metrics import fit, widest
 from k8sedu.trace import Frozen, Step, Trace
 
 LEFT = 104.0
-MIN_MARK_WIDTH = 130.0
+MIN_MARK_WIDTH = 200.0
 MAX_MARK_WIDTH = 260.0
 LIMIT_FORMS = {
     "upper": ("at most {n}", "最多 {n}"),
