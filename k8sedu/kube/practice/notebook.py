@@ -30,7 +30,6 @@ from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.stage.animation.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.widgets.explore import Event, opens
 from k8sedu.stage.widgets.player import show_html
-from k8sedu.stage.widgets.script_listing import WHY
 from k8sedu.trace import Frozen
 
 CHECK = "check"
@@ -120,13 +119,13 @@ class PracticeLaboratory(Laboratory):
         return self._run_line(plan, text, now_us)
 
     def _build_film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
-        """Return the film. Its menus offer only actions that a kubectl command can perform: no
-        faults, and no explanation, which would name the cause.
+        """Return the film. Its menus offer no faults, only actions that a kubectl command can
+        perform.
         """
         document = super()._build_film(from_us, plays=plays)
-        left_out = {WHY.name, *OUTAGES, *(kind.name for kind in FAULTS)}
+        faults = {kind.name for kind in FAULTS} | OUTAGES.keys()
         menus = {
-            name: tuple(action for action in actions if action.name not in left_out)
+            name: tuple(action for action in actions if action.name not in faults)
             for name, actions in document.menus.items()
         }
         return replace(document, menus=menus)
