@@ -58,6 +58,20 @@ def test_the_column_is_beside_the_picture_or_above_it(watch: Watch, width: int) 
     assert watched.page.evaluate("document.documentElement.scrollWidth") == width
 
 
+@pytest.mark.parametrize(
+    ("width", "height", "is_beside"),
+    [(870, 900, False), (960, 900, True), (1300, 500, True)],
+    ids=["beside a question", "cramped", "low"],
+)
+def test_letters_keep_12_px(watch: Watch, width: int, height: int, is_beside: bool) -> None:
+    """The column gets narrower or moves, and a low window scrolls."""
+    watched = playing(watch, lanes(), width=width, height=height)
+    show_card(watched, CARD)
+    page = watched.page
+    assert page.locator(".player.beside").count() == is_beside
+    assert 13 * page.locator("svg.stage").evaluate("(stage) => stage.getScreenCTM().a") >= 12
+
+
 def test_controls_work_by_keyboard_and_keep_the_focus(watch: Watch) -> None:
     """The ends of a range cannot pass each other, and a choice is a row of buttons."""
     watched = playing(watch, lanes())

@@ -301,7 +301,7 @@ def test_the_card_of_a_laboratory_returns_beside_the_picture(watch: Watch, film:
     watched = opened(watch, film, reduced_motion="reduce")
     page = watched.page
     live(watched)
-    for width, is_beside in ((390, False), (960, True)):
+    for width, is_beside in ((390, False), (1100, True)):
         page.set_viewport_size({"width": width, "height": 700})
         page.wait_for_function(f"() => {PLAYER}.root.matches('.beside') === {int(is_beside)} > 0")
         picture = page.locator(".stage").bounding_box()

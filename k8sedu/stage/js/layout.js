@@ -1,21 +1,23 @@
 // Where the parts of a player stand, and how large they are: picture, caption and Play are on one screen.
 // A browser's zoom only makes the window smaller, so text that followed the window's size would undo it. On a page, text (--u) therefore
-// keeps about its size, only the picture (--drawn) shrinks, and a low window scrolls.
+// keeps about its size, only the picture (--drawn) shrinks, and the window scrolls before the letters fall below 12 px.
 
 import { widthOf } from "./extent.js";
 import { fitHeadline } from "./headline.js";
 
 const PICTURE = [752, 904]; // least and greatest width of a picture with its card, in units of --u
 const COLUMN = [266, 232]; // beside a picture of the least and of any greater width
+const NARROWEST_COLUMN = 216; // on a page; with less room beside a readable picture, the column moves below it
 const SCRIPT_COLUMN = 420; // a column with a script takes the spare width, up to this
 const COLUMN_GAP = 18; // before the column
 const EDGES_BESIDE = 24;
 const EDGES_OF_SCREEN = 48;
-const WIDE = 860; // narrower than this, the column moves below the picture
+const WIDE = 860; // where everything is to scale: narrower than this, the column moves below the picture
 const TINY = 600; // and here the card of a picture, too: a telephone held upright, a film beside another
 const LOG = [64, 150]; // least and greatest height of the command prompt's scrollback
 const SMALLEST = 0.6; // letters of 13 px become no smaller than this share of it
-const MOST_ON_PAGE = 1.1; // and on a page no larger than this
+const READABLE = 0.925; // on a page, neither a column nor a low window makes them smaller than this: 12 px
+const MOST_ON_PAGE = 1.1; // and there they become no larger than this
 const LOW_WINDOW = 480; // px; a picture does not shrink to fit a lower one
 const OF_NOTEBOOK = 0.785; // of its height: the next cell stands below, which JupyterLab scrolls into view after Shift+Enter
 const BARS = 160; // px of an editor's window above and below its notebook
@@ -33,7 +35,10 @@ export class Layout {
     const [room, visible] = this.heights(), isNarrow = width < TINY, isQuiet = isLecture && !isLive && !isNarrow;
     // These fill their room with everything to scale. Fingers zoom without changing the window.
     const isScaled = isLecture || Boolean(el.closest("[data-fitted]")) || matchMedia("(pointer: coarse)").matches;
-    const isBeside = controls.isShown && !isQuiet && (width >= WIDE || (isScaled && !isNarrow && width > visible));
+    const readableWidth = READABLE * (film.paper[0] + film.paper[2]) + (film.paper[2] && 12);
+    const roomForColumn = isScaled ? Infinity : Math.floor(width - readableWidth) - COLUMN_GAP - EDGES_BESIDE;
+    const isWide = isScaled ? width >= WIDE || width > visible : roomForColumn >= NARROWEST_COLUMN;
+    const isBeside = controls.isShown && !isQuiet && !isNarrow && isWide;
     const isBare = Boolean(el.closest("[data-bare]")); // a page with buttons of its own
     root.classList.toggle("narrow", isNarrow);
     root.classList.toggle("beside", isBeside);
@@ -52,12 +57,13 @@ export class Layout {
     const picture = fills ? 960 : Math.max(least, Math.min(most, film.paper[0] + (film.paper[2] && film.paper[2] + 12)));
     const edges = fills ? EDGES_OF_SCREEN * root.classList.contains("full") : EDGES_BESIDE; // a slide has margins of its own
     const isCramped = !isScaled && width < picture + COLUMN_GAP + COLUMN[0] + edges;
-    const column = COLUMN[Number(picture > least || isCramped)];
+    const column = Math.min(COLUMN[Number(picture > least || isCramped)], Math.max(NARROWEST_COLUMN, roomForColumn));
     const natural = picture + (isBeside ? COLUMN_GAP + column : 0) + edges;
     root.style.setProperty("--column", column);
     root.style.setProperty("--picture", picture);
     const widest = isScaled ? width / natural : Math.min(MOST_ON_PAGE, width / natural, 1 + (width - natural) / picture);
     let unit = isNarrow ? 1 : Math.max(SMALLEST, Math.min(widest, isLecture ? Infinity : Math.max(1, width / 960)));
+    const smallest = isScaled ? SMALLEST : Math.min(unit, readableWidth / picture);
     let textUnit;
     for (let tries = 0; tries < 4; tries++) {
       textUnit = isScaled ? unit : Math.max(1, unit);
@@ -70,7 +76,7 @@ export class Layout {
       // Letters of their own size matter more than a view of the next cell.
       const fitted = (height) => unit * (1 - (high - height) / shrinking) * 0.995, readable = Math.min(1, fitted(visible));
       if (readable >= unit) break;
-      if (tries < 3) unit = Math.max(SMALLEST, readable, fitted(room));
+      if (tries < 3) unit = Math.max(smallest, readable, fitted(room));
     }
     const spare = Math.floor((width - picture * unit) / textUnit) - COLUMN_GAP - edges;
     if (this.player.lab?.panel) root.style.setProperty("--column", Math.max(column, Math.min(SCRIPT_COLUMN, spare)));
