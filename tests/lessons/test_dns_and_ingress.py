@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 PREFIX, PORT = ("Exact", "Prefix"), ("8080", "80")
 
@@ -57,3 +58,11 @@ def test_a_wildcard_host_and_a_named_port_work_too(attempt):
     """The exact host takes precedence over the wildcard."""
     wildcard = ("host: blog.example.com", "host: '*.example.com'")
     assert ingress(attempt, PREFIX, ("number: 8080", "name: http"), wildcard).is_done
+
+
+def test_the_lab_does_not_name_the_namespace(attempt):
+    """The first task is to find it."""
+    frame = attempt.run("cluster").film.frames[-1]
+    picture = str([frame.scene.title, frame.scene.caption, *said(frame).values()])
+    assert "payments" in picture
+    assert "billing" not in picture

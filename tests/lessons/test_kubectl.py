@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 CART = "set image deployment/cart cart=cart:1"
 HOST = "set env deployment/payments DB_HOST="
@@ -37,3 +38,11 @@ def test_a_wrong_answer_gets_its_reply(attempt, task, typed, case):
 def test_another_right_answer_is_accepted(attempt, task, typed):
     """The checks look at the result, not at the command."""
     assert attempt(task, typed=typed).is_done
+
+
+def test_the_lab_shows_each_status_but_no_cause(attempt):
+    """The causes are in the events and the logs, which the lesson teaches to read."""
+    frame = attempt.run("cluster").film.frames[-1]
+    picture = str([frame.scene.title, frame.scene.caption, *said(frame).values()])
+    assert all(status in picture for status in ("crashing", "pending", "no image"))
+    assert not any(cause in picture for cause in ("Insufficient", "cart:11"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 POD = "apiVersion: apps/v1\nkind: Pod\nname: api"
 
@@ -44,3 +45,9 @@ def test_both_changes_must_survive(attempt, lines, is_done, case):
     """Ben has to get his change in without undoing Ann's."""
     outcome = attempt("again", f"scenario = scenario + {lines}")
     assert (outcome.is_done, outcome.case) == (is_done, case)
+
+
+def test_the_answer_opens_on_the_surplus_pod(attempt):
+    """Its text says that the ReplicaSet gets four Pods instead of three."""
+    film = attempt.run("late-film")().film
+    assert any("wants 3, has 4" in text for text in said(film.frames[film.start]).values())

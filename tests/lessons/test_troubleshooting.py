@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 MEMORY = "set resources deployment/api --limits=memory=1Gi"
 PORT = """patch service api -p '{"spec":{"ports":[{"port":80,"targetPort":8080}]}}'"""
@@ -73,3 +74,15 @@ def test_a_rollout_that_the_quota_blocks_is_explained(attempt):
     assert attempt("missing", typed=lines).case == "stalled"
     lines += [f"scale deployment/web --replicas={count}" for count in (0, 3)]
     assert attempt("missing", typed=lines).is_done
+
+
+@pytest.mark.parametrize(
+    ("step", "symptom", "cause"),
+    [("cluster", "3 missing", "quota"), ("partial", "lost", "proxy")],
+)
+def test_a_lab_shows_the_symptom_but_not_the_cause(attempt, step, symptom, cause):
+    """The student is to find the cause with kubectl."""
+    frame = attempt.run(step).film.frames[-1]
+    picture = str([frame.scene.title, frame.scene.caption, *said(frame).values()])
+    assert symptom in picture
+    assert cause not in picture

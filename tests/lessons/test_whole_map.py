@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 TWO = "scale deployment/queue --replicas=2"
 DISK, HOST = "label node node-1 disk=ssd", "set env deployment/queue DATABASE=db-0.db"
@@ -53,3 +54,11 @@ def test_a_substitute_does_not_repair_a_component(attempt, typed, missing):
 def test_any_node_may_get_the_label(attempt):
     """The repairs work in any order."""
     assert attempt("repair", typed=[HOST, DISK, f"{SELECTOR}web"]).is_done
+
+
+def test_the_broken_shop_shows_three_symptoms_but_no_cause(attempt):
+    """The student is to find the causes with kubectl."""
+    frame = attempt.run("broken").film.frames[-1]
+    picture = str([frame.scene.title, frame.scene.caption, *said(frame).values()])
+    assert all(symptom in picture for symptom in ("pending", "crashing", "0 ready endpoints"))
+    assert not any(cause in picture for cause in ("selector", "app=shop", "disk=ssd"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 COUNTING = """for _ in range(shop["spec"]["size"] - len(pods)):
         api.create(new_pod(), owner=shop)"""
@@ -69,3 +70,9 @@ def test_the_status_must_leave_out_pending_pods(attempt, count, reply):
 def test_a_missing_status_is_reported_as_empty(attempt):
     """A command without output is not confused with the next one."""
     assert attempt("task-status").case == "empty"
+
+
+def test_the_answer_opens_on_the_new_pod(attempt):
+    """Its text says that web-1 is re-created."""
+    film = attempt.run("reveal-deletion")().film
+    assert {"web-1", "size 3, has 3"} <= set(said(film.frames[film.start]).values())
