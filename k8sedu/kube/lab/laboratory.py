@@ -29,6 +29,8 @@ from k8sedu.kube.lab.menu_commands import (
     OUTAGES,
     VIEWS,
     Menus,
+    Picture,
+    choose_picture,
     command_for_click,
     name_thing,
 )
@@ -79,13 +81,6 @@ CLOSE_UP_S = 5
 """How many seconds a close-up plays after an action."""
 
 
-class Picture(NamedTuple):
-    """One of the `VIEWS`, and the object that it shows."""
-
-    view: str = "cluster"
-    only: str | None = None
-
-
 _WHOLE_CLUSTER = Picture()
 """Every other picture is a close-up."""
 
@@ -93,14 +88,6 @@ _WHOLE_CLUSTER = Picture()
 class _CachedCloseUp(NamedTuple):
     key: tuple[Plan, Picture]
     film: Document
-
-
-def _choose_picture(view: object, only: object) -> Picture:
-    if not isinstance(view, str) or view not in VIEWS:
-        raise ClusterError(f"got the view {view!r}{expected(str(view), VIEWS)}")
-    if only is not None and (view == "cluster" or not isinstance(only, str)):
-        raise ClusterError(f"got only={only!r}, expected one name, with a view such as 'routing'")
-    return Picture(view, only)
 
 
 class Laboratory(RunningLab):
@@ -140,7 +127,7 @@ class Laboratory(RunningLab):
         self.shows: Shows = shows
         """Whether the picture always has the control plane, or only if the run involves it."""
         self.opens_with = opens_with
-        self._first_picture = _choose_picture(view, only)
+        self._first_picture = choose_picture(view, only)
         self._picture = self._first_picture
         self._close_up: _CachedCloseUp | None = None
         self.printed = Result()
@@ -163,8 +150,10 @@ class Laboratory(RunningLab):
         """The film leaves out everything before this time."""
         self._opening = plan
         self.history: History[Plan, Trace] = History(plan, self._runs.run)
-        opening = change_panel(replace(self._build_film(), lasts_s=OPENING_S), opens_running=True)
-        super().__init__(opening, self._handle_lab_event, is_story=True)
+        film = self._build_film(None if run is None else plan.end_us)
+        opening = change_panel(replace(film, lasts_s=OPENING_S), opens_running=True)
+        super().__init__(opening, self._handle_lab_event, is_story=run is None)
+        self._story_end_us = plan.end_us if run is None else 0
         self._is_story = False  # its first film gets longer; see `_handle_browser_message`
 
     def _plan_opening(self, manifest: str, prepared: Sequence[str]) -> tuple[Plan, int]:
@@ -232,7 +221,7 @@ class Laboratory(RunningLab):
             self.act(self._make_event_at_end(control="shows", value=document))
         else:
             self.act(
-                self._make_event_at_end(action=_choose_picture(document, only).view, shape=only)
+                self._make_event_at_end(action=choose_picture(document, only).view, shape=only)
             )
 
     def show_parts(self, parts: Names | None = None, *, hide: Names | None = None) -> Self:
@@ -270,9 +259,9 @@ class Laboratory(RunningLab):
         self, widget: object, content: dict[str, Any], buffers: object
     ) -> None:
         is_first = self.history.change_count == 0 and content.get("is_playing")
-        if is_first and content["time_us"] < self._opening.end_us:
+        end_us = self._story_end_us
+        if is_first and content["time_us"] < end_us and content.get("action") != WHY.name:
             # A first action during the opening applies to its end, and so keeps the story.
-            end_us = self._opening.end_us
             content = content | {"time_us": end_us, "step": self.film.step_at(end_us)}
         super()._handle_browser_message(widget, content, buffers)
 

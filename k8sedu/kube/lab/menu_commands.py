@@ -12,6 +12,7 @@ from dataclasses import replace
 from itertools import compress, product
 from typing import NamedTuple, TypeAlias
 
+from k8sedu.kube.sim import ClusterError
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.views.cluster.custom_controllers import (
     group_controllers_by_box,
@@ -20,6 +21,7 @@ from k8sedu.kube.views.cluster.custom_controllers import (
 from k8sedu.kube.views.cluster.names import find_in_frame, label_object
 from k8sedu.kube.views.cluster.picture.owners import read_owner
 from k8sedu.language import Words
+from k8sedu.loading.suggestions import expected
 from k8sedu.stage.animation.document import Action
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.scenes.shapes import Shape
@@ -60,6 +62,22 @@ OWNER_MENUS = {
     "DaemonSet": "daemons",
 }
 _DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
+
+
+class Picture(NamedTuple):
+    """One of the `VIEWS`, and the object that it shows."""
+
+    view: str = "cluster"
+    only: str | None = None
+
+
+def choose_picture(view: object, only: object) -> Picture:
+    """Return the picture that a user has asked for, or raise a ClusterError."""
+    if not isinstance(view, str) or view not in VIEWS:
+        raise ClusterError(f"got the view {view!r}{expected(str(view), VIEWS)}")
+    if only is not None and (view == "cluster" or not isinstance(only, str)):
+        raise ClusterError(f"got only={only!r}, expected one name, with a view such as 'routing'")
+    return Picture(view, only)
 
 
 def _list_fault_actions(*menus: str) -> tuple[Action, ...]:

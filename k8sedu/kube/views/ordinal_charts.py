@@ -129,7 +129,12 @@ def ordinal_timeline(
 
 def list_attachment_periods(trace: Trace, plan: Plan, ordinal: int) -> Iterator[Stay]:
     """Yield the periods in which the disk of an ordinal was attached to a node; O(steps)."""
-    return _list_periods(trace, lambda frame: (disk_of(frame, plan, ordinal) or {}).get("node", ""))
+    return _list_periods(trace, partial(_find_attachment, plan, ordinal))
+
+
+def _find_attachment(plan: Plan, ordinal: int, frame: Frozen) -> str:
+    disk = disk_of(frame, plan, ordinal)
+    return "" if disk is None else str(disk.node)
 
 
 def _find_mount(plan: Plan, ordinal: int, frame: Frozen) -> str:

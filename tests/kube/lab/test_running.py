@@ -79,3 +79,13 @@ def test_a_task_can_ask_for_why_unless_the_reasons_are_hidden():
     assert reader.lab.events[-1].action == "why"
     puzzle = Reader(kube.lab(hide="reasons"))
     assert "why" not in {click["action"] for click in puzzle.list_clicks()}
+
+
+def test_the_lab_of_a_run_opens_at_its_end_and_acts_at_the_moment_on_screen():
+    """Only the story with which `kube.lab` opens is protected from a first action."""
+    run = kube.simulate("create deployment web --image=web:1", duration="60s")
+    reader = Reader(run.lab())
+    assert reader.lab.now_us == 60 * SECOND_US
+    reader.lab.stand_at("10s")
+    assert not reader.send(control="command", value="cordon node-1", is_playing=True)
+    assert reader.lines[-1] == "at 10s cordon node-1"

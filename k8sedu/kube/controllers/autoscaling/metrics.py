@@ -84,7 +84,7 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
         name=highest.name,
         status=tuple(measurement.status for measurement in measurements),
         events=tuple(measurement.event for measurement in failed),
-        calculation=highest.calculation,
+        calculation=_add_other_metrics(highest, valid),
     )
     if not failed:
         return recommendation
@@ -100,6 +100,16 @@ def recommended_replicas(metrics: Sequence[Metric], query: MetricsQuery) -> Metr
         active=(reason, f"the HPA was unable to compute the replica count: {text}"),
         error=error,
     )
+
+
+def _add_other_metrics(highest: Measured, valid: Sequence[Measured]) -> Frozen | None:
+    """Return the calculation that wins, with the name and the result of each other metric."""
+    others = tuple(
+        (measurement.calculation.metric, measurement.replicas)
+        for measurement in valid
+        if measurement is not highest and measurement.calculation is not None
+    )
+    return highest.calculation and highest.calculation.evolve(other_metrics=others)
 
 
 def evaluate_metric(metric: Metric, query: MetricsQuery) -> Measured:

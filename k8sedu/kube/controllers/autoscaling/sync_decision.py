@@ -66,7 +66,7 @@ def _find_reason(replicas: int, decision: Decision) -> str:
     conditions = (condition_of(decision.conditions, kind) for kind in (LIMITED, ABLE))
     limits = [LIMITS.get(condition.reason) for condition in conditions if condition is not None]
     # A window can hold an earlier result beyond a bound. Only one of the two explains this number.
-    is_raised = decision.replicas > recommendation.replicas
+    is_raised = decision.replicas > (recommendation.replicas or 0)
     opposite_limit = "max_replicas" if is_raised else "min_replicas"
     return next(limit for limit in limits if limit and limit != opposite_limit)
 

@@ -38,6 +38,7 @@ def record_daemon_decision(
     elif outdated:
         is_on_delete = placement.daemon_set.spec.update_strategy.type == "OnDelete"
         reason = "on_delete" if is_on_delete else "update_limit"
+        nodes = _list_unavailable_nodes(placement)
     else:
         stance = "rests"
         reason = "satisfied"
@@ -50,6 +51,13 @@ def record_daemon_decision(
         unavailable=bounds.unavailable,
     )
     return SyncDecision(stance, reason, placement.wanted, len(active), facts)
+
+
+def _list_unavailable_nodes(placement: Placement) -> tuple[str, ...]:
+    """Return the nodes whose daemons use up the limit of an update."""
+    return tuple(
+        node for node, pods in placement.pods.items() if not all(map(placement.is_available, pods))
+    )
 
 
 def _list_blocked_nodes(placement: Placement) -> tuple[str, ...]:

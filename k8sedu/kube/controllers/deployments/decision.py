@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet
+from k8sedu.kube.api.objects.workloads import Deployment, ReplicaSet, RollingUpdateDeployment
 from k8sedu.kube.controllers.deployments.revisions import ReplicaSetHistory, size_of
 from k8sedu.kube.controllers.deployments.rolling import (
     bounds_for,
@@ -42,18 +42,25 @@ def count_available_pods(replica_sets: Sequence[ReplicaSet]) -> int:
     return sum(replica_set.status.available_replicas for replica_set in replica_sets)
 
 
+def _read_percent(bound: int | str | None) -> str:
+    return bound if isinstance(bound, str) else ""
+
+
 def record_rollout_decision(
     deployment: Deployment, replica_sets: ReplicaSetHistory, reason: str, change: int
 ) -> SyncDecision:
     """Return a decision that changes the total size of the ReplicaSets by `change`."""
     wanted = desired_replicas_of(deployment)
     bounds = bounds_for(deployment)
+    rolling = deployment.spec.strategy.rolling_update or RollingUpdateDeployment()
     available = count_available_pods(replica_sets.all)
     old_pods = sum(map(size_of, replica_sets.old))
     counted = sum(map(size_of, replica_sets.all))
     facts = Frozen(
         is_rolling=deployment.spec.strategy.type != "Recreate",
         surge=bounds.surge,
+        surge_percent=_read_percent(rolling.max_surge),
+        unavailable_percent=_read_percent(rolling.max_unavailable),
         max_pods=wanted + bounds.surge,
         unavailable=bounds.unavailable,
         min_available=count_required_pods(deployment),

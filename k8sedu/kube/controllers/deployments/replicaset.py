@@ -15,7 +15,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from functools import partial
 from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.kube.api import selectors
@@ -86,16 +85,29 @@ def difference(
     return Difference(surplus=tuple(ordered[:surplus_count]))
 
 
-def record_count_decision(wanted: int, counted: int, *, missing: int, surplus: int) -> SyncDecision:
-    """Return the decision to create or to delete this many Pods.
+def record_count_decision(
+    wanted: int, counted: int, *, missing: int, surplus: int, unlike: int = 0
+) -> SyncDecision:
+    """Return the decision to create or to delete this many Pods. `unlike` of the counted ones have
+    other images than the template.
 
     >>> record_count_decision(3, 2, missing=1, surplus=0)[:2]
     ('acts', 'too_few')
     """
     if not missing and not surplus:
-        return SyncDecision("rests", "satisfied", wanted, counted)
+        return SyncDecision("rests", "satisfied", wanted, counted, Frozen(unlike=unlike))
     reason = "too_few" if missing else "too_many"
     return SyncDecision("acts", reason, wanted, counted, Frozen(change=missing or surplus))
+
+
+def _count_unlike_pods(replicated: Replicated, pods: Sequence[Pod]) -> int:
+    template = replicated.spec.template
+    images = [container.image for container in template.spec.containers] if template else []
+    # An admission plugin may have added further containers.
+    return sum(
+        not {container.image for container in pod.spec.containers}.issuperset(images)
+        for pod in pods
+    )
 
 
 class ReplicaSetController:
@@ -257,8 +269,12 @@ class ReplicaSetController:
         surplus = surplus[: self.control.burst]
         self.loop.report(
             replicated,
-            partial(
-                record_count_decision, desired, len(pods), missing=missing, surplus=len(surplus)
+            lambda: record_count_decision(
+                desired,
+                len(pods),
+                missing=missing,
+                surplus=len(surplus),
+                unlike=_count_unlike_pods(replicated, pods),
             ),
         )
         self.expectations.expect(

@@ -86,10 +86,10 @@ def _describe_node_crash(name: str, node: Frozen) -> Words:
             f"**{name} crashes.** This has not been detected yet.",
             f"**{name} 崩溃。** 尚未被发现。",
         )
-    loss = f"Its {count} Pods are gone" if count > 1 else "Its only Pod is gone"
+    loss = f"Its {count} Pods stop" if count > 1 else "Its only Pod stops"
     return Words(
         f"**{name} crashes.** {loss}; this has not been detected yet.",
-        f"**{name} 崩溃。** 上面的 {count} 个 Pod 丢失，尚未被发现。",
+        f"**{name} 崩溃。** 上面的 {count} 个 Pod 停止运行，尚未被发现。",
     )
 
 

@@ -7,7 +7,7 @@ from k8sedu.kube.views.cluster.decisions.reason import (
     Reason,
     count_pods,
 )
-from k8sedu.language import Words, say
+from k8sedu.language import Words, join_with_commas, say, sentences
 from k8sedu.trace import Frozen
 
 AUTOSCALER_LIMITS = {
@@ -49,18 +49,27 @@ def describe_scaling(decision: Frozen, values: dict[str, object]) -> Reason:
         )
     headline = say(*forms, **values | {"pods": count_pods(decision.wanted)})
     note = say(*AUTOSCALER_LIMITS[decision.reason], **decision)
-    if not note.en and decision.get("assumed"):
+    if decision.get("assumed") and decision.reason in {"metric", "cautious"}:
         note = say(
-            "it guesses for {x} without a sample",
-            "其中 {x} 没有样本，按保守值计算",
+            "it measures {value}, and guesses for {x} without a sample",
+            "实测 {value}；{x} 没有样本，按保守值计算",
+            value=_write_value(decision, decision.measured),
             x=count_pods(decision.assumed),
         )
-    formula = write_formula(decision)
-    if formula.en and note.en:
-        return Reason(headline, say("{a}; {b}.", "{a}；{b}。", a=formula, b=note), note)
-    only_text = formula if formula.en else note
-    sentence = say("{x}.", "{x}。", x=only_text) if only_text.en else NO_WORDS
-    return Reason(headline, sentence, note)
+    clauses = [text for text in (write_formula(decision), note) if text.en]
+    texts = (
+        [say("{x}.", "{x}。", x=join_with_commas(clauses, Words("; ", "；")))] if clauses else []
+    )
+    for metric, replicas in decision.get("other_metrics", ())[:1]:
+        rival = say(
+            "{metric} alone would give {n}, but the highest result counts",
+            "只看 {metric} 是 {n} 个，但以最高的结果为准",
+            metric=_name_resource(metric),
+            n=replicas,
+        )
+        texts.append(say("{x}.", "{x}。", x=rival))
+        note = note if note.en else rival
+    return Reason(headline, sentences(*texts), note)
 
 
 def shorten_metric_error(message: str) -> str:
@@ -78,7 +87,6 @@ def write_formula(decision: Frozen) -> Words:
     """Return an autoscaler's calculation, or no words if it has made none."""
     if "target" not in decision:
         return NO_WORDS
-    unit = " %" if decision.is_percent else ""
     result = f"{decision.product:g}"
     if decision.rule == "metric" and decision.product != decision.recommended:
         result += f" → {decision.recommended}"
@@ -86,17 +94,23 @@ def write_formula(decision: Frozen) -> Words:
         "{pods} × {value} {metric} ÷ {target} target = {result}",
         "{pods} × {metric} {value} ÷ 目标 {target} = {result}",
         pods=count_pods(decision.pods),
-        value=_write_amount(decision.value) + unit,
+        value=_write_value(decision, decision.value),
         metric=name_metric(decision),
-        target=_write_amount(decision.target) + unit,
+        target=_write_value(decision, decision.target),
         result=result,
     )
 
 
 def name_metric(decision: Frozen) -> str:
     """Return the metric that decides."""
-    return "CPU" if decision.metric == "cpu" else str(decision.metric)
+    return _name_resource(decision.metric)
 
 
-def _write_amount(amount: float) -> str:
+def _name_resource(metric: str) -> str:
+    return "CPU" if metric == "cpu" else metric
+
+
+def _write_value(decision: Frozen, amount: float) -> str:
+    if decision.is_percent:
+        return f"{amount:g} %"
     return f"{amount / 2**20:.0f}Mi" if amount >= 2**20 else f"{amount:g}"

@@ -49,8 +49,8 @@ DAEMON_SET_FORMS = {
     "update_limit": (
         "The update of {name} waits for a Pod to become available",
         "{name} 的更新在等待 Pod 变为可用",
-        "{bound} is {limit}, so it cannot replace the remaining {outdated} yet.",
-        "{bound} 是 {limit}，所以还不能替换其余 {outdated} 个。",
+        "{culprit} {bound} is {limit}, so it cannot replace the remaining {outdated} yet.",
+        "{culprit} {bound} 是 {limit}，所以还不能替换其余 {outdated} 个。",
         "update waits: {bound} is {limit}",
         "更新在等待：{bound} 是 {limit}",
     ),
@@ -67,7 +67,11 @@ DAEMON_SET_FORMS = {
 def describe_daemons(decision: Frozen, values: dict[str, object]) -> Reason:
     """Return the decision of a DaemonSet in words."""
     nodes = decision.nodes
+    culprit = say(
+        "Its Pod on {x} is unavailable, and", "它在 {x} 上的 Pod 不可用，而", x=_name_nodes(nodes)
+    )
     words = {
+        "culprit": culprit if nodes else "",
         "where": _name_nodes(nodes),
         "count": len(nodes),
         "created": "one" if len(nodes) == 1 else len(nodes),

@@ -28,6 +28,12 @@ REPLICA_SET_FORMS = {
         "It first deletes Pods that are not ready, then those on crowded nodes, then newer ones.",
         "它先删除未就绪的 Pod，其次是副本较多的节点上的，再次是较新的。",
     ),
+    "unlike": (
+        "{name} keeps {unlike_pods} with another image than its template",
+        "{name} 保留了 {unlike} 个镜像与模板不同的 Pod",
+        "It only counts the Pods that match its selector, and uses the template only for new ones.",
+        "它只统计匹配选择算符的 Pod，模板只用于新建的 Pod。",
+    ),
     "satisfied": (
         "{name} wants {pods} and counts {counted}",
         "{name} 期望 {wanted} 个 Pod，现有 {counted} 个",
@@ -39,9 +45,9 @@ REPLICA_SET_FORMS = {
 
 def describe_count(decision: Frozen, values: dict[str, object]) -> Reason:
     """Return the decision of a ReplicaSet in words."""
-    return fill_reason(
-        REPLICA_SET_FORMS[decision.reason], values | {"pods": count_pods(decision.wanted)}
-    )
+    unlike = decision.get("unlike", 0)
+    words = {"pods": count_pods(decision.wanted), "unlike_pods": count_pods(unlike)}
+    return fill_reason(REPLICA_SET_FORMS["unlike" if unlike else decision.reason], values | words)
 
 
 DEPLOYMENT_FORMS = {
@@ -64,8 +70,8 @@ DEPLOYMENT_FORMS = {
         "这个 ReplicaSet 已经有相同的模板，现在成为最新的修订版本。",
     ),
     "surge": (
-        "There is room for {added}, so the new ReplicaSet grows",
-        "还能再多 {change} 个 Pod，于是新的 ReplicaSet 扩容",
+        "The new ReplicaSet grows by {added}, within maxSurge",
+        "新的 ReplicaSet 增加 {change} 个 Pod，不超过 maxSurge",
         "The ReplicaSets wanted {counted} together, and maxSurge allows {max_pods}.",
         "各 ReplicaSet 原本共期望 {counted} 个，而 maxSurge 允许 {max_pods} 个。",
     ),

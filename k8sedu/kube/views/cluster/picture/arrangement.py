@@ -41,6 +41,7 @@ MAX_CELL_HEIGHT = 132.0
 MAX_PHONE_HEIGHT = 640.0
 MIN_COLUMN = 21.5
 NARROW_COLUMN = 44.0
+NUMBER_ROOM = 36.0
 KUBELET_WIDTH = 52.0
 PROXY_WIDTH = 79.0
 WIDE_COLUMN = 152.0
@@ -108,7 +109,7 @@ class Room(NamedTuple):
     head_height: float
     cell_height: float
     note_lines: int
-    has_tags: bool
+    tag_lines: int
     has_claims: bool
     has_bounds: bool
     has_template: bool = False
@@ -214,10 +215,9 @@ class Arrangement:
     def _fold_nodes(self, nodes: list[str], area: float) -> tuple[list[str], tuple[str, ...]]:
         """Return the nodes with a column of their own, and those that share one."""
         width = area / len(nodes) - 2
-        labels = label_nodes(tuple(nodes), measure_node_label(width))
-        is_legible = all("…" not in label or len(label) > 4 for label in labels.values())
+        labels = label_columns(tuple(nodes), width)
         if len(nodes) == 1 or (
-            width >= MIN_COLUMN - 2 and is_legible and widest_label(labels) <= width
+            width >= MIN_COLUMN - 2 and are_legible(labels) and widest_label(labels) <= width
         ):
             return nodes, ()
         count = max(int((area - max(FOLDED_COLUMN, area * 0.4)) // (FULL.min_width + 3 * GAP)), 1)
@@ -325,12 +325,12 @@ class Arrangement:
             and (has_rolled or (detail.expands_all and not is_scaled))
         )
         has_template = kind_of_owner(name) not in PARENTS and self._count_versions(name) > 1
-        has_tags = detail.style is FULL and (
-            self.has_labels
+        has_news = (
+            has_template
             or ("autoscaler" in visible and bool(survey.measure("usage", name)))
-            or has_template
             or (bool(survey.measure("mishaps", name)) and not has_rolled)
         )
+        tag_lines = self.has_labels + has_news if detail.style is FULL else 0
         has_claims = "disks" in visible and bool(survey.measure("claims", name))
         has_notes = any(need[0] == name for need in survey.list_needs("note"))
         note_lines = 0
@@ -342,7 +342,7 @@ class Arrangement:
             self._measure_head(name, note_lines + has_template),
             0.0,
             note_lines,
-            has_tags,
+            tag_lines,
             has_claims,
             has_bounds=self.wishes.includes("bounds", if_involved=has_rolled),
             has_template=has_template,
@@ -467,7 +467,7 @@ FOLDED_ROOM = Room(
     head_height=IDLE_ROW,
     cell_height=IDLE_ROW + 1,
     note_lines=0,
-    has_tags=False,
+    tag_lines=0,
     has_claims=False,
     has_bounds=False,
 )
@@ -478,12 +478,19 @@ def measure_slot(style: Style, room: Room) -> float:
     """Return the height of a Pod, with its tag and its claim if it has room for them."""
     if style is not FULL:
         return style.height
-    return style.height + (LINE - 2) * room.has_tags + (CLAIM_GAP + CLAIM) * room.has_claims
+    return style.height + (LINE - 2) * room.tag_lines + (CLAIM_GAP + CLAIM) * room.has_claims
 
 
-def measure_node_label(column_width: float) -> float:
-    """Return the room for the name of a node, in regular type."""
-    return (column_width - (3 * GAP if column_width >= NARROW_COLUMN else 1)) / BOLD
+def label_columns(nodes: tuple[str, ...], column_width: float) -> dict[str, str]:
+    """Return the labels of nodes. Their numbers say more than names that are mostly cut off."""
+    room = (column_width - (3 * GAP if column_width >= NARROW_COLUMN else 1)) / BOLD
+    labels = label_nodes(nodes, room)
+    return labels if are_legible(labels) else label_nodes(nodes, min(room, NUMBER_ROOM))
+
+
+def are_legible(labels: dict[str, str]) -> bool:
+    """Return whether enough is left of each name."""
+    return all("…" not in label or len(label) > 5 for label in labels.values())
 
 
 def widest_label(labels: dict[str, str]) -> float:

@@ -40,7 +40,7 @@ STILL_RUNS = Words("still runs", "仍在运行")
 
 
 class Tag(NamedTuple):
-    """The third line of a Pod, such as its usage, its old image, or a label that is tested."""
+    """A further line of a Pod, such as its usage, its old image, or a label that is tested."""
 
     topic: str
     text: str | Words
@@ -61,7 +61,7 @@ class Pod(NamedTuple):
     color: str
     owner: str = NO_OWNER
     created_us: int = 0
-    tag: Tag | None = None
+    tags: tuple[Tag, ...] = ()
     is_unconfirmed: bool = False
     """Whether its node has stopped reporting, so that the state may be out of date."""
     number: int = 1
@@ -223,6 +223,10 @@ class Board:
     def _read_pod(self, key: str, pod: Frozen, owner_state: Frozen | None, workload: str) -> Pod:
         owner = find_pod_owner(pod)
         node = self.frame.nodes.get(pod["node"])
+        state = owner_state or NOTHING
+        tags = [self._choose_tag(key, pod, state, workload)]
+        if self._shows_labels and "labels" in pod:
+            tags.insert(0, self._choose_label(pod.labels, state))
         return Pod(
             key,
             pod["node"],
@@ -230,7 +234,7 @@ class Board:
             self._survey.colors.find(owner, pod["images"]),
             owner,
             pod["created_us"],
-            self._choose_tag(key, pod, owner_state or NOTHING, workload),
+            tuple(tag for tag in tags if tag is not None),
             is_unconfirmed=node is not None and is_silent(node),
         )
 
@@ -246,8 +250,6 @@ class Board:
         if owner.get("images", pod["images"]) != pod["images"]:
             image = pod["images"][0]
             return Tag("image", label_image(image), short_text=":" + image.rpartition(":")[2])
-        if self._shows_labels and "labels" in pod:
-            return self._choose_label(pod.labels, owner)
         if count := pod.get("restarts"):
             text = Words(plural(count, "restart"), f"重启 {count} 次")
             return Tag("restarts", text, short_text=f"{count}×")

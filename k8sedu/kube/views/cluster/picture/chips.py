@@ -126,7 +126,13 @@ def paint_pod(state: str, color: str) -> Paint:
     """Return the colors of a Pod. Only a ready Pod is solid."""
     if state in {MISSING, STRAY}:
         return Paint("paper", color, f"text:{color}")
-    return LOOKS[state].paint(color)
+    paint = LOOKS[state].paint(color)
+    return paint if state == "Ready" else paint._replace(stroke=choose_outline(paint.stroke))
+
+
+def choose_outline(color: str) -> str:
+    """Return the color of a thin line. Plain yellow is too faint on white."""
+    return f"text:{color}" if color == "yellow" else color
 
 
 def identify_pod(pod: Pod) -> str:
@@ -197,10 +203,10 @@ def _draw_box(shape_id: str, box: Box, state: str, paint: Paint) -> Rect:
 
 
 def _write_lines(pod: Pod, box: Box, ink: str) -> Iterator[Shape]:
-    """Yield the name, the state and the tag of a large Pod."""
+    """Yield the name, the state and the tags of a large Pod."""
     shape_id = identify_pod(pod)
-    tag = pod.tag if box.h > FULL.height else None
-    line_count = _has_name(pod) + 1 + (tag is not None)
+    tags = pod.tags[: round((box.h - FULL.height) / (LINE - 2))]
+    line_count = _has_name(pod) + 1 + len(tags)
     y = box.h / 2 - (line_count - 1) * (LINE - 2) / 2
     middle = box.w / 2
     if _has_name(pod):
@@ -212,11 +218,12 @@ def _write_lines(pod: Pod, box: Box, ink: str) -> Iterator[Shape]:
     if pod.state == "Ready":
         yield Icon(f"{shape_id}/icon", middle - 20, y, "check", size=10, fill=ink)
     yield Label(f"{shape_id}/state", middle + 6 * (pod.state == "Ready"), y, words, fill=ink)
-    if tag is not None:
+    for tag in tags:
+        y += LINE - 2
         weight = 600 if tag.is_alarming else 400
         is_short = widest(tag.text) > box.w - 3 and tag.short_text
         text = fit(tag.short_text if is_short else tag.text, box.w - 3)
-        yield Label(f"{shape_id}/{tag.topic}", middle, y + LINE - 2, text, weight=weight, fill=ink)
+        yield Label(f"{shape_id}/{tag.topic}", middle, y, text, weight=weight, fill=ink)
 
 
 def _fit_state(state: str, width: float) -> Words:
@@ -278,7 +285,7 @@ def _draw_claim(claim: Claim, box: Box, *, is_mounted: bool) -> Shape:
             box.h,
             r=2,
             fill="paper",
-            stroke=claim.color,
+            stroke=choose_outline(claim.color),
             dashed=not is_bound,
         )
     ]
@@ -327,7 +334,7 @@ def _draw_counts(cell: Cell) -> Iterator[Shape]:
         box = Box(left, top + number * pitch, width, COMPACT.height)
         paint = paint_pod(state, color)
         full_text = say("{n} {x}", "缺 {n} 个" if state == MISSING else "{n} {x}", n=count, x=word)
-        text = full_text if widest(full_text) <= width + 2 else str(count)
+        text = full_text if widest(full_text) <= width - 2 else str(count)
         shapes = (
             _draw_box(f"{shape_id}/box", box, state, paint),
             Label(f"{shape_id}/text", width / 2, box.h / 2, text, fill=paint.ink),

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from k8sedu.kube.views.cluster.names import label_nodes
 from k8sedu.kube.views.cluster.picture.arrangement import (
     GAP,
     KUBELET_WIDTH,
@@ -15,7 +14,7 @@ from k8sedu.kube.views.cluster.picture.arrangement import (
     STRIP,
     Arrangement,
     Column,
-    measure_node_label,
+    label_columns,
 )
 from k8sedu.kube.views.cluster.picture.control_plane import draw_component
 from k8sedu.kube.views.cluster.picture.heads import write_label
@@ -68,7 +67,7 @@ def draw_columns(
     waiting, *columns = layout.columns
     yield Label("node/none", waiting.x + waiting.width / 2, top + NAME_Y, NO_NODE, fill="muted")
     singles = tuple(column.nodes[0] for column in columns if len(column.nodes) == 1)
-    labels = label_nodes(singles, measure_node_label(columns[0].width))
+    labels = label_columns(singles, columns[0].width)
     for column in columns:
         box = Box(column.x, top, column.width, bottom - top)
         if len(column.nodes) > 1:
@@ -135,8 +134,7 @@ def _draw_node_details(
         y += LINE
     for number, note in enumerate(write_node_notes(node, layout)):
         if note.en and box.w >= NARROW_COLUMN:
-            is_long_taint = widest(note) > room and ":" in note.en
-            text = fit(re.sub("=[^:,]*:", ":", note.en) if is_long_taint else note, room)
+            text = _fit_note(note, room)
             yield body_text(f"node/{name}/labels/{number}", box.x + GAP + 2, y, text, label=note)
         y += LINE
     if layout.agent_lines:
@@ -155,6 +153,15 @@ def _draw_node_details(
                 works=node[part] and node.has_power,
                 is_acting=f"{part}/{name}" in acting,
             )
+
+
+def _fit_note(note: Words, room: float) -> str | Words:
+    """A taint gives up its value, and then its effect."""
+    if widest(note) <= room or ":" not in note.en:
+        return fit(note, room)
+    without_value = re.sub("=[^:,]*:", ":", note.en)
+    is_short = widest(without_value) <= room
+    return without_value if is_short else fit(re.sub(r":\w+", "", without_value), room)
 
 
 def _draw_folded_nodes(frame: Frozen, column: Column, box: Box) -> Iterator[Shape]:

@@ -13,7 +13,6 @@ from k8sedu.kube.views.cluster.beats import Beat, describe_beat
 from k8sedu.kube.views.cluster.captions import sentence
 from k8sedu.kube.views.cluster.decisions.reason import NO_WORDS, count_pods
 from k8sedu.kube.views.cluster.decisions.recorded import (
-    COUNTING_KINDS,
     describe_decision,
     is_blocked,
     name_owner,
@@ -26,15 +25,14 @@ from k8sedu.kube.views.cluster.picture.owners import (
     NO_OWNER,
     NOTHING,
     find_pod_owner,
-    kind_of_owner,
     read_owner,
 )
 from k8sedu.kube.views.cluster.picture.problems import find_warning
 from k8sedu.kube.views.script_steps import SCRIPT_STEPS, read_script_step
-from k8sedu.language import Words, plural, say, sentences
+from k8sedu.language import Words, inflect, plural, say, sentences
 from k8sedu.trace import Frozen, Trace
 
-LINE_WIDTH = 400
+LINE_WIDTH = 470
 """The room for a line of the script as a title, at a font size of 13 px."""
 OUTAGE, REFUSAL, WAIT, PROBLEM, PROGRESS, SCALING, CALM, BYSTANDER = range(8)
 """The ranks of situations, the most urgent first."""
@@ -80,7 +78,9 @@ def write_headline(trace: Trace, moment: Moment, board: Board) -> Headline:
     if moment.kind in {DECISION, TICK} or not moment.steps:
         return situation.headline
     caption = describe_beat(trace, Beat(moment.kind, moment.steps, moment.last))
-    if moment.kind == "end" and situation.rank < BYSTANDER:
+    # The situation has the scheduler's message without its remarks on preemption.
+    is_repeated = moment.kind == "unschedulable" and situation.rank in {WAIT, PROBLEM}
+    if is_repeated or (moment.kind == "end" and situation.rank < BYSTANDER):
         return situation.headline
     for kind, reasons in AWAITED.items():
         if moment.kind.startswith(kind) and situation.reason in reasons:
@@ -190,7 +190,7 @@ def _list_situations(board: Board, workload: Workload) -> Iterator[Situation]:
             rank = REFUSAL
         elif is_blocked(decision):
             rank = WAIT
-        elif is_scaling or (decision.get("skipped") and decision.stance == "rests"):
+        elif is_scaling or (decision.stance == "rests" and _has_exception(decision)):
             rank = SCALING
         else:
             continue
@@ -201,6 +201,11 @@ def _list_situations(board: Board, workload: Workload) -> Iterator[Situation]:
         caption = sentences(*(part for part in parts if part.en))
         yield Situation(rank, Headline(reason.headline, caption), decision.reason)
     yield _count_pods(board, workload, cause)
+
+
+def _has_exception(decision: Frozen) -> bool:
+    """Return whether a content controller leaves out a node, or keeps a Pod of another image."""
+    return bool(decision.get("skipped") or decision.get("unlike"))
 
 
 def _explain_pods(board: Board, row: Row) -> Words:
@@ -229,6 +234,12 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
         title = Words(
             f"{plural(len(row.pods), 'Pod')} {verb} no owner", f"{len(row.pods)} 个 Pod 没有属主"
         )
+        if row.problem and ready < len(row.pods):
+            unready = len(row.pods) - ready
+            title = Words(
+                f"{plural(unready, 'Pod')} without an owner {inflect(unready, 'is', 'are')} not ready",
+                f"{unready} 个没有属主的 Pod 未就绪",
+            )
         caption = Words("No controller replaces such a Pod.", "这样的 Pod 不会被任何控制器替换。")
         return Situation(
             PROBLEM if row.problem else BYSTANDER, Headline(title, cause if cause.en else caption)
@@ -237,7 +248,9 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
         return Situation(PROGRESS, _describe_remains(frame, workload))
     is_counting = "replicas" in state
     is_calm = ready == len(counted) and not any(pod.state == MISSING for pod in row.pods)
-    if is_counting and is_calm:
+    if is_counting and is_calm and row.problem:
+        title = say("{x} still lists {pods} as ready", "{x} 仍认为 {pods} 就绪", **values)
+    elif is_counting and is_calm:
         title = say("{x} has {pods} ready", "{x} 有 {pods} 就绪", **values)
     elif is_counting:
         title = say(
@@ -250,12 +263,6 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
     decision = board.decisions.get(workload.name)
     if not cause.en and decision is not None and decision.stance != "acts":
         cause = describe_decision(workload.name, decision, frame).sentence
-    is_outdated = any(pod.tag and pod.tag.topic == "image" for pod in counted)
-    if is_calm and is_outdated and kind_of_owner(workload.name) in COUNTING_KINDS:
-        cause = Words(
-            "It only counts Pods, so it does not replace those that differ from its template.",
-            "它只统计 Pod 的数量，所以不会替换与模板不同的 Pod。",
-        )
     if is_calm and (spare_claims := [claim for claim in row.claims if not claim.pod]):
         cause = _describe_spare_claims(len(spare_claims))
     rank = CALM if is_calm else PROGRESS

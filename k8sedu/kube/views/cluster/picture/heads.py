@@ -65,6 +65,8 @@ class Band(NamedTuple):
     """The two bounds of a rolling update."""
     effect: Words = NO_WORDS
     """What an autoscaler does to its target."""
+    short_counts: Words | None = None
+    """The counts without the image, which would look like another one if it were cut off."""
 
 
 def is_manager_stopped(frame: Frozen) -> bool:
@@ -82,9 +84,10 @@ def write_title(frame: Frozen, name: str) -> Words:
 
 def count_wanted_pods(name: str, state: Frozen | None, decision: Frozen | None) -> int | None:
     """Return the desired number of Pods, or None if this owner has none or it is unknown."""
-    if kind_of_owner(name) == "DaemonSet" and decision is not None:
-        return int(decision.wanted)  # a DaemonSet's number is not in its spec, but a result
     wanted: int | None = (state or NOTHING).get("replicas")
+    if kind_of_owner(name) == "DaemonSet":
+        # Its number is not in its spec. Until its controller has counted, its status says 0.
+        return int(decision.wanted) if decision is not None else wanted or None
     return wanted
 
 
@@ -104,9 +107,10 @@ def write_counts(
         has = say("has {n}", "现有 {n}", n=counted)
         fields = [" ".join(field) for field in state.get("fields", ())[:1]]
         return (DELETED,) if state.get("is_leaving") else (join_with_commas([*fields, has]), has)
+    short_forms = ("{b} of {a}", "{b} / {a}") if counted <= wanted else ("has {b}", "现有 {b}")
     counts = (
         say("wants {a}, has {b}", "期望 {a}，现有 {b}", a=wanted, b=counted),
-        say("{b} of {a}", "{b} / {a}", a=wanted, b=counted),
+        say(*short_forms, a=wanted, b=counted),
     )
     if is_member and state.get("revision"):
         forms = ("{x} · rev. {n}", "{x} · 修订 {n}"), ("{x}, rev. {n}", "{x}，修订 {n}")
@@ -203,9 +207,11 @@ def read_band(frame: Frozen, decisions: Frozen, name: str, pods: Sequence[Frozen
         n=state.replicas,
         image=label_image(state.images[0]),
     )
+    short_counts = say("wants {x}", "期望 {x}", x=count_pods(state.replicas))
+    band = Band(name, title, counts, short_counts=short_counts)
     decision = decisions.get(name)
     if decision is None:
-        return _add_missing_decision(Band(name, title, counts), frame)
+        return _add_missing_decision(band, frame)
     # The limits are the controller's. The counts beside them follow the Pods, as a reader does.
     available = decision.available if decision.min_ready_s else sum(pod["ready"] for pod in pods)
     note = write_note(frame, decisions, name) or say("{n} available", "{n} 个可用", n=available)
@@ -213,7 +219,7 @@ def read_band(frame: Frozen, decisions: Frozen, name: str, pods: Sequence[Frozen
     block = Block("note", note, as_bilingual(state.condition) if is_overdue else NO_WORDS)
     has_bounds = decision.is_rolling and decision.reason != "paused"
     bounds = _list_bounds(decision.evolve(available=available), len(pods)) if has_bounds else ()
-    return Band(name, title, counts, decision.stance, block, bounds)
+    return band._replace(stance=decision.stance, note=block, bounds=bounds)
 
 
 def _add_missing_decision(band: Band, frame: Frozen) -> Band:
@@ -231,7 +237,7 @@ def _list_bounds(decision: Frozen, pod_count: int) -> tuple[Block, Block]:
             x=count_pods(pod_count),
             **decision,
         ),
-        say("{wanted} + maxSurge {surge}", "{wanted} + maxSurge {surge}", **decision),
+        _write_sum(f"{decision.wanted} + maxSurge {decision.surge}", decision.surge_percent),
     )
     lower = Block(
         "bound/lower",
@@ -240,13 +246,16 @@ def _list_bounds(decision: Frozen, pod_count: int) -> tuple[Block, Block]:
             "{available} 个可用，至少 {min_available}",
             **decision,
         ),
-        say(
-            "{wanted} − maxUnavailable {unavailable}",
-            "{wanted} − maxUnavailable {unavailable}",
-            **decision,
+        _write_sum(
+            f"{decision.wanted} − maxUnavailable {decision.unavailable}",
+            decision.unavailable_percent,
         ),
     )
     return upper, lower
+
+
+def _write_sum(terms: str, percent: str) -> Words:
+    return as_bilingual(f"{terms} ({percent})" if percent else terms)
 
 
 def read_autoscaler(frame: Frozen, decisions: Frozen, name: str) -> Band:

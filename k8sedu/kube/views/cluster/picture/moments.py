@@ -89,15 +89,13 @@ def list_moments(
         moments += (moment for moment in silent_decisions if moment.time_us <= end_us)
         if step.time_us > end_us:
             break
+        if step.kind == "conflict":
+            continue  # its decision has no effect, and the controller makes it again
         if step.kind in EXTERNAL_CHANGE_KINDS:
             shown_problems.clear()
         kind = kind_of(trace, step)
         problem = _identify_problem(step)
-        if (
-            problem in shown_problems
-            or kind == "conflict"
-            or (kind == "synced" and not shows_rules)
-        ):
+        if problem in shown_problems or (kind == "synced" and not shows_rules):
             kind = ""
         if problem and kind:
             shown_problems.add(problem)
@@ -172,7 +170,7 @@ def _extract_shown_facts(name: str, decision: Frozen | None) -> object:
     decision = decision or Frozen()
     refusal = shorten_refusal(decision.get("refusal", ""))
     if kind_of_owner(name) in COUNTING_KINDS:
-        return refusal  # the head of its row has the counts anyway
+        return refusal, bool(decision.get("unlike"))  # the head of its row has the counts anyway
     return refusal, decision.without("time_us", "refusal")
 
 

@@ -51,12 +51,16 @@ def find_pod_problem(key: str, pod: Frozen, node: Frozen | None) -> Problem | No
     if node is not None and is_silent(node) and (pod["counts"] or phase == "Terminating"):
         state = "ready" if pod["ready"] else "counted"
         forms = LOST_NODE_FORMS.get(phase, LOST_NODE_FORMS[state])
-        return Problem(2, say(*forms, node=label_object(pod.node), pod=label_object(key)))
+        text = say(*forms, node=label_object(pod.node), pod=label_object(key))
+        return Problem(2 if pod["counts"] else 3, text)
     if pod["ready"] or phase == "Terminating":
         return None
     if obstacle := pod.get("obstacle"):
-        text = say("{pod}: {x}", "{pod}：{x}", pod=label_object(key), x=_shorten_obstacle(obstacle))
-        return Problem(1 if pod["counts"] else 3, text)
+        cause = _shorten_obstacle(obstacle)
+        if "ImagePull" in phase and "pull" not in cause:
+            cause = f"{phase}, {cause}"  # a registry's "manifest unknown" says little by itself
+        text = say("{pod}: {x}", "{pod}：{x}", pod=label_object(key), x=cause)
+        return Problem(1 if pod["counts"] else 4, text)
     if pod["counts"] and phase.removeprefix("Init:") in CRASHED:
         text = say(
             "{pod}: {phase}; the kubelet restarts the container in the same Pod",

@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster.picture.arrangement import ARROW, INDENT, LINE
+from k8sedu.kube.views.cluster.picture.chips import choose_outline
 from k8sedu.kube.views.cluster.picture.heads import VERBS, Band, Block, Counts
 from k8sedu.kube.views.cluster.picture.owners import NO_OWNER, STATIC
 from k8sedu.language import Words, as_bilingual
@@ -50,7 +51,7 @@ def identify_owner(name: str) -> str:
 @lru_cache(maxsize=1_024)
 def draw_frame(name: str, box: Box, color: str, *, is_idle: bool) -> Shape:
     """Draw the outline that joins a head and its Pods."""
-    stroke = "grey" if is_idle else color
+    stroke = "grey" if is_idle else choose_outline(color)
     return Rect(f"row/{identify_owner(name)}", *box, r=7, stroke=stroke, width=1, layer=1)
 
 
@@ -58,6 +59,7 @@ def draw_frame(name: str, box: Box, color: str, *, is_idle: bool) -> Shape:
 def draw_head(head: Head, box: Box, *, is_one_line: bool) -> Shape:
     """Draw a head. If it `is_one_line`, its counts stand beside its title."""
     shape_id = f"owner/{identify_owner(head.name)}"
+    stroke = "grey" if head.is_idle else choose_outline(head.color)
     outline = Rect(
         f"{shape_id}/box",
         0,
@@ -66,7 +68,7 @@ def draw_head(head: Head, box: Box, *, is_one_line: bool) -> Shape:
         box.h,
         r=7,
         fill="card" if head.is_idle else f"wash:{head.color}",
-        stroke="orange" if head.is_acting else ("grey" if head.is_idle else head.color),
+        stroke="orange" if head.is_acting else stroke,
         width=3 if head.is_acting else 1,
     )
     room = box.w - 2 * MARGIN
@@ -183,12 +185,11 @@ def draw_band(
     if title_width:
         room = title_width - MARGIN
         shapes.append(_write_title(shape_id, band.title, first_y, room))
-        shapes.append(
-            body_text(f"{shape_id}/counts", MARGIN, first_y + LINE, fit(band.counts, room))
-        )
+        counts = _fit_counts((band.counts, band.short_counts or band.counts), room)
+        shapes.append(body_text(f"{shape_id}/counts", MARGIN, first_y + LINE, counts))
         area = Box(title_width + MARGIN, first_y, box.w - title_width - MARGIN - verb_width, 0)
     else:
-        counts = fit(band.counts, box.w / 2)
+        counts = _fit_counts((band.counts, band.short_counts or band.counts), box.w / 2)
         room = box.w - 2 * MARGIN - widest(counts) - 6
         shapes.append(_write_title(shape_id, band.title, first_y, room))
         shapes.append(body_right(f"{shape_id}/counts", box.w - MARGIN, first_y, counts))

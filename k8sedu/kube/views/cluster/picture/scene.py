@@ -273,8 +273,10 @@ def _draw_skipped_node(cell: Cell, cause: Frozen | None) -> Iterator[Shape]:
     if cause is None:
         return
     area = cell.box
-    lines = SKIPPED_BY_TAINT if cause.is_taint else SKIPPED_BY_RULE
+    lines: tuple[Words, ...] = SKIPPED_BY_TAINT if cause.is_taint else SKIPPED_BY_RULE
     if area.h < 2 * LINE - 4 or max(map(widest, lines)) > area.w - 2:
+        lines = (Words("taint", "污点") if cause.is_taint else Words("no match", "不满足"),)
+    if max(map(widest, lines)) > area.w - 2:
         yield Icon(
             f"skip/{cell.id}",
             area.middle,
@@ -287,5 +289,5 @@ def _draw_skipped_node(cell: Cell, cause: Frozen | None) -> Iterator[Shape]:
         )
         return
     for number, line in enumerate(lines):
-        y = area.level + (number - 0.5) * (LINE - 2)
+        y = area.level + (number - (len(lines) - 1) / 2) * (LINE - 2)
         yield muted_text(f"skip/{cell.id}/{number}", area.x + 2, y, line, label=cause.rule, layer=2)

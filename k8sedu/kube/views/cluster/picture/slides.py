@@ -106,7 +106,8 @@ def _classify_moment(trace: Trace, moment: Moment, next_us: int | None) -> tuple
         return "detail" if _follows_rollout(trace, moment) else "outcome", topic
     if is_brief or decision.reason == "unavailable":
         return None, topic
-    return "outcome" if decision.stance == "waits" else "detail", topic
+    is_surprising = decision.stance == "waits" or decision.get("unlike")
+    return "outcome" if is_surprising else "detail", topic
 
 
 def _follows_rollout(trace: Trace, moment: Moment) -> bool:

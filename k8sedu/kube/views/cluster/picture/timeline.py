@@ -256,14 +256,13 @@ class Timeline:
         y = axis.top - LINE / 2
         is_alone = len(self._layout.rooms) == 1 or not self._layout.subject
         heading = say("{x} Pods", "{x} 的 Pod", x=name_workload(self._layout.subject))
-        heading = Words("Pods over time", "Pod 数的变化") if is_alone else fit(heading, LEFT - 20)
-        yield bold_text(
-            "chart/heading", 0, y, Words("Over time", "随时间变化") if self._lanes else heading
-        )
+        heading = Words("Pods over time", "Pod 数的变化") if is_alone else fit(heading, 1.5 * LEFT)
+        heading = Words("Over time", "随时间变化") if self._lanes else heading
+        yield bold_text("chart/heading", 0, y, heading)
         lines = [
             step for step in steps if step.kind in SCRIPT_STEPS and step.time_us > axis.start_us
         ]
-        free_x = LEFT + 12
+        free_x = max(LEFT, widest(heading, weight=600)) + 12
         xs = [round(axis.x(step.time_us), 1) for step in lines]
         for step, x, next_x in zip(lines, xs, [*xs[1:], axis.right], strict=False):
             shape_id = f"chart/line/{step.index}"
