@@ -239,6 +239,10 @@ def test_a_lab_with_a_prompt_fits_a_laptop(in_lab: InLab) -> None:
     page.get_by_role("log").get_by_text("RESTARTS").wait_for()
     page.keyboard.press("ArrowUp")
     assert line.input_value() == "get pods"
-    assert page.evaluate(FITS)
+    # The output makes the prompt higher, and the picture keeps its size.
+    notebook = page.locator(".jp-WindowedPanel-outer").bounding_box()
+    picture = page.locator(".player svg.stage:visible").bounding_box()
+    prompt = line.bounding_box()
+    assert prompt["y"] + prompt["height"] - picture["y"] <= notebook["height"]
     page.keyboard.press("Escape")
     assert page.evaluate(f"{PLAYER}.root.matches(':focus')")
