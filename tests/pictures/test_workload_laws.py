@@ -150,7 +150,7 @@ def test_the_picture_is_legible_and_whole_in_every_form(seed):
     check_lines(film, [(step.time_us, "") for step in run.where("fault")])
     check_parts(film)
     # The description has no history, sums up a crowd, and does not shorten a text to fit its box.
-    shortened = "pod/.*/(icon|name|label)|claim/.*/name"
+    shortened = "pod/.*/(icon|name|state|label)|claim/.*/name"
     check_descriptions(film, ignored=f"axis|chart|part/manager|crowd|slot|{shortened}")
 
 

@@ -51,7 +51,7 @@ def find_output(trace: Trace, now_us: int) -> Result | None:
 def list_controls(plan: Plan, frame: Frozen) -> Iterator[Control]:
     """Yield the controls beside the picture."""
     yield Button("on", Words("run 10 s", "运行 10 秒"))
-    yield Button("quiet", Words("until it settles", "直到没有变化"))
+    yield Button("quiet", Words("run until it settles", "运行到没有变化"))
     yield UNDO
     if workload := find_scalable_workload(frame):
         replicas = replicas_of(frame, workload)

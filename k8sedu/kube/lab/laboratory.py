@@ -314,7 +314,7 @@ class Laboratory(RunningLab):
             self.shows = "pods" if event.value == "pods" else "all"
             self._picture = _WHOLE_CLUSTER
             return self._build_film(now_us)
-        if event.control in {"on", "quiet"}:  # the buttons "run 10 s" and "until it settles"
+        if event.control in {"on", "quiet"}:  # the buttons that let time pass
             self.history.change(
                 plan._replace(end_us=plan.end_us + RUN_AFTER_ACTION_US)
                 if event.control == "on"
@@ -404,7 +404,8 @@ class Laboratory(RunningLab):
             if is_playing:
                 return replace(self._build_film(now_us, plays=True), lasts_s=CATCHING_UP_S)
             self._output_time_us = query_us if query_us < plan.end_us else None
-            return self._build_film()
+            # A query during the opening story is about its end, so the picture goes there, too.
+            return self._build_film(now_us if now_us == self._story_end_us else None)
         if self.opens_with and text.removeprefix("kubectl ").startswith(self.opens_with):
             self.shows = "all"
         output = controls.find_output(self.trace, line.at_us)

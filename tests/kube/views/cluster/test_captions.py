@@ -56,7 +56,7 @@ def test_a_sentence_tells_what_changes(rollout: Trace) -> None:
     )
     assert any(
         line.startswith("**node-2 crashes.** Its ")
-        and line.endswith("gone; this has not been detected yet.")
+        and line.endswith("; this has not been detected yet.")
         for line in told
     )
     assert sum(line.startswith("**First answered request:**") for line in told) == 1

@@ -36,6 +36,7 @@ LANE = 40.0
 CHART_GROWTH = 32.0
 MAX_IDLE_ROWS = 3
 MAX_SERVICES = 3
+MAX_LABELS = 2
 MAX_PROBLEMS = 2
 MAX_CELL_HEIGHT = 132.0
 MAX_PHONE_HEIGHT = 640.0
@@ -153,6 +154,7 @@ class Arrangement:
         self.is_stacked = form.name == "phone"
         """Whether a head stands above its Pods."""
         self.has_labels = wishes.includes("labels", if_involved=survey.measure("labels"))
+        self.label_count = min(survey.measure("selector") or 1, MAX_LABELS) * self.has_labels
         self.has_plane = wishes.includes(
             "control_plane", if_involved=survey.measure("control plane")
         )
@@ -330,7 +332,7 @@ class Arrangement:
             or ("autoscaler" in visible and bool(survey.measure("usage", name)))
             or (bool(survey.measure("mishaps", name)) and not has_rolled)
         )
-        tag_lines = self.has_labels + has_news if detail.style is FULL else 0
+        tag_lines = self.label_count + has_news if detail.style is FULL else 0
         has_claims = "disks" in visible and bool(survey.measure("claims", name))
         has_notes = any(need[0] == name for need in survey.list_needs("note"))
         note_lines = 0

@@ -71,14 +71,14 @@ class Artist:
     def _make_timeline(self, layout: Arrangement, window: Window) -> Timeline:
         return Timeline(self.trace, layout, *window)
 
-    def read_board(self, moment: Moment, *, shows_labels: bool = False) -> Board:
+    def read_board(self, moment: Moment, *, label_count: int = 0) -> Board:
         """Return what the picture shows at a moment."""
         frame = self.trace[moment.last].expect_frame()
         if moment.kind == TICK:
             frame = self._estimate_frame(moment.last, moment.time_us)
         if 0 < self._counted_from_us <= moment.time_us:
             frame = count_requests_since(frame, self._baseline)
-        board = Board(frame, moment.decisions, self.survey, moment.last, shows_labels=shows_labels)
+        board = Board(frame, moment.decisions, self.survey, moment.last, label_count=label_count)
         if self.only:
             board.workloads = [item for item in board.workloads if item.name in self.only]
         return board
@@ -109,7 +109,7 @@ class Artist:
     def draw(self, moment: Moment, form: Form, wishes: Wishes, window: Window) -> Scene:
         """Return the picture of a moment."""
         layout = self.arrange(form, wishes)
-        board = self.read_board(moment, shows_labels=layout.has_labels)
+        board = self.read_board(moment, label_count=layout.label_count)
         drawing = Drawing(board, layout, self._find_action(moment, board.frame), self._describe_pod)
         axis = None
         if layout.detail.has_chart:

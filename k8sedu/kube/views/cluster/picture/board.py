@@ -113,13 +113,13 @@ class Board:
     """Reads the workloads in a frame."""
 
     def __init__(
-        self, frame: Frozen, decisions: Frozen, survey: Survey, index: int, *, shows_labels: bool
+        self, frame: Frozen, decisions: Frozen, survey: Survey, index: int, *, label_count: int
     ) -> None:
-        """`index` is that of the frame's step."""
+        """`index` is that of the frame's step. A Pod shows up to `label_count` labels."""
         self.frame = frame
         self.decisions = decisions
         self._survey = survey
-        self._shows_labels = shows_labels
+        self._label_count = label_count
         self._states = dict(list_owners(frame))
         self._autoscalers = {target: name for name, target in frame.get("scaled", ())}
         self._pods: defaultdict[str, dict[str, Frozen]] = defaultdict(dict)
@@ -225,8 +225,8 @@ class Board:
         node = self.frame.nodes.get(pod["node"])
         state = owner_state or NOTHING
         tags = [self._choose_tag(key, pod, state, workload)]
-        if self._shows_labels and "labels" in pod:
-            tags.insert(0, self._choose_label(pod.labels, state))
+        if self._label_count and "labels" in pod:
+            tags[:0] = self._choose_labels(pod.labels, state)
         return Pod(
             key,
             pod["node"],
@@ -255,26 +255,20 @@ class Board:
             return Tag("restarts", text, short_text=f"{count}×")
         return None
 
-    def _choose_label(self, labels: Frozen, owner: Frozen) -> Tag | None:
-        """Return the label that decides most: one that a selector misses or tells Pods apart by."""
+    def _choose_labels(self, labels: Frozen, owner: Frozen) -> list[Tag]:
+        """Return the labels that a selector tests. If they are many, those that decide most."""
         own_keys = [key for key, _, _ in owner.get("selector", ())]
         service_keys = [key for service in self.frame.services.values() for key in service.selector]
         other_keys = [
             key for state in self._states.values() for key, _, _ in state.get("selector", ())
         ]
-        keys = own_keys or other_keys + service_keys or list(labels)
-        if not keys:
-            return None
-        key = min(
-            keys,
-            key=lambda key: (
-                key in labels,
-                -len({pod.labels.get(key) for pod in self.frame.pods.values()}) if keys[1:] else 0,
-            ),
-        )
-        name = key.rpartition("/")[2]
-        short_text = f"…={labels[key]}" if key in labels else say("no {x}", "没有 {x}", x=name)
-        return Tag("label", heads.write_label(key, labels.get(key)), short_text=short_text)
+        keys = list(dict.fromkeys(own_keys or other_keys + service_keys or labels))
+        if len(keys) > self._label_count:
+            pods = self.frame.pods.values()
+            variety = {key: len({pod.labels.get(key) for pod in pods}) for key in keys}
+            ranking = sorted(keys, key=lambda key: (key in labels, -variety[key]))
+            keys = [key for key in keys if key in ranking[: self._label_count]]
+        return [_tag_label(key, labels.get(key)) for key in keys]
 
     def _list_slots(
         self, name: str, state: Frozen | None, missing: int, pods: dict[str, Frozen]
@@ -345,6 +339,12 @@ class Board:
             if ordinal.isdecimal() and prefix in prefixes:
                 return f"StatefulSet/{key}"
         return None
+
+
+def _tag_label(key: str, value: str | None) -> Tag:
+    name = key.rpartition("/")[2]
+    short_text = say("no {x}", "没有 {x}", x=name) if value is None else f"…={value}"
+    return Tag(f"label/{key}", heads.write_label(key, value), short_text=short_text)
 
 
 def name_workload(name: str) -> str:

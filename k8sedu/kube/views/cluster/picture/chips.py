@@ -36,7 +36,8 @@ LOOKS = {
     MISSING: Look(Words("missing", "缺少"), "plus", "orange"),
     STRAY: Look(STILL_RUNS, "alert", "vermillion"),
 }
-SHORT_WORDS = {"terminating": "stopping", "completed": "done", "OOMKilled": "OOM"}
+LISTED_READY = Words("listed ready", "记为就绪")
+SHORT_WORDS = {"completed": "done", "OOMKilled": "OOM"}
 GENERATED_SUFFIX = re.compile(r"-([bcdfghjklmnpqrstvwxz2456789]{5}|\d+)$")
 DescribePod: TypeAlias = Callable[[Pod], tuple[Detail, ...]]
 
@@ -215,9 +216,12 @@ def _write_lines(pod: Pod, box: Box, ink: str) -> Iterator[Shape]:
         yield Label(f"{shape_id}/name", middle, y, name, weight=600, fill=ink, label=full_name)
         y += LINE - 2
     words = _fit_state(pod.state, box.w - 2)
-    if pod.state == "Ready":
+    has_check = pod.state == "Ready" and not pod.is_unconfirmed
+    if has_check:
         yield Icon(f"{shape_id}/icon", middle - 20, y, "check", size=10, fill=ink)
-    yield Label(f"{shape_id}/state", middle + 6 * (pod.state == "Ready"), y, words, fill=ink)
+    elif pod.state == "Ready" and widest(LISTED_READY) <= box.w - 2:
+        words = LISTED_READY
+    yield Label(f"{shape_id}/state", middle + 6 * has_check, y, words, fill=ink)
     for tag in tags:
         y += LINE - 2
         weight = 600 if tag.is_alarming else 400

@@ -95,7 +95,7 @@ def describe_row(row: Row, room: Room, layout: Arrangement) -> Iterator[StateRow
 @lru_cache(maxsize=2_048)
 def _describe_pod(pod: Pod) -> StateRow:
     facts = [Fact(LOOKS[pod.state].words), Fact(_name_place(pod.node), "nodes")]
-    facts += (Fact(tag.text, TAG_PARTS.get(tag.topic, "")) for tag in pod.tags)
+    facts += (Fact(tag.text, TAG_PARTS.get(tag.topic.partition("/")[0], "")) for tag in pod.tags)
     if pod.is_unconfirmed:
         facts.append(Fact(Words("not confirmed by its node", "未经节点确认")))
     return StateRow(f"Pod {pod.key.removeprefix('default/')}", tuple(facts), "pods")

@@ -7,7 +7,7 @@ from typing import NamedTuple, TypeAlias
 
 from k8sedu.kube.views.cluster.decisions.autoscalers import write_formula
 from k8sedu.kube.views.cluster.decisions.reason import NO_WORDS, count_pods
-from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, name_owner
+from k8sedu.kube.views.cluster.decisions.recorded import describe_decision, is_blocked, name_owner
 from k8sedu.kube.views.cluster.names import label_image, label_object
 from k8sedu.kube.views.cluster.picture.moments import CONTROLLERS
 from k8sedu.kube.views.cluster.picture.owners import (
@@ -30,7 +30,7 @@ TITLES = {
     STATIC: Words("Static Pods", "静态 Pod"),
 }
 FIXED_COUNTS = {
-    NO_OWNER: Words("nothing replaces these", "不会被替换"),
+    NO_OWNER: Words("not recreated if deleted", "删除后不会重建"),
     STATIC: Words("run by their kubelets", "由各自的 kubelet 运行"),
 }
 VERBS = {
@@ -50,6 +50,7 @@ class Block(NamedTuple):
     topic: str
     text: Words
     remark: Words = NO_WORDS
+    is_at_limit: bool = False
 
 
 class Band(NamedTuple):
@@ -238,6 +239,7 @@ def _list_bounds(decision: Frozen, pod_count: int) -> tuple[Block, Block]:
             **decision,
         ),
         _write_sum(f"{decision.wanted} + maxSurge {decision.surge}", decision.surge_percent),
+        is_at_limit=is_blocked(decision) and pod_count >= decision.max_pods,
     )
     lower = Block(
         "bound/lower",
@@ -250,6 +252,7 @@ def _list_bounds(decision: Frozen, pod_count: int) -> tuple[Block, Block]:
             f"{decision.wanted} − maxUnavailable {decision.unavailable}",
             decision.unavailable_percent,
         ),
+        is_at_limit=is_blocked(decision) and decision.available <= decision.min_available,
     )
     return upper, lower
 

@@ -210,7 +210,9 @@ def _write_blocks(shape_id: str, blocks: tuple[Block, ...], area: Box) -> Iterat
         width = area.w * share - 4
         y = area.y if block.remark.en else area.y + LINE / 2
         weight = 600 if widest(block.text, weight=600) <= width else 400
-        yield body_text(f"{shape_id}/{block.topic}", x, y, fit(block.text, width), weight=weight)
+        ink = "text:orange" if block.is_at_limit else "ink"
+        text = fit(block.text, width)
+        yield body_text(f"{shape_id}/{block.topic}", x, y, text, weight=weight, fill=ink)
         if block.remark.en:
             remark = fit(block.remark, width)
             yield body_text(f"{shape_id}/{block.topic}/remark", x, y + LINE, remark, fill="muted")

@@ -136,6 +136,8 @@ def write_slide_caption(moment: Moment, headline: Headline, *, is_last: bool) ->
         candidates = [sentence, shorten_to_bold_part(sentence)]
     elif is_event or moment.caption:
         candidates = [sentence, _keep_first_sentence(sentence)]
+        if ":**" in sentence.en and not moment.caption:
+            candidates.append(shorten_to_bold_part(sentence))
     elif not sentence.en or title.en.rstrip("…") in sentence.en:
         candidates = [bold_title]
     elif moment.kind == "command" and len(moment.steps) == 1:

@@ -156,6 +156,7 @@ class _Surveyor:
                 self._raise("node rule", workload)
             for label in state.get("node_labels", ()):
                 self._raise("node label", label, workload)
+            self._raise("selector", to=len(state.get("selector", ())))
             if state.get("claims"):
                 self._raise("claims", workload)
             if workload == name and kind_of_owner(name) in {"ReplicaSet", "ReplicationController"}:
