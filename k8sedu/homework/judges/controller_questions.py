@@ -102,7 +102,7 @@ def picture(given: Mapping[str, Any], kind: str, names: str = "") -> Picture:
     name = given["shops"][0]
     objects = "Pods" if kind == "Pod" else kind
     title = Words(f"The shop {name} and its {objects}", f"商店 {name} 和它的 {kind}")
-    return Picture(frame.scene, title, time_us=frame.time_us, has_card=True)
+    return Picture(frame.scene, title, time_us=frame.time_us)
 
 
 @lru_cache(maxsize=16)  # a class has only a few different shops

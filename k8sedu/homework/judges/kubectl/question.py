@@ -61,6 +61,5 @@ def picture(handbook: Mapping[str, Any], *, more: int = 0) -> Picture:
     harmless_lines = tuple(line for line in shop.lines if line not in NO_ROOM.values())
     healthy = shop._replace(files=shop.files | correct_files, lines=harmless_lines)
     run = repairs.open_shop(healthy, handbook["seed"]).trace()
-    frame = views.film(run, since_s=repairs.BEGIN_S).frames[-1]
     title = Words("Your shop as it should run", "你的商店正常运行时的样子")
-    return Picture(frame.scene, title, time_us=frame.time_us, has_card=True)
+    return Picture(views.cluster_scene(run), title, time_us=run.duration_us)

@@ -105,12 +105,12 @@ def _draw_day(scene: Mapping[str, Any], trace: Trace | str) -> str:
     start = len(film.frames) - 1
     if compute_bill(trace).lost > scene["lost"]:
         worst = max(scaling_run(trace).moments, key=lambda moment: moment.lost)
-        start = max(
+        beginnings = (
             number
             for number, frame in enumerate(film.frames)
-            # Frames of the same instant are a microsecond apart.
-            if frame.kind == "lost" and frame.time_us <= worst.time_us + number
+            if frame.kind == "traffic lost" and frame.time_us <= worst.time_us
         )
+        start = max(beginnings, default=film.step_at(worst.time_us))
     return page_part(replace(film, start=start))
 
 

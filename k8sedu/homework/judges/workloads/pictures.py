@@ -61,7 +61,8 @@ def stuck_cluster(scene: Mapping[str, Any]) -> Picture:
     run_within_limits(live, REPAIR_START_S, parse_scenario_lines(scene["lines"]))
     trace = live.trace()
     title = say("Why is {image} not rolled out?", "{image} 为什么没有上线？", **scene)
-    return Picture(cluster_scene(trace), title, time_us=trace.duration_us, has_card=True)
+    symptom = cluster_scene(trace, hide="reasons, bounds, labels")
+    return Picture(symptom, title, time_us=trace.duration_us)
 
 
 def next_versions(scene: Mapping[str, Any]) -> Picture:

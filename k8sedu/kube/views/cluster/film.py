@@ -21,10 +21,11 @@ from k8sedu.kube.views.cluster.picture.artist import Artist, Window
 from k8sedu.kube.views.cluster.picture.filming import FilmError as FilmError  # noqa: PLC0414 (exported from here)
 from k8sedu.kube.views.cluster.picture.filming import Filming, cut_moments, make_tick, prepare_run
 from k8sedu.kube.views.cluster.picture.moments import CHANGE, Moment, list_moments
-from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS
+from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS, PARTS
 from k8sedu.kube.views.cluster.picture.survey import Survey
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.scenes.forms import PAGE
+from k8sedu.stage.scenes.masks import Mask
 from k8sedu.stage.scenes.parts import Names, split_names
 from k8sedu.stage.scenes.scene import Scene
 from k8sedu.stage.signatures import PageTheme, animation
@@ -121,14 +122,17 @@ def draw_state(frame: Frozen, *, only: tuple[str, ...] = ()) -> Scene:
     return _draw_still(trace, make_tick(trace, 0, last=0), only)
 
 
-def _draw_still(trace: Trace, moment: Moment, only: tuple[str, ...] = ()) -> Scene:
+def _draw_still(
+    trace: Trace, moment: Moment, only: tuple[str, ...] = (), hide: Names = ()
+) -> Scene:
     artist = Artist(trace, Survey.of(trace, moment.last, moment.last), only=only)
-    wishes = Wishes(ALL_PARTS - {"timeline"})
-    return artist.draw(moment, PAGE, wishes, Window((0, 0), 0))
+    visible = PARTS.choose(hide=hide) - {"timeline"}
+    return Mask(PARTS, visible).apply(artist.draw(moment, PAGE, Wishes(visible), Window((0, 0), 0)))
 
 
-def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
-    """Return a single picture of a run of `kube.simulate`, without the chart over time.
+def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1, *, hide: Names = ()) -> Scene:
+    """Return a single picture of a run of `kube.simulate`, without the chart over time, and without
+    the parts in `hide`.
 
     Raises:
         NoFramesError: the run was recorded without frames.
@@ -145,7 +149,7 @@ def cluster_scene(trace: Trace, step: SupportsIndex | Step = -1) -> Scene:
     moment = moment or Moment(
         time_us, CHANGE, index, read_decisions(chosen_step.frame), (trace[index],)
     )
-    return _draw_still(trace, moment)
+    return _draw_still(trace, moment, hide=hide)
 
 
 def find_workloads(survey: Survey, only: Names | None) -> tuple[str, ...]:

@@ -178,10 +178,13 @@ class Board:
             problems += (
                 find_pod_problem(key, pod, nodes.get(pod["node"])) for key, pod in api_pods.items()
             )
+        counts = heads.write_counts(name, state, wanted, counted, is_member=name != workload)
+        if state and "fields" in state and name not in self._survey.list_names("crowd"):
+            counts = heads.write_fields(state)
         return Row(
             name,
             heads.write_title(self.frame, name),
-            heads.write_counts(name, state, wanted, counted, is_member=name != workload),
+            counts,
             color,
             pods=(*pods, *self._strays.get(name, ()), *slots),
             selector=heads.write_selector(state),

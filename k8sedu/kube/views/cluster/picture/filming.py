@@ -145,6 +145,8 @@ class Filming:
     def make_film(self, wishes: Wishes, **fields: object) -> Document:
         """Return the film, with further fields of its `Document`. No frame is drawn yet."""
         moments = self.moments
+        if moments[0].time_us == moments[-1].time_us:  # no time passes, so there is no chart
+            wishes = wishes._replace(visible=wishes.visible - {"timeline"})
         key_steps = frozenset(point.place for point in self.story)
 
         def draw(form: Form, form_wishes: Wishes, period: Period, position: int) -> Frame:

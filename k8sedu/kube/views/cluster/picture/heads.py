@@ -120,6 +120,14 @@ def write_counts(
     return counts
 
 
+def write_fields(state: Frozen) -> Counts:
+    """Return the second line of a custom resource that never has a Pod."""
+    fields = [" ".join(field) for field in state.fields]
+    if state.get("is_leaving") or not fields:
+        return (DELETED if state.get("is_leaving") else Words("exists", "存在"),)
+    return join_with_commas(fields), as_bilingual(fields[0])
+
+
 def _write_job_counts(job: Frozen) -> Words:
     done = say("{succeeded} of {completions} done", "已完成 {succeeded} / {completions}", **job)
     if job.end == "Failed":
