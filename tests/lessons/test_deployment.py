@@ -69,7 +69,7 @@ def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
             {
                 "nothing happens": "wants 4, has 4; web:1",
                 "delete all four": "wants 4, has 0",
-                "get no answer": "selects app=web, 0 ready endpoints; not ready",
+                "loses every request": "0 ready endpoints; not ready",
                 "The shop is back": "4 ready endpoints",
             },
         ),
@@ -78,24 +78,36 @@ def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
             {
                 "This starts": "wants 4 Pods of web:2; wants 4, has 4 · rev. 1",
                 "a second ReplicaSet": "ReplicaSet for web:2; wants 1, has 0 · rev. 2",
-                "so it creates one": "wants 1, has 1 · rev. 2",
+                "creates that Pod": "wants 1, has 1 · rev. 2; wants 4, has 4 · rev. 1; not ready",
                 "from four Pods to three": "wants 3, has 4 · rev. 1",
                 "so it deletes one": "wants 3, has 3 · rev. 1",
+                "happens again": "wants 2, has 2 · rev. 1; wants 2, has 2 · rev. 2",
+                "three Pods are new": "wants 1, has 1 · rev. 1; wants 3, has 3 · rev. 2",
                 "is kept": "wants 0, has 0 · rev. 1; wants 4, has 4 · rev. 2",
-                "no request was lost": "377 answered, 0 lost",
+                "no request was lost": "573 answered, 0 lost",
             },
         ),
         (
             "pace",
             {
-                "one extra Pod": "4 Pods, at most 5; 4 + maxSurge 1",
-                "one Pod short": "4 available, at least 3; 4 − maxUnavailable 1",
+                "allows one more": "4 Pods, at most 5",
+                "one fewer": "4 available, at least 3",
                 "makes five": "5 Pods, at most 5",
                 "needs only three": "4 available, at least 3",
-                "no longer counts": "4 Pods, at most 5; 3 available, at least 3",
-                "second new Pod": "wants 2, has 2 · rev. 2; wants 3, has 3 · rev. 1",
-                "both limits": "5 Pods, at most 5; 3 available, at least 3; waits",
-                "available again": "4 available, at least 3; wants 2, has 3 · rev. 1",
+                "before any new one": "4 Pods, at most 5; 3 available, at least 3",
+                "second new one": "5 Pods, at most 5; wants 2, has 2 · rev. 2",
+                "both limits": "5 Pods, at most 5; 3 available, at least 3",
+                "makes four available": "4 available, at least 3",
+                "another old Pod": "wants 2, has 2 · rev. 1; terminating",
+                "no request was lost": "377 answered, 0 lost",
+            },
+        ),
+        (
+            "lunch-picture",
+            {
+                "keep crashing": "wants 3, has 3 · rev. 2; wants 2, has 2 · rev. 3",
+                "a sixth Pod": "5 Pods, at most 5; 3 available, at least 3",
+                "An hour later": "3 ready endpoints; 54,322 answered, 0 lost",
             },
         ),
         (
@@ -104,9 +116,9 @@ def test_percentages_are_rounded_as_kubernetes_rounds_them(attempt):
                 "keeps the template": "wants 4 Pods of web:3; wants 3, has 3 · rev. 2",
                 "copies the template": "wants 4 Pods of web:2",
                 "renumbers it": "wants 3, has 3 · rev. 4",
-                "both go": "wants 0, has 0 · rev. 3; 3 available, at least 3",
+                "both go": "wants 0, has 0 · rev. 3; terminating",
                 "a fourth": "wants 4, has 4 · rev. 4; pending",
-                "is complete": "4 available, at least 3",
+                "is complete": "wants 4, has 4 · rev. 4; wants 0, has 0 · rev. 3",
             },
         ),
     ],
@@ -133,9 +145,22 @@ def test_min_ready_seconds_catches_a_late_crash(attempt, seconds, old_pods):
     assert sum(pod.images == ("web:1",) for pod in pods) == old_pods
 
 
-def test_each_strategy_is_drawn_at_its_worst_moment(attempt):
-    """The three titles count the ready Pods that the answers imply."""
+def test_the_strategies_are_measured_in_the_order_of_the_question(attempt):
+    """The chart counts the unavailable replicas, as the question does."""
     revealed = attempt.rerun("strategies", "Recreate", "Recreate")
-    titles = [picture.film.frames[-1].scene.title for picture in revealed.pictures]
     assert revealed.holds
-    assert [str(title)[-1] for title in titles] == ["4", "3", "0"]
+    assert list(revealed.names["unavailable"].items()) == [
+        ("maxSurge: 0, maxUnavailable: 1", 1),
+        ("type: Recreate", 4),
+        ("maxSurge: 1, maxUnavailable: 0", 0),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("step", "name", "fewest"), [("rolling", "one_by_one", 4), ("pace", "rollout", 3)]
+)
+def test_the_rollouts_keep_as_many_pods_ready_as_they_say(attempt, step, name, fewest):
+    """The last sentence of each walkthrough holds between its pictures too."""
+    attempt.run(step)
+    frames = [moment.frame for moment in attempt.names[name] if moment.time_ms > 9_000]
+    assert min(sum(pod.ready for pod in frame.pods.values()) for frame in frames) == fewest

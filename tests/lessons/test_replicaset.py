@@ -81,8 +81,10 @@ def test_the_pods_may_have_more_labels(attempt):
         (
             "counting",
             {
-                "has one job": "wants 3, has 3",
-                "finds them by": "selects app=web; app=web",
+                "just deleted one": "terminating",
+                "finds its Pods": "selects app=web; app=web",
+                "has only two": "wants 3, has 2",
+                "from its": "wants 3, has 3; pending",
                 "its own selector": "selects app=web, 3 ready endpoints",
             },
         ),
@@ -90,10 +92,18 @@ def test_the_pods_may_have_more_labels(attempt):
             "released",
             {
                 "You remove": "no app label; wants 3, has 3",
-                "only two endpoints": "selects app=web, 2 ready endpoints",
+                "no more requests": "selects app=web, 2 ready endpoints",
                 "counts only two": "No owner; wants 3, has 2",
                 "creates a Pod": "pending; wants 3, has 3",
                 "examine the fourth": "selects app=web, 3 ready endpoints; no app label",
+            },
+        ),
+        (
+            "adopted",
+            {
+                "matches the selector again": "No owner; wants 3, has 3",
+                "counts four": "wants 3, has 4",
+                "deletes one": "wants 3, has 3; f5vbh",
             },
         ),
         (
@@ -101,20 +111,22 @@ def test_the_pods_may_have_more_labels(attempt):
             {
                 "by mistake": "No owner; blog; app=web",
                 "adopts the blog": "wants 3, has 1; blog:1; template: web:1",
-                "The count is right": "wants 3, has 3; blog",
-                "no longer counts": "wants 3, has 2; terminating",
-                "shows four Pods": "wants 3, has 3; blog; ljccm; 6dkmf; dj89h",
-                "but still counts": "wants 3, has 3; error",
+                "the count is right": "wants 3, has 3; blog",
+                "selects the blog": "selects app=web, 3 ready endpoints",
+                "you delete": "wants 3, has 2; terminating",
+                "does not wait": "wants 3, has 3; blog; ljccm; 6dkmf; dj89h",
+                "never replaced": "wants 3, has 3; error",
             },
         ),
         (
             "outage",
             {
-                "still listed as ready": "ready; off",
-                "After 50 seconds": "not ready; wants 1, has 1",
-                "waits five minutes": "wants 1, has 1; not ready",
+                "still listed as ready": "listed ready; off",
+                "After 50 seconds": "NotReady; not ready; wants 1, has 1",
+                "five more minutes": "wants 1, has 1; not ready",
                 "count drop": "wants 1, has 0; terminating",
-                "the shop is back": "1 ready endpoint",
+                "the shop is back": "wants 1, has 1; ready",
+                "stays terminating": "7xs6b; terminating",
             },
         ),
     ],
@@ -130,3 +142,14 @@ def test_a_second_replica_ends_the_losses_early(attempt):
     requests = attempt.names["pair"].to_dataframe("requests")
     lost = requests[requests.outcome != "answered"]
     assert 55_000 < lost.time_ms.max() < 66_000
+
+
+def test_the_two_timers_are_those_of_the_run(attempt):
+    """The Pod is not ready 50 seconds after the crash, and is deleted five minutes later."""
+    attempt.run("wait-situation")
+    outage = attempt.names["outage"]
+    pods = [
+        outage.at(time).frame.pods["default/web-7xs6b"] for time in ("59s", "61s", "359s", "361s")
+    ]
+    assert [pod.ready for pod in pods] == [True, False, False, False]
+    assert [pod.counts for pod in pods] == [True, True, True, False]
