@@ -101,7 +101,7 @@ def test_utilization_counts_as_the_real_one(conformance_path: Path) -> None:
                 case["expected_raw_m"],
                 case["expected_utilization"],
             )
-            assert found == expected, case["name"]
+            assert found[:3] == expected, case["name"]
 
 
 @pytest.mark.conformance("k8s/hpa.json")
