@@ -7,8 +7,8 @@ from __future__ import annotations
 from k8sedu.kube.views.cluster.picture.arrangement import Wishes
 from k8sedu.kube.views.cluster.picture.filming import Filming, cut_moments, prepare_run
 from k8sedu.kube.views.cluster.picture.parts import ALL_PARTS
-from k8sedu.kube.views.scaling_run import scaling_run
-from k8sedu.language import Words
+from k8sedu.kube.views.scaling_run import ScalingRun, duration_text, scaling_run
+from k8sedu.language import Words, inflect
 from k8sedu.stage.animation.document import Document
 from k8sedu.stage.signatures import PageTheme, animation
 from k8sedu.stage.widgets.player import player_of
@@ -34,10 +34,12 @@ def scaling_film(
     Raises:
         ScalingError: the run has no such requests.
     """
-    scaling_run(trace)
+    run = scaling_run(trace)
     trace = prepare_run(trace)
     end_us = None if end_ms is None else round(1e3 * end_ms)
     moments = cut_moments(trace, round(1e3 * (start_ms or 0)), end_us)
+    if moments[-1].time_us == trace.duration_us:
+        moments[-1] = moments[-1]._replace(caption=_write_balance(run))
     filming = Filming(
         trace,
         moments,
@@ -46,6 +48,18 @@ def scaling_film(
     )
     wishes = Wishes(ALL_PARTS, frozenset({"traffic", "timeline"}))
     return filming.make_film(wishes, title=TITLE, language=language, theme=theme)
+
+
+def _write_balance(run: ScalingRun) -> Words:
+    """Return what the clients have lost in a whole run, and what its Pods have cost."""
+    cost = f"{run.pod_minutes:,.0f}"
+    slowest = duration_text(run.slowest_us)
+    requests_were = inflect(run.lost, "request was", "requests were")
+    return Words(
+        f"**{run.lost:,} {requests_were} lost.** The slowest took {slowest}, and the run cost {cost}"
+        " Pod-minutes.",
+        f"**丢失 {run.lost:,} 个请求。** 最慢的用时 {slowest}，共花费 {cost} Pod·分钟。",
+    )
 
 
 scaling = player_of(scaling_film, "scaling")

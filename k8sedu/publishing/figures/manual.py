@@ -125,7 +125,7 @@ def rollout() -> str:
         "at 0s create deployment web --image=web:1 --replicas=4",
         "at 10s set image deployment/web web=web:2",
     ]
-    return kube.simulate(commands, duration="15s").play().still("11s", language="en")
+    return kube.simulate(commands, duration="15s").play().still("11.6s", language="en")
 
 
 def _reconcile(shop: Any, api: Any) -> None:

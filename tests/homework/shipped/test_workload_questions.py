@@ -31,7 +31,7 @@ MISTAKES = [
     ("pods", "a leak is a crash", "cart differs after 9 s"),
     ("pods", "a Pod that recovers needs no explanation", "shop differs after 25 s"),
     ("pods", "what it uses today", "requests: 398Mi"),
-    ("scaling", "who is not needed goes at once", "Clients time out"),
+    ("scaling", "who is not needed goes at once", "Requests to web are lost"),
     ("scaling", "as many Pods as the rush needs, all day long", "Pod-minutes"),
     ("scaling", "a claim stays whatever the policy says", "deletes the PVC"),
     ("scaling", "every taint keeps Pods away", "PreferNoSchedule"),
@@ -39,16 +39,16 @@ MISTAKES = [
     ("workloads", "everything is rounded up", "maxUnavailable: 5%"),
     ("workloads", "whoever is there is ready", "✗ [0, 1]"),
     ("workloads", "away with it, and anew", "is lost"),
-    ("workloads", "half of them will do", "deletes 4 Pods"),
+    ("workloads", "half of them will do", "so it deletes 4"),
 ]
 SLOWER_MISTAKES = [
-    ("scaling", "a volume is a disk", "cat /data/orders"),
+    ("scaling", "a volume is a disk", "/data/orders"),
     ("workloads", "fewer Pods will do", "kubectl scale"),
-    ("workloads", "back is a repair", "The run ends"),
+    ("workloads", "back is a repair", "has nothing to do"),
     ("workloads", "running is ready", "is lost"),
-    ("workloads", "ready is good", "deletes the Pod"),
-    ("workloads", "as much room as you like", "creates 6 Pods"),
-    ("workloads", "better safe than sorry", "The run ends"),
+    ("workloads", "ready is good", "so it deletes 1"),
+    ("workloads", "as much room as you like", "so it creates 6"),
+    ("workloads", "better safe than sorry", "minReadySeconds"),
 ]
 
 
@@ -76,8 +76,9 @@ def decode_images(html: str) -> str:
 
 
 def opening_caption(film: Document) -> str:
-    """Return the caption that a player shows first."""
-    return str(film.frames[film.start or 0].scene.caption)
+    """Return the title and the caption that a player shows first."""
+    scene = film.frames[film.start or 0].scene
+    return f"{scene.title} {scene.caption}"
 
 
 @pytest.mark.parametrize(

@@ -338,7 +338,8 @@ class Arrangement:
         note_lines = 0
         if "reasons" in visible and not is_expanded and not detail.has_short_heads:
             # With the control plane in view, a head may have to say that its controller is stopped.
-            note_lines = (1 if self.is_stacked else 2) if has_notes else int(self.has_plane)
+            max_lines = 1 if self.is_stacked else 2
+            note_lines = max_lines if has_notes else int(self.has_plane)
         room = Room(
             is_expanded,
             self._measure_head(name, note_lines + has_template),

@@ -234,7 +234,7 @@ def _fit_state(state: str, width: float) -> Words:
     words = LOOKS[state].words
     if widest(words) > width:
         words = Words(*(SHORT_WORDS.get(text, text) for text in words))
-    return fit(words, width)
+    return words if widest(words) <= width else fit(words, width - 4)
 
 
 def shorten_pod_name(pod: Pod, width: float) -> str:

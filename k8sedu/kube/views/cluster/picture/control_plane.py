@@ -167,7 +167,8 @@ def draw_component(
 ) -> Shape:
     """Draw a component: orange while it acts, and dashed with a cross while it is stopped."""
     shape_id = f"part/{part}"
-    color = "orange" if is_acting and works else ("muted" if works else "vermillion")
+    working_color = "orange" if is_acting else "muted"
+    color = working_color if works else "vermillion"
     shapes: list[Shape] = [
         Rect(
             f"{shape_id}/box",

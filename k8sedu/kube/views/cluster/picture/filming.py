@@ -238,7 +238,9 @@ def cut_moments(
     start_us = min(max(start_us, trace[0].time_us), trace.duration_us)
     end_us = trace.duration_us if end_us is None else min(end_us, trace.duration_us)
     if start_us > end_us:
-        raise FilmError(f"the film starts at {start_us / 1e6:g} s, expected a time before its end")
+        raise FilmError(
+            f"the animation starts at {start_us / 1e6:g} s, expected a time before its end"
+        )
     first = bisect_left(trace.steps, start_us, key=_TIME)
     moments = list_moments(trace, first, end_us=end_us, shows_rules=shows_rules)
     moments = [moment for moment in moments if moment.time_us >= start_us]

@@ -42,6 +42,10 @@ AWAITED = {
     "end Pod": ("terminating", "old_pods_run"),
 }
 """A kind of moment → the waits that it ends, before their controller has heard of it."""
+OVERDUE = Words(
+    "It reports ProgressDeadlineExceeded, but does not roll back.",
+    "它报告 ProgressDeadlineExceeded，但不会自动回滚。",
+)
 NOT_SEEN_YET = {
     "Pod ready": ("{x} is ready", "{x} 已就绪"),
     "end Pod": ("{x} is gone", "{x} 已消失"),
@@ -197,7 +201,9 @@ def _list_situations(board: Board, workload: Workload) -> Iterator[Situation]:
         reason = describe_decision(name, decision, frame)
         # The autoscaler's limits say nothing about Pods that cannot start.
         rank = PROGRESS if is_scaling and rank == WAIT and row.problem else rank
-        parts = (reason.sentence,) if rank == REFUSAL else (reason.sentence, cause)
+        parts = [reason.sentence] if rank == REFUSAL else [reason.sentence, cause]
+        if (read_owner(frame, name) or NOTHING).get("condition") == "ProgressDeadlineExceeded":
+            parts.append(OVERDUE)
         caption = sentences(*(part for part in parts if part.en))
         yield Situation(rank, Headline(reason.headline, caption), decision.reason)
     yield _count_pods(board, workload, cause)
@@ -266,16 +272,18 @@ def _count_pods(board: Board, workload: Workload, cause: Words) -> Situation:
     if is_calm and (spare_claims := [claim for claim in row.claims if not claim.pod]):
         cause = _describe_spare_claims(len(spare_claims))
     rank = CALM if is_calm else PROGRESS
-    caption = cause if cause.en else _describe_progress(len(counted) - ready, is_calm=is_calm)
+    caption = cause if cause.en else _describe_progress(len(counted), ready, is_calm=is_calm)
     return Situation(PROBLEM if row.problem else rank, Headline(title, caption))
 
 
-def _describe_progress(unready: int, *, is_calm: bool) -> Words:
-    if unready:
+def _describe_progress(counted: int, ready: int, *, is_calm: bool) -> Words:
+    if unready := counted - ready:
         subject = plural(unready, "Pod is", "Pods are")
         return Words(f"{subject} not ready yet.", f"{unready} 个 Pod 尚未就绪。")
+    if is_calm and ready:
+        return Words("All of its running Pods are ready.", "它的 Pod 中，正在运行的都已就绪。")
     if is_calm:
-        return Words("Its controller has nothing to do.", "它的控制器无事可做。")
+        return Words("None of its Pods is running.", "它没有正在运行的 Pod。")
     return Words("Not all of its Pods exist yet.", "它的 Pod 还没有全部创建出来。")
 
 
