@@ -79,7 +79,7 @@ def command(
     """Build slides from a notebook, or a built-in deck by name.
 
     A lesson, or the .md source of your own lesson, becomes a lecture. Several names or files, a
-    range of lessons such as 7-10, or `core` for the core path make one deck.
+    range of lessons such as 7-10, or a path (`core` or `workloads_path`) make one deck.
 
     In the deck, the right arrow, space or a clicker steps through an animation and then moves to
     the next slide. N moves there at once, S opens the speaker view, F toggles full screen, Esc

@@ -139,6 +139,11 @@ class Path(NamedTuple):
     title: Words
     stages: tuple[Stage, ...]
 
+    @property
+    def lessons(self) -> tuple[Lesson, ...]:
+        """Return the lessons of all stages in order."""
+        return tuple(LESSONS[number] for stage in self.stages for number in stage.lessons)
+
 
 def _build_stages(*parts: Part, without: Container[str] = ()) -> tuple[Stage, ...]:
     stages = (
@@ -175,11 +180,36 @@ CORE_LESSONS = tuple(map(named, CORE_SUBJECTS))
 ELECTIVE_NAMES = frozenset(lesson.name for lesson in LESSONS[1:] if lesson not in CORE_LESSONS)
 CORE = Path(Words("Core path", "核心路线"), _build_stages(*PARTS, without=ELECTIVE_NAMES))
 ELECTIVES = Path(Words("Electives", "选修课"), _build_stages(*PARTS, without=CORE_SUBJECTS))
-ALL_PATHS = (CORE, *PATHS)
-"""The paths from which a reader chooses. The first is the default."""
 
-AFTER_CORE = ("raft_log", "watch_and_txn", "one_cluster", "preemption", "kube_proxy_modes")
+WORKLOAD_SUBJECTS = {
+    "one_cluster": Words("Self-healing", "自愈"),
+    "replicaset": Words("ReplicaSet", "ReplicaSet"),
+    "deployment": Words("Deployment", "Deployment"),
+    "pod": Words("Inside a Pod", "Pod 的内部"),
+    "kubelet": Words("Probes and restarts", "探针与重启"),
+    "statefulset": Words("StatefulSet", "StatefulSet"),
+    "daemonset": Words("DaemonSet", "DaemonSet"),
+    "hpa": Words("Autoscaling", "自动扩缩"),
+}
+"""A lesson of the path Workloads → its subject. These electives need no other elective."""
+
+AFTER_CORE = tuple(WORKLOAD_SUBJECTS)
 """The electives that the end of the core path suggests."""
+
+WORKLOAD_LESSONS = tuple(map(named, AFTER_CORE))
+WORKLOADS = Path(
+    Words("Workloads", "工作负载"),
+    _build_stages(*KUBERNETES, without=ELECTIVE_NAMES.difference(AFTER_CORE) | set(CORE_SUBJECTS)),
+)
+OTHER_ELECTIVES = Path(
+    Words("Other electives", "其他选修课"),
+    _build_stages(*PARTS, without=(*CORE_SUBJECTS, *AFTER_CORE)),
+)
+SHORT_PATHS = {CORE: CORE_SUBJECTS, WORKLOADS: WORKLOAD_SUBJECTS}
+"""The paths through a part of the course, in their order → the subjects of their lessons."""
+
+ALL_PATHS = (*SHORT_PATHS, *PATHS)
+"""The paths from which a reader chooses. The first is the default."""
 
 KUBERNETES_LESSON_NUMBERS = tuple(lesson.number for part in KUBERNETES for lesson in part.lessons)
 """The numbers of the lessons about Kubernetes."""

@@ -68,11 +68,11 @@ def selection_table() -> str:
     return "\n".join(rows)
 
 
-def core_table(language: str, folder: str) -> str:
-    """Return the lessons of the core path, with links into this folder."""
+def core_table(language: str, folder: str, path: syllabus.Path = syllabus.CORE) -> str:
+    """Return the lessons of a path, with links into this folder."""
     head = Words("| | lesson | minutes | question |", "| | 课程 | 分钟 | 问题 |")
     rows = [head.in_(language), "|---|---|---|---|"]
-    for lesson in syllabus.CORE_LESSONS:
+    for lesson in path.lessons:
         link = f"[{lesson.title.in_(language)}]({folder}/{lesson.file})"
         question = lesson.asks.in_(language)
         rows.append(f"| {lesson.number} | {link} | {lesson.minutes} | {question} |")
@@ -87,6 +87,7 @@ TABLES: dict[str, Callable[[], str]] = {
     "lessons": lambda: syllabus.course_table(folder="../../notebooks"),
     "selections": selection_table,
     "core": lambda: core_table("en", "../../notebooks"),
+    "workloads": lambda: core_table("en", "../../notebooks", syllabus.WORKLOADS),
     "readme": lambda: core_table("en", "notebooks"),
     "readme_zh": lambda: core_table("zh", "notebooks/zh"),
 }

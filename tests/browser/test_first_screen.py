@@ -34,9 +34,13 @@ def test_a_newcomer_stops_the_leader_and_chooses_an_order(
     page.locator('.leader[data-server="n5"]').wait_for(state="attached")
     page.get_by_role("button", name="Pause").click()
     page.get_by_role("button", name="Play").wait_for()
-    start = page.get_by_role("link", name="Start")
+    start = page.get_by_role("link", name="Start →")
     assert start.get_attribute("href") == "#shop"
     assert page.locator(".core a:visible").count() == 7
+    page.get_by_role("button", name="Workloads").click()
+    assert page.locator(".core a:visible").count() == 8
+    assert start.get_attribute("href") == named("one_cluster").file
+    assert page.evaluate("document.documentElement.scrollWidth") <= width
     page.get_by_role("button", name="Kubernetes first").click()
     assert start.get_attribute("href") == named("one_cluster").file
     assert page.locator(".parts > .now:first-child:visible").get_attribute("data-part") == "cluster"

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.cli.slides import _find_notebooks
-from k8sedu.course.syllabus import CORE_SUBJECTS
+from k8sedu.course.syllabus import AFTER_CORE, CORE_SUBJECTS
 from k8sedu.slides import catalogue
 
 
@@ -100,6 +100,8 @@ def test_a_word_can_select_several_lessons() -> None:
     not taken for the lesson of the same name.
     """
     assert [path.stem[3:] for path in _find_notebooks("core", None)] == ["map", *CORE_SUBJECTS]
+    assert tuple(path.stem[3:] for path in _find_notebooks("workloads_path", None)) == AFTER_CORE
+    assert [path.parent.name for path in _find_notebooks("workloads", None)] == ["lectures"]
     assert [path.parent.name for path in _find_notebooks("7-9", "zh")] == ["zh"] * 3
     assert [path.name for path in _find_notebooks("raft", None)] == ["raft.ipynb"]
     assert "neither a file" in CliRunner().invoke(main, ["slides", "lease.md"]).output

@@ -10,7 +10,10 @@ from k8sedu.course.syllabus import (
     HOMEWORK,
     LECTURES,
     LESSONS,
+    OTHER_ELECTIVES,
     PATHS,
+    WORKLOAD_LESSONS,
+    WORKLOADS,
     course_table,
     systems,
 )
@@ -68,6 +71,15 @@ def test_the_first_order_follows_the_numbers() -> None:
 def test_the_core_path_takes_about_four_hours() -> None:
     """The READMEs, the site and the map say so."""
     assert round(sum(lesson.minutes for lesson in CORE_LESSONS) / 60) == 4
+
+
+def test_the_path_workloads_has_the_lessons_that_the_docs_name() -> None:
+    """It takes about five hours, and every lesson is on one of the map's three lists."""
+    assert WORKLOADS.lessons == WORKLOAD_LESSONS
+    assert [lesson.number for lesson in WORKLOAD_LESSONS] == [18, 19, 20, 22, 23, 28, 29, 31]
+    assert round(sum(lesson.minutes for lesson in WORKLOAD_LESSONS) / 60) == 5
+    listed = (*CORE_LESSONS, *WORKLOAD_LESSONS, *OTHER_ELECTIVES.lessons)
+    assert sorted(lesson.number for lesson in listed) == list(range(1, len(LESSONS)))
 
 
 def test_the_chinese_table_has_the_same_rows() -> None:

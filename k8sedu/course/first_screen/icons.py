@@ -1,4 +1,4 @@
-"""A small picture for each part, and for two core lessons. `screen.css` has the colors."""
+"""A small picture for each part, and for some lessons. `screen.css` has the colors."""
 
 from __future__ import annotations
 
@@ -51,6 +51,34 @@ SHAPES = {
         _draw_box(9, 11, 21, 21, "blue"),
         _draw_box(34, 11, 21, 21, "blue pale"),
         _draw_line("M3 53H20L25 45L32 61L37 50L40 53H61", "green"),
+    ),
+    "replicaset": (
+        _draw_box(1, 16, 62, 32, "outline"),
+        *(_draw_box(x, 24, 15, 16, "blue") for x in (6, 24)),
+        _draw_box(43, 24, 15, 16, "blue pale"),
+    ),
+    "deployment": (
+        *(_draw_box(x, 4, 18, 18, "blue pale") for x in (1, 23, 45)),
+        _draw_line("M32 26V37M26 32L32 38L38 32", "ink"),
+        *(_draw_box(x, 42, 18, 18, "purple") for x in (1, 23, 45)),
+    ),
+    "pod": (
+        _draw_box(1, 6, 62, 52, "outline"),
+        *(_draw_box(x, 12, 22, 24, "blue") for x in (7, 35)),
+        _draw_box(7, 42, 50, 10, "sky"),
+    ),
+    "statefulset": (
+        _draw_line("M10 26V44M32 26V44M54 26V44", "ink thin"),
+        *(_draw_box(x, 8, 18, 18, "blue") for x in (1, 23, 45)),
+        *(_draw_dot(x, 48, 9, "orange") for x in (10, 32, 54)),
+    ),
+    "daemonset": (
+        *(_draw_box(x, 6, 18, 52, "outline") for x in (1, 23, 45)),
+        *(_draw_box(x, 42, 12, 13, "green") for x in (4, 26, 48)),
+    ),
+    "hpa": (
+        *(_draw_box(x, y, 16, 60 - y, "blue") for x, y in ((3, 46), (24, 34), (45, 20))),
+        _draw_line("M3 36L30 22L60 5", "orange"),
     ),
     "controllers": (
         _draw_line(

@@ -17,7 +17,18 @@ from k8sedu.course import glossary, reference_pages, syllabus
 from k8sedu.course.first_screen import election
 from k8sedu.course.first_screen.icons import SHAPES, icon
 from k8sedu.course.lesson_list import LESSONS, Lesson
-from k8sedu.course.syllabus import ALL_PATHS, CORE, CORE_LESSONS, ELECTIVES, Part, Path, parts_of
+from k8sedu.course.syllabus import (
+    ALL_PATHS,
+    CORE,
+    CORE_LESSONS,
+    ELECTIVES,
+    OTHER_ELECTIVES,
+    SHORT_PATHS,
+    WORKLOADS,
+    Part,
+    Path,
+    parts_of,
+)
 from k8sedu.language import Words, inflect, language, language_tag
 
 HEADLINE = Words("See how Kubernetes works", "看见 Kubernetes 如何工作")
@@ -32,6 +43,16 @@ JOURNEY_CELL = "shop"
 CONTINUE = Words("Continue", "继续")
 ALL_DONE = Words("You have finished every lesson.", "你已经学完了所有课程。")
 CORE_DONE = Words("Core path finished. Choose an elective.", "核心路线已学完，请挑选选修课。")
+WORKLOADS_DONE = Words(
+    "Workloads path finished. Choose another elective.", "“工作负载”路线已学完，请挑选其他选修课。"
+)
+ADVICE = {
+    CORE: Words(
+        "After the core path, take the Workloads path.", "学完核心路线后，请学习“工作负载”路线。"
+    ),
+    WORKLOADS: Words("The Workloads path needs none of these.", "“工作负载”路线不依赖这些课。"),
+}
+"""A short path → the sentence above the electives that its lessons leave."""
 LESSON = Words("Lesson {}", "第 {} 课")
 LESSON_RANGE = Words("Lessons {}", "第 {} 课")
 MINUTES = Words("{} min", "{} 分钟")
@@ -108,11 +129,11 @@ def plain() -> str:
     journey = f"{LESSONS[0].file}#cell-id={JOURNEY_CELL}"
     still = base64.b64encode(picture(language()).encode()).decode()
     alt = Words("Five servers and their leader", "五台服务器和它们的领导者").in_()
-    electives = [LESSONS[number] for stage in ELECTIVES.stages for number in stage.lessons]
     header = f"<h2>{HEADLINE.in_()}</h2><p>{PITCH.in_()}</p>"
     image = f'<p><img width="520" alt="{alt}" src="data:image/svg+xml;base64,{still}"></p>'
     start = f'<p><a href="{journey}"><b>{START.in_()} →</b></a> {_describe_start()}</p>'
-    lists = plain_list(CORE.title, CORE_LESSONS) + plain_list(ELECTIVES.title, electives)
+    paths = (*SHORT_PATHS, OTHER_ELECTIVES)
+    lists = "".join(plain_list(path.title, path.lessons) for path in paths)
     return f'<div class="k8sedu-map-plain">{header}{image}{start}{lists}</div>'
 
 
@@ -132,8 +153,8 @@ def _show_only_on_path(path: Path, standing: CourseProgress, css_class: str, con
 
 def _render_start_button(path: Path, standing: CourseProgress) -> str:
     """Return the button that opens the next lesson of a path, or the journey before lesson 1."""
-    lesson = standing.next_on.get(path, CORE_LESSONS[0])
-    content = (CORE_DONE if path == CORE else ALL_DONE).in_()
+    lesson = standing.next_on.get(path, path.lessons[0])
+    content = {CORE: CORE_DONE, WORKLOADS: WORKLOADS_DONE}.get(path, ALL_DONE).in_()
     is_newcomer = not (standing.finished or standing.begun)
     if is_newcomer and lesson == CORE_LESSONS[0]:
         start = f'<a class="journey" href="#{JOURNEY_CELL}">{START.in_()} →</a>'
@@ -197,7 +218,7 @@ def _render_toolbar(standing: CourseProgress, *, is_notebook: bool) -> str:
 
 def _render_path_heading(path: Path, standing: CourseProgress) -> str:
     """Return a heading for a path's lessons, with their length or the reader's progress."""
-    lessons = [LESSONS[number] for stage in path.stages for number in stage.lessons]
+    lessons = path.lessons
     names = {lesson.name for lesson in lessons}
     hours = round(sum(lesson.minutes for lesson in lessons) / 60)
     nouns = {"lessons": inflect(len(lessons), "lesson"), "hours": inflect(hours, "hour")}
@@ -209,9 +230,9 @@ def _render_path_heading(path: Path, standing: CourseProgress) -> str:
 
 
 def _render_course(path: Path, standing: CourseProgress) -> str:
-    """Return the parts in a path's order, or the core lessons above the parts' electives."""
+    """Return the parts in a path's order, or a short path's lessons above the electives."""
     next_lesson = standing.next_on.get(path)
-    listed_path = ELECTIVES if path == CORE else path
+    listed_path = {CORE: ELECTIVES, WORKLOADS: OTHER_ELECTIVES}.get(path, path)
     cards = "".join(
         _render_part_card(
             part, [LESSONS[number] for number in stage.lessons], next_lesson, standing
@@ -219,17 +240,21 @@ def _render_course(path: Path, standing: CourseProgress) -> str:
         for part, stage in zip(parts_of(listed_path), listed_path.stages, strict=True)
     )
     head = ""
-    if path == CORE:
-        core = "".join(_render_core_card(lesson, standing) for lesson in CORE_LESSONS)
-        head = f'<div class="core">{core}</div><div class="bar">{_render_path_heading(ELECTIVES, standing)}</div>'
+    if path in SHORT_PATHS:
+        row = "".join(_render_lesson_card(lesson, path, standing) for lesson in path.lessons)
+        heading = _render_path_heading(listed_path, standing)
+        head = (
+            f'<div class="core" style="--lessons:{len(path.lessons)}">{row}</div>'
+            f'<div class="bar">{heading}<span>{ADVICE[path].in_()}</span></div>'
+        )
     return _show_only_on_path(path, standing, "course", f'{head}<div class="parts">{cards}</div>')
 
 
-def _render_core_card(lesson: Lesson, standing: CourseProgress) -> str:
-    class_attribute = ' class="now"' if lesson == standing.next_on.get(CORE) else ""
+def _render_lesson_card(lesson: Lesson, path: Path, standing: CourseProgress) -> str:
+    class_attribute = ' class="now"' if lesson == standing.next_on.get(path) else ""
     state = _render_status(lesson, standing) or f" · {MINUTES.in_().format(lesson.minutes)}"
     picture = icon(lesson.name if lesson.name in SHAPES else lesson.part)
-    subject = syllabus.CORE_SUBJECTS[lesson.name].in_()
+    subject = SHORT_PATHS[path][lesson.name].in_()
     number = LESSON.in_().format(lesson.number)
     return (
         f'<a href="{lesson.file}"{class_attribute}>{picture}<b>{subject}</b>'
@@ -251,7 +276,8 @@ def _render_part_card(
     if len(lessons) < len(part.lessons):
         numbers = Words(", ", "、").in_().join(str(lesson.number) for lesson in lessons)
     heading = f'<b>{part.title.in_()}</b><span class="subject">{part.about.in_()}</span>'
-    count = LESSON_RANGE.in_().format(numbers) + _render_done_count(lessons, standing)
+    template = LESSON if len(lessons) == 1 else LESSON_RANGE
+    count = template.in_().format(numbers) + _render_done_count(lessons, standing)
     return (
         f'<details data-part="{part.name}"{class_attribute}><summary>{icon(part.name)}{heading}'
         f'<span class="segments">{segments}</span><span class="count">{count}</span></summary>'

@@ -1,7 +1,7 @@
 """Find the reader's way through the course: their path, and the next lesson.
 
-The reader chooses a path on the first screen. Until then, they are on the core path, unless most of
-the lessons that they have begun are electives.
+The reader chooses a path on the first screen. Until then, they are on the core path and then on the
+path Workloads, unless most of the lessons that they have begun are other electives.
 
 Here, a `Path` is an order of lessons, not a file. `PATHS` has the two orders of the whole course:
 Raft first, which follows the lessons' numbers, and Kubernetes first.
@@ -20,7 +20,18 @@ from k8sedu.course.first_screen.page import MINUTES, CourseProgress
 from k8sedu.course.lesson_list import LESSONS, Lesson, named
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress, read_with_translations
-from k8sedu.course.syllabus import CORE, ELECTIVE_NAMES, FOUNDATIONS, KUBERNETES, PATHS, Path
+from k8sedu.course.syllabus import (
+    CORE,
+    CORE_LESSONS,
+    ELECTIVE_NAMES,
+    FOUNDATIONS,
+    KUBERNETES,
+    PATHS,
+    SHORT_PATHS,
+    WORKLOAD_LESSONS,
+    WORKLOADS,
+    Path,
+)
 from k8sedu.language import Words
 from k8sedu.stage.widgets.front_end import extension_check
 
@@ -37,6 +48,7 @@ HOMEWORK = Words(
     "再打开 <code>release/everyone/core.ipynb</code>。",
 )
 END = Words("This was the last lesson on your path.", "这是你这条路线上的最后一课。")
+ONWARD = Words("Continue with the Workloads path:", "接下来可以学习“工作负载”路线：")
 MAP = LESSONS[0]
 """The notebook with the first screen. Its progress entry stores the chosen path as "order"."""
 PREVIEW = {"k8sedu": {"preview": True}}
@@ -55,7 +67,11 @@ def path_of(done: Mapping[str, Any]) -> Path:
     for path in syllabus.ALL_PATHS:
         if done.get(MAP.name, {}).get("order") == path.title.en:
             return path
-    if len(done.keys() & ELECTIVE_NAMES) <= len(done.keys() & syllabus.CORE_SUBJECTS):
+    electives = done.keys() & ELECTIVE_NAMES
+    core_count = len(done.keys() & syllabus.CORE_SUBJECTS)
+    if _is_past_core(done) and len(electives.difference(syllabus.AFTER_CORE)) <= core_count:
+        return WORKLOADS
+    if len(electives) <= core_count:
         return CORE
     raft_first, kubernetes_first = PATHS
     kubernetes = [lesson for part in KUBERNETES for lesson in part.lessons]
@@ -67,22 +83,40 @@ def path_of(done: Mapping[str, Any]) -> Path:
     return kubernetes_first if kubernetes_begun > foundations_begun else raft_first
 
 
+def _is_past_core(done: Mapping[str, Any]) -> bool:
+    """Return whether a reader has finished the core path, or gone on from its last lesson."""
+    if all(_is_finished(lesson, done) for lesson in CORE_LESSONS):
+        return True
+    return _is_finished(CORE_LESSONS[-1], done) and WORKLOAD_LESSONS[0].name in done
+
+
 def lessons_of(path: Path) -> list[Lesson]:
     """Return the lessons of a path in order."""
-    return [LESSONS[number] for stage in path.stages for number in stage.lessons]
+    return list(path.lessons)
 
 
 def next_lesson_after(lesson: str, path: Path) -> Lesson | None:
-    """Return the next lesson of the path, or None after its last one. An elective leads to the
-    next number. Any other lesson that is not on the path, such as the map, leads to its start.
+    """Return the next lesson of the path, or None after its last one. On a short path, a lesson of
+    the other one leads on along that path, and any other elective to the next number. The map and
+    your own lessons lead to the start of the path.
 
-    >>> next_lesson_after("one_cluster", PATHS[0]).name
-    'replicaset'
+    >>> [next_lesson_after("deployment", path).name for path in (CORE, PATHS[0])]
+    ['pod', 'kubectl']
     """
-    order = lessons_of(PATHS[0] if path == CORE and lesson in ELECTIVE_NAMES else path)
+    order = lessons_of(_find_leading_path(lesson, path))
     names = [entry.name for entry in order]
     index = names.index(lesson) + 1 if lesson in names else 0
     return order[index] if index < len(order) else None
+
+
+def _find_leading_path(lesson: str, chosen_path: Path) -> Path:
+    """Return the path that leads on from a lesson."""
+    if chosen_path not in SHORT_PATHS:
+        return chosen_path
+    for path, subjects in SHORT_PATHS.items():
+        if lesson in subjects:
+            return path
+    return PATHS[0] if lesson in ELECTIVE_NAMES else chosen_path
 
 
 def standing_of(done: Mapping[str, Any]) -> CourseProgress:
@@ -98,11 +132,13 @@ def standing_of(done: Mapping[str, Any]) -> CourseProgress:
     latest = next(reversed(list(done)), "")  # the most recent lesson is stored last
     next_on = {
         path: _find_unfinished(path, latest if path == chosen_path else "", done)
-        for path in (CORE, *PATHS)
+        for path in syllabus.ALL_PATHS
     }
-    if chosen_path == CORE and latest in ELECTIVE_NAMES and not _is_finished(named(latest), done):
-        # Let the reader finish an elective before returning to the core path.
-        next_on[CORE] = named(latest)
+    next_on[CORE] = next_on[CORE] or next_on[WORKLOADS]
+    is_in_elective = latest in ELECTIVE_NAMES and not _is_finished(named(latest), done)
+    if chosen_path in SHORT_PATHS and is_in_elective:
+        # Let the reader finish an elective before returning to their path.
+        next_on[chosen_path] = named(latest)
     visited = [lesson for lesson in lessons_of(PATHS[0]) if lesson.name in done]
     finished = frozenset(lesson.name for lesson in visited if _is_finished(lesson, done))
     begun = {
@@ -137,7 +173,7 @@ def _is_finished(lesson: Lesson, progress: Mapping[str, Any]) -> bool:
 def show_next(progress: Progress) -> None:
     """Show the next lesson with the question that it answers."""
     all_progress = read_with_translations(progress.folder) if progress.is_on else {}
-    path = path_of(all_progress)
+    path = _find_leading_path(progress.lesson, path_of(all_progress))
     lesson = next_lesson_after(progress.lesson, path)
     endings = (END, HOMEWORK, TOUR) if path == CORE else (END, TOUR)
     html = f"<p>{' '.join(ending.in_() for ending in endings)}</p>"
@@ -149,19 +185,19 @@ def show_next(progress: Progress) -> None:
         question = lesson.asks.in_()
         html = f"<p><strong>{NEXT.in_()}: {link}</strong> ({minutes})<br>{escape(question)}</p>"
         text = f"{NEXT.in_()}: {title}. {question}"
-    if path == CORE and progress.lesson in syllabus.CORE_SUBJECTS:
-        html += page.plain_list(syllabus.ELECTIVES.title, _electives_after(progress.lesson))
+    if path == CORE and lesson is None:
+        html += page.plain_list(ONWARD, WORKLOAD_LESSONS)
+    elif progress.lesson in SHORT_PATHS.get(path, ()):
+        html += page.plain_list(syllabus.ELECTIVES.title, _electives_after(progress.lesson, lesson))
     metadata = {} if progress.is_on else PREVIEW
     display({"text/html": html, "text/plain": text}, raw=True, metadata=metadata)
 
 
-def _electives_after(name: str) -> list[Lesson]:
-    """Return the electives to offer at the end of a core lesson."""
-    if next_lesson_after(name, CORE) is None:
-        return [named(elective) for elective in syllabus.AFTER_CORE]
+def _electives_after(name: str, next_lesson: Lesson | None) -> list[Lesson]:
+    """Return the elective that a short path skips after a lesson, if there is one."""
     # A site stores no path, so this link is how its readers follow the numbers.
     following = LESSONS[named(name).number + 1]
-    return [following] if following.name in ELECTIVE_NAMES else []
+    return [following] if following.name in ELECTIVE_NAMES and following != next_lesson else []
 
 
 def show_overview(folder: Folder) -> None:

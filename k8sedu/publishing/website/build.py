@@ -35,7 +35,7 @@ from k8sedu.course.lesson_list import Lesson
 from k8sedu.course.notes import CHAPTERS
 from k8sedu.course.notes.page import TITLE as NOTES
 from k8sedu.course.notes.page import page as notes
-from k8sedu.course.syllabus import CORE, ELECTIVES, PATHS, Stage
+from k8sedu.course.syllabus import OTHER_ELECTIVES, PATHS, SHORT_PATHS, Stage
 from k8sedu.host.files import write_whole
 from k8sedu.host.processes import pool
 from k8sedu.language import LANGUAGES, Words
@@ -343,12 +343,13 @@ def surroundings(
     entry: Entry, lessons: Sequence[Entry], language: str, targets: dict[str, str]
 ) -> Surroundings:
     """Return the links around a lesson: contents, slides, services that open its notebook, the
-    other language, the previous and the next lesson. A site with the whole core path follows it.
+    other language, the previous and the next lesson. A site with a whole short path follows it.
     """
-    core = select_entries(["0", "core"])
-    # The core path counts as whole even without its first entry, lesson 0.
-    if entry in core and all(lesson in lessons for lesson in core[1:]):
-        lessons = [lesson for lesson in lessons if lesson in core or lesson.own_source]
+    for path in (select_entries(["core"]), select_entries(["workloads_path"])):
+        # The core path counts as whole even without its first entry, lesson 0.
+        is_whole = all(lesson in lessons for lesson in path if lesson.number != "0")
+        if entry in path and is_whole:
+            lessons = [lesson for lesson in lessons if lesson in path or lesson.own_source]
     index = lessons.index(entry)
     previous = lessons[index - 1] if index else None
     following = lessons[index + 1] if index + 1 < len(lessons) else None
@@ -481,7 +482,7 @@ def _render_paths(course: Sequence[Entry], language: str) -> str:
         for number, entry in entries_by_number.items()
         if number not in on_a_path
     ]
-    for path in (CORE, ELECTIVES, *PATHS):
+    for path in (*SHORT_PATHS, OTHER_ELECTIVES, *PATHS):
         stages = "".join(_render_stage(stage, entries_by_number, language) for stage in path.stages)
         if not stages:
             continue

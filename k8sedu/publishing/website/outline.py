@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from k8sedu.course import reference_pages, source
 from k8sedu.course.lesson_list import LESSONS, UnknownLessonError
-from k8sedu.course.syllabus import CORE_LESSONS, PARTS
+from k8sedu.course.syllabus import CORE_LESSONS, PARTS, WORKLOAD_LESSONS
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.publishing.website import redirects
@@ -58,8 +58,9 @@ def select_entries(words: Iterable[str]) -> list[Entry]:
     """Return a selection of the course, in the order of the course.
 
     Args:
-        words: `core`, parts (`etcd`), lessons by number (`7`), range (`1-3`) or name (`lease`),
-            lectures (`lecture_raft`), `all`, and your own lessons (`votes.md`), which come last.
+        words: paths (`core`, `workloads_path`), parts (`etcd`), lessons by number (`7`), range
+            (`1-3`) or name (`lease`), lectures (`lecture_raft`), `all`, and your own lessons
+            (`votes.md`), which come last.
 
     >>> [entry.name for entry in select_entries(["lecture_raft", "lease", "1-2"])]
     ['01_raft_election', '02_raft_log', '10_lease', 'lecture_raft']
@@ -96,6 +97,8 @@ def _resolve_selector(word: str, course: Sequence[Entry]) -> list[str]:
     names_by_selector = {entry.name: [entry.name] for entry in course}
     names_by_selector["all"] = list(names_by_selector)
     names_by_selector["core"] = [Path(lesson.file).stem for lesson in (LESSONS[0], *CORE_LESSONS)]
+    # `k8sedu slides` also takes these words, and there `workloads` is a lecture.
+    names_by_selector["workloads_path"] = [Path(lesson.file).stem for lesson in WORKLOAD_LESSONS]
     for name, lesson in lessons.items():
         for key in filter(None, (lesson.name, lesson.part)):
             names_by_selector.setdefault(key, []).append(name)
@@ -112,7 +115,8 @@ def _resolve_selector(word: str, course: Sequence[Entry]) -> list[str]:
     hint = "" if numbers else did_you_mean(word, names_by_selector)
     expected = (
         f", expected a number from 0 to {highest}, a range such as 1-3, a name such as lease or"
-        f" lecture_raft, core, all, a file such as votes.md, or a part: {', '.join(part.name for part in PARTS)}"
+        f" lecture_raft, core, workloads_path, all, a file such as votes.md, or a part:"
+        f" {', '.join(part.name for part in PARTS)}"
     )
     raise UnknownLessonError(f"the course has no lesson {word!r}{hint or expected}")
 

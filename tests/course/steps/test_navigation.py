@@ -11,7 +11,7 @@ from k8sedu.course import source
 from k8sedu.course.lesson_list import LESSONS, named
 from k8sedu.course.steps import navigation
 from k8sedu.course.steps.progress import FILE, Progress, read
-from k8sedu.course.syllabus import CORE_SUBJECTS, FOUNDATIONS, PATHS
+from k8sedu.course.syllabus import AFTER_CORE, CORE_SUBJECTS, FOUNDATIONS, PATHS
 
 
 @pytest.mark.parametrize("path", PATHS, ids=lambda path: path.title.en)
@@ -62,9 +62,29 @@ def test_a_newcomer_is_led_along_the_core_path(tmp_path: Path, shown: list[str])
         Progress(tmp_path, name).finish()
         navigation.show_next(Progress(tmp_path, name))
     links = [list(map(int, re.findall(r'href="(\d+)', page))) for page in shown]
-    assert links == [[1], [7, 2], [8], [10, 9], [16, 11], [35, 17], [38, 36], [2, 9, 18, 37, 39]]
+    assert links[:-1] == [[1], [7, 2], [8], [10, 9], [16, 11], [35, 17], [38, 36]]
+    assert links[-1] == [18, 19, 20, 22, 23, 28, 29, 31]
     assert navigation.END.en in shown[-1]
     assert shown[-1].index("homework release core") < shown[-1].index("toolkit.ipynb")
+
+
+@pytest.mark.parametrize("order", ["", "Core path", "Workloads"])
+def test_the_path_workloads_follows_the_core_path(
+    tmp_path: Path, shown: list[str], order: str
+) -> None:
+    """A reader need not choose it. A second link leads to the elective that the path skips."""
+    Progress(tmp_path, "map").keep_order(order)
+    for name in CORE_SUBJECTS:
+        Progress(tmp_path, name).finish()
+    for name in (*AFTER_CORE, "lease"):
+        Progress(tmp_path, name).finish()
+        navigation.show_next(Progress(tmp_path, name))
+    links = [list(map(int, re.findall(r'href="(\d+)', page))) for page in shown]
+    assert links == [[19], [20], [22, 21], [23], [28, 24], [29], [31, 30], [32], [16, 11]]
+    assert navigation.END.en in shown[-2]
+    navigation.show_overview(tmp_path)
+    assert "8 of 8 lessons done" in shown[-2]
+    assert "Workloads path finished" in shown[-2]
 
 
 def test_start_leads_through_the_journey(tmp_path: Path, shown: list[str]) -> None:
@@ -113,7 +133,14 @@ BEFORE_KUBERNETES = [lesson.name for part in FOUNDATIONS for lesson in part.less
         (finished("raft_election", "raft_log", "break_raft"), "write_raft"),
         ({"map": {"order": "Raft first"}} | finished("raft_election", "consistency"), "raft_log"),
         ({"map": {"order": "Core path"}} | finished("one_cluster"), "raft_election"),
-        (finished(*CORE_SUBJECTS), None),
+        (finished(*CORE_SUBJECTS), "one_cluster"),
+        ({"map": {"order": "Core path"}} | finished(*CORE_SUBJECTS), "one_cluster"),
+        ({"map": {"order": "Workloads"}}, "one_cluster"),
+        (finished(*CORE_SUBJECTS, "raft_log", *AFTER_CORE[:3]), "pod"),
+        (finished("service_and_endpoints", *AFTER_CORE[:3]), "pod"),
+        (finished(*AFTER_CORE[:3]), "kubectl"),
+        (finished(*CORE_SUBJECTS, *AFTER_CORE), None),
+        (finished(*(lesson.name for lesson in LESSONS[:39])), "kube_proxy_modes"),
         (finished(*CORE_SUBJECTS) | {"paxos": {}}, "paxos"),
         (finished(*(lesson.name for lesson in LESSONS)), None),
     ],

@@ -337,6 +337,17 @@ def test_the_arrows_follow_the_core_path(words: str, following: str) -> None:
     assert re.findall(r'href="(\d+)[^<]*→', around.bottom) == [following]
 
 
+@pytest.mark.parametrize(
+    ("words", "following"), [("0-53", "22"), ("workloads_path", "22"), ("18-25", "21")]
+)
+def test_the_arrows_follow_the_path_workloads(words: str, following: str) -> None:
+    """After lesson 20, it skips the lesson on kubectl."""
+    around = site.surroundings(
+        outline.select_entries(["20"])[0], outline.select_entries([words]), "en", {}
+    )
+    assert re.findall(r'href="(\d+)[^<]*→', around.bottom) == [following]
+
+
 def test_the_core_path_begins_with_the_journey() -> None:
     """A site of the core path has the map, too."""
     assert 'href="00_map.html#shop"' in site.contents(
