@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from matplotlib import pyplot as plt
+from support.description_laws import check_descriptions
 from support.picture_laws import said, shown
 
 from k8sedu.borg import views
@@ -97,6 +98,26 @@ def test_whatever_happens_in_a_run_has_a_sentence(trace: Trace) -> None:
     } <= own
 
 
+POLL_KINDS = ("poll", "report", "compare", "forward")
+
+
+def test_the_architecture_describes_what_it_draws(films: list[Document]) -> None:
+    """The run has a failover, and machines that do not answer."""
+    check_descriptions(films[1])
+
+
+def test_a_log_grows_only_when_its_entry_arrives(trace: Trace) -> None:
+    """An assignment that is still on its way to the master has changed nothing."""
+    step = trace.where("place")[0]
+    frames = views.architecture_film(trace, start_ms=step.time_ms, end_ms=step.time_ms).frames
+    before, after = (trace[index].frame.more for index in (step.index - 1, step.index))  # type: ignore[union-attr]  # the run has pictures
+    master = after.ready
+    old, new = (f"log {parts.replicas[master].log}" for parts in (before, after))
+    logs = [(frame.kind, said(frame)[f"replica/{master}/log"]) for frame in frames]
+    assert logs == [("place", old), ("place", old), ("replicate", new), ("order", new)]
+    assert old != new
+
+
 def test_a_poll_is_shown_as_questions_reports_and_differences(trace: Trace) -> None:
     """Each running borglet is polled and responds with its number of lines; only shards with
     changes send messages to the master.
@@ -105,7 +126,7 @@ def test_a_poll_is_shown_as_questions_reports_and_differences(trace: Trace) -> N
     pictures = [
         [shape for shape in frame.scene.shapes if isinstance(shape, Token)]
         for frame in film.frames
-        if frame.kind == "poll"
+        if frame.kind in POLL_KINDS
     ]
     asked, arrived, reported, compared, passed = pictures
     more = trace.where("poll")[2].frame.more  # type: ignore[union-attr]  # the run has pictures
@@ -124,7 +145,7 @@ def test_a_poll_is_shown_as_questions_reports_and_differences(trace: Trace) -> N
 def test_a_silent_borglet_is_asked_and_says_nothing(trace: Trace) -> None:
     """The poll ends with a cross, and there is no report."""
     film = views.architecture_film(trace, start_ms=6_000, end_ms=6_000)
-    polls = [frame.scene for frame in film.frames if frame.kind == "poll"]
+    polls = [frame.scene for frame in film.frames if frame.kind in POLL_KINDS]
     assert any(shape.id == "message/poll/m2/lost" for shape in polls[1].shapes)
     assert not any(shape.id == "message/poll/m2" for shape in polls[2].shapes)
 

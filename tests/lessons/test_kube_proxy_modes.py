@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.picture_laws import said
 
 TYPE, LOCAL = "  type: NodePort\n", "  externalTrafficPolicy: Local\n"
 
@@ -83,3 +84,29 @@ def test_connections_are_lost_until_the_sync(attempt):
     """The walkthrough shows a loss when it mentions one, and none after the sync."""
     claims = {"a third": "3 lost", "not enough": "stale; 4 lost", "no more": "1/2; 4 lost"}
     assert attempt.find_missing("stale", claims) == []
+
+
+def test_the_node_port_shows_the_addresses_of_its_run(attempt):
+    """Each sentence about the packet adds one row, in which the addresses are those it names."""
+    attempt.run("fourth-picture")
+    frame = attempt.names["request"].frame
+    client, node_port = frame.packets["sent"]
+    node, pod = frame.packets["arrived"]
+    rows = {
+        "on port 30080": ("send", client, node_port),
+        "chooses web-2": ("dnat", client, pod),
+        "**SNAT**": ("snat", node, pod),
+        "replies to node-4": ("reply", pod, node),
+        "undoes both": ("answer", node_port, client),
+    }
+    pictures = [picture for picture in attempt.names["way"].film.frames if picture.is_key][-5:]
+    for count, (words, (kind, *addresses)) in enumerate(rows.items(), start=1):
+        picture = pictures[count - 1]
+        texts = said(picture)
+        assert words in picture.scene.caption.en
+        assert [texts[f"table/{kind}/{end}"] for end in ("source", "destination")] == addresses
+        assert sum(name.endswith("/source") for name in texts) == 1 + count  # with the heading
+    assert (texts["node/name"], node_port) == ("node-4", f"{texts['node/ip']}:30080")
+    assert node.startswith(f"{texts['node/ip']}:")
+    assert pod == f"{frame.pods['web-2'].ip}:8080"
+    assert "node-4" not in {web.node for web in frame.pods.values()}

@@ -4,17 +4,17 @@ continue to the master; the log is replicated, and masters are elected.
 Each step of the run becomes several pictures, so that you see the messages in transit. A poll shows
 the requests, the reports and the differences. A placement shows the decision, the log line, its
 copies, and the order to the borglet. The clock does not advance in between, because all this takes
-only a few milliseconds.
+only a few milliseconds. A part of the picture changes only once the message has reached it.
 
 Left out: heartbeats between replicas, which are frequent and contain no news.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any, Literal
+from collections.abc import Iterator, Sequence
+from typing import Any, Literal, cast
 
-from k8sedu.borg.frames import frame_of
+from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_scene import PARTS, architecture_scene, still_shapes
 from k8sedu.borg.views.layout import Layout
@@ -24,7 +24,7 @@ from k8sedu.language import Words
 from k8sedu.stage.animation.document import Document, Frame, Jump, Legend, Mark
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
 from k8sedu.stage.widgets.player import player_of
-from k8sedu.trace import Step, Trace
+from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.trace.view_options import takes
 from k8sedu.workload.views.film import ScheduleError
 from k8sedu.workload.views.line_steps import COMMAND
@@ -45,6 +45,14 @@ _MARKS = {
     "reject_stale": ("alert", Words("stale assignment refused", "过时的分配被拒")),
 }
 """Kind of step → the icon and the label of its mark on the timeline."""
+_KINDS_OF_HOPS = {
+    "copy": "replicate",
+    "order": "order",
+    "report": "report",
+    "compare": "compare",
+    "pass on": "forward",
+}
+"""A hop → the kind of its frame, which a walkthrough can name. Others have their step's kind."""
 
 
 @animation
@@ -92,7 +100,7 @@ def architecture_film(
     key_indexes = {point.place for point in choose_run_steps(steps, caption)}
     frames: list[Frame] = []
     for index, step in enumerate(steps):
-        opening, *hops = _draw_step(step, layout)
+        opening, *hops = _draw_step(step, trace[max(step.index - 1, 0)], layout)
         frames += [opening._replace(is_key=index in key_indexes), *hops]
     more.setdefault(
         "title", Words("Borg: masters, link shards, borglets", "Borg：主控、链接分片与 Borglet")
@@ -115,7 +123,7 @@ def architecture_film(
 architecture = player_of(architecture_film, "architecture")
 
 
-def _draw_step(step: Step, layout: Layout) -> Iterator[Frame]:
+def _draw_step(step: Step, previous: Step, layout: Layout) -> Iterator[Frame]:
     """Yield the pictures of one step: one for each hop of its messages, or a single one."""
     frame = frame_of(step)
     hops = HOPS.get(step.kind)
@@ -129,12 +137,34 @@ def _draw_step(step: Step, layout: Layout) -> Iterator[Frame]:
         return
     for hop in hops:
         in_transit = tuple(place_messages(step, hop, layout))
+        state = _hold_back(frame, frame_of(previous), hops[hops.index(hop) + 1 :])
         yield Frame(
             step.time_us,
-            step.kind,
+            _KINDS_OF_HOPS.get(hop, step.kind),
             step.actor,
-            architecture_scene(frame, layout, in_transit, caption=caption(step)),
+            architecture_scene(state, layout, in_transit, caption=caption(step)),
         )
+
+
+def _hold_back(after: CellFrame, before: CellFrame, later_hops: Sequence[str]) -> CellFrame:
+    """Return the frame of a step without the changes that its later hops bring."""
+    earlier: dict[str, object] = {}
+    queue = after.queue
+    if "copy" in later_hops:
+        earlier = {"replicas": before.more.replicas, "scheduler": before.more.scheduler}
+        queue = before.queue
+    if "compare" in later_hops:
+        # After a failover, the shards have other machines, so their earlier counts do not apply.
+        earlier["shards"] = {
+            name: before.more.shards[name] if _has_same_machines(name, before, after) else shard
+            for name, shard in after.more.shards.items()
+        }
+    parts = cast("Frozen", after.more).evolve(**earlier)
+    return cast("CellFrame", cast("Frozen", after).evolve(more=parts, queue=queue))
+
+
+def _has_same_machines(shard: str, before: CellFrame, after: CellFrame) -> bool:
+    return before.more.shards[shard]["parts"] == after.more.shards[shard]["parts"]
 
 
 def _build_marks(steps: list[Step]) -> tuple[Mark, ...]:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from k8sedu.borg.frames import CellFrame, ReplicaFrame, ShardFrame
 from k8sedu.borg.views.cell_board import ROLES, replica_details
+from k8sedu.borg.views.cell_description import describe_cell, list_scheduler_lines
 from k8sedu.borg.views.layout import (
     HEIGHT,
     LEFT,
@@ -26,7 +27,7 @@ from k8sedu.borg.views.layout import (
 )
 from k8sedu.borg.views.messages import MessageInTransit, explain_message
 from k8sedu.borg.views.words import scorer_words
-from k8sedu.language import Words, plural, say
+from k8sedu.language import Words, plural
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.layout.named_box import TextRow, named_box
 from k8sedu.stage.layout.text_styles import body_text, bold_text, muted_right
@@ -53,7 +54,8 @@ _TASK_INSET = 6
 PARTS = Parts(
     {
         "replicas": "replica|row/replicas",
-        "logs": "replica/[^/]+/(log|disk|snapshot)",
+        "logs": "replica/[^/]+/log",
+        "snapshots": "replica/[^/]+/(disk|snapshot)",
         "scheduler": "desk",
         "shards": "shard|row/shards",
         "machines": "machine|row/(machines|hidden)",
@@ -64,7 +66,12 @@ PARTS = Parts(
         "messages machines": "message/poll",
         "messages shards": "message/difference",
     },
-    needs={"logs": "replicas", "tasks": "machines", "messages": "replicas"},
+    needs={
+        "logs": "replicas",
+        "snapshots": "replicas",
+        "tasks": "machines",
+        "messages": "replicas",
+    },
     things={"(?:replica|machine)/([^/]+)/name": "(replica|machine)/{}|task/.+@{}"},
 )
 
@@ -89,7 +96,14 @@ def architecture_scene(
         *_draw_messages(flying),
         *_explain_messages(flying, layout),
     )
-    return Scene(shapes=shapes, caption=caption, width=layout.width, height=HEIGHT, card_width=0)
+    return Scene(
+        shapes=shapes,
+        caption=caption,
+        width=layout.width,
+        height=HEIGHT,
+        card_width=0,
+        description=tuple(describe_cell(frame, layout, flying)),
+    )
 
 
 def still_shapes(frame: CellFrame, layout: Layout) -> Iterator[Shape]:
@@ -154,7 +168,7 @@ def _draw_scheduler(frame: CellFrame) -> Iterator[Shape]:
         details=details,
     )
     rows = [TextRow("name", title, _SCHEDULER_TITLE_Y, left=_MARGIN, weight=600)]
-    for number, text in enumerate(_describe_scheduler(frame)):
+    for number, text in enumerate(list_scheduler_lines(frame)):
         rows.append(
             TextRow(str(number), text, _SCHEDULER_FIRST_ROW_Y + ROW_HEIGHT * number, left=_MARGIN)
         )
@@ -163,17 +177,6 @@ def _draw_scheduler(frame: CellFrame) -> Iterator[Shape]:
         cross_x = SCHEDULER_X + SCHEDULER_W - 18
         cross_y = SCHEDULER_Y + _SCHEDULER_TITLE_Y
         yield Icon("desk/cross", cross_x, cross_y, "cross", size=16, fill="vermillion", layer=1)
-
-
-def _describe_scheduler(frame: CellFrame) -> Iterator[Words]:
-    """Yield the lines in the scheduler's box."""
-    scheduler = frame.more.scheduler
-    yield Words(f"pending: {len(frame.queue)}", f"等待：{len(frame.queue)}")
-    yield say("scored by {scorer}", "打分：{scorer}", scorer=scorer_words(scheduler.scorer))
-    if scheduler.behind:
-        yield Words(f"copy is {scheduler.behind} behind", f"缓存落后 {scheduler.behind} 条")
-    else:
-        yield Words("copy is up to date", "缓存是最新的")
 
 
 def _draw_links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:

@@ -210,8 +210,11 @@ BEFORE_KUBERNETES = (
                 RIGHT,
                 "borg",
                 Words(
-                    "In this run, `b1` to `b5` are replicas of the master, and `m1` is a Borglet.",
-                    "一次运行里做事的都有谁：`b1` 到 `b5` 是 master 的副本，`m1` 是一个 Borglet。",
+                    "In this run, `b1` to `b5` are replicas of the master, and `m1` is a Borglet."
+                    ' The lesson\'s walkthrough "Inside the Borgmaster" introduces them one by one,'
+                    " along with the scheduler and the link shards.",
+                    "一次运行里做事的都有谁：`b1` 到 `b5` 是 master 的副本，`m1` 是一个 Borglet。"
+                    "课程中的“Borgmaster 的内部”一节会逐个介绍它们，以及调度器和链接分片。",
                 ),
                 """
                 >>> sorted({step.actor for step in run if step.actor})

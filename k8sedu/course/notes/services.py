@@ -116,11 +116,13 @@ SERVICES = (
                     "在 node 上暴露端口，从外部访问 service",
                 ),
                 RIGHT,
-                "from_port_mapping_to_services",
+                "kube_proxy_modes",
                 Words(
                     "This run connects to a node's address on port 30964, the port used in the"
-                    " notes.",
-                    "笔记里的 30964 端口，在节点的地址上访问。",
+                    " notes. The lesson follows such a packet to its Pod and back, with its"
+                    " addresses at each step.",
+                    "笔记里的 30964 端口，在节点的地址上访问。"
+                    "课程会跟随这样一个数据包到达 Pod 再返回，并给出每一步的地址。",
                 ),
                 """
                 >>> ask("192.168.10.11", 30964).endpoint

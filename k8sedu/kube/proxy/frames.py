@@ -72,6 +72,12 @@ class ServiceFrame(Protocol):
         Service prefers nearby endpoints.
         """
 
+    @property
+    def packets(self) -> Mapping[str, tuple[str, str]]:
+        """The source and destination of a request as it was `sent` and as it `arrived`, and of the
+        `answer` that the client got. Only the frame of a `request` step has this field.
+        """
+
 
 frame_of = cast(Callable[[Step], ServiceFrame], Step.expect_frame)
 """Return the frame of a step as a `ServiceFrame`."""

@@ -13,6 +13,7 @@ VERBS = Verbs(
             graph=f"{_VIEWS}.runs.graph:service_graph",
             lab="k8sedu.kube.proxy.lab.run_lab:RunLaboratory",
         ),
+        "packet": View(animation=f"{_VIEWS}.runs.packet_film:packet_film"),
         "connections": View(table=f"{_VIEWS}.runs.tables:connection_table"),
         "requests": View(table=f"{_VIEWS}.runs.tables:request_table"),
         "failover": View(

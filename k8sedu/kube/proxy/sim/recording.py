@@ -14,7 +14,7 @@ from k8sedu.kube.api.objects import EndpointSlice, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
-from k8sedu.kube.proxy.packet import Step, Walk
+from k8sedu.kube.proxy.packet import Step, Walk, socket_text
 from k8sedu.kube.proxy.reasons import WalkReason
 from k8sedu.kube.proxy.request_detail import RequestDetail
 from k8sedu.kube.proxy.sim.proxies import ModeContext, ModeProxy
@@ -120,9 +120,13 @@ class Recording(ClusterRecording):
         """Record a step."""
         self._record_service_step(kind, actor, freeze(detail))
 
-    def _record_service_step(self, kind: str, actor: str, detail: Frozen) -> None:
+    def _record_service_step(
+        self, kind: str, actor: str, detail: Frozen, walk: Walk | None = None
+    ) -> None:
         if self.has_begun:
             frame = self.frame() if self.recorder.frames else None
+            if frame and walk:
+                frame = frame.evolve(packets=_list_addresses(walk, detail.outcome))
             self.recorder.record(self.cluster.now_us, kind, actor, detail, frame)
 
     # -- requests ----------------------------------------------------------------------------------
@@ -149,7 +153,7 @@ class Recording(ClusterRecording):
             "steps": steps,
         }
         self._last_request = RequestDetail(detail)
-        self._record_service_step("request", client.name, self._last_request)
+        self._record_service_step("request", client.name, self._last_request, walk)
 
     def record_connection_opened(
         self, client: Sender, connection_number: int, endpoint: str
@@ -240,6 +244,17 @@ def _read_conditions(endpoint: Endpoint) -> tuple[bool, bool, bool]:
         conditions.ready is not False,
         conditions.serving is not False,
         conditions.terminating is True,
+    )
+
+
+def _list_addresses(walk: Walk, outcome: str) -> Frozen:
+    """Return the source and destination of each packet that really traveled."""
+    answer = walk.answer if outcome == "answered" else None
+    packets = {"sent": walk.packet, "arrived": walk.arrived, "answer": answer}
+    return Frozen(
+        (name, (socket_text(*packet[:2]), socket_text(*packet[2:4])))
+        for name, packet in packets.items()
+        if packet is not None
     )
 
 

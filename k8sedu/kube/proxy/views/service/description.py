@@ -29,7 +29,7 @@ from k8sedu.kube.proxy.views.service.node import RuleRow, share_of
 from k8sedu.kube.proxy.views.service.pods import ORIGIN_LABELS, Served
 from k8sedu.kube.proxy.views.service.words import OUTCOMES, STATES, choice_words
 from k8sedu.language import Words, join_with_and, plural, say
-from k8sedu.stage.scenes.descriptions import Fact, StateRow
+from k8sedu.stage.scenes.descriptions import Fact, StateRow, mask_description
 
 MAX_UNGROUPED_NODES = 4
 """If there are more other nodes than this, those in the same state share a row."""
@@ -66,6 +66,22 @@ def describe_routing(
         yield _describe_zones(routing, rows)
     yield from _describe_other_nodes(routing.others, routing.acting)
     yield from _describe_connections(routing)
+
+
+def describe_rules_and_pods(
+    routing: Routing, rows: Rows, rule_rows: tuple[RuleRow, ...]
+) -> Iterator[StateRow]:
+    """Yield the rows of a picture that has neither API objects nor counts."""
+    no_counts = Served((), 0)
+    rules = _describe_rules(routing.rules, routing.service, routing.node, ())
+    yield from mask_description((rules,), frozenset({"rules"}))
+    yield from (_describe_rule(rule, routing.rules, routing.service) for rule in rule_rows)
+    for pod in rows.shown:
+        row = _describe_pod(pod, no_counts)
+        # In that picture, the nodes belong to the part "pods".
+        yield row._replace(facts=tuple(fact._replace(parts="") for fact in row.facts))
+    if rows.folded:
+        yield _describe_folded_pods(rows.folded, no_counts)
 
 
 def _make_fact(en: str, zh: str, /, parts: str = "", **values: object) -> Fact:

@@ -66,7 +66,7 @@ def routing_scene(
     )
     routing = routing._replace(labels=routing.labels or label_moments([routing]))
     rows = rows_of(routing, layout)
-    rule_rows = tuple(_list_rules(routing, rows))
+    rule_rows = tuple(list_rules(routing, rows))
     counts_by_row = {pod.endpoint: _count_connections(routing, (pod,)) for pod in rows.shown}
     if rows.folded:
         counts_by_row[FOLDED_KEY] = _count_connections(routing, rows.folded)
@@ -164,7 +164,8 @@ def _draw_clients(routing: Routing, layout: Layout) -> Iterator[Shape]:
         )
 
 
-def _list_rules(routing: Routing, rows: Rows) -> Iterator[routing_node.RuleRow]:
+def list_rules(routing: Routing, rows: Rows) -> Iterator[routing_node.RuleRow]:
+    """Yield the rules that have a row."""
     rules = routing.rules
     for key, box in rows.rules.items():
         pod = routing.pod_at(key)
