@@ -12,16 +12,17 @@ Left out: heartbeats between replicas, which are frequent and contain no news.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import cache
 from typing import Any, Literal, cast
 
 from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_scene import PARTS, architecture_scene, still_shapes
-from k8sedu.borg.views.layout import Layout
+from k8sedu.borg.views.layout import Layout, PhoneLayout
 from k8sedu.borg.views.lecture import architecture_lecture
 from k8sedu.borg.views.messages import HOPS, place_messages
 from k8sedu.language import Words
-from k8sedu.stage.animation.document import Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.animation.document import Document, Frame, FramesOnDemand, Jump, Legend, Mark
 from k8sedu.stage.signatures import DOCUMENT_FIELDS, animation
 from k8sedu.stage.widgets.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
@@ -95,13 +96,22 @@ def architecture_film(
             " within the run"
         )
     first_frame = frame_of(trace[0])
-    tasks = (step.detail.task for step in trace.where("place"))
-    layout = Layout(list(first_frame.more.replicas), list(first_frame.machines), tasks)
+    tasks = [step.detail.task for step in trace.where("place")]
+    names = list(first_frame.more.replicas), list(first_frame.machines), tasks
     key_indexes = {point.place for point in choose_run_steps(steps, caption)}
-    frames: list[Frame] = []
-    for index, step in enumerate(steps):
-        opening, *hops = _draw_step(step, trace[max(step.index - 1, 0)], layout)
-        frames += [opening._replace(is_key=index in key_indexes), *hops]
+
+    @cache
+    def draw(layout_type: type[Layout]) -> list[Frame]:
+        layout = layout_type(*names)
+        frames: list[Frame] = []
+        for index, step in enumerate(steps):
+            opening, *hops = _draw_step(step, trace[max(step.index - 1, 0)], layout)
+            frames += [opening._replace(is_key=index in key_indexes), *hops]
+        return frames
+
+    frames = draw(Layout)
+    times_us = [frame.time_us for frame in frames]
+    more.setdefault("phone", FramesOnDemand(times_us, lambda index: draw(PhoneLayout)[index]))
     more.setdefault(
         "title", Words("Borg: masters, link shards, borglets", "Borg：主控、链接分片与 Borglet")
     )

@@ -10,18 +10,14 @@ from k8sedu.borg.frames import CellFrame, ReplicaFrame, ShardFrame
 from k8sedu.borg.views.cell_board import ROLES, replica_details
 from k8sedu.borg.views.cell_description import describe_cell, list_scheduler_lines
 from k8sedu.borg.views.layout import (
-    HEIGHT,
     LEFT,
     MACHINE_H,
-    MACHINE_Y,
     REPLICA_R,
     SCHEDULER_H,
     SCHEDULER_W,
     SCHEDULER_X,
     SCHEDULER_Y,
     SHARD_H,
-    SHARD_W,
-    SHARD_Y,
     Layout,
     Place,
 )
@@ -40,7 +36,6 @@ FONT_SIZE = 14.0
 ROW_HEIGHT = 21
 MAX_TASK_ROWS = 4
 TOP_LINE = 11.0
-_BOTTOM_LINE = HEIGHT - 11
 _MARGIN = 12
 """The distance of a text from the edge of the picture, or of its box."""
 _SCHEDULER_TITLE_Y = 17
@@ -100,7 +95,7 @@ def architecture_scene(
         shapes=shapes,
         caption=caption,
         width=layout.width,
-        height=HEIGHT,
+        height=layout.height,
         card_width=0,
         description=tuple(describe_cell(frame, layout, flying)),
     )
@@ -120,20 +115,28 @@ def still_shapes(frame: CellFrame, layout: Layout) -> Iterator[Shape]:
 
 
 def _draw_row_labels(layout: Layout) -> Iterator[Shape]:
-    """Yield the labels of the rows on the left."""
+    """Yield the labels of the rows on the left. On a phone, they stand above their rows."""
+    bottom_line = layout.height - TOP_LINE
+    replicas_y = TOP_LINE
+    shards_y = layout.shard_y
+    machines_y = bottom_line
+    if layout.is_phone:
+        replicas_y = SCHEDULER_Y + SCHEDULER_H + 20
+        shards_y -= SHARD_H / 2 + 10
+        machines_y -= 20 if layout.hidden else 0
     titles = {
         "replicas": (
             Words("Borgmaster: five replicas, one log", "Borgmaster：五个副本，一份日志"),
-            TOP_LINE,
+            replicas_y,
         ),
-        "shards": (Words("link shards", "链接分片"), SHARD_Y),
+        "shards": (Words("link shards", "链接分片"), shards_y),
         "machines": (
             Words("machines, each with a borglet", "机器，各有一个 Borglet"),
-            _BOTTOM_LINE,
+            machines_y,
         ),
     }
     for name, (text, y) in titles.items():
-        x = LEFT if name == "replicas" else float(_MARGIN)
+        x = LEFT if name == "replicas" and not layout.is_phone else float(_MARGIN)
         yield bold_text(f"row/{name}", x, y, text, size=FONT_SIZE, halo="paper", layer=3)
     if layout.hidden > 0:
         note = Words(
@@ -142,7 +145,7 @@ def _draw_row_labels(layout: Layout) -> Iterator[Shape]:
         )
         right = layout.width - _MARGIN
         yield muted_right(
-            "row/hidden", right, _BOTTOM_LINE, note, size=FONT_SIZE, halo="paper", layer=3
+            "row/hidden", right, bottom_line, note, size=FONT_SIZE, halo="paper", layer=3
         )
 
 
@@ -189,7 +192,7 @@ def _draw_links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
         center.x,
         center.y + REPLICA_R,
         center.x,
-        SHARD_Y - SHARD_H / 2,
+        layout.shard_y - SHARD_H / 2,
         stroke="line",
         dashed=not is_up,
     )
@@ -202,7 +205,7 @@ def _draw_links(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape]:
             yield Line(
                 f"link/{machine}",
                 center.x,
-                SHARD_Y + SHARD_H / 2,
+                layout.shard_y + SHARD_H / 2,
                 target.x,
                 target.y,
                 stroke="line" if answers else "vermillion",
@@ -234,7 +237,7 @@ def _draw_replica(name: str, replica: ReplicaFrame, master: str, layout: Layout)
         yield Icon(f"replica/{name}/crown", center.x, crown_y, "crown", size=14, fill=ink, layer=3)
     if is_down:
         yield Icon(f"replica/{name}/cross", *center, "cross", size=30, fill="vermillion", layer=4)
-    yield from _draw_storage(name, replica, center)
+    yield from _draw_storage(name, replica, layout)
 
 
 def _draw_replica_circle(name: str, replica: ReplicaFrame, center: Place, fill: str) -> Circle:
@@ -256,19 +259,24 @@ def _draw_replica_circle(name: str, replica: ReplicaFrame, center: Place, fill: 
     )
 
 
-def _draw_storage(name: str, replica: ReplicaFrame, center: Place) -> Iterator[Shape]:
+def _draw_storage(name: str, replica: ReplicaFrame, layout: Layout) -> Iterator[Shape]:
     """Yield the index of a replica's snapshot beside its circle, and that of its log below."""
-    right_edge = center.x + REPLICA_R
-    disk_x = right_edge + 11
-    snapshot_x = right_edge + 20
+    center = layout.replica(name)
+    disk_x = center.x + REPLICA_R + 11
     disk_y = center.y - 12
+    rebuilding = Words("reading the state", "正在读取状态")
+    if layout.is_phone:  # the circles leave no room between them
+        disk_x = center.x + 4
+        disk_y = center.y - REPLICA_R - 10
+        rebuilding = Words("reading", "读取中")
+    snapshot_x = disk_x + 9
     yield Icon(f"replica/{name}/disk", disk_x, disk_y, "disk", size=13, fill="muted", layer=2)
     snapshot = str(replica.snapshot)
     yield body_text(
         f"replica/{name}/snapshot", snapshot_x, disk_y, snapshot, size=FONT_SIZE, layer=2
     )
     log = Words(f"log {replica.log}", f"日志 {replica.log}")
-    text = Words("reading the state", "正在读取状态") if replica.is_rebuilding else log
+    text = rebuilding if replica.is_rebuilding else log
     log_y = center.y + REPLICA_R + 13
     yield Label(f"replica/{name}/log", center.x, log_y, text, size=FONT_SIZE, halo="paper", layer=3)
 
@@ -281,7 +289,7 @@ def _draw_shard(
     lines_read = shard.get("lines", 0)
     lines_forwarded = shard.get("passed_lines", 0)
     borglet_count = len(shard["parts"])
-    left = center.x - SHARD_W / 2
+    left = center.x - layout.shard_w / 2
     top = center.y - SHARD_H / 2
     label = Words(f"link shard of {name}", f"{name} 的链接分片")
     details = (
@@ -293,7 +301,7 @@ def _draw_shard(
         f"shard/{name}",
         left,
         top,
-        SHARD_W,
+        layout.shard_w,
         SHARD_H,
         r=6,
         fill="card",
@@ -308,6 +316,9 @@ def _draw_shard(
     flow = Words(
         f"{lines_read} in → {lines_forwarded} out", f"读 {lines_read} → 转 {lines_forwarded}"
     )
+    if layout.is_phone:
+        count = Words(f"{lines_read} in", f"读 {lines_read}")
+        flow = Words(f"{lines_forwarded} out", f"转 {lines_forwarded}")
     yield from named_box(
         box,
         TextRow("count", count, SHARD_H / 2 - 8),
@@ -334,7 +345,7 @@ def _draw_machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape
     box = Rect(
         shape_id,
         x,
-        MACHINE_Y,
+        layout.machine(name).y,
         width,
         MACHINE_H,
         r=8,
@@ -351,7 +362,7 @@ def _draw_machine(name: str, frame: CellFrame, layout: Layout) -> Iterator[Shape
         yield from _draw_task(task, name, row, layout, is_recorded=task in machine.tasks)
     if not borglet.answers and not borglet.tasks:
         cross_x = x + width / 2
-        cross_y = MACHINE_Y + MACHINE_H / 2 + 8
+        cross_y = layout.machine(name).y + MACHINE_H / 2 + 8
         yield Icon(f"{shape_id}/cross", cross_x, cross_y, "cross", size=30, fill="muted", layer=3)
 
 
@@ -377,7 +388,7 @@ def _draw_task(
 ) -> Iterator[Shape]:
     """Yield a running task. It is dashed unless the master has recorded it on this machine."""
     left = layout.machine_x(machine) + _TASK_INSET
-    top = MACHINE_Y + _FIRST_TASK_Y + _TASK_SPACING * row
+    top = layout.machine(machine).y + _FIRST_TASK_Y + _TASK_SPACING * row
     width = layout.machine_w - 2 * _TASK_INSET
     box = Rect(
         f"task/{task}@{machine}",

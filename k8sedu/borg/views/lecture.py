@@ -1,4 +1,4 @@
-"""Borg's architecture for a slide and a phone: replicas, link shards and machines in three rows.
+"""Borg's architecture for a slide: replicas, link shards and machines in three rows.
 
 Left out: the log, the names of tasks, and messages in transit; the detailed film shows them.
 """

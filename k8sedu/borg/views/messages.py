@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from k8sedu.borg.frames import ShardFrame, frame_of
-from k8sedu.borg.views.layout import SHARD_H, SHARD_W, Layout, Place
+from k8sedu.borg.views.layout import SHARD_H, Layout, Place
 from k8sedu.language import Words
 from k8sedu.trace import Step
 
@@ -17,6 +17,7 @@ _CLEARANCE = 14
 _BELOW_REPLICA = 66
 _BESIDE_REPLICA = 44
 """These two distances are measured from the center of the replica."""
+_PHONE_AT_MASTER = (22, 36)
 
 
 class MessageInTransit(NamedTuple):
@@ -97,14 +98,16 @@ def _place_differences(
     forwarding_shards = [
         name for name, shard_frame in shards.items() if shard_frame.get("passed_lines", 0)
     ]
+    half_row = _SPACING * len(forwarding_shards) / 2
+    center_x = min(max(master.x, half_row), layout.width - half_row)
     for number, name in enumerate(forwarding_shards):
         shard = layout.shard(name)
         if hop == "pass on":
             position = Place(
-                master.x + _offset_in_row(number, len(forwarding_shards)), master.y + _BELOW_REPLICA
+                center_x + _offset_in_row(number, len(forwarding_shards)), master.y + _BELOW_REPLICA
             )
         else:  # above the shard's right corner
-            position = Place(shard.x + SHARD_W / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
+            position = Place(shard.x + layout.shard_w / 2 - _CLEARANCE, shard.y - SHARD_H / 2 - 13)
         yield MessageInTransit(
             f"difference/{name}", *position, str(shards[name]["passed_lines"]), "orange"
         )
@@ -178,10 +181,12 @@ def _place_log_messages(step: Step, hop: str, layout: Layout) -> Iterator[Messag
     elif hop == "write":
         involves_scheduler = step.kind in {"place", "reject_stale", "fetch"}
         text = {"place": "A", "reject_stale": "A", "fetch": "="}.get(step.kind, "L")
+        # On a phone, the next replica leaves no room beside the master.
+        left, up = _PHONE_AT_MASTER if layout.is_phone else (_BESIDE_REPLICA, 0)
         yield MessageInTransit(
             id="assignment" if involves_scheduler else "line",
-            x=master.x - _BESIDE_REPLICA,
-            y=master.y,
+            x=master.x - left,
+            y=master.y - up,
             text=text,
             role="purple" if involves_scheduler else "green",
             gone=step.kind == "reject_stale",

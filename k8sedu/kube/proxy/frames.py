@@ -64,18 +64,16 @@ class ServiceFrame(Protocol):
     nodes: Mapping[str, ProxyFrame]
     counts: Annotated[Mapping[str, int], "outcome → the number of requests so far"]
     last: RequestFrame | None
+    packets: Annotated[
+        Mapping[str, tuple[str, str]],
+        "the source and destination of the last request's `sent`, `arrived` and `answer` packets",
+    ]
     open: Annotated[Mapping[str, str], "long-lived connection → its endpoint; empty if it broke"]
 
     @property
     def preferred_endpoints(self) -> Mapping[str, tuple[str, ...]]:
         """Node → the endpoints that the current hints give it. A frame has this field only if the
         Service prefers nearby endpoints.
-        """
-
-    @property
-    def packets(self) -> Mapping[str, tuple[str, str]]:
-        """The source and destination of a request as it was `sent` and as it `arrived`, and of the
-        `answer` that the client got. Only the frame of a `request` step has this field.
         """
 
 

@@ -54,6 +54,7 @@ class Recording(ClusterRecording):
         self.awaited = AwaitedSteps()
         self._counts: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
         self._last_request: Frozen | None = None
+        self._last_packets = Frozen()
         self._preferred: Frozen | None = None
         self._open_connections: dict[str, str] = {}
 
@@ -120,13 +121,9 @@ class Recording(ClusterRecording):
         """Record a step."""
         self._record_service_step(kind, actor, freeze(detail))
 
-    def _record_service_step(
-        self, kind: str, actor: str, detail: Frozen, walk: Walk | None = None
-    ) -> None:
+    def _record_service_step(self, kind: str, actor: str, detail: Frozen) -> None:
         if self.has_begun:
             frame = self.frame() if self.recorder.frames else None
-            if frame and walk:
-                frame = frame.evolve(packets=_list_addresses(walk, detail.outcome))
             self.recorder.record(self.cluster.now_us, kind, actor, detail, frame)
 
     # -- requests ----------------------------------------------------------------------------------
@@ -153,7 +150,9 @@ class Recording(ClusterRecording):
             "steps": steps,
         }
         self._last_request = RequestDetail(detail)
-        self._record_service_step("request", client.name, self._last_request, walk)
+        if self.recorder.frames:
+            self._last_packets = _list_addresses(walk, outcome)
+        self._record_service_step("request", client.name, self._last_request)
 
     def record_connection_opened(
         self, client: Sender, connection_number: int, endpoint: str
@@ -198,6 +197,7 @@ class Recording(ClusterRecording):
             nodes=Frozen(nodes),
             counts=Frozen(self._counts),
             last=self._last_request,
+            packets=self._last_packets,
             open=Frozen(self._open_connections),
         )
         if self._preferred is None:

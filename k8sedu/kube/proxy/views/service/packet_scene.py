@@ -191,7 +191,7 @@ def _trace_hop(
         return line, _find_middle(line[1], line[2])
     stays_on_node = hop.kind == "dnat" and exchange.connection.new_source
     # The number stands where the line from the client leaves room for it.
-    mark_x = rule.x - 3 if start[0] == end[0] else right(rule) + 12
+    mark_x = rule.x - 4 if start[0] == end[0] else right(rule) + 12
     return () if stays_on_node else line, (mark_x, rule.level)
 
 
