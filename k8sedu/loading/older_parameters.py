@@ -316,7 +316,6 @@ PARAMETERS = {
     "k8sedu.kube.kubelet.sim.pictures.picture_after": {"done": "action"},
     "k8sedu.kube.kubelet.status.merge_pod_status": {"own": "local"},
     "k8sedu.kube.kubelet.usage.add_disk_usage": {"found": "pod_usage"},
-    "k8sedu.kube.kubelet.views.room.draw_container_room": {"is_asked": "active_probe"},
     "k8sedu.kube.kubelet.views.troubles.describe_eviction": {"told": "context"},
     "k8sedu.kube.kubelet.views.troubles.describe_lost_requests": {"told": "context"},
     "k8sedu.kube.kubelet.views.troubles.describe_missing_object": {"told": "context"},

@@ -84,7 +84,8 @@ def _plan_in_sandbox(pod: Pod, observed: Observed, verdict: Verdict) -> Actions:
             start.append(container)
             if fault.text != RESIZED:
                 message += ", will be restarted"
-        kill.append(KillOrder(record, container, grace_of(pod, container, fault.why), message))
+        grace_s = grace_of(pod, container, fault.why)
+        kill.append(KillOrder(record, container, grace_s, message, fault.why or "changed"))
     if not healthy_count and not start:
         # Nothing keeps running and nothing restarts, so the Pod has finished.
         return Actions(ends_pod=True)
@@ -222,6 +223,7 @@ def _plan_started_init_container(
     # Until a sidecar has started, only its startup probe can have it killed.
     if fault is not None and (fault.why == "startup" or has_started):
         message = f"Init container {container.name} {fault.text}"
-        order = KillOrder(record, container, grace_of(pod, container, fault.why), message)
+        grace_s = grace_of(pod, container, fault.why)
+        order = KillOrder(record, container, grace_s, message, fault.why or "changed")
         return InitContainerPlan(bool(has_started), kill=(order,), start=(container,))
     return InitContainerPlan(bool(has_started))

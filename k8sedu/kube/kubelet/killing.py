@@ -18,7 +18,7 @@ from typing import Literal, NamedTuple
 from k8sedu.kube.api.objects.pod import Container, Pod, Probe
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.observed import ContainerRecord
-from k8sedu.kube.kubelet.records import Call, ContainerEvent
+from k8sedu.kube.kubelet.records import Call, ContainerEvent, StopCause
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
 MIN_GRACE_S = 2
@@ -57,6 +57,7 @@ class KillOrder(NamedTuple):
     container: Container
     grace_s: int
     message: str = ""
+    cause: StopCause = ""
 
 
 @dataclass
@@ -126,10 +127,9 @@ class Killing:
     ) -> list[Call | ContainerEvent]:
         """Report the stop, and start the preStop hook."""
         name = victim.order.record.name
+        message = victim.order.message or f"Stopping container {name}"
         actions: list[Call | ContainerEvent] = [
-            ContainerEvent(
-                "Normal", "Killing", name, victim.order.message or f"Stopping container {name}"
-            )
+            ContainerEvent("Normal", "Killing", name, message, cause=victim.order.cause)
         ]
         lifecycle = victim.order.container.lifecycle or {}
         hook = (lifecycle.get("preStop") or {}) if victim.grace_s > 0 else {}

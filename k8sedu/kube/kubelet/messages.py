@@ -14,6 +14,7 @@ from k8sedu.text.templates import values_of
 
 FAILED_PROBE = "failed {probe} probe"
 KILLED_BY_PROBE = f"{{container}} {FAILED_PROBE}{{then}}"
+PROBE_FAILED = "{probe} probe failed: {cause}"
 
 NODE_IS_LOW = (
     "The node was low on resource: {resource}. Threshold quantity: {least}, available: {left}. "
@@ -58,6 +59,16 @@ def failed_probe(message: str) -> str:
     """
     values = values_of(KILLED_BY_PROBE, message)
     return values["probe"] if values else ""
+
+
+def unhealthy_probe(message: str) -> str:
+    """Return the kind of probe whose failure an event reports, or else an empty string.
+
+    >>> unhealthy_probe("Liveness probe failed: HTTP probe failed with statuscode: 503")
+    'liveness'
+    """
+    values = values_of(PROBE_FAILED, message)
+    return values["probe"].partition(" ")[0].lower() if values else ""
 
 
 def cause_of(message: str) -> str:

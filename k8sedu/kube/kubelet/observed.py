@@ -46,6 +46,8 @@ class ContainerRecord(NamedTuple):
     """The termination message of the container."""
     resources: ResourceRequirements = ResourceRequirements()
     """The requests and limits with which the container runs."""
+    refused_port: int = 0
+    """The port on which the container could not listen, because another one already did."""
 
 
 class Observed(NamedTuple):

@@ -11,6 +11,7 @@ from random import Random
 from k8sedu.kube.api.objects.pod import ContainerStatus, Pod, PodStatus
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
+from k8sedu.kube.kubelet.messages import PROBE_FAILED
 from k8sedu.kube.kubelet.phase import FINISHED
 from k8sedu.kube.kubelet.probing import Asked, Prober, failure_text, misses_pod, probe_of
 from k8sedu.kube.kubelet.records import ContainerEvent
@@ -227,8 +228,9 @@ class ProberManager:
                     type="Warning",
                     reason="Unhealthy",
                     container=prober.container.name,
-                    message=f"{prober.kind.capitalize()} probe failed: {text}",
+                    message=PROBE_FAILED.format(probe=prober.kind.capitalize(), cause=text),
                     field=prober.find_field(pod, **failure_kind),
+                    failures=prober.failures + 1,
                 )
             )
         return prober.count_result(bool(answer))

@@ -365,6 +365,11 @@ class Prober:
         """Whether the latest probe has failed, or could not run."""
         return self._last_answer is False or bool(self.error)
 
+    @property
+    def failures(self) -> int:
+        """How many times in a row the probe has failed. A restart does not reset this count."""
+        return self._streak if self._last_answer is False else 0
+
     def count_result(self, answer: bool) -> bool:  # noqa: FBT001 (yes or no is what it is about)
         """Count a single result. Return whether the overall result has changed.
 

@@ -9,6 +9,21 @@ from k8sedu.kube.api.objects.pod import PodStatus
 
 Basis: TypeAlias = Literal["manifest", "imitation", "guess"]
 """What a failure follows from: the manifest alone, a known image, or a guess about an image."""
+StopCause: TypeAlias = Literal[
+    "",
+    "liveness",
+    "startup",
+    "postStart",
+    "changed",
+    "sandbox",
+    "deleted",
+    "evicted",
+    "deadline",
+    "finished",
+]
+"""Why the kubelet stops a container: a probe or a hook has failed, its spec has changed, or its Pod
+has lost its sandbox or is ending.
+"""
 
 
 class Call(NamedTuple):
@@ -31,6 +46,10 @@ class ContainerEvent(NamedTuple):
     field: str = ""
     """The field that causes a warning: a path in the container, or without one in the Pod."""
     missing: Missing | None = None
+    cause: StopCause = ""
+    """In the event `Killing`, why the container is stopped."""
+    failures: int = 0
+    """In the event `Unhealthy`, how many times in a row the probe has failed."""
 
 
 class Trouble(NamedTuple):

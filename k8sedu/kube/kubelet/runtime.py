@@ -217,7 +217,9 @@ class ContainerRuntime:
         """Start a container that was created."""
         port = self.behavior(self.record(container_id).name).port
         is_taken = bool(port) and self.listener(port) is not None
-        record = self._set_record(container_id, state="running", started_ms=now_ms)
+        record = self._set_record(
+            container_id, state="running", started_ms=now_ms, refused_port=port if is_taken else 0
+        )
         if is_taken:  # bind: address already in use
             self.plan(container_id, End(now_ms, 1, "Error"))
         behavior = self.behavior(record.name)

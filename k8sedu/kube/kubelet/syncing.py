@@ -34,7 +34,7 @@ from k8sedu.kube.kubelet.messages import START_FAILED
 from k8sedu.kube.kubelet.mounting import find_start_field, runtime_problem
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.observed import Observed
-from k8sedu.kube.kubelet.records import Call, ContainerEvent
+from k8sedu.kube.kubelet.records import Call, ContainerEvent, StopCause
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.start_errors import path_problem, sandbox_problem
 from k8sedu.kube.kubelet.volumes import Site, expand_sub_paths
@@ -84,7 +84,8 @@ class Sync:
         self.backoff = backoff
         self.images = images
         self.outcome = Outcome()
-        self.kills = [kill_pod(pod, seen, now_ms=now_ms)] if actions.ends_pod else []
+        cause: StopCause = "sandbox" if seen.needs_sandbox else "finished"
+        self.kills = [kill_pod(pod, seen, cause=cause, now_ms=now_ms)] if actions.ends_pod else []
         """The stops that are in progress. The sync waits for them before it does anything else."""
         self.orders = shuffle_kill_orders(actions.kill, random)
         """The containers that remain to be stopped, one after another."""
@@ -331,7 +332,8 @@ class Sync:
         )
         record = self.runtime.seen.find(container.name)
         assert record is not None
-        order = KillOrder(record, container, grace_of(self.pod, container), "FailedPostStartHook")
+        grace_s = grace_of(self.pod, container)
+        order = KillOrder(record, container, grace_s, "FailedPostStartHook", "postStart")
         self.kills.append(Killing([order], now_ms=now_ms))
         self._finish_start(container, Failure("PostStartHookError", "PostStartHook failed"))
 
@@ -384,12 +386,14 @@ def shuffle_kill_orders(orders: Iterable[KillOrder], random: Random) -> list[Kil
     return shuffled + remaining
 
 
-def kill_pod(pod: Pod, seen: Observed, *, grace_s: int | None = None, now_ms: int) -> Killing:
+def kill_pod(
+    pod: Pod, seen: Observed, *, grace_s: int | None = None, cause: StopCause = "", now_ms: int
+) -> Killing:
     """Stop all running containers of a Pod."""
     specs = {container.name: container for container in all_containers(pod)}
     running = [(record, specs[record.name]) for record in seen.running if record.name in specs]
     kill_orders = [
-        KillOrder(record, spec, grace_of(pod, spec) if grace_s is None else grace_s)
+        KillOrder(record, spec, grace_of(pod, spec) if grace_s is None else grace_s, cause=cause)
         for record, spec in running
     ]
     return Killing(

@@ -6,7 +6,7 @@ VERBS = Verbs(
     {
         "containers": View(
             animation="k8sedu.kube.kubelet.views:film",
-            chart="k8sedu.kube.kubelet.views:container_timeline",
+            chart="k8sedu.kube.kubelet.views.timeline:lane_chart",
         )
     },
     explainer="k8sedu.kube.kubelet.views.explainer:NodeExplainer",

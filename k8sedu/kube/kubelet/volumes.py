@@ -177,6 +177,8 @@ class Files:
         """How far the clock of a served cluster's users is ahead of simulated time."""
         self.times: dict[tuple[Place, str], int] = {}
         """Place and path of a file → the time when it was last written."""
+        self.written: dict[tuple[Place, str], None] = {}
+        """The places and paths of the files that containers have written, oldest first."""
         self._objects: dict[tuple[str, str, str], Mapping[str, str]] = {}
         self.known: ObjectDataLookup = known or (lambda *key: self._objects.get(key))
 
@@ -202,6 +204,7 @@ class Files:
                 group = account.group if fs_group is None else fs_group
                 self.owners[location.place, location.path.rstrip("/")] = (account.user, group)
         files[location.path] = text
+        self.written[location.place, location.path] = None
 
     def node_folder(self, place: Place) -> str:
         """Return the `hostPath` of a volume or of a static PersistentVolume, if it has one."""
@@ -244,6 +247,7 @@ class Files:
         files = self._open_for_writing(site, path)
         place, inner_path, *_ = locate_container_path(site, path)
         files.pop(inner_path, None)
+        self.written.pop((place, inner_path), None)
         for table in (self.modes, self.owners):
             table.pop((place, inner_path.rstrip("/")), None)
         folder = inner_path.rstrip("/").rpartition("/")[0]
@@ -343,7 +347,7 @@ class Files:
                     table[place._replace(owner=to), path] = table.pop((place, path))
 
     def _attribute_tables(self) -> tuple[dict[tuple[Place, str], Any], ...]:
-        return self.modes, self.times, self.owners
+        return self.modes, self.times, self.owners, self.written
 
     def on_disks(self) -> dict[Place, Contents]:
         """Return a copy of the volumes that survive a power failure; O(files)."""

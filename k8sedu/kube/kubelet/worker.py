@@ -27,7 +27,7 @@ from typing import TypeAlias
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.kubelet.actions import Actions
-from k8sedu.kube.kubelet.active_deadline import deadline_ms
+from k8sedu.kube.kubelet.active_deadline import EXCEEDED, deadline_ms
 from k8sedu.kube.kubelet.container_status import Failure
 from k8sedu.kube.kubelet.killing import Killing
 from k8sedu.kube.kubelet.mounting import Mounting
@@ -37,7 +37,7 @@ from k8sedu.kube.kubelet.pod_sync_status import PodSyncStatus, Stage
 from k8sedu.kube.kubelet.pod_syncer import PodSyncer
 from k8sedu.kube.kubelet.pod_updates import PodUpdates
 from k8sedu.kube.kubelet.probing import Asked
-from k8sedu.kube.kubelet.records import Call, ContainerEvent, Released, Reported
+from k8sedu.kube.kubelet.records import Call, ContainerEvent, Released, Reported, StopCause
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.serving import PodServer
 from k8sedu.kube.kubelet.status import is_ready
@@ -363,7 +363,16 @@ class PodWorker:
         # Stop the probes that could kill a main container during its grace period.
         self.syncer.probers.spare(pod)
         grace_s = self.sync.grace_s or None
-        self.job = kill_pod(pod, self.pleg.seen, grace_s=grace_s, now_ms=now_ms)
+        cause = self._find_stop_cause(pod)
+        self.job = kill_pod(pod, self.pleg.seen, grace_s=grace_s, cause=cause, now_ms=now_ms)
+
+    def _find_stop_cause(self, pod: Pod) -> StopCause:
+        """Return why the Pod is terminating."""
+        if self.syncer.generator.eviction is not None:
+            return "evicted"
+        if self.sync.is_gone or pod.metadata.deletion_timestamp is not None:
+            return "deleted"
+        return "deadline" if self.status.reason == EXCEEDED.reason else "finished"
 
     def _continue_job(self, job: Sync | Killing | Mounting, now_ms: int) -> bool:
         """Continue a job. Return whether it is finished."""

@@ -5,8 +5,6 @@ Only older programs use them, through the table in `k8sedu/loading/older_paths.p
 
 from __future__ import annotations
 
-from k8sedu.kube.kubelet.faults import FAULTS
-from k8sedu.kube.kubelet.views.node_lecture import DETAILS, OUTCOMES
 from k8sedu.kube.views.cluster.names import label_objects
 from k8sedu.stage.scenes.theme import VERSION_COLORS
 
@@ -14,8 +12,6 @@ COLOR_COUNT = len(VERSION_COLORS)
 REPLICA_RANKS = {"ask": 0, "delete": 0, "create": 0, "remove": 0, "run": 1, "bind": 2}
 WHY = "why"
 STORY_RANKS = {"conflict": 0, "expired": 0, "compact": 0, "told": 1, "away": 1, "watch": 1}
-NODE_MOST_OF = {"pause container": 1, "start container": 1, "ready": 1, "stop container": 2}
-NODE_RANKS = dict.fromkeys((*FAULTS.kinds, *OUTCOMES), 0) | dict.fromkeys(DETAILS, 1)
 
 
 def short_label(key: str, template: str, room: float) -> str:

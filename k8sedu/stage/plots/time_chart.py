@@ -108,9 +108,10 @@ def time_chart(
     theme: Theme,
     unit_us: int = SECOND_US,
     description: Description = (),
+    min_height_in: float = 4.6,
 ) -> Axes:
     """Fill the Axes with a subject, and show this period of it."""
-    height_in = max(4.6, subject.least_height * charts.scale_pt(POINTS_PER_PX) / 72 + 1)
+    height_in = max(min_height_in, subject.least_height * charts.scale_pt(POINTS_PER_PX) / 72 + 1)
     ax = charts.axes(ax, size=(7.6, height_in), theme=theme)
     describe_axes(ax, description, language)
     ax.set_xlim(period[0] / unit_us, period[1] / unit_us)

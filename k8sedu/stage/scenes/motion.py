@@ -47,7 +47,7 @@ Number: TypeAlias = float | Ramp
 
 class Countdown(NamedTuple):
     """A string with the remaining time until an instant, such as "31 ms left", or in a different
-    unit.
+    unit. With a negative unit, it counts up from the instant.
 
     >>> Countdown(due_us=40_000).at(9_400).in_("en")
     '31 ms left'

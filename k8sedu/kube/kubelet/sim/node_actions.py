@@ -9,7 +9,7 @@ from shlex import split
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.sim.api_link import ApiLink, usual_behavior
 from k8sedu.kube.kubelet.sim.node_state import PAUSE, NodeRunError, NodeState
-from k8sedu.kube.kubelet.sim.pictures import first_picture
+from k8sedu.kube.kubelet.sim.pictures import first_picture, update_process
 from k8sedu.kube.kubelet.sim.request_load import RequestLoad
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.sim.outcomes import no_effect, refuse, waiting
@@ -208,3 +208,5 @@ class NodeActions:
         self.state.workers.change_container(
             worker.pod.metadata.uid, container, behavior, now_ms=self.state.now_ms
         )
+        pictures = self.state.pictures
+        pictures[worker.pod.name] = update_process(pictures[worker.pod.name], container, worker)

@@ -7,7 +7,13 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.kube.kubelet.sim.node_state import NodeState
-from k8sedu.kube.kubelet.sim.pictures import update_memory_usage, used_by
+from k8sedu.kube.kubelet.sim.pictures import (
+    name_place,
+    update_memory_usage,
+    update_own_files,
+    used_by,
+)
+from k8sedu.kube.kubelet.volumes import MADE_BY_RUNTIME
 from k8sedu.sim.awaited_steps import AwaitedSteps
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.script_runner import ScriptRunner
@@ -48,12 +54,12 @@ class NodeRecording:
     def _build_frame(self) -> Frozen:
         state = self.state
         workers = self.state.workers
+        files = self._list_written_files()
         for uid, worker in workers.workers.items():
             name = state.names[uid]
             if name in state.pictures:
-                state.pictures[name] = update_memory_usage(
-                    state.pictures[name], worker, state.now_ms
-                )
+                picture = update_memory_usage(state.pictures[name], worker, state.now_ms)
+                state.pictures[name] = update_own_files(picture, worker, files)
         node = Frozen(
             memory=workers.memory.capacity.value,
             used=used_by(state.pictures.values()),
@@ -63,7 +69,20 @@ class NodeRecording:
             is_lost=state.control.is_lost,
             **self._measure_disk(),
         )
-        return Frozen(node=node, pods=Frozen(state.pictures))
+        in_volumes = {
+            place: tuple(paths)
+            for place, paths in files.items()
+            if not place.startswith("container:")
+        }
+        return Frozen(node=node, pods=Frozen(state.pictures), files=Frozen(in_volumes))
+
+    def _list_written_files(self) -> dict[str, list[str]]:
+        """Return the paths of the files that containers have written, by their place."""
+        files: dict[str, list[str]] = {}
+        for place, path in self.state.workers.files.written:
+            if path and not path.endswith("/") and not path.startswith(MADE_BY_RUNTIME):
+                files.setdefault(name_place(place), []).append(path)
+        return files
 
     def _find_memory_threshold(self) -> int:
         """Return the amount of memory that has to be available. With less, the kubelet evicts

@@ -3,23 +3,23 @@
 The kubelet may take several actions at the same simulated time, such as creating a sandbox and
 starting a container. Each picture is computed from the previous one and one action, so that you can
 see every action. Pictures share the parts that did not change.
-
-Left out: files in the volumes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from k8sedu.kube.api.conditions import is_true
 from k8sedu.kube.api.objects.pod import Container, Pod, PodStatus
 from k8sedu.kube.api.pod_resources import ZERO, is_sidecar, qos_class
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
+from k8sedu.kube.kubelet.behavior import Answer
+from k8sedu.kube.kubelet.messages import unhealthy_probe
 from k8sedu.kube.kubelet.prober_manager import KINDS
 from k8sedu.kube.kubelet.probing import Asked, probe_of
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
-from k8sedu.kube.kubelet.volumes import kinds_of
+from k8sedu.kube.kubelet.volumes import Place, kinds_of, place_of
 from k8sedu.kube.kubelet.worker import KubeletAction, PodWorker
 from k8sedu.trace import Frozen
 
@@ -35,7 +35,7 @@ def first_picture(pod: Pod, pod_ip: str) -> Frozen:
     ]
     main_containers = [(container, "main") for container in pod.spec.containers]
     containers = {
-        spec.name: _new_container_picture(spec, kind)
+        spec.name: _new_container_picture(pod, spec, kind)
         for spec, kind in (*init_containers, *main_containers)
     }
     volumes = Frozen(dict(kinds_of(pod.spec.volumes)))
@@ -43,6 +43,10 @@ def first_picture(pod: Pod, pod_ip: str) -> Frozen:
         ip=pod_ip,
         qos=qos_class(pod.spec),
         volumes=volumes,
+        places=Frozen(
+            {volume.name: name_place(place_of(volume, pod)) for volume in pod.spec.volumes}
+        ),
+        has_host_network=bool(pod.spec.host_network),
         pause=False,
         sandbox=0,
         phase="Pending",
@@ -58,10 +62,23 @@ def first_picture(pod: Pod, pod_ip: str) -> Frozen:
     )
 
 
-def _new_container_picture(container: Container, kind: str) -> Frozen:
+def name_place(place: Place) -> str:
+    """Return the key under which frames list the files of a volume.
+
+    >>> name_place(Place("node", "node-1", "/srv")), name_place(Place("claim", "default/orders"))
+    ('node:/srv', 'claim:default/orders')
+    """
+    if place.scope == "node":
+        return f"node:{place.volume}"
+    return f"{place.scope}:{place.owner}/{place.volume}".removesuffix("/")
+
+
+def _new_container_picture(pod: Pod, container: Container, kind: str) -> Frozen:
     probes = {kind: probe_of(container, kind) for kind in KINDS}
     probe_pictures: dict[str, Frozen] = {
-        kind: Frozen(answer="", times=0, needed=probe.failure_threshold)
+        kind: Frozen(
+            answer="", times=0, needed=probe.failure_threshold, period_s=probe.period_seconds
+        )
         for kind, probe in probes.items()
         if probe is not None
     }
@@ -82,7 +99,15 @@ def _new_container_picture(container: Container, kind: str) -> Frozen:
         limit=memory_limit,
         request=memory_request,
         mounts=tuple(mount.name for mount in container.volume_mounts),
+        paths=tuple(mount.mount_path for mount in container.volume_mounts),
+        ports=tuple(port.container_port for port in container.ports),
+        policy=container.restart_policy or pod.spec.restart_policy,
         probes=Frozen(probe_pictures),
+        sandbox=0,
+        process=(),
+        cause="",
+        refused_port=0,
+        files=(),
     )
 
 
@@ -120,21 +145,7 @@ def _apply_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
         case "CreateContainer":
             return _update_container(picture, name, restarts=call.detail)
         case "StartContainer":
-            probes = Frozen(
-                {
-                    kind: probe.evolve(answer="", times=0)
-                    for kind, probe in picture.containers[name].probes.items()
-                }
-            )
-            return _update_container(
-                picture,
-                name,
-                state="running",
-                reason="",
-                since_ms=now_ms,
-                until_ms=0,
-                probes=probes,
-            )
+            return _apply_start(picture, name, worker, now_ms)
         case "StopContainer":
             return _update_container(
                 picture, name, state="stopping", until_ms=now_ms + 1_000 * int(call.detail or 0)
@@ -154,8 +165,66 @@ def _apply_call(picture: Frozen, call: Call, worker: PodWorker, now_ms: int) -> 
                 is_ready=False,
                 memory=0,
                 growth=0,
+                process=(),
+                files=(),
             )
     return picture
+
+
+def _apply_start(picture: Frozen, name: str, worker: PodWorker, now_ms: int) -> Frozen:
+    container = picture.containers[name]
+    probes = {kind: _reset_probe(kind, probe) for kind, probe in container.probes.items()}
+    port = worker.runtime.behavior(name).port
+    record = worker.runtime.seen.find(name)
+    picture = _update_container(
+        picture,
+        name,
+        state="running",
+        reason="",
+        since_ms=now_ms,
+        until_ms=0,
+        probes=Frozen(probes),
+        ports=tuple(dict.fromkeys(filter(None, (*container.ports, port)))),
+        sandbox=picture.sandbox,
+        cause="",
+        refused_port=record.refused_port if record else 0,
+    )
+    return update_process(picture, name, worker)
+
+
+def _reset_probe(kind: str, probe: Frozen) -> Frozen:
+    """Forget a probe's answer. Failures that have not caused a restart still count after one."""
+    is_counting = kind != "readiness" and probe.answer != "yes" and probe.times < probe.needed
+    return probe.evolve(answer="", times=probe.times if is_counting else 0)
+
+
+def update_process(picture: Frozen, name: str, worker: PodWorker) -> Frozen:
+    """Add what the process of a running container does, whether or not a probe notices it.
+
+    The value lists times in milliseconds, each with "loading", "hung" or "" for normal work.
+    """
+    container = picture.containers[name]
+    if container.state not in RUNNING_STATES:
+        return picture
+    behavior = worker.runtime.behavior(name)
+    # `break` replaces the answers of only one kind of probe, so the others still count.
+    timelines = [behavior.answers.get(kind, ()) for kind in KINDS]
+    loaded_ms = max(map(_find_end_of_loading, timelines))
+    changes: list[tuple[int, str]] = []
+    for age_ms in sorted({since_ms for timeline in timelines for since_ms, _ in timeline}):
+        condition = "loading" if age_ms < loaded_ms else ""
+        if any(behavior.answer(kind, age_ms) is None for kind in KINDS):
+            condition = "hung"
+        if condition != (changes[-1][1] if changes else ""):
+            changes.append(
+                (container.since_ms + int(age_ms / worker.runtime.pace(name)), condition)
+            )
+    return _update_container(picture, name, process=tuple(changes))
+
+
+def _find_end_of_loading(timeline: tuple[tuple[int, Answer], ...]) -> int:
+    """Return when a process stops refusing probes after its start, or 0 if it never does."""
+    return next((since_ms for since_ms, answer in timeline if answer is not False), 0)
 
 
 def reason_of(worker: PodWorker, name: str, now_ms: int) -> str:
@@ -182,7 +251,7 @@ def _record_probe_result(probes: Frozen, result: Asked) -> Frozen:
     else:
         answer = "yes" if result.answer else "no"
     # A timeout and a "no" are both failures, so they continue the same streak.
-    is_same = bool(before.answer) and (before.answer == "yes") == (answer == "yes")
+    is_same = bool(before.times) and (before.answer == "yes") == (answer == "yes")
     streak = before.times + 1 if is_same else 1
     return probes.evolve(**{result.kind: before.evolve(answer=answer, times=streak)})
 
@@ -190,6 +259,13 @@ def _record_probe_result(probes: Frozen, result: Asked) -> Frozen:
 def _apply_event(picture: Frozen, event: ContainerEvent, worker: PodWorker) -> Frozen:
     if event.reason == "Evicted":
         return picture.evolve(is_ending=True, reason=event.reason, message=event.message)
+    if event.reason == "Killing":
+        return _update_container(picture, event.container, cause=event.cause)
+    if event.failures:
+        probes = picture.containers[event.container].probes
+        kind = unhealthy_probe(event.message)
+        counted = probes.evolve(**{kind: probes[kind].evolve(times=event.failures)})
+        return _update_container(picture, event.container, probes=counted)
     if event.reason == "Pulling":
         return _update_container(picture, event.container, state="pulling")
     if event.reason == "BackOff" or (
@@ -244,6 +320,19 @@ def refused_picture(picture: Frozen, status: PodStatus) -> Frozen:
     return picture.evolve(
         phase=status.phase, status=status.reason, reason=status.reason, message=status.message
     )
+
+
+# -- files -----------------------------------------------------------------------------------------
+
+
+def update_own_files(picture: Frozen, worker: PodWorker, files: Mapping[str, list[str]]) -> Frozen:
+    """Add the files that running containers have written outside their volumes."""
+    for record in worker.runtime.seen.running:
+        container = picture.containers[record.name]
+        paths = tuple(files.get(name_place(Place("container", record.id)), ()))
+        if container.state in RUNNING_STATES and paths != container.files:
+            picture = _update_container(picture, record.name, files=paths)
+    return picture
 
 
 # -- memory ----------------------------------------------------------------------------------------

@@ -2,8 +2,7 @@
 
 - `play`, `film`: a run of `kube.kubelet.simulate` as an animation; `node_scene`: a single picture
   of it
-- `container_timeline`: a lane for each container, with its states, its probe results and how it
-  terminated
+- `container_timeline`: the lanes of that picture as a chart
 - `cpu_timeline`: the same work under several CPU limits
 - `sentence`: a description of a step for people who are new to the kubelet
 """

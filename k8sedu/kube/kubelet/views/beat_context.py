@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.kube.kubelet.messages import unhealthy_probe
 from k8sedu.kube.kubelet.views.beats import Beat, container_of
-from k8sedu.language import Words
+from k8sedu.language import Words, join_with_and
 from k8sedu.trace import Frozen
 
 MEBIBYTE = 2**20
@@ -39,6 +40,11 @@ class BeatContext(NamedTuple):
         return self.beat.step.detail
 
     @property
+    def probe(self) -> str:
+        """The kind of probe, if the step is a probe or the event of its failure."""
+        return str(self.detail.get("probe") or unhealthy_probe(self.detail.message))
+
+    @property
     def frame(self) -> Frozen:
         """The frame of the whole node."""
         return self.beat.step.frame or Frozen(pods=Frozen())
@@ -47,7 +53,7 @@ class BeatContext(NamedTuple):
     def names(self) -> Words:
         """The names of all containers in the beat."""
         names = [container_of(step) for step in self.beat.steps]
-        return Words(" and ".join(names), "、".join(names))
+        return join_with_and(names)
 
 
 def mebibytes(amount: int) -> str:

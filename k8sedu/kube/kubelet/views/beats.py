@@ -10,7 +10,7 @@ row it gave it, and the number of failures `needed` to take effect.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.faults import FAULTS
@@ -66,15 +66,15 @@ def before_and_after(trace: Trace, step: Step) -> tuple[Frozen, Frozen]:
     return states[0], states[1]
 
 
-def beats(trace: Trace) -> tuple[Beat, ...]:
-    """Return the beats of a run, in order; O(steps)."""
-    return tuple(_group_steps(trace))
+def beats(trace: Trace, classify: Callable[[Trace, Step], str] | None = None) -> tuple[Beat, ...]:
+    """Return the beats of a run, in order; O(steps). `classify` replaces `kind_of`."""
+    return tuple(_group_steps(trace, classify or kind_of))
 
 
-def _group_steps(trace: Trace) -> Iterator[Beat]:
+def _group_steps(trace: Trace, classify: Callable[[Trace, Step], str]) -> Iterator[Beat]:
     pending: Beat | None = None
     for step in trace:
-        kind = kind_of(trace, step)
+        kind = classify(trace, step)
         if not kind:
             continue
         if (
@@ -181,7 +181,7 @@ def _is_slow_pull(trace: Trace, step: Step) -> bool:
     """Return whether an image pull takes any time."""
     later_events = (
         later_step
-        for later_step in trace[step.index + 1 :]
+        for later_step in map(trace.step, range(step.index + 1, len(trace)))
         if later_step.actor == step.actor and later_step.kind == "event"
     )
     end = next(later_events, None)
@@ -195,7 +195,7 @@ def _classify_requests(trace: Trace, step: Step) -> str:
     before = next(
         (
             earlier_step
-            for earlier_step in reversed(trace[: step.index])
+            for earlier_step in map(trace.step, reversed(range(step.index)))
             if earlier_step.kind == "requests" and earlier_step.actor == step.actor
         ),
         None,
@@ -222,9 +222,9 @@ def _classify_status(trace: Trace, step: Step) -> str:
         has_readiness_probe = any(
             "readiness" in container.probes for container in after.containers.values()
         )
-        # Without a readiness probe, readiness only mirrors restarts, which have their own beats.
-        if after.is_ready and (has_readiness_probe or not after.restarts):
+        if after.is_ready:
             return "ready"
+        # Without a readiness probe, only an exit ends readiness, and that has its own beat.
         return "unready" if has_readiness_probe else ""
     has_just_ended = (
         after.get("phase") in {"Succeeded", "Failed"} and before.get("phase") != after.phase

@@ -1,4 +1,8 @@
-"""The captions of a node's run, which describe each beat and its effect."""
+"""The captions of a node's run, which describe each beat and its effect.
+
+The first sentence of a caption is the picture's title, and the others give the reason. `explain`
+uses the same captions.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +13,12 @@ from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.messages import failed_probe
 from k8sedu.kube.kubelet.views.beat_context import BeatContext, mebibytes
 from k8sedu.kube.kubelet.views.beats import FUTILE_LINE, Beat, before_and_after, kind_of
+from k8sedu.kube.kubelet.views.reasons import (
+    PROBE_NAMES,
+    describe_restart_cause,
+    describe_stop_cause,
+    describe_unreadiness,
+)
 from k8sedu.kube.kubelet.views.troubles import (
     describe_eviction,
     describe_lost_requests,
@@ -17,12 +27,15 @@ from k8sedu.kube.kubelet.views.troubles import (
     describe_silent_node,
     describe_taint_eviction,
 )
-from k8sedu.language import Words, duration, join_with_commas, say
+from k8sedu.language import Words, duration, inflect, join_with_commas, say, sentences
 from k8sedu.sim.outcomes import describe_outcome
 from k8sedu.stage.scenes.text_metrics import fit
 from k8sedu.trace import Frozen, Step, Trace
 
 SECOND_MS = 1_000
+NO_REQUESTS = Words(
+    " The container keeps running, but gets no requests.", "容器继续运行，只是收不到请求。"
+)
 _EVENT_LOOKBACK = 4
 """How many steps before a beat are searched for the event that explains it."""
 
@@ -86,16 +99,21 @@ def _describe_opening(context: BeatContext) -> Words:
             "**The node has no Pods yet.** Its kubelet waits for the first one.",
             "**节点上还没有 Pod。** kubelet 在等待第一个。",
         )
-    en = f"**The kubelet manages the Pods of its node:** {', '.join(pods)}. Nothing runs yet."
-    return Words(en, f"**kubelet 管理本节点的 Pod：** {'、'.join(pods)}。还没有东西在运行。")
+    return say(
+        "**The kubelet receives {pods}.** Nothing runs yet.",
+        "**kubelet 收到 {pods}。** 还没有容器在运行。",
+        pods=Words(f"the Pod {pods[0]}", f"Pod {pods[0]}")
+        if len(pods) == 1
+        else Words(f"{len(pods)} Pods", f"{len(pods)} 个 Pod"),
+    )
 
 
 def _describe_sandbox(context: BeatContext) -> Words:
     if context.detail.get("about"):
         return Words(
-            f"**{context.pod} gets a new pause container,** and with it a new address:"
-            f" {context.after.ip}. Its volumes are the same.",
-            f"**{context.pod} 换了一个 pause 容器，** 地址也换成了 {context.after.ip}。卷还是原来的。",
+            f"**{context.pod} gets a new pause container.** It has a new address,"
+            f" {context.after.ip}, but its volumes are the same.",
+            f"**{context.pod} 换了一个 pause 容器。** 地址也换成了 {context.after.ip}。卷还是原来的。",
         )
     return Words(
         f"**The pause container of {context.pod} starts.** Its only task is to hold the Pod's"
@@ -112,6 +130,12 @@ def _describe_start(context: BeatContext) -> Words:
             f"**The kubelet starts {en}, an init container.** The others wait until it has ended.",
             f"**kubelet 启动 init 容器 {zh}。** 其他容器等它结束。",
         )
+    if after.get("kind") == "sidecar" and len(context.beat.steps) == 1:
+        return Words(
+            f"**The kubelet starts {en}, a sidecar.** It starts before the main containers, and"
+            " stops after them.",
+            f"**kubelet 启动边车容器 {zh}。** 它比主容器先启动，比主容器后停止。",
+        )
     if len(context.beat.steps) == 1:
         return Words(
             f"**The kubelet starts {en}** in the Pod {context.pod}.",
@@ -124,18 +148,25 @@ def _describe_start(context: BeatContext) -> Words:
 
 
 def _describe_restart(context: BeatContext) -> Words:
-    name = context.name
-    after = context.after
-    if context.frame.pods[context.pod].sandbox:
-        return Words(
-            f"**The kubelet starts {name} again: restart {after.restarts}.**",
-            f"**kubelet 再次启动 {name}：第 {after.restarts} 次重启。**",
+    pod = context.frame.pods[context.pod]
+    if pod.sandbox != context.before.get("sandbox", 0):
+        return say(
+            "**The kubelet restarts {name}.** The Pod has a new pause container, so all its"
+            " containers start again.",
+            "**kubelet 重启 {name}。** Pod 换了 pause 容器，所以它的容器都要重新启动。",
+            name=context.name,
         )
-    return Words(
-        f"**The kubelet starts {name} again: restart {after.restarts}.** The pause container still"
-        " runs, so the address and the volumes are the same.",
-        f"**kubelet 再次启动 {name}：第 {after.restarts} 次重启。** pause 容器没有变，地址和卷也没有变。",
+    kept = Words("The address stays.", "地址不变。")
+    if pod.volumes:
+        volumes = inflect(len(pod.volumes), "volume")
+        kept = Words(f"The address and the {volumes} stay.", "地址和卷都不变。")
+    decision = say(
+        "**The kubelet restarts {name}, but not the Pod.**",
+        "**kubelet 重启 {name}，而不是整个 Pod。**",
+        name=context.name,
     )
+    reason = describe_restart_cause(context.before)
+    return say("{a} {b} {c}", "{a} {b}{c}", a=decision, b=reason, c=kept)
 
 
 def _describe_pull(context: BeatContext) -> Words:
@@ -156,9 +187,20 @@ def _describe_failed_pull(context: BeatContext) -> Words:
 
 
 def _describe_crash(context: BeatContext) -> Words:
-    name = context.name
-    code = context.detail.exit_code
-    return Words(f"**{name} exits** with code {code}.", f"**{name} 结束，** 退出码 {code}。")
+    crash = say(
+        "**{name} exits with code {code}.**",
+        "**{name} 退出，退出码 {code}。**",
+        name=context.name,
+        code=context.detail.exit_code,
+    )
+    if port := context.before.get("refused_port"):
+        return say(
+            "{crash} Port {port} is already in use, because the Pod's containers share one network.",
+            "{crash} 端口 {port} 已被占用，因为 Pod 里的容器共用一个网络。",
+            crash=crash,
+            port=port,
+        )
+    return crash
 
 
 def _describe_completion(context: BeatContext) -> Words:
@@ -209,38 +251,39 @@ def _describe_back_off(context: BeatContext) -> Words:
     """Describe the end of a container that has crashed again. Until the next sync, its status shows
     how it ended.
     """
-    name = context.name
     after = context.after
-    wait_s = round((after.until_ms - after.since_ms) / 1_000)
-    return Words(
-        f"**{name} has ended again, so the kubelet waits {wait_s} s or more.** kubectl shows"
-        f" {after.reason}, and CrashLoopBackOff after the next sync.",
-        f"**{name} 又结束了，kubelet 至少等 {wait_s} 秒。** kubectl 先显示 {after.reason}，"
-        "下次同步后才显示 CrashLoopBackOff。",
+    return say(
+        "**The kubelet waits at least {wait} s before it restarts {name}.** The container has ended"
+        " again, and the back-off doubles each time, up to 300 s.",
+        "**kubelet 至少等 {wait} 秒才重启 {name}。** 容器又结束了，退避时间每次加倍，最长 300 秒。",
+        name=context.name,
+        wait=round((after.until_ms - after.since_ms) / 1_000),
     )
 
 
 def _describe_crash_loop(context: BeatContext) -> Words:
     return Words(
-        f"**The kubelet has synced {context.pod} again, and it still waits:** now kubectl shows"
-        " CrashLoopBackOff.",
-        f"**kubelet 又同步了一次，{context.pod} 还在等待：** 现在 kubectl 显示 CrashLoopBackOff。",
+        f"**kubectl now shows CrashLoopBackOff.** The kubelet has synced {context.pod} again, and"
+        " it is still waiting.",
+        f"**kubectl 现在显示 CrashLoopBackOff。** kubelet 又同步了一次，{context.pod} 还在等待。",
     )
 
 
 def _describe_sigterm(context: BeatContext) -> Words:
-    en, zh = context.names
-    grace_s = context.detail.get("value")
-    if probe := failed_probe(context.why):
-        return Words(
-            f"**{en} has failed its {probe} probe too many times.** The kubelet sends SIGTERM, and"
-            f" after {grace_s} s SIGKILL.",
-            f"**{zh} 的 {probe} 探针失败太多次。** kubelet 发送 SIGTERM，{grace_s} 秒后发送 SIGKILL。",
-        )
-    return Words(
-        f"**The kubelet stops {en}:** SIGTERM, and after {grace_s} s SIGKILL.",
-        f"**kubelet 停止 {zh}：** 发送 SIGTERM，{grace_s} 秒后发送 SIGKILL。",
+    # A run from an earlier release has the cause only in the message of an event.
+    cause = context.after.get("cause") or failed_probe(context.why)
+    decision = say(
+        "**The kubelet sends SIGTERM to {names}.** {reason}",
+        "**kubelet 向 {names} 发送 SIGTERM。** {reason}",
+        names=context.names,
+        reason=describe_stop_cause(context.after, cause),
     )
+    threat = say(
+        "SIGKILL follows after {grace} s.",
+        "{grace} 秒后还没退出，就发送 SIGKILL。",
+        grace=context.detail.get("value"),
+    )
+    return sentences(decision, threat)
 
 
 def _describe_graceful_exit(context: BeatContext) -> Words:
@@ -251,17 +294,19 @@ def _describe_graceful_exit(context: BeatContext) -> Words:
 def _describe_sigkill(context: BeatContext) -> Words:
     name = context.name
     return Words(
-        f"**The time is up:** {name} gets SIGKILL, exit code 137.",
-        f"**时间到：** {name} 收到 SIGKILL，退出码 137。",
+        f"**The kubelet kills {name} with SIGKILL.** Its grace period is over. The exit code is 137.",
+        f"**kubelet 用 SIGKILL 杀死 {name}。** 宽限期已过，退出码是 137。",
     )
 
 
-def _make_hook_writer(en: str, zh: str) -> CaptionWriter:
+def _make_hook_writer(hook: str) -> CaptionWriter:
     def describe_hook(context: BeatContext) -> Words:
-        name = context.name
-        return Words(
-            f"**The kubelet runs the {en} hook** of {name}.",
-            f"**kubelet 运行** {name} 的 {zh} 钩子。",
+        return say(
+            "**The kubelet runs the {hook} hook of {name}.** {reason}",
+            "**kubelet 运行 {name} 的 {hook} 钩子。** {reason}",
+            hook=hook,
+            name=context.name,
+            reason=describe_stop_cause(context.after, context.after.get("cause", "")),
         )
 
     return describe_hook
@@ -269,9 +314,9 @@ def _make_hook_writer(en: str, zh: str) -> CaptionWriter:
 
 def _describe_removal(context: BeatContext) -> Words:
     return Words(
-        f"**{context.pod} is gone,** with its pause container, its address and the contents of its"
-        " emptyDir volumes.",
-        f"**{context.pod} 不在了，** pause 容器、地址和 emptyDir 卷里的内容也一起没了。",
+        f"**The Pod {context.pod} is gone.** So are its address and the contents of its emptyDir"
+        " volumes.",
+        f"**Pod {context.pod} 不在了。** 它的地址和 emptyDir 卷里的内容也一起没了。",
     )
 
 
@@ -285,29 +330,28 @@ def _describe_lost_sandbox(context: BeatContext) -> Words:
 
 # -- probes ----------------------------------------------------------------------------------------
 
-QUESTIONS = {
-    "startup": Words("Have you started?", "启动了吗？"),
-    "readiness": Words("Are you ready?", "可以接收请求吗？"),
-    "liveness": Words("Are you all right?", "还正常吗？"),
-}
 ANSWERS = {
-    "yes": Words("Yes.", "是。"),
-    "no": Words("No.", "否。"),
-    "no answer": Words("No answer.", "没有回答。"),
+    "yes": Words("succeeds", "成功"),
+    "no": Words("fails", "失败"),
+    "no answer": Words("times out", "超时"),
 }
 
 
 def _describe_probe(context: BeatContext) -> Words:
-    name = context.name
-    probe = context.detail.probe
-    result = context.after.probes[probe]
-    question = QUESTIONS[probe]
-    answer = ANSWERS[result.answer]
-    consequence = _describe_probe_effect(probe, result)
-    cause = _explain_overload(context)
-    en = f"**{question.en}** the kubelet asks {name}. {answer.en}{consequence.en}{cause.en}"
-    zh = f"**{question.zh}** kubelet 问 {name}。{answer.zh}{consequence.zh}{cause.zh}"
-    return Words(en, zh)
+    result = context.after.probes[context.probe]
+    outcome = say(
+        "**The {probe} probe of {name} {answer}.**",
+        "**{name} 的{probe}探针{answer}。**",
+        probe=PROBE_NAMES[context.probe],
+        name=context.name,
+        answer=ANSWERS[result.answer or "no answer"],
+    )
+    parts = (
+        outcome,
+        _describe_probe_effect(context.probe, context.after),
+        _explain_overload(context),
+    )
+    return join_with_commas(parts, Words("", ""))
 
 
 def describe_probe_failure(context: BeatContext) -> Words:
@@ -325,17 +369,16 @@ def describe_probe_failure(context: BeatContext) -> Words:
     )
     parts = [failure, _explain_overload(context)]
     if probe == "readiness" and result.times >= result.needed:
-        parts.append(_describe_probe_effect(probe, result))
+        parts.append(NO_REQUESTS)
     return join_with_commas(parts, Words("", ""))
 
 
-def _describe_probe_effect(probe: str, result: Frozen) -> Words:
+def _describe_probe_effect(probe: str, container: Frozen) -> Words:
+    result = container.probes[probe]
     if result.answer == "yes":
         return Words("", "")
-    if probe == "readiness":
-        return Words(
-            " The container keeps running, but gets no requests.", "容器继续运行，只是收不到请求。"
-        )
+    if probe == "readiness" and not container.is_ready:
+        return NO_REQUESTS
     return Words(
         f" This is failure {result.times} of {result.needed}.",
         f"这是 {result.needed} 次中的第 {result.times} 次失败。",
@@ -346,7 +389,7 @@ def _explain_overload(context: BeatContext) -> Words:
     """Explain why a healthy container does not respond in time."""
     requests = context.frame.pods[context.pod].requests
     if (
-        context.after.probes[context.detail.probe].answer != "no answer"
+        context.after.probes[context.probe].answer != "no answer"
         or not requests
         or requests.wait_ms < SECOND_MS
     ):
@@ -362,19 +405,26 @@ def _describe_ready(context: BeatContext) -> Words:
     containers = context.after.get("containers", Frozen())
     if any("readiness" in container.probes for container in containers.values()):
         return Words(
-            f"**{context.pod} has passed its readiness probe:** Services send it requests.",
-            f"**{context.pod} 通过了就绪探针：** Service 把请求发给它。",
+            f"**The Pod {context.pod} is ready.** It has passed its readiness probe, so Services"
+            " send it requests.",
+            f"**Pod {context.pod} 已就绪。** 它通过了就绪探针，Service 把请求发给它。",
         )
     return Words(
-        f"**{context.pod} runs, and counts as ready,** because it has no readiness probe.",
-        f"**{context.pod} 在运行，算作就绪，** 因为它没有就绪探针。",
+        f"**The Pod {context.pod} is ready.** Without a readiness probe, a running container"
+        " counts as ready.",
+        f"**Pod {context.pod} 已就绪。** 没有就绪探针时，运行中的容器就算就绪。",
     )
 
 
 def _describe_unready(context: BeatContext) -> Words:
-    return Words(
-        f"**{context.pod} is not ready:** Services send it no requests.",
-        f"**{context.pod} 没有就绪：** Service 不把请求发给它。",
+    return say(
+        "**The Pod {pod} is not ready.** {reason}",
+        "**Pod {pod} 未就绪。** {reason}",
+        pod=context.pod,
+        reason=sentences(
+            describe_unreadiness(context.after),
+            Words("Services send it no requests.", "Service 不把请求发给它。"),
+        ),
     )
 
 
@@ -385,9 +435,16 @@ def _describe_final_phase(context: BeatContext) -> Words:
     }[context.beat.kind]
     reason = context.after.reason
     reason_suffix = f" ({reason})" if reason else ""
+    policies = {container.get("policy") for container in context.after.containers.values()}
+    effect = Words("Its containers are not restarted.", "它的容器不会重启。")
+    if not reason and len(policies) == 1 and (policy := policies.pop()):
+        effect = Words(
+            f"With restartPolicy {policy}, its containers are not restarted.",
+            f"restartPolicy 是 {policy}，所以它的容器不会重启。",
+        )
     return Words(
-        f"**{context.pod} {outcome.en}**{reason_suffix}. Its containers are not restarted.",
-        f"**{context.pod} {outcome.zh}**{reason_suffix}。它的容器不会重启。",
+        f"**{context.pod} {outcome.en}**{reason_suffix}. {effect.en}",
+        f"**{context.pod} {outcome.zh}**{reason_suffix}。{effect.zh}",
     )
 
 
@@ -405,8 +462,8 @@ CAPTION_WRITERS: Mapping[str, CaptionWriter] = {
     "stop container": _describe_sigterm,
     "stopped": _describe_graceful_exit,
     "killed": _describe_sigkill,
-    "poststart": _make_hook_writer("postStart", "postStart"),
-    "prestop": _make_hook_writer("preStop", "preStop"),
+    "poststart": _make_hook_writer("postStart"),
+    "prestop": _make_hook_writer("preStop"),
     "gone": _describe_removal,
     "Evicted": describe_eviction,
     "SandboxChanged": _describe_lost_sandbox,
@@ -419,6 +476,6 @@ CAPTION_WRITERS: Mapping[str, CaptionWriter] = {
     "ready": _describe_ready,
     "unready": _describe_unready,
     **dict.fromkeys(("Succeeded", "Failed"), _describe_final_phase),
-    **{f"{probe} {answer}": _describe_probe for probe in QUESTIONS for answer in ANSWERS},
+    **{f"{probe} {answer}": _describe_probe for probe in PROBE_NAMES for answer in ANSWERS},
 }
 """Kind of beat → the function that writes its caption."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from functools import partial
 from itertools import chain, zip_longest
 
@@ -13,7 +12,7 @@ from k8sedu.kube.kubelet.views.beats import Beat, before_and_after, kind_of
 from k8sedu.kube.kubelet.views.captions import describe_probe_failure, sentence
 from k8sedu.kube.kubelet.views.causes import Causes, select_first, select_last
 from k8sedu.kube.kubelet.views.film import node_scene
-from k8sedu.kube.kubelet.views.layout import layout_of
+from k8sedu.kube.kubelet.views.picture.layout import label_pods
 from k8sedu.kube.views.looks import CONTAINER_LOOKS, POD_LOOKS
 from k8sedu.language import Words, plural, say, sentences
 from k8sedu.stage.animation.document import Frame
@@ -57,7 +56,7 @@ class NodeExplainer:
     def explain(self, name: str) -> Answer | None:
         """Return the answer for a Pod, a container such as `app` or `web/app`, or the node."""
         spelling = "/".join(name.lower().split())
-        labels = layout_of(self.question.run).labels
+        labels = label_pods(self.containers)
         for pod in self.containers:
             if spelling in (pod, f"pod/{pod}", f"pods/{pod}", labels[pod]):
                 return self._explain_pod(pod)
@@ -159,7 +158,6 @@ class NodeExplainer:
 
     def _draw(self, step: Step) -> Frame:
         scene = node_scene(self.question.run, step)
-        scene = replace(scene, caption=sentence(self.question.run, step))
         return Frame(step.time_us, step.kind, step.actor, scene)
 
     # -- words -------------------------------------------------------------------------------------

@@ -59,9 +59,9 @@ def describe_eviction(context: BeatContext) -> Words:
             f"**{resource_words.zh}只剩 {free_amount}，kubelet 驱逐 {pod}。**",
         )
     return Words(
-        f"**Only {free_amount} {resource_words.en} is left, so the kubelet evicts {pod}:** it uses more than it"
+        f"**Only {free_amount} {resource_words.en} is left, so the kubelet evicts {pod}.** It uses more than it"
         " requested.",
-        f"**{resource_words.zh}只剩 {free_amount}，kubelet 驱逐 {pod}：** 它用的比请求的多。",
+        f"**{resource_words.zh}只剩 {free_amount}，kubelet 驱逐 {pod}。** 它用的比请求的多。",
     )
 
 
@@ -89,8 +89,8 @@ def describe_missing_object(context: BeatContext) -> Words:
     cause = cause_of(str(context.detail.message))
     name = context.name or context.pod
     return Words(
-        f"**{name} cannot start: {cause}.** The kubelet keeps retrying.",
-        f"**{name} 不能启动：{cause}。** kubelet 会一再重试。",
+        f"**{name} cannot start.** The kubelet reports: {cause}. It keeps retrying.",
+        f"**{name} 不能启动。** kubelet 报告：{cause}。它会一再重试。",
     )
 
 
