@@ -49,7 +49,7 @@ def architecture(language: str) -> str:
     which forward only the changes.
     """
     document = architecture_film(run(), start_ms=8_000, end_ms=8_000, language=language)
-    scene = [frame.scene for frame in document.frames if frame.kind == "poll"][3]
+    scene = next(frame.scene for frame in document.frames if frame.kind == "compare")
     return still(
         scene, 8_000_000, title=Words("Borg's architecture", "Borg 的架构"), language=language
     )

@@ -195,7 +195,7 @@ def test_frames() -> None:
     """Every step stores the whole cluster, and the counters match the requests up to then."""
     trace = simulate(duration_ms=1_500)
     last = trace[len(trace) - 1].frame
-    assert set(last) == {"pods", "slice", "nodes", "counts", "last", "open"}
+    assert set(last) == {"pods", "slice", "nodes", "counts", "last", "packets", "open"}
     assert sum(last.counts.values()) == len(times_us(trace, "request"))
     assert last.pods["web-1"].state == "dead"
     assert [each.ip for each in last.pods.values()] == ["10.244.1.10", "10.244.2.10", "10.244.3.10"]
